@@ -168,6 +168,7 @@ class AwsCloud(pulumi.ComponentResource):
                 disk_key=keys.volumes.arn,
                 spot=settings.nodes.spot,
                 node_labels=own_tags,
+                lost=name in args.context.lost,
                 tags=tags,
                 keeps_version=not settings.writes_kubernetes(),
             ),

@@ -37,6 +37,7 @@ class AwsNodePoolsArgs:
         keeps_version: whether nodes that run keep their version.
         spot: whether they are spot instances.
         node_labels: Kubernetes labels of the nodes, which have stricter rules; `tags` by default.
+        lost: whether the region is unavailable. A lookup would fail the whole `up`, so there is none.
     """
 
     cluster: eks.Cluster
@@ -55,6 +56,7 @@ class AwsNodePoolsArgs:
     keeps_version: bool = False
     spot: bool = False
     node_labels: Mapping[str, str] | None = None
+    lost: bool = False
 
 
 class AwsNodePools(pulumi.ComponentResource):
@@ -118,7 +120,7 @@ class AwsNodePools(pulumi.ComponentResource):
         return eks.Addon(
             f"{name}-{addon}",
             addon_name=addon,
-            addon_version=self._addon_version(addon),
+            addon_version=None if self._args.lost else self._addon_version(addon),
             cluster_name=self._args.cluster.name,
             configuration_values=json.dumps(settings) if settings else None,
             pod_identity_associations=associations,
@@ -126,7 +128,9 @@ class AwsNodePools(pulumi.ComponentResource):
             resolve_conflicts_on_update="OVERWRITE",
             tags=dict(self._args.tags),
             opts=pulumi.ResourceOptions(
-                parent=self, depends_on=[*self._args.role_ready, *self._args.network_ready, *after]
+                parent=self,
+                depends_on=[*self._args.role_ready, *self._args.network_ready, *after],
+                ignore_changes=["addonVersion"] if self._args.lost else None,
             ),
         )
 

@@ -77,7 +77,13 @@ class AzureCloud(pulumi.ComponentResource):
             name,
             location=settings.location,
             tags=tags,
-            opts=pulumi.ResourceOptions(parent=self, provider=azure, protect=settings.protect),
+            # Azure deletes all that is in a group with it, the retained vaults too.
+            opts=pulumi.ResourceOptions(
+                parent=self,
+                provider=azure,
+                protect=settings.protect,
+                retain_on_delete=settings.protect,
+            ),
         )
         identity = AzureIdentity(
             name,
@@ -130,6 +136,7 @@ class AzureCloud(pulumi.ComponentResource):
                     owner=owner,
                     watcher_group=settings.network.network_watcher_group,
                     watcher=watcher,
+                    private_api=not settings.api.public,
                     log_retention_days=settings.log_retention_days,
                     tags=tags,
                 ),
@@ -177,6 +184,7 @@ class AzureCloud(pulumi.ComponentResource):
                 public=settings.api.public,
                 admin_groups=settings.admin_groups,
                 login=settings.login,
+                lost=name in args.context.lost,
                 environment=kubelogin_environment(settings.location),
                 nodes=settings.nodes,
                 log_retention_days=settings.log_retention_days,

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from typing import Any, cast
 
 import pulumi
+import pulumi_random as random
 import yaml
 from pulumi_azure_native import containerservice as aks
 from pulumi_azure_native import monitor, operationalinsights
@@ -74,6 +75,7 @@ class AzureClusterArgs:
         tags: of everything.
         keeps_version: whether a cluster that runs keeps its version, and `version` is for a new one only.
         outbound_type: how the subnets reach the internet.
+        lost: whether the region is unavailable. A lookup would fail the whole `up`, so there is none.
     """
 
     cluster_name: str
@@ -101,6 +103,7 @@ class AzureClusterArgs:
     tags: Mapping[str, str]
     keeps_version: bool = False
     outbound_type: Outbound = "userAssignedNATGateway"
+    lost: bool = False
 
 
 class AzureCluster(pulumi.ComponentResource):
@@ -121,7 +124,7 @@ class AzureCluster(pulumi.ComponentResource):
         self.cluster = self._cluster(name, args)
         self._maintenance(name, args)
         self._logs(name, args)
-        self.kubeconfig = self._kubeconfig(args)
+        self.kubeconfig = self._kubeconfig(name, args)
         self.register_outputs({"name": args.cluster_name})
 
     def _cluster(self, name: str, args: AzureClusterArgs) -> aks.ManagedCluster:
@@ -231,23 +234,39 @@ class AzureCluster(pulumi.ComponentResource):
             opts=child,
         )
 
-    def _kubeconfig(self, args: AzureClusterArgs) -> pulumi.Output[str]:
+    def _authority(self, name: str, args: AzureClusterArgs) -> pulumi.Output[str]:
         """The CA is not among the cluster's own outputs; its user credentials, which hold no token
         where local accounts are off, have it."""
-        credentials = aks.list_managed_cluster_user_credentials_output(
-            resource_group_name=args.resource_group,
-            resource_name=self.cluster.name,
-            opts=pulumi.InvokeOutputOptions(parent=self, depends_on=[self.cluster]),
+        found = pulumi.Output.from_input("")
+        if not args.lost:
+            found = aks.list_managed_cluster_user_credentials_output(
+                resource_group_name=args.resource_group,
+                resource_name=self.cluster.name,
+                opts=pulumi.InvokeOutputOptions(parent=self, depends_on=[self.cluster]),
+            ).apply(
+                lambda known: certificate_authority(
+                    known.kubeconfigs[0]["value"] if known.kubeconfigs else ""
+                )
+            )
+        # Keeps the last answer in the state: a failback connects to a region that is still in dr.lost.
+        kept = random.RandomString(
+            f"{name}-api-ca",
+            length=1,
+            keepers={"ca": found},
+            opts=pulumi.ResourceOptions(
+                parent=self, ignore_changes=["keepers"] if args.lost else None
+            ),
         )
+        return kept.keepers.apply(lambda known: (known or {}).get("ca", "")) if args.lost else found
+
+    def _kubeconfig(self, name: str, args: AzureClusterArgs) -> pulumi.Output[str]:
         host_name = self.cluster.fqdn if args.public else self.cluster.private_fqdn
         return pulumi.Output.secret(
-            pulumi.Output.all(host_name, credentials.kubeconfigs).apply(
+            pulumi.Output.all(host_name, self._authority(name, args)).apply(
                 lambda known: kubeconfig(
                     context=args.cluster_name,
                     server=f"https://{known[0]}:443",
-                    certificate_authority=certificate_authority(
-                        known[1][0]["value"] if known[1] else ""
-                    ),
+                    certificate_authority=known[1],
                     command="kubelogin",
                     arguments=[
                         *("get-token", "--login", args.login),

@@ -40,6 +40,7 @@ class AzureNetworkArgs:
         watcher: its name.
         log_retention_days: how long flow logs are kept.
         tags: of everything.
+        private_api: whether the cluster's API has no public address.
     """
 
     resource_group: pulumi.Input[str]
@@ -52,6 +53,7 @@ class AzureNetworkArgs:
     watcher: str
     log_retention_days: int
     tags: Mapping[str, str]
+    private_api: bool = False
 
 
 class AzureNetwork(pulumi.ComponentResource):
@@ -92,6 +94,17 @@ class AzureNetwork(pulumi.ComponentResource):
                     args.identity.cluster,
                     NETWORK_CONTRIBUTOR,
                     subnet.id,
+                    self,
+                )
+            )
+        if args.private_api:
+            # AKS links its private DNS zone to the network, which takes virtualNetworks/join/action.
+            self.ready.append(
+                args.identity.grant(
+                    f"{name}-network",
+                    args.identity.cluster,
+                    NETWORK_CONTRIBUTOR,
+                    virtual_network.id,
                     self,
                 )
             )

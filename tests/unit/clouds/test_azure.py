@@ -48,7 +48,7 @@ def test_a_region_that_comes_back_gets_vaults_of_another_name():
     ]
     assert len(set(found)) == 4
     assert all(len(name) == 24 and name.isalnum() for name in found)
-    suffix = plan("azure", False).one("RandomString").inputs
+    (suffix,) = (x.inputs for x in plan("azure", False).of("RandomString") if "vaults" in x.name)
     assert (suffix["special"], suffix["upper"]) == (False, False)
 
 

@@ -1,0 +1,50 @@
+"""What a cloud's region keeps when it is lost or deleted, and what a private AKS may use."""
+
+import pytest
+
+from components.clouds import build_cloud
+from components.estate import context_of
+from components.settings import parse
+from tests.support.changes import changed
+from tests.support.recorder import Answers, record
+from tests.unit.clouds.regions import region, values
+
+
+def built(settings, lost=()):
+    stack = values({"first": region("existing"), "here": settings})
+    spec = parse(changed(stack, "dr.lost", list(lost)))
+    return record(lambda: build_cloud("here", context_of(spec), spec.regions["here"]))
+
+
+@pytest.mark.parametrize(
+    ("cloud", "resource", "key"),
+    [
+        ("aws", ("Addon", "here-coredns"), "addonVersion"),
+        ("azure", ("RandomString", "here-api-ca"), "keepers"),
+    ],
+)
+def test_a_lost_region_keeps_the_last_answers_of_its_cloud(cloud, resource, key, monkeypatch):
+    asked, call = [], Answers.call
+    monkeypatch.setattr(
+        Answers, "call", lambda self, args: asked.append(args.token) or call(self, args)
+    )
+    recording = built(region(cloud), lost=["here"])
+    assert asked == []
+    assert recording.one(*resource).ignored == (key,)
+
+
+@pytest.fixture(scope="module")
+def private():
+    return built(region("azure", protect=True) | {"api": {"public": False}})
+
+
+def test_the_group_of_retained_vaults_is_retained(private):
+    assert {x.retain for x in (*private.of("Vault"), private.one("ResourceGroup", "here"))} == {
+        True
+    }
+
+
+def test_a_private_cluster_may_link_its_dns_zone_to_the_network(private):
+    right = private.one("RoleAssignment", "here-network")
+    assert private.one("VirtualNetwork").urn in right.depends_on
+    assert right.urn in private.one("ManagedCluster").depends_on
