@@ -73,11 +73,12 @@ def migrate(
 
     Each step asks first, and can be run again. Exit codes: 0 success; 1 a cluster does not answer, a link
     does not run, or the old cluster is still in use; 2 no migration is declared, or the step is out of turn.
+    stop succeeds without the old cluster.
 
     Example: warren migrate start
     """
     from warren.migration import steps, text
-    from warren.migration.clusters import clusters
+    from warren.migration.clusters import OldClusterError, clusters
     from warren.migration.survey import survey
 
     directory = cwd.resolve()
@@ -97,10 +98,26 @@ def migrate(
             planned.run(say)
     elif step is not StepName.STATUS:
         say(f"There is nothing to {step}.")
-    found = survey(sides)
+    does = planned and planned.does
+    try:
+        found = survey(sides)
+    except OldClusterError as error:
+        if step is not StepName.STOP:
+            raise
+        if as_json:
+            print_json(
+                {
+                    "schema": SCHEMA,
+                    "old": sides.old.name,
+                    "step": does,
+                    "unreachable": error.message,
+                }
+            )
+        else:
+            tell(f"What {sides.old.name} still holds is unknown.")
+        return
     following = text.next_step(found, typed(f"warren migrate --stack {stack}"))
     if as_json:
-        does = planned and planned.does
         print_json({"schema": SCHEMA, **asdict(found), "step": does, "next": following})
     else:
         tell(f"{text.text(found)}\nNext: {following}")

@@ -18,6 +18,10 @@ from warren.recovery.detection import roles
 from warren.recovery.region import Item, Region, each
 
 
+class OldClusterError(WarrenError):
+    """The old cluster's management API does not answer, or refuses."""
+
+
 class OldCluster:
     """The cluster that applications leave.
 
@@ -77,7 +81,7 @@ class OldCluster:
         """Its management API.
 
         Raises:
-            WarrenError: it does not answer, or refuses.
+            OldClusterError: it does not answer, or refuses.
         """
         rights = (
             f"User {self._login.user} needs the tag administrator there, all permissions in the vhosts, and "
@@ -88,14 +92,14 @@ class OldCluster:
             with at_url(self._url, self._login) as found:
                 user = found.get("/api/whoami")
                 if user is None:
-                    raise WarrenError(f"{self._url} is no management API.", address, 2)
+                    raise OldClusterError(f"{self._url} is no management API.", address, 2)
                 # Others are shown a part of the connections and queues, which would look like none.
                 if "administrator" not in user["tags"]:
-                    raise WarrenError(f"Cannot see all of {self.name}.", rights)
+                    raise OldClusterError(f"Cannot see all of {self.name}.", rights)
                 yield found
         except ManagementError as error:
             remedy = {0: address, 401: rights, 403: rights}.get(error.status, "Check its log.")
-            raise WarrenError(
+            raise OldClusterError(
                 f"Cannot access {self.name} at {self._url}: {error}.", remedy
             ) from None
 

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 from warren.errors import WarrenError
 from warren.migration import links
-from warren.migration.clusters import Clusters
+from warren.migration.clusters import Clusters, OldClusterError
 from warren.migration.survey import FINISHED, Survey, survey
 from warren.migration.text import some
 from warren.recovery.region import path, set_parameter
@@ -106,7 +106,12 @@ def stop(sides: Clusters) -> Step:
     def run(say: Progress) -> None:
         _separate(sides)
         say(f"no message moves from or to {sides.old.name} any more")
-        _tidy(sides)
+        try:
+            _tidy(sides)
+        except OldClusterError as error:
+            say(
+                f"{error} If it still exists, repeat this step to close the connections left there."
+            )
 
     return Step(
         f"stop moving messages from and to {sides.old.name}; each side keeps what it has", run

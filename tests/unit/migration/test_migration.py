@@ -1,11 +1,14 @@
 """What a migration makes of the answers of both management APIs."""
 
 import contextlib
+import json
 from types import SimpleNamespace
 
 import pytest
+from typer.testing import CliRunner
 
 from tests.support.management import Broker
+from warren.cli.app import app
 from warren.clients.rabbitmq import Login, at_url
 from warren.errors import WarrenError
 from warren.estate.parameters import fault
@@ -131,9 +134,14 @@ def test_an_empty_and_unused_cluster_is_disconnected(sides, brokers):
     assert deleted(brokers) == [f"{SETS}/%2F/warren.migration"]
 
 
-def test_it_stops_also_while_the_old_cluster_does_not_answer(sides, brokers):
-    with pytest.raises(WarrenError, match="Cannot access old"):
-        steps.stop(sides({"whoami": b"<html>"})).run(print)
+def test_it_stops_also_while_the_old_cluster_does_not_answer(sides, brokers, monkeypatch):
+    gone = sides({"whoami": b"<html>"})
+    monkeypatch.setattr("warren.cli.migrate.known_estate", lambda *_: None)
+    monkeypatch.setattr("warren.migration.clusters.clusters", lambda *_: gone)
+    assert CliRunner().invoke(app, ["migrate"]).exit_code == 1
+    done = CliRunner().invoke(app, ["migrate", "stop", "--yes", "--json"])
+    assert done.exit_code == 0, done.output
+    assert "Cannot access old" in json.loads(done.stdout)["unreachable"]
     assert deleted(brokers) == [f"{SETS}/%2F/warren.migration"]
 
 
