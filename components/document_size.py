@@ -13,7 +13,7 @@ from components.context import Context
 from components.cross_region import watched_links
 from components.links import Upstream, definitions_for, sources
 from components.links.external import with_external
-from components.packing import LARGEST, packed
+from components.packing import LARGEST, LARGEST_AGENT_CONFIGURATION, packed
 from components.region_services import declared_fence, linked_estate
 from components.settings import Settings
 from components.settings.errors import PREFIX, told
@@ -54,24 +54,31 @@ def refuse_large(context: Context, settings: Settings) -> None:
     )
 
 
-def _refuse_large_orders(context: Context, settings: Settings) -> None:
+def agent_excess(context: Context, settings: Settings) -> str | None:
+    """Says which region's agent configuration is too large; None if all fit."""
     links = watched_links(context, settings)
     for region in settings.regions:
-        told_of = agent_configuration(region, topology_in(settings.topology, region), links)
-        size = len(json.dumps(told_of, sort_keys=True))
-        if size > LARGEST:
-            kept = sum(
-                link.streams(settings.topology.vhosts[link.vhost]) for link in settings.links
-            )
-            raise told(
-                f"Pulumi.{context.stack}.yaml",
-                [
-                    f"  {PREFIX}:links: the agent configuration of region '{region}' has {size} "
-                    f"bytes, most of them for the replay of {kept} copies, and a ConfigMap allows "
-                    f"{LARGEST}. Copy fewer exchanges (dr.copies, or links of kind copy), or split "
-                    "the vhost among several stacks"
-                ],
-            )
+        found = agent_configuration(region, topology_in(settings.topology, region), links)
+        text, what = (
+            json.dumps(found, sort_keys=True),
+            f"the agent configuration of region '{region}'",
+        )
+        if len(text) > LARGEST_AGENT_CONFIGURATION:
+            return f"{what} has {len(text)} bytes, and an agent takes {LARGEST_AGENT_CONFIGURATION}"
+        if (size := len(packed(text))) > LARGEST:
+            return f"{what} has {size} bytes when compressed, and a ConfigMap allows {LARGEST}"
+    return None
+
+
+def _refuse_large_orders(context: Context, settings: Settings) -> None:
+    if (excess := agent_excess(context, settings)) is not None:
+        raise told(
+            f"Pulumi.{context.stack}.yaml",
+            [
+                f"  {PREFIX}:links: {excess}. Copy fewer exchanges (dr.copies, or links of kind copy), or "
+                "split the vhost among several stacks"
+            ],
+        )
 
 
 def _size(region: str, context: Context, settings: Settings) -> int:

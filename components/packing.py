@@ -1,4 +1,4 @@
-"""Packs a region's definitions document so that it fits into a Secret.
+"""Packs a region's definitions for a Secret, and its agent configuration for a ConfigMap.
 
 A document of up to a MiB stays as it is, so that people and tools can read it. A larger one is compressed.
 """
@@ -11,6 +11,9 @@ import gzip
 LARGEST = 2**20
 """Maximum size of a Secret in bytes (Kubernetes, `MaxSecretSize` of k8s.io/api/core/v1), and of a ConfigMap
 (`ValidateConfigMap` holds it to the same)."""
+
+LARGEST_AGENT_CONFIGURATION = 8 * 2**20
+"""Bytes before packing that an agent's memory limit allows (`components/warden/container.py`)."""
 
 
 def packed(document: str) -> str:

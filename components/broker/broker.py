@@ -32,8 +32,8 @@ from components.kubernetes import Companion
 from components.kubernetes.network_rules import EVERYWHERE
 from components.settings.broker import Broker as BrokerSettings
 from components.settings.external import External
+from components.settings.extra_ports import client_ports
 from components.settings.management import ManagementIngress as ManagementSettings
-from components.settings.protocols import ports as protocol_ports
 from components.settings.region_base import Advertise
 from components.settings.stack import NODES_CA, Tls
 from components.settings.values import duration_seconds
@@ -212,7 +212,7 @@ class Broker(pulumi.ComponentResource):
                 ),
                 kubernetes_api=not args.settings.at_least(4, 1),
                 fenced=args.fenced,
-                protocols=tuple(protocol_ports(args.settings).values()),
+                protocols=client_ports(args.settings),
                 logins=None if logins is None else (logins.servers, logins.ports),
                 external=tuple(args.external.values()),
             ),

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from importlib.resources import files as packaged
 
+from components.broker import client_ca
 from components.broker.names import (
     AMQPS_PORT,
     CONFIG_DIRECTORY,
@@ -203,15 +204,16 @@ def _listeners() -> dict[str, str]:
 
 
 def advanced_config(broker: Broker, hosts: Sequence[str]) -> str:
-    """The file advanced.config: clients that ask for one of `hosts` (SNI) get `broker.certificate`.
+    """The file advanced.config: `broker.client_ca`, and `broker.certificate` for `hosts` (SNI).
 
     rabbitmq.conf has no key for Erlang's `sni_hosts`. RabbitMQ replaces a listener's options with those of
     this file (`cuttlefish_advanced:overlay/2`), so it repeats the others. A host overrides certificate and
-    key only: client certificates are verified with the stack's CA under every name.
+    key only: client certificates are verified alike under every name.
     """
     own = f'{{certfile,"{OWN_TLS_DIRECTORY}/tls.crt"}},{{keyfile,"{OWN_TLS_DIRECTORY}/tls.key"}}'
     by_name = ",".join(f'{{"{host}",[{own}]}}' for host in hosts)
-    listeners = [("rabbit", "ssl_options", _tls_options(_listeners(), "ssl_options"))]
+    common = _listeners() | (client_ca.KEYS if broker.client_ca else {})
+    listeners = [("rabbit", "ssl_options", _tls_options(common, "ssl_options"))]
     for protocol in spoken(broker):
         if protocol in (WEB_MQTT, WEB_STOMP):
             keys = _protocol(protocol, broker.configuration)
@@ -264,9 +266,11 @@ def files(
 ) -> Mapping[str, str]:
     """All files of the broker's ConfigMap; `hosts` are the names of `broker.certificate`."""
     ca = None if broker.authentication is None else broker.authentication.ca
-    return {
+    found = {
         **({} if ca is None else {_LOGIN_CA: ca}),
-        **({"advanced.config": advanced_config(broker, hosts)} if hosts else {}),
+        **(
+            {"advanced.config": advanced_config(broker, hosts)} if hosts or broker.client_ca else {}
+        ),
         "enabled_plugins": enabled_plugins(broker),
         "rabbitmq.conf": rabbitmq_conf(broker, names, cluster_name, fenced=fenced),
         "inter_node_tls.config": inter_node_tls(),
@@ -274,6 +278,10 @@ def files(
             "utf-8"
         ),
     }
+    if broker.client_ca is not None:
+        found[client_ca.SOURCE.name] = client_ca.SOURCE.read_text("utf-8")
+        found["preload.eval"] = client_ca.LOAD + found["preload.eval"]
+    return found
 
 
 def secret_conf(secrets: Mapping[str, str]) -> str:

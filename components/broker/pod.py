@@ -11,6 +11,7 @@ from collections.abc import Mapping, Sequence
 import pulumi
 from pulumi_kubernetes import core, meta
 
+from components.broker import client_ca
 from components.broker.names import (
     AMQPS_PORT,
     CONFIG_DIRECTORY,
@@ -29,6 +30,7 @@ from components.broker.names import (
     BrokerNames,
 )
 from components.broker.pod_settings import customized
+from components.broker.scheduling import affinity, spread
 from components.broker.tolerations import tolerations
 from components.kubernetes import (
     QUIET,
@@ -38,7 +40,7 @@ from components.kubernetes import (
     whole_config_map,
 )
 from components.settings.broker import Broker
-from components.settings.own_certificate import OwnCertificate
+from components.settings.own_certificate import ClientCa, OwnCertificate
 from components.settings.values import duration_seconds
 
 SETUP_SECONDS = 30
@@ -118,38 +120,6 @@ def _resources(broker: Broker) -> core.v1.ResourceRequirementsArgs:
     )
 
 
-def _affinity(broker: Broker, labels: Mapping[str, str]) -> core.v1.AffinityArgs:
-    term = core.v1.PodAffinityTermArgs(
-        topology_key="kubernetes.io/hostname",
-        label_selector=meta.v1.LabelSelectorArgs(match_labels=dict(labels)),
-    )
-    if broker.placement.host == "required":
-        rule = core.v1.PodAntiAffinityArgs(
-            required_during_scheduling_ignored_during_execution=[term]
-        )
-    else:
-        rule = core.v1.PodAntiAffinityArgs(
-            preferred_during_scheduling_ignored_during_execution=[
-                core.v1.WeightedPodAffinityTermArgs(weight=100, pod_affinity_term=term)
-            ]
-        )
-    return core.v1.AffinityArgs(pod_anti_affinity=rule)
-
-
-def _spread(
-    broker: Broker, labels: Mapping[str, str]
-) -> list[core.v1.TopologySpreadConstraintArgs]:
-    must = broker.placement.zone == "required"
-    return [
-        core.v1.TopologySpreadConstraintArgs(
-            max_skew=1,
-            topology_key="topology.kubernetes.io/zone",
-            when_unsatisfiable="DoNotSchedule" if must else "ScheduleAnyway",
-            label_selector=meta.v1.LabelSelectorArgs(match_labels=dict(labels)),
-        )
-    ]
-
-
 def own_certificate_volume(
     certificate: OwnCertificate, *, optional: bool = False
 ) -> core.v1.VolumeArgs:
@@ -166,6 +136,18 @@ def own_certificate_volume(
             default_mode=0o440,
             items=[core.v1.KeyToPathArgs(key=key, path=key) for key in ("tls.crt", "tls.key")],
             optional=optional,
+        ),
+    )
+
+
+def _client_ca_volume(ca: ClientCa) -> core.v1.VolumeArgs:
+    """Optional: without the Secret, a broker still serves links and clients with passwords."""
+    return core.v1.VolumeArgs(
+        name="client-ca",
+        secret=core.v1.SecretVolumeSourceArgs(
+            secret_name=ca.secret_name,
+            items=[core.v1.KeyToPathArgs(key=ca.key, path="ca.crt")],
+            optional=True,
         ),
     )
 
@@ -201,6 +183,7 @@ def _volumes(broker: Broker, names: BrokerNames) -> list[core.v1.VolumeArgs]:
         core.v1.VolumeArgs(name="distribution", secret=secret("distribution")),
         core.v1.VolumeArgs(name="links", secret=secret("links")),
         *([own_certificate_volume(broker.certificate)] if broker.certificate else []),
+        *([_client_ca_volume(broker.client_ca)] if broker.client_ca else []),
         core.v1.VolumeArgs(
             name="home", empty_dir=core.v1.EmptyDirVolumeSourceArgs(medium="Memory")
         ),
@@ -218,6 +201,8 @@ def _mounts(broker: Broker) -> list[core.v1.VolumeMountArgs]:
     }
     if broker.certificate is not None:
         read_only["applications-tls"] = OWN_TLS_DIRECTORY
+    if broker.client_ca is not None:
+        read_only["client-ca"] = client_ca.DIRECTORY
     writable = {
         "data": DATA_DIRECTORY,
         "home": HOME_DIRECTORY,
@@ -274,8 +259,8 @@ def pod_template(
             priority_class_name=broker.placement.priority_class,
             node_selector=dict(broker.placement.node_selector) or None,
             tolerations=tolerations(broker.placement.tolerations),
-            affinity=_affinity(broker, labels),
-            topology_spread_constraints=_spread(broker, labels),
+            affinity=affinity(broker.placement, labels),
+            topology_spread_constraints=spread(broker.placement, labels),
             image_pull_secrets=[
                 core.v1.LocalObjectReferenceArgs(name=name) for name in broker.image_pull_secrets
             ]

@@ -30,8 +30,8 @@ def server_certificate(
     """
     return CertificateArgs(
         authority=authority,
-        # A certificate of our CA logs in as the user of its common name. This one has a space, which
-        # no user's name can have. Clients verify the names below.
+        # A certificate of our CA logs in as the user of its common name. warren creates no user of this
+        # name, and only the brokers' pods have the key. Clients verify the names below.
         common_name=f"server of {region}",
         # Brokers of earlier releases, without a separate CA for inter-node TLS, use this one as a
         # client certificate until they restart.

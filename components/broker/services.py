@@ -45,10 +45,13 @@ def _ports(ports: Mapping[str, int]) -> list[core.v1.ServicePortArgs]:
 
 
 def _of_protocols(broker: Broker) -> list[core.v1.ServicePortArgs]:
-    """The ports of protocols that plugins speak."""
+    """The ports of protocols that plugins speak, and the extra ones."""
     return [
         core.v1.ServicePortArgs(name=name, port=port, target_port=port)
         for name, port in more_ports(broker).items()
+    ] + [
+        core.v1.ServicePortArgs(name=name, port=item.port, target_port=item.target)
+        for name, item in sorted(broker.service.extra_ports.items())
     ]
 
 

@@ -44,9 +44,12 @@ def with_external(
     def uri(name: str, vhost: str) -> str:
         return _uri(name, settings.external[name], passwords[name], vhost)
 
+    def uri_1_0(name: str, vhost: str) -> str:
+        return _uri(name, settings.external[name], passwords[name], vhost, amqp_1_0=True)
+
     topology, primary = settings.topology, settings.dr.primary
     parameters = [
-        _shovel(vhost, name, item, uri)
+        _shovel(vhost, name, item, uri, uri_1_0)
         if isinstance(item, VhostShovel)
         else _upstream(vhost, name, item, uri)
         for vhost, name, item in parameters_in(topology, region, primary)
@@ -104,8 +107,13 @@ def _with_user(links: LinkDefinitions, settings: Settings) -> LinkDefinitions:
     )
 
 
-def _uri(name: str, external: External, password: str, vhost: str) -> str:
-    query = ["heartbeat=30", "connection_timeout=10000"]
+def _uri(
+    name: str, external: External, password: str, vhost: str, *, amqp_1_0: bool = False
+) -> str:
+    path, query = quote(vhost, safe=""), ["heartbeat=30", "connection_timeout=10000"]
+    if amqp_1_0:
+        # Its URIs have no path, and RabbitMQ reads the vhost from the host name (`amqp10_client:parse_uri`).
+        path, query = "", ["sasl=plain", *([f"hostname=vhost:{path}"] if vhost else [])]
     if external.encrypted:
         ca = _PUBLIC_CAS if external.ca is None else f"{LINKS_DIRECTORY}/{external_ca(name)}"
         # The last one accepts wildcard certificates, which hosted brokers have.
@@ -114,7 +122,7 @@ def _uri(name: str, external: External, password: str, vhost: str) -> str:
             query.append(f"server_name_indication={external.server_name}")
     parts = urlsplit(external.uri)
     login = f"{quote(external.user, safe='')}:{quote(password, safe='')}"
-    return f"{parts.scheme}://{login}@{parts.netloc}/{quote(vhost, safe='')}?{'&'.join(query)}"
+    return f"{parts.scheme}://{login}@{parts.netloc}/{path}?{'&'.join(query)}"
 
 
 def _parameter(vhost: str, component: str, name: str, value: Item) -> Item:
@@ -122,11 +130,18 @@ def _parameter(vhost: str, component: str, name: str, value: Item) -> Item:
     return {"vhost": vhost, "component": component, "name": name, "value": _SAFE | given}
 
 
-def _shovel(vhost: str, name: str, shovel: VhostShovel, uri: _Uri) -> Item:
+def _shovel(vhost: str, name: str, shovel: VhostShovel, uri: _Uri, uri_1_0: _Uri) -> Item:
     # A closed region must not take messages that the primary's consumers wait for.
     local = fenced_uri if shovel.fetches else local_uri
 
     def keys(side: str, end: ShovelEnd) -> Item:
+        if end.external is not None and end.address is not None:
+            return {
+                f"{side}-protocol": "amqp10",
+                f"{side}-uri": uri_1_0(end.external, end.vhost or ""),
+                f"{side}-address": end.address,
+                f"{side}-predeclared": True,
+            }
         there = end.vhost or vhost
         return {
             f"{side}-protocol": "amqp091",

@@ -3,17 +3,24 @@
 Sources: `capabilities/0` of `rabbit_classic_queue`, `rabbit_quorum_queue` and `rabbit_stream_queue`
 (`queue_arguments`, `unsupported_policies`), the validators of `rabbit_policies` and the checks of
 `rabbit_amqqueue` (deps/rabbit/src), as RabbitMQ 4.3.6 answers them. What a broker refuses would fail the
-topology Job in the middle of an `up`; what it silently ignores is an error here too.
+topology Job in the middle of an `up`; what it silently ignores is an error here too, except for arguments
+that may be a plugin's.
 """
 
 from __future__ import annotations
 
+import difflib
 import re
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
+from functools import cache
+from typing import TYPE_CHECKING
 
 from components.settings.keys import similar
 from components.settings.model import Finding
+
+if TYPE_CHECKING:
+    from components.settings.vhost import Vhost
 
 Check = Callable[[object], str | None]
 """Returns what the value should be, or None if it is valid."""
@@ -148,14 +155,36 @@ def wrong_arguments(kind: str, arguments: Mapping[str, object]) -> Iterator[Find
         if name == "x-queue-type":
             yield loc, f"remove it and write type: {value}"
         elif known is None:
-            if name.startswith("x-"):
-                yield loc, f"unknown queue argument{similar(name, list(ARGUMENTS))}"
+            if _misspelt(name):
+                yield loc, f"RabbitMQ ignores this argument{similar(name, list(ARGUMENTS))}"
         elif kind not in known.types:
             yield loc, f"not supported by {_NAMES[kind]}, only by {_takers(known)}"
         elif (right := known.check(value)) is not None:
             yield loc, f"should be {right}"
         elif name == "x-overflow" and value == "reject-publish-dlx" and kind == "quorum":
             yield loc, "quorum queues do not support reject-publish-dlx; write reject-publish"
+
+
+@cache
+def _misspelt(name: str) -> bool:
+    """Whether it is a letter or so away from one of RabbitMQ's; others may be a plugin's."""
+    return name.startswith("x-") and bool(
+        difflib.get_close_matches(name.lower(), ARGUMENTS, cutoff=0.9)
+    )
+
+
+def unknown_arguments(vhosts: Mapping[str, Vhost]) -> Iterator[str]:
+    """A warning for each `x-` argument that RabbitMQ itself does not have, at the first queue with it."""
+    seen = set(ARGUMENTS)
+    for vhost, declared in vhosts.items():
+        for key, queue in declared.queues.items():
+            for name in queue.arguments:
+                if name.startswith("x-") and name not in seen:
+                    seen.add(name)
+                    yield (
+                        f"topology.vhosts.{vhost}.queues.{key}.arguments.{name}: has no effect unless a "
+                        f"plugin or an application reads it{similar(name, list(ARGUMENTS))}"
+                    )
 
 
 def wrong_policy(apply_to: str, definition: Mapping[str, object]) -> Iterator[Finding]:

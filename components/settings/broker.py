@@ -12,9 +12,10 @@ from components.settings.additional_keys import doubtful_keys, unknown_keys
 from components.settings.authentication import Authentication
 from components.settings.autoscaling import Autoscaling, odd
 from components.settings.credentials import looks_secret
+from components.settings.extra_ports import ExtraPort, doubtful_ports, wrong_ports
 from components.settings.images import Image, series_of
 from components.settings.model import Finding, Model, refuse
-from components.settings.own_certificate import OwnCertificate
+from components.settings.own_certificate import ClientCa, OwnCertificate
 from components.settings.placement import Placement, Toleration
 from components.settings.plugins import PluginName, doubtful_plugins, missing_plugins
 from components.settings.pods import Pods
@@ -23,6 +24,7 @@ from components.settings.values import (
     Bytes,
     Cidr,
     Cores,
+    Label,
     LabelKey,
     ObjectRef,
     Scalar,
@@ -211,6 +213,12 @@ class Service(Model):
         default=None,
         description="Fixed node port of the page /primary, which the Service also serves with dr.fence.",
     )
+    extra_ports: dict[Label, ExtraPort] = Field(
+        default_factory=dict,
+        max_length=20,
+        description="Further ports for clients, by name. Those of MQTT, STOMP and streams follow from "
+        "`plugins`.",
+    )
 
 
 def _supported(value: str) -> str:
@@ -271,6 +279,10 @@ class Broker(Model):
         description="Server certificate for applications, from your Secret or by cert-manager "
         "(docs/certificates.md); from the stack's CA by default.",
     )
+    client_ca: ClientCa | None = Field(
+        default=None,
+        description="Your CA for applications' client certificates (docs/certificates.md); none by default.",
+    )
     service: Service = Field(
         default_factory=Service,
         description="The Service that clients and other regions connect to.",
@@ -324,6 +336,7 @@ class Broker(Model):
         yield from missing_plugins(self)
         yield from unknown_keys(self)
         yield from wrong_listeners(self)
+        yield from wrong_ports(self)
         if self.configuration.log_format == "json" and _FORMAT in self.configuration.additional:
             yield (
                 ("configuration", "additional", _FORMAT),
@@ -342,7 +355,7 @@ class Broker(Model):
     @property
     def warnings(self) -> list[Finding]:
         """Valid settings that may be a mistake."""
-        return [*doubtful_plugins(self), *doubtful_keys(self)]
+        return [*doubtful_plugins(self), *doubtful_keys(self), *doubtful_ports(self)]
 
     @property
     def login_secrets(self) -> list[str]:

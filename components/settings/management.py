@@ -8,7 +8,7 @@ from pydantic import Field
 
 from components.settings.model import Finding, Model
 from components.settings.open_ranges import EVERYWHERE, everybody
-from components.settings.values import Cidr, DnsName, Label, LabelKey
+from components.settings.values import Cidr, DnsName, Label, LabelKey, ObjectRef
 
 
 class ManagementIngress(Model):
@@ -20,7 +20,7 @@ class ManagementIngress(Model):
         default="ingress-nginx",
         description="Namespace of the ingress controller, which network policies let connect to the UI.",
     )
-    tls_secret: Label = Field(
+    tls_secret: ObjectRef = Field(
         description="Existing TLS Secret in the brokers' namespace, from a CA that browsers trust."
     )
     allowed_sources: list[Cidr] = Field(

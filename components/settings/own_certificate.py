@@ -1,4 +1,4 @@
-"""Settings of a server certificate for applications that the stack's CA does not issue."""
+"""Settings of applications' server and client certificates that the stack's CA does not issue."""
 
 from __future__ import annotations
 
@@ -67,7 +67,7 @@ class OwnCertificate(Model):
     ca: CaCertificates | None = Field(
         default=None,
         description="CA certificates (PEM) that applications verify it with; leave it out for a public CA. "
-        "Brokers never trust them.",
+        "For client certificates, see `client_ca`.",
     )
 
     def findings(self) -> Iterator[Finding]:
@@ -87,6 +87,24 @@ class OwnCertificate(Model):
     def hosts(self, global_name: str) -> list[str]:
         """The names, or else the stack's global name."""
         return self.names or [global_name]
+
+
+class ClientCa(Model):
+    """CAs of applications' client certificates. A certificate logs in as the user of its common name, but
+    never as one of warren's own users or as an administrator."""
+
+    secret_name: ObjectRef = Field(description="An existing Secret in the brokers' namespace.")
+    key: Annotated[
+        str, Formed(r"^[-._a-zA-Z0-9]+$", "a key of a Secret; write one such as ca.crt")
+    ] = Field(default="ca.crt", description="Its key with the root CAs' certificates (PEM).")
+
+    def findings(self) -> Iterator[Finding]:
+        """A name that is taken."""
+        if is_own_secret(self.secret_name):
+            yield (
+                "secret_name",
+                f"warren writes the Secret {self.secret_name} itself; use another name",
+            )
 
 
 def reserved_names(settings: Settings) -> Iterator[Finding]:
@@ -126,3 +144,17 @@ def unlike_primary(settings: Settings) -> Iterator[Finding]:
 
 def _verified(certificate: OwnCertificate | None) -> tuple[list[str], str | None] | None:
     return None if certificate is None else (certificate.names[:1], certificate.ca)
+
+
+def without_client_ca(settings: Settings) -> Iterator[Finding]:
+    """Standby regions that would refuse the primary's client certificates after a failover."""
+    primary = settings.regions.get(settings.dr.primary)
+    if primary is None or primary.broker.client_ca is None:
+        return
+    for region, spec in settings.regions.items():
+        if region in settings.dr.standby and spec.broker.client_ca is None:
+            yield (
+                ("regions", region, "broker", "client_ca"),
+                "missing, so client certificates would be refused after a failover; write it under "
+                "warren:broker",
+            )

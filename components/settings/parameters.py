@@ -23,7 +23,7 @@ _Prefetch = Annotated[int, Field(ge=1, le=65535)]
 
 
 class ShovelEnd(Model):
-    """The source or destination of a vhost's shovel: a queue or an exchange."""
+    """The source or destination of a vhost's shovel: a queue, an exchange, or an address of AMQP 1.0."""
 
     external: Label | None = Field(
         default=None, description="A cluster of `warren:external`; the region's own by default."
@@ -42,8 +42,21 @@ class ShovelEnd(Model):
         description="With an exchange. Source: the binding key, `#` by default. Destination: the routing "
         "key, that of each message by default.",
     )
+    address: ObjectName | None = Field(
+        default=None,
+        description="With `external`, instead of queue and exchange: an address there, by AMQP 1.0. `vhost` "
+        "then has no default.",
+    )
 
     def findings(self) -> Iterator[Finding]:
+        if self.address is not None:
+            if self.external is None:
+                yield (
+                    "address",
+                    "only for an external cluster; write external, or queue or exchange",
+                )
+            elif self.queue is not None or self.exchange is not None:
+                yield "address", "takes the place of queue and exchange; remove it or them"
         if self.queue is not None and self.exchange is not None:
             yield (), "has both queue and exchange; remove one of them"
         if self.routing_key is not None and self.exchange is None:
@@ -75,8 +88,17 @@ class VhostShovel(Model):
     )
 
     def findings(self) -> Iterator[Finding]:
-        if self.source.queue is None and self.source.exchange is None:
+        if (
+            self.source.queue is None
+            and self.source.exchange is None
+            and self.source.address is None
+        ):
             yield "source", "has neither queue nor exchange; write one of them"
+        target = self.destination
+        if self.source.address and not (target.queue or target.exchange or target.address):
+            yield "destination", "messages of AMQP 1.0 name no exchange; write queue or exchange"
+        if target.address and self.publish_properties:
+            yield "publish_properties", "RabbitMQ does not set them by AMQP 1.0; remove them"
 
     @property
     def fetches(self) -> bool:

@@ -7,6 +7,7 @@ from typing import Annotated, Literal
 
 from pydantic import Field
 
+from components.settings.affinity import Affinity, SpreadConstraint
 from components.settings.model import Finding, Model
 from components.settings.values import LabelKey, LabelValue, ObjectRef
 
@@ -62,3 +63,22 @@ class Placement(Model):
     priority_class: ObjectRef | None = Field(
         default=None, description="Name of an existing PriorityClass."
     )
+    affinity: Affinity = Field(
+        default_factory=Affinity,
+        description="Affinity of brokers, as in Kubernetes, in addition to `host`.",
+    )
+    spread: list[SpreadConstraint] = Field(
+        default_factory=list[SpreadConstraint],
+        description="Topology spread constraints of brokers, as in Kubernetes. One for zones replaces "
+        "`zone`.",
+    )
+
+    def findings(self) -> Iterator[Finding]:
+        """Constraints that the API server takes for duplicates."""
+        keys = [(item.topology_key, item.when_unsatisfiable) for item in self.spread]
+        for number, key in enumerate(keys):
+            if key in keys[:number]:
+                yield (
+                    ("spread", number),
+                    "an earlier one has the same topologyKey and whenUnsatisfiable; remove one",
+                )

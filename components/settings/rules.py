@@ -20,7 +20,7 @@ from components.settings.links.disk_budget import overfull
 from components.settings.links.routing_loops import wrong_ways
 from components.settings.model import PARTIAL, Finding, InvalidValueError, all_findings, each
 from components.settings.namespaces import foreign
-from components.settings.own_certificate import reserved_names, unlike_primary
+from components.settings.own_certificate import reserved_names, unlike_primary, without_client_ca
 from components.settings.stack import Settings
 from components.settings.values import duration_ms
 
@@ -112,6 +112,7 @@ _RULES: tuple[Rule, ...] = (
     _late_alert,
     reserved_names,
     unlike_primary,
+    without_client_ca,
     _unbuilt_image,
 )
 

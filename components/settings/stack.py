@@ -7,6 +7,7 @@ from typing import Annotated, Literal
 
 from pydantic import Field
 
+from components.settings.arguments import unknown_arguments
 from components.settings.broker import Broker
 from components.settings.clouds.registry import Naming, Region
 from components.settings.dr import Dr, uncopied
@@ -180,6 +181,7 @@ class Settings(Model):
             *shared_names(self.links, self.topology),
             *uncopied(self.dr, self.links, self.topology),
             *self._of_brokers(),
+            *unknown_arguments(self.topology.vhosts),
             *(
                 f"external.{name}.uri: the password and all messages cross the network unencrypted; write "
                 "amqps:// if that cluster has TLS"

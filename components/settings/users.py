@@ -17,6 +17,9 @@ OWN = ("admin", "monitoring")
 LINK = "link:"
 """Begins the names of links' users, which are their certificates' common names."""
 
+OWN_PREFIXES = ("link-", LINK)
+"""Begin the names of all users that warren makes for links and shovels."""
+
 _SECRET = re.compile(
     r"rabbitmq-user-[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*"
 )
@@ -57,7 +60,7 @@ def unusable(users: Iterable[str]) -> Iterator[Finding]:
     taken = {secret_name(user): user for user in OWN}
     for user in users:
         loc, name = ("users", user), secret_name(user)
-        if user in OWN or user == "guest" or user.lower().startswith(("link-", LINK)):
+        if user in OWN or user == "guest" or user.lower().startswith(OWN_PREFIXES):
             yield loc, "this name is reserved; write another"
         elif name in taken:
             yield (

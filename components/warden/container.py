@@ -34,6 +34,9 @@ MEMORY_LIMIT = "256Mi"
 """More than the agent needs (under 100 MiB), since a container that runs out of memory makes its pod unready.
 The agent limits its own processes below that (`warden_worker.erl`)."""
 
+_LARGE_MEMORY = ("384Mi", "1Gi")
+"""Request and limit with thousands of queues."""
+
 _FLAGS = " ".join(
     (
         "-name warden@$(WARDEN_HOST) -hidden",
@@ -66,7 +69,13 @@ broker that does not."""
 
 
 def warden_container(
-    broker: Broker, names: BrokerNames, code: str, orders: str, *, fenced: bool = False
+    broker: Broker,
+    names: BrokerNames,
+    code: str,
+    orders: str,
+    *,
+    fenced: bool = False,
+    large: bool = False,
 ) -> Companion:
     """The sidecar of the broker.
 
@@ -76,7 +85,9 @@ def warden_container(
         code: name of the ConfigMap with the program.
         orders: name of the ConfigMap with the agent's configuration.
         fenced: whether the pod is ready only once the broker accepts connections.
+        large: whether the configuration has more than a MiB, for which the agent needs more memory.
     """
+    request, limit = _LARGE_MEMORY if large else ("96Mi", MEMORY_LIMIT)
     env = {
         "HOME": HOME_DIRECTORY,
         "LANG": "C.UTF-8",
@@ -108,7 +119,7 @@ def warden_container(
             ports=[core.v1.ContainerPortArgs(name="warden", container_port=WARDEN_PORT)],
             startup_probe=_GATE if fenced else None,
             resources=core.v1.ResourceRequirementsArgs(
-                requests={"cpu": "20m", "memory": "96Mi"}, limits={"memory": MEMORY_LIMIT}
+                requests={"cpu": "20m", "memory": request}, limits={"memory": limit}
             ),
             security_context=container_security(),
             volume_mounts=[

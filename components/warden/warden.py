@@ -13,6 +13,7 @@ from pulumi_kubernetes import core, meta
 from components.broker.names import BrokerNames
 from components.context import Context
 from components.kubernetes import Companion, Workload, erlang_program
+from components.packing import LARGEST, packed
 from components.settings.broker import Broker as BrokerSettings
 from components.warden.container import warden_container
 from components.warden.image_check import MODULE, image_check
@@ -56,9 +57,10 @@ class Warden(pulumi.ComponentResource):
         super().__init__("warren:warden:Warden", name, None, opts)
         code, orders = f"{args.names.name}-warden", f"{args.names.name}-warden-orders"
         program = erlang_program("components.warden")
+        document = json.dumps(args.orders, sort_keys=True)
         contents: Mapping[str, Mapping[str, str]] = {
             code: program,
-            orders: {"orders.json": json.dumps(args.orders, sort_keys=True)},
+            orders: {"orders.json": packed(document)},
         }
         made: list[pulumi.Resource] = [
             core.v1.ConfigMap(
@@ -85,6 +87,13 @@ class Warden(pulumi.ComponentResource):
                     pulumi.ResourceOptions(parent=self),
                 )
             )
-        found = warden_container(args.settings, args.names, code, orders, fenced=args.fenced)
+        found = warden_container(
+            args.settings,
+            args.names,
+            code,
+            orders,
+            fenced=args.fenced,
+            large=len(document) > LARGEST,
+        )
         self.companion = Companion(found.container, found.volumes, after=made)
         self.register_outputs({})

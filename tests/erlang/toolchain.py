@@ -38,7 +38,17 @@ KNOWN = (
     *("application", "base64", "binary", "calendar", "code", "compile", "crypto", "erlang"),
     *("erpc", "erts_internal", "ets", "file", "filelib", "filename", "gen", "gen_server"),
     *("gen_tcp", "httpc", "inet", "init", "io", "io_lib", "json", "lists"),
-    *("logger", "maps", "net_kernel", "os", "proc_lib", "public_key", "re", "ssl"),
+    *(
+        "logger",
+        "maps",
+        "net_kernel",
+        "os",
+        "persistent_term",
+        "proc_lib",
+        "public_key",
+        "re",
+        "ssl",
+    ),
     *("string", "supervisor", "timer", "unicode", "uri_string", "zlib"),
 )
 """Modules whose types dialyzer knows: those that the code calls. It says when one is missing here.

@@ -136,7 +136,7 @@ def _read(
         fail("Name an administrator of that RabbitMQ with --user.", 2)
     password = os.environ.get(_PASSWORD) or typer.prompt(f"Password of {user}", hide_input=True)
     login = Login(user, password, management_api.certificate(ca), "")
-    source.add_definitions(management_api.definitions(file, login))
+    source.add_export(management_api.definitions(file, login))
     if migrate:
         old = {"uri": migrate, "management": file.partition("#")[0], "user": user}
         source.migrate_from = source.clusters.add(

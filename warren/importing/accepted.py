@@ -69,6 +69,8 @@ def _order(loc: Loc) -> list[tuple[int, str]]:
 
 def _imported(loc: Loc) -> bool:
     """Whether a value is from the files, and not from the command's options."""
+    if loc[:1] == ("regions",):
+        return loc[2:3] == ("management",)
     return bool(loc) and loc[0] in _IMPORTED and loc[1:2] not in (("image",), ("version",))
 
 
@@ -84,6 +86,10 @@ def _secrets(loc: Loc, value: Any) -> Iterator[Loc]:
 def _unit(loc: Loc) -> Loc:
     """What goes with an invalid value: its whole object, where a default in its place would route other
     messages or grant more."""
+    if loc[:1] == ("regions",):
+        return loc[:3]
+    if loc[:1] == ("broker",) and loc[2:3] in (("affinity",), ("spread",), ("extra_ports",)):
+        return loc[:4]
     if loc[:2] == ("topology", "users") and loc[3:4] == ("topics",) and len(loc) > 6:
         return loc[:3]
     if loc[:2] == ("topology", "vhosts") and (

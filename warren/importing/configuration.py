@@ -10,6 +10,7 @@ from components.settings.broker import Resources
 from components.settings.plugins import ALWAYS, SINCE_4_1
 from components.settings.rabbitmq_releases import releases
 from warren.errors import WarrenError
+from warren.importing import kubernetes_fields, listeners
 from warren.importing.logins import authentication
 from warren.importing.notes import Notes
 from warren.importing.source import Source
@@ -34,10 +35,11 @@ TYPED = {
 }
 """Keys of rabbitmq.conf that have a setting of their own under `configuration`."""
 
+LOADING = ("load_definitions", "management.load_definitions", "definitions.local.path")
+"""Keys with the path of definitions, which `files.load_definitions` follows."""
+
 _INSTEAD: Mapping[str, str] = {
-    "load_definitions": "import the file that it names too: warren import FILE",
     "definitions": "import the file that it names too: warren import FILE",
-    "management.load_definitions": "import the file that it names too: warren import FILE",
     **dict.fromkeys(
         (
             "default_user",
@@ -116,7 +118,6 @@ def convert(source: Source, notes: Notes) -> dict[str, Any]:
         source: what was read; gets the default user.
         notes: gets what is changed or left out.
     """
-    broker: dict[str, Any] = dict(source.broker)
     settings: dict[str, Any] = {}
     additional: dict[str, Any] = {}
     keys = dict(source.configuration)
@@ -132,6 +133,15 @@ def convert(source: Source, notes: Notes) -> dict[str, Any]:
                 key, "the brokers don't have this file; for a CA, write broker.authentication.ca"
             )
     _default_user(keys, source)
+    keys = {key: text for key, text in keys.items() if key not in LOADING}
+    listeners.convert(keys, source, notes)
+    broker: dict[str, Any] = dict(source.broker)
+    if (
+        keys.get("ssl_options.verify") == "verify_peer"
+        and keys.pop("ssl_options.cacertfile", "")
+        and "client_ca" not in broker
+    ):
+        kubernetes_fields.client_ca("client-ca", broker, notes)
     _replace(keys, broker, notes)
     if logins := authentication(keys, notes):
         broker["authentication"] = logins
@@ -191,6 +201,11 @@ def _replace(keys: dict[str, str], broker: Mapping[str, Any], notes: Notes) -> N
     for key, text in (
         ("log.console", "true"),
         ("log.file", "false"),
+        ("definitions.import_backend", "local_filesystem"),
+        ("definitions.skip_if_unchanged", "true"),
+        ("ssl_options.verify", "verify_peer"),
+        ("ssl_options.fail_if_no_peer_cert", "false"),
+        ("ssl_cert_login_from", "common_name"),
         ("queue_leader_locator", "balanced"),
     ):
         if keys.get(key) == text:

@@ -6,11 +6,10 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from components.settings import parse
 from components.settings.broker import Broker
 from components.settings.exchange_types import missing_plugin
 from components.settings.topology_rules import PERMIT
-from warren.importing import configuration, definitions, standby
+from warren.importing import configuration, definitions, files, ingress, standby
 from warren.importing.accepted import accepted
 from warren.importing.logins import PRIVATE
 from warren.importing.notes import Notes
@@ -56,6 +55,7 @@ def convert(source: Source, target: Target, stack: str, notes: Notes, head: str 
     Raises:
         WarrenError: the target's values are invalid, or the topology is too large for a stack; exit code 2.
     """
+    files.load_definitions(source, notes)
     broker = configuration.convert(source, notes)
     topology, secrets = definitions.topology(source.definitions, notes, source.clusters)
     vhosts = topology.get("vhosts", {})
@@ -65,6 +65,8 @@ def convert(source: Source, target: Target, stack: str, notes: Notes, head: str 
     for loc, texts in remarks.items():
         for remark in texts:
             notes.changed(loc, remark)
+    if source.management:
+        ingress.add(source.management, values, notes)
     if topology:
         values["topology"] = {key: value for key, value in topology.items() if value}
     if source.clusters.settings:
@@ -77,7 +79,7 @@ def convert(source: Source, target: Target, stack: str, notes: Notes, head: str 
     # First without links, whose rules would remove what the standby can't copy or fence.
     values["dr"].pop("shape", None)
     accepted(values, stack, notes)
-    values["dr"] |= standby.protection(parse(values, stack), notes)
+    values["dr"] |= standby.protection(values, stack, notes)
     if values["dr"].get("shape") == "active-passive":
         accepted(values, stack, notes)
     text = stack_text.text(values, notes.remarks(), head)

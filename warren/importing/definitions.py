@@ -130,7 +130,7 @@ def _surprises(document: Mapping[str, Any], notes: Notes) -> None:
         if key not in (*SECTIONS, "rabbit_version", "rabbitmq_version"):
             notes.left_out(f"'{key}'", "RabbitMQ's definitions have no such section")
     for item in items(document, "global_parameters"):
-        if item.get("name") not in _OWN_PARAMETERS:
+        if item.get("name") not in _OWN_PARAMETERS and item.get("value") not in ({}, []):
             notes.left_out(
                 f"global parameter '{item.get('name')}'",
                 "warren has no such setting; set it with rabbitmqctl after `warren up`",

@@ -6,7 +6,7 @@ import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, cast
-from urllib.parse import parse_qs, unquote, urlsplit
+from urllib.parse import SplitResult, parse_qs, unquote, urlsplit
 
 from components.settings.model import Loc
 from components.settings.parameters import UPSTREAM, UPSTREAMS
@@ -21,6 +21,11 @@ COMPONENTS = ("shovel", UPSTREAM, _SET)
 """Of the parameters that are converted here."""
 
 _LOCAL = (None, "localhost", "127.0.0.1", "::1")
+
+_ADDRESS = re.compile(
+    r"(?:/queues?/|/amq/queue/)?(?P<queue>[^/]+)|/exchanges?/(?P<exchange>[^/]+)(?:/(?P<exchange_key>.*))?"
+)
+"""Both versions of RabbitMQ's addresses (RabbitMQ, "AMQP 1.0")."""
 
 _SHOVEL = {
     "prefetch-count": "prefetch",
@@ -115,23 +120,53 @@ def _taken(value: Item, keys: Mapping[str, str], prefix: str = "") -> Item:
 
 
 def _shovel(value: Item, loc: Loc, clusters: Clusters, notes: Notes) -> Item:
-    if "amqp10" in [value.pop(f"{side}-protocol", "") for side in ("src", "dest")]:
-        raise _LeftOutError("warren declares no shovels for AMQP 1.0; create it with rabbitmqctl")
+    for side in ("src", "dest"):
+        if value.pop(f"{side}-protocol", "") == "amqp10":
+            _amqp_1_0(value, side, loc, notes)
     if value.pop("src-delete-after", value.pop("delete-after", "never")) != "never":
         raise _LeftOutError("it deletes itself when it is done; let it finish in the old cluster")
     if value.get("dest-exchange") == "" and value.get("dest-exchange-key"):
         value["dest-queue"] = value.pop("dest-exchange-key")  # through the default exchange
     empty_key = value.get("dest-exchange") and value.get("dest-exchange-key") == ""
-    source, destination = (
-        _place(value.pop(f"{side}-uri", None), "/", loc, clusters, notes)
-        | _taken(value, _END, f"{side}-")
-        for side in ("src", "dest")
-    )
+    source, destination = (_end(value, side, loc, clusters, notes) for side in ("src", "dest"))
     if "exchange" in source:
         source.setdefault("routing_key", "")  # RabbitMQ's default
     if empty_key:
         destination["routing_key"] = ""
     return {"source": source, "destination": destination, **_taken(value, _SHOVEL)}
+
+
+def _end(value: Item, side: str, loc: Loc, clusters: Clusters, notes: Notes) -> Item:
+    found = _place(
+        value.pop(f"{side}-uri", None), value.get(f"{side}-vhost") or "/", loc, clusters, notes
+    )
+    named = _taken(value, {"address": "address", "vhost": "vhost"}, f"{side}-")
+    if "address" in named and "external" in found:
+        return {"external": found["external"], **named}
+    return found | _taken(value, _END, f"{side}-")
+
+
+def _amqp_1_0(value: Item, side: str, loc: Loc, notes: Notes) -> None:
+    """Adds the vhost of an end, and for one in the cluster itself the queue or exchange of its address."""
+    uri, address = _first(value.get(f"{side}-uri")), value.get(f"{side}-address")
+    if not address or not isinstance(address, str):
+        raise _LeftOutError(f"RabbitMQ requires {side}-address with AMQP 1.0; add it")
+    host = parse_qs(uri.query).get("hostname", [""])[0]
+    if host.startswith("vhost:"):
+        value[f"{side}-vhost"] = host.removeprefix("vhost:")
+    elif host not in ("", uri.hostname):
+        notes.changed(loc, "without the URI's parameter hostname: brokers send the host of the URI")
+    if uri.hostname not in _LOCAL:
+        return
+    found = _ADDRESS.fullmatch(re.sub(r"^/topic/", "/exchange/amq.topic/", address))
+    if found is None:
+        raise _LeftOutError(f"RabbitMQ has no such {side}-address; write /queues/NAME")
+    for key, text in found.groupdict().items():
+        if text is not None:
+            value[f"{side}-{key.replace('_', '-')}"] = unquote(text)
+    if found["exchange"]:
+        value.setdefault(f"{side}-exchange-key", "")
+    notes.changed(loc, "reaches its own cluster directly, instead of by AMQP 1.0 with a password")
 
 
 def _upstream(value: Item, loc: Loc, clusters: Clusters, notes: Notes) -> Item:
@@ -141,17 +176,22 @@ def _upstream(value: Item, loc: Loc, clusters: Clusters, notes: Notes) -> Item:
     return found | _taken(value, _UPSTREAM)
 
 
-def _place(given: Any, default_vhost: str, loc: Loc, clusters: Clusters, notes: Notes) -> Item:
-    """The keys `external` and `vhost` for a URI, or a list of them."""
+def _first(given: Any) -> SplitResult:
+    """A URI, or the first of a list."""
     uris = cast("list[Any]", given) if isinstance(given, list) else [given]
     if not uris or not isinstance(uris[0], str):
         raise _LeftOutError(
             "RabbitMQ requires a URI, and the file has none; add the Secret with it there"
         )
     try:
-        uri = urlsplit(uris[0])
+        return urlsplit(uris[0])
     except ValueError:
         raise _LeftOutError("its URI is not valid") from None
+
+
+def _place(given: Any, default_vhost: str, loc: Loc, clusters: Clusters, notes: Notes) -> Item:
+    """The keys `external` and `vhost` for a URI, or a list of them."""
+    uri = _first(given)
     vhost = unquote(uri.path[1:]) or default_vhost
     found: Item = {} if vhost == loc[2] else {"vhost": vhost}
     if uri.hostname in _LOCAL:
@@ -177,7 +217,7 @@ def _place(given: Any, default_vhost: str, loc: Loc, clusters: Clusters, notes: 
         )
     if "certfile" in query:
         notes.changed(("external", name), "logs in by password alone, without a client certificate")
-    if len(uris) > 1:
+    if isinstance(given, list) and given[1:]:
         notes.changed(
             ("external", name), "the first of several URIs; write a name that leads to all nodes"
         )
@@ -215,7 +255,7 @@ def federating(policy: Item, found: Sequence[Item], upstreams: Sequence[str], no
     if not named:
         notes.left_out(
             f"federation of policy '{policy.get('name')}' in vhost '{policy.get('vhost', '/')}'",
-            "none of its upstreams came over",
+            "RabbitMQ federates nothing without an upstream, and none of its upstreams came over",
         )
         return {**policy, "definition": definition}
     several = {UPSTREAMS: f"^({'|'.join(map(re.escape, named))})$"}

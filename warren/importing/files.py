@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import json
 import re
-from pathlib import Path
+from contextlib import suppress
+from pathlib import Path, PureWindowsPath
 from typing import Any, cast
 
 import yaml
@@ -44,6 +45,7 @@ def read(file: Path, source: Source, notes: Notes) -> str:
         WarrenError: it can't be read, or is none of these kinds; exit code 2.
     """
     text = _text(file)
+    source.directories.append(file.parent)
     if _ERLANG.match(text):
         raise WarrenError(
             f"{file} has Erlang terms, as rabbitmq.config and advanced.config do.",
@@ -73,6 +75,38 @@ def read(file: Path, source: Source, notes: Notes) -> str:
             "Find it with `helm lint` or `kubectl apply --dry-run=server`.",
             2,
         ) from None
+
+
+def load_definitions(source: Source, notes: Notes) -> None:
+    """Reads the definitions that rabbitmq.conf names from beside the files, unless some were read.
+
+    Raises:
+        WarrenError: they can't be read; exit code 2.
+    """
+    for key in (key for key in configuration.LOADING if key in source.configuration):
+        # The path is one in the old brokers' file system.
+        name = PureWindowsPath(source.configuration[key]).name
+        beside = [] if source.has_export else _named(name, source.directories)
+        for file in beside:
+            read(file, source, notes)
+        if source.has_export:
+            origin = ", ".join(map(str, beside)) or "the imported definitions"
+            notes.changed(("topology",), f"from {origin}, in place of {key}")
+        else:
+            notes.left_out(
+                key,
+                f"RabbitMQ does not start without the file that it names; put {name} beside the imported "
+                "file, and import again",
+            )
+
+
+def _named(name: str, directories: list[Path]) -> list[Path]:
+    """The first file of this name, or the JSON files in the first directory of this name."""
+    for path in (directory / name for directory in directories if name.strip(".")):
+        with suppress(OSError):
+            if path.exists():
+                return sorted(path.glob("*.json")) if path.is_dir() else [path]
+    return []
 
 
 def _plain(documents: list[Any], file: Path) -> list[Any]:
@@ -169,7 +203,7 @@ def _documents(documents: list[Any], file: Path, source: Source, notes: Notes) -
         helm.convert(documents[0], str(file), source, notes)
         return "Helm values"
     if len(documents) == 1 and documents[0].keys() & set(SECTIONS):
-        source.add_definitions(documents[0])
+        source.add_export(documents[0])
         return "definitions"
     raise _unknown(file)
 

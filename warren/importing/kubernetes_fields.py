@@ -11,10 +11,6 @@ from warren.importing.notes import Notes
 
 Item = dict[str, Any]
 
-NO_CLIENT_CA = (
-    "applications log in with passwords; brokers trust no other CA for client certificates"
-)
-
 _IDS = {
     "runAsUser": "run_as_user",
     "runAsGroup": "run_as_group",
@@ -96,7 +92,7 @@ def rest(found: Item, known: dict[str, str], where: str, notes: Notes) -> None:
         notes: gets them.
     """
     for key, value in found.items():
-        if value in (None, {}, [], "", False) or known.get(key) == "":
+        if value in (None, {}, [], "", False, {"enabled": False}) or known.get(key) == "":
             continue
         notes.left_out(f"{where}{key}", known.get(key, "warren has no such setting"))
 
@@ -118,20 +114,28 @@ def pod_entries(key: str, found: Any, where: str, broker: Item, notes: Notes) ->
         broker: gets them.
         notes: gets what is left out.
     """
+    if kept := entries(found, where, f"broker.pods.{key}", notes):
+        broker.setdefault("pods", {}).setdefault(key, {}).update(kept)
+
+
+def entries(found: Any, where: str, setting: str, notes: Notes) -> Item:
+    """The mapping at the path `where` without secrets and templates, for the setting of this path."""
+    kept: Item = {}
     if found and not isinstance(found, dict):
-        notes.left_out(where, f"it is not a mapping; write broker.pods.{key}")
+        notes.left_out(where, f"it is not a mapping; write {setting}")
     for name, given in mapping(found).items():
         value = json.dumps(given) if isinstance(given, bool | int | float) else given
         if looks_secret(str(name), value):
             why = "it looks like a secret; put it into a Kubernetes Secret: docs/pods.md"
         elif "{{" in str(value):
-            why = f"it is a template; write its value under broker.pods.{key}"
+            why = f"it is a template; write its value under {setting}"
         elif str(name).startswith("prometheus.io/"):
             why = "monitoring is under warren:monitoring: docs/alerts.md"
         else:
-            broker.setdefault("pods", {}).setdefault(key, {})[str(name)] = value
+            kept[str(name)] = value
             continue
         notes.left_out(f"{where}: {name}", why)
+    return kept
 
 
 def environment(found: Any, where: str, broker: Item, notes: Notes) -> None:
@@ -188,10 +192,28 @@ def certificate(secret: Any, broker: Item, notes: Notes) -> None:
     """The Secret with the server's certificate, if one is named."""
     if not secret:
         return
-    name = f"own-{secret}" if is_own_secret(str(secret)) else str(secret)
+    name = secret_name(secret)
     broker["certificate"] = {"secret_name": name}
     notes.changed(
         ("broker", "certificate"),
         f"copy the Secret to the brokers' namespace in each region, as {name}; add the host names that "
         "applications use as names, and a private CA as ca: docs/certificates.md",
     )
+
+
+def client_ca(secret: Any, broker: Item, notes: Notes) -> None:
+    """The Secret with the CA of client certificates, if one is named."""
+    if not secret:
+        return
+    broker["client_ca"] = {"secret_name": secret_name(secret)}
+    notes.changed(
+        ("broker", "client_ca"),
+        f"put the CA as ca.crt into the Secret {secret_name(secret)} in the brokers' namespace in each "
+        "region. Its certificates are optional, and log in without a password as the application user of "
+        "their common name: docs/certificates.md",
+    )
+
+
+def secret_name(given: Any) -> str:
+    """A Secret's name, or another one if warren writes a Secret of this name."""
+    return f"own-{given}" if is_own_secret(str(given)) else str(given)

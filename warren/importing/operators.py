@@ -7,8 +7,8 @@ import re
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from warren.importing import configuration, kubernetes_fields
-from warren.importing.kubernetes_fields import NO_CLIENT_CA, mapping
+from warren.importing import configuration, kubernetes_fields, scheduling
+from warren.importing.kubernetes_fields import mapping
 from warren.importing.notes import Notes
 from warren.importing.source import Source
 
@@ -20,12 +20,11 @@ _CLUSTER = {
     **dict.fromkeys(
         (
             *("replicas", "resources", "persistence", "rabbitmq", "tolerations", "service"),
-            *("skipPostDeploySteps", "autoEnableAllFeatureFlags", "tls", "override"),
+            *("skipPostDeploySteps", "autoEnableAllFeatureFlags", "tls", "override", "affinity"),
         ),
         "",
     ),
     "image": "brokers run RabbitMQ's official image; for another one write broker.image",
-    "affinity": "warren spreads the brokers over nodes and zones: broker.placement",
     "secretBackend": "warren makes the passwords",
     "terminationGracePeriodSeconds": "write broker.drain_timeout",
 }
@@ -78,6 +77,8 @@ def convert(objects: Sequence[Item], name: str, source: Source, notes: Notes) ->
                 notes.left_out(f"{kind} '{called}'", "it is no object of RabbitMQ")
         elif kind == "RabbitmqCluster":
             _cluster(spec, name, source, notes)
+            for pod in (spec, mapping(spec, "override", "statefulSet", "spec", "template", "spec")):
+                scheduling.convert(pod, [called], source.broker, notes)
         elif kind in _DEFINITIONS:
             if user := mapping(spec, "userReference").get("name"):
                 spec = {**spec, "user": secret(named.get(("User", user), {})).get("username", user)}
@@ -119,7 +120,8 @@ def _cluster(spec: Item, name: str, source: Source, notes: Notes) -> None:
     kubernetes_fields.rest(inner, known, "rabbitmq.", notes)
     tls = mapping(spec, "tls")
     kubernetes_fields.certificate(tls.get("secretName"), broker, notes)
-    known = {"secretName": "", "disableNonTLSListeners": "", "caSecretName": NO_CLIENT_CA}
+    kubernetes_fields.client_ca(tls.get("caSecretName"), broker, notes)
+    known = {"secretName": "", "disableNonTLSListeners": "", "caSecretName": ""}
     kubernetes_fields.rest(tls, known, "tls.", notes)
     _override(mapping(spec, "override"), broker, notes)
     kubernetes_fields.rest(spec, _CLUSTER, "", notes)
@@ -152,8 +154,8 @@ def _override(found: Item, broker: Item, notes: Notes) -> None:
     else:
         kubernetes_fields.security_context(security, f"{where}securityContext", broker, notes)
     taken = ("containers", "securityContext", "nodeSelector", "tolerations", "priorityClassName")
-    spread = dict.fromkeys(("affinity", "topologySpreadConstraints"), _CLUSTER["affinity"])
-    kubernetes_fields.rest(pod, {**dict.fromkeys(taken, ""), **spread}, where, notes)
+    taken += ("affinity", "topologySpreadConstraints")
+    kubernetes_fields.rest(pod, dict.fromkeys(taken, ""), where, notes)
 
 
 def _vhost(spec: Item) -> Item:

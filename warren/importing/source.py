@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
+from pathlib import Path
 from typing import Any
 
 from warren.importing.definitions import SECTIONS, items
@@ -29,6 +30,10 @@ class Source:
         storage_class: name of the volumes' StorageClass; "" for the cluster's default.
         clusters: external ones.
         migrate_from: the name of the one to migrate from; "" for none.
+        management: settings of the Ingress; empty for none.
+        extra_ports: `port` and `target_port` of the Service's further ports, by name.
+        directories: of the files that were read.
+        has_export: whether a whole definitions document was read.
     """
 
     definitions: dict[str, Any] = field(default_factory=dict[str, Any])
@@ -38,6 +43,15 @@ class Source:
     storage_class: str = ""
     clusters: Clusters = field(default_factory=Clusters)
     migrate_from: str = ""
+    management: dict[str, Any] = field(default_factory=dict[str, Any])
+    extra_ports: dict[str, Any] = field(default_factory=dict[str, Any])
+    directories: list[Path] = field(default_factory=list[Path])
+    has_export: bool = False
+
+    def add_export(self, document: dict[str, Any]) -> None:
+        """Adds a whole definitions document, as `add_definitions` does."""
+        self.add_definitions(document)
+        self.has_export = True
 
     def add_definitions(self, document: dict[str, Any]) -> None:
         """Adds the items of another document, and the version that it is from.

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterator
+from contextlib import suppress
 from typing import Any
 
-from components.settings import Settings
+from components.packing import LARGEST, LARGEST_AGENT_CONFIGURATION
+from components.settings import Settings, SettingsError, parse
 from components.settings.dr import published_to
 from components.settings.exchanges import pattern_of
 from components.settings.links.copy import refused
@@ -15,23 +17,22 @@ from components.settings.vhost import Binding, Vhost
 from warren.errors import WarrenError
 from warren.importing.notes import Notes
 
-_CONFIG_MAP = 2**20
-"""Bytes that Kubernetes allows for the agent configuration."""
 
-
-def protection(settings: Settings, notes: Notes) -> dict[str, Any]:
+def protection(values: dict[str, Any], stack: str, notes: Notes) -> dict[str, Any]:
     """The keys of `warren:dr` besides the roles.
 
     Args:
-        settings: the imported ones, without a shape.
+        values: the imported settings, without a shape.
+        stack: its name.
         notes: gets what is not protected.
 
     Raises:
         WarrenError: there are more quorum queues than an agent can watch; exit code 2.
     """
+    settings = parse(values, stack)
     vhosts = settings.topology.vhosts
-    # Estimates, a little too high, of what components/warden/configuration.py writes. A plan has the exact
-    # check, but takes longer than the whole import.
+    # Estimates, a little too high, of what components/warden/configuration.py writes. They bound the time:
+    # the routes through chains of exchanges can be far larger than the definitions.
     sizes = [
         30 + len(name) + len(key)
         for name, vhost in vhosts.items()
@@ -39,20 +40,42 @@ def protection(settings: Settings, notes: Notes) -> dict[str, Any]:
         if queue.type == "quorum"
     ]
     size = sum(sizes)
-    if size > _CONFIG_MAP:
-        raise too_large(f"The names of {len(sizes)} quorum queues exceed a ConfigMap's 1 MiB.")
+    if size > LARGEST and not _fits(settings, stack):
+        raise too_large(f"The names of {len(sizes)} quorum queues exceed the agent configuration.")
     if not settings.dr.standby:
         return {}
     for part in (part for name, vhost in vhosts.items() for part in _copy_sizes(name, vhost)):
         size += part * len(settings.dr.standby)
-        if size > _CONFIG_MAP:
-            notes.changed(
-                ("dr",),
-                "the standby gets no copy of any message: the replay routes of so many bindings exceed a "
-                "ConfigMap. Write shape: active-passive, and list the exchanges that matter in dr.copies",
-            )
-            return {"shape": "none"}
-    return {"shape": "active-passive", **_copies(settings, notes), **_fence(settings, notes)}
+        if size > 2 * LARGEST_AGENT_CONFIGURATION:
+            return _unprotected(notes)
+    found = {"shape": "active-passive", **_copies(settings, notes), **_fence(settings, notes)}
+    if size > LARGEST:
+        # The caller removes or reports what the rules of links refuse.
+        with suppress(SettingsError):
+            if not _fits(parse(values | {"dr": values["dr"] | found}, stack), stack):
+                return _unprotected(notes)
+    return found
+
+
+def _fits(settings: Settings, stack: str) -> bool:
+    """The exact check of a plan, since no estimate knows how well names compress."""
+    # Here, since they load Pulumi's SDKs.
+    from components.context import Context
+    from components.document_size import agent_excess
+
+    context = Context(
+        project="warren", stack=stack, domain=settings.domain, namespace=settings.namespace
+    )
+    return agent_excess(context, settings) is None
+
+
+def _unprotected(notes: Notes) -> dict[str, Any]:
+    notes.changed(
+        ("dr",),
+        "the standby gets no copy of any message: the replay routes of so many bindings exceed the agent "
+        "configuration. Write shape: active-passive, and list the exchanges that matter in dr.copies",
+    )
+    return {"shape": "none"}
 
 
 def too_large(cause: str) -> WarrenError:

@@ -9,7 +9,7 @@ from typing import Any, cast
 from components.settings.password_hashes import algorithm
 from components.settings.patterns import wrong
 from components.settings.permissions import ALL_BUT_OURS, reaching
-from components.settings.users import LINK, OWN
+from components.settings.users import OWN, OWN_PREFIXES
 from warren.importing.notes import Notes
 
 Item = dict[str, Any]
@@ -91,7 +91,7 @@ def _by_user(entries: Sequence[Item]) -> dict[str, list[Item]]:
 
 def _free_name(name: str, taken: Collection[str], notes: Notes) -> str:
     """The user's name, or another one if warren reserves it. A password hash does not depend on the name."""
-    if name not in OWN and not name.lower().startswith(("link-", LINK)):
+    if name not in OWN and not name.lower().startswith(OWN_PREFIXES):
         return name
     new = name
     while new in taken:

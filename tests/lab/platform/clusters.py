@@ -13,6 +13,7 @@ from warren.clients.objects import ObjectRef
 NAMESPACE = "rabbitmq"
 PODS = f"/api/v1/namespaces/{NAMESPACE}/pods"
 SECRET = "company-tls"
+CLIENT_CA = "clients-ca"
 ASSIGNED_ID = 1_000_680_000
 
 
@@ -44,6 +45,12 @@ def put_certificate(
         type="kubernetes.io/tls",
         stringData=files,
     )
+
+
+def put_client_ca(api: Cluster, authority: Authority) -> None:
+    """Writes the Secret of `broker.client_ca` into the namespace that `put_certificate` makes."""
+    files = {"ca.crt": authority.certificate_file.read_text()}
+    _apply(api, ObjectRef("v1", "Secret", NAMESPACE, CLIENT_CA), stringData=files)
 
 
 def assign_ids(api: Cluster) -> None:

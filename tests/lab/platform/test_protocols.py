@@ -21,11 +21,13 @@ from typing import Any
 import pika
 import pytest
 from paho.mqtt import client as mqtt
+from pika.credentials import ExternalCredentials
 from rstream import Producer
 from rstream.exceptions import ServerError
 
 from benchmarks.drills import for_drills
 from components.client import document
+from components.settings.links import user_of
 from examples.client.connection import parameters
 from examples.client.settings import read
 from lab.pki import Authority
@@ -54,6 +56,7 @@ class Devices(Roles):
         super().__init__(directory)
         self.company = Authority(directory / "company", "company")
         self.company_ca = self.company.certificate_file.read_text()
+        self.client_ca = Authority(directory / "client-ca", "clients")
 
     def up(self, primary: str, epoch: int, **dr: Any) -> dict[str, Any]:
         if self.lab.up(["east", "west"]):
@@ -63,6 +66,7 @@ class Devices(Roles):
             )
             for api in (east, west):
                 clusters.put_certificate(api, self.company, "first", NAMES)
+                clusters.put_client_ca(api, self.client_ca)
             clusters.assign_ids(east)
             clusters.accept_certificates(west)
         return super().up(primary, epoch, **dr)
@@ -71,6 +75,7 @@ class Devices(Roles):
         config["warren:broker"] |= {
             "plugins": ["rabbitmq_mqtt", "rabbitmq_web_mqtt", "rabbitmq_stream"],
             "certificate": {"secret_name": clusters.SECRET, "names": NAMES, "ca": self.company_ca},
+            "client_ca": {"secret_name": clusters.CLIENT_CA},
             "pods": {
                 "annotations": {"example.com/owner": "Team A"},
                 "labels": {"team": "a"},
@@ -212,6 +217,27 @@ def test_client_certificates_of_the_other_ca_are_refused(two: Devices, name: str
         pytest.raises(ssl.SSLError, match="ALERT_UNKNOWN_CA"),
     ):
         context.wrap_socket(raw, server_hostname=name)
+
+
+@pytest.mark.parametrize("name", [NAMES[0], "east.rabbit.lab"])
+def test_the_client_ca_logs_in_applications_only(two: Devices, name: str) -> None:
+    host = two.outputs.regions["east"].host
+
+    def context(user: str) -> ssl.SSLContext:
+        made = ssl.create_default_context(cadata=two.company_ca + two.outputs.ca)
+        made.load_cert_chain(*two.client_ca.issue(user, user))
+        made.maximum_version = ssl.TLSVersion.TLSv1_2
+        return made
+
+    tls = pika.SSLOptions(context(USER), name)
+    login = pika.ConnectionParameters(host, 5671, VHOST, ExternalCredentials(), ssl_options=tls)
+    until(lambda: pika.BlockingConnection(login)).close()
+    for user in ("admin", "monitoring", user_of("east.west", 1), f"{VHOST}:link-shovels"):
+        with (
+            socket.create_connection((host, 5671), PATIENCE) as raw,
+            pytest.raises(ssl.SSLError, match="ALERT_HANDSHAKE_FAILURE"),
+        ):
+            context(user).wrap_socket(raw, server_hostname=name)
 
 
 def test_the_primary_takes_messages_and_the_standby_refuses_clients(two: Devices) -> None:

@@ -108,7 +108,7 @@ def test_addresses_that_are_not_known_yet_are_few() -> None:
     assert sizes["links"] < 5000
 
 
-def test_orders_that_do_not_fit_are_refused_too() -> None:
+def test_orders_that_do_not_fit_are_refused_too(monkeypatch: pytest.MonkeyPatch) -> None:
     """Each queue has a way out of each region's copy, which the region's definitions do not hold."""
     values = dev()
     values["regions"] |= {name: values["regions"]["west"] | {"context": name} for name in "nsxy"}
@@ -120,6 +120,7 @@ def test_orders_that_do_not_fit_are_refused_too() -> None:
     shop["bindings"] = [{"exchange": "orders", "queue": name} for name in names]
     settings = parse(values, "dev")
     assert sum(shares("west", CONTEXT, settings).values()) < packing.LARGEST
+    monkeypatch.setattr("components.document_size.LARGEST_AGENT_CONFIGURATION", packing.LARGEST)
     with pytest.raises(SettingsError, match=r"warren:links: the agent configuration of region '"):
         refuse_large(CONTEXT, settings)
 

@@ -7,10 +7,9 @@ from contextlib import suppress
 import pytest
 
 from benchmarks.importing import definitions
-from components import document_size
-from components.settings import SettingsError, parse
+from components import document_size, packing
+from components.settings import parse
 from components.settings.topology_rules import PERMIT
-from tests.unit.components.test_document_size import CONTEXT
 from tests.unit.importing.test_import import FILES
 from warren.errors import WarrenError
 from warren.importing import configuration, files, standby
@@ -124,24 +123,19 @@ def test_keys_of_rabbitmq_conf_that_have_another_form():
     assert all(key in report for key in ("dr.fence: off", "heartbeat", "cacertfile", "2.authn"))
 
 
-@pytest.mark.parametrize("queues", [10, 400])
-def test_copies_are_off_where_a_plan_would_refuse_their_size(queues, monkeypatch):
-    settings, _ = converted(**definitions(queues))
-    with monkeypatch.context() as patched:
-        patched.setattr(document_size, "LARGEST", 0)
-        with pytest.raises(SettingsError) as refused:
-            document_size._refuse_large_orders(CONTEXT, settings)
-    size = int(str(refused.value).partition(" has ")[2].split()[0])
-    for limit, shape in ((size - 1, "none"), (size * 1.3, "active-passive")):
-        monkeypatch.setattr(standby, "_CONFIG_MAP", limit)
-        assert standby.protection(settings, Notes())["shape"] == shape
+@pytest.mark.parametrize(("limit", "shape"), [(20_000, "active-passive"), (1000, "none")])
+def test_copies_are_off_only_if_they_do_not_fit_when_packed(limit, shape, monkeypatch):
+    for module in (standby, document_size, packing):
+        monkeypatch.setattr(module, "LARGEST", limit)
+    assert converted(**definitions(40))[0].dr.shape == shape
 
 
 @pytest.mark.parametrize(
-    "limit", [(yaml_file, "MOST"), (yaml_file, "LARGEST"), (standby, "_CONFIG_MAP")]
+    "limit", [(yaml_file, "MOST"), (yaml_file, "LARGEST"), (document_size, "LARGEST")]
 )
 def test_a_topology_that_no_stack_can_hold_is_refused(limit, monkeypatch):
     monkeypatch.setattr(*limit, 100)
+    monkeypatch.setattr(standby, "LARGEST", 100)
     with pytest.raises(WarrenError, match=r"20 .*queues.* a stack of its own"):
         converted(**definitions(20))
 

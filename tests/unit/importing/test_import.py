@@ -95,9 +95,8 @@ def test_users_keep_their_passwords_and_lose_what_warren_needs_for_itself(tmp_pa
 def test_what_does_not_come_over_is_told_with_what_to_do(tmp_path):
     answer = imported(tmp_path, FILES / "definitions-3.13.json")[1]
     left, changed = told(answer, "left out"), told(answer, "changed")
-    assert "AMQP 1.0" in left["shovel 'to-partner' in vhost 'shop'"]
     assert "mirrored" in left["policy 'ha' in vhost 'shop'"]
-    assert {"user 'guest'", "user 'idle'", "global parameter 'mqtt_default_vhosts'"} <= left.keys()
+    assert {"user 'guest'", "user 'idle'"} <= left.keys()
     assert "x-max-priority" in changed["topology.vhosts.shop.queues.urgent"]
     text = (tmp_path / "Pulumi.dev.yaml").read_text("utf-8")
     assert "# stays a classic queue" in text
@@ -119,8 +118,6 @@ def test_files_of_other_kinds_come_together(tmp_path):
     assert settings.topology.users["shop"].password == "given"
     left = told(answer, "left out")
     assert {
-        "ingress",
-        "listeners.tcp.default",
         "default_pass",
         "Secret 'tls'",
     } <= left.keys()

@@ -1,6 +1,7 @@
 %% What the parts of the agent have found, for each other and for the pages: an ETS table.
 %%
-%% Each part writes under keys of its own, so that none depends on another one running.
+%% Each part writes under keys of its own, so that none depends on another one running. The
+%% configuration is a persistent term instead: it can have megabytes, which ETS would copy for each reader.
 -module(warden_cache).
 
 -export([new/0, put/2, get/2, matching/1, delete/1, count/1]).
@@ -13,14 +14,17 @@
 -spec new() -> ok.
 new() ->
     ?MODULE = ets:new(?MODULE, [named_table, public, set, {read_concurrency, true}]),
+    _ = persistent_term:erase(?MODULE),
     ok.
 
 -spec put(key(), term()) -> ok.
+put(config, Value) -> persistent_term:put(?MODULE, Value);
 put(Key, Value) ->
     true = ets:insert(?MODULE, {Key, Value}),
     ok.
 
 -spec get(key(), Default) -> term() | Default.
+get(config, Default) -> persistent_term:get(?MODULE, Default);
 get(Key, Default) ->
     case ets:lookup(?MODULE, Key) of
         [{_, Value}] -> Value;
@@ -30,8 +34,7 @@ get(Key, Default) ->
 %% All entries whose key is a tuple that begins with Kind.
 -spec matching(atom()) -> #{key() => term()}.
 matching(Kind) ->
-    maps:from_list([Entry || {Key, _} = Entry <- ets:tab2list(?MODULE),
-                             is_tuple(Key), element(1, Key) =:= Kind]).
+    maps:from_list(ets:select(?MODULE, [{{'$1', '_'}, [{'=:=', {element, 1, '$1'}, Kind}], ['$_']}])).
 
 %% Deletes the entries of these kinds.
 -spec delete([atom()]) -> ok.

@@ -1,5 +1,5 @@
 %% The agent's configuration: a JSON file that components/warden/configuration.py writes and describes, read
-%% again when it changes.
+%% again when it changes. A large one is gzip in base64 (components/packing.py).
 %%
 %% If a file can't be read, that is logged, and the last good configuration stays.
 -module(warden_config).
@@ -76,12 +76,23 @@ tick(Last, #{files := #{config := File}}) ->
     case file:read_file(File) of
         {ok, Last} -> Last;
         {ok, Text} ->
-            take(decode(Text)),
+            take(read(Text)),
+            %% Or this process, which then does little, would keep the memory that decoding took.
+            true = garbage_collect(),
             Text;
         {error, Reason} ->
             warden_log:rarely(config, "the configuration can't be read: ~ts: ~tp", [File, Reason]),
             Last
     end.
+
+-spec read(binary()) -> {ok, config()} | {error, term()}.
+read(<<"H4sI", _/binary>> = Packed) ->
+    try read(zlib:gunzip(base64:decode(Packed))) catch error:Reason -> {error, Reason} end;
+read(Text) ->
+    %% Never lowered: the parts may still have the data of an earlier configuration.
+    warden_cache:put(config_bytes, max(byte_size(Text), warden_cache:get(config_bytes, 0))),
+    warden_worker:limit_heap(),
+    decode(Text).
 
 -spec take({ok, config()} | {error, term()}) -> ok.
 take({ok, #{region := Region} = Config}) ->

@@ -9,6 +9,8 @@
 
 -spec collect(node(), integer()) -> report().
 collect(Name, Now) ->
+    %% A page has lines for each queue.
+    warden_worker:limit_heap(),
     Found = lists:foldl(fun(Kind, All) -> maps:merge(All, warden_cache:matching(Kind)) end, #{},
                         [mark, beat, told, listening, first]),
     (build(warden_config:current(), warden_node:status(), Found, Now))

@@ -6,7 +6,7 @@
 
 -behaviour(gen_server).
 
--export([start_link/3, child/3, soon/1, soon/3, measured/2]).
+-export([start_link/3, child/3, soon/1, soon/3, measured/2, limit_heap/0]).
 -export([init/1, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
 -export_type([context/0]).
@@ -29,8 +29,9 @@
 -record(part, {module :: module(), every :: pos_integer(), context :: context(), state :: term(),
                next :: reference()}).
 
-%% Words: 16 MiB.
+%% Words: 16 MiB, and more for each byte of the configuration, since the parts have data for each queue.
 -define(LARGEST, 2 * 1024 * 1024).
+-define(PER_BYTE, 4).
 %% Milliseconds between two turns of a part that others keep asking for one.
 -define(SOON, 50).
 
@@ -62,10 +63,17 @@ measured(Module, Default) ->
         false -> Default
     end.
 
+%% Sets the memory limit of the calling process, for the present configuration.
+-spec limit_heap() -> ok.
+limit_heap() ->
+    Words = ?LARGEST + ?PER_BYTE * warden_cache:get(config_bytes, 0),
+    _ = process_flag(max_heap_size, #{size => Words, kill => true, error_logger => true}),
+    ok.
+
 -spec init({module(), pos_integer(), context()}) -> {ok, #part{}}.
 init({Module, Every, Context}) ->
     _ = process_flag(trap_exit, true),
-    _ = process_flag(max_heap_size, #{size => ?LARGEST, kill => true, error_logger => true}),
+    limit_heap(),
     %% Before that no function counts as exported.
     {module, Module} = code:ensure_loaded(Module),
     {ok, #part{module = Module, every = Every, context = Context,
@@ -73,6 +81,7 @@ init({Module, Every, Context}) ->
 
 -spec handle_info(term(), #part{}) -> {noreply, #part{}}.
 handle_info(tick, #part{module = Module, every = Every, context = Context} = Part) ->
+    limit_heap(),
     Began = erlang:monotonic_time(millisecond),
     Next = guarded(fun(State) -> turn(Module, State, Context) end, Part),
     Took = erlang:monotonic_time(millisecond) - Began,

@@ -51,4 +51,9 @@ the_last_good_configuration_stays_test() ->
     ?assertEqual(Config, warden_config:current()),
     _ = Next(warden_fake:document("configuration-west"), Last),
     ?assertMatch(#{region := <<"west">>}, warden_config:current()),
+    Packed = base64:encode(zlib:gzip(text())),
+    _ = Next(binary:part(Packed, 0, 40), Last),
+    ?assertMatch(#{region := <<"west">>}, warden_config:current()),
+    _ = Next(Packed, Last),
+    ?assertEqual(Config, warden_config:current()),
     ok = file:delete(File).

@@ -8,3 +8,9 @@ extraConfiguration: |-
   disk_free_limit.absolute = 2GB
 ingress: { enabled: true, hostname: rabbit.example.com }
 metrics: { enabled: false }
+service:
+  extraPorts:
+    - { name: mqtt, port: 1883, targetPort: 1883 }
+    - { name: devices, port: 443, targetPort: 8883 }
+    - { name: plugin, port: 7000 }
+nodeAffinityPreset: { type: hard, key: pool, values: [mq] }

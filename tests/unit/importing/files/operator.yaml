@@ -7,7 +7,26 @@ spec:
   rabbitmq:
     additionalConfig: |
       channel_max = 100
-  tls: { secretName: tls }
+  tls: { secretName: tls, caSecretName: clients }
+  affinity:
+    podAntiAffinity:
+      preferredDuringSchedulingIgnoredDuringExecution:
+        - weight: 5
+          podAffinityTerm:
+            topologyKey: kubernetes.io/hostname
+            labelSelector: { matchLabels: { app.kubernetes.io/name: shop } }
+      requiredDuringSchedulingIgnoredDuringExecution:
+        - { topologyKey: rack, labelSelector: { matchLabels: { data_store: kafka } } }
+  override:
+    statefulSet:
+      spec:
+        template:
+          spec:
+            topologySpreadConstraints:
+              - maxSkew: 2
+                topologyKey: topology.kubernetes.io/zone
+                whenUnsatisfiable: DoNotSchedule
+                labelSelector: { matchLabels: { app.kubernetes.io/name: shop } }
 apiVersion: rabbitmq.com/v1beta1
 kind: Queue
 metadata: { name: work }

@@ -1,0 +1,33 @@
+"""What `broker.client_ca` adds to the brokers' files; `erlang/warren_client_ca.erl` says how it works."""
+
+from __future__ import annotations
+
+import json
+from importlib.resources import files
+
+from components.broker.names import CONFIG_DIRECTORY, HOME_DIRECTORY, TLS_DIRECTORY
+from components.settings.users import OWN, OWN_PREFIXES
+
+DIRECTORY = "/etc/rabbitmq-client-ca"
+_MODULE = "warren_client_ca"
+SOURCE = files("components.broker") / "erlang" / f"{_MODULE}.erl"
+
+_STACK = f"{TLS_DIRECTORY}/ca.crt"
+_BUNDLE = f"{HOME_DIRECTORY}/client-cas.crt"
+
+KEYS = {
+    "ssl_options.cacertfile": _BUNDLE,
+    "ssl_options.verify_fun": (
+        f'{{{_MODULE},verify,{{"{_STACK}",{json.dumps(OWN)},{json.dumps(OWN_PREFIXES)}}}}}'
+    ),
+}
+"""Options for advanced.config. RabbitMQ does not start without the module of a `verify_fun`, so the CAs are
+never trusted without the check (`rabbit_ssl_options:fix/1`)."""
+
+LOAD = f"""\
+{{ok, _, Beam}} = compile:file("{CONFIG_DIRECTORY}/{SOURCE.name}", [binary, report]),
+{{module, _}} = code:load_binary({_MODULE}, "{SOURCE.name}", Beam),
+{_MODULE}:start("{_STACK}", "{DIRECTORY}/ca.crt", "{_BUNDLE}").
+
+"""
+"""Erlang expressions that a broker evaluates before RabbitMQ starts."""
