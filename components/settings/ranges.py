@@ -96,6 +96,7 @@ def too_many_sources(settings: Settings) -> Iterator[Finding]:
                 AMQPS_PORT,
                 *([PRIMARY_PORT] if fenced else []),
                 *more_ports(region.broker).values(),
+                *(item.port for item in region.broker.service.extra_ports.values()),
             ]
             yield from under(("regions", name), region.source_findings(ranges, ports))
 

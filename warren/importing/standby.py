@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import zlib
 from collections import defaultdict
 from collections.abc import Iterator
 from contextlib import suppress
@@ -49,7 +50,7 @@ def protection(values: dict[str, Any], stack: str, notes: Notes) -> dict[str, An
         if size > 2 * LARGEST_AGENT_CONFIGURATION:
             return _unprotected(notes)
     found = {"shape": "active-passive", **_copies(settings, notes), **_fence(settings, notes)}
-    if size > LARGEST:
+    if size > LARGEST and not _clearly_fits(settings, size):
         # The caller removes or reports what the rules of links refuse.
         with suppress(SettingsError):
             if not _fits(parse(values | {"dr": values["dr"] | found}, stack), stack):
@@ -57,8 +58,21 @@ def protection(values: dict[str, Any], stack: str, notes: Notes) -> dict[str, An
     return found
 
 
+def _clearly_fits(settings: Settings, size: int) -> bool:
+    """Whether a configuration of this estimated size fits when packed, by a high estimate."""
+    vhosts = settings.topology.vhosts.values()
+    bindings = [item for vhost in vhosts for item in vhost.bindings]
+    if size > LARGEST_AGENT_CONFIGURATION or any(item.to_exchange for item in bindings):
+        return False
+    names = [name for vhost in vhosts for name in vhost.queues]
+    names += [f"{item.queue}{item.routing_key}{item.arguments}" for item in bindings]
+    # The routes pack to less than an eighth. Names may be random, and are there three times for a standby.
+    packed_names = len(zlib.compress("".join(names).encode())) * 4 // 3
+    return size // 8 + 3 * len(settings.dr.standby) * packed_names <= LARGEST
+
+
 def _fits(settings: Settings, stack: str) -> bool:
-    """The exact check of a plan, since no estimate knows how well names compress."""
+    """The exact check of a plan; it takes as long as the rest of the import."""
     # Here, since they load Pulumi's SDKs.
     from components.context import Context
     from components.document_size import agent_excess

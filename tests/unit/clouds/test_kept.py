@@ -35,7 +35,7 @@ def test_a_lost_region_keeps_the_last_answers_of_its_cloud(cloud, resource, key,
 
 @pytest.fixture(scope="module")
 def private():
-    return built(region("azure", protect=True) | {"api": {"public": False}})
+    return built(region("azure", protect=True, api={"public": False}))
 
 
 def test_the_group_of_retained_vaults_is_retained(private):
