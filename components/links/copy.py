@@ -53,6 +53,7 @@ def additions(region: str, links: Sequence[CopyLink], estate: Estate) -> Additio
     """What the links add to the definitions of `region`."""
     outgoing = [link for link in links if link.from_ == region]
     incoming = [link for link in links if link.to == region]
+    upstream = {link.vhost: _upstream(link, estate) for link in outgoing}
     return Additions(
         rights=[_right(link, estate) for link in outgoing],
         exchanges=[
@@ -84,7 +85,7 @@ def additions(region: str, links: Sequence[CopyLink], estate: Estate) -> Additio
                 binding
                 for link, exchange in _each(outgoing, estate)
                 for binding in tee_bindings(
-                    link.vhost, exchange, tee(link.to, exchange), _upstream(link, estate)
+                    link.vhost, exchange, tee(link.to, exchange), upstream[link.vhost]
                 )
             ),
             *(

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
+from functools import lru_cache
 
 from components.settings.arguments import EXCHANGES
 from components.settings.patterns import matches
@@ -14,7 +15,28 @@ Place = tuple[str, str]
 
 def bindings_of(vhost: Vhost, exchange: str) -> Sequence[Binding]:
     """The bindings whose source is an exchange."""
-    return [item for item in vhost.bindings if item.exchange == exchange]
+    return _by_source(_Same(vhost.bindings)).get(exchange, ())
+
+
+class _Same:
+    """A vhost's bindings as a cache's key, by identity: settings never change, but lists have no hash."""
+
+    def __init__(self, bindings: Sequence[Binding]) -> None:
+        self.bindings = bindings
+
+    def __hash__(self) -> int:
+        return id(self.bindings)
+
+    def __eq__(self, other: object) -> bool:
+        return isinstance(other, _Same) and other.bindings is self.bindings
+
+
+@lru_cache(maxsize=8)
+def _by_source(key: _Same) -> Mapping[str, Sequence[Binding]]:
+    found: dict[str, list[Binding]] = {}
+    for item in key.bindings:
+        found.setdefault(item.exchange, []).append(item)
+    return found
 
 
 def alternate(vhost: Vhost, exchange: str) -> str | None:
