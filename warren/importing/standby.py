@@ -2,14 +2,11 @@
 
 from __future__ import annotations
 
-import zlib
 from collections import defaultdict
 from collections.abc import Iterator
-from contextlib import suppress
 from typing import Any
 
-from components.packing import LARGEST, LARGEST_AGENT_CONFIGURATION
-from components.settings import Settings, SettingsError, parse
+from components.settings import Settings
 from components.settings.dr import published_to
 from components.settings.exchanges import pattern_of
 from components.settings.links.copy import refused
@@ -18,22 +15,23 @@ from components.settings.vhost import Binding, Vhost
 from warren.errors import WarrenError
 from warren.importing.notes import Notes
 
+_CONFIG_MAP = 2**20
+"""Bytes that Kubernetes allows for the agent configuration."""
 
-def protection(values: dict[str, Any], stack: str, notes: Notes) -> dict[str, Any]:
+
+def protection(settings: Settings, notes: Notes) -> dict[str, Any]:
     """The keys of `warren:dr` besides the roles.
 
     Args:
-        values: the imported settings, without a shape.
-        stack: its name.
+        settings: the imported ones, without a shape.
         notes: gets what is not protected.
 
     Raises:
         WarrenError: there are more quorum queues than an agent can watch; exit code 2.
     """
-    settings = parse(values, stack)
     vhosts = settings.topology.vhosts
-    # Estimates, a little too high, of what components/warden/configuration.py writes. They bound the time:
-    # the routes through chains of exchanges can be far larger than the definitions.
+    # Estimates, a little too high, of what components/warden/configuration.py writes. A plan has the exact
+    # check, but takes longer than the whole import.
     sizes = [
         30 + len(name) + len(key)
         for name, vhost in vhosts.items()
@@ -41,55 +39,20 @@ def protection(values: dict[str, Any], stack: str, notes: Notes) -> dict[str, An
         if queue.type == "quorum"
     ]
     size = sum(sizes)
-    if size > LARGEST and not _fits(settings, stack):
-        raise too_large(f"The names of {len(sizes)} quorum queues exceed the agent configuration.")
+    if size > _CONFIG_MAP:
+        raise too_large(f"The names of {len(sizes)} quorum queues exceed a ConfigMap's 1 MiB.")
     if not settings.dr.standby:
         return {}
     for part in (part for name, vhost in vhosts.items() for part in _copy_sizes(name, vhost)):
         size += part * len(settings.dr.standby)
-        if size > 2 * LARGEST_AGENT_CONFIGURATION:
-            return _unprotected(notes)
-    found = {"shape": "active-passive", **_copies(settings, notes), **_fence(settings, notes)}
-    if size > LARGEST and not _clearly_fits(settings, size):
-        # The caller removes or reports what the rules of links refuse.
-        with suppress(SettingsError):
-            if not _fits(parse(values | {"dr": values["dr"] | found}, stack), stack):
-                return _unprotected(notes)
-    return found
-
-
-def _clearly_fits(settings: Settings, size: int) -> bool:
-    """Whether a configuration of this estimated size fits when packed, by a high estimate."""
-    vhosts = settings.topology.vhosts.values()
-    bindings = [item for vhost in vhosts for item in vhost.bindings]
-    if size > LARGEST_AGENT_CONFIGURATION or any(item.to_exchange for item in bindings):
-        return False
-    names = [name for vhost in vhosts for name in vhost.queues]
-    names += [f"{item.queue}{item.routing_key}{item.arguments}" for item in bindings]
-    # The routes pack to less than an eighth. Names may be random, and are there three times for a standby.
-    packed_names = len(zlib.compress("".join(names).encode())) * 4 // 3
-    return size // 8 + 3 * len(settings.dr.standby) * packed_names <= LARGEST
-
-
-def _fits(settings: Settings, stack: str) -> bool:
-    """The exact check of a plan; it takes as long as the rest of the import."""
-    # Here, since they load Pulumi's SDKs.
-    from components.context import Context
-    from components.document_size import agent_excess
-
-    context = Context(
-        project="warren", stack=stack, domain=settings.domain, namespace=settings.namespace
-    )
-    return agent_excess(context, settings) is None
-
-
-def _unprotected(notes: Notes) -> dict[str, Any]:
-    notes.changed(
-        ("dr",),
-        "the standby gets no copy of any message: the replay routes of so many bindings exceed the agent "
-        "configuration. Write shape: active-passive, and list the exchanges that matter in dr.copies",
-    )
-    return {"shape": "none"}
+        if size > _CONFIG_MAP:
+            notes.changed(
+                ("dr",),
+                "the standby gets no copy of any message: the replay routes of so many bindings exceed a "
+                "ConfigMap. Write shape: active-passive, and list the exchanges that matter in dr.copies",
+            )
+            return {"shape": "none"}
+    return {"shape": "active-passive", **_copies(settings, notes), **_fence(settings, notes)}
 
 
 def too_large(cause: str) -> WarrenError:
