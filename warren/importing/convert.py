@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
+from components.settings import parse
 from components.settings.broker import Broker
 from components.settings.exchange_types import missing_plugin
 from components.settings.topology_rules import PERMIT
@@ -79,7 +80,7 @@ def convert(source: Source, target: Target, stack: str, notes: Notes, head: str 
     # First without links, whose rules would remove what the standby can't copy or fence.
     values["dr"].pop("shape", None)
     accepted(values, stack, notes)
-    values["dr"] |= standby.protection(values, stack, notes)
+    values["dr"] |= standby.protection(parse(values, stack), notes)
     if values["dr"].get("shape") == "active-passive":
         accepted(values, stack, notes)
     text = stack_text.text(values, notes.remarks(), head)

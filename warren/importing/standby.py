@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import zlib
 from collections import defaultdict
 from collections.abc import Iterator
 from typing import Any
 
+from components.packing import LARGEST, LARGEST_AGENT_CONFIGURATION
 from components.settings import Settings
 from components.settings.dr import published_to
 from components.settings.exchanges import pattern_of
@@ -14,9 +16,6 @@ from components.settings.protocols import spoken
 from components.settings.vhost import Binding, Vhost
 from warren.errors import WarrenError
 from warren.importing.notes import Notes
-
-_CONFIG_MAP = 2**20
-"""Bytes that Kubernetes allows for the agent configuration."""
 
 
 def protection(settings: Settings, notes: Notes) -> dict[str, Any]:
@@ -39,13 +38,14 @@ def protection(settings: Settings, notes: Notes) -> dict[str, Any]:
         if queue.type == "quorum"
     ]
     size = sum(sizes)
-    if size > _CONFIG_MAP:
-        raise too_large(f"The names of {len(sizes)} quorum queues exceed a ConfigMap's 1 MiB.")
+    if size > _largest(settings, 1):
+        raise too_large(f"The names of {len(sizes)} quorum queues exceed the agent configuration.")
     if not settings.dr.standby:
         return {}
+    largest = _largest(settings, 3 * len(settings.dr.standby))
     for part in (part for name, vhost in vhosts.items() for part in _copy_sizes(name, vhost)):
         size += part * len(settings.dr.standby)
-        if size > _CONFIG_MAP:
+        if size > largest:
             notes.changed(
                 ("dr",),
                 "the standby gets no copy of any message: the replay routes of so many bindings exceed a "
@@ -53,6 +53,18 @@ def protection(settings: Settings, notes: Notes) -> dict[str, Any]:
             )
             return {"shape": "none"}
     return {"shape": "active-passive", **_copies(settings, notes), **_fence(settings, notes)}
+
+
+def _largest(settings: Settings, repeats: int) -> int:
+    """Bytes of an agent configuration that fits when packed, if it has each name so many times.
+
+    Names may be random, so they are compressed here. The rest packs to less than an eighth.
+    """
+    vhosts = settings.topology.vhosts.values()
+    names = [name for vhost in vhosts for name in vhost.queues]
+    names += [f"{x.routing_key}{x.arguments}" for vhost in vhosts for x in vhost.bindings]
+    packed = len(zlib.compress("".join(names).encode())) * 4 // 3
+    return max(LARGEST, min(8 * (LARGEST - repeats * packed), LARGEST_AGENT_CONFIGURATION))
 
 
 def too_large(cause: str) -> WarrenError:

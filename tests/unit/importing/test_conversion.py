@@ -10,6 +10,7 @@ from benchmarks.importing import definitions
 from components import document_size, packing
 from components.settings import parse
 from components.settings.topology_rules import PERMIT
+from tests.unit.components.test_document_size import CONTEXT
 from tests.unit.importing.test_import import FILES
 from warren.errors import WarrenError
 from warren.importing import configuration, files, standby
@@ -127,15 +128,16 @@ def test_keys_of_rabbitmq_conf_that_have_another_form():
 def test_copies_are_off_only_if_they_do_not_fit_when_packed(limit, shape, monkeypatch):
     for module in (standby, document_size, packing):
         monkeypatch.setattr(module, "LARGEST", limit)
-    assert converted(**definitions(40))[0].dr.shape == shape
+    settings, _ = converted(**definitions(40))
+    assert settings.dr.shape == shape
+    assert document_size.agent_excess(CONTEXT, settings) is None
 
 
 @pytest.mark.parametrize(
-    "limit", [(yaml_file, "MOST"), (yaml_file, "LARGEST"), (document_size, "LARGEST")]
+    "limit", [(yaml_file, "MOST"), (yaml_file, "LARGEST"), (standby, "LARGEST")]
 )
 def test_a_topology_that_no_stack_can_hold_is_refused(limit, monkeypatch):
     monkeypatch.setattr(*limit, 100)
-    monkeypatch.setattr(standby, "LARGEST", 100)
     with pytest.raises(WarrenError, match=r"20 .*queues.* a stack of its own"):
         converted(**definitions(20))
 
