@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from benchmarks import plan, publishing, warden
 from benchmarks.testbed import ALONE, COPIED, FEDERATED, MEBIBYTES, machine, testbed
 from lab.errors import LabError
+from warren.errors import WarrenError
 
 LEAST_RATIO = 0.6
 MOST_LAG_MS = 300.0
@@ -92,7 +93,7 @@ def main() -> None:
         if "--regions" not in sys.argv[1:]:
             plan.figures()
         regions()
-    except LabError as error:
+    except (LabError, WarrenError) as error:
         sys.exit(f"benchmarks: {error}")
     except KeyboardInterrupt:
         sys.exit(130)

@@ -1,4 +1,4 @@
-"""The load client: compiled once for what it is made of, told what to do on its standard input."""
+"""The client of `warren load`, as an application of the benchmarks' estate."""
 
 from __future__ import annotations
 
@@ -8,14 +8,15 @@ import sys
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any, cast
+from typing import Any
 from urllib.parse import quote
 
 from components.outputs import EstateOutputs
-from lab import parts
 from lab.parts import Progress
+from warren.load import binary
+from warren.load.results import Summary
 
-SOURCE = Path(__file__).parent / "go"
+SOURCE = binary.SOURCE
 VHOST = "shop"
 WINDOW = 500
 """Messages that wait for their confirm at once, at most."""
@@ -28,41 +29,12 @@ ARRIVAL_SECONDS = 120
 
 
 def build(progress: Progress, cache: Path | None = None) -> Path:
-    """The compiled client, kept where the lab keeps its parts.
+    """The compiled client for this machine.
 
     Raises:
-        LabError: it could not be built; the text has the end of the log.
+        WarrenError: it could not be built.
     """
-    cache = cache or parts.cache_root()
-    cache.mkdir(parents=True, exist_ok=True)
-    version = subprocess.run(["go", "version"], capture_output=True, text=True, check=True).stdout
-
-    def make(target: Path, log: Path) -> None:
-        output = str(target / "load")
-        command = ["go", "build", "-trimpath", "-ldflags", "-s -w", "-o", output, "."]
-        parts.logged(command, log, SOURCE)
-
-    key = f"load-{parts.tree_key(SOURCE, version)}"
-    return parts.part(cache, key, make, progress, "the load client") / "load"
-
-
-@dataclass(frozen=True)
-class Summary:
-    """Times in milliseconds, how many there were, and how many a second."""
-
-    count: int
-    rate: float
-    p50_ms: float
-    p95_ms: float
-    p99_ms: float
-    max_ms: float
-
-    def times(self) -> str:
-        """As text."""
-        return (
-            f"p50 {self.p50_ms:.1f} ms, p95 {self.p95_ms:.1f} ms, p99 {self.p99_ms:.1f} ms, "
-            f"max {self.max_ms:.0f} ms"
-        )
+    return binary.build(progress, cache=cache)
 
 
 @dataclass(frozen=True)
@@ -82,11 +54,11 @@ class Result:
 
 def result(told: Mapping[str, Any]) -> Result:
     """What the client has printed."""
-    arrived = cast("Mapping[str, Any] | None", told["arrived"])
+    arrived = told["arrived"]
     return Result(
         published=Summary(**told["published"]),
         refused=told["refused"],
-        arrived=None if arrived is None else Summary(**arrived),
+        arrived=Summary(**arrived) if arrived and arrived["count"] else None,
     )
 
 
@@ -124,14 +96,19 @@ class Client:
         producer = self.url("east", "producer", self.outputs.users["producer"])
         load = {
             "exchange": exchange,
-            "key": "bench",
+            "keys": ["bench"],
+            "publishers": 1,
             "seconds": seconds,
             "rate": rate,
             "window": WINDOW,
             "size": SIZE,
         }
-        read = self._queue(reading) if reading else None
-        return result(self._run({"url": producer, "publish": load, "read": read}))
+        read = [self._queue(reading)] if reading else []
+        waiting = {"deliveries": len(read), "wait": ARRIVAL_SECONDS}
+        told = json.loads(self._run({"url": producer, "publish": load, "read": read, **waiting}))
+        if told.get("failure"):
+            sys.exit(f"the load client failed: {told['failure']}")
+        return result(told)
 
     def purge(self, region: str, queue: str) -> None:
         """Takes all out of a queue."""
@@ -143,10 +120,9 @@ class Client:
             "url": self.url(reading.region, reading.user, reading.password),
             "queue": reading.queue,
             "stream": reading.stream,
-            "wait": ARRIVAL_SECONDS,
         }
 
-    def _run(self, orders: Mapping[str, Any]) -> Mapping[str, Any]:
+    def _run(self, orders: Mapping[str, Any]) -> str:
         done = subprocess.run(
             [str(self.binary)],
             input=json.dumps({"ca": self.outputs.ca, **orders}),
@@ -156,4 +132,4 @@ class Client:
         )
         if done.returncode:
             sys.exit(f"the load client failed: {done.stderr[-1500:]}")
-        return json.loads(done.stdout)
+        return done.stdout

@@ -92,22 +92,26 @@ class Bed:
     def __init__(self, directory: Path, progress: Progress, cpus: float) -> None:
         self.lab = Lab(directory / ".lab", progress)
         self.cpus = cpus
-        self._directory, self._progress = directory, progress
+        self.directory, self._progress = directory, progress
         self.client: Client
         for name in ("__main__.py", "Pulumi.yaml"):
             shutil.copy(ROOT / name, directory)
 
     def bring_up(self, queues: int = 0) -> None:
         """The estate, with so many further queues; its regions are bound when all is there."""
-        text = yaml.safe_dump(stack(queues))
-        (self._directory / "Pulumi.dev.yaml").write_text(text, "utf-8")
+        self._progress(f"bringing the estate up, {queues} further queues")
+        self.deploy(stack(queues))
+        self.lab.up(REGIONS, cpus=self.cpus)
+
+    def deploy(self, content: dict[str, Any]) -> None:
+        """Brings the stack with this file up, in regions that may use all processors."""
+        text = yaml.safe_dump(content)
+        (self.directory / "Pulumi.dev.yaml").write_text(text, "utf-8")
         self.lab.up(REGIONS, cpus=0, memory_volumes=MEBIBYTES)
         self.lab.delay(*REGIONS, 60)
-        self._progress(f"bringing the estate up, {queues} further queues")
         self._warren("up")
         shown = self._warren("outputs", "--json", "--show-secrets")
         self.client = Client(client.build(self._progress), read(json.loads(shown)))
-        self.lab.up(REGIONS, cpus=self.cpus)
 
     @property
     def groups(self) -> dict[str, str]:
@@ -159,7 +163,7 @@ class Bed:
     def _control(self, region: str, *command: str) -> None:
         outputs = self.client.outputs
         spec = outputs.regions[region]
-        cluster = Cluster(spec.kubeconfig, spec.context, self._directory)
+        cluster = Cluster(spec.kubeconfig, spec.context, self.directory)
         line = ["rabbitmqctl", "--quiet", *command]
         done = execute(cluster, outputs.namespace, "rabbitmq-0", line, container="rabbitmq")
         if done.code:
@@ -172,7 +176,7 @@ class Bed:
         return done.stdout
 
     def _run(self, *arguments: str) -> subprocess.CompletedProcess[str]:
-        common = ["--stack", "dev", "--engine", "embedded", "--cwd", str(self._directory)]
+        common = ["--stack", "dev", "--engine", "embedded", "--cwd", str(self.directory)]
         return subprocess.run(
             [sys.executable, "-m", "warren", *arguments, *common],
             cwd=ROOT,
@@ -185,14 +189,20 @@ class Bed:
 @contextmanager
 def testbed(progress: Progress) -> Generator[Bed]:
     """The estate, up; taken away at the end, however that comes."""
+    with empty_bed(progress) as made:
+        made.bring_up()
+        yield made
+
+
+@contextmanager
+def empty_bed(progress: Progress) -> Generator[Bed]:
+    """A project without a stack. Its lab is taken away at the end, however that comes."""
     directory = Path(tempfile.mkdtemp(prefix="warren-bench-"))
     lab = directory / ".lab"
     progress(f"the lab is in {lab}; after a SIGKILL: python -m lab down --state-dir {lab}")
     try:
         with interruptible("Run it again; what there was is taken away."):
-            made = Bed(directory, progress, processors.fair_share())
-            made.bring_up()
-            yield made
+            yield Bed(directory, progress, processors.fair_share())
     finally:
         with _undisturbed():
             progress("taking the lab away")

@@ -19,10 +19,12 @@ from warren.cli.down import down
 from warren.cli.drill import drill
 from warren.cli.failback import failback
 from warren.cli.failover import failover
+from warren.cli.health import health
 from warren.cli.history import history
 from warren.cli.import_ import import_
 from warren.cli.init import init
 from warren.cli.leftovers import leftovers
+from warren.cli.load import load
 from warren.cli.migrate import migrate
 from warren.cli.old_names import flag
 from warren.cli.outputs import outputs
@@ -69,6 +71,7 @@ def _options(
 for _command in (
     *(init, import_, migrate, up, preview, plan, down, status, outputs, client),
     *(failover, switchover, failback, drill, replay, leftovers, disconnect, history, dashboard),
+    *(health, load),
     docs,
 ):
     app.command(_command.__name__.strip("_"))(_command)

@@ -85,6 +85,18 @@ class Management:
             raise ManagementError(f"RabbitMQ {refusal(status)}: GET {path}", status)
         return _json(body, path)
 
+    def check(self, name: str) -> Any:
+        """The answer of a health check, passed or failed; None if this release has no such check.
+
+        Raises:
+            ManagementError: any other answer, or none.
+        """
+        path = f"/api/health/checks/{name}"
+        status, body = self._ask("GET", path)
+        if status not in (200, 404, 503):
+            raise ManagementError(f"RabbitMQ {refusal(status)}: GET {path}", status)
+        return None if status == 404 else _json(body, path)
+
     def put(self, path: str, value: Any) -> None:
         """Makes or changes what the path names.
 

@@ -13,7 +13,7 @@ import select
 import socket
 import threading
 import time
-from collections.abc import Generator, Sequence
+from collections.abc import Callable, Generator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
@@ -28,6 +28,8 @@ SECONDS = 10.0
 """How long a port's connection may be silent while something is waited for."""
 
 _STDOUT, _STDERR, _ERROR = 1, 2, 3
+_FRAME = 32 * 1024
+"""Bytes of input in one message, as kubectl sends them."""
 
 
 @dataclass(frozen=True)
@@ -48,6 +50,7 @@ def execute(
     container: str = "",
     given: str = "",
     seconds: float = 60,
+    reply: Callable[[bytes], bytes] | None = None,
 ) -> Executed:
     """Runs a command in a container of a pod, and waits for its end.
 
@@ -62,6 +65,7 @@ def execute(
         container: in the pod; its only one, or its default, where none is named.
         given: its standard input. Not an argument: those can be seen in the process list.
         seconds: how long it may take. RabbitMQ's command line starts an Erlang of its own first.
+        reply: gets standard output as it comes, instead of the result. What it returns follows `given`.
 
     Raises:
         ApiError: the server refused, or there is no such pod.
@@ -79,8 +83,7 @@ def execute(
     printed: dict[int, bytes] = {_STDOUT: b"", _STDERR: b"", _ERROR: b""}
     stream = cluster.stream(f"{_pod(namespace, pod)}/exec?{urlencode(query)}", seconds)
     with contextlib.closing(stream):
-        if given:
-            stream.send_binary(b"\0" + given.encode())
+        _send(stream, given.encode())
         while not printed[_ERROR]:
             stream.settimeout(max(0.1, end - time.monotonic()))
             try:
@@ -91,13 +94,26 @@ def execute(
                 ) from None
             if message is None:
                 raise OSError(f"{pod}: lost the connection while {command[0]} was running")
-            if message[:1] and message[0] in printed:
+            if reply and message[0] == _STDOUT:
+                _send(stream, reply(message[1:]))
+            elif message[0] in printed:
                 printed[message[0]] += message[1:]
     return Executed(
         _code(json.loads(printed[_ERROR])),
         printed[_STDOUT].decode("utf-8", "replace"),
         printed[_STDERR].decode("utf-8", "replace"),
     )
+
+
+def _send(stream: websocket.WebSocket, data: bytes) -> None:
+    """Writes to standard input."""
+    import websocket
+
+    try:
+        for start in range(0, len(data), _FRAME):
+            stream.send_binary(b"\0" + data[start : start + _FRAME])
+    except websocket.WebSocketException as error:
+        raise ConnectionResetError from error
 
 
 def _code(status: dict[str, Any]) -> int:

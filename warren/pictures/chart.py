@@ -40,7 +40,7 @@ def svg(series: Sequence[Series], unit: Unit, begin: float, end: float, step: in
     highest = max((value for item in series for _, value in item.points), default=0.0)
     chart = pygal.XY(
         **{"css": (), "js": (), "style": style, "disable_xml_declaration": True},
-        **{"width": WIDTH, "height": HEIGHT, "margin": 4, "margin_right": 24},
+        **{"width": WIDTH, "height": HEIGHT, "margin": 4, "margin_right": 32},
         **{"show_legend": False, "show_dots": False, "max_scale": 5, "min_scale": 3},
         xrange=(begin, end),
         range=(min(0.0, *_lowest(series)), 1.05 * highest or 1.0),
@@ -80,6 +80,8 @@ def _plain(made: str) -> str:
 
 
 def _time(moment: float, span: float) -> str:
-    """Of day, UTC; with the day where there are several."""
+    """Of day, UTC; with the day where there are several, and seconds where there are few minutes."""
     when = datetime.datetime.fromtimestamp(moment, datetime.UTC)
+    if span < 300:
+        return when.strftime("%H:%M:%S")
     return when.strftime("%d %b %H:%M" if span > 86400 else "%H:%M")

@@ -44,16 +44,23 @@ def page(stack: str, figures: Sequence[Figures], span: Span) -> str:
     """
     end = datetime.datetime.fromtimestamp(span.moment, datetime.UTC)
     begin = end - datetime.timedelta(seconds=span.since)
-    title = escape(f"{stack}: RabbitMQ across regions")
     links = "".join(f'<a href="#{item.name}">{escape(_title(item))}</a>\n' for item in DASHBOARDS)
+    return (
+        head(f"{stack}: RabbitMQ across regions")
+        + f"<p>From {begin:%d %b %Y %H:%M} to {end:%d %b %Y %H:%M} UTC, as each region's own Prometheus "
+        f"knows it.</p>\n<nav>\n{links}</nav>\n"
+        + "".join(part for item in DASHBOARDS for part in _dashboard(item, figures, span))
+        + "</body>\n</html>\n"
+    )
+
+
+def head(heading: str) -> str:
+    """A page from its beginning to its heading."""
+    title = escape(heading)
     return (
         f'<!doctype html>\n<html lang="en">\n<head>\n<meta charset="utf-8">\n'
         f'<meta name="viewport" content="width=device-width, initial-scale=1">\n'
         f"<title>{title}</title>\n<style>{STYLE}</style>\n</head>\n<body>\n<h1>{title}</h1>\n"
-        f"<p>From {begin:%d %b %Y %H:%M} to {end:%d %b %Y %H:%M} UTC, as each region's own Prometheus "
-        f"knows it.</p>\n<nav>\n{links}</nav>\n"
-        + "".join(part for item in DASHBOARDS for part in _dashboard(item, figures, span))
-        + "</body>\n</html>\n"
     )
 
 

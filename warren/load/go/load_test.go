@@ -11,43 +11,38 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 )
 
-func TestASummaryIsOfTimesThatWereMeasured(t *testing.T) {
-	times := make([]time.Duration, 0, 200)
-	for number := 200; number > 0; number-- {
-		times = append(times, time.Duration(number)*time.Millisecond)
+func TestPercentilesOfTheRunAndOfASecond(t *testing.T) {
+	times, start := newMeter(), time.Now()
+	for number := 1000; number > 0; number-- {
+		times.add(time.Duration(number) * time.Microsecond)
 	}
-	found := summary(times, 4*time.Second)
-	wanted := Summary{Count: 200, Rate: 50, P50: 100, P95: 190, P99: 198, Max: 200}
-	if found != wanted {
+	wanted := Summary{Count: 1000, Rate: 0.25, P50: 0.5, P95: 0.95, P99: 0.99, P999: 0.999, Max: 1}
+	if found := times.recent(4000 * time.Second); found != wanted {
 		t.Fatalf("%+v, not %+v", found, wanted)
 	}
-	if times[0] != 200*time.Millisecond {
-		t.Fatal("the times were put into another order")
-	}
-}
-
-func TestASummaryOfOneAndOfNone(t *testing.T) {
-	one := summary([]time.Duration{3 * time.Millisecond}, time.Second)
-	if one != (Summary{Count: 1, Rate: 1, P50: 3, P95: 3, P99: 3, Max: 3}) {
-		t.Fatalf("%+v", one)
-	}
-	if none := summary(nil, time.Second); none != (Summary{}) {
+	if none := times.recent(time.Second); none != (Summary{}) {
 		t.Fatalf("%+v", none)
+	}
+	if found := times.total(start, start.Add(4000*time.Second)); found != wanted {
+		t.Fatalf("%+v, not %+v", found, wanted)
 	}
 }
 
 func TestConfirmsAreMatchedInOrderAndRefusalsCounted(t *testing.T) {
-	confirms, due := make(chan amqp.Confirmation, 3), make(chan time.Time, 3)
+	confirms, due, window := make(chan amqp.Confirmation, 3), make(chan time.Time, 3), make(chan bool, 3)
 	for number, ack := range []bool{true, false, true} {
 		confirms <- amqp.Confirmation{DeliveryTag: uint64(number + 1), Ack: ack}
 		due <- time.Now().Add(-time.Duration(number+1) * time.Hour)
+		window <- true
 	}
 	close(due)
-	found, err := receive(confirms, due)
-	if err != nil || found.refused != 1 || len(found.times) != 2 {
+	seen := newTally()
+	err := receive(confirms, due, window, seen)
+	found := seen.confirmed.recent(time.Second)
+	if err != nil || seen.refused.Load() != 1 || found.Count != 2 || len(window) != 0 {
 		t.Fatalf("%+v %v", found, err)
 	}
-	if hours := found.times[1].Round(time.Hour); hours != 3*time.Hour {
+	if hours := seconds(found.Max / 1000).Round(time.Hour); hours != 3*time.Hour {
 		t.Fatalf("the third message's confirm was taken for one of %s ago", hours)
 	}
 }
@@ -57,7 +52,7 @@ func TestALostConnectionIsNoSuccess(t *testing.T) {
 	due <- time.Now()
 	close(due)
 	close(confirms)
-	if _, err := receive(confirms, due); !errors.Is(err, errEnded) {
+	if err := receive(confirms, due, nil, newTally()); !errors.Is(err, errEnded) {
 		t.Fatalf("%v", err)
 	}
 }
@@ -84,12 +79,15 @@ func TestOnlyMessagesOfThisRunHaveAnAge(t *testing.T) {
 	}
 }
 
-func TestAReaderSaysHowManyHaveArrived(t *testing.T) {
-	found := &reader{began: time.Now(), ages: []time.Duration{time.Second, time.Second}}
-	if all, err := found.until(2, 0); err != nil || all.Count != 2 {
-		t.Fatalf("%+v %v", all, err)
+func TestARunIsCompleteWithAllDeliveries(t *testing.T) {
+	seen := newTally()
+	seen.confirmed.add(time.Second)
+	seen.arrived.add(time.Second)
+	if err := watch(t.Context(), Orders{Deliveries: 1}, time.Now(), seen, func(Sample) {}); err != nil {
+		t.Fatal(err)
 	}
-	if _, err := found.until(3, 0); err == nil || !strings.Contains(err.Error(), "2 of 3 arrived") {
+	err := watch(t.Context(), Orders{Deliveries: 3}, time.Now(), seen, func(Sample) {})
+	if err == nil || !strings.Contains(err.Error(), "1 of 3 deliveries arrived") {
 		t.Fatalf("%v", err)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
+	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
 )
@@ -11,22 +12,28 @@ import (
 // mark tells this program's messages from heartbeats and whatever else comes the same way.
 const mark = "warren.bench"
 
+// Trust is how a broker's certificate is verified.
+type Trust struct {
+	CA         string `json:"ca"`          // certificate, PEM
+	ServerName string `json:"server_name"` // none: the URL's host
+}
+
 // session is a channel on a connection of its own.
 type session struct {
 	*amqp.Channel
 	connection *amqp.Connection
 }
 
-// Close ends both, as a client should.
-func (s session) Close() error { return s.connection.Close() }
+// Close ends both, as a client should. A broker with an alarm does not answer.
+func (s session) Close() error { return s.connection.CloseDeadline(time.Now().Add(3 * time.Second)) }
 
-func dial(ca, url string) (*session, error) {
+func dial(trust Trust, url string) (*session, error) {
 	pool := x509.NewCertPool()
-	if !pool.AppendCertsFromPEM([]byte(ca)) {
+	if !pool.AppendCertsFromPEM([]byte(trust.CA)) {
 		return nil, errors.New("the CA has no certificate")
 	}
 	connection, err := amqp.DialConfig(url, amqp.Config{
-		TLSClientConfig: &tls.Config{RootCAs: pool, MinVersion: tls.VersionTLS12},
+		TLSClientConfig: &tls.Config{RootCAs: pool, ServerName: trust.ServerName, MinVersion: tls.VersionTLS12},
 	})
 	if err != nil {
 		return nil, err
@@ -38,8 +45,8 @@ func dial(ca, url string) (*session, error) {
 	return &session{channel, connection}, nil
 }
 
-func purge(ca string, queue Read) error {
-	channel, err := dial(ca, queue.URL)
+func purge(trust Trust, queue Read) error {
+	channel, err := dial(trust, queue.URL)
 	if err != nil {
 		return err
 	}

@@ -1,0 +1,168 @@
+"""`python -m benchmarks.tuning`: the rabbitmq.conf that warren renders against RabbitMQ's defaults.
+
+Two regions without links differ in that file alone. Each profile of `warren load` runs at full rate in both,
+in pairs of alternating order, so that what else the machine does falls on both alike.
+"""
+
+from __future__ import annotations
+
+import argparse
+import math
+import statistics
+import sys
+from collections.abc import Sequence
+from contextlib import ExitStack, suppress
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import Any
+
+from benchmarks import testbed, untuned
+from benchmarks.testbed import Bed
+from benchmarks.warden import is_warden, used
+from lab import cgroups
+from lab.errors import LabError
+from warren.clients.objects import ObjectRef
+from warren.errors import WarrenError
+from warren.load.profiles import PROFILES, Profile
+from warren.load.run import Load
+from warren.load.scratch import Scratch, scratch
+from warren.recovery.region import Region
+from warren.runtime.stopping import Stop
+
+PAIRS = 6
+STUDENT = 2.571
+"""Student's t for 95 %, two-sided, with `PAIRS` - 1 degrees of freedom."""
+
+
+@dataclass(frozen=True)
+class Ratio:
+    """Ours to the defaults': the geometric mean of the pairs, and its confidence interval of 95 %."""
+
+    mean: float
+    low: float
+    high: float
+
+    def verdict(self, *, more_is_better: bool) -> str:
+        """Whether ours win or lose beyond the noise."""
+        if self.low <= 1 <= self.high:
+            return "within the noise"
+        return "wins" if (self.mean > 1) == more_is_better else "LOSES"
+
+
+def ratio(ours: Sequence[float], defaults: Sequence[float]) -> Ratio:
+    """Of `PAIRS` pairs of figures."""
+    logs = [math.log(one / other) for one, other in zip(ours, defaults, strict=True)]
+    mean, margin = statistics.mean(logs), STUDENT * statistics.stdev(logs) / math.sqrt(len(logs))
+    return Ratio(math.exp(mean), math.exp(mean - margin), math.exp(mean + margin))
+
+
+def stack() -> dict[str, Any]:
+    """The stack file: two regions that have nothing to do with each other."""
+    content = testbed.stack()
+    config = content["config"]
+    del config["warren:links"], config["warren:naming"]
+    config["warren:dr"] = {"primary": "east", "fence": False}
+    return content
+
+
+def processor_seconds(group: str) -> float:
+    """What the brokers in a region's cgroup have used, without agents and Kubernetes."""
+    total = 0.0
+    for pid in cgroups.members(group):
+        place = Path(f"/proc/{pid}")
+        with suppress(OSError):
+            name = (place / "comm").read_text().strip()
+            if name == "beam.smp" and not is_warden(
+                name, (place / "cmdline").read_bytes().split(b"\0")
+            ):
+                total += used((place / "stat").read_text(), (place / "status").read_text())[0]
+    return total
+
+
+def _measure(bed: Bed, region: Region, profile: Profile, made: Scratch) -> tuple[float, float]:
+    """Confirmed messages a second, and the brokers' processor microseconds for each."""
+    group = bed.groups[region.name]
+    before = processor_seconds(group)
+    report = Load(bed.client.outputs, region, profile, _quiet, Stop()).from_outside(made)
+    if report.problems:
+        sys.exit(f"{profile.name} in {region.name}: {' '.join(report.problems)}")
+    return report.confirmed.rate, 1e6 * (processor_seconds(group) - before) / report.confirmed.count
+
+
+def compare(bed: Bed, regions: Sequence[Region], profile: Profile) -> list[str]:
+    """Prints the figures of a profile, and returns the verdicts; `regions` has ours first."""
+    runs: list[list[tuple[float, float]]] = [[], []]
+    with ExitStack() as vhosts:
+        made = [vhosts.enter_context(scratch(region, profile, _quiet)) for region in regions]
+        for side in (0, 1):  # warm-up
+            _measure(bed, regions[side], replace(profile, seconds=1), made[side])
+        for pair in range(PAIRS):
+            for side in (1, 0) if pair % 2 else (0, 1):
+                runs[side].append(_measure(bed, regions[side], profile, made[side]))
+    print(profile)
+    verdicts: list[str] = []
+    for column, name in enumerate(("confirmed/s", "CPU µs/message")):
+        ours, defaults = ([run[column] for run in side] for side in runs)
+        found = ratio(ours, defaults)
+        verdicts.append(found.verdict(more_is_better=column == 0))
+        print(
+            f"  {name}: warren {_spread(ours)}, defaults {_spread(defaults)}; ratio {found.mean:.2f} "
+            f"({found.low:.2f} to {found.high:.2f}): {verdicts[-1]}"
+        )
+    return verdicts
+
+
+def _spread(values: Sequence[float]) -> str:
+    return f"{statistics.median(values):,.0f} ({min(values):,.0f} to {max(values):,.0f})"
+
+
+def _quiet(_text: str) -> None:
+    """Drops the progress of single runs."""
+
+
+def _tuning(region: Region) -> list[str]:
+    """The lines of a running region's rabbitmq.conf that count as tuning."""
+    config = ObjectRef("v1", "ConfigMap", region.namespace, "rabbitmq-config")
+    lines = region.cluster.request("GET", config.path())["data"]["rabbitmq.conf"].splitlines()
+    return [line for line in lines if not untuned.defaults(line)]
+
+
+def figures(profiles: Sequence[Profile]) -> list[str]:
+    """Compares the profiles in a lab of its own, and returns all verdicts."""
+    with testbed.empty_bed(lambda text: print(f"[{text}]", file=sys.stderr)) as bed:
+        (bed.directory / "__main__.py").write_text(
+            "from benchmarks.untuned import build\nbuild()\n"
+        )
+        bed.deploy(stack())
+        regions = [
+            Region(bed.client.outputs, name, bed.directory) for name in ("east", untuned.REGION)
+        ]
+        if left := _tuning(regions[1]):
+            sys.exit(f"{untuned.REGION} should have RabbitMQ's defaults, and has {left}")
+        print("warren sets:", *_tuning(regions[0]), sep="\n  ")
+        print(f"median (least to most) of {PAIRS} runs; ratio of the pairs (95 % confidence)")
+        return [verdict for profile in profiles for verdict in compare(bed, regions, profile)]
+
+
+def main() -> None:
+    """Exits with 1 if warren's settings lose in a profile."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--seconds", type=float, default=2, help="of each run (default: 2)")
+    parser.add_argument("--profile", action="append", choices=PROFILES, help="default: all")
+    asked = parser.parse_args()
+    sys.stdout.reconfigure(line_buffering=True)  # pyright: ignore[reportAttributeAccessIssue]
+    print(f"machine: {testbed.machine()}")
+    names = asked.profile or PROFILES
+    try:
+        verdicts = figures(
+            [replace(PROFILES[name], rate=0, seconds=asked.seconds) for name in names]
+        )
+    except (LabError, WarrenError) as error:
+        sys.exit(f"benchmarks: {error}")
+    except KeyboardInterrupt:
+        sys.exit(130)
+    sys.exit(int("LOSES" in verdicts))
+
+
+if __name__ == "__main__":
+    main()

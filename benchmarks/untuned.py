@@ -1,0 +1,34 @@
+"""The program of the tuning benchmark: the brokers of one region get RabbitMQ's defaults."""
+
+from __future__ import annotations
+
+from typing import Any
+from unittest import mock
+
+REGION = "west"
+
+NEEDED = (
+    *("cluster_name", "cluster_formation.", "definitions.", "log.", "auth_mechanisms."),
+    *("listeners.", "ssl_", "management.ssl.", "prometheus.ssl."),
+)
+"""Beginnings of the keys that make a cluster with TLS and users. Every other key counts as tuning."""
+
+
+def defaults(conf: str) -> str:
+    """A rabbitmq.conf without its tuning."""
+    return "".join(line for line in conf.splitlines(keepends=True) if line.startswith(NEEDED))
+
+
+def build() -> None:
+    """Registers the stack. No setting removes warren's own keys, so their rendering is wrapped."""
+    from components import program
+    from components.broker import configuration
+
+    rendered = configuration.rabbitmq_conf
+
+    def conf(broker: Any, names: Any, cluster_name: str, **options: Any) -> str:
+        text = rendered(broker, names, cluster_name, **options)
+        return defaults(text) if cluster_name.endswith(f"-{REGION}") else text
+
+    with mock.patch.object(configuration, "rabbitmq_conf", conf):
+        program.build()

@@ -1,0 +1,114 @@
+"""`warren load`."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from pathlib import Path
+from typing import Annotated
+
+import typer
+
+from warren.cli.common import (
+    Cwd,
+    EngineName,
+    Json,
+    StackName,
+    Yes,
+    confirm,
+    fail,
+    print_json,
+    say,
+    tell,
+)
+from warren.cli.files import refuse_unwritable, write
+from warren.cli.known import known_estate
+from warren.load.profiles import PROFILES
+from warren.runtime.stopping import INTERRUPTED, Stop, on_signals
+
+LONGEST_SECONDS = 86_400
+
+
+def load(
+    region: Annotated[
+        str | None, typer.Argument(help="The region; by default the primary.")
+    ] = None,
+    profile: Annotated[
+        str, typer.Option(help=f"The workload of an example stack: {', '.join(PROFILES)}.")
+    ] = "single-region",
+    duration: Annotated[str, typer.Option(help="How long to publish, as 30s or 5m.")] = "30s",
+    rate: Annotated[
+        int | None,
+        typer.Option(min=0, help="Messages a second, instead of the profile's; 0 for no limit."),
+    ] = None,
+    size: Annotated[
+        int | None,
+        typer.Option(min=8, max=2**24, help="Bytes of a message, instead of the profile's."),
+    ] = None,
+    publishers: Annotated[int, typer.Option(min=1, max=500, help="Publishing connections.")] = 3,
+    consumers: Annotated[int, typer.Option(min=1, max=100, help="Consumers of each queue.")] = 1,
+    outside: Annotated[
+        bool, typer.Option("--outside", help="Run the client on this machine, not in the region.")
+    ] = False,
+    client: Annotated[
+        Path | None,
+        typer.Option(
+            exists=True, dir_okay=False, help="A compiled client, if there is no Go here."
+        ),
+    ] = None,
+    html: Annotated[Path | None, typer.Option(help="Write a page with plots to this file.")] = None,
+    stack: StackName = "dev",
+    as_json: Json = False,
+    yes: Yes = False,
+    engine: EngineName = "auto",
+    cwd: Cwd = Path(),
+) -> None:
+    """Measure a region's throughput and latency, in a temporary vhost that is not replicated.
+
+    Exit codes: 0 the region carried the load; 1 it did not, or the run failed; 2 invalid arguments; 3 not up;
+    130 interrupted. Example: warren load east --profile orders --duration 2m --html load.html
+    """
+    from warren.load.run import Load
+    from warren.recovery.region import Region
+
+    if profile not in PROFILES:
+        fail(f"There is no profile '{profile}'. Choose one of: {', '.join(PROFILES)}.", 2)
+    usual = PROFILES[profile]
+    wanted = replace(
+        usual,
+        seconds=_seconds(duration),
+        rate=usual.rate if rate is None else rate,
+        size=size or usual.size,
+        publishers=publishers,
+        consumers=consumers,
+    )
+    refuse_unwritable(html, "--html")
+    known = known_estate(cwd.resolve(), stack, engine)
+    name = region or known.primary
+    if not wanted.rate:
+        does = f"--rate 0 saturates the brokers of {name}, which slows their applications"
+        confirm(name, does, "saturate its brokers, which slows their applications", yes=yes)
+    say(f"{name}, profile {wanted}")
+    target, stop = Region(known, name, cwd.resolve()), Stop("load")
+    with on_signals(stop, say):
+        report = Load(known, target, wanted, say, stop, client).run(outside=outside)
+    if as_json:
+        print_json(report.to_json())
+    else:
+        tell(str(report))
+    if html is not None:
+        from warren.pictures.load import page
+
+        write(html, page(report).encode(), "--html")
+    raise typer.Exit(INTERRUPTED if report.interrupted else 1 if report.problems else 0)
+
+
+def _seconds(duration: str) -> int:
+    from components.settings.values import duration_seconds
+
+    try:
+        found = duration_seconds(duration)
+    except ValueError:
+        found = 0
+    if not 1 <= found <= LONGEST_SECONDS:
+        fail(f"Invalid --duration '{duration}'. Use 1s to 24h, as 30s or 5m.", 2)
+    return found

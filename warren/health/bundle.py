@@ -1,0 +1,184 @@
+"""The support bundle: findings, objects, logs and the brokers' state in one archive, without secrets."""
+
+from __future__ import annotations
+
+import io
+import json
+import platform
+import re
+import tarfile
+import time
+from collections.abc import Callable, Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass, field
+from functools import partial
+from importlib.metadata import version
+from typing import Any
+
+from components.outputs import EstateOutputs
+from warren.clients import warden
+from warren.clients.objects import ObjectRef, plural
+from warren.health.findings import Health
+from warren.health.redaction import Redactor, secrets_in
+from warren.health.survey import Survey
+from warren.recovery.region import FAILURES, Item, why
+from warren.runtime.progress import Progress
+
+LOG_LINES = 2000
+"""The last ones of each container."""
+
+_PAGE = "page=1&page_size=500"
+_OF_CLUSTER = {
+    "overview": "overview",
+    "definitions": "definitions",
+    "feature-flags": "feature-flags",
+    "queues": f"queues?{_PAGE}&sort=messages&sort_reverse=true",
+    "connections": f"connections?{_PAGE}",
+    "shovels": "shovels",
+    "federation-links": "federation-links",
+}
+_COLOURS = re.compile(r"\x1b\[[0-9;]*m")
+
+
+@dataclass
+class _Collected:
+    """Of one region, not yet redacted: texts and documents by file name, and what could not be read."""
+
+    files: dict[str, Any] = field(default_factory=dict[str, Any])
+    secrets: list[str] = field(default_factory=list[str])
+    missing: list[str] = field(default_factory=list[str])
+
+
+def bundle(
+    known: EstateOutputs[str],
+    health: Health,
+    surveys: Sequence[Survey],
+    status: Item,
+    say: Progress,
+) -> bytes:
+    """The archive (tar.gz). It is made in memory, so nothing reaches a disk before it is redacted.
+
+    Args:
+        known: the stack's outputs.
+        health: the findings.
+        surveys: that found them.
+        status: what `warren status --json` prints.
+        say: is told what is left out.
+    """
+    with ThreadPoolExecutor() as pool:
+        regions = list(pool.map(_collect, surveys))
+    passwords = [
+        text for users in (known.users, *known.operators.values()) for text in users.values()
+    ]
+    redactor = Redactor([*passwords, *(text for region in regions for text in region.secrets)])
+    missing = [text for region in regions for text in region.missing]
+    for text in missing:
+        say(f"not in the bundle: {redactor.text(text)}")
+    about = {"warren": version("warren"), "python": platform.python_version(), "missing": missing}
+    files = {
+        "about.json": about,
+        "health.txt": f"{health}\n",
+        "health.json": health.to_json(),
+        "status.json": status,
+    }
+    for region in regions:
+        files |= region.files
+    packed = io.BytesIO()
+    with tarfile.open(fileobj=packed, mode="w:gz") as archive:
+        for name, content in files.items():
+            clean = redactor.document(content)
+            data = (clean if isinstance(clean, str) else json.dumps(clean, indent=1)).encode()
+            entry = tarfile.TarInfo(f"warren-support/{name}")
+            entry.size, entry.mtime = len(data), int(time.time())
+            archive.addfile(entry, io.BytesIO(data))
+    return packed.getvalue()
+
+
+def _collect(survey: Survey) -> _Collected:
+    if not survey.reachable:
+        return _Collected(missing=[f"{survey.name}, whose Kubernetes API does not answer"])
+    try:
+        secrets = survey.items("v1", "Secret")
+    except FAILURES as error:
+        text = (
+            f"{survey.name}, whose Secrets must be read to remove them from its files: {why(error)}"
+        )
+        return _Collected(missing=[text])
+    data = {item["metadata"]["name"]: item.get("data") or {} for item in secrets}
+    found = _Collected(secrets=[text for entries in data.values() for text in secrets_in(entries)])
+    names = [f"{name}/{key}" for name, entries in data.items() for key in entries]
+    found.files[f"{survey.name}/kubernetes/secret-names.json"] = names
+    for name, read in (*_of_kubernetes(survey), *_of_brokers(survey), *_logs(survey)):
+        try:
+            found.files[f"{survey.name}/{name}"] = read()
+        except FAILURES as error:
+            found.missing.append(f"{survey.name}/{name}: {why(error)}")
+    return found
+
+
+Sources = Iterator[tuple[str, Callable[[], Any]]]
+
+
+def _of_kubernetes(survey: Survey) -> Sources:
+    for kind, items in survey.objects.items():
+        # The other ConfigMaps hold warren's programs and dashboards, or are somebody else's.
+        kept = [
+            item
+            for item in items
+            if kind != "ConfigMap" or item["metadata"]["name"] == "rabbitmq-config"
+        ]
+        yield f"kubernetes/{plural(kind)}.json", partial(_trimmed, kept)
+    yield "kubernetes/events.json", lambda: _trimmed(survey.items("v1", "Event"))
+    yield (
+        "kubernetes/networkpolicies.json",
+        lambda: _trimmed(survey.items("networking.k8s.io/v1", "NetworkPolicy")),
+    )
+    yield "kubernetes/version.json", lambda: survey.cluster.request("GET", "/version")
+
+
+def _trimmed(items: Sequence[Item]) -> Sequence[Item]:
+    """Takes out the metadata that only repeats an object."""
+    for metadata in (item["metadata"] for item in items):
+        metadata.pop("managedFields", None)
+        metadata.get("annotations", {}).pop(
+            "kubectl.kubernetes.io/last-applied-configuration", None
+        )
+    return items
+
+
+def _of_brokers(survey: Survey) -> Sources:
+    def get(pod: str, path: str) -> Any:
+        with survey.management(pod) as api:
+            return api.get(f"/api/{path}")
+
+    pods = sorted(survey.answers)
+    for pod in pods:
+        yield f"rabbitmq/nodes-seen-by-{pod}.json", partial(get, pod, "nodes")
+    if pods:
+        for name, path in _OF_CLUSTER.items():
+            yield f"rabbitmq/{name}.json", partial(get, pods[0], path)
+        yield "rabbitmq/checks.json", lambda: survey.answers
+        yield (
+            "agent.json",
+            lambda: warden.state(survey.cluster, survey.namespace, pods, survey.login),
+        )
+
+
+def _logs(survey: Survey) -> Sources:
+    def log(pod: str, query: str) -> str:
+        path = ObjectRef("v1", "Pod", survey.namespace, pod).path()
+        return _COLOURS.sub(
+            "", survey.cluster.text("GET", f"{path}/log?tailLines={LOG_LINES}&{query}")
+        )
+
+    for item in survey.objects.get("Pod", ()):
+        pod, status = item["metadata"]["name"], item["status"]
+        for container in (
+            *status.get("initContainerStatuses", ()),
+            *status.get("containerStatuses", ()),
+        ):
+            name, query = f"logs/{pod}.{container['name']}", f"container={container['name']}"
+            if "waiting" not in container["state"]:
+                yield f"{name}.log", partial(log, pod, query)
+            if container.get("lastState"):
+                yield f"{name}.previous.log", partial(log, pod, f"{query}&previous=true")

@@ -1,0 +1,181 @@
+"""Reads a region's objects and asks each of its brokers. What cannot be read is a finding, not an error."""
+
+from __future__ import annotations
+
+import time
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import AbstractContextManager, suppress
+from pathlib import Path
+from typing import Any
+
+from components.outputs import EstateOutputs
+from warren.clients.kubernetes import ApiError, Cluster
+from warren.clients.objects import ObjectRef
+from warren.clients.rabbitmq import Login, Management, ManagementError, opened
+from warren.errors import WarrenError
+from warren.health import brokers, objects
+from warren.health.findings import Check, Finding, RegionHealth
+from warren.recovery.region import ADMIN, FAILURES, Item, cluster_of, secret, why
+
+KINDS = {
+    "StatefulSet": "apps/v1",
+    "Deployment": "apps/v1",
+    "Pod": "v1",
+    "PersistentVolumeClaim": "v1",
+    "Service": "v1",
+    "EndpointSlice": "discovery.k8s.io/v1",
+    "ConfigMap": "v1",
+    "PodDisruptionBudget": "policy/v1",
+    "Job": "batch/v1",
+}
+
+_UNREACHABLE = Check(
+    "kubernetes-api",
+    "critical",
+    "`warren status` shows whether other regions still receive its heartbeats.",
+    "disaster-recovery",
+)
+_UNREADABLE = Check(
+    "access",
+    "warning",
+    "Check your rights in the cluster, and run the command again.",
+    "health#rights",
+)
+_REFUSED = Check(
+    "login",
+    "critical",
+    "Run `warren up`, which restores the administrator and its Secret.",
+    "health#rights",
+)
+_LOST = Check("lost", "warning", "To check it, name it: warren health REGION.", "disaster-recovery")
+
+
+def lost(name: str) -> RegionHealth:
+    """A region of `dr.lost`, which is not waited for."""
+    return RegionHealth(name, [Finding(_LOST, name, "is in dr.lost, and was not checked")])
+
+
+class Survey:
+    """One look at a region.
+
+    Args:
+        known: the stack's outputs.
+        name: of the region.
+
+    Attributes:
+        reachable: whether its Kubernetes API answered; only then there are `cluster` and `login`.
+        objects: those that could be read, by kind.
+        answers: to RabbitMQ's checks, by broker.
+    """
+
+    cluster: Cluster
+    login: Login
+
+    def __init__(self, known: EstateOutputs[str], name: str) -> None:
+        self.name, self.namespace, self._known = name, known.namespace, known
+        self.reachable = False
+        self.objects: dict[str, list[Item]] = {}
+        self.answers: dict[str, dict[str, Any]] = {}
+        self._findings: list[Finding] = []
+        self._skipped: list[str] = []
+
+    def check(self, directory: Path) -> RegionHealth:
+        """Runs all checks; relative kubeconfigs are below the project's `directory`."""
+        try:
+            self.cluster = cluster_of(self._known, self.name, directory)
+            self.cluster.check(attempts=1)
+            self._read_objects()
+        except (WarrenError, OSError) as error:
+            text = str(error) if isinstance(error, WarrenError) else why(error)
+            return RegionHealth(self.name, [Finding(_UNREACHABLE, "Kubernetes API", text)])
+        self.reachable, self.login = True, self._login()
+        with ThreadPoolExecutor() as pool:
+            for found in pool.map(self._ask, self.pods):
+                self._findings += found
+        replicas = self._known.regions[self.name].replicas
+        self._findings += objects.findings(self.objects, replicas, time.time())
+        answers = [item for found in self.answers.values() for item in found.items()]
+        if lacking := sorted(
+            {brokers.CHECKS[name].name for name, answer in answers if answer is None}
+        ):
+            self._skipped.append(f"{', '.join(lacking)}, which this release of RabbitMQ lacks")
+        return RegionHealth(
+            self.name,
+            _merged(self._findings),
+            brokers=len(self.answers),
+            checks=sum(answer is not None for _, answer in answers),
+            objects=sum(map(len, self.objects.values())),
+            skipped=self._skipped,
+        )
+
+    @property
+    def pods(self) -> list[str]:
+        """Names of the broker pods, ready or not."""
+        return [pod["metadata"]["name"] for pod in self._brokers()]
+
+    def items(self, api_version: str, kind: str) -> list[Item]:
+        """All objects of a kind in the namespace. Raises `FAILURES`."""
+        path = ObjectRef(api_version, kind, self.namespace, "").path(with_name=False)
+        return self.cluster.request("GET", path)["items"]
+
+    def management(self, pod: str) -> AbstractContextManager[Management]:
+        """The management API of a broker. Raises `ManagementError`."""
+        return opened(self.cluster, self.namespace, pod, self.login)
+
+    def _brokers(self) -> list[Item]:
+        return [
+            pod
+            for pod in self.objects.get("Pod", ())
+            if pod["metadata"].get("labels", {}).get("app.kubernetes.io/component") == "broker"
+        ]
+
+    def _read_objects(self) -> None:
+        for kind, version in KINDS.items():
+            try:
+                self.objects[kind] = self.items(version, kind)
+            except ApiError as error:
+                self._findings.append(
+                    Finding(_UNREADABLE, kind, f"cannot be listed (HTTP {error.status})")
+                )
+        names = sorted({name for pod in self._brokers() if (name := pod["spec"].get("nodeName"))})
+        try:
+            nodes = [self.cluster.get(ObjectRef("v1", "Node", "", name)) for name in names]
+            self.objects["Node"] = [node for node in nodes if node]
+        except ApiError as error:
+            # Rights in one namespace only are usual, and no fault.
+            self._skipped.append(f"Kubernetes nodes, which cannot be read (HTTP {error.status})")
+
+    def _login(self) -> Login:
+        known = self._known
+        password = known.operators.get(self.name, known.users).get(ADMIN, "")
+        with suppress(*FAILURES):  # the outputs' password remains
+            password = secret(self.cluster, self.namespace, "rabbitmq-user-admin", "password")
+        return Login(ADMIN, password, known.ca, known.regions[self.name].server_name)
+
+    def _ask(self, pod: str) -> list[Finding]:
+        answers: dict[str, Any] = {}
+        found: list[Finding] = []
+        # A connection for each question: one that times out, as without a majority, spoils no other.
+        for name in (*brokers.CHECKS, None):
+            try:
+                with self.management(pod) as api:
+                    if name is None:
+                        found += brokers.apart(pod, api.get("/api/nodes") or [], self.pods)
+                    else:
+                        answers[name] = api.check(name)
+            except ManagementError as error:
+                check = _REFUSED if error.status == 401 else brokers.SILENT
+                found.append(Finding(check, pod, why(error).removeprefix(f"{pod} ")))
+                if not answers:
+                    return found
+        self.answers[pod] = answers
+        return [*brokers.failed(pod, answers), *found]
+
+
+def _merged(findings: list[Finding]) -> list[Finding]:
+    """One finding for all subjects with the same one; critical ones first."""
+    subjects: dict[tuple[Check, str], dict[str, None]] = {}
+    for item in findings:
+        subjects.setdefault((item.check, item.text), {})[item.subject] = None
+    merged = [Finding(check, ", ".join(names), text) for (check, text), names in subjects.items()]
+    return sorted(merged, key=lambda item: item.check.severity != "critical")

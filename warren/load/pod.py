@@ -1,0 +1,135 @@
+"""The load client in a region: a temporary pod of the brokers' image, into which the binary is copied."""
+
+from __future__ import annotations
+
+import base64
+import gzip
+import time
+from collections.abc import Callable, Mapping
+from pathlib import Path
+from typing import Any
+
+from warren.clients.objects import ObjectRef
+from warren.clients.streams import Executed, execute
+from warren.errors import WarrenError
+from warren.recovery.region import Region
+from warren.runtime.stopping import Stop
+
+START_SECONDS = 300
+"""For a node to be found and to pull the image."""
+
+_CONTAINER = "load"
+_PROGRAM = "/load/client"
+_ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64"}
+_INHERITED = (
+    "securityContext",
+    "imagePullSecrets",
+    "tolerations",
+    "nodeSelector",
+    "serviceAccountName",
+)
+
+
+def manifest(name: str, template: Mapping[str, Any], seconds: int) -> dict[str, Any]:
+    """The pod. It ends by itself after `seconds`.
+
+    From the brokers' pod `template` it takes what a cluster may require to admit it, but no volume, token or
+    priority. The label `part-of` lets it through the network policies.
+    """
+    spec, metadata = template["spec"], template["metadata"]
+    broker = next(item for item in spec["containers"] if item["name"] == "rabbitmq")
+    own = {"name": "warren-load", "component": "load", "managed-by": "warren"}
+    labels = metadata["labels"] | {f"app.kubernetes.io/{key}": text for key, text in own.items()}
+    apart = {
+        "topologyKey": "kubernetes.io/hostname",
+        "labelSelector": {"matchLabels": metadata["labels"]},
+    }
+    container = {
+        "name": _CONTAINER,
+        **{key: broker[key] for key in ("image", "imagePullPolicy", "securityContext")},
+        "command": ["sleep", str(seconds)],
+        "resources": {
+            "requests": {"cpu": "100m", "memory": "128Mi"},
+            "limits": {"memory": "512Mi"},
+        },
+        "volumeMounts": [{"name": "load", "mountPath": "/load"}],
+    }
+    return {
+        "apiVersion": "v1",
+        "kind": "Pod",
+        "metadata": {
+            "name": name,
+            "labels": labels,
+            "annotations": metadata.get("annotations", {}),
+        },
+        "spec": {
+            **{key: spec[key] for key in _INHERITED if key in spec},
+            "restartPolicy": "Never",
+            "activeDeadlineSeconds": seconds,
+            "terminationGracePeriodSeconds": 0,
+            "automountServiceAccountToken": False,
+            "enableServiceLinks": False,
+            "affinity": {
+                "podAntiAffinity": {
+                    "preferredDuringSchedulingIgnoredDuringExecution": [
+                        {"weight": 100, "podAffinityTerm": apart}
+                    ]
+                }
+            },
+            "containers": [container],
+            "volumes": [{"name": "load", "emptyDir": {"sizeLimit": "64Mi"}}],
+        },
+    }
+
+
+class Pod:
+    """The pod of a run, which `scratch` deletes. Raises `WarrenError` and a region's `FAILURES`."""
+
+    def __init__(self, region: Region, name: str) -> None:
+        self._cluster = region.cluster
+        self._ref = ObjectRef("v1", "Pod", region.namespace, name)
+
+    def start(self, seconds: int, stop: Stop) -> str:
+        """Creates it, waits until it runs, and returns Go's name of its architecture."""
+        brokers = ObjectRef("apps/v1", "StatefulSet", self._ref.namespace, "rabbitmq")
+        template = self._cluster.request("GET", brokers.path())["spec"]["template"]
+        body = manifest(self._ref.name, template, seconds)
+        status = self._cluster.request("POST", self._ref.path(with_name=False), body)["status"]
+        end = time.monotonic() + START_SECONDS
+        while status["phase"] != "Running":
+            if status["phase"] != "Pending" or time.monotonic() > end:
+                raise WarrenError(
+                    f"{self._ref} did not start: it is {status['phase']}.",
+                    f"See why with `kubectl --namespace {self._ref.namespace} get events`, or add --outside.",
+                )
+            stop.sleep(0.5)
+            status = self._cluster.request("GET", self._ref.path())["status"]
+        machine = self._shell("uname -m").strip()
+        return _ARCHITECTURES.get(machine, machine)
+
+    def install(self, binary: Path) -> None:
+        """Copies the client into it."""
+        packed = base64.b64encode(gzip.compress(binary.read_bytes(), 1)).decode()
+        self._shell(
+            f"head -c {len(packed)} | base64 -d | gzip -d >{_PROGRAM} && chmod +x {_PROGRAM}",
+            packed,
+        )
+
+    def run(self, orders: str, reply: Callable[[bytes], bytes], seconds: float) -> Executed:
+        """Runs the client, as `execute` does."""
+        place = (self._cluster, self._ref.namespace, self._ref.name)
+        return execute(
+            *place, [_PROGRAM], container=_CONTAINER, given=orders, seconds=seconds, reply=reply
+        )
+
+    def _shell(self, script: str, given: str = "") -> str:
+        place = (self._cluster, self._ref.namespace, self._ref.name)
+        done = execute(
+            *place, ["sh", "-c", script], container=_CONTAINER, given=given, seconds=START_SECONDS
+        )
+        if done.code:
+            raise WarrenError(
+                f"Cannot copy the load client into {self._ref}: {done.stderr.strip()[-300:]}.",
+                "The brokers' image needs uname, head, base64 and gzip. Without them, add --outside.",
+            )
+        return done.stdout

@@ -1,0 +1,120 @@
+"""The temporary vhost and user of a run. No link carries the vhost, and the user has rights in no other."""
+
+from __future__ import annotations
+
+import re
+import secrets
+import time
+from collections.abc import Generator
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+from typing import Any
+
+from warren.clients.objects import ObjectRef
+from warren.errors import WarrenError
+from warren.load.profiles import Profile
+from warren.recovery.region import FAILURES, Region, path
+from warren.runtime.progress import Progress
+
+EXCHANGE = "load"
+QUEUE_BYTES = 64 * 2**20
+"""A queue refuses messages above this size, and a stream drops its oldest."""
+SPARE_SECONDS = 900
+"""Beyond its duration, after which a run counts as abandoned."""
+
+_NAME = re.compile(r"warren-load-(\d{10})-[0-9a-f]{8}")
+
+
+@dataclass(frozen=True)
+class Scratch:
+    """What a run may use.
+
+    Attributes:
+        name: of its vhost, user and pod. It contains the time at which they expire.
+        password: of the user.
+    """
+
+    name: str
+    password: str = field(repr=False)
+
+
+def queue_name(number: int) -> str:
+    """Name of a queue. Recovery takes none with this prefix for an application's."""
+    return f"warren.load.{number}"
+
+
+def abandoned(name: str) -> bool:
+    """Whether a vhost or user is of a run that should have ended."""
+    found = _NAME.fullmatch(name)
+    return found is not None and int(found[1]) < time.time()
+
+
+@contextmanager
+def scratch(region: Region, profile: Profile, say: Progress) -> Generator[Scratch]:
+    """Creates vhost, user and queues. Deletes them and the run's pod at the end, and first those of killed
+    runs.
+
+    Raises:
+        WarrenError: the region does not answer, or has a resource alarm.
+    """
+    with region.management() as api:
+        names = {item["name"] for kind in ("vhosts", "users") for item in api.get(path(kind))}
+    for name in sorted(filter(abandoned, names)):
+        _remove(region, name, say)
+    with region.management() as api:
+        if api.check("alarms")["status"] != "ok":
+            raise WarrenError(
+                f"{region.name} has a memory or disk alarm, so no load was started.",
+                "`warren health` shows the broker and the remedy.",
+            )
+    expires = int(time.time() + profile.seconds + SPARE_SECONDS)
+    made = Scratch(f"warren-load-{expires}-{secrets.token_hex(4)}", secrets.token_hex(24))
+    try:
+        say(f"creating the temporary vhost and user {made.name}")
+        _create(region, made, profile)
+        yield made
+    finally:
+        _remove(region, made.name, say)
+
+
+def _create(region: Region, made: Scratch, profile: Profile) -> None:
+    name = made.name
+    with region.management() as api:
+        # RabbitMQ gives the creator of a vhost all rights in it.
+        api.put(path("vhosts", name), {"description": "temporary, of warren load"})
+        api.put(path("users", name), {"password": made.password, "tags": ""})
+        api.put(path("permissions", name, name), {"configure": "^$", "write": ".*", "read": ".*"})
+        api.put(path("exchanges", name, EXCHANGE), {"type": "topic", "durable": True})
+        for number, (kind, key) in enumerate(zip(profile.queues, profile.keys, strict=True)):
+            queue, arguments = queue_name(number), _arguments(kind, profile)
+            api.put(path("queues", name, queue), {"durable": True, "arguments": arguments})
+            api.post(path("bindings", name, "e", EXCHANGE, "q", queue), {"routing_key": key})
+
+
+def _arguments(kind: str, profile: Profile) -> dict[str, Any]:
+    common = {"x-queue-type": kind, "x-max-length-bytes": QUEUE_BYTES}
+    if kind == "stream":
+        # Retention deletes whole segments only.
+        return {**common, "x-stream-max-segment-size-bytes": QUEUE_BYTES // 4}
+    return {**common, "x-overflow": "reject-publish", "x-single-active-consumer": profile.ordered}
+
+
+def _remove(region: Region, name: str, say: Progress) -> None:
+    """Tries each deletion, and raises nothing: that would hide the run's result or error."""
+    say(f"deleting {name}")
+    left: list[str] = []
+    try:
+        pod = ObjectRef("v1", "Pod", region.namespace, name)
+        if region.cluster.get(pod):
+            region.cluster.delete(pod)
+    except FAILURES:
+        left.append(f"delete pod {name}")
+    for kind in ("user", "vhost"):
+        try:
+            with region.management() as api:
+                api.delete(path(f"{kind}s", name))
+        except WarrenError:
+            left.append(f"exec {region.pods[0]} -- rabbitmqctl delete_{kind} {name}")
+    for command in left:
+        kubectl = f"kubectl --context {region.cluster.context} --namespace {region.namespace}"
+        say(f"{region.name} did not confirm a deletion. Run: {kubectl} {command}")
