@@ -20,7 +20,7 @@ _MISSING = Check("missing", "critical", "Run `warren up` to create it again.", _
 _REPLICAS = Check(
     "replicas",
     "warning",
-    "Repair its pods; `kubectl describe` shows why any is missing. If it was scaled by hand, run `warren up`.",
+    "Repair its pods; `kubectl describe` shows why any is missing. If scaled by hand, run `warren up`.",
     NOT_READY,
 )
 _ROLLOUT = Check(

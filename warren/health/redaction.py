@@ -18,16 +18,20 @@ from warren.values import MASK
 _PUBLIC = re.compile(r"type|provider|host|port|username|namespace|virtual-hosts?|.*\.crt")
 """Entries of Secrets that hold none. Every other entry counts as secret."""
 
+_SHORT = 30
+
 _URI_PASSWORD = re.compile(r"(://[^/\s:@]*:)([^\s@\"]+)(?=@)")
 _NAMED = re.compile(
-    r"""((?:password|passwd|secret|token|cookie)(?:[ _]hash)?\\?["']?(?:>>)? *(?:=>|[=:]|,(?=\s*(?:<<|")))\s*"""
+    r"""((?:password|passwd|secret|token|cookie)(?:[ _]hash)?\\?["']?(?:>>)? *"""
+    r"""(?:=>|[=:]|,(?=\s*(?:<<|")))\s*"""
     r"""|authorization\W{1,12}(?:basic|bearer) )(?:<<)?("(?:[^"\\\n]|\\.)*"|'[^'\n]*'|\S+)""",
     re.IGNORECASE,
 )
 _OPAQUE = re.compile(
     r"-----BEGIN [A-Z ]*PRIVATE KEY-----[\w\s+/=\\]*"
     r"|(?<=[<\[])\d{1,5}(?:,(?:\s|\\n)*\d{1,5}){3,}"  # bytes in Erlang's crash reports
-    r"|\d{1,3}(?:,\d{1,3}){3,}"  # their further lines, after the log's prefix
+    r"|(?<=\s)\d{1,3}(?:,\d{1,3})+(?=,\n|,\\n|>>|\]|,\.\.\.)"  # their further lines
+    r"|\d{1,3}(?:,\d{1,3}){8,}"  # more numbers than an IP address has
     r"|\d{40,}"  # the numbers of a private key there
     r"|[0-9a-fA-F]{65,}"  # longer than an image's digest
     r"|eyJ[\w-]+\.[\w-]+\.[\w-]+"  # JSON web tokens
@@ -100,7 +104,11 @@ class Redactor:
     """Replaces the given secrets, and what looks like one, by `[secret]`."""
 
     def __init__(self, secrets: Iterable[str]) -> None:
-        forms = {form for secret in set(secrets) if secret for form in _encodings(secret) if form}
+        forms = {form for secret in set(secrets) for form in _encodings(secret) if form}
+        # Twice, as in a URI inside JSON. What is longer and encoded is removed by its form.
+        forms |= {
+            again for form in forms if len(form) <= _SHORT for again in _encodings(form) if again
+        }
         self._forms = sorted(forms, key=len, reverse=True)
         self._done: dict[str, str] = {}
 

@@ -79,10 +79,14 @@ def test_the_bundle_has_no_secret_even_if_a_broker_logs_them(estate, tmp_path):
         "east/rabbitmq-tls/tls.key/1",
     }
     values = ",".join(f'<<"{secrets[name].decode()}">>' for name in planted)
-    forms = 'S, base64:encode(<<"u:", S/binary>>), binary:encode_hex(S), base64:encode(zlib:gzip(S)), <<0, S/binary>>'
+    forms = (
+        'S, base64:encode(<<"u:", S/binary>>), '
+        "binary:encode_hex(S), base64:encode(zlib:gzip(S)), <<0, S/binary>>"
+    )
     logging = f'[logger:warning("planted ~s ~s ~s ~s ~p", [{forms}]) || S <- [{values}]].'
     run_in_broker(estate, "east", "rabbitmqctl", "eval", logging)
-    log = f"/api/v1/namespaces/{estate.outputs.namespace}/pods/rabbitmq-0/log?container=rabbitmq&tailLines=200"
+    pods = f"/api/v1/namespaces/{estate.outputs.namespace}/pods"
+    log = f"{pods}/rabbitmq-0/log?container=rabbitmq&tailLines=200"
     until(
         lambda: planted <= set(leaked(cluster(estate, "east").text("GET", log).encode(), secrets))
     )

@@ -7,14 +7,12 @@ import os
 import shutil
 import subprocess
 from pathlib import Path
-from typing import Any
 
 import pytest
 
 from benchmarks import client
 from benchmarks.client import Client, Reading
 from components.outputs import EstateOutputs, RegionOutputs
-from lab import parts
 
 GO = pytest.mark.skipif(shutil.which("go") is None, reason="skipped: no `go` on PATH")
 PASSWORD = "se/cr et"
@@ -75,7 +73,7 @@ def test_it_is_built_once_and_takes_the_orders_that_it_gets(tmp_path: Path) -> N
     said: list[str] = []
     binary = client.build(said.append, tmp_path)
     assert client.build(said.append, tmp_path) == binary
-    assert len(said) == 2, "it was built again"
+    assert len(said) == 1, "it was built again"
     reading = Reading("west", "q", "consumer", PASSWORD, stream=True)
     load = Client(binary, _outputs())
     with pytest.raises(SystemExit, match="reading q: the CA has no certificate"):
@@ -84,30 +82,6 @@ def test_it_is_built_once_and_takes_the_orders_that_it_gets(tmp_path: Path) -> N
         load.publish("alone", 1)
     with pytest.raises(SystemExit, match="the load client failed: the CA has no certificate"):
         load.purge("west", "q")
-
-
-def test_another_source_is_another_binary(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    source = tmp_path / "go"
-    source.mkdir()
-    (source / "main.go").write_text("package main")
-    built: list[str] = []
-
-    def logged(command: list[str], _log: Path, directory: Path) -> None:
-        assert directory == source
-        built.append(command[command.index("-o") + 1])
-        Path(built[-1]).touch()
-
-    def version(*_arguments: Any, **_options: Any) -> subprocess.CompletedProcess[str]:
-        return subprocess.CompletedProcess([], 0, "go1.26", "")
-
-    monkeypatch.setattr(client, "SOURCE", source)
-    monkeypatch.setattr(parts, "logged", logged)
-    monkeypatch.setattr(client.subprocess, "run", version)
-    first = client.build(print, tmp_path)
-    assert first.exists()
-    (source / "main.go").write_text("package main // changed")
-    assert client.build(print, tmp_path) != first
-    assert len(built) == 2
 
 
 def test_no_password_is_an_argument(tmp_path: Path) -> None:

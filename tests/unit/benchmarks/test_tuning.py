@@ -1,0 +1,22 @@
+"""How the tuning benchmark judges."""
+
+from benchmarks import tuning, untuned
+
+NOISY = [100, 300, 150, 80, 220, 120]
+
+
+def test_noise_that_a_pair_shares_hides_no_difference():
+    found = tuning.ratio([1.1 * value + 1 for value in NOISY], NOISY)
+    assert (found.verdict(more_is_better=True), found.verdict(more_is_better=False)) == (
+        "wins",
+        "LOSES",
+    )
+
+
+def test_other_noise_is_no_win():
+    found = tuning.ratio([1.1 * value for value in NOISY], NOISY[::-1])
+    assert found.verdict(more_is_better=True) == "within the noise"
+
+
+def test_a_new_key_counts_as_tuning():
+    assert untuned.defaults("listeners.tcp = none\nraft.new = 1\n") == "listeners.tcp = none\n"

@@ -1,0 +1,99 @@
+"""`warren load` without a broker."""
+
+import json
+from dataclasses import asdict, replace
+from pathlib import Path
+from unittest import mock
+
+import pytest
+from typer.testing import CliRunner
+
+from warren.cli.app import app
+from warren.errors import WarrenError
+from warren.load import binary
+from warren.load.profiles import PROFILES
+from warren.load.results import Summary
+from warren.load.run import Follower
+from warren.load.scratch import scratch
+from warren.pictures.load import page
+from warren.runtime.stopping import Stop
+
+ORDERS = PROFILES["orders"]
+FIGURES = dict.fromkeys(("published", "arrived"), asdict(Summary(200, 200, 1, 2, 3, 5, 4)))
+SAMPLE = json.dumps({"second": 1, **FIGURES}).encode() + b"\n"
+
+
+def report(profile=ORDERS, **result):
+    follower = Follower(print, Stop())
+    output = (
+        SAMPLE + json.dumps({"refused": 0, "failure": "", **FIGURES, **result}).encode() + b"\n"
+    )
+    for byte in output:
+        assert follower(bytes([byte])) == b""
+    return follower.report("east", "region", profile, "")
+
+
+def test_what_counts_as_not_carried():
+    assert report().problems == []
+    assert "refused 3 messages" in str(report(refused=3))
+    assert "Only 200 of 300" in str(report(replace(ORDERS, rate=300)))
+
+
+def test_the_client_is_told_once_to_stop_and_its_error_is_shown():
+    follower = Follower(print, stop := Stop())
+    stop.set()
+    assert [follower(SAMPLE), follower(SAMPLE)] == [b"stop\n", b""]
+    with pytest.raises(WarrenError, match=r"timeout.*allowed_sources"):
+        follower.report("east", "outside", ORDERS, "timeout")
+
+
+def test_text_stays_text_on_the_page():
+    found = report(failure="<script>")
+    assert "&lt;script&gt;" in (made := page(found))
+    assert made.count("<svg") == 4
+    assert "<svg" not in page(replace(found, samples=[]))
+
+
+def test_only_its_own_and_abandoned_names_are_deleted_also_after_an_error():
+    region, old = mock.MagicMock(), "warren-load-1000000000-00000000"
+    api = region.management().__enter__()
+    api.get.return_value = [
+        {"name": name} for name in ("shop", old, f"{old}x", "warren-load-9000000000-00000000")
+    ]
+    api.check.return_value = {"status": "ok"}
+    with pytest.raises(KeyError), scratch(region, ORDERS, print) as made:
+        raise KeyError
+    wanted = [f"/api/{kind}/{name}" for name in (old, made.name) for kind in ("users", "vhosts")]
+    assert [call.args[0] for call in api.delete.call_args_list] == wanted
+    assert {call.args[0].split("/")[3] for call in api.put.call_args_list} == {made.name}
+
+
+@pytest.mark.parametrize(
+    ("option", "said"),
+    [
+        ("--profile=x", "Choose one of"),
+        ("--duration=0s", "Use 1s to 24h"),
+        ("--html=.", "Cannot write"),
+        ("--rate=0", "Add --yes"),
+    ],
+)
+def test_refused_before_a_region_is_asked(option, said):
+    with mock.patch("warren.cli.load.known_estate"):
+        done = CliRunner().invoke(app, ["load", "east", option])
+    assert done.exit_code == 2
+    assert said in done.output
+
+
+def test_a_binary_for_each_source_and_platform_and_go_only_to_compile(tmp_path, monkeypatch):
+    monkeypatch.setattr(binary, "SOURCE", tmp_path)
+    monkeypatch.setattr(binary.shutil, "which", str)
+    monkeypatch.setattr(
+        binary.subprocess, "run", lambda line, env, **_: Path(line[-1]).write_text(env["GOARCH"])
+    )
+    first = binary.build(print, cache=tmp_path)
+    assert binary.build(print, "arm64", tmp_path).read_text() == "arm64"
+    monkeypatch.setattr(binary.shutil, "which", lambda _: None)
+    assert binary.build(print, cache=tmp_path) == first
+    (tmp_path / "main.go").write_text("changed")
+    with pytest.raises(WarrenError, match="--client"):
+        binary.build(print, cache=tmp_path)
