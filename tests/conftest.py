@@ -3,26 +3,30 @@
 from __future__ import annotations
 
 import asyncio
-import gc
 import signal
 
 import hypothesis
 import pytest
 from xdist.scheduler import LoadFileScheduling
 
+pytest_plugins = ["tests.support.overhead"]
+
 TOGETHER = {
-    "plans of the repository's stacks": (
-        "tests/unit/clouds/test_stacks.py",
+    "the clouds' SDKs and plans": (
+        "tests/golden/test_against.py",
+        "tests/releases/",
+        "tests/unit/clouds/",
+        "tests/unit/comparison/test_dangers.py",
         "tests/unit/policies/test_estate.py",
         "tests/unit/rendered/",
     ),
-    "plans of crafted changes": ("tests/golden/", "tests/unit/comparison/"),
+    "models of custom resources": ("tests/unit/mesh/", "tests/unit/monitoring/test_operator.py"),
 }
-"""Files that look at the same plans, which are made once in a process."""
+"""Files that need the same slow imports or look at the same plans, which each process would pay for."""
 
 
 class Scheduling(LoadFileScheduling):
-    """A file's tests go to one process, and so do those of files that look at the same plans."""
+    """A file's tests go to one process, and so do those of files that belong together."""
 
     def _split_scope(self, nodeid: str) -> str:
         file = nodeid.partition("::")[0]
@@ -32,9 +36,6 @@ class Scheduling(LoadFileScheduling):
 # A busy machine is no fault, and what is tried is the same each time; `make soak` looks further.
 hypothesis.settings.register_profile("warren", deadline=None, derandomize=True)
 hypothesis.settings.load_profile("warren")
-
-# The clouds' SDKs are millions of objects that stay, and each full collection would walk them all.
-gc.set_threshold(100_000)
 
 
 @pytest.fixture(autouse=True)

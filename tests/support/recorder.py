@@ -14,6 +14,7 @@ from typing import Any
 import pulumi
 import yaml
 from pulumi.runtime import mocks, rpc
+from pulumi.runtime.proto import resource_pb2
 
 from warren.plan.model import Step
 
@@ -112,9 +113,15 @@ class Monitor(mocks.MockMonitor):
         self.recording = Recording()
 
     def RegisterResource(self, request: Any) -> Any:  # noqa: N802 - the SDK's name
-        response = super().RegisterResource(request)
+        urn = self.make_urn(request.parent, request.type, request.name)
+        response = resource_pb2.RegisterResourceResponse(urn=urn)
         if request.type != "pulumi:pulumi:Stack":
             raw = rpc.deserialize_properties(request.object, keep_unknowns=True)
+            # The SDK's own method would read the request again, and run an event loop to write the answer.
+            asked = mocks.MockResourceArgs(request.type, request.name, raw, custom=request.custom)
+            identifier, state = self.mocks.new_resource(asked)
+            response.id = identifier or ""
+            response.object.update(_sent(state))
             self.recording.resources.append(
                 Recorded(
                     type=request.type,
@@ -240,7 +247,11 @@ def record(program, *, preview=False, lookup=None):
     def run() -> None:
         program()
 
-    run()
+    try:
+        run()
+    finally:
+        # The mocks keep their root, and it would keep every resource of every test.
+        pulumi.runtime.get_root_resource()._childResources.clear()
     return monitor.recording
 
 
@@ -266,6 +277,15 @@ def _mapped(state: Any) -> Any:
             for key, value in state.items()
         }
     return [_mapped(item) for item in state] if isinstance(state, list) else state
+
+
+def _sent(value: Any) -> Any:
+    """As Pulumi's protocol has it; secrets are in that form already."""
+    if isinstance(value, pulumi.output.Unknown):
+        return rpc.UNKNOWN
+    if isinstance(value, dict):
+        return {key: _sent(item) for key, item in value.items()}
+    return [_sent(item) for item in value] if isinstance(value, list) else value
 
 
 def _plain(value: Any, hidden: str | None = None) -> Any:

@@ -8,17 +8,16 @@ from __future__ import annotations
 
 from typing import Any
 
-from cloudcoil.models.istio.networking import v1
-from pydantic import BaseModel
-
 from tests.unit.monitoring.crds import faults_by
-
-MODELS: dict[tuple[str, str], type[BaseModel]] = {
-    ("networking.istio.io/v1", "DestinationRule"): v1.DestinationRule,
-    ("networking.istio.io/v1", "VirtualService"): v1.VirtualService,
-}
 
 
 def faults(document: dict[str, Any]) -> list[str]:
     """What is wrong with an object."""
-    return faults_by(MODELS, document)
+    # The import takes seconds, which each process that collects tests would pay.
+    from cloudcoil.models.istio.networking import v1
+
+    models = {
+        ("networking.istio.io/v1", "DestinationRule"): v1.DestinationRule,
+        ("networking.istio.io/v1", "VirtualService"): v1.VirtualService,
+    }
+    return faults_by(models, document)

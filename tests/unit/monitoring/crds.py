@@ -4,18 +4,19 @@ They come as models in a pinned package. What its definitions don't know, an API
 in silence ("pruning"), so that counts as wrong here.
 """
 
-from cloudcoil.models.prometheus_operator import v1, v1alpha1
 from pydantic import ValidationError
-
-MODELS = {
-    ("monitoring.coreos.com/v1", "PodMonitor"): v1.PodMonitor,
-    ("monitoring.coreos.com/v1", "PrometheusRule"): v1.PrometheusRule,
-    ("monitoring.coreos.com/v1alpha1", "AlertmanagerConfig"): v1alpha1.AlertmanagerConfig,
-}
 
 
 def faults(document):
-    return faults_by(MODELS, document)
+    # The import takes seconds, which each process that collects tests would pay.
+    from cloudcoil.models.prometheus_operator import v1, v1alpha1
+
+    models = {
+        ("monitoring.coreos.com/v1", "PodMonitor"): v1.PodMonitor,
+        ("monitoring.coreos.com/v1", "PrometheusRule"): v1.PrometheusRule,
+        ("monitoring.coreos.com/v1alpha1", "AlertmanagerConfig"): v1alpha1.AlertmanagerConfig,
+    }
+    return faults_by(models, document)
 
 
 def faults_by(models, document):

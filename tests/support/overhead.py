@@ -1,0 +1,83 @@
+"""A pytest plugin that spares the test process work that no test looks at."""
+
+import gc
+import sys
+
+import pytest
+from hypothesis import is_hypothesis_test
+from hypothesis.internal.conjecture import providers
+from pulumi import _types
+from pulumi.runtime.proto import source_pb2
+
+from warren.sdk.unevaluated import unevaluated
+
+WITHIN_A_TEST, BETWEEN_TESTS = 1_000_000, 20_000
+"""New objects that start a garbage collection."""
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    gc.set_threshold(WITHIN_A_TEST)
+    # Python would collect all that is left when it exits.
+    config.add_cleanup(gc.freeze)
+    # The SDK sends a stack trace with each resource, pytest's frames included. Only Pulumi's engine reads it.
+    patch = pytest.MonkeyPatch()
+    patch.setattr("pulumi.runtime.resource._get_stack_trace", source_pb2.StackTrace)
+    # The same goes for aliases, of which a resource of Azure has dozens: one for each API version.
+    patch.setattr("pulumi.resource.collapse_alias_to_urn", lambda alias, *_: alias)
+    patch.setattr("pulumi.runtime.resource.prepare_aliases", _no_aliases)
+    # The SDK takes a property's annotation apart again for each value.
+    patch.setattr(_types, "unwrap_type", _once_for_each(_types.unwrap_type))
+    config.add_cleanup(patch.undo)
+
+
+async def _no_aliases(*_):
+    return []
+
+
+def _once_for_each(function):
+    """Caches by identity: unions with their members in another order are equal, and the SDK goes by order."""
+    known = {}
+
+    def cached(annotation):
+        if id(annotation) not in known:
+            # The annotation is kept, so that no other gets its id.
+            known[id(annotation)] = function(annotation), annotation
+        return known[id(annotation)][0]
+
+    return cached
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_collection():
+    """Imports provider SDKs as `warren` does. What is imported stays, so there is little garbage."""
+    gc.disable()
+    try:
+        with unevaluated():
+            return (yield)
+    finally:
+        gc.freeze()
+        gc.enable()
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtestloop():
+    with unevaluated():
+        return (yield)
+
+
+def pytest_runtest_setup(item: pytest.Function) -> None:
+    """Hypothesis asks each module for its file, and that would load all modules that SDKs load lazily."""
+    if is_hypothesis_test(item.obj):
+        modules = sys.modules.copy().items()
+        providers._seen_modules.update(id(x) for name, x in modules if name.startswith("pulumi_"))
+
+
+def pytest_runtest_logfinish() -> None:
+    """What outlives a test is mostly SDKs and shared plans, millions of objects: they are walked once."""
+    # `warren plan` and `warren up` change both for the process that they run in.
+    gc.enable()
+    gc.set_threshold(WITHIN_A_TEST)
+    young, collections, _ = gc.get_count()
+    if young > BETWEEN_TESTS or collections:
+        gc.collect()
+        gc.freeze()
