@@ -10,15 +10,25 @@ import pytest
 from components.settings.clouds.existing import ExistingRegion
 from tests.support.recorder import PASSWORD, PRIVATE_KEY, UNKNOWN
 from tests.unit.clouds.stacks import FILES, config, registered, settings
-from tests.unit.clouds.test_every_cloud import CLUSTERS, MODES, PACKAGES
+from tests.unit.clouds.test_every_cloud import CLUSTERS, PACKAGES
+
+RUNS = [
+    *(pytest.param(name, False, id=f"{name}-update") for name in FILES),
+    # `tests/unit/rendered` has previews of the examples too, as offline plans.
+    *(
+        pytest.param(
+            name, True, id=f"{name}-preview", marks=() if name == "prod" else pytest.mark.soak
+        )
+        for name in FILES
+    ),
+]
 
 
 def test_the_stacks_are_found() -> None:
     assert set(FILES) >= {"prod", "aws-two-regions", "china-pair", "single-region"}
 
 
-@pytest.mark.parametrize("preview", MODES)
-@pytest.mark.parametrize("name", FILES)
+@pytest.mark.parametrize(("name", "preview"), RUNS)
 def test_registers_a_broker_and_a_cluster_for_each_region(name: str, preview: bool) -> None:
     spec, recording = settings(name), registered(name, preview=preview)
     assert [item.provider_name for item in recording.of("StatefulSet")] == sorted(spec.regions)
@@ -38,8 +48,7 @@ def test_no_resource_falls_to_a_default_provider(name: str) -> None:
             assert "::default" not in item.provider
 
 
-@pytest.mark.parametrize("preview", MODES)
-@pytest.mark.parametrize("name", FILES)
+@pytest.mark.parametrize(("name", "preview"), RUNS)
 def test_entries_let_in_clients_and_the_linked_regions_alone(name: str, preview: bool) -> None:
     spec, recording = settings(name), registered(name, preview=preview)
     addresses = {"aws": 3, "azure": 3, "gcp": 2}

@@ -10,6 +10,7 @@ import yaml
 
 from components.settings import parse
 from components.settings.users import config_name, object_name
+from tests.support.samples import others_soaked
 from tests.unit.components.test_whole_topology import built
 from tests.unit.settings.stacks import dev
 
@@ -27,6 +28,8 @@ AWKWARD = [
     " leading and trailing ",
     "é" * 100,
 ]
+MIXED = r""" A.b:c/d@e's 1% "ä日" ^a|b(c)[d]{2}$.*+?\w {{ $x }} ${y} #~& """
+"""Every kind of character of those in one name."""
 DNS = r"[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*"
 
 
@@ -63,7 +66,9 @@ def stack(name):
     return values
 
 
-@pytest.fixture(scope="module", params=AWKWARD)
+@pytest.fixture(
+    scope="module", params=others_soaked([MIXED, *AWKWARD], MIXED, "/production", "é" * 100)
+)
 def name(request):
     return request.param
 

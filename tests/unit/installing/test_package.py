@@ -16,6 +16,7 @@ import pytest
 from packaging.requirements import Requirement
 
 from tests.releases.keeping import KEPT
+from tests.support.samples import others_soaked
 
 ROOT = Path(__file__).parents[3]
 PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["project"]
@@ -85,7 +86,7 @@ def test_the_wheel_has_one_package(wheel):
     }
 
 
-@pytest.mark.parametrize("wanted", ["wheel", "git"])
+@pytest.mark.parametrize("wanted", others_soaked(["wheel", "git"], "wheel"))
 def test_a_project_with_folders_of_the_same_names_is_planned(wanted, tmp_path, request):
     if wanted == "wheel":
         python = request.getfixturevalue("python")
