@@ -45,7 +45,7 @@ def files(plugins: str) -> dict[str, str]:
 )
 def test_modules_of_what_is_enabled_are_loaded(erlang: Erlang, plugins: str, loaded: str) -> None:
     script = (
-        "for name in *.erl; do erlc -o plugins/${name%.erl}-1/ebin $name; done; "
+        "erlc *.erl; for name in *.beam; do mv $name plugins/${name%.beam}-1/ebin; done; "
         "export ERL_LIBS=$PWD/plugins RABBITMQ_ENABLED_PLUGINS_FILE=$PWD/enabled_plugins; "
         f"""ERL_AFLAGS="-s file eval $PWD/preload.eval" erl -noshell -eval '{SAY}'"""
     )

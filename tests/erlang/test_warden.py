@@ -15,7 +15,7 @@ def metrics(erlang: Erlang, change: str = "") -> Finished:
     """What promtool says of a page; it exits with 3 for what it dislikes."""
     page = "warden_metrics:page(warden_report_tests:fenced())"
     script = (
-        f"{WARDEN.compile}; erlc -pa ebin -o ebin test/*.erl; "
+        f"{WARDEN.compile}; erlc -pa ebin -o ebin test/warden_report_tests.erl test/warden_fake.erl; "
         f"erl -noshell -pa ebin -eval 'io:put_chars({page}), halt().' > page; "
         f"sed -i '{change}' page; promtool check metrics < page"
     )

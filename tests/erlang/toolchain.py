@@ -106,6 +106,8 @@ class Workspace:
             [
                 *("chroot", str(self.root), "/usr/bin/env", "-i"),
                 *("HOME=/tmp", "LANG=C.UTF-8", "PATH=/usr/bin:/bin"),
+                # Idle schedulers sleep instead of spinning.
+                "ERL_FLAGS=+sbwt none +sbwtdcpu none +sbwtdio none",
                 *("sh", "-ec", f"cd {self.directory}; {script}", "sh", *arguments),
             ],
             stdout=subprocess.PIPE,

@@ -8,6 +8,7 @@ ever read them.
 from __future__ import annotations
 
 import copy
+import json
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from functools import cache
@@ -161,10 +162,9 @@ def compared(name: str) -> Comparison:
 def compared_case(case: Case, before: Callable[[Config], object] | None = None) -> Comparison:
     """What a change amounts to, from the stack's file or from what `before` has made of it."""
     config = copy.deepcopy(_config(case.stack))
-    base = _base(case.stack)
     if before is not None:
         before(config)
-        base = _described(case.stack, config)
+    base = _described(case.stack, config)
     case.change(config)
     return compare(case.stack, "main", base, _described(case.stack, config))
 
@@ -186,11 +186,11 @@ def _config(stack: str) -> Config:
     )
 
 
-@cache
-def _base(stack: str) -> dict[str, Any]:
-    return _described(stack, _config(stack))
-
-
 def _described(stack: str, config: Config) -> dict[str, Any]:
-    project = Project(ROOT, "warren", stack, config)
+    return _described_once(stack, json.dumps(config))
+
+
+@cache
+def _described_once(stack: str, config: str) -> dict[str, Any]:
+    project = Project(ROOT, "warren", stack, json.loads(config))
     return describe(project, "the same in both", registry.addresses())

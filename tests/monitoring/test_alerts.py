@@ -1,7 +1,10 @@
 """Each alert fires when it should, with its words, and stays quiet when it should; and every query of a
 dashboard is PromQL: by promtool (Prometheus, "Unit testing for rules")."""
 
+import copy
+import json
 import re
+from functools import cache
 
 import pytest
 import yaml
@@ -51,10 +54,15 @@ def trials(scope, case):
         yield trial("it stays quiet", with_(case.quiet), {case.at: {case.alert: []}})
 
 
-def rules_of(scope, alert):
-    """A region's rule file with one alert and the recorded series that it is made of: promtool evaluates
+@cache
+def rules_of_west():
+    return yaml.safe_load(rule_file(scope("west")))["groups"]
+
+
+def rules_of(alert):
+    """West's rule file with one alert and the recorded series that it is made of: promtool evaluates
     each rule that it is given, all the time."""
-    groups = yaml.safe_load(rule_file(scope))["groups"]
+    groups = copy.deepcopy(rules_of_west())
     named = [(x.get("record", x.get("alert")), x) for group in groups for x in group["rules"]]
     recorded = {name for name, rule in named if "record" in rule}
     wanted, found = {alert}, set()
@@ -65,10 +73,20 @@ def rules_of(scope, alert):
     return {"groups": [{"name": "x", "rules": [rule for name, rule in named if name in wanted]}]}
 
 
+def only_read(test, document):
+    """A test without the series that no rule names: promtool stores each sample that it is given."""
+    exprs = " ".join(rule["expr"] for group in document["groups"] for rule in group["rules"])
+    if "__name__" in exprs or re.search(r"(?<!\w)\{", exprs):
+        return test
+    read = [item for item in test["input_series"] if item["series"].partition("{")[0] in exprs]
+    return {**test, "input_series": read}
+
+
 def run(tools, tests, document):
-    told = {"rule_files": ["rules.yaml"], "evaluation_interval": EVALUATED, "tests": [*tests]}
+    tests = [only_read(test, document) for test in tests]
+    told = {"rule_files": ["rules.yaml"], "evaluation_interval": EVALUATED, "tests": tests}
     texts = {"rules.yaml": document, "tests.yaml": told}
-    files = {name: yaml.safe_dump(x, width=1000, sort_keys=False) for name, x in texts.items()}
+    files = {name: json.dumps(x) for name, x in texts.items()}
     with tools.workspace(files) as space:
         return space.run("promtool test rules tests.yaml")
 
@@ -84,7 +102,7 @@ def test_promtool_has_nothing_to_say_of_the_file(tools, region):
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.alert)
 def test_it_fires_and_stays_quiet(tools, case):
     west = scope("west")
-    done = run(tools, trials(west, case), rules_of(west, case.alert))
+    done = run(tools, trials(west, case), rules_of(case.alert))
     assert done.code == 0, done.output
 
 
@@ -136,7 +154,7 @@ def test_a_region_that_is_known_to_be_lost_is_no_news(tools):
 )
 def test_a_wrong_rule_is_told(tools, alert, right, wrong):
     west = scope("west")
-    document = rules_of(west, alert)
+    document = rules_of(alert)
     for rule in (x for x in document["groups"][0]["rules"] if x.get("alert") == alert):
         assert right in rule["expr"]
         rule["expr"] = rule["expr"].replace(right, wrong)

@@ -3,6 +3,7 @@
 import json
 import shutil
 import subprocess
+import threading
 from pathlib import Path
 
 import pytest
@@ -13,8 +14,10 @@ from warren.cli.app import app
 from warren.comparison import judgement
 from warren.comparison import text as comparison
 from warren.comparison.compare import Judgement, against
+from warren.comparison.description import describe
 from warren.errors import WarrenError
 from warren.plan.policies import Violation
+from warren.runtime.project import read
 
 ROOT = Path(__file__).parents[3]
 
@@ -27,9 +30,25 @@ def repository(tmp_path: Path) -> Path:
     for name in ("__main__.py", "Pulumi.yaml"):
         shutil.copy(ROOT / name, tmp_path / name)
     shutil.copy(GOLDEN / "stacks" / "shop.yaml", tmp_path / "Pulumi.t.yaml")
+    (tmp_path / ".gitignore").write_text("__pycache__\n", "utf-8")
     subprocess.run(["git", "init", "-q"], cwd=tmp_path, check=True)
     commit(tmp_path)
     return tmp_path
+
+
+@pytest.fixture
+def same_program(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Versions that differ only in their stack files need no processes, and each is described once."""
+    known, one_at_a_time = {}, threading.Lock()
+
+    def described(directory, stack, _name, _salt, addresses, *, judged):
+        key = (directory / f"Pulumi.{stack}.yaml").read_text("utf-8"), judged
+        with one_at_a_time:
+            if key not in known:
+                known[key] = describe(read(directory, stack), "salt", addresses, judged=judged)
+        return known[key]
+
+    monkeypatch.setattr("warren.comparison.compare.described", described)
 
 
 def commit(directory):
@@ -68,6 +87,7 @@ def test_program_and_config_are_compared_with_a_reference(repository):
     assert "`new` against nothing (a new stack)" in comparison.markdown(new)
 
 
+@pytest.mark.usefixtures("same_program")
 def test_what_a_change_violates_is_told_from_what_was_violated_before(repository: Path) -> None:
     edit(repository, "east: {", "east: { broker: { service: { allowed_sources: [0.0.0.0/0] } },")
     commit(repository)
@@ -105,6 +125,7 @@ def test_a_violation_that_goes_is_told_and_is_none(repository: Path) -> None:
     assert "fixed by this change" in told.stdout
 
 
+@pytest.mark.usefixtures("same_program")
 def test_a_comparison_has_a_detailed_exit_code_and_shows_what_is_asked_for(repository):
     detailed = ("--against", "HEAD", "--detailed-exitcode")
     assert warren(repository, *detailed).exit_code == 0

@@ -8,7 +8,7 @@ import pytest
 from components.program import build
 from components.settings import parse
 from tests.support.recorder import record
-from tests.unit.clouds.stacks import values
+from tests.unit.clouds import stacks
 from tests.unit.clouds.test_every_cloud import MODES
 
 BLOCK = {
@@ -33,12 +33,13 @@ TOLD = {
 
 @cache
 def registered(preview, *, added, linked=False):
-    stack = values("aws-two-regions")
-    if added:
-        stack["regions"] = {**stack["regions"], "apse1": BLOCK}
+    if not added:
+        return stacks.registered("aws-two-regions", preview=preview).by_urn()
+    stack = stacks.values("aws-two-regions")
+    stack["regions"] = {**stack["regions"], "apse1": BLOCK}
     if linked:
         stack["links"] = LINKS
-    return record(lambda: build(parse(stack)), preview=preview).by_urn()
+    return record(lambda: build(parse(stack, "aws-two-regions")), preview=preview).by_urn()
 
 
 def grown(before, after):

@@ -111,8 +111,9 @@ def test_failover_changes_no_record_where_the_check_knows_the_role(cloud: str) -
         return {item.urn: item.inputs for item in found if "Names$" in item.urn}
 
     after = ("west", "east", "north")
-    assert len(zone(*FENCED)) > 5
-    assert zone(*FENCED) == zone(*after, epoch=2)
+    before = zone(*FENCED)
+    assert len(before) > 5
+    assert before == zone(*after, epoch=2)
     # Where only reachability is asked, it does change them.
     tcp = {"health_check": {"kind": "tcp", **NAMING[cloud].get("health_check", {})}}
     assert zone(*FENCED, **tcp) != zone(*after, epoch=2, **tcp)

@@ -27,7 +27,7 @@ def regions(*names: str, **link: Any) -> dict[str, Any]:
     return values
 
 
-LABELS = st.from_regex(r"[a-c-]{1,4}", fullmatch=True).map(lambda text: f"a{text}b")
+LABELS = st.text("abc-", min_size=1, max_size=4).map(lambda text: f"a{text}b")
 
 
 @given(st.lists(st.tuples(LABELS, LABELS, st.integers(1, 12)), min_size=2, unique=True))
