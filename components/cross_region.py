@@ -13,6 +13,7 @@ from typing import Any
 
 import pulumi
 
+from components.backup import BackupArgs
 from components.certificates import CertificateAuthority
 from components.client import PUBLIC_CA, ClientOutputs, Endpoint
 from components.context import Context
@@ -23,7 +24,7 @@ from components.naming import checker_ranges
 from components.outputs import LinkOutputs
 from components.region import BrokersArgs, Region
 from components.region_services import RegionServicesArgs, linked_estate
-from components.settings import Settings
+from components.settings import Settings, SettingsError
 from components.settings.fence import fence_of, members, taking_from_applications
 from components.settings.links import LinkBase
 from components.settings.region_scope import topology_in
@@ -54,6 +55,7 @@ class Joined:
         receivers: secrets of alert receivers, by their names.
         logins: secrets of brokers' logins, by their keys in rabbitmq.conf.
         external_passwords: for the clusters of `settings.external`, by their names.
+        backup_password: that encrypts the backups of `settings.backup`.
     """
 
     context: Context
@@ -69,6 +71,7 @@ class Joined:
     external_passwords: Mapping[str, pulumi.Output[str]] = field(
         default_factory=dict[str, pulumi.Output[str]]
     )
+    backup_password: pulumi.Output[str] | None = None
 
     def brokers(self, name: str) -> BrokersArgs:
         """Arguments for `Region.start_brokers`: which regions may connect to its brokers, and which they
@@ -108,6 +111,7 @@ class Joined:
                 own=self.settings.regions[name].broker.certificate is not None,
             ),
             self._fence_orders(name),
+            backup=self.settings.backup is not None,
         )
 
     def _fence_orders(self, name: str) -> FenceOrders | None:
@@ -143,6 +147,37 @@ class Joined:
             client=self.client(name_servers),
             monitoring=self._monitoring(name),
             external_passwords=self.external_passwords,
+            backup=self._backup(name),
+        )
+
+    def _backup(self, name: str) -> BackupArgs | None:
+        """A region's backups, or None."""
+        settings, backup = self.settings, self.settings.backup
+        if backup is None:
+            return None
+        if self.backup_password is None:
+            raise SettingsError("backup: needs a password; pass backup_password")
+        kept = {
+            (copy.target, copy.source)
+            for link in watched_links(self.context, settings)
+            for copy in link.watch.copies
+            if backup.includes(copy.exchange)
+        }
+        return BackupArgs(
+            context=self.context,
+            region=name,
+            settings=backup,
+            broker=settings.regions[name].broker,
+            password=self.backup_password,
+            copies=[
+                copy
+                for copy in self._orders(name)["copies"]
+                if copy["target"] == name and backup.includes(copy["exchange"])
+            ],
+            sources={
+                region: sorted(source for target, source in kept if target == region)
+                for region in settings.regions
+            },
         )
 
     def _monitoring(self, name: str) -> MonitoringArgs | None:

@@ -45,6 +45,7 @@ class EstateArgs:
         receivers: secrets of alert receivers, by their names.
         logins: secrets of `broker.authentication`, by their keys in rabbitmq.conf.
         external_passwords: for the clusters of `settings.external`, by their names.
+        backup_password: that encrypts the backups of `settings.backup`.
     """
 
     context: Context
@@ -55,6 +56,7 @@ class EstateArgs:
     external_passwords: Mapping[str, pulumi.Output[str]] = field(
         default_factory=dict[str, pulumi.Output[str]]
     )
+    backup_password: pulumi.Output[str] | None = None
 
 
 class Estate(pulumi.ComponentResource):
@@ -125,6 +127,7 @@ class Estate(pulumi.ComponentResource):
             args.receivers,
             args.logins,
             args.external_passwords,
+            args.backup_password,
         )
         for region in settings.regions:
             self.regions[region].start_brokers(self._joined.brokers(region))

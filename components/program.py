@@ -8,6 +8,7 @@ import pulumi
 from components.estate import Estate, EstateArgs, context_of
 from components.settings import Settings
 from components.settings.running import (
+    given_backup,
     given_external,
     given_logins,
     given_passwords,
@@ -35,6 +36,7 @@ def build(settings: Settings | None = None) -> Estate:
             receivers=given_receivers(settings.monitoring),
             logins=given_logins(settings),
             external_passwords=given_external(settings),
+            backup_password=given_backup(settings),
         ),
     )
     for key, value in estate.exports().items():

@@ -1,4 +1,4 @@
-"""A region's services that need the addresses of all regions: topology, links, monitoring, mesh."""
+"""A region's services that need the addresses of all regions: topology, links, backups, monitoring, mesh."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ from typing import Any
 
 import pulumi
 
+from components.backup import Backup, BackupArgs
 from components.broker import Broker
 from components.client import ClientOutputs
 from components.context import Context
@@ -37,6 +38,7 @@ class RegionServicesArgs:
         client: connection settings for clients (`Joined.client`).
         monitoring: the region's monitoring, or None.
         external_passwords: for the clusters of `settings.external`, by their names.
+        backup: the region's backups, or None.
     """
 
     settings: Settings
@@ -48,6 +50,7 @@ class RegionServicesArgs:
     external_passwords: Mapping[str, pulumi.Output[str]] = field(
         default_factory=dict[str, pulumi.Output[str]]
     )
+    backup: BackupArgs | None = None
 
 
 class RegionServices:
@@ -93,6 +96,9 @@ class RegionServices:
             ),
             inside,
         )
+        if args.backup is not None:
+            after = pulumi.ResourceOptions(depends_on=[self.topology])
+            Backup(name, args.backup, pulumi.ResourceOptions.merge(inside, after))
         if args.monitoring is not None:
             build_monitoring(name, args.monitoring, inside)
         if settings.mesh.istio is not None:

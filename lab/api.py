@@ -21,6 +21,7 @@ from lab.monitoring import MONITORING
 from lab.parts import Progress
 from lab.private_files import write_private
 from lab.region import Region
+from lab.restic import RESTIC
 from lab.state import State, exclusive, load, save
 
 DEFAULT_DIRECTORY = Path(".lab")
@@ -66,7 +67,7 @@ class Lab:
 
         Args:
             regions: names; more may be added to a running lab.
-            versions: RabbitMQ series whose images the regions get, and `MONITORING` for that one.
+            versions: RabbitMQ series whose images the regions get, and the names of other images.
             cpus: processors that each region may use, from now on; 0 for all, None for what it was.
             memory_volumes: MiB of memory that each region's volumes are kept in, for a lab that is not
                 there yet; None for what it was, which at first is the disk.
@@ -77,7 +78,7 @@ class Lab:
         Raises:
             LabError: what is missing or failed, and what to do.
         """
-        unknown = [item for item in versions if item not in (*RABBITMQ, MONITORING)]
+        unknown = [item for item in versions if item not in (*RABBITMQ, MONITORING, RESTIC.tag)]
         if unknown:
             raise LabError(
                 f"There is no image of RabbitMQ {unknown[0]}.",

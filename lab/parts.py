@@ -33,6 +33,7 @@ from lab.images import (
     wrap,
 )
 from lab.monitoring import HOOK, MONITORING, PACKAGES
+from lab.restic import RESTIC
 
 SOURCE = Path(__file__).parent / "go"
 RECIPE = Path(__file__).parent / "images.py"
@@ -70,7 +71,7 @@ def build(
 
     Args:
         progress: is told of what takes time.
-        versions: RabbitMQ series wanted as images, and `MONITORING` where that one is.
+        versions: RabbitMQ series wanted as images, and the names of other images.
         cache: where to keep them.
 
     Raises:
@@ -88,7 +89,13 @@ def build(
             if version in RABBITMQ
         }
         if MONITORING in versions:
-            packaged[f"lab.local/{MONITORING}:1"] = pool.submit(_monitoring, cache, progress)
+            packaged[f"lab.local/{MONITORING}:1"] = pool.submit(
+                _packaged, PACKAGES, HOOK, "Prometheus and Alertmanager", cache, progress
+            )
+        if RESTIC.tag in versions:
+            packaged[f"lab.local/{RESTIC.tag}:1"] = pool.submit(
+                _packaged, RESTIC, "#!/bin/sh\n", "restic", cache, progress
+            )
         made = binaries.result()
         images = {name: future.result() for name, future in packaged.items()}
     return Parts(made / "lab", images | _small_images(cache, made))
@@ -189,22 +196,30 @@ def _rabbitmq(cache: Path, distribution: Distribution, progress: Progress) -> Pa
     )
 
 
-def _monitoring(cache: Path, progress: Progress) -> Path:
-    """Prometheus and Alertmanager in one image."""
+def _packaged(
+    distribution: Distribution, script: str, title: str, cache: Path, progress: Progress
+) -> Path:
+    """An image of Debian packages, whose command is named like the first of them."""
 
     def make(target: Path, log: Path) -> None:
         with tempfile.TemporaryDirectory(dir=target) as work:
             hook, root = Path(work) / "hook.sh", Path(work) / "root.tar"
-            hook.write_text(HOOK)
+            hook.write_text(script)
             hook.chmod(0o755)
-            root_file_system(PACKAGES, hook, root, log, progress)
-            versions = package_versions(root, PACKAGES.packages)
+            root_file_system(distribution, hook, root, log, progress)
+            versions = package_versions(root, distribution.packages)
             labels = {f"dev.warren.lab.{name}": version for name, version in versions.items()}
-            wrap(f"lab.local/{MONITORING}:1", root, target / "image.tar", ["prometheus"], labels)
+            wrap(
+                f"lab.local/{distribution.tag}:1",
+                root,
+                target / "image.tar",
+                distribution.packages[:1],
+                labels,
+            )
 
-    key = image_key(PACKAGES, HOOK)
-    what = "image of Prometheus and Alertmanager from Debian packages (about a minute)"
-    return part(cache, f"{MONITORING}-{key}", make, progress, what) / "image.tar"
+    key = image_key(distribution, script)
+    what = f"image of {title} from Debian packages (about a minute)"
+    return part(cache, f"{distribution.tag}-{key}", make, progress, what) / "image.tar"
 
 
 def root_file_system(

@@ -61,6 +61,10 @@ class EstateArgs(TypedDict):
     """Passwords for the external clusters, by their names; secret."""
     migration: NotRequired[dict[str, Any]]
     """A move from an external cluster into the stack; none by default."""
+    backup: NotRequired[dict[str, Any]]
+    """Backups of definitions and messages; none by default."""
+    backup_password: NotRequired[pulumi.Input[str]]
+    """Password that encrypts the backups; secret."""
     production: NotRequired[bool]
     """Enables stricter policies for production."""
 
@@ -84,15 +88,17 @@ class Estate(pulumi.ComponentResource):
     ) -> None:
         _refuse_second(name)
         super().__init__(f"{NAME}:index:Estate", name, None, opts)
-        given = {key: _secret(args, key) for key in _BESIDE}
         settings = _settings(args)
+        _refuse_missing(settings, args)
+        backup = args.get("backup_password")
         arguments = RegionsArgs(
             context_of(settings),
             settings,
-            passwords=_passwords(settings, given["passwords"]),
-            receivers=_receivers(settings, given["receivers"]),
-            logins=_logins(settings, given["logins"]),
-            external_passwords=_external(settings, given["external_passwords"]),
+            passwords=_secret(args, "passwords"),
+            receivers=_secret(args, "receivers"),
+            logins=_secret(args, "logins"),
+            external_passwords=_secret(args, "external_passwords"),
+            backup_password=None if backup is None else pulumi.Output.secret(backup),
         )
         try:
             inside = Regions(name, arguments, pulumi.ResourceOptions(parent=self))
@@ -134,7 +140,7 @@ def _refuse_second(name: str) -> None:
         )
 
 
-_BESIDE = ("passwords", "receivers", "logins", "external_passwords")
+_BESIDE = ("passwords", "receivers", "logins", "external_passwords", "backup_password")
 """Secret arguments, which are separate keys in a stack file."""
 
 
@@ -144,68 +150,37 @@ def _secret(args: EstateArgs, key: str) -> dict[str, pulumi.Output[str]]:
     return {name: pulumi.Output.secret(value) for name, value in values.items()}
 
 
-def _receivers(
-    settings: Any, given: Mapping[str, pulumi.Output[str]]
-) -> Mapping[str, pulumi.Output[str]]:
-    """The receivers' secrets.
+def _refuse_missing(settings: Any, args: EstateArgs) -> None:
+    """Refuses settings that need a secret which is not among the arguments.
 
     Raises:
         RunError: one is missing.
     """
-    for name in settings.monitoring.secrets:
-        if name not in given:
-            raise pulumi.RunError(
-                f"monitoring.receivers: '{name}' needs a secret; set receivers.{name}"
-            )
-    return given
-
-
-def _logins(
-    settings: Any, given: Mapping[str, pulumi.Output[str]]
-) -> Mapping[str, pulumi.Output[str]]:
-    """The secrets of brokers' logins.
-
-    Raises:
-        RunError: one is missing.
-    """
-    for key, region in settings.login_secrets.items():
-        if key not in given:
-            raise pulumi.RunError(
-                f"regions.{region}.broker.authentication.secrets: '{key}' is listed; set logins.{key}"
-            )
-    return given
-
-
-def _external(
-    settings: Any, given: Mapping[str, pulumi.Output[str]]
-) -> Mapping[str, pulumi.Output[str]]:
-    """The passwords for external clusters.
-
-    Raises:
-        RunError: one is missing.
-    """
-    for name in settings.external:
-        if name not in given:
-            raise pulumi.RunError(
-                f"external.{name}.user: needs a password; set externalPasswords.{name}"
-            )
-    return given
-
-
-def _passwords(
-    settings: Any, given: Mapping[str, pulumi.Output[str]]
-) -> Mapping[str, pulumi.Output[str]]:
-    """The given passwords and hashes.
-
-    Raises:
-        RunError: one is missing.
-    """
-    for name, user in settings.topology.users.items():
-        if user.password != "generated" and name not in given:  # noqa: S105
-            raise pulumi.RunError(
-                f"topology.users.{name}.password: is '{user.password}'; set passwords.{name}"
-            )
-    return given
+    needed = {
+        "passwords": {
+            name: f"topology.users.{name}.password: is '{user.password}'; set passwords"
+            for name, user in settings.topology.users.items()
+            if user.password != "generated"  # noqa: S105
+        },
+        "receivers": {
+            name: f"monitoring.receivers: '{name}' needs a secret; set receivers"
+            for name in settings.monitoring.secrets
+        },
+        "logins": {
+            key: f"regions.{region}.broker.authentication.secrets: '{key}' is listed; set logins"
+            for key, region in settings.login_secrets.items()
+        },
+        "external_passwords": {
+            name: f"external.{name}.user: needs a password; set externalPasswords"
+            for name in settings.external
+        },
+    }
+    for argument, reasons in needed.items():
+        for name, reason in reasons.items():
+            if name not in args.get(argument, {}):
+                raise pulumi.RunError(f"{reason}.{name}")
+    if settings.backup is not None and "backup_password" not in args:
+        raise pulumi.RunError("backup: needs a password; set backupPassword")
 
 
 def _settings(args: EstateArgs) -> Any:

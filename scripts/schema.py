@@ -54,7 +54,7 @@ def schema() -> Json:
                 # Other programs' and providers' keys are theirs to check.
                 "patternProperties": {
                     f"^(?!{PREFIX}:)[^:]+:.+$": True,
-                    f"^{PREFIX}:(password|receiver|login|external)-.+$": _SECRET,
+                    f"^{PREFIX}:(password|receiver|login|external|backup)-.+$": _SECRET,
                 },
                 "additionalProperties": False,
                 "required": [f"{PREFIX}:{key}" for key in own.get("required", [])],

@@ -15,10 +15,13 @@ SOURCE = files("components.broker") / "erlang" / f"{_MODULE}.erl"
 _STACK = f"{TLS_DIRECTORY}/ca.crt"
 _BUNDLE = f"{HOME_DIRECTORY}/client-cas.crt"
 
+_RESERVED = (*OWN_PREFIXES, "warren.")
+"""Prefixes of links' users, and of the temporary ones of backups and load tests."""
+
 KEYS = {
     "ssl_options.cacertfile": _BUNDLE,
     "ssl_options.verify_fun": (
-        f'{{{_MODULE},verify,{{"{_STACK}",{json.dumps(OWN)},{json.dumps(OWN_PREFIXES)}}}}}'
+        f'{{{_MODULE},verify,{{"{_STACK}",{json.dumps(OWN)},{json.dumps(_RESERVED)}}}}}'
     ),
 }
 """Options for advanced.config. RabbitMQ does not start without the module of a `verify_fun`, so the CAs are

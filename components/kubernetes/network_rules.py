@@ -16,7 +16,7 @@ from pulumi_kubernetes import meta, networking
 DNS_PORT = 53
 NODE_LOCAL_DNS = "169.254.0.0/16"
 METADATA = "169.254.169.254/32"
-"""The clouds' metadata service, which no pod of warren needs."""
+"""The clouds' metadata service, which only backups to Cloud Storage need."""
 EVERYWHERE = "0.0.0.0/0"
 API_PORTS = (443, 6443)
 CLIENT_NAMESPACE = "warren/client"

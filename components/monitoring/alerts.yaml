@@ -107,6 +107,14 @@
   description: A client or a link has a wrong password or certificate, or somebody is guessing one.
   remedy: The broker's log has the user and the address.
 
+- alert: BackupOld
+  expr: time() - max(warren_backup_timestamp_seconds{job="warren-warden"}) > BACKUP_SECONDS
+  for: 0s
+  severity: warning
+  summary: No backup has succeeded for BACKUP_AGE
+  description: Messages that a standby copy deletes before the next backup can't be restored.
+  remedy: Run `warren backup`, which shows why it fails.
+
 - alert: FileDescriptorsNearLimit
   expr: rabbitmq_process_open_fds{job="warren-broker"} / rabbitmq_process_max_fds{job="warren-broker"} > CONNECTIONS
   for: 5m

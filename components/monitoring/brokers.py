@@ -57,6 +57,9 @@ def _alerts(scope: Scope) -> Iterator[Rule]:
         yield alert("ConnectionsNearLimit", CONNECTIONS_NEAR_LIMIT=near, MAX_CONNECTIONS=most)
     yield alert("ConnectionChurn", CONNECTION_CHURN=limits.connection_churn)
     yield alert("LoginsRefused")
+    if scope.backed_up:
+        age = limits.backup_age
+        yield alert("BackupOld", BACKUP_AGE=age, BACKUP_SECONDS=duration_ms(age) // 1000)
     yield alert("FileDescriptorsNearLimit", CONNECTIONS=limits.connections)
     yield alert("ErlangProcessesNearLimit", CONNECTIONS=limits.connections)
     # Of several brokers' certificates the one that ends first: a pod may have an older file than the others.

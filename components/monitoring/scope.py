@@ -70,6 +70,7 @@ class Scope:
         primary: region that is declared to be it.
         lost: regions that are known to be gone: nobody is told of what leads there, or comes from there.
         shovels: number of the vhosts' own shovels that run here.
+        backed_up: whether it takes backups on a schedule.
     """
 
     stack: str
@@ -89,6 +90,7 @@ class Scope:
     lost: Sequence[str] = ()
     changes: Mapping[str, AlertChange] = field(default_factory=dict[str, AlertChange])
     shovels: int = 0
+    backed_up: bool = False
 
     @property
     def members(self) -> int:
@@ -182,6 +184,7 @@ def scope_of(
         primary=settings.dr.primary,
         lost=settings.dr.lost,
         changes=settings.monitoring.alerts,
+        backed_up=settings.backup is not None and settings.backup.schedule is not None,
         shovels=sum(
             isinstance(item, VhostShovel)
             for _, _, item in parameters_in(topology, region, settings.dr.primary)

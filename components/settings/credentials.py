@@ -71,7 +71,9 @@ def _remedy(path: str) -> str:
         return f"Pass it by the environment, or encrypt it: pulumi config set --secret {path}"
     if path.startswith("warren:external."):
         return f"Encrypt it: pulumi config set --secret warren:external-{path.split('.')[1]}"
-    if "broker.pods." in path or "broker.certificate." in path:
+    if path in ("warren:backup.password", "warren:backup-password"):
+        return "Encrypt it: pulumi config set --secret warren:backup-password"
+    if "broker.pods." in path or "broker.certificate." in path or path.startswith("warren:backup."):
         return "Put it into a Kubernetes Secret, and refer to that with secret_name"
     return "warren generates users' passwords, or uses an encrypted one with password: given"
 

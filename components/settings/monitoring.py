@@ -64,6 +64,10 @@ class Thresholds(Model):
     connection_churn: Annotated[int, Field(ge=1)] = Field(
         default=50, description="Connections per second that clients open on one broker."
     )
+    backup_age: Duration = Field(
+        default="3h",
+        description="Time since a region's last successful backup; only with `backup.schedule`.",
+    )
     drill_age: Duration | None = Field(
         default=None,
         description="Time since the last passed `warren drill`, for example 90d. Off by default; only for "

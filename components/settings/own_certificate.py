@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 _CERT_MANAGER = "cert-manager.io"
 
 _OWN_SECRETS = re.compile(
-    r"rabbitmq-(boot|ca|cookie|definitions|distribution|estate|links|tls|user-.+)"
+    r"rabbitmq-(backup|boot|ca|cookie|definitions|distribution|estate|links|tls|user-.+)"
     r"|warren-(alertmanager-|prometheus-)?(receivers|tls)"
 )
 

@@ -14,6 +14,7 @@ from pydantic import ValidationError
 
 from components.settings import dns_names, external_rules, ranges, roles, shape, topology_rules
 from components.settings.errors import worded
+from components.settings.exchanges import OWN
 from components.settings.fence import by_default, wrong_fence
 from components.settings.links import rules as links
 from components.settings.links.disk_budget import overfull
@@ -21,6 +22,7 @@ from components.settings.links.routing_loops import wrong_ways
 from components.settings.model import PARTIAL, Finding, InvalidValueError, all_findings, each
 from components.settings.namespaces import foreign
 from components.settings.own_certificate import reserved_names, unlike_primary, without_client_ca
+from components.settings.patterns import unending
 from components.settings.stack import Settings
 from components.settings.values import duration_ms
 
@@ -95,6 +97,18 @@ def _unbuilt_image(settings: Settings) -> Iterator[Finding]:
             )
 
 
+def _wrong_backup(settings: Settings) -> Iterator[Finding]:
+    """Storage for a region that does not exist, and a pattern that takes too long."""
+    if (backup := settings.backup) is None:
+        return
+    exchanges = (name for vhost in settings.topology.vhosts.values() for name in vhost.exchanges)
+    yield from unending(("backup", "exchanges"), backup.exchanges or "", (*exchanges, *OWN))
+    for name in backup.regions:
+        if name not in settings.regions:
+            regions = ", ".join(settings.regions)
+            yield ("backup", "regions", name), f"is not a region; write one of {regions}"
+
+
 _RULES: tuple[Rule, ...] = (
     foreign,
     roles.wrong_roles,
@@ -114,6 +128,7 @@ _RULES: tuple[Rule, ...] = (
     unlike_primary,
     without_client_ca,
     _unbuilt_image,
+    _wrong_backup,
 )
 
 _RULES_OF_ALL_LINKS: tuple[Rule, ...] = (

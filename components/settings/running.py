@@ -31,6 +31,9 @@ LOGIN = "login-"
 EXTERNAL = "external-"
 """Prefix of a key with the password for an external cluster: `warren:external-<name>`."""
 
+BACKUP = "backup-"
+"""Prefix of the key with the password of backups: `warren:backup-password`."""
+
 _TEXTS = {"domain", "namespace"}
 
 
@@ -46,7 +49,7 @@ def load() -> Settings:
     config = pulumi.Config(PREFIX)
     values: dict[str, Any] = {}
     for key in sorted({*keys(), *_given()}):
-        if key.startswith((PASSWORD, RECEIVER, LOGIN, EXTERNAL)) or config.get(key) is None:
+        if key.startswith((PASSWORD, RECEIVER, LOGIN, EXTERNAL, BACKUP)) or config.get(key) is None:
             continue
         known = key in keys() and key not in _TEXTS
         values[key] = _structure(config, key) if known else config.get(key)
@@ -157,6 +160,21 @@ def given_external(settings: Settings) -> dict[str, pulumi.Output[str]]:
         lambda name: f"there is no external cluster '{name}'",
         "declare it under warren:external",
     )
+
+
+def given_backup(settings: Settings) -> pulumi.Output[str] | None:
+    """The password of backups, if there are any; secret. It is not generated, since it has to outlive the
+    stack's state.
+
+    Raises:
+        SettingsError: as for `given_passwords`.
+    """
+    return _secrets(
+        BACKUP,
+        {"password": ("backup", "needs a password")} if settings.backup else {},
+        lambda _: "no backup needs it",
+        "declare warren:backup, with warren:backup-password",
+    ).get("password")
 
 
 def _secrets(

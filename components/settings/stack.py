@@ -8,11 +8,12 @@ from typing import Annotated, Literal
 from pydantic import Field
 
 from components.settings.arguments import unknown_arguments
+from components.settings.backup import Backup
 from components.settings.broker import Broker
 from components.settings.clouds.registry import Naming, Region
 from components.settings.dr import Dr, uncopied
 from components.settings.external import External
-from components.settings.links import Link, LinkBase
+from components.settings.links import CopyLink, Link, LinkBase
 from components.settings.links.rules import shared_names
 from components.settings.mesh import Mesh
 from components.settings.migration import Migration
@@ -104,6 +105,9 @@ class Lab(Model):
         default=False,
         description="Builds the image lab.local/monitoring:1 with Prometheus and Alertmanager.",
     )
+    restic: bool = Field(
+        default=False, description="Builds the image lab.local/restic:1, for `backup.image`."
+    )
     round_trip: Duration | None = Field(
         default=None, description="Simulated round trip time between regions."
     )
@@ -159,6 +163,7 @@ class Settings(Model):
     monitoring: Monitoring = Field(
         default_factory=Monitoring, description="Monitoring; none by default."
     )
+    backup: Backup | None = Field(default=None, description="Backups; none by default.")
     mesh: Mesh = Field(
         default_factory=Mesh,
         description="Objects for an existing service mesh; none by default.",
@@ -182,6 +187,7 @@ class Settings(Model):
             *uncopied(self.dr, self.links, self.topology),
             *self._of_brokers(),
             *unknown_arguments(self.topology.vhosts),
+            *self._of_backups(),
             *(
                 f"external.{name}.uri: the password and all messages cross the network unencrypted; write "
                 "amqps:// if that cluster has TLS"
@@ -199,6 +205,22 @@ class Settings(Model):
                 "key and run up again"
             )
         return found
+
+    def _of_backups(self) -> Iterator[str]:
+        backup = self.backup
+        if backup is None or backup.exchanges is None:
+            return
+        copied = (
+            exchange
+            for link in self.links
+            if isinstance(link, CopyLink)
+            for exchange in link.copied(self.topology.vhosts[link.vhost])
+        )
+        if not any(map(backup.includes, copied)):
+            yield (
+                "backup.exchanges: matches no exchange with a standby copy, so backups have no messages; "
+                "copy the exchanges (dr.shape), or write null"
+            )
 
     def _of_brokers(self) -> Iterator[str]:
         """Warnings about the common broker settings, and about those of a region that differ from them."""

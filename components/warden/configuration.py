@@ -85,6 +85,8 @@ def agent_configuration(
     links: Sequence[WatchedLink],
     certificates: Mapping[str, str] | None = None,
     fence: FenceOrders | None = None,
+    *,
+    backup: bool = False,
 ) -> dict[str, Any]:
     """The configuration of the agents of `region`.
 
@@ -94,6 +96,7 @@ def agent_configuration(
         links: of the whole stack; those of other regions are ignored.
         certificates: certificate files in a broker's pod, by purpose; the agent reports when they expire.
         fence: None without fencing.
+        backup: whether the stack has backups, for which heartbeats also tell the queues' lengths.
     """
     # Sorted, so that another primary does not change the configuration.
     own = sorted(
@@ -101,6 +104,7 @@ def agent_configuration(
     )
     return {
         **({} if fence is None else {"fence": fence.to_data()}),
+        **({"backup": True} if backup else {}),
         "v": VERSION,
         "region": region,
         "queues": [_queue(*item) for item in sorted(_quorum_queues(topology))],

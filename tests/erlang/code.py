@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from components.backup.backup import SHARED
 from tests.erlang.toolchain import PLT, Erlang, Finished
 
 COMPONENTS = Path(__file__).parents[2] / "components"
@@ -28,10 +29,12 @@ class Code:
     Attributes:
         folder: where it is.
         behaviours: modules that others name as their behaviour, compiled first.
+        shared: modules of another folder that it uses.
     """
 
     folder: Path
     behaviours: Sequence[str] = field(default_factory=tuple)
+    shared: Sequence[Path] = field(default_factory=tuple)
 
     def files(self, **changed: str) -> dict[str, str]:
         """Its files; a keyword replaces the text of `src/<keyword>.erl`, or adds such a module."""
@@ -39,6 +42,7 @@ class Code:
             str(file.relative_to(self.folder)): file.read_text()
             for file in self.folder.rglob("*.erl")
         }
+        modules |= {f"src/{file.name}": file.read_text() for file in self.shared}
         compilers = list(self.folder.glob("*.escript")) or [COMPILER]
         files = modules | {file.name: file.read_text() for file in compilers}
         files |= {f"documents/{file.name}": file.read_text() for file in DOCUMENTS.glob("*.json")}
@@ -65,7 +69,7 @@ class Code:
 
     def modules(self) -> set[str]:
         """Names of its modules."""
-        return {Path(name).stem for name in self.files() if name.startswith("src/")}
+        return {file.stem for file in self.folder.glob("src/*.erl")}
 
     def tested(self) -> set[str]:
         """Names of those that have tests."""
@@ -76,6 +80,9 @@ class Code:
 
 TOPOLOGY = Code(COMPONENTS / "topology" / "erlang")
 WARDEN = Code(COMPONENTS / "warden" / "erlang", behaviours=("warden_worker",))
+BACKUP = Code(
+    COMPONENTS / "backup" / "erlang", shared=[TOPOLOGY.folder / "src" / name for name in SHARED]
+)
 NAMES = Code(COMPONENTS / "clouds" / "coredns" / "erlang")
 
 

@@ -6,12 +6,16 @@ import re
 
 import pytest
 
-from tests.erlang.code import DIALYZER, NAMES, TOPOLOGY, WARDEN, Code, run
+from tests.erlang.code import BACKUP, DIALYZER, NAMES, TOPOLOGY, WARDEN, Code, run
 from tests.erlang.toolchain import Erlang
 
-PROGRAMS = {"names": NAMES, "topology": TOPOLOGY, "warden": WARDEN}
+PROGRAMS = {"backup": BACKUP, "names": NAMES, "topology": TOPOLOGY, "warden": WARDEN}
 
 MISTAKES = {
+    "backup": [
+        ("backup_retention", "lists:min([Since", "lists:max([Since"),
+        ("backup_stream", "digest(Last) =:= Digest", "is_binary(Digest)"),
+    ],
     "names": [
         ("names_choice", "{-Epoch,", "{Epoch,"),
         ("names_choice", "Region =/= Held", "Region =:= Held"),
@@ -57,7 +61,7 @@ every_program = pytest.mark.parametrize("program", PROGRAMS.values(), ids=PROGRA
 
 
 @pytest.mark.parametrize(
-    ("program", "tests"), [(NAMES, 13), (TOPOLOGY, 50), (WARDEN, 242)], ids=PROGRAMS
+    ("program", "tests"), [(BACKUP, 20), (NAMES, 13), (TOPOLOGY, 50), (WARDEN, 242)], ids=PROGRAMS
 )
 def test_eunit(erlang: Erlang, program: Code, tests: int) -> None:
     done = run(erlang, program.files(), program.eunit())

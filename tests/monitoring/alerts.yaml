@@ -334,6 +334,11 @@ alerts:
     - { <<: *unready, fires: { complete: null }, quiet: {} }
     - { <<: *unready, fires: { copy in: 70 }, quiet: { copy in: 60, news in: 70 } }
     - { <<: *unready, fires: { mark: 70 }, quiet: { mark: 60 } }
+  BackupOld:
+    - fires: { warren_backup_timestamp_seconds: -10860 }
+      quiet: { warren_backup_timestamp_seconds: -3600 }
+      says: No backup has succeeded for 3h
+      when: [null]
   DrillOld:
     - fires: { warren_drill_timestamp_seconds: -7862400 } # 91 days
       quiet: { warren_drill_timestamp_seconds: null } # nobody measures: it is not known

@@ -54,6 +54,7 @@ def settings():
         values(
             regions("east", "west", "lone"),
             monitoring={"kind": "own", "thresholds": {"drill_age": "90d"}},
+            backup={"to": {"volume": {"claim": "backups"}}},
             topology=TOPOLOGY,
             links=[{**link, "exchanges": "^posts$"}],
             dr={

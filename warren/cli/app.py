@@ -11,6 +11,7 @@ from typing import Annotated
 
 import typer
 
+from warren.cli.backup import backup
 from warren.cli.client import client
 from warren.cli.dashboard import dashboard
 from warren.cli.disconnect import disconnect
@@ -30,6 +31,7 @@ from warren.cli.old_names import flag
 from warren.cli.outputs import outputs
 from warren.cli.plan import plan, preview
 from warren.cli.replay import replay
+from warren.cli.restore import restore
 from warren.cli.status import status
 from warren.cli.switchover import switchover
 from warren.cli.up import up
@@ -71,7 +73,7 @@ def _options(
 for _command in (
     *(init, import_, migrate, up, preview, plan, down, status, outputs, client),
     *(failover, switchover, failback, drill, replay, leftovers, disconnect, history, dashboard),
-    *(health, load),
+    *(backup, restore, health, load),
     docs,
 ):
     app.command(_command.__name__.strip("_"))(_command)

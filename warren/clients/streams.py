@@ -150,6 +150,28 @@ def forwarded(
             stream.close(timeout=1)
 
 
+@contextmanager
+def listening(cluster: Cluster, namespace: str, pod: str, port: int) -> Generator[int]:
+    """A port of 127.0.0.1 whose first connection ends at a port of a pod, for libraries that make their own
+    socket. Errors are those of `forwarded`."""
+    stream = cluster.stream(f"{_pod(namespace, pod)}/portforward?ports={port}", 6 * SECONDS)
+
+    def serve() -> None:
+        with contextlib.suppress(OSError), server:
+            _carry(stream, server.accept()[0])
+
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        server.settimeout(SECONDS)
+        carrier = threading.Thread(target=serve, daemon=True, name="port-forward")
+        carrier.start()
+        try:
+            yield server.getsockname()[1]
+        finally:
+            carrier.join(2)
+            with contextlib.suppress(OSError):
+                stream.close(timeout=1)
+
+
 def _carry(stream: websocket.WebSocket, far: socket.socket) -> None:
     """Carries bytes both ways until an end closes. Channel 0 has them, 1 what went wrong."""
     import websocket

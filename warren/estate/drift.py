@@ -180,6 +180,21 @@ def drift(declared: Document, live: Document) -> list[Drift]:
     return drifted
 
 
+def identified(document: Document) -> dict[tuple[str, ...], Item]:
+    """A document's objects, by their section followed by what identifies them in it."""
+    return {
+        (kind.section, *_identity(kind, item)): item
+        for kind in _KINDS
+        for item in document.get(kind.section) or ()
+    }
+
+
+def difference(section: str, item: Item, live: Item | None) -> Drift | None:
+    """How the live object, if there is one, differs from another one."""
+    kind = next(kind for kind in _KINDS if kind.section == section)
+    return next(iter(_one(kind, item, live)), None)
+
+
 def fenced(declared: Document) -> list[str]:
     """Users that cannot connect while the region is closed."""
     return [

@@ -149,6 +149,7 @@ class Brokers:
         namespace: of the brokers.
         pods: ready brokers, the one that answered last first.
         declared: their declared definitions.
+        login: of their administrator.
     """
 
     def __init__(self, known: EstateOutputs[str], name: str, cluster: Cluster) -> None:
@@ -156,14 +157,14 @@ class Brokers:
         self.pods = ready_pods(cluster, known.namespace)
         self.declared = declared(cluster, known.namespace)
         server_name = known.regions[name].server_name
-        self._login = Login(ADMIN, self.declared.password, known.ca, server_name)
+        self.login = Login(ADMIN, self.declared.password, known.ca, server_name)
 
     @contextmanager
     def management(self) -> Generator[Management]:
         """The management API of the first broker."""
         if not self.pods:
             raise ManagementError("none of its brokers is ready")
-        with opened(self.cluster, self.namespace, self.pods[0], self._login) as found:
+        with opened(self.cluster, self.namespace, self.pods[0], self.login) as found:
             yield found
 
 
@@ -183,7 +184,7 @@ class Region(Brokers):
         refuse_unknown(known, name)
         cluster = cluster_of(known, name, directory)
         cluster.check(attempts=2)
-        with _told(name):
+        with told(name):
             super().__init__(known, name, cluster)
         if not self.pods:
             raise WarrenError(
@@ -194,7 +195,7 @@ class Region(Brokers):
 
     def warden(self) -> warden.State | None:
         """The state that its active agent reports; None if no agent answers."""
-        return warden.state(self.cluster, self.namespace, self.pods, self._login, WARDEN_SECONDS)
+        return warden.state(self.cluster, self.namespace, self.pods, self.login, WARDEN_SECONDS)
 
     def state(self) -> warden.State:
         """The state that its active agent reports.
@@ -215,7 +216,7 @@ class Region(Brokers):
     def serves(self) -> bool:
         """Whether it is open and a broker confirms messages: the agents' page `/primary`."""
         return any(
-            warden.page(self.cluster, self.namespace, pod, self._login, "/primary", WARDEN_SECONDS)[
+            warden.page(self.cluster, self.namespace, pod, self.login, "/primary", WARDEN_SECONDS)[
                 0
             ]
             == 200
@@ -234,7 +235,7 @@ class Region(Brokers):
         Raises:
             SilentRegionError: no broker answers, or the request was refused.
         """
-        with _told(self.name):
+        with told(self.name):
             self._find_answering()
             with super().management() as found:
                 yield found
@@ -242,7 +243,7 @@ class Region(Brokers):
     def _find_answering(self) -> None:
         for pod in self.pods:
             try:
-                with opened(self.cluster, self.namespace, pod, self._login) as management:
+                with opened(self.cluster, self.namespace, pod, self.login) as management:
                     management.get("/api/whoami")
             except ManagementError:
                 continue
@@ -251,7 +252,7 @@ class Region(Brokers):
 
 
 @contextmanager
-def _told(region: str) -> Generator[None]:
+def told(region: str) -> Generator[None]:
     """Raises `FAILURES` as `SilentRegionError`."""
     try:
         yield

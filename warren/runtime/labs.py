@@ -25,8 +25,9 @@ def ensure(project: Project, progress: Progress) -> bool:
     from lab.errors import LabError
     from lab.images import DEFAULT_RABBITMQ
     from lab.monitoring import MONITORING
+    from lab.restic import RESTIC
 
-    more = [MONITORING] if settings.get("monitoring") is True else []
+    more = [image for image in (MONITORING, RESTIC.tag) if settings.get(image) is True]
     lab = Lab(_directory(project), progress)
     try:
         changed = lab.up(

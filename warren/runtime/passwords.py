@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from typing import Any, cast
 
 from warren.errors import WarrenError
-from warren.runtime.project import EXTERNAL, LOGIN, OWN, PASSWORD, RECEIVER, Project
+from warren.runtime.project import BACKUP, EXTERNAL, LOGIN, OWN, PASSWORD, RECEIVER, Project
 
 UNKNOWN = "given when the stack is brought up"
 """Placeholder for a password in a plan."""
@@ -71,6 +71,8 @@ def given(project: Project, environment: Mapping[str, str], *, needed: bool) -> 
             for name in _external(project)
         ),
     ]
+    if project.section("backup") is not None:
+        wanted.append((BACKUP, "password", "WARREN_BACKUP_PASSWORD", "the backups' secret"))
     found: dict[str, str] = {}
     for prefix, name, where, what in wanted:
         value = environment.get(where)

@@ -29,7 +29,10 @@ LOGIN = "login-"
 EXTERNAL = "external-"
 """Prefix of a key with the password for an external cluster: `warren:external-<name>`."""
 
-GIVEN = tuple(f"{OWN}:{prefix}" for prefix in (PASSWORD, RECEIVER, LOGIN, EXTERNAL))
+BACKUP = "backup-"
+"""Prefix of the key with the password of backups: `warren:backup-password`."""
+
+GIVEN = tuple(f"{OWN}:{prefix}" for prefix in (PASSWORD, RECEIVER, LOGIN, EXTERNAL, BACKUP))
 """Prefixes of secrets that the embedded engine reads from the environment (`passwords`)."""
 
 

@@ -12,6 +12,7 @@ import pytest
 ROOT = Path(__file__).parents[3]
 PACKAGES = ("components", "warren", "policies", "provider", "lab")
 SMALL = {
+    "components/backup_names.py",
     "components/client.py",
     "components/context.py",
     "components/outputs.py",

@@ -52,6 +52,10 @@ config:
       broker:
         network_policies: false
         service: { external_traffic_policy: Cluster, allowed_sources: [198.51.100.0/24] }
+  warren:backup:
+    to: { s3: { bucket: backups, endpoint: "https://s3.example.com:9000", secret_name: s3, namespace: s3 } }
+    regions: { south: { volume: { claim: backups } }, east: { gcs: { bucket: backups } } }
+    exchanges: null
   warren:links:
     - { kind: federation, from: north, to: south, vhost: shop, exchanges: ^orders$, message_ttl: null }
     - { kind: federation, from: south, to: north, vhost: shop, exchanges: ^orders$ }

@@ -7,7 +7,7 @@ from typing import Any
 
 from warren.clients.kubernetes import ApiError, Cluster
 from warren.clients.objects import ObjectRef
-from warren.engines.embedded.pods import (
+from warren.clients.pods import (
     is_hopeless,
     log_of,
     pods_of,

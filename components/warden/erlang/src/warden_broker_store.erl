@@ -6,7 +6,7 @@
 %% streams have limits of their own, which are 0 and lifted with it.
 -module(warden_broker_store).
 
--export([role/1, raise/3, vouched/1, drilled/1, declared/1, nodes/2, remember/3]).
+-export([role/1, raise/3, vouched/1, drilled/1, backed_up/1, declared/1, nodes/2, remember/3]).
 -export([lift/2, shut/1, limits/3, let_in/2]).
 
 -export_type([limits/0, here/0, declared/0]).
@@ -25,6 +25,7 @@
 -define(FENCE, warren_fence).
 -define(VOUCHED, warren_promoted).
 -define(DRILLED, warren_drilled).
+-define(BACKED_UP, warren_backed_up).
 %% A key of the environment of RabbitMQ's application.
 -define(MEMORY, warren_memory).
 -define(WHO, <<"warren">>).
@@ -66,10 +67,15 @@ vouched(Broker) ->
 
 %% The time of the last successful drill, in seconds since 1970; 0 if there was none.
 -spec drilled(broker()) -> warden_broker:answer(non_neg_integer()).
-drilled(Broker) ->
-    parameter(Broker, ?DRILLED, 0, fun(#{<<"time">> := Time}) when is_integer(Time) -> Time;
-                                      (_) -> error
-                                   end).
+drilled(Broker) -> parameter(Broker, ?DRILLED, 0, fun seconds/1).
+
+%% The same of the last backup.
+-spec backed_up(broker()) -> warden_broker:answer(non_neg_integer()).
+backed_up(Broker) -> parameter(Broker, ?BACKED_UP, 0, fun seconds/1).
+
+-spec seconds(term()) -> integer() | error.
+seconds(#{<<"time">> := Time}) when is_integer(Time) -> Time;
+seconds(_) -> error.
 
 %% What the stack declares, as the topology job has imported it.
 -spec declared(broker()) -> warden_broker:answer(declared()).

@@ -28,7 +28,7 @@
                   backlog := [queue()], feeds := [{binary(), binary(), binary()}]}.
 -type config() :: #{region := binary(), queues := [queue()], links := [link()], beats := [heartbeat()],
                     copies := [copy()], certificates := [#{name := binary(), file := binary()}],
-                    fence := unknown | off | fence()}.
+                    fence := unknown | off | fence(), backup := boolean()}.
 -type fence() :: #{region := binary(), members := [binary()], alone := warden_role:alone(),
                    ways := [way()], probe := queue(), port := inet:port_number(),
                    exchanges := [exchange()]}.
@@ -38,7 +38,7 @@
 -spec current() -> config().
 current() ->
     warden_cache:get(config, #{region => <<>>, queues => [], links => [], beats => [], copies => [],
-                               certificates => [], fence => unknown}).
+                               certificates => [], fence => unknown, backup => false}).
 
 %% unknown: no configuration was read yet.
 -spec fence() -> unknown | off | fence().
@@ -118,6 +118,7 @@ config(#{<<"v">> := 1} = Given) ->
                 || Beat <- Beats],
       copies => [copy(Copy) || Copy <- Copies],
       certificates => [fields([name, file], Certificate) || Certificate <- Certificates],
+      backup => maps:get(<<"backup">>, Given, false),
       fence => case Given of
                    #{<<"fence">> := Fence} -> fence(Region, Fence);
                    _ -> off

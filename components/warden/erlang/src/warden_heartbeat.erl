@@ -6,9 +6,9 @@
 -export_type([heartbeat/0]).
 
 %% time: when it was sent, in milliseconds since 1970, by the clock of region `source`; marks: watermarks, by
-%% queue; holes: exchanges whose copy has a gap.
+%% queue; holes: exchanges whose copy has a gap; lengths: of the queues, which only restores read.
 -type heartbeat() :: #{source := binary(), time := integer(), marks := #{binary() => integer()},
-                       holes := [binary()]}.
+                       holes := [binary()], lengths => #{binary() => non_neg_integer()}}.
 
 %% The message's type, by which a heartbeat is recognized among applications' messages.
 -spec type() -> binary().

@@ -50,7 +50,10 @@ send({Vhost, Exchange, Key} = Route, Heartbeat, Broker, Channels) ->
 heartbeat({Vhost, Exchange, Key}, #{region := Region, copies := Copies}, Marks, Now) ->
     Carried = [Copy || #{source := Source, vhost := V, tee := Tee} = Copy <- Copies,
                        {Source, V, Tee, <<>>} =:= {Region, Vhost, Key, Exchange}],
-    #{source => Region, time => Now,
+    Lengths = #{Queue => Length || #{queues := Queues} <- Carried, Queue <- Queues,
+                                   #{{mark, {Vhost, Queue}} := #{length := Length}} <- [Marks]},
+    (#{lengths => Lengths || map_size(Lengths) > 0})#{
+      source => Region, time => Now,
       marks => #{Queue => Time || #{queues := Queues} <- Carried, Queue <- Queues,
                                   #{{mark, {Vhost, Queue}} := #{time := Time}} <- [Marks], is_integer(Time)},
       holes => [X || #{exchange := X, holes := Holes} <- Carried,

@@ -21,7 +21,7 @@ page(Report) ->
 
 -spec measured(warden_report:report()) -> [family()].
 measured(#{links := Links, queues := Queues, marks := Marks, copies := Copies, peers := Peers,
-           clocks := Clocks, sizes := Sizes, members := Members, feeds := Feeds}) ->
+           clocks := Clocks, sizes := Sizes, members := Members, feeds := Feeds} = Report) ->
     [{<<"warren_link_lag_seconds">>, gauge,
       <<"How far a link is behind: by heartbeat end to end, by backlog the age of the oldest message "
         "that waits for it.">>,
@@ -47,6 +47,9 @@ measured(#{links := Links, queues := Queues, marks := Marks, copies := Copies, p
      {<<"warren_copy_max_bytes">>, gauge,
       <<"Bytes that it may take there at most: its bound, and a segment.">>,
       [{labels(?COPY, Size), Most} || #{most := Most} = Size <- Sizes]},
+     {<<"warren_backup_timestamp_seconds">>, gauge,
+      <<"When the region was last backed up, since the epoch; 0 before its first backup.">>,
+      [{[], Time} || #{backed_up := Time} <- [Report], is_integer(Time)]},
      {<<"warren_peer_reachable">>, gauge,
       <<"Whether a heartbeat of a region came within 10 seconds.">>,
       [{[{peer, Peer}], flag(Heard)} || Peer := Heard <- maps:iterator(Peers, ordered)]},

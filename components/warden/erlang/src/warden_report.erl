@@ -21,6 +21,7 @@ collect(Name, Now) ->
           members => warden_worker:measured(warden_quorum_members, #{}),
           feeds => warden_worker:measured(warden_link_bindings, []),
           drilled => warden_worker:measured(warden_drills, unknown),
+          backed_up => warden_worker:measured(warden_backups, unknown),
           fence => warden_fence:finding(), fence_failure => warden_fence:failure(),
           intake => warden_publish_counter:counted(),
           failures => #{Part => Count || {_, Part} := Count <- warden_cache:matching(failures)},

@@ -16,8 +16,9 @@
 %% of the agent that measures.
 %% seen: earlier questions, each with the last entry that the log had then; newest first.
 %% gap: the last time without an answer, and a moment more, as long as a watermark may fall into it.
+%% length: number of unacknowledged messages, which the poller adds for backups.
 -type mark() :: #{time := integer() | none, empty := boolean(), oldest := integer(), at := integer(),
-                  seen := [{integer(), integer()}], gap := gap()}.
+                  seen := [{integer(), integer()}], gap := gap(), length => non_neg_integer()}.
 
 -type gap() :: {From :: integer(), Until :: integer()} | none.
 

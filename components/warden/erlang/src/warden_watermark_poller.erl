@@ -80,12 +80,24 @@ ask(Broker, Clock, Node, Queues) ->
                    || {{Queue, Server}, #{state := leader} = Log} <- lists:zip(Queues, Logs)],
         {ok, Answers} ?= oldest(Broker, Node, [Server || {_, Server, _} <- Leading]),
         lists:foreach(fun({{Queue, _, Log}, Answer}) -> keep(Queue, {Here, Asked}, Log, Answer) end,
-                      lists:zip(Leading, Answers))
+                      lists:zip(Leading, Answers)),
+        lengths(Broker, Node, [{Queue, Server} || #{backup := true} <- [warden_config:current()],
+                                                  {Queue, Server, _} <- Leading])
     else
         {error, Reason} ->
             warden_log:failed(?MODULE, Node, "~ts did not tell its queues' oldest messages: ~tp",
                               [Node, Reason])
     end.
+
+%% The numbers of unacknowledged messages, by which a restore tells how many it brings back besides.
+-spec lengths(warden_broker:broker(), node(), [{warden_config:queue(), {atom(), node()}}]) -> ok.
+lengths(Broker, Node, Queues) ->
+    Answer = warden_broker:each_at(Broker, Node, {ra, member_overview}, [Server || {_, Server} <- Queues]),
+    _ = [warden_cache:put({mark, Queue}, Mark#{length => Length})
+         || {ok, Overviews} <- [Answer],
+            {{Queue, _}, {ok, #{machine := #{num_messages := Length}}, _}} <- lists:zip(Queues, Overviews),
+            #{} = Mark <- [warden_cache:get({mark, Queue}, none)]],
+    ok.
 
 %% All in one request; if one queue makes it fail, each by itself.
 -spec oldest(warden_broker:broker(), node(), [{atom(), node()}]) -> warden_broker:answer([term()]).

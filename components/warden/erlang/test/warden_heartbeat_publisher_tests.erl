@@ -18,6 +18,8 @@ what_a_route_carries_is_told_test_() ->
     [?_assertEqual(Told, heartbeat(?TEE, Marks)),
      ?_assertEqual(Told#{holes := [<<"orders">>]},
                    heartbeat(?TEE, Marks#{?HOLES := #{time => 1, empty => false}})),
+     ?_assertEqual(Told#{lengths => #{<<"orders.work">> => 4}},
+                   heartbeat(?TEE, Marks#{Work := #{time => 9, length => 4}})),
      %% What is not known yet, and the route of another link.
      ?_assertEqual(Told#{marks := #{}}, heartbeat(?TEE, #{Work => #{time => none, empty => true}})),
      ?_assertEqual(Told#{marks := #{}}, heartbeat(<<"another">>, Marks))].

@@ -48,6 +48,16 @@ one_failure_is_one_test() ->
                            {ra, aux_command} => fun([{one, _}, _]) -> {ok, 1000}; (_) -> exit(noproc) end},
     ?assertEqual(#{<<"one">> => {96_000, false}}, measured(Answers, [<<"one">>, <<"two">>])).
 
+lengths_are_asked_for_backups_alone_test_() ->
+    Answers = (answers())#{{ra, member_overview} => {ok, #{machine => #{num_messages => 4}}, leader}},
+    Queue = {<<"shop">>, <<"one">>},
+    [?_test(begin
+                warden_fake:agent(east, #{queues => [Queue], links => [], copies => [], backup => Backup}),
+                Context = warden_fake:context(warden_fake:broker(Answers)),
+                _ = warden_watermark_poller:tick(warden_watermark_poller:start(Context), Context),
+                ?assertEqual(Length, maps:get(length, warden_cache:get({mark, Queue}, none), unknown))
+            end) || {Backup, Length} <- [{true, 4}, {false, unknown}]].
+
 %% A follower knows less than the leader.
 a_follower_is_not_believed_test() ->
     Log = #{state => follower, last_index => 3, last_applied => 3},

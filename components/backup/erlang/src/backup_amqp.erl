@@ -1,0 +1,85 @@
+%% Reads streams over TLS, by the AMQP 0-9-1 client that comes with RabbitMQ.
+-module(backup_amqp).
+
+-export([opener/2, uri/3, unstreamed/1]).
+
+%% The client is in the broker's image alone.
+-dialyzer({no_unknown, [opener/2, connect/2, close/1, next/4]}).
+
+%% Host, port, and the file with the CA.
+-type server() :: {binary(), inet:port_number(), string()}.
+-type login() :: {binary(), binary()}.
+
+-define(PREFETCH, 200).
+%% Positions in the properties (#'P_basic'{}).
+-define(HEADERS, 4).
+-define(TYPE, 12).
+
+-spec opener(server(), login()) -> backup_stream:open().
+opener(Server, Login) ->
+    fun(Vhost, Stream, From, Read) ->
+            Connection = connect(uri(Server, Login, Vhost), 5),
+            try
+                {ok, Channel} = amqp_connection:open_channel(Connection),
+                _ = amqp_channel:call(Channel, {'basic.qos', 0, ?PREFETCH, false}),
+                Consume = {'basic.consume', 0, Stream, <<>>, false, false, false, false, [offset(From)]},
+                {'basic.consume_ok', Tag} = amqp_channel:subscribe(Channel, Consume, self()),
+                Monitor = monitor(process, Channel),
+                Read(fun(Wait) -> next(Channel, Tag, Monitor, Wait) end)
+            catch
+                exit:{{shutdown, {server_initiated_close, _, Text}}, _} -> warren_log:failed("~ts", [Text])
+            after
+                close(Connection)
+            end
+    end.
+
+-spec uri(server(), login(), binary()) -> string().
+uri({Host, Port, Ca}, {User, Password}, Vhost) ->
+    lists:flatten(io_lib:format("amqps://~s:~s@~s:~b/~s?verify=verify_peer&cacertfile=~s"
+                                "&server_name_indication=~s&heartbeat=60",
+                                [User, Password, Host, Port, uri_string:quote(Vhost), Ca, Host])).
+
+%% Several attempts: the broker that answers may not know the new user yet, or be stopping.
+-spec connect(string(), pos_integer()) -> pid().
+connect(Uri, Attempts) ->
+    {ok, _} = application:ensure_all_started(amqp_client),
+    {ok, Parameters} = amqp_uri:parse(Uri),
+    case amqp_connection:start(Parameters, <<"warren backup">>) of
+        {ok, Connection} -> Connection;
+        {error, Why} when Attempts =:= 1 -> warren_log:failed("no connection: ~0tP", [Why, 10]);
+        {error, _} ->
+            timer:sleep(2000),
+            connect(Uri, Attempts - 1)
+    end.
+
+%% And drops the deliveries that were not read.
+-spec close(pid()) -> ok.
+close(Connection) ->
+    _ = try amqp_connection:close(Connection) catch exit:_ -> gone end,
+    flush().
+
+-spec flush() -> ok.
+flush() -> receive {_, {amqp_msg, _, _}} -> flush() after 0 -> ok end.
+
+-spec offset(backup_stream:from()) -> tuple().
+offset(From) when is_atom(From) -> {<<"x-stream-offset">>, longstr, atom_to_binary(From)};
+offset(From) -> {<<"x-stream-offset">>, long, From}.
+
+-spec next(pid(), binary(), reference(), timeout()) -> backup_stream:message() | idle.
+next(Channel, Consumer, Monitor, Wait) ->
+    receive
+        {{'basic.deliver', Consumer, Tag, _, _, Key}, {amqp_msg, Streamed, Body}} ->
+            _ = Tag rem (?PREFETCH div 2) =:= 0 andalso amqp_channel:cast(Channel, {'basic.ack', Tag, true}),
+            {Offset, Properties} = unstreamed(Streamed),
+            #{offset => Offset, key => Key, type => element(?TYPE, Properties), body => Body,
+              properties => rabbit_framing_amqp_0_9_1:encode_properties(Properties)};
+        {'basic.cancel', Consumer, _} -> warren_log:failed("the broker cancelled the consumer", []);
+        {'DOWN', Monitor, _, _, Why} -> warren_log:failed("the connection ended: ~0tP", [Why, 10])
+    after Wait -> idle
+    end.
+
+%% The offset that the stream added to a message's properties, and the properties without it.
+-spec unstreamed(tuple()) -> {non_neg_integer(), tuple()}.
+unstreamed(Properties) ->
+    {value, {_, _, Offset}, Headers} = lists:keytake(<<"x-stream-offset">>, 1, element(?HEADERS, Properties)),
+    {Offset, setelement(?HEADERS, Properties, case Headers of [] -> undefined; _ -> Headers end)}.

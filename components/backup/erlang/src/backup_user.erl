@@ -1,0 +1,30 @@
+%% A user that may read the standby copies, for as long as one backup takes. The administrator may not connect
+%% by AMQP, and this way there is no further password to keep.
+-module(backup_user).
+
+-export([with/3]).
+
+-define(PREFIX, "warren.backup.").
+%% Milliseconds after which a user is one that an interrupted backup has left. Nobody knows its password.
+-define(LEFT, 24 * 3600 * 1000).
+
+%% Runs a function with the user's name and password.
+-spec with(warren_http:client(), [binary()], fun(({binary(), binary()}) -> Result)) -> Result.
+with(Http, Vhosts, Use) ->
+    Now = erlang:system_time(millisecond),
+    _ = [warren_http:remove(Http, ["/api/users/", Old])
+         || #{<<"name">> := <<?PREFIX, Made/binary>> = Old} <- warren_http:read(Http, "/api/users", []),
+            {Time, <<>>} <- [string:to_integer(Made)], Time < Now - ?LEFT],
+    Name = <<?PREFIX, (integer_to_binary(Now))/binary>>,
+    Password = binary:encode_hex(crypto:strong_rand_bytes(24)),
+    warren_http:write(Http, ["/api/users/", Name], #{password => Password, tags => <<>>}),
+    try
+        Rights = #{configure => <<"^$">>, write => <<"^$">>, read => <<"^warren[.]copy[.]">>},
+        %% A vhost that is missing fails its own streams alone.
+        _ = [warren_http:put(Http, ["/api/permissions/", uri_string:quote(Vhost), "/", Name],
+                             json:encode(Rights))
+             || Vhost <- Vhosts],
+        Use({Name, Password})
+    after
+        warren_http:delete(Http, ["/api/users/", Name])
+    end.

@@ -1,0 +1,38 @@
+-module(backup_tests).
+
+-include_lib("eunit/include/eunit.hrl").
+
+run(Open, Answers) ->
+    ok = filelib:ensure_path("work"),
+    [ok = file:write_file(Name, "{}") || Name <- ["declared.json", "copies.json"]],
+    Exchanges = [#{name => inner, internal => true}, #{name => outer, internal => false}],
+    backup:run(#{config => #{<<"region">> => <<"west">>, <<"keep_ms">> => 1000,
+                             <<"copies">> => [backup_fake:copy()]},
+                 given => ".", work => "work", restic => backup_fake:restic(Answers),
+                 http => backup_fake:http(#{"/api/definitions" => #{exchanges => []},
+                                            "/api/exchanges" => Exchanges}),
+                 reading => fun(Read) -> Read(Open) end}).
+
+stored() -> [Arguments || [<<"backup">> | Arguments] <- backup_fake:asked(restic)].
+
+following(Manifest) ->
+    #{"snapshots" => {0, <<"[{\"id\": \"a\", \"tags\": [\"time=1\", \"needs=1\"]}]">>},
+      "dump" => {0, Manifest}}.
+
+a_backup_goes_on_from_the_last_manifest_test() ->
+    ok = run(backup_fake:stream([<<"a">>]), #{}),
+    {ok, Manifest} = file:read_file("work/manifest.json"),
+    ok = run(backup_fake:stream([<<"a">>, <<"b">>, {200, 50}]), following(Manifest)),
+    ?assertEqual([], [<<"--tag=messages=1">>, <<"--tag=needs=50">>] -- hd(stored())),
+    ?assertEqual([{put, "/api/global-parameters/warren_backed_up"}], backup_fake:asked(http)),
+    {ok, Definitions} = file:read_file("work/definitions.json"),
+    ?assertMatch(#{<<"exchanges">> := [#{<<"name">> := <<"inner">>}]}, json:decode(Definitions)).
+
+a_broken_stream_fails_it_after_the_rest_is_stored_test() ->
+    ?assertThrow({failed, <<"could not read copy: gone">>},
+                 run(fun(_, _, _, _) -> warren_log:failed("gone", []) end, #{})),
+    ?assertMatch({[_], []}, {stored(), backup_fake:asked(http)}).
+
+nothing_is_added_to_a_newer_format_test() ->
+    ?assertThrow({failed, _}, run(backup_fake:stream([]), following(<<"{\"format\": 2, \"copies\": []}">>))),
+    ?assertEqual([], stored()).

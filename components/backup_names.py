@@ -1,0 +1,12 @@
+"""What the backup's Kubernetes objects and the commands `backup` and `restore` agree on."""
+
+from __future__ import annotations
+
+NAME = "rabbitmq-backup"
+"""Of the CronJob, its ServiceAccount, its ConfigMap and the Secret with the password."""
+
+STORAGE = "storage.json"
+"""Key of the ConfigMap with all regions' repositories, and with the regions whose messages each one has."""
+
+RESTIC = "/warren/bin/restic"
+"""Path of restic in the CronJob's pods."""

@@ -1,0 +1,188 @@
+"""Settings of backups: when they are taken, of what, and where they are stored."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from typing import Annotated, Literal
+from urllib.parse import urlsplit
+
+from pydantic import AfterValidator, Field
+
+from components.settings.authentication import CaCertificates
+from components.settings.images import Image
+from components.settings.model import Finding, Model
+from components.settings.patterns import matches
+from components.settings.values import Label, ObjectRef, Regex, Seconds
+
+_FIELD = r"[A-Za-z0-9*?/,-]+"
+
+
+def _like(pattern: str, wanted: str) -> AfterValidator:
+    def check(value: str) -> str:
+        if re.fullmatch(pattern, value) is None:
+            raise ValueError(f"write {wanted}")
+        return value
+
+    return AfterValidator(check)
+
+
+Bucket = Annotated[
+    str,
+    _like(
+        r"[a-z0-9][a-z0-9._-]{1,220}[a-z0-9]",
+        "its name alone, such as shop-backups; a folder in it goes under prefix",
+    ),
+]
+Schedule = Annotated[
+    str,
+    _like(
+        rf"@(hourly|daily|midnight|weekly|monthly)|{_FIELD}( +{_FIELD}){{4}}",
+        'the five fields of a crontab, in quotes, such as "*/15 * * * *"',
+    ),
+]
+Endpoint = Annotated[
+    str,
+    _like(
+        r"https://[A-Za-z0-9.-]+(:[1-9][0-9]{0,3}|:[1-5][0-9]{4})?/?",
+        "https://, host and port alone, such as https://s3.example.com:9000",
+    ),
+]
+RoleArn = Annotated[
+    str,
+    _like(
+        r"arn:[a-z-]+:iam::[0-9]{12}:role/\S+",
+        "a role's ARN, such as arn:aws:iam::111122223333:role/backup",
+    ),
+]
+Folder = Annotated[
+    str, _like(r"[\w-][\w.-]*(/[\w-][\w.-]*)*/?", "a folder, such as backups/rabbitmq")
+]
+
+
+class S3(Model):
+    """An existing bucket of Amazon S3, or of a compatible server."""
+
+    bucket: Bucket = Field(description="Name of the bucket.")
+    region: Label = Field(default="us-east-1", description="Region of the bucket.")
+    role_arn: RoleArn | None = Field(
+        default=None,
+        description="Role to assume, by IAM roles for service accounts. Leave it out with EKS Pod Identity.",
+    )
+    endpoint: Endpoint | None = Field(
+        default=None, description="URL of a compatible server; Amazon's by default."
+    )
+    ca: CaCertificates | None = Field(
+        default=None,
+        description="CA certificates (PEM) of `endpoint`; the public ones by default.",
+    )
+    secret_name: ObjectRef | None = Field(
+        default=None,
+        description="For an `endpoint` without workload identity: a Secret in the brokers' namespace with "
+        "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.",
+    )
+    namespace: Label | None = Field(
+        default=None,
+        description="Namespace of `endpoint`, if it runs in the region's Kubernetes cluster: network "
+        "policies then allow connections to the pods there.",
+    )
+
+    def findings(self) -> Iterator[Finding]:
+        for key in ("ca", "secret_name", "namespace"):
+            if self.endpoint is None and getattr(self, key) is not None:
+                yield key, "is only for a server other than Amazon's; write endpoint, or remove it"
+
+    @property
+    def url(self) -> str:
+        """Of the server."""
+        domain = "amazonaws.com.cn" if self.region.startswith("cn-") else "amazonaws.com"
+        return (self.endpoint or f"https://s3.{self.region}.{domain}").removesuffix("/")
+
+    @property
+    def port(self) -> int:
+        """Of the server."""
+        return urlsplit(self.url).port or 443
+
+
+class AzureBlob(Model):
+    """An existing container of Azure Blob Storage."""
+
+    account: Annotated[str, _like("[a-z0-9]{3,24}", "3 to 24 lower-case letters and digits")] = (
+        Field(description="Name of the storage account.")
+    )
+    container: Bucket = Field(description="Name of the container.")
+    client_id: Annotated[str, _like("[0-9A-Fa-f-]{36}", "the identity's client ID, a UUID")] = (
+        Field(description="Client ID of the managed identity, for Microsoft Entra Workload ID.")
+    )
+
+
+class CloudStorage(Model):
+    """An existing bucket of Google Cloud Storage."""
+
+    bucket: Bucket = Field(description="Name of the bucket.")
+    service_account: Annotated[str, _like(r"\S+@\S+", "its email address")] | None = Field(
+        default=None,
+        description="Google service account to impersonate. Leave it out if the Kubernetes ServiceAccount "
+        "has the rights itself.",
+    )
+
+
+class BackupVolume(Model):
+    """An existing volume."""
+
+    claim: ObjectRef = Field(description="A PersistentVolumeClaim in the brokers' namespace.")
+
+
+class BackupStorage(Model):
+    """Where backups are stored: one of `s3`, `azure`, `gcs` and `volume`."""
+
+    s3: S3 | None = Field(default=None, description="Amazon S3, or a compatible server.")
+    azure: AzureBlob | None = Field(default=None, description="Azure Blob Storage.")
+    gcs: CloudStorage | None = Field(default=None, description="Google Cloud Storage.")
+    volume: BackupVolume | None = Field(default=None, description="A volume in the region.")
+    prefix: Folder | None = Field(
+        default=None, description="Folder with the regions' repositories; the top by default."
+    )
+
+    def findings(self) -> Iterator[Finding]:
+        if sum(kind is not None for kind in (self.s3, self.azure, self.gcs, self.volume)) != 1:
+            yield (), "write exactly one of s3, azure, gcs and volume"
+
+
+class Backup(Model):
+    """Backups of definitions and messages, encrypted with the stack's secret `warren:backup-password`."""
+
+    to: BackupStorage = Field(description="Where the regions store their backups.")
+    regions: dict[Label, BackupStorage] = Field(
+        default_factory=dict, description="Other storage than `to`, by region."
+    )
+    schedule: Schedule | None = Field(
+        default="0 * * * *",
+        description="When backups are taken, as in a crontab, in UTC; null for `warren backup` alone. Take "
+        "them before standby copies delete their messages (`max_age`, `max_bytes`).",
+    )
+    keep: Seconds = Field(
+        default="14d",
+        description="How far back a restore can go. Older backups are deleted, unless they hold messages "
+        "that were unacknowledged within this time.",
+    )
+    exchanges: Regex | None = Field(
+        default=".*",
+        description="Exchanges whose messages are backed up, among those with a standby copy; null for "
+        "definitions alone.",
+    )
+    image: Image = Field(
+        default="restic/restic:0.18.1",
+        description="An image with a shell and restic 0.17.1 or later, statically linked.",
+    )
+    image_pull_policy: Literal["IfNotPresent", "Always", "Never"] = Field(
+        default="IfNotPresent", description="Pull policy of that image."
+    )
+
+    def includes(self, exchange: str) -> bool:
+        """Whether the messages in an exchange's standby copy are backed up."""
+        return self.exchanges is not None and matches(self.exchanges, exchange)
+
+    def storage(self, region: str) -> BackupStorage:
+        """Where a region stores its backups."""
+        return self.regions.get(region, self.to)

@@ -1,0 +1,18 @@
+-module(warden_backups_tests).
+
+-include_lib("eunit/include/eunit.hrl").
+
+page(Kept, Wanted) ->
+    warden_fake:agent(east, #{backup => Wanted}),
+    Broker = warden_fake:broker(#{{rabbit_db_rtparams, khepri_global_rp_path} => fun([Name]) -> Name end,
+                                  {rabbit_khepri, get} => fun([warren_backed_up, _]) -> Kept end}),
+    warden_cache:put({measured, warden_backups}, warden_backups:measure(warden_fake:context(Broker))),
+    Page = iolist_to_binary(warden_metrics:page(warden_report:collect(n, 100_000))),
+    [Time || <<"warren_backup_timestamp_seconds ", Time/binary>> <- string:split(Page, "\n", all)].
+
+the_last_one_is_a_metric_test_() ->
+    Kept = {ok, {runtime_parameters, warren_backed_up, [{<<"time">>, 1_795_578_920}]}},
+    [?_assertEqual(Expected, page(Answer, Wanted))
+     || {Expected, Answer, Wanted} <-
+            [{[<<"1795578920">>], Kept, true}, {[<<"0">>], {error, {khepri, node_not_found, #{}}}, true},
+             {[], {error, timeout}, true}, {[], Kept, false}]].

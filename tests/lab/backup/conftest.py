@@ -1,0 +1,202 @@
+"""Two regions with backups on an S3 server, and a history of messages in them."""
+
+import contextlib
+import json
+import time
+from datetime import UTC, datetime
+
+import pika
+import pytest
+
+from lab.images import DEFAULT_RABBITMQ
+from lab.restic import RESTIC
+from tests.lab.backup.s3_server import BUCKET, s3_server
+from tests.lab.conftest import warren
+from tests.lab.fenced import ARGUMENTS, Roles, standing
+from tests.lab.kube import cluster
+from tests.lab.messaging import EXCHANGE, QUEUE, VHOST
+from tests.lab.waiting import until
+from warren.clients.objects import reference
+from warren.recovery.region import Region, listed
+
+URGENT = "urgent é/orders"
+"""Gets every tenth message, by a headers exchange behind the topic exchange. Nobody consumes it."""
+
+UNACKNOWLEDGED = {*range(3000, 4000, 2), *range(4000, 10_000)}
+"""Of the 10,000 messages in the work queue, at the time to restore to."""
+
+BY_HAND = {
+    "vhosts": [{"name": "by hand"}],
+    "users": [{"name": "ann", "password": "of ann", "tags": ["management"]}],
+    "permissions": [{"user": "ann", "vhost": "by hand", "configure": "", "write": "", "read": "q"}],
+    "global_parameters": [{"name": "team", "value": {"on call": "ann"}}],
+    "policies": [{"vhost": "by hand", "name": "p", "pattern": "", "definition": {"max-length": 5}}],
+    "exchanges": [
+        {"vhost": "by hand", "name": "x", "type": "direct", "durable": True, "internal": True}
+    ],
+    "queues": [{"vhost": "by hand", "name": "q", "durable": True}],
+    "bindings": [
+        {
+            "vhost": "by hand",
+            "source": "x",
+            "destination": "q",
+            "destination_type": "queue",
+            "routing_key": "k",
+        }
+    ],
+}
+
+
+def message(number):
+    """Routing key, properties and body."""
+    headers = {
+        "urgent": number % 10 == 0,
+        "number": number,
+        "city": "Zürich",
+        "x-trace": {"hops": ["a", 2]},
+    }
+    properties = pika.BasicProperties(
+        content_type="application/octet-stream",
+        content_encoding="identity",
+        headers=headers,
+        delivery_mode=2,
+        priority=4,
+        correlation_id=f"c-{number}",
+        reply_to="answers",
+        expiration="86400000" if number % 7 == 0 else None,
+        message_id=str(number),
+        timestamp=1_800_000_000 + number,
+        type="order",
+        user_id="producer",
+        app_id="shop",
+    )
+    return f"order.{number % 3}", properties, b"confidential\xff\0%d" % number
+
+
+class BackedUp(Roles):
+    """`moment` is the time to restore to, and `definitions` those of east then."""
+
+    def __init__(self, directory, cleanup):
+        super().__init__(directory)
+        self.lab.up(["east", "west"], [DEFAULT_RABBITMQ, RESTIC.tag])
+        s3, self.keys = cleanup.enter_context(s3_server(self.lab, directory / "s3"))
+        self.bucket = directory / "s3" / "data" / BUCKET
+        self.backup = {"to": {"s3": s3}, "schedule": None}
+
+    def adapt(self, config):
+        config["warren:lab"]["restic"] = True
+        image = {"image": "lab.local/restic:1", "image_pull_policy": "Never"}
+        config["warren:backup"] = self.backup | image
+        config["warren:dr"]["copies"] = [{"vhost": VHOST, "exchanges": f"^{EXCHANGE}$"}]
+        shop = config["warren:topology"]["vhosts"][VHOST]
+        shop["exchanges"]["by.header"] = {"type": "headers", "internal": True}
+        shop["queues"][URGENT] = {}
+        shop["bindings"] += [
+            {"exchange": EXCHANGE, "to_exchange": "by.header", "routing_key": "order.*"},
+            {"exchange": "by.header", "queue": URGENT, "arguments": {"urgent": True}},
+        ]
+        rights = {VHOST: {"read": "^(orders.work|urgent .*|beside)$"}}
+        config["warren:topology"]["users"]["auditor"] = {
+            "role": "application",
+            "permissions": rights,
+        }
+
+    def apply(self, region, kind, name, **content):
+        metadata = {"name": name, "namespace": self.outputs.namespace}
+        body = {"apiVersion": "v1", "kind": kind, "metadata": metadata, **content}
+        cluster(self, region).apply(reference(body), body)
+
+    def run(self, *command):
+        return warren(*command, *ARGUMENTS, cwd=self.directory)
+
+    def answer(self, *command):
+        done = self.run(*command, "--json")
+        assert done.returncode == 0, done.stdout + done.stderr
+        print(done.stderr)
+        return json.loads(done.stdout)
+
+    def management(self, region="east"):
+        return Region(self.outputs, region, self.directory).management()
+
+    def held(self):
+        with self.management() as management:
+            return {item["name"]: item.get("messages") for item in listed(management)}
+
+    def exported(self, region="east"):
+        """Normalised: in order, and without what belongs to one life of a cluster."""
+        with self.management(region) as management:
+            found = management.get("/api/definitions")
+        return {
+            section: sorted(
+                json.dumps(item, sort_keys=True)
+                for item in items
+                if not item.get("name", "").startswith(("warren_", "internal_", "imported_"))
+            )
+            for section, items in found.items()
+            if isinstance(items, list)
+        }
+
+    def send(self, numbers):
+        with self.connect("east", "producer") as connection:
+            channel = connection.channel()
+            channel.tx_select()
+            for number in numbers:
+                key, properties, body = message(number)
+                channel.basic_publish(EXCHANGE, key, body, properties)
+                if number % 500 == 0:
+                    channel.tx_commit()
+            channel.tx_commit()
+
+    def take(self, queue, count, acknowledging=lambda _: True):
+        """The next messages of a queue."""
+        found = []
+        with self.connect("east", "auditor") as connection:
+            channel = connection.channel()
+            channel.basic_qos(prefetch_count=1000)
+            deliveries = channel.consume(queue, inactivity_timeout=120)
+            for _, (method, properties, body) in zip(range(count), deliveries, strict=False):
+                assert method, f"only {len(found)} messages came"
+                found.append((method.routing_key, properties, body))
+                if acknowledging(int(properties.message_id)):
+                    channel.basic_ack(method.delivery_tag)
+        return found
+
+    def copied_until(self, moment):
+        """Waits until west has watermarks that east has sent after a time."""
+
+        def sent():
+            state = Region(self.outputs, "west", self.directory).warden() or {}
+            return state.get("told", {}).get("east", 0) / 1000
+
+        until(lambda: sent() > moment)
+
+
+@pytest.fixture(scope="package")
+def two(tmp_path_factory):
+    with contextlib.ExitStack() as cleanup:
+        cleanup.enter_context(pytest.MonkeyPatch.context()).setenv(
+            "WARREN_BACKUP_PASSWORD", "a é $b"
+        )
+        directory = tmp_path_factory.mktemp("backup")
+        two = cleanup.enter_context(standing(directory, lambda at: BackedUp(at, cleanup)))
+        for region in two.outputs.regions:
+            two.apply(region, "Secret", "s3", stringData=two.keys)
+        with two.management() as management:
+            management.post("/api/definitions", BY_HAND)
+        two.copied_until(time.time())
+        two.send(range(2000))
+        two.take(QUEUE, 2000)
+        two.copied_until(time.time() + 5)
+        two.send(range(2000, 6000))
+        two.copied_until(time.time())
+        two.answer("backup")
+        two.send(range(6000, 10_000))
+        two.take(QUEUE, 2000, lambda number: number not in UNACKNOWLEDGED)
+        until(lambda: two.held()[QUEUE] == len(UNACKNOWLEDGED), two.held)
+        two.copied_until(time.time() + 3)
+        two.moment, two.definitions = datetime.now(UTC).isoformat(), two.exported()
+        two.copied_until(time.time())
+        two.send(range(10_000, 10_100))
+        two.copied_until(time.time())
+        two.answer("backup", "--region", "west")
+        yield two

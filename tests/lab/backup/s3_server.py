@@ -1,0 +1,60 @@
+"""A real S3-compatible server, versitygw, on the lab's WAN. Its objects are files, which tests can damage."""
+
+import contextlib
+import ipaddress
+import secrets
+import socket
+import subprocess
+
+from lab.parts import cache_root, logged, part
+from lab.pki import Authority
+from tests.lab.waiting import until
+
+VERSION = "v1.8.0"
+BUCKET = "backups"
+PORT = 7070
+
+
+def _program():
+    def make(target, log):
+        flags = ["-trimpath", "-gcflags=all=-dwarf=false", "-ldflags=-s -w"]
+        module = f"github.com/versity/versitygw/cmd/versitygw@{VERSION}"
+        logged(["env", f"GOBIN={target}", "go", "install", *flags, module], log, target)
+
+    return part(cache_root(), f"versitygw-{VERSION}", make, print, "versitygw") / "versitygw"
+
+
+@contextlib.contextmanager
+def s3_server(lab, directory):
+    """Gives the settings for `backup.to.s3`, and the content of the Secret that they name."""
+    host = str(ipaddress.ip_network(lab.state().wan)[1])
+    authority = Authority(directory / "pki", "s3")
+    certificate, key = authority.issue("tls", "s3", addresses=[host])
+    (directory / "data" / BUCKET).mkdir(parents=True, exist_ok=True)
+    user, password = "backup", secrets.token_hex(16)
+    command = [
+        _program(),
+        "--port",
+        f"{host}:{PORT}",
+        "--cert",
+        certificate,
+        "--key",
+        key,
+        "--quiet",
+    ]
+    with subprocess.Popen(
+        [*command, "posix", directory / "data"],
+        env={"ROOT_ACCESS_KEY": user, "ROOT_SECRET_KEY": password},
+        stdout=subprocess.DEVNULL,
+    ) as server:
+        try:
+            until(lambda: socket.create_connection((host, PORT))).close()
+            settings = {
+                "bucket": BUCKET,
+                "endpoint": f"https://{host}:{PORT}",
+                "ca": authority.certificate_file.read_text(),
+                "secret_name": "s3",
+            }
+            yield settings, {"AWS_ACCESS_KEY_ID": user, "AWS_SECRET_ACCESS_KEY": password}
+        finally:
+            server.terminate()

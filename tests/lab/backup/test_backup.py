@@ -1,0 +1,164 @@
+"""Backups on a real S3 server and on a volume, and restores to a point in time."""
+
+import contextlib
+import json
+import time
+
+import pytest
+
+from components.backup_names import NAME, RESTIC
+from tests.lab.backup.conftest import UNACKNOWLEDGED, URGENT, message
+from tests.lab.kube import cluster, delete_pod
+from tests.lab.messaging import QUEUE, VHOST
+from tests.lab.waiting import until
+from warren.backup.jobs import CONTAINER, Jobs
+from warren.clients.objects import ObjectRef
+from warren.clients.streams import execute
+from warren.recovery.region import path
+
+pytestmark = pytest.mark.own_lab
+
+
+def counts(answer):
+    return {item["queues"][0]: item for item in answer["queues"]}
+
+
+def numbers(messages):
+    """Of messages that are as they were published."""
+    found = []
+    for key, properties, body in messages:
+        found.append(int(properties.message_id))
+        # RabbitMQ's own: of the shovel that fills the copy.
+        own = {name for name in properties.headers if name.startswith("x-opt-shovel")}
+        properties.headers = {k: v for k, v in properties.headers.items() if k not in own}
+        assert (key, properties, body) == message(found[-1])
+    return found
+
+
+def files(two, folder):
+    return [file for file in two.bucket.glob(f"*-west/{folder}/**/*") if file.is_file()]
+
+
+@contextlib.contextmanager
+def in_the_pod(two):
+    """Runs shell scripts with west's repository."""
+    api = cluster(two, "west")
+    with Jobs("west", api, two.outputs.namespace, print).idle() as pod:
+
+        def run(script):
+            command = ["sh", "-ec", f"mkdir -p /tmp/x; cd /tmp/x; {script}"]
+            done = execute(api, pod.namespace, pod.name, command, container=CONTAINER, seconds=600)
+            assert done.code == 0, done.stderr
+            return done.stdout
+
+        yield run
+
+
+def refused(two, *options):
+    """Why a restore that would purge the queues does not happen."""
+    before = two.held()
+    done = two.run("restore", "--to", two.moment, "--no-definitions", "--yes", *options)
+    assert done.returncode == 1, done.stdout + done.stderr
+    assert "Nothing was changed" in done.stderr
+    assert two.held()[QUEUE] == before[QUEUE] > 0
+    return done.stdout + done.stderr
+
+
+def test_backups_are_incremental_and_encrypted(two):
+    listed = two.answer("backup", "list", "--region", "west")["backups"]["west"]
+    assert [item["messages"] for item in listed[:2]] == [6000, 4100]
+    stored = b"".join(file.read_bytes() for file in files(two, "data"))
+    assert stored
+    assert b"confidential" not in stored
+
+
+def test_verify_restores_into_a_scratch_vhost_and_leaves_nothing(two):
+    before = two.exported("west")
+    found = two.answer("backup", "verify", "--to", two.moment)
+    assert found["differences"] == []
+    assert counts(found)[URGENT]["restored"] == 1000
+    assert two.exported("west") == before
+
+
+def test_a_queue_is_restored_beside_itself(two):
+    before = two.held()[URGENT]
+    two.answer("restore", "--to", two.moment, "--queue", URGENT, "--into", "beside", "--yes")
+    assert numbers(two.take("beside", 1000)) == list(range(0, 10_000, 10))
+    assert two.held()[URGENT] == before
+    with two.management() as management:
+        management.delete(path("queues", VHOST, "beside"))
+
+
+def test_queues_that_hold_messages_need_replace(two):
+    assert f"Queue {QUEUE} in vhost {VHOST} holds" in refused(two)
+    two.answer("restore", "--to", two.moment, "--queue", URGENT, "--replace", "--yes")
+    until(lambda: two.held()[URGENT] == 1000, two.held)
+
+
+@pytest.mark.parametrize(
+    ("folder", "damage"),
+    [
+        ("data", lambda content: content[: len(content) // 2]),
+        ("data", lambda content: bytes(b ^ (at % 999 == 500) for at, b in enumerate(content))),
+        ("snapshots", lambda content: content[::-1]),
+    ],
+    ids=["truncated", "tampered", "tampered snapshot"],
+)
+def test_a_damaged_backup_is_refused(two, folder, damage):
+    file = max(files(two, folder), key=lambda file: file.stat().st_size)
+    content = file.read_bytes()
+    file.write_bytes(damage(content))
+    try:
+        assert "damaged" in refused(two, "--replace")
+    finally:
+        file.write_bytes(content)
+
+
+def test_a_backup_of_a_newer_warren_is_refused(two):
+    with in_the_pod(two) as run:
+        tags = f"warren,time={time.time() * 1000:.0f},needs=0,messages=0"
+        run(f"""echo '{{"format": 2}}' > manifest.json; {RESTIC} backup . --tag {tags}""")
+        try:
+            assert "too new" in refused(two, "--replace", "--to", "latest")
+        finally:
+            run(f"{RESTIC} forget latest")
+
+
+def test_a_region_that_lost_its_volumes_comes_back_as_it_was(two):
+    claim = ObjectRef("v1", "PersistentVolumeClaim", two.outputs.namespace, "data-rabbitmq-0")
+    assert cluster(two, "east").delete(claim)
+    delete_pod(two, "east", "rabbitmq-0", 1)
+    two.up("east", 1)
+    until(lambda: two.fence("east")["open"] and two.held()[QUEUE] == 0, two.held)
+    assert "by hand" not in json.dumps(two.exported())
+
+    before = counts(two.answer("restore", "--to", two.moment, "--dry-run"))[QUEUE]
+    assert two.held()[QUEUE] == 0
+    after = counts(two.answer("restore", "--to", two.moment, "--yes"))[QUEUE]
+
+    assert two.exported() == two.definitions
+    until(lambda: two.held()[QUEUE] == after["restored"], two.held)
+    restored = numbers(two.take(QUEUE, after["restored"]))
+    assert restored == list(range(restored[0], 10_000))
+    assert 2000 <= restored[0] <= min(UNACKNOWLEDGED)
+    assert before["unacknowledged"] == len(UNACKNOWLEDGED)
+    assert before["besides"] == after["besides"] == len(set(restored) - UNACKNOWLEDGED)
+    print(f"{len(UNACKNOWLEDGED)} unacknowledged messages restored, {after['besides']} besides")
+
+
+def test_the_cron_job_backs_up_to_a_volume_and_deletes_old_backups(two):
+    spec = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
+    two.apply("west", "PersistentVolumeClaim", "backups", spec=spec)
+    two.backup |= {"regions": {"west": {"volume": {"claim": "backups"}}}}
+    two.up("east", 1)
+    with in_the_pod(two) as run:
+        run(f"""{RESTIC} init; echo '{{"format": 1, "copies": []}}' > manifest.json""")
+        for old in (1000, 2000):
+            run(f"{RESTIC} backup . --tag warren,time={old},needs={old},messages=0")
+    two.backup["schedule"] = "* * * * *"
+    two.up("east", 1)
+    cron_job = ObjectRef("batch/v1", "CronJob", two.outputs.namespace, NAME)
+    until(lambda: cluster(two, "west").get(cron_job).get("status", {}).get("lastSuccessfulTime"))
+    listed = two.answer("backup", "list", "--region", "west")["backups"]["west"]
+    assert (listed[0]["time"], listed[1]["messages"]) == ("1970-01-01T00:00:02Z", 10_100)
+    assert "\nwarren_backup_timestamp_seconds 1" in two.page("west", "/metrics")[1]

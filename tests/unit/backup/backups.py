@@ -1,0 +1,87 @@
+"""Backups of a made-up history, behind a restic that has them in memory. Times are in seconds."""
+
+import hashlib
+import json
+import struct
+
+from components.settings.vhost import Vhost
+from components.warden.replay_routes import routes
+from warren.backup import contents
+from warren.backup.repository import Repository
+from warren.clients.streams import Executed
+
+COPY = {"source": "east", "vhost": "shop", "exchange": "orders", "stream": "copy"}
+SHOP = Vhost.model_validate(
+    {
+        "exchanges": {"orders": {"type": "topic"}},
+        "queues": {"work": {}, "slow": {}},
+        "bindings": [
+            {"exchange": "orders", "queue": "work", "routing_key": "#"},
+            {"exchange": "orders", "queue": "slow", "routing_key": "slow.*"},
+        ],
+    }
+)
+ROUTES = routes("east", "orders", ["work", "slow"], SHOP, [])
+
+
+def beat(time, holes=(), **held):
+    """A heartbeat. Queues are empty, or have a watermark and a length."""
+    queues = {"work": (time, 0), "slow": (time, 0)} | held
+    return {
+        "time": time * 1000,
+        "holes": holes,
+        "marks": {name: item[0] * 1000 for name, item in queues.items() if item},
+        "lengths": {name: item[1] for name, item in queues.items() if item},
+    }
+
+
+def _record(offset, item):
+    kind, key, body = (b"M", item, item) if isinstance(item, str) else (b"H", "", json.dumps(item))
+    return struct.pack(">cQBII", kind, offset, len(key), 2, len(body)) + f"{key}\0\0{body}".encode()
+
+
+class Backups:
+    """Also stands for the `Storage` that has them."""
+
+    def __init__(self, spool):
+        self.spool, self.files, self.dumped = spool, {}, set()
+        self.series, self.offset = "a", 0
+
+    def take(self, time, *items, **manifest):
+        """Items are heartbeats, and routing keys of messages."""
+        data = b"".join(_record(*pair) for pair in enumerate(items, self.offset + 1))
+        heard = [item["time"] for item in items if isinstance(item, dict)]
+        part = COPY | {"file": "1", "bytes": len(data), "sha256": hashlib.sha256(data).hexdigest()}
+        part |= {"after": self.offset} | (
+            {"from": min(heard), "until": max(heard)} if heard else {}
+        )
+        self.offset += len(items)
+        part["position"] = {"series": self.series, "offset": self.offset}
+        files = {
+            "copies.json": json.dumps({"copies": [COPY | {"routes": ROUTES}]}).encode(),
+            "definitions.json": json.dumps({"of": time}).encode(),
+            "declared.json": b"{}",
+        }
+        sums = {name: hashlib.sha256(content).hexdigest() for name, content in files.items()}
+        manifest = {"format": 1, "documents": sums, "copies": [part], **manifest}
+        self.files[time] = files | {"1": data, "manifest.json": json.dumps(manifest).encode()}
+
+    def restic(self, arguments, _seconds, output):
+        if arguments[0] == "snapshots":
+            listed = [{"id": str(at), "tags": [f"time={at}000", "messages=0"]} for at in self.files]
+            return Executed(0, json.dumps(listed), "")
+        self.dumped.add(time := int(arguments[-2]))
+        content = self.files[time][arguments[-1][1:]]
+        if output:
+            output.write(content)
+        return Executed(0, "" if output else content.decode(), "")
+
+    def keepers(self, _source):
+        return ["west"]
+
+    def repository(self, region):
+        return Repository(region, self.restic, self.spool, lambda _: None)
+
+    def at(self, time, *queues, **wanted):
+        wanted = {"definitions": False} | wanted
+        return contents.read(self, contents.Wanted("east", time and time * 1000, queues, **wanted))

@@ -1,0 +1,122 @@
+"""What a restore does with definitions, and what it refuses, through the command."""
+
+import contextlib
+import json
+from types import SimpleNamespace
+from unittest import mock
+
+import pytest
+from typer.testing import CliRunner
+
+from warren.backup import definitions
+from warren.cli.app import app
+from warren.errors import WarrenError
+
+NODE = {"name": "rabbit@rabbitmq-0.nodes", "disk_free": 10**6, "disk_free_limit": 1000}
+
+
+@pytest.fixture
+def east(backups, monkeypatch):
+    """A region whose management API and channel only note what they are told."""
+    found = mock.MagicMock(queues={"work": 0, "slow": 0}, node=NODE)
+    found.name, found.declared.document = "east", {}
+    found.api = found.management().__enter__()
+    found.api.get = lambda path: (
+        [found.node]
+        if path == "/api/nodes"
+        else [{"vhost": "shop", "name": name, "messages": n} for name, n in found.queues.items()]
+    )
+    known = SimpleNamespace(primary="east", regions={"east": None})
+    for name, value in {
+        "cli.restore.known_estate": known,
+        "cli.restore.Region": found,
+        "backup.storage.opened": contextlib.nullcontext(backups),
+        "backup.delivery.connected": contextlib.nullcontext(found.channel),
+    }.items():
+        monkeypatch.setattr(f"warren.{name}", lambda *_, value=value: value)
+    return found
+
+
+def restore(*options):
+    command = ["restore", "--to", "1970-01-01T00:00:51Z", "--no-definitions", *options]
+    return CliRunner().invoke(app, command, catch_exceptions=False)
+
+
+def test_replace_purges_publishes_and_removes_its_exchange(east):
+    east.queues["work"] = 5
+    done = restore("--queue", "work", "--replace", "--yes", "--json")
+    (work,) = json.loads(done.stdout)["queues"]
+    assert (work["restored"], work["besides"]) == (3, 1)
+    assert "The 5 messages in queue work in vhost shop are deleted first" in done.stderr
+    sent = [call.args for call in east.channel.basic_publish.mock_calls]
+    assert [item[2] for item in sent] == [b"c", b"acknowledged", b"d"]
+    deleted = [call.args[0] for call in east.api.delete.mock_calls]
+    assert deleted == ["/api/queues/shop/work/contents", f"/api/exchanges/shop/{sent[0][0]}"]
+    east.channel.tx_commit.assert_called_once()
+
+
+@pytest.mark.parametrize(
+    ("state", "options", "code", "said"),
+    [
+        ({}, ["--dry-run", "--replace"], 0, "3 messages; 2 were unacknowledged, 1 come besides"),
+        ({}, [], 2, "Add --yes"),
+        ({"queues": {"work": 5, "slow": 0}}, ["--yes"], 1, "holds 5 messages"),
+        ({"queues": {"work": None, "slow": 0}}, ["--yes"], 1, "does not answer"),
+        ({"queues": {"work": 0}}, ["--yes"], 1, "Queue slow in vhost shop is missing"),
+        ({"node": NODE | {"mem_alarm": True}}, ["--yes"], 1, "rabbitmq-0 has an alarm"),
+        ({"node": NODE | {"disk_free": 1001}}, ["--yes"], 1, "has no room"),
+        ({}, ["--yes", "--into", "beside"], 1, "Name it with --queue"),
+        ({}, ["--yes", "--queue", "work", "--into", "warren.x"], 1, "Choose another"),
+    ],
+)
+def test_what_changes_nothing(east, state, options, code, said):
+    east.configure_mock(**state)
+    done = restore(*options)
+    assert (done.exit_code, east.api.method_calls, east.channel.method_calls) == (code, [], [])
+    assert said in done.output
+
+
+def test_a_gap_needs_partial(east, backups):
+    del backups.files[31]
+    assert (restore("--yes").exit_code, east.channel.method_calls) == (1, [])
+    assert "Restored in east" in restore("--yes", "--partial").stdout
+
+
+def test_a_closed_region_is_refused(east):
+    east.declared.document = {"global_parameters": [{"name": "warren_fence"}]}
+    role = {"epoch": 2, "primary": "west", "why": "west is primary", "connections": 0, "peers": {}}
+    east.state.return_value = {"role": role | {"open": False, "reachable": False}}
+    assert "east is closed to applications (west is primary)" in restore("--yes").stdout
+
+
+def users(**hashes):
+    return {"users": [{"name": name, "password_hash": value} for name, value in hashes.items()]}
+
+
+@pytest.mark.parametrize("replace", [False, True])
+def test_what_the_stack_or_one_cluster_owns_is_not_brought_back(replace):
+    vhosts = {"vhosts": [{"name": "v"}]}
+    gone = {"vhost": "v", "source": "amq.topic", "destination_type": "queue", "routing_key": ""}
+    saved = vhosts | {
+        **users(rotated="old", removed="old", lost="old", changed="old", **{"warren.backup.1": ""}),
+        "permissions": [{"vhost": "v", "user": name} for name in ("removed", "lost")],
+        "global_parameters": [{"name": "warren_role"}, {"name": "internal_cluster_id"}],
+        "queues": [{"vhost": "v", "name": "replies", "auto_delete": True}],
+        "bindings": [gone | {"destination": "replies"}],
+    }
+    found = definitions.changes(
+        saved,
+        vhosts | users(rotated="new", changed="new"),
+        then=users(rotated="old", removed="old"),
+        now=users(rotated="new"),
+        replace=replace,
+    )
+    changed = ["user changed"] * replace
+    assert found.restored == ["user lost", *changed, "permission of user lost in vhost v"]
+    assert found.left[0] == "user removed: the stack file no longer declares it here"
+
+
+def test_definitions_of_a_later_series_are_refused():
+    definitions.refuse_newer({"rabbitmq_version": "4.3.9"}, {"rabbitmq_version": "4.3.1"})
+    with pytest.raises(WarrenError, match="too new"):
+        definitions.refuse_newer({"rabbitmq_version": "4.10.0"}, {"rabbitmq_version": "4.3.1"})

@@ -1,0 +1,111 @@
+"""The CronJob of backups, for each kind of storage."""
+
+import json
+
+import pulumi
+import pytest
+
+from components.backup.storage import access
+from components.program import build
+from components.settings import SettingsError, parse
+from components.settings.backup import BackupStorage
+from tests.support.recorder import record
+from tests.unit.settings.stacks import errors, shaped
+
+ROLE = "arn:aws:iam::111122223333:role/backup"
+CLIENT = "00000000-0000-0000-0000-000000000001"
+AZURE = {"azure": {"account": "shop", "container": "backups", "client_id": CLIENT}}
+VOLUME = {"volume": {"claim": "backups"}}
+
+
+def stack(**backup):
+    return shaped() | {"backup": {"to": VOLUME, **backup}}
+
+
+def built(config, **backup):
+    def program():
+        pulumi.runtime.set_all_config(config, list(config))
+        build(parse(stack(**backup), "dev"))
+
+    return record(program)
+
+
+def test_each_region_backs_up_the_others_messages_under_its_own_identity():
+    found = built({"warren:backup-password": "hunter2"}, regions={"west": AZURE})
+    files = found.one("ConfigMap", "west-backup").inputs["data"]
+    assert [copy["stream"] for copy in json.loads(files["backup.json"])["copies"]] == [
+        "warren.copy.east.orders"
+    ]
+    assert json.loads(files["storage.json"])["east"]["sources"] == ["west"]
+    east, west = (
+        found.one("CronJob", f"{name}-backup").inputs["spec"] for name in ("east", "west")
+    )
+    assert (west["suspend"], west["concurrencyPolicy"]) == (False, "Forbid")
+    pod = west["jobTemplate"]["spec"]["template"]
+    assert pod["metadata"]["labels"]["azure.workload.identity/use"] == "true"
+    account = found.one("ServiceAccount", "west-backup").inputs["metadata"]
+    assert account["name"] == pod["spec"]["serviceAccountName"]
+    assert account["annotations"] == {"azure.workload.identity/client-id": CLIENT}
+    assert "'claimName': 'backups'" in str(east)
+    assert found.of("NetworkPolicy", "west-backup")
+    assert not found.of("NetworkPolicy", "east-backup")
+    assert not [item.name for item in found.custom() if "hunter2" in str(item.seen)]
+
+
+def test_the_password_has_to_be_given():
+    with pytest.raises(SettingsError, match="pulumi config set --secret warren:backup-password"):
+        built({})
+
+
+@pytest.mark.parametrize(
+    ("storage", "repository", "identity", "issuers"),
+    [
+        (
+            {"s3": {"bucket": "shop", "region": "cn-north-1", "role_arn": ROLE}, "prefix": "a/"},
+            "s3:https://s3.cn-north-1.amazonaws.com.cn/shop/a/c",
+            {"eks.amazonaws.com/role-arn": ROLE},
+            [],
+        ),
+        (
+            {"s3": {"bucket": "shop"}},
+            "s3:https://s3.us-east-1.amazonaws.com/shop/c",
+            {},
+            ["169.254.170.23/32"],
+        ),
+        (AZURE, "azure:backups:/c", {"azure.workload.identity/client-id": CLIENT}, []),
+        (
+            {"gcs": {"bucket": "shop", "service_account": "a@b"}},
+            "gs:shop:/c",
+            {"iam.gke.io/gcp-service-account": "a@b"},
+            ["169.254.169.254/32", "169.254.169.252/32"],
+        ),
+    ],
+)
+def test_storage(storage, repository, identity, issuers):
+    found = access(BackupStorage.model_validate(storage), "c")
+    assert (found.environment["RESTIC_REPOSITORY"], found.annotations) == (repository, identity)
+    assert [rule.to[0].ip_block.cidr for rule in found.egress[1:]] == issuers
+
+
+@pytest.mark.parametrize(
+    ("backup", "said"),
+    [
+        ({"to": VOLUME | AZURE}, "backup.to: write exactly one"),
+        ({"to": {"s3": {"bucket": "s3://shop"}}}, "backup.to.s3.bucket: write its name alone"),
+        ({"to": {"s3": {"bucket": "shop", "secret_name": "keys"}}}, "other than Amazon's"),
+        ({"to": VOLUME | {"prefix": "../up"}}, "backup.to.prefix: write a folder"),
+        ({"schedule": "hourly"}, "backup.schedule: write the five fields"),
+        ({"regions": {"north": VOLUME}}, "backup.regions.north: is not a region"),
+    ],
+)
+def test_wrong_settings(backup, said):
+    assert any(said in line for line in errors(stack(**backup)))
+
+
+@pytest.mark.parametrize(
+    ("exchanges", "warned"), [("^orders$", False), ("^no$", True), (None, False)]
+)
+def test_backups_without_messages_are_warned_of(exchanges, warned):
+    assert (
+        "backups have no messages" in str(parse(stack(exchanges=exchanges), "dev").warnings)
+    ) is warned

@@ -1,0 +1,1 @@
+"""Takes backups, and restores definitions and messages from them to a point in time."""

@@ -1,0 +1,194 @@
+"""What the backups have of a region at a time: downloaded, checked and counted, before anything changes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+
+from warren.backup.point_in_time import Selection, select
+from warren.backup.repository import Repository
+from warren.backup.routing import Route
+from warren.backup.storage import Storage
+from warren.backup.times import shown
+from warren.errors import WarrenError
+from warren.estate.drift import Document
+
+
+@dataclass(frozen=True)
+class Wanted:
+    """What to restore.
+
+    Attributes:
+        source: the region that had it.
+        time: to restore to; None for that of the latest backup.
+        queues: only these; all if empty.
+        vhost: only the queues of this one.
+        keeper: the region whose backups have the messages; by default the first one that has them.
+        margin: milliseconds to start before each watermark.
+    """
+
+    source: str
+    time: int | None = None
+    queues: Sequence[str] = ()
+    vhost: str | None = None
+    definitions: bool = True
+    messages: bool = True
+    keeper: str | None = None
+    margin: int = 1500
+
+
+@dataclass
+class Count:
+    """The messages for a queue, or for all behind an exchange that distributes them.
+
+    Attributes:
+        unacknowledged: in the queues at the time; None if that is not known.
+        selected: in the backup, from the oldest unacknowledged one to the time.
+        bytes: of their bodies.
+        restored: that RabbitMQ has confirmed; None before a restore.
+    """
+
+    vhost: str
+    queues: tuple[str, ...]
+    unacknowledged: int | None
+    selected: int = 0
+    bytes: int = 0
+    restored: int | None = None
+
+    @property
+    def besides(self) -> int | None:
+        """Messages that come back although they were acknowledged."""
+        coming = self.selected if self.restored is None else self.restored
+        return None if self.unacknowledged is None else max(0, coming - self.unacknowledged)
+
+
+@dataclass
+class Contents:
+    """Of the backups, at a time.
+
+    Attributes:
+        definitions: the region's, if they are wanted.
+        declared: what its stack declared then.
+        counts: by vhost and queues.
+        notes: what is worth knowing.
+        gaps: why messages may be missing.
+        repositories: that were read.
+    """
+
+    time: int = 0
+    definitions: Document | None = None
+    declared: Document = field(default_factory=dict[str, object])
+    selections: list[Selection] = field(default_factory=list[Selection])
+    counts: dict[tuple[str, tuple[str, ...]], Count] = field(default_factory=dict)
+    notes: list[str] = field(default_factory=list[str])
+    gaps: list[str] = field(default_factory=list[str])
+    repositories: list[Repository] = field(default_factory=list[Repository])
+
+    def note(self, selection: Selection, routed: Mapping[Route, int]) -> None:
+        """Adds the messages that were restored from a selection to the counts."""
+        for route, number in routed.items():
+            count = self.counts[selection.vhost, route.queues]
+            count.restored = (count.restored or 0) + number
+
+
+def read(storage: Storage, wanted: Wanted) -> Contents:
+    """Reads the backups.
+
+    Raises:
+        WarrenError: they do not have what is wanted (exit code 2), or can't be read.
+    """
+    found = Contents()
+    keepers = storage.keepers(wanted.source)
+    if wanted.definitions:
+        _definitions(found, storage.repository(wanted.source), wanted.time)
+    if wanted.messages and (wanted.keeper or keepers):
+        _messages(found, storage.repository(wanted.keeper or keepers[0]), wanted)
+    elif wanted.messages:
+        none = f"No region backs up messages of {wanted.source}."
+        if not wanted.definitions:
+            raise WarrenError(none, "That needs a standby copy: docs/backup.md.", 2)
+        found.notes.append(none)
+    return found
+
+
+def _definitions(found: Contents, repository: Repository, time: int | None) -> None:
+    """Of the last backup before the time, since a later one may lack what was lost."""
+    earlier = [item for item in repository.snapshots if time is None or item.time <= time + 999]
+    snapshot = earlier[-1] if earlier else repository.snapshots[0]
+    found.time = snapshot.time
+    found.definitions = repository.document(snapshot, "definitions.json")
+    found.declared = repository.document(snapshot, "declared.json")
+    found.notes.append(f"Definitions are those of {shown(snapshot.time)}.")
+    found.repositories.append(repository)
+
+
+def _messages(found: Contents, repository: Repository, wanted: Wanted) -> None:
+    latest = repository.snapshots[-1].time
+    found.time = time = latest if wanted.time is None else wanted.time
+    if time > latest:
+        raise WarrenError(
+            f"The last backup with messages of {wanted.source} is of {shown(latest)}, before that time.",
+            f"{repository.region}'s standby copy has later ones: run `warren backup --region "
+            f"{repository.region}` first.",
+            2,
+        )
+    snapshot = next(item for item in repository.snapshots if item.time >= time)
+    copies = [
+        (copy, [Route(item) for item in copy["routes"]])
+        for copy in repository.document(snapshot, "copies.json")["copies"]
+        if copy["source"] == wanted.source and wanted.vhost in (None, copy["vhost"])
+    ]
+    known = {(copy["vhost"], route.queues) for copy, routes in copies for route in routes}
+    for message, remedy in _unknown(wanted, known):
+        raise WarrenError(message, remedy, 2)
+    for copy, routes in copies:
+        chosen = [item for item in routes if not wanted.queues or item.queues[0] in wanted.queues]
+        if chosen:
+            _count(found, select(repository, copy, chosen, time, wanted.margin))
+    found.gaps += _short(list(found.counts.values()))
+    found.repositories.append(repository)
+
+
+def _unknown(wanted: Wanted, known: set[tuple[str, tuple[str, ...]]]) -> Iterator[tuple[str, str]]:
+    """What is wrong with the choice of queues, and the remedy."""
+    which = "They have those of quorum queues behind an exchange with a standby copy"
+    if not known and not wanted.definitions:
+        yield "The backups have no messages of such queues.", f"{which}."
+    for name in wanted.queues:
+        having = [(vhost, queues) for vhost, queues in known if name in queues]
+        if not having:
+            some = ", ".join(sorted({queue for _, queues in known for queue in queues})[:10])
+            yield f"The backups have no messages of queue '{name}'.", f"{which}, such as: {some}."
+        if len({vhost for vhost, _ in having}) > 1:
+            yield f"Several vhosts have a queue '{name}'.", "Choose one with --vhost."
+        if others := {queue for _, queues in having for queue in queues} - set(wanted.queues):
+            yield (
+                f"An exchange distributes messages among '{name}' and other queues.",
+                f"Add --queue for each: {', '.join(sorted(others))}.",
+            )
+
+
+def _count(found: Contents, selection: Selection) -> None:
+    for route in selection.starts:
+        lengths = [selection.lengths.get(queue) for queue in route.queues]
+        held = None if None in lengths else sum(length or 0 for length in lengths)
+        key = (selection.vhost, route.queues)
+        found.counts.setdefault(key, Count(*key, held))
+    for route, message in selection.messages():
+        count = found.counts[selection.vhost, route.queues]
+        count.selected += 1
+        count.bytes += len(message.body)
+    found.selections.append(selection)
+    found.notes += selection.notes
+    found.gaps += selection.gaps
+
+
+def _short(counts: Sequence[Count]) -> Iterator[str]:
+    """Queues that held more than the backups have for them."""
+    for count in counts:
+        if count.selected < (count.unacknowledged or 0):
+            yield (
+                f"Queue {', '.join(count.queues)} held {count.unacknowledged:,} messages, and the backups "
+                f"have {count.selected:,}: they lack what was replayed, restored, or published past the "
+                "backed-up exchanges."
+            )

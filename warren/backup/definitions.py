@@ -1,0 +1,136 @@
+"""Which of a backup's definitions a restore brings back.
+
+What the stack file declares, or declared then, is left to `warren up`: a restore must not bring back a
+rotated password, a removed user or an old epoch. All else was made by applications or people, and only the
+backup has it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+from typing import Any
+
+from warren.clients.rabbitmq import Management
+from warren.errors import WarrenError
+from warren.estate.drift import Document, Item, difference, identified
+from warren.recovery.region import OURS
+
+_OF_THE_CLUSTER = ("warren_", "cluster_name", "cluster_tags", "internal_cluster_id", "imported_")
+"""Beginnings of global parameters that belong to one running cluster."""
+
+_AT_ONCE = 20
+"""Objects in one import, which has to end before its request times out."""
+
+
+@dataclass(frozen=True)
+class Changes:
+    """What a restore does with definitions.
+
+    Attributes:
+        objects: to import, each with its section, in order.
+        restored: their names.
+        left: those that differ from the backup and stay, each with the reason.
+    """
+
+    objects: list[tuple[str, Item]]
+    restored: list[str]
+    left: list[str]
+
+
+def exported(management: Management) -> dict[str, Any]:
+    """A region's definitions, with the internal exchanges that an export omits."""
+    found: dict[str, Any] = management.get("/api/definitions")
+    exchanges = management.get("/api/exchanges?disable_stats=true")
+    found["exchanges"] += [item for item in exchanges if item["internal"]]
+    return found
+
+
+def lasting(document: Document) -> dict[tuple[str, ...], Item]:
+    """Its objects by identity, without warren's and RabbitMQ's own, and what ends with a connection."""
+    found = {key: item for key, item in identified(document).items() if _lasts(key[0], item)}
+    there = _names(found)
+    return {key: item for key, item in found.items() if _needs(key[0], item) <= there}
+
+
+def _lasts(section: str, item: Item) -> bool:
+    name = str(item.get("name", ""))
+    if section == "global_parameters":
+        return not name.startswith(_OF_THE_CLUSTER)
+    return not (name.startswith(OURS) or item.get("auto_delete") or item.get("durable") is False)
+
+
+def _names(objects: Mapping[tuple[str, ...], Item]) -> set[tuple[str, str, str]]:
+    return {(key[0], item.get("vhost", ""), item.get("name", "")) for key, item in objects.items()}
+
+
+def _needs(section: str, item: Item) -> set[tuple[str, str, str]]:
+    """The objects without which RabbitMQ refuses one."""
+    found = {(f"{key}s", "", item[key]) for key in ("vhost", "user") if key in item}
+    if section == "bindings":
+        ends = [("exchange", item["source"]), (item["destination_type"], item["destination"])]
+        found |= {
+            (f"{kind}s", item["vhost"], name)
+            for kind, name in ends
+            if kind == "queue" or not name.startswith("amq.")
+        }
+    return found
+
+
+def refuse_newer(saved: Document, live: Document) -> None:
+    """Raises a `WarrenError` for definitions of a later series of RabbitMQ than the region runs."""
+    then, now = (str(item["rabbitmq_version"]) for item in (saved, live))
+    if [*map(int, then.split(".")[:2])] > [*map(int, now.split(".")[:2])]:
+        raise WarrenError(
+            f"The backup is too new: it is of RabbitMQ {then}, and the region runs {now}.",
+            "Nothing was changed. Upgrade the region, or restore messages alone with --no-definitions.",
+        )
+
+
+def changes(
+    saved: Document, live: Document, *, then: Document, now: Document, replace: bool
+) -> Changes:
+    """What to import.
+
+    Args:
+        saved: the backup's definitions.
+        live: the region's.
+        then: what the stack declared when the backup was taken.
+        now: what it declares for the region.
+        replace: also overwrite objects that differ, where RabbitMQ allows that.
+    """
+    present, declared, earlier = identified(live), identified(now), identified(then)
+    there, found = _names(present), Changes([], [], [])
+    for key, item in lasting(saved).items():
+        section = key[0]
+        drift = difference(section, item, present.get(key))
+        if drift is None or (key in declared and key in present):
+            continue
+        if key in declared:
+            why = "the stack file declares it; run `warren up`"
+        elif key in earlier:
+            why = "the stack file no longer declares it here"
+        elif not _needs(section, item) <= there:
+            why = "what it belongs to is missing"
+        elif key in present and section in ("queues", "exchanges"):
+            why = "it exists with other properties; delete it first"
+        elif key in present and not replace:
+            why = "it has changed since; --replace overwrites it"
+        else:
+            found.objects.append((section, item))
+            found.restored.append(drift.name)
+            there |= _names({key: item})
+            continue
+        found.left.append(f"{drift.name}: {why}")
+    return found
+
+
+def import_(management: Management, objects: Iterable[tuple[str, Item]]) -> None:
+    """Creates objects, given with their sections. Parameters come last, since links among them would declare
+    the queues that they miss."""
+    ordered = sorted(objects, key=lambda pair: pair[0] == "parameters")
+    for first in range(0, len(ordered), _AT_ONCE):
+        document: dict[str, list[Item]] = {}
+        for section, item in ordered[first : first + _AT_ONCE]:
+            document.setdefault(section, []).append(item)
+        management.post("/api/definitions", document)

@@ -1,0 +1,119 @@
+"""Jobs made from a region's backup CronJob: one that takes a backup, and one in which restic is run.
+
+Only these pods have the password and the identity for the storage; this machine needs neither.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import time
+from collections.abc import Generator, Mapping
+from typing import Any
+
+from components.backup_names import NAME, STORAGE
+from warren.clients.kubernetes import Cluster
+from warren.clients.objects import ObjectRef, reference
+from warren.clients.pods import is_hopeless, log_of, pods_of, trouble_of
+from warren.errors import WarrenError
+from warren.recovery.region import FAILURES, POLL_SECONDS, told
+from warren.runtime.progress import Progress
+
+CONTAINER = "backup"
+
+_START_SECONDS = 600
+"""For a pod to start, with its images and its volume."""
+_HOPELESS_SECONDS = 90
+"""For a pod that can't be scheduled or lacks something; a new node takes about as long."""
+
+
+class Jobs:
+    """The backup Jobs of a region.
+
+    Attributes:
+        storage: each region's repository: restic's `environment`, whether it is a `volume`, and the
+            `sources` whose messages it has.
+
+    Raises:
+        WarrenError: the region does not answer, or has no backups (exit code 2).
+    """
+
+    def __init__(self, region: str, cluster: Cluster, namespace: str, say: Progress) -> None:
+        self.region, self.cluster, self.namespace, self._say = region, cluster, namespace, say
+        with told(region):
+            cron_job = cluster.get(ObjectRef("batch/v1", "CronJob", namespace, NAME))
+            files = cluster.get(ObjectRef("v1", "ConfigMap", namespace, NAME))
+        if cron_job is None or files is None:
+            raise WarrenError(
+                f"Region {region} has no backups.",
+                "Declare warren:backup in the stack file, and run `warren up`: docs/backup.md.",
+                2,
+            )
+        self._template = json.dumps(cron_job["spec"]["jobTemplate"])
+        self.storage: Mapping[str, Mapping[str, Any]] = json.loads(files["data"][STORAGE])
+
+    def back_up(self) -> list[str]:
+        """Takes a backup, and returns the lines of its log.
+
+        Raises:
+            WarrenError: it failed.
+        """
+        lines: list[str] = []
+        with self._started() as pod, told(self.region):
+            phase = "Running"
+            while phase == "Running":
+                time.sleep(POLL_SECONDS)
+                phase = self.cluster.request("GET", pod.path())["status"]["phase"]
+                log = self.cluster.text("GET", f"{pod.path()}/log?container={CONTAINER}")
+                for line in log.splitlines()[len(lines) :]:
+                    lines.append(line)
+                    self._say(f"{self.region}: {line}")
+        if phase != "Succeeded":
+            why = lines[-1].removeprefix("FAILED: ") if lines else "its pod was ended"
+            raise WarrenError(
+                f"The backup of {self.region} failed: {why.rstrip('.')}.",
+                "Fix this, and run the command again; earlier backups are unchanged.",
+            )
+        return lines
+
+    def idle(self) -> contextlib.AbstractContextManager[ObjectRef]:
+        """A running pod that waits for commands."""
+        return self._started("sleep", "infinity")
+
+    @contextlib.contextmanager
+    def _started(self, *command: str) -> Generator[ObjectRef]:
+        """The pod of a new Job, which is deleted afterwards, or by its deadline if this process is killed."""
+        body = {"apiVersion": "batch/v1", "kind": "Job", **json.loads(self._template)}
+        body["metadata"]["generateName"] = f"{NAME}-{'reader' if command else 'manual'}-"
+        body["spec"] |= {"backoffLimit": 0, "ttlSecondsAfterFinished": 600}
+        if command:
+            body["spec"]["template"]["spec"]["containers"][0]["command"] = command
+        jobs = ObjectRef("batch/v1", "Job", self.namespace, "").path(with_name=False)
+        with told(self.region):
+            job = self.cluster.request("POST", jobs, body)
+        try:
+            yield self._pod(job)
+        finally:
+            with contextlib.suppress(*FAILURES):
+                self.cluster.delete(reference(job))
+
+    def _pod(self, job: dict[str, Any]) -> ObjectRef:
+        self._say(f"{self.region}: starting {reference(job)}")
+        began = time.monotonic()
+        while True:
+            pods = pods_of(self.cluster, reference(job), job)
+            for pod in pods:
+                containers = pod["status"].get("containerStatuses") or ()
+                if containers and not any("waiting" in item["state"] for item in containers):
+                    return ObjectRef("v1", "Pod", self.namespace, pod["metadata"]["name"])
+            failed = any(pod["status"]["phase"] == "Failed" for pod in pods)
+            trouble = "restic could not be copied from backup.image" if failed else trouble_of(pods)
+            limit = _HOPELESS_SECONDS if is_hopeless(trouble) else _START_SECONDS
+            if failed or time.monotonic() - began > limit:
+                raise WarrenError(
+                    f"The backup's pod does not start in {self.region}: {trouble or 'it is pending'}."
+                    f"{log_of(self.cluster, pods)}",
+                    "Check the image, and the claim or Secret that warren:backup names: kubectl "
+                    f"--namespace {self.namespace} get events.",
+                )
+            time.sleep(POLL_SECONDS / 2)

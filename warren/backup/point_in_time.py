@@ -1,0 +1,179 @@
+"""Selects the messages of a backed-up standby copy that queues held at a time.
+
+    ... heartbeat ... watermark ............................ time ... heartbeat ...
+        |<------------------------ restored ------------------------>|
+
+The last heartbeat before the time has each queue's acknowledgement watermark. Heartbeats went through the
+copy among the messages, so they give both ends by the clock of the copied region, however late a message
+crossed.
+"""
+
+from __future__ import annotations
+
+import bisect
+import itertools
+import json
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+from warren.backup.records import Record, records
+from warren.backup.repository import Repository, Snapshot
+from warren.backup.routing import Route
+from warren.backup.times import shown
+from warren.errors import WarrenError
+
+Part = Mapping[str, Any]
+"""A manifest's entry for a copy."""
+
+_STALE = 5000
+"""Milliseconds without a heartbeat that are worth telling."""
+
+
+@dataclass
+class Selection:
+    """What to restore from one copy.
+
+    Attributes:
+        vhost: of the copied exchange.
+        exchange: its name.
+        watermarks: of each queue, at the time.
+        lengths: unacknowledged messages of each queue then, if its heartbeat tells.
+        notes: what is worth knowing.
+        gaps: why messages may be missing.
+    """
+
+    vhost: str
+    exchange: str
+    watermarks: dict[str, int] = field(default_factory=dict[str, int])
+    lengths: dict[str, int | None] = field(default_factory=dict[str, int | None])
+    notes: list[str] = field(default_factory=list[str])
+    gaps: list[str] = field(default_factory=list[str])
+    files: list[tuple[str, Path]] = field(default_factory=list[tuple[str, Path]])
+    """Oldest first, each with its series."""
+    starts: dict[Route, int] = field(default_factory=dict[Route, int])
+    """Number of the first record for each route."""
+    end: int | None = None
+    """Number of the first record that is too late."""
+
+    def records(self) -> Iterator[tuple[int, Record]]:
+        """Numbered; each once, although backups that ran at the same time overlap."""
+        numbers, last = itertools.count(), dict[str, int]()
+        for series, file in self.files:
+            for record in records(file):
+                if record.offset > last.get(series, -1):
+                    last[series] = record.offset
+                    yield next(numbers), record
+
+    def messages(self) -> Iterator[tuple[Route, Record]]:
+        """In their order, once for each route that they take."""
+        for number, record in itertools.islice(self.records(), self.end):
+            if not record.heartbeat:
+                for route, start in self.starts.items():
+                    if number >= start and route.takes(record):
+                        yield route, record
+
+
+def select(
+    repository: Repository, copy: Part, routes: Sequence[Route], time: int, margin: int
+) -> Selection:
+    """Downloads and checks what the routes' queues need.
+
+    Args:
+        repository: of a region that keeps the copy.
+        copy: its vhost, exchange and stream.
+        routes: to the queues to restore.
+        time: to restore to.
+        margin: milliseconds to start before each watermark.
+
+    Raises:
+        WarrenError: the backups do not reach back to that time (exit code 2), or can't be read.
+    """
+    found = Selection(copy["vhost"], copy["exchange"])
+    what = f"exchange {found.exchange} in vhost {found.vhost}"
+    queues = {queue for route in routes for queue in route.queues}
+    heard: Part | None = None
+    later: Part | None = None
+    earliest, resumed = time, 0
+    for snapshot, part in _backwards(repository, copy, time):
+        if later is not None and not _continues(later, part):
+            resumed = max(resumed, earliest)
+        file = repository.download(snapshot, part["file"], part["sha256"], part["bytes"])
+        found.files.insert(0, (part["position"]["series"], file))
+        last = _note_watermarks(found, file, time)
+        heard, later, earliest = heard or last, part, part.get("from", earliest)
+        if all(found.watermarks.get(queue, 0) - margin >= earliest for queue in queues):
+            break
+    else:
+        resumed = max(resumed, earliest)
+    if heard is None:
+        begins = f" They begin at {shown(earliest + 1000)}." if earliest > time else ""
+        raise WarrenError(
+            f"The backups have nothing of {what} at {shown(time)}.{begins}",
+            "Choose a later time, or other queues with --queue.",
+            2,
+        )
+    _locate(found, routes, time, margin)
+    if found.end is None or time - heard["time"] > _STALE:
+        found.notes.append(f"The last known state of {what} is that of {shown(heard['time'])}.")
+    if heard.get("holes"):
+        found.gaps.append(f"Messages of {what} were dropped before they were copied.")
+    found.gaps += [
+        f"Queue {queue} needs messages of {what} from before {shown(resumed)}, where backups are missing."
+        for queue in sorted(queues)
+        if found.watermarks.get(queue, 0) < resumed
+        and (found.lengths.get(queue) != 0 or heard["time"] < resumed)
+    ]
+    return found
+
+
+def _backwards(repository: Repository, copy: Part, time: int) -> Iterator[tuple[Snapshot, Part]]:
+    """The copy's parts, from the first with a heartbeat after the time to the oldest."""
+
+    def parts(snapshot: Snapshot) -> list[Part]:
+        return [
+            part
+            for part in repository.manifest(snapshot)["copies"]
+            if (part["vhost"], part["stream"]) == (copy["vhost"], copy["stream"]) and part["bytes"]
+        ]
+
+    wanted: list[Snapshot] = []
+    for snapshot in repository.snapshots:
+        wanted.append(snapshot)
+        if snapshot.time >= time and any(part.get("until", 0) > time for part in parts(snapshot)):
+            break
+    return ((snapshot, part) for snapshot in reversed(wanted) for part in parts(snapshot))
+
+
+def _continues(later: Part, part: Part) -> bool:
+    """Whether nothing lies between two parts. A new series that begins earlier has some messages again."""
+    if later["position"]["series"] != part["position"]["series"]:
+        return "from" in later and later["from"] <= part.get("until", 0)
+    return later.get("after", 0) <= part["position"]["offset"]
+
+
+def _note_watermarks(found: Selection, file: Path, time: int) -> Part | None:
+    """Adds those that no later file had. Returns the file's last heartbeat before the time."""
+    later, last = set(found.watermarks), None
+    for record in records(file):
+        if record.heartbeat and (heartbeat := json.loads(record.body))["time"] <= time:
+            last = heartbeat
+            for queue in heartbeat["marks"].keys() - later:
+                found.watermarks[queue] = heartbeat["marks"][queue]
+                found.lengths[queue] = heartbeat.get("lengths", {}).get(queue)
+    return last
+
+
+def _locate(found: Selection, routes: Sequence[Route], time: int, margin: int) -> None:
+    """Sets where routes start, and where all end. Where a clock went back, it takes more."""
+    numbers, times = [0], [0]
+    for number, record in found.records():
+        if record.heartbeat:
+            sent = json.loads(record.body)["time"]
+            numbers.append(number)
+            times.append(max(sent, times[-1]))
+            found.end = None if sent <= time else found.end or number
+    for route in routes:
+        since = min(found.watermarks.get(queue, 0) for queue in route.queues) - margin
+        found.starts[route] = numbers[bisect.bisect_right(times, max(since, 0)) - 1]

@@ -1,0 +1,58 @@
+"""The records in a backup's file of messages, as `backup_stream.erl` writes them."""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import struct
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+import pika
+from pika.exceptions import AMQPError
+
+_HEAD = struct.Struct(">cQBII")
+"""H or M, the offset, and the sizes of routing key, properties and body."""
+
+
+@dataclass
+class Record:
+    """A message of a standby copy.
+
+    Attributes:
+        heartbeat: whether it is the agent's, with JSON as its body; otherwise an application's.
+        offset: in the stream.
+        key: its routing key.
+        properties: with its headers, as AMQP 0-9-1 encodes them.
+        body: its payload.
+    """
+
+    heartbeat: bool
+    offset: int
+    key: bytes
+    properties: bytes
+    body: bytes
+
+    @functools.cached_property
+    def decoded(self) -> pika.BasicProperties:
+        """Its properties, as far as Python has types for them. A restore publishes the encoded ones."""
+        found = pika.BasicProperties()
+        with contextlib.suppress(ValueError, OverflowError, AMQPError):
+            found.decode(self.properties)
+        return found
+
+    @property
+    def headers(self) -> Mapping[str, Any]:
+        """Its headers."""
+        return self.decoded.headers or {}
+
+
+def records(file: Path) -> Iterator[Record]:
+    """Those of a file whose checksum is right."""
+    with file.open("rb") as content:
+        while head := content.read(_HEAD.size):
+            kind, offset, *sizes = _HEAD.unpack(head)
+            key, properties, body = map(content.read, sizes)
+            yield Record(kind == b"H", offset, key, properties, body)

@@ -1,0 +1,137 @@
+"""Reads the backups that one region has taken: snapshots in a repository of restic.
+
+restic authenticates all that it decrypts. The manifest's checksums also cover the way from its pod to here.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import shutil
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+from typing import IO, Any
+
+from components.packing import unpacked
+from warren.backup.times import shown
+from warren.clients.streams import Executed
+from warren.errors import WarrenError
+from warren.runtime.progress import Progress
+
+FORMAT = 1
+"""Of the manifests that `components/backup/erlang/src/backup.erl` writes."""
+
+Restic = Callable[[Sequence[str], int, IO[bytes] | None], Executed]
+"""Runs restic with arguments, for at most some seconds; optionally with its output into a file."""
+
+_SHORT, _LONG = 120, 3 * 3600
+_REFUSALS = {
+    10: ("there are none", "Take one with `warren backup`."),
+    11: ("the repository is locked", "Wait until the running backup ends."),
+    12: ("the password is wrong", "Set warren:backup-password to theirs, and run `warren up`."),
+    124: ("the storage does not answer", "Check warren:backup, and the network to the storage."),
+}
+"""By restic's exit code, and that of `timeout`."""
+_DAMAGED = "Nothing was changed. See 'A backup is refused' in docs/backup.md."
+
+
+@dataclass(frozen=True, order=True)
+class Snapshot:
+    """One backup.
+
+    Attributes:
+        time: when it was taken.
+        id: restic's.
+        messages: that are new in it.
+    """
+
+    time: int
+    id: str
+    messages: int
+
+
+class Repository:
+    """A region's backups. All methods raise a `WarrenError` for what is damaged, too new, or out of reach.
+
+    Attributes:
+        snapshots: oldest first; at least one.
+    """
+
+    def __init__(self, region: str, restic: Restic, spool: Path, say: Progress) -> None:
+        self.region, self._restic, self._spool, self._say = region, restic, spool, say
+        self._manifests: dict[str, Mapping[str, Any]] = {}
+        listed = self._run(["snapshots", "--no-lock", "--json", "--tag=warren"], _SHORT)
+        # restic goes on without a snapshot that it can't decrypt, and only warns.
+        if "Ignoring" in listed.stderr:
+            raise self._unreadable(listed)
+        self.snapshots = sorted(map(_snapshot, json.loads(listed.stdout)))
+        if not self.snapshots:
+            raise self._unreadable(Executed(10, "", ""))
+
+    def manifest(self, snapshot: Snapshot) -> Mapping[str, Any]:
+        """What a snapshot has."""
+        if snapshot.id not in self._manifests:
+            self._say(f"{self.region}: reading the backup of {shown(snapshot.time)}")
+            dumped = self._run(["dump", "--no-lock", snapshot.id, "/manifest.json"], _SHORT)
+            found = json.loads(dumped.stdout)
+            if found["format"] != FORMAT:
+                raise WarrenError(
+                    f"The backup of {shown(snapshot.time)} in {self.region} is too new: it has format "
+                    f"{found['format']}, and this warren reads format {FORMAT}.",
+                    "Nothing was changed. Use the warren that made it.",
+                )
+            self._manifests[snapshot.id] = found
+        return self._manifests[snapshot.id]
+
+    def document(self, snapshot: Snapshot, name: str) -> dict[str, Any]:
+        """One of its JSON files."""
+        file = self.download(snapshot, name, self.manifest(snapshot)["documents"][name])
+        return json.loads(unpacked(file.read_text("utf-8")))
+
+    def download(self, snapshot: Snapshot, name: str, sha256: str, size: int = 0) -> Path:
+        """One of its files, checked; `size` in bytes."""
+        if size > shutil.disk_usage(self._spool).free:
+            raise WarrenError(
+                f"{self._spool.parent} has no room for the messages to restore.",
+                "Nothing was changed. Set TMPDIR to a larger disk.",
+            )
+        file = self._spool / hashlib.sha256(f"{snapshot.id}/{name}".encode()).hexdigest()
+        with file.open("w+b") as output:
+            self._run(["dump", "--no-lock", snapshot.id, f"/{name}"], _LONG, output)
+            output.seek(0)
+            if hashlib.file_digest(output, "sha256").hexdigest() != sha256:
+                raise WarrenError(
+                    f"The backup of {shown(snapshot.time)} in {self.region} is damaged: {name} does not "
+                    "have its checksum.",
+                    _DAMAGED,
+                )
+        return file
+
+    def check(self) -> None:
+        """Reads all of the repository, and authenticates it."""
+        self._say(f"{self.region}: checking all {len(self.snapshots)} backups")
+        self._run(["check", "--read-data", "--retry-lock=10m"], _LONG)
+
+    def _run(
+        self, arguments: Sequence[str], seconds: int, output: IO[bytes] | None = None
+    ) -> Executed:
+        done = self._restic(arguments, seconds, output)
+        if done.code:
+            raise self._unreadable(done)
+        return done
+
+    def _unreadable(self, done: Executed) -> WarrenError:
+        if done.code in _REFUSALS:
+            why, remedy = _REFUSALS[done.code]
+            return WarrenError(f"Cannot read the backups of {self.region}: {why}.", remedy)
+        said = " ".join(done.stderr.split())[:400].rstrip(".")
+        return WarrenError(
+            f"The backups of {self.region} are damaged or inaccessible. restic says: {said}.",
+            _DAMAGED,
+        )
+
+
+def _snapshot(listed: Mapping[str, Any]) -> Snapshot:
+    tags = dict(tag.split("=", 1) for tag in listed["tags"] if "=" in tag)
+    return Snapshot(int(tags["time"]), listed["id"], int(tags["messages"]))

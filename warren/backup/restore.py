@@ -1,0 +1,135 @@
+"""Restores definitions and messages in a region."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from warren.backup import definitions
+from warren.backup.contents import Contents
+from warren.backup.delivery import deliver
+from warren.clients.rabbitmq import Management
+from warren.recovery.detection.roles import role
+from warren.recovery.region import OURS, Region, is_fenced, listed, path
+from warren.runtime.progress import Progress
+
+
+@dataclass(frozen=True)
+class Options:
+    """How to restore.
+
+    Attributes:
+        into: a queue to fill instead of the original; created if it is missing.
+        replace: purge the queues first, and overwrite definitions that have changed.
+        partial: go on although messages may be missing.
+    """
+
+    into: str | None = None
+    replace: bool = False
+    partial: bool = False
+
+
+class Restore:
+    """A restore that is prepared, and has changed nothing yet.
+
+    Attributes:
+        changes: of definitions.
+        held: number of messages in each queue to fill, by vhost and name; None if it does not answer.
+        reasons: what blocks it, each with its remedy.
+
+    Raises:
+        WarrenError: the region does not answer, or the backup is of a newer RabbitMQ.
+    """
+
+    def __init__(self, region: Region, contents: Contents, options: Options) -> None:
+        self.region, self.contents, self.options = region, contents, options
+        self._queues = sorted(
+            {(vhost, options.into or name) for vhost, names in contents.counts for name in names}
+        )
+        self.changes = definitions.Changes([], [], [])
+        with region.management() as management:
+            if contents.definitions is not None:
+                live = definitions.exported(management)
+                definitions.refuse_newer(contents.definitions, live)
+                self.changes = definitions.changes(
+                    contents.definitions,
+                    live,
+                    then=contents.declared,
+                    now=region.declared.document,
+                    replace=options.replace,
+                )
+            there = {(item["vhost"], item["name"]): item for item in listed(management)}
+            self.reasons = list(without_room(management, contents))
+        self.held: dict[tuple[str, str], int | None] = {
+            key: there[key].get("messages") for key in self._queues if key in there
+        }
+        self.reasons += [*self._wrong_place(), *self._wrong_queues()]
+        if not options.partial:
+            self.reasons += [f"{gap} --partial restores the rest." for gap in contents.gaps]
+
+    def _wrong_place(self) -> Iterator[str]:
+        into, region = self.options.into, self.region
+        routes = [route for item in self.contents.selections for route in item.starts]
+        if into is None:
+            if routes and is_fenced(region.declared.document):
+                found = role(region.state())
+                if found is not None and not found.open:
+                    yield (
+                        f"{region.name} is closed to applications ({found.why}), so nobody would consume "
+                        "the messages. Restore them in the primary, with --in."
+                    )
+        elif not into or into.startswith(OURS):
+            yield f"'{into}' is not a name for an application's queue. Choose another for --into."
+        elif len(self.contents.counts) != 1:
+            yield "--into takes the messages of one queue. Name it with --queue."
+        elif any(route.ends_at_alternate for route in routes):
+            yield "An alternate exchange distributes these messages. Restore them without --into."
+
+    def _wrong_queues(self) -> Iterator[str]:
+        for vhost, name in self._queues:
+            queue = f"Queue {name} in vhost {vhost}"
+            if (vhost, name) not in self.held:
+                if self.options.into is None:
+                    yield f"{queue} is missing. Run `warren up`, or restore it with --queue and --into."
+            elif (held := self.held[vhost, name]) is None:
+                yield f"{queue} does not answer. Wait until `warren status` shows it running."
+            elif held and not self.options.replace:
+                yield (
+                    f"{queue} holds {held:,} messages. Restore beside it with --into, or delete them with "
+                    "--replace."
+                )
+
+    def run(self, say: Progress) -> None:
+        """Carries it out, and notes in the counts what was restored."""
+        with self.region.management() as management:
+            if self.changes.objects:
+                say(f"importing {len(self.changes.objects):,} definitions")
+                definitions.import_(management, self.changes.objects)
+            for key in self._queues:
+                if key not in self.held:
+                    quorum = {"durable": True, "arguments": {"x-queue-type": "quorum"}}
+                    management.put(path("queues", *key), quorum)
+                elif self.options.replace:
+                    management.delete(path("queues", *key, "contents"))
+        for selection in self.contents.selections:
+            say(f"restoring messages of exchange {selection.exchange} in vhost {selection.vhost}")
+            routed = deliver(
+                self.region, selection.vhost, selection, lambda _: self.options.into, say
+            )
+            self.contents.note(selection, routed)
+
+
+def without_room(management: Management, contents: Contents) -> Iterator[str]:
+    """Brokers on which the messages would raise an alarm, which blocks all publishers."""
+    size = sum(count.bytes for count in contents.counts.values())
+    for node in management.get("/api/nodes") if size else ():
+        broker = node["name"].partition("@")[2].partition(".")[0]
+        if node.get("mem_alarm") or node.get("disk_free_alarm"):
+            yield f"Broker {broker} has an alarm, and takes no messages. `warren health` has the remedy."
+        elif (
+            isinstance(free := node.get("disk_free"), int) and size > free - node["disk_free_limit"]
+        ):
+            yield (
+                f"Broker {broker} has no room for {size / 2**20:,.0f} MiB of messages. Raise "
+                "broker.storage, or choose fewer queues with --queue."
+            )

@@ -1,0 +1,118 @@
+"""`warren restore`."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Annotated
+
+import typer
+
+from warren.cli.common import (
+    Cwd,
+    DryRun,
+    EngineName,
+    Json,
+    Margin,
+    StackName,
+    Yes,
+    confirm,
+    fail,
+    print_json,
+    say,
+    tell,
+)
+from warren.cli.known import BreakGlass, Kubeconfig, known_estate
+from warren.errors import WarrenError
+from warren.recovery.region import Region, refuse_unknown
+from warren.runtime.stopping import INTERRUPTED
+
+SCHEMA = "warren.restore/1"
+
+
+def restore(
+    to: Annotated[
+        str,
+        typer.Option(metavar="TIME", help="Such as 2026-12-21T03:00Z; or latest, the last backup."),
+    ],
+    queue: Annotated[
+        list[str] | None,
+        typer.Option(help="Only this queue's messages, and no definitions. Can be repeated."),
+    ] = None,
+    vhost: Annotated[
+        str | None, typer.Option(help="Only the messages of this vhost, and no definitions.")
+    ] = None,
+    into: Annotated[
+        str | None,
+        typer.Option(metavar="QUEUE", help="Restore beside the original, into this queue."),
+    ] = None,
+    of: Annotated[
+        str | None, typer.Option(help="The region that had the messages; the primary by default.")
+    ] = None,
+    in_: Annotated[
+        str | None, typer.Option("--in", help="The region to restore in; the same by default.")
+    ] = None,
+    from_: Annotated[
+        str | None,
+        typer.Option("--from", help="With several standbys: the one whose backups are read."),
+    ] = None,
+    replace: Annotated[
+        bool,
+        typer.Option(
+            "--replace", help="Purge the queues first, and overwrite definitions that have changed."
+        ),
+    ] = False,
+    partial: Annotated[
+        bool, typer.Option("--partial", help="Restore although the backups lack some messages.")
+    ] = False,
+    definitions: Annotated[bool, typer.Option(help="Restore definitions.")] = True,
+    messages: Annotated[bool, typer.Option(help="Restore messages.")] = True,
+    margin: Margin = 1.5,
+    stack: StackName = "dev",
+    dry_run: DryRun = False,
+    yes: Yes = False,
+    as_json: Json = False,
+    break_glass: BreakGlass = None,
+    kubeconfig: Kubeconfig = None,
+    engine: EngineName = "auto",
+    cwd: Cwd = Path(),
+) -> None:
+    """Bring definitions and queues back as they were at a point in time.
+
+    It checks and counts all messages before it changes anything. Exit codes: 0 success; 1 refused or failed;
+    2 the backups have no such time or queue.
+
+    Example: warren restore --to 2026-12-21T03:00Z --queue orders.work --dry-run
+    """
+    from warren.backup import contents, storage, text, times
+    from warren.backup.delivery import AGAIN
+    from warren.backup.restore import Options, Restore
+
+    time, definitions = times.parse(to), definitions and not (queue or vhost or into)
+    if not definitions and not messages:
+        fail("These options leave nothing to restore. Remove --no-messages.", 2)
+    directory = cwd.resolve()
+    known = known_estate(directory, stack, engine, break_glass, kubeconfig)
+    refuse_unknown(known, *filter(None, (of, in_, from_)))
+    source = of or known.primary
+    wanted = contents.Wanted(
+        source, time, queue or (), vhost, definitions, messages, from_, round(margin * 1000)
+    )
+    region = Region(known, in_ or source, directory)
+    with storage.opened(known, directory, region.name, say) as stored:
+        found = contents.read(stored, wanted)
+        planned = Restore(region, found, Options(into, replace, partial))
+        (say if as_json else tell)(text.restore_text(source, planned))
+        if running := not (dry_run or planned.reasons):
+            confirm(region.name, f"This changes {region.name}", "restore there", yes=yes)
+            try:
+                planned.run(say)
+            except KeyboardInterrupt:
+                raise WarrenError("Interrupted.", AGAIN, INTERRUPTED) from None
+    if as_json:
+        changes = {"restored": planned.changes.restored, "left": planned.changes.left}
+        result = {"done": running, "reasons": planned.reasons, "definitions": changes}
+        print_json({"schema": SCHEMA, **text.contents_json(found), **result})
+    elif running:
+        tell("\n".join([f"Restored in {region.name}.", *text.counts_text(found)]))
+    if planned.reasons and not dry_run:
+        fail("The restore is refused, for the reasons above. Nothing was changed.", 1)
