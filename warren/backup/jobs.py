@@ -83,7 +83,7 @@ class Jobs:
     @contextlib.contextmanager
     def _started(self, *command: str) -> Generator[ObjectRef]:
         """The pod of a new Job, which is deleted afterwards, or by its deadline if this process is killed."""
-        body = {"apiVersion": "batch/v1", "kind": "Job", **json.loads(self._template)}
+        body = json.loads(self._template) | {"apiVersion": "batch/v1", "kind": "Job"}
         body["metadata"]["generateName"] = f"{NAME}-{'reader' if command else 'manual'}-"
         body["spec"] |= {"backoffLimit": 0, "ttlSecondsAfterFinished": 600}
         if command:

@@ -166,7 +166,8 @@ class BackedUp(Roles):
 
         def sent():
             state = Region(self.outputs, "west", self.directory).warden() or {}
-            return state.get("told", {}).get("east", 0) / 1000
+            times = [state["now"] / 1000 - item["age_seconds"] for item in state.get("marks", ())]
+            return min(times, default=0)
 
         until(lambda: sent() > moment)
 
@@ -186,6 +187,7 @@ def two(tmp_path_factory):
         two.copied_until(time.time())
         two.send(range(2000))
         two.take(QUEUE, 2000)
+        two.copied_until(time.time())
         two.copied_until(time.time() + 5)
         two.send(range(2000, 6000))
         two.copied_until(time.time())

@@ -28,9 +28,6 @@ def numbers(messages):
     found = []
     for key, properties, body in messages:
         found.append(int(properties.message_id))
-        # RabbitMQ's own: of the shovel that fills the copy.
-        own = {name for name in properties.headers if name.startswith("x-opt-shovel")}
-        properties.headers = {k: v for k, v in properties.headers.items() if k not in own}
         assert (key, properties, body) == message(found[-1])
     return found
 
@@ -153,12 +150,13 @@ def test_the_cron_job_backs_up_to_a_volume_and_deletes_old_backups(two):
     two.up("east", 1)
     with in_the_pod(two) as run:
         run(f"""{RESTIC} init; echo '{{"format": 1, "copies": []}}' > manifest.json""")
-        for old in (1000, 2000):
+        for old in (3_600_000, 7_200_000, 10_800_000):
             run(f"{RESTIC} backup . --tag warren,time={old},needs={old},messages=0")
     two.backup["schedule"] = "* * * * *"
     two.up("east", 1)
     cron_job = ObjectRef("batch/v1", "CronJob", two.outputs.namespace, NAME)
     until(lambda: cluster(two, "west").get(cron_job).get("status", {}).get("lastSuccessfulTime"))
     listed = two.answer("backup", "list", "--region", "west")["backups"]["west"]
-    assert (listed[0]["time"], listed[1]["messages"]) == ("1970-01-01T00:00:02Z", 10_100)
-    assert "\nwarren_backup_timestamp_seconds 1" in two.page("west", "/metrics")[1]
+    # The last of the old ones has the state of 14 days ago, and may need the one before it.
+    assert (listed[0]["time"], listed[2]["messages"]) == ("1970-01-01T02:00:00Z", 10_100)
+    until(lambda: "\nwarren_backup_timestamp_seconds 1" in two.page("west", "/metrics")[1])

@@ -11,6 +11,7 @@ from components.settings import SettingsError, parse
 from components.settings.backup import BackupStorage
 from tests.support.recorder import record
 from tests.unit.settings.stacks import errors, shaped
+from warren.comparison.consequences import Change, consequences
 
 ROLE = "arn:aws:iam::111122223333:role/backup"
 CLIENT = "00000000-0000-0000-0000-000000000001"
@@ -30,8 +31,12 @@ def built(config, **backup):
     return record(program)
 
 
-def test_each_region_backs_up_the_others_messages_under_its_own_identity():
-    found = built({"warren:backup-password": "hunter2"}, regions={"west": AZURE})
+@pytest.fixture(scope="module")
+def found():
+    return built({"warren:backup-password": "hunter2"}, regions={"west": AZURE})
+
+
+def test_each_region_backs_up_the_others_messages_under_its_own_identity(found):
     files = found.one("ConfigMap", "west-backup").inputs["data"]
     assert [copy["stream"] for copy in json.loads(files["backup.json"])["copies"]] == [
         "warren.copy.east.orders"
@@ -50,6 +55,22 @@ def test_each_region_backs_up_the_others_messages_under_its_own_identity():
     assert found.of("NetworkPolicy", "west-backup")
     assert not found.of("NetworkPolicy", "east-backup")
     assert not [item.name for item in found.custom() if "hunter2" in str(item.seen)]
+
+
+def test_a_reviewer_is_told_what_can_no_longer_be_restored(found):
+    def told(kind, type_, after):
+        before = found.one(type_, "west-backup")
+        change = Change(kind, before.type, "", {"inputs": before.inputs}, {"inputs": after}, [])
+        return [item.text for item in consequences(change) if item.loses]
+
+    less = built({"warren:backup-password": "hunter2"}, keep="1d", exchanges=None)
+    assert told("changed", "ConfigMap", less.one("ConfigMap", "west-backup").inputs) == [
+        "The next backup deletes those older than the new limit.",
+        "Messages of orders are no longer backed up.",
+        "Restores no longer find the backups in the old storage.",
+    ]
+    assert "Scheduled backups stop" in told("removed", "CronJob", {})[0]
+    assert told("removed", "NetworkPolicy", {}) == []
 
 
 def test_the_password_has_to_be_given():

@@ -1,5 +1,6 @@
 """What a difference means for messages, clients and operators, as messages for the reviewer."""
 
+from warren.comparison.consequences.backup import backs_up, backups
 from warren.comparison.consequences.clouds import cloud
 from warren.comparison.consequences.estate import of_estate
 from warren.comparison.consequences.generated import GENERATED
@@ -13,7 +14,7 @@ def consequences(change: Change) -> list[Consequence]:
     """What a reviewer needs to know about a change; empty if it is self-explanatory."""
     found: list[Consequence] = []
     if change.type.startswith("kubernetes:"):
-        rule = KUBERNETES.get(change.type.rpartition(":")[2])
+        rule = backups if backs_up(change) else KUBERNETES.get(change.type.rpartition(":")[2])
     else:
         rule = GENERATED.get(change.type, cloud)
     if rule is not None:

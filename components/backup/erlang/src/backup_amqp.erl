@@ -43,6 +43,8 @@ uri({Host, Port, Ca}, {User, Password}, Vhost) ->
 -spec connect(string(), pos_integer()) -> pid().
 connect(Uri, Attempts) ->
     {ok, _} = application:ensure_all_started(amqp_client),
+    %% The parser only takes mechanisms whose names are known atoms.
+    {module, _} = code:ensure_loaded(amqp_auth_mechanisms),
     {ok, Parameters} = amqp_uri:parse(Uri),
     case amqp_connection:start(Parameters, <<"warren backup">>) of
         {ok, Connection} -> Connection;

@@ -40,7 +40,7 @@ output(Port, Read) ->
 prepare(Restic) ->
     _ = case Restic(["unlock"], ?SHORT) of
             {?NO_REPOSITORY, _} ->
-                warren_log:say("creating the repository", []),
+                warren_log:say("that is as expected for a first backup: creating the repository", []),
                 must(Restic, ["init"]);
             Ended -> succeeded("unlock", Ended)
         end,

@@ -1,0 +1,33 @@
+"""Consequences of changes to backups, which do not affect brokers."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+
+from components.backup_names import NAME, STORAGE
+from warren.comparison.consequences.model import Change, Consequence
+
+
+def backs_up(change: Change) -> bool:
+    """Whether it is an existing Kubernetes object of a region's backups."""
+    return (change.old.get("metadata") or {}).get("name") == NAME
+
+
+def backups(change: Change) -> Iterator[Consequence]:
+    """What can no longer be restored."""
+    if change.type.endswith(":CronJob") and not change.with_region:
+        suspended = any(item.new for item in change.touches(r"spec\.suspend$"))
+        if change.kind == "removed" or suspended:
+            yield Consequence("Scheduled backups stop. Those that were taken stay.", loses=True)
+    if not change.type.endswith(":ConfigMap") or change.kind == "removed":
+        return
+    files = [side["data"] for side in (change.old, change.new)]
+    old, new = (json.loads(item["backup.json"]) for item in files)
+    if new["keep_ms"] < old["keep_ms"]:
+        yield Consequence("The next backup deletes those older than the new limit.", loses=True)
+    if ended := sorted({item["exchange"] for item in old["copies"] if item not in new["copies"]}):
+        yield Consequence(f"Messages of {', '.join(ended)} are no longer backed up.", loses=True)
+    before, after = (json.loads(item[STORAGE])[old["region"]]["environment"] for item in files)
+    if before != after:
+        yield Consequence("Restores no longer find the backups in the old storage.", loses=True)
