@@ -15,7 +15,7 @@ SOURCE = files("components.broker") / "erlang" / f"{_MODULE}.erl"
 _STACK = f"{TLS_DIRECTORY}/ca.crt"
 _BUNDLE = f"{HOME_DIRECTORY}/client-cas.crt"
 
-_RESERVED = (*OWN_PREFIXES, "warren.")
+_RESERVED = (*OWN_PREFIXES, "warren.", "warren-load-")
 """Prefixes of links' users, and of the temporary ones of backups and load tests."""
 
 KEYS = {

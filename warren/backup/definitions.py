@@ -19,6 +19,9 @@ from warren.recovery.region import OURS
 _OF_THE_CLUSTER = ("warren_", "cluster_name", "cluster_tags", "internal_cluster_id", "imported_")
 """Beginnings of global parameters that belong to one running cluster."""
 
+_TEMPORARY = (*OURS, "warren-load-")
+"""Beginnings of names of warren's and RabbitMQ's own objects, and of those of a load test."""
+
 _AT_ONCE = 20
 """Objects in one import, which has to end before its request times out."""
 
@@ -57,7 +60,9 @@ def _lasts(section: str, item: Item) -> bool:
     name = str(item.get("name", ""))
     if section == "global_parameters":
         return not name.startswith(_OF_THE_CLUSTER)
-    return not (name.startswith(OURS) or item.get("auto_delete") or item.get("durable") is False)
+    return not (
+        name.startswith(_TEMPORARY) or item.get("auto_delete") or item.get("durable") is False
+    )
 
 
 def _names(objects: Mapping[tuple[str, ...], Item]) -> set[tuple[str, str, str]]:
