@@ -49,7 +49,7 @@ test-unit: venv ## the tests without a lab
 test-walk: venv
 	@$(PYTEST) tests/lab/test_walk.py
 
-test-lab: venv ## all other tests on real brokers, or one part: AREA=backup, estate, links, migration, monitoring, platform, pulumi, recovery, roles, security, topology
+test-lab: venv ## all other tests on real brokers, or one part: AREA=backup, estate, links, maintenance, migration, monitoring, platform, pulumi, recovery, roles, security, topology
 	@$(VENV)/bin/python -m scripts.stages $(if $(AREA),test-lab-area,test-lab-shared test-lab-own test-pulumi)
 
 # Most tests of the lab share one estate; `own_lab` is the mark of those that make a lab of their own.

@@ -5,17 +5,15 @@ It needs no operator, so in a disaster the region's Kubernetes API is enough.
 
 from __future__ import annotations
 
-import hashlib
-import json
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
 import pulumi
 from pulumi_kubernetes import apps, core, meta, policy
 
-from components.broker import configuration
+from components.broker import configuration, updates
 from components.broker.access import service_account
-from components.broker.autoscaler import AUTOSCALED, IGNORED, autoscaler
+from components.broker.autoscaler import autoscaler
 from components.broker.distribution import Distribution, DistributionArgs
 from components.broker.ingress import ManagementIngress, ManagementIngressArgs
 from components.broker.names import AMQPS_PORT, BROKER, PRIMARY_PORT, BrokerNames
@@ -36,7 +34,6 @@ from components.settings.extra_ports import client_ports
 from components.settings.management import ManagementIngress as ManagementSettings
 from components.settings.region_base import Advertise
 from components.settings.stack import NODES_CA, Tls
-from components.settings.values import duration_seconds
 
 
 @dataclass(frozen=True)
@@ -326,6 +323,7 @@ class Broker(pulumi.ComponentResource):
                 distribution=nodes,
                 links=args.links,
                 external_cas={key: item.ca for key, item in args.external.items() if item.ca},
+                cookie_generation=args.settings.cookie_generation,
             ),
             self,
         )
@@ -341,22 +339,18 @@ class Broker(pulumi.ComponentResource):
         secret = pulumi.Output.from_input(args.boot_definitions)
         if args.logins:
             secret = pulumi.Output.concat(secret, secret_conf(args.logins))
-        # A plaintext digest, which shows that the secret changed without revealing it.
-        checksum = pulumi.Output.unsecret(
-            secret.apply(
-                lambda known: hashlib.sha256(json.dumps([files, known]).encode()).hexdigest()[:16]
-            )
-        )
-        autoscaled = args.settings.autoscaling is not None
+        checksum = updates.checksum(args.settings, files, secret)
         return apps.v1.StatefulSet(
             name,
-            metadata=self._metadata(names.name, AUTOSCALED if autoscaled else None),
+            metadata=self._metadata(names.name, updates.annotations(args.settings)),
             spec=apps.v1.StatefulSetSpecArgs(
                 service_name=names.nodes_service,
                 replicas=args.settings.replicas,
                 # Parallel: after a full stop, nodes wait for one another and must start together.
                 pod_management_policy="Parallel",
-                update_strategy=apps.v1.StatefulSetUpdateStrategyArgs(type="RollingUpdate"),
+                update_strategy=apps.v1.StatefulSetUpdateStrategyArgs(
+                    type=args.settings.update_strategy
+                ),
                 selector=meta.v1.LabelSelectorArgs(match_labels=labels),
                 template=pod_template(args.settings, names, labels, checksum, args.companions),
                 persistent_volume_claim_retention_policy=(
@@ -381,18 +375,9 @@ class Broker(pulumi.ComponentResource):
                 pulumi.ResourceOptions(
                     parent=self,
                     protect=args.protect,
-                    ignore_changes=IGNORED if autoscaled else None,
-                    custom_timeouts=_rollout(args.settings),
+                    ignore_changes=updates.ignored(args.settings),
+                    custom_timeouts=updates.timeouts(args.settings),
                 ),
                 after,
             ),
         )
-
-
-def _rollout(settings: BrokerSettings) -> pulumi.CustomTimeouts:
-    """How long Pulumi waits for the brokers, which restart one by one; ten minutes in all by default.
-
-    Each may take its drain timeout to stop, and ten minutes to start.
-    """
-    minutes = settings.most_replicas * (duration_seconds(settings.drain_timeout) // 60 + 10)
-    return pulumi.CustomTimeouts(create=f"{minutes}m", update=f"{minutes}m")

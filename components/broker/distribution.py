@@ -77,6 +77,7 @@ class Distribution(pulumi.ComponentResource):
                 uses=["server_auth", "client_auth"],
                 validity_hours=duration_seconds(args.tls.certificate_validity) // 3600,
                 renewal_hours=duration_seconds(args.tls.renew_before) // 3600,
+                generation=args.tls.server_generations.get(args.region, 1),
                 dns_names=args.names.certificate_names(),
             ),
             child,

@@ -31,6 +31,7 @@ class SecretsArgs:
         distribution: files for inter-node TLS.
         links: certificates of the links that this region runs, by link name.
         external_cas: CA certificates (PEM) of external clusters, by their names.
+        cookie_generation: another one creates another Erlang cookie.
     """
 
     names: BrokerNames
@@ -42,6 +43,7 @@ class SecretsArgs:
     distribution: Files
     links: Mapping[str, Certificate]
     external_cas: Files
+    cookie_generation: int = 1
 
 
 def secrets(name: str, args: SecretsArgs, parent: pulumi.Resource) -> list[pulumi.Resource]:
@@ -54,7 +56,10 @@ def secrets(name: str, args: SecretsArgs, parent: pulumi.Resource) -> list[pulum
     """
     base = args.names.name
     child = pulumi.ResourceOptions(parent=parent)
-    cookie = random.RandomPassword(f"{name}-cookie", length=64, special=False, opts=child)
+    keepers = {"generation": str(args.cookie_generation)} if args.cookie_generation > 1 else None
+    cookie = random.RandomPassword(
+        f"{name}-cookie", length=64, special=False, keepers=keepers, opts=child
+    )
     link_files: dict[str, pulumi.Input[str]] = {"ca.crt": args.authority}
     for link, certificate in args.links.items():
         link_files[f"{link}.crt"] = certificate.certificate

@@ -38,6 +38,7 @@ def server_certificate(
         uses=["server_auth", "client_auth"],
         validity_hours=duration_seconds(tls.certificate_validity) // 3600,
         renewal_hours=duration_seconds(tls.renew_before) // 3600,
+        generation=tls.server_generations.get(region, 1),
         dns_names=reached.apply(
             lambda hosts: [
                 *stable,

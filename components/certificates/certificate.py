@@ -24,6 +24,7 @@ class CertificateArgs:
             without a restart.
         dns_names: subject alternative names.
         ip_addresses: subject alternative addresses.
+        generation: another one creates another key, which a renewal does not.
     """
 
     authority: CertificateAuthority
@@ -33,6 +34,7 @@ class CertificateArgs:
     renewal_hours: int
     dns_names: pulumi.Input[Sequence[pulumi.Input[str]]] = field(default_factory=tuple)
     ip_addresses: pulumi.Input[Sequence[pulumi.Input[str]]] = field(default_factory=tuple)
+    generation: int = 1
 
 
 class Certificate(pulumi.ComponentResource):
@@ -53,7 +55,8 @@ class Certificate(pulumi.ComponentResource):
     ) -> None:
         super().__init__("warren:certificates:Certificate", name, None, opts)
         child = pulumi.ResourceOptions(parent=self)
-        key = tls.PrivateKey(name, algorithm="ECDSA", ecdsa_curve="P256", opts=child)
+        key_name = name if args.generation == 1 else f"{name}@{args.generation}"
+        key = tls.PrivateKey(key_name, algorithm="ECDSA", ecdsa_curve="P256", opts=child)
         request = tls.CertRequest(
             name,
             private_key_pem=key.private_key_pem,

@@ -44,7 +44,7 @@ def make_storage_class(
     """Registers the class and gives its name, so that volumes wait for it.
 
     An existing class keeps the parameters in `kept`. This is for tags: a new class would not tag existing
-    volumes, and Pulumi may replace the StatefulSets that depend on it.
+    volumes.
     """
     own = pulumi.ResourceOptions(
         delete_before_replace=True, ignore_changes=[f"parameters.{key}" for key in kept] or None

@@ -177,6 +177,7 @@ class OwnMonitoring(pulumi.ComponentResource):
                 uses=["server_auth"],
                 validity_hours=duration_seconds(args.tls.certificate_validity) // 3600,
                 renewal_hours=duration_seconds(args.tls.renew_before) // 3600,
+                generation=args.tls.server_generations.get(self._region, 1),
                 dns_names=[name, f"{name}.cluster.local", "localhost"],
             ),
             pulumi.ResourceOptions(parent=self),

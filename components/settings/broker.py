@@ -252,7 +252,9 @@ class Broker(Model):
         default=None,
         description="Adds brokers under load. Without it their number is fixed.",
     )
-    storage: Bytes = Field(default="20Gi", description="Size of each broker's volume.")
+    storage: Bytes = Field(
+        default="20Gi", description="Size of each broker's volume. `warren up` grows smaller ones."
+    )
     resources: Resources = Field(
         default_factory=Resources, description="CPU and memory of each broker."
     )
@@ -297,6 +299,16 @@ class Broker(Model):
         default="10m",
         description="How long a stopping broker waits until its quorum queues have enough members "
         "elsewhere.",
+    )
+    update_strategy: Literal["RollingUpdate", "OnDelete"] = Field(
+        default="RollingUpdate",
+        description="With OnDelete, `up` neither restarts brokers nor waits for them: they get changes by "
+        "`warren restart`. `warren upgrade` sets it for a region until that is upgraded.",
+    )
+    cookie_generation: Annotated[int, Field(ge=1, le=9999)] = Field(
+        default=1,
+        description="Generation of the Erlang cookie. Change it only by `warren rotate cookie`, which also "
+        "gives the new cookie to running brokers.",
     )
     liveness_probe: bool = Field(
         default=False,

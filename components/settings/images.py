@@ -15,6 +15,9 @@ IMAGE = re.compile(
 )
 """The grammar of references (distribution/reference, `reference.go`)."""
 
+DIRECT_UPGRADES = {((3, 13), (4, 0)), ((4, 0), (4, 2))}
+"""Rolling upgrades besides those to the next minor version (release notes of 4.0.1 and 4.2.0)."""
+
 _SERIES = re.compile(r"^v?([0-9]{1,3})\.([0-9]{1,3})(?![0-9])")
 _RELEASE = re.compile(r"^v?([0-9]{1,3})\.([0-9]{1,3})\.([0-9]{1,3})(?![0-9])")
 

@@ -109,6 +109,11 @@ def _wrong_backup(settings: Settings) -> Iterator[Finding]:
             yield ("backup", "regions", name), f"is not a region; write one of {regions}"
 
 
+def _unknown_generations(settings: Settings) -> Iterator[Finding]:
+    for name in sorted(set(settings.tls.server_generations) - set(settings.regions)):
+        yield ("tls", "server_generations", name), f"there is no region '{name}'; remove the key"
+
+
 _RULES: tuple[Rule, ...] = (
     foreign,
     roles.wrong_roles,
@@ -124,6 +129,7 @@ _RULES: tuple[Rule, ...] = (
     topology_rules.impersonating,
     external_rules.wrong_parameters,
     _late_alert,
+    _unknown_generations,
     reserved_names,
     unlike_primary,
     without_client_ca,

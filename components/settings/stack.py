@@ -44,6 +44,11 @@ class Tls(Model):
         "default. Raise it by one if that region's keys may have leaked: the next `up` creates "
         "new keys and users, and the old ones are refused.",
     )
+    server_generations: dict[Label, Annotated[int, Field(ge=1, le=9999)]] = Field(
+        default_factory=dict,
+        description="Generation of the keys of a region's server and inter-node certificates, by region; 1 "
+        "by default. `warren rotate certificates` raises it.",
+    )
     renew_before: Duration = Field(
         default="90d",
         description="`up` renews certificates that expire within this time, without a restart of the "

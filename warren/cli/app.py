@@ -20,6 +20,7 @@ from warren.cli.down import down
 from warren.cli.drill import drill
 from warren.cli.failback import failback
 from warren.cli.failover import failover
+from warren.cli.forget import forget
 from warren.cli.health import health
 from warren.cli.history import history
 from warren.cli.import_ import import_
@@ -31,10 +32,14 @@ from warren.cli.old_names import flag
 from warren.cli.outputs import outputs
 from warren.cli.plan import plan, preview
 from warren.cli.replay import replay
+from warren.cli.restart import restart
 from warren.cli.restore import restore
+from warren.cli.rotate import rotate
+from warren.cli.scale import scale
 from warren.cli.status import status
 from warren.cli.switchover import switchover
 from warren.cli.up import up
+from warren.cli.upgrade import upgrade
 from warren.errors import WarrenError, fault_of_program
 from warren.runtime.stopping import INTERRUPTED
 
@@ -72,6 +77,7 @@ def _options(
 
 for _command in (
     *(init, import_, migrate, up, preview, plan, down, status, outputs, client),
+    *(scale, upgrade, restart, rotate, forget),
     *(failover, switchover, failback, drill, replay, leftovers, disconnect, history, dashboard),
     *(backup, restore, health, load),
     docs,

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import atexit
+import gc
 import os
 import sys
 from collections.abc import Collection
+from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated
 
@@ -16,8 +19,12 @@ from warren.errors import WarrenError
 from warren.runtime.project import Project, read
 
 if TYPE_CHECKING:
+    from components.outputs import EstateOutputs
     from components.settings import Settings
+    from warren.values import Properties
 
+TIMEOUT = 1800
+"""Seconds of a wait for a volume or a broker, which may take twice its drain timeout to stop."""
 SCHEMA = "warren.up/1"
 GARBAGE = (50_000, 20, 20)
 """Of `gc.set_threshold`: objects, and rounds of each generation."""
@@ -46,9 +53,6 @@ def up(
     standby copy; these are reported. Exit codes: 0 success; 1 failed, or not healthy in time; 2 invalid
     settings; 130 interrupted: run it again. Example: warren up --stack dev
     """
-    import atexit
-    import gc
-
     from warren.engines import text
     from warren.engines.select import engine_for
     from warren.estate import waiting
@@ -56,23 +60,21 @@ def up(
     from warren.runtime import labs, settings
     from warren.runtime.timing import Stopwatch
 
-    # Most of what the SDKs make lives to the end: looking for garbage among it every 700 objects takes a
-    # tenth of a run that changes nothing, and once more at the end of the process.
-    gc.set_threshold(*GARBAGE)
-    atexit.register(gc.freeze)
+    _collect_rarely()
     watch = Stopwatch(os.environ, Path(sys.prefix))
     project = read(cwd.resolve(), stack)
     declared = settings.check(project)
     runner = engine_for(project, engine, Options(rebuilt=rebuilt))
     say(f"stack {stack}, engine {runner.name}")
-    _refuse_loss(runner, project, declared, delete_messages_of or ())
+    known = deployed(runner.outputs())
+    _refuse_loss(known, project, declared, delete_messages_of or ())
     with watch.part("lab"):
         lab_changed = labs.ensure(project, say)
     if lab_changed:
         # A lab that was just started may be a new one under the old name, and is ours to fill.
         runner = engine_for(project, engine, Options(rebuilt=True))
     with watch.part("resources"):
-        result = _run(runner, project)
+        result = _apply(runner, project, known, declared, TIMEOUT)
     promoted = _journaled(result, project)
     notes = job_notes(result.changed, result.outputs, project.directory)
     for note in notes:
@@ -111,22 +113,67 @@ def up(
         raise typer.Exit(1)
 
 
-def _refuse_loss(
-    engine: Engine, project: Project, declared: Settings | None, allowed: Collection[str]
-) -> None:
-    """Refuses to delete regions and brokers whose queues still hold messages."""
-    outputs = engine.outputs()
-    if not outputs:
-        return
+def _collect_rarely() -> None:
+    # Most of what the SDKs make lives to the end: looking for garbage among it every 700 objects takes a
+    # tenth of a run that changes nothing, and once more at the end of the process.
+    gc.set_threshold(*GARBAGE)
+    atexit.register(gc.freeze)
+
+
+def deploy(project: Project, engine: str, timeout: float) -> None:
+    """Applies a running stack's file with the checks of `up`; `timeout`: seconds for each volume."""
+    from warren.engines.select import engine_for
+    from warren.runtime import settings
+
+    _collect_rarely()
+    runner, declared = engine_for(project, engine), settings.check(project)
+    known = deployed(runner.outputs())
+    _refuse_loss(known, project, declared, ())
+    if promoted := _journaled(_apply(runner, project, known, declared, timeout), project):
+        say(promoted)
+
+
+def deployed(outputs: Properties | None) -> EstateOutputs[str] | None:
+    """The estate of the last `up`; None without one, or with outputs of another program or version."""
     from components.outputs import OutputsError
     from components.outputs import read as read_outputs
-    from warren.recovery.undelivered.removal import leaving, refuse_fewer, refuse_loss, removed
     from warren.values import reveal
 
     try:
-        known = read_outputs(reveal(outputs))
+        return read_outputs(reveal(outputs)) if outputs else None
     except OutputsError:
-        return  # outputs of another program or version, without regions
+        return None
+
+
+def _apply(
+    engine: Engine,
+    project: Project,
+    known: EstateOutputs[str] | None,
+    declared: Settings | None,
+    timeout: float,
+) -> Result:
+    """Grows volumes, then runs the engine: new brokers and a higher disk_free_limit need the new size."""
+    from warren.maintenance import volumes
+
+    grown = volumes.reconcile(project, known, declared, say, timeout) if known and declared else []
+    result = _run(engine, project)
+    if not grown:
+        return result
+    counts = result.counts | {"update": result.counts.get("update", 0) + len(grown)}
+    return replace(result, counts=counts, changed=[*grown, *result.changed])
+
+
+def _refuse_loss(
+    known: EstateOutputs[str] | None,
+    project: Project,
+    declared: Settings | None,
+    allowed: Collection[str],
+) -> None:
+    """Refuses to delete regions and brokers whose queues still hold messages."""
+    if known is None:
+        return
+    from warren.recovery.undelivered.removal import leaving, refuse_fewer, refuse_loss, removed
+
     gone = [region for region in removed(known, project) if region not in allowed]
     refuse_loss(known, gone, project.stack, project.directory)
     if declared is None:
@@ -142,19 +189,11 @@ def _refuse_loss(
 
 def _journaled(result: Result, project: Project) -> str:
     """Writes a promotion by the stack file into the journals. Its summary; "" if the primary is the same."""
-    if not result.was_primary:
+    known = deployed(result.outputs) if result.was_primary else None
+    if known is None or result.was_primary == known.primary:
         return ""
-    from components.outputs import OutputsError
-    from components.outputs import read as read_outputs
     from warren.recovery.journal.history import journaled
-    from warren.values import reveal
 
-    try:
-        known = read_outputs(reveal(result.outputs))
-    except OutputsError:
-        return ""  # the next command that reads them reports the error
-    if result.was_primary == known.primary:
-        return ""
     return journaled(result.was_primary, known, project.directory, say)
 
 

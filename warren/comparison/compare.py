@@ -21,7 +21,7 @@ from warren.comparison.property_diff import property_diff
 from warren.comparison.versions import checkout, described
 from warren.plan.differences import PropertyChange
 from warren.plan.policies import Violation, from_json
-from warren.plan.replacement import replacing
+from warren.plan.replacement import replacing, unchanging
 
 SCHEMA = "warren.comparison/3"
 
@@ -243,9 +243,10 @@ def _one(
     reasons: list[str] = []
     kind: Kind = "added" if before is None else "removed"
     if before is not None and after is not None:
+        ignored = after.get("ignored", ())
         changes = [
             *property_diff(
-                before["inputs"], kept(before["inputs"], after["inputs"], after.get("ignored", ()))
+                before["inputs"], kept(before["inputs"], after["inputs"], unchanging(ignored))
             ),
             *(
                 PropertyChange(text, "change", before[key], after[key])
@@ -256,7 +257,7 @@ def _one(
         if not changes:
             return None
         reasons = [
-            *replacing(item["type"], changes),
+            *replacing(item["type"], changes, ignored),
             *replacing_in_clouds(item["type"], [change.path for change in changes]),
         ]
         kind = "replaced" if reasons else "changed"

@@ -5,14 +5,13 @@ from __future__ import annotations
 
 import atexit
 import gc
-import re
 from collections.abc import Mapping
 
 from warren.plan import renewal
 from warren.plan.differences import PropertyChange, diff
 from warren.plan.lost import Lost
 from warren.plan.model import Operation, Plan, Step
-from warren.plan.replacement import replacing
+from warren.plan.replacement import outside, replacing, unchanging
 from warren.plan.state import Entry, State
 from warren.runtime.progress import Progress
 from warren.runtime.project import Project
@@ -41,9 +40,9 @@ class PlanHandler:
         changes = diff(entry.inputs, registration.inputs)
         if not changes and not renewal.due(registration.type, entry.outputs):
             return Registered(entry.id, entry.outputs)
-        if replacing(registration.type, changes) or registration.type.startswith(
-            ("random:", "tls:")
-        ):
+        if replacing(
+            registration.type, changes, registration.ignore_changes
+        ) or registration.type.startswith(("random:", "tls:")):
             return Registered("", dict(registration.inputs))
         known = {key: UNKNOWN for key in entry.outputs if key not in registration.inputs}
         return Registered(entry.id, {**known, **registration.inputs})
@@ -105,12 +104,7 @@ def would_change(registration: Registration, entry: Entry | None) -> bool:
 
 def _changes(registration: Registration, entry: Entry) -> list[PropertyChange]:
     """What differs and is not left to others (`ignore_changes`)."""
-    ignored = tuple(registration.ignore_changes)
-    return [
-        item
-        for item in diff(entry.inputs, registration.inputs)
-        if not any(re.match(rf"{re.escape(path)}($|[.\[])", item.path) for path in ignored)
-    ]
+    return outside(diff(entry.inputs, registration.inputs), unchanging(registration.ignore_changes))
 
 
 def _step(registration: Registration, entry: Entry | None, lost: Lost) -> Step:

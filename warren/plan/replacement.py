@@ -43,8 +43,25 @@ _OF_KIND: dict[str, tuple[str, ...]] = {
 }
 
 
-def replacing(type_: str, changes: Sequence[PropertyChange]) -> list[str]:
-    """Paths of the changes that make a replacement of a resource of this type."""
+def unchanging(ignored: Sequence[str]) -> list[str]:
+    """The paths of `ignore_changes` that plans leave out: not claim templates, which `up` changes itself."""
+    return [path for path in ignored if path != "spec.volumeClaimTemplates"]
+
+
+def outside(changes: Sequence[PropertyChange], paths: Sequence[str]) -> list[PropertyChange]:
+    """The changes that are at none of the paths, nor below."""
+    return [
+        item
+        for item in changes
+        if not any(re.match(rf"{re.escape(path)}($|[.\[])", item.path) for path in paths)
+    ]
+
+
+def replacing(
+    type_: str, changes: Sequence[PropertyChange], ignored: Sequence[str] = ()
+) -> list[str]:
+    """Paths of the changes that make a replacement of a resource of this type, unless they are ignored."""
+    changes = outside(changes, ignored)
     if type_.startswith(("random:", "tls:")):
         return [change.path for change in changes]
     if not type_.startswith("kubernetes:"):

@@ -123,13 +123,16 @@ def cluster_of(known: EstateOutputs[str], name: str, directory: Path) -> Cluster
     return Cluster(spec.kubeconfig, spec.context, directory)
 
 
+def broker_pods(cluster: Cluster, namespace: str) -> list[dict[str, Any]]:
+    """The broker pods."""
+    return cluster.request("GET", f"/api/v1/namespaces/{namespace}/pods?{_BROKERS}")["items"]
+
+
 def ready_pods(cluster: Cluster, namespace: str) -> list[str]:
     """Names of the ready broker pods."""
     return [
         pod["metadata"]["name"]
-        for pod in cluster.request("GET", f"/api/v1/namespaces/{namespace}/pods?{_BROKERS}")[
-            "items"
-        ]
+        for pod in broker_pods(cluster, namespace)
         if any(
             item["type"] == "Ready" and item["status"] == "True"
             for item in pod["status"].get("conditions") or []

@@ -30,7 +30,7 @@ def test_there_is_none_by_default() -> None:
     found = registered()
     assert found.of("HorizontalPodAutoscaler") == []
     brokers = found.one("StatefulSet", "east")
-    assert brokers.ignored == ()
+    assert brokers.ignored == ("spec.volumeClaimTemplates",)
     assert "annotations" not in brokers.inputs["metadata"]
 
 
@@ -55,7 +55,7 @@ def test_each_regions_brokers_have_one_that_goes_out_alone_and_an_up_leaves_them
         for name, percent in (("cpu", 70), ("memory", 80))
     ]
     assert all(item["name"] in asked[item["container"]] for item in measured)
-    assert brokers.ignored == ("spec.replicas",)
+    assert brokers.ignored == ("spec.replicas", "spec.volumeClaimTemplates")
     assert brokers.inputs["spec"]["replicas"] == 3
     assert brokers.inputs["metadata"]["annotations"] == {"warren/autoscaled": "true"}
     # Every broker that may join is in the certificate.

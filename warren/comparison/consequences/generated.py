@@ -14,7 +14,8 @@ def _password(change: Change) -> Iterator[Consequence]:
     if change.name.endswith("-cookie"):
         if change.kind == "replaced":
             yield Consequence(
-                "Brokers with the old and the new Erlang cookie can't form a cluster.",
+                "Brokers with the old and the new Erlang cookie can't form a cluster: `warren rotate "
+                "cookie` gives the new one to running brokers.",
                 loses=True,
             )
     elif change.name in _ONE_FOR_ALL_REGIONS and change.kind == "removed":

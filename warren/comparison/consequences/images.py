@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import re
 
+from components.settings.images import DIRECT_UPGRADES
 from warren.comparison.consequences.model import Consequence
 
 RESTART = "The brokers restart one by one; clients reconnect."
@@ -41,7 +42,7 @@ def another_image(old: str, new: str) -> Consequence:
             "older one.",
             loses=True,
         )
-    if (was[0], was[1] + 1) < now[:2] and not (was[:2] == (3, 13) and now[:2] == (4, 0)):
+    if (was[0], was[1] + 1) < now[:2] and (was[:2], now[:2]) not in DIRECT_UPGRADES:
         return Consequence(
             f"RabbitMQ skips a series, {change}, which a rolling upgrade does not support. Upgrade "
             f"to {was[0]}.{was[1] + 1} first, and enable its feature flags.",
@@ -52,7 +53,7 @@ def another_image(old: str, new: str) -> Consequence:
         first = f"upgrade to the latest patch release of {was[0]}.{was[1]} first, and "
         return Consequence(
             f"RabbitMQ is upgraded, {change}: {first if was >= (4, 2) else ''}enable all feature "
-            "flags before (rabbitmqctl enable_feature_flag all). A downgrade is not possible. "
+            "flags before (`warren upgrade` checks them). A downgrade is not possible. "
             f"{RESTART}"
         )
     return Consequence(f"The image changes, {change}. {RESTART}")

@@ -35,8 +35,8 @@ def _stateful_set(change: Change) -> Iterator[Consequence]:
             f"brokers are down meanwhile. {_claims(keeps, 'whenDeleted')}",
             loses=True,
         )
-        for item in change.touches(r"spec\.volumeClaimTemplates"):
-            yield Consequence(_claim(item))
+    for item in change.touches(r"spec\.volumeClaimTemplates"):
+        yield Consequence(_claim(item), loses=_size(item.new) < _size(item.old))
     wanted = change.new["spec"].get("replicas")
     if _autoscaled(change.new):
         pass  # the autoscaler sets the replicas, and never lowers them
@@ -48,15 +48,16 @@ def _stateful_set(change: Change) -> Iterator[Consequence]:
             loses=True,
         )
     elif wanted < replicas:
+        unless = ", unless `warren scale` removes the brokers" if wanted > 1 else ""
         yield Consequence(
             f"{replicas - wanted} of {replicas} brokers are removed. Quorum queues with a majority "
-            f"of their members on them become unavailable. {_claims(keeps, 'whenScaled')}",
+            f"of their members on them become unavailable{unless}. {_claims(keeps, 'whenScaled')}",
             loses=True,
         )
     elif wanted > replicas:
         yield Consequence(
             f"{wanted - replicas} brokers are added. Existing quorum queues get no members there "
-            "until you run `rabbitmq-queues grow`."
+            "until you run `warren scale`."
         )
     if _claims_kept(change.old) and not _claims_kept(change.new):
         yield Consequence(
@@ -100,7 +101,8 @@ def _pods(change: Change) -> Iterator[Consequence]:
             loses=True,
         )
     if change.kind == "changed" and not images:
-        yield Consequence(RESTART)
+        held = (change.new["spec"].get("updateStrategy") or {}).get("type") == "OnDelete"
+        yield Consequence("The brokers get this change by `warren restart`." if held else RESTART)
 
 
 def _apart(inputs: Mapping[str, Any]) -> bool:
@@ -142,12 +144,12 @@ def _claim(item: PropertyChange) -> str:
         )
     if item.path.endswith(".storage"):
         return (
-            f"Existing PersistentVolumeClaims keep {item.old}: resize them to {item.new} by hand, "
-            "if their storage class allows it."
+            f"`warren up` grows the volumes from {item.old} to {item.new} one by one, if their storage "
+            "class allows it. Plain `pulumi up` does not."
         )
     return (
         "Existing PersistentVolumeClaims do not change: only those of new brokers get "
-        f"{item.path.rpartition('.')[2]} {item.new or '(the default)'}."
+        f"{item.path.rpartition('.')[2]} {item.new or '(the default)'}, after `warren up`."
     )
 
 

@@ -281,7 +281,8 @@ class _Apply:
         what, live = objects.apply(
             cluster,
             body,
-            replace=bool(replacing(registration.type, changes)) and not leftovers,
+            replace=bool(replacing(registration.type, changes, registration.ignore_changes))
+            and not leftovers,
             seconds=objects.timeout_seconds(
                 registration.timeouts.get("create" if old is None else "update")
             ),

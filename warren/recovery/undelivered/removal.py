@@ -118,12 +118,16 @@ def refuse_fewer(
     for region, stays in leaving.items():
         lost = _asked(known, region, directory, partial(_stranded, stays=stays))
         if lost:
+            move = (
+                f"Run {typed(f'warren scale {region} {stays} --stack {stack}')}, which moves their members."
+                if stays > 1
+                else "First remove the queues' members from these brokers, the last broker first: "
+                "`rabbitmq-queues shrink NODE` (streams: `rabbitmq-streams delete_replica`)."
+            )
             raise WarrenError(
                 f"`up` would scale {region} down to {stays} brokers, but queues need the removed ones: "
                 f"{_some(lost)}. Nothing was changed.",
-                "First remove the queues' members from these brokers, the last broker first: "
-                "`rabbitmq-queues shrink NODE` (streams: `rabbitmq-streams delete_replica`). Consume the "
-                "messages of classic queues there. To lose these messages, run "
+                f"{move} Consume the messages of classic queues there. To lose these messages, run "
                 f"{typed(f'warren up --stack {stack} --delete-messages-of {region}')}.",
             )
 

@@ -137,7 +137,7 @@ def test_up_asks_before_it_changes_anything(monkeypatch: pytest.MonkeyPatch) -> 
 
     def refuse(declared: Any, allowed: list[str]) -> list[Any]:
         asked.clear()
-        up._refuse_loss(engine, project, declared, allowed)  # pyright: ignore[reportPrivateUsage]
+        up._refuse_loss(up.deployed(engine.outputs()), project, declared, allowed)  # pyright: ignore[reportPrivateUsage]
         return asked
 
     assert refuse(None, []) == [sorted(KNOWN.regions)]

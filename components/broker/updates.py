@@ -1,0 +1,58 @@
+"""How the brokers' StatefulSet takes changes: which restart the brokers, and that none replaces it."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from collections.abc import Mapping
+
+import pulumi
+
+from components.broker.autoscaler import AUTOSCALED, IGNORED
+from components.broker.names import GROUP_SIZE
+from components.settings.broker import Broker
+from components.settings.values import duration_seconds
+
+_SIZE_HINT = "cluster_formation.target_cluster_size_hint = {}\n"
+
+
+def checksum(
+    settings: Broker, files: Mapping[str, str], secret: pulumi.Output[str]
+) -> pulumi.Output[str]:
+    """A plaintext digest of what brokers read at their start. It does not reveal the secret."""
+    # The hint matters only while a cluster forms, so scaling needs no restart.
+    conf = files["rabbitmq.conf"].replace(
+        _SIZE_HINT.format(settings.replicas), _SIZE_HINT.format(min(settings.replicas, GROUP_SIZE))
+    )
+    read = {**files, "rabbitmq.conf": conf}
+    return pulumi.Output.unsecret(
+        secret.apply(
+            lambda known: hashlib.sha256(json.dumps([read, known]).encode()).hexdigest()[:16]
+        )
+    )
+
+
+def annotations(settings: Broker) -> dict[str, str] | None:
+    """Of the StatefulSet. With OnDelete there is no rollout that an engine could wait for."""
+    found = dict(AUTOSCALED) if settings.autoscaling else {}
+    if settings.update_strategy == "OnDelete":
+        found["pulumi.com/skipAwait"] = "true"
+    return found or None
+
+
+def ignored(settings: Broker) -> list[str]:
+    """Properties that engines leave as they are.
+
+    Claim templates are immutable: Pulumi would delete the StatefulSet with all its pods. `warren up` changes
+    them, and the claims, while the brokers run.
+    """
+    return [*(IGNORED if settings.autoscaling else ()), "spec.volumeClaimTemplates"]
+
+
+def timeouts(settings: Broker) -> pulumi.CustomTimeouts:
+    """How long Pulumi waits for the brokers, which restart one by one; ten minutes in all by default.
+
+    Each may take its drain timeout to stop, and ten minutes to start.
+    """
+    minutes = settings.most_replicas * (duration_seconds(settings.drain_timeout) // 60 + 10)
+    return pulumi.CustomTimeouts(create=f"{minutes}m", update=f"{minutes}m")

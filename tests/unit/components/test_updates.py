@@ -1,0 +1,27 @@
+"""Changes that must neither restart the brokers nor replace their StatefulSet."""
+
+from components.estate import Estate, EstateArgs, context_of
+from components.settings import parse
+from tests.support.recorder import record
+from tests.unit.clouds.regions import region, values
+
+
+def registered(broker, **more):
+    settings = parse(values({"east": region("existing", context="east", broker=broker)}) | more)
+    return record(lambda: Estate("estate", EstateArgs(context_of(settings), settings)) and None)
+
+
+def test_maintenance_leaves_the_pod_template() -> None:
+    broker = {
+        "replicas": 5,
+        "storage": "50Gi",
+        "cookie_generation": 2,
+        "update_strategy": "OnDelete",
+    }
+    before, after = registered({}), registered(broker, tls={"server_generations": {"east": 2}})
+    old, new = (found.one("StatefulSet", "east").inputs for found in (before, after))
+    assert new["spec"]["template"] == old["spec"]["template"]
+    assert new["metadata"]["annotations"] == {"pulumi.com/skipAwait": "true"}
+    assert after.one("RandomPassword", "east-cookie").inputs["keepers"] == {"generation": "2"}
+    keys = [{key.name for key in found.of("PrivateKey")} for found in (before, after)]
+    assert keys[0] - keys[1] == {"east-server", "east-distribution"}

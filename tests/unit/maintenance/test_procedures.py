@@ -1,0 +1,196 @@
+"""What the maintenance commands plan, refuse and stop at, for clusters in a given state."""
+
+from __future__ import annotations
+
+import shutil
+from dataclasses import replace
+from pathlib import Path
+from unittest.mock import Mock
+
+import pytest
+
+from warren.errors import WarrenError
+from warren.maintenance import forget, members, restart, rotate, scale, upgrade, volumes
+from warren.maintenance.brokers import Brokers
+from warren.maintenance.stack import Procedure, Stack
+from warren.maintenance.survey import Queue, Survey, broker_names
+
+ROOT = Path(__file__).parents[3]
+FIVE = broker_names(5)
+OLD, NEW = "lab.local/rabbitmq:4.3", upgrade.Target("rabbitmq:4.3.7", "4.3")
+
+
+def queue(on: str, synced: str | None = None, kind: str = "quorum") -> Queue:
+    has, in_sync = (frozenset(f"rabbitmq-{digit}" for digit in text) for text in (on, synced or on))
+    return Queue("shop", "work", kind, has, in_sync)
+
+
+WELL = Survey(frozenset(FIVE), dict.fromkeys(FIVE, "4.3.6"), [queue("01234")])
+ALARMED = replace(WELL, alarms=[("rabbitmq-1", "disk")])
+
+
+@pytest.fixture
+def east(monkeypatch: pytest.MonkeyPatch) -> Mock:
+    """Five brokers; `replaced` has those whose pods were deleted."""
+    found = Mock(region="east", timeout=60, replaced=[])
+    found.count.return_value, found.ready.return_value = 5, FIVE
+    found.survey.return_value = WELL
+    found.cluster.get.return_value = None
+    found.pods.return_value = {
+        name: {
+            "metadata": {"labels": {"controller-revision-hash": "old"}},
+            "spec": {"containers": [{"name": "rabbitmq", "image": OLD}]},
+        }
+        for name in FIVE
+    }
+    found.stateful_set.return_value = {
+        "metadata": {"generation": 2},
+        "spec": {"updateStrategy": {"type": "RollingUpdate"}},
+        "status": {"observedGeneration": 2, "updateRevision": "new"},
+    }
+    found.wait = lambda pending: Brokers.wait(found, pending)
+    monkeypatch.setattr("warren.maintenance.brokers._POLL_SECONDS", 0)
+    monkeypatch.setattr(Stack, "brokers", lambda *_: found)
+    monkeypatch.setattr(restart, "old_cookies", lambda _: [])
+    monkeypatch.setattr(restart, "replace_pod", lambda _, name: found.replaced.append(name))
+    return found
+
+
+@pytest.fixture
+def stack(tmp_path: Path, east: Mock) -> Stack:
+    shutil.copy(ROOT / "Pulumi.yaml", tmp_path)
+    shutil.copy(ROOT / "tests/lab/maintenance/stack.yaml", tmp_path / "Pulumi.dev.yaml")
+    known = Mock(regions=dict.fromkeys(("east", "west"), Mock(replicas=5)), primary="east", lost=[])
+    return Stack(tmp_path, "dev", known, east.deploy, list, Mock(), print, 60)
+
+
+def run(procedure: Procedure) -> None:
+    for _, action in procedure.steps:
+        action()
+
+
+@pytest.mark.parametrize(
+    ("count", "survey", "reason"),
+    [
+        (4, WELL, "4 is even"),
+        (1, WELL, "one broker is no quorum"),
+        (3, replace(WELL, running=dict.fromkeys(FIVE[:2], "4.3.6")), "the cluster has no quorum"),
+        (3, replace(WELL, queues=[queue("234", "2")]), "shop/work has no quorum"),
+        (3, replace(WELL, queues=[queue("234", "34")]), "not in sync on rabbitmq-2"),
+        (3, replace(WELL, queues=[queue("4", kind="classic")]), "--delete-classic-queues"),
+        (3, ALARMED, "disk alarm"),
+    ],
+)
+def test_scaling_is_refused(
+    stack: Stack, east: Mock, count: int, survey: Survey, reason: str
+) -> None:
+    east.survey.return_value = survey
+    with pytest.raises(WarrenError, match=reason):
+        scale.plan(stack, "east", count)
+
+
+def test_a_queue_gets_its_replacement_in_sync_before_it_loses_a_member(east: Mock) -> None:
+    states = [
+        queue("014"),
+        queue("014"),
+        queue("0124", "014"),
+        queue("0124"),
+        queue("0124"),
+        queue("012"),
+    ]
+    east.survey.side_effect = [replace(WELL, queues=[state]) for state in states]
+    east.node, east.evaluate.return_value = str, []
+    members.remove(east, "rabbitmq-4", FIVE[:3])
+    assert [call.args[2] for call in east.evaluate.mock_calls if call.args[1] == "members"] == [
+        [["add", "quorum", "shop", "work", "rabbitmq-2"]],
+        [["remove", "quorum", "shop", "work", "rabbitmq-4"]],
+    ]
+    assert [call.args[2] for call in east.run.mock_calls] == [
+        "drain",
+        "stop_app",
+        "forget_cluster_node",
+    ]
+
+
+def test_brokers_that_are_down_leave_before_those_that_vote(stack: Stack, east: Mock) -> None:
+    running = {name: "4.3.6" for name in FIVE if name != "rabbitmq-3"}
+    east.survey.return_value = replace(WELL, running=running)
+    assert "off rabbitmq-3" in scale.plan(stack, "east", 3).steps[0][0]
+    with pytest.raises(WarrenError, match="rabbitmq-3 is not running"):
+        forget.plan(stack, "east", "rabbitmq-4", delete_classic=False)
+
+
+def test_wrong_arguments_are_refused(stack: Stack) -> None:
+    with pytest.raises(WarrenError, match="can't shrink"):
+        scale.plan(stack, "east", None, "900Mi")
+    with pytest.raises(WarrenError, match="has no broker 'rabbitmq-7'"):
+        forget.plan(stack, "east", "rabbitmq-7", delete_classic=False)
+    with pytest.raises(WarrenError, match="nobody"):
+        rotate.passwords(stack, ["nobody"])
+    with pytest.raises(WarrenError, match="standbys first"):
+        upgrade.plan(stack, ["east"], NEW)
+
+
+@pytest.mark.parametrize(
+    ("running", "tag", "flags", "reason"),
+    [
+        ("4.2.9", "4.3.6", [], ""),
+        ("4.0.5", "4.2", [], ""),
+        ("4.3.5", "4.3.6", ["new"], ""),
+        ("4.2.9", "4.3.6", ["khepri_db"], "disabled (khepri_db)"),
+        ("4.1.0", "4.3.6", [], "to 4.2 first"),
+        ("4.3.6", "4.2.9", [], "can't be downgraded"),
+        ("4.3.10", "4.3.9", [], "--force"),
+    ],
+)
+def test_the_path_of_versions(running: str, tag: str, flags: list[str], reason: str) -> None:
+    survey = replace(WELL, running={"rabbitmq-0": running}, disabled_flags=flags)
+    found = upgrade.wrong_path(survey, upgrade.Target.of(f"rabbitmq:{tag}", None), back=False)
+    assert [reason in text for text in found] == ([True] if reason else [])
+
+
+def test_an_alarm_refuses_an_upgrade(stack: Stack, east: Mock) -> None:
+    east.survey.return_value = ALARMED
+    with pytest.raises(WarrenError, match="rabbitmq-1 has a disk alarm"):
+        upgrade.plan(stack, [], NEW)
+
+
+def test_an_upgrade_stops_at_the_first_trouble_and_can_go_back(stack: Stack, east: Mock) -> None:
+    before = stack.text()
+    east.survey.side_effect = lambda: ALARMED if east.replaced else WELL
+    with pytest.raises(WarrenError, match=f"To go back: .*upgrade east --stack dev --image {OLD}$"):
+        run(upgrade.plan(stack, ["east"], NEW, force=True))
+    assert east.replaced == ["rabbitmq-4"]
+    assert stack.settings().regions["east"].broker.update_strategy == "OnDelete"
+    east.survey.side_effect = None
+    run(upgrade.plan(stack, ["east"], upgrade.Target.of(OLD, None)))
+    assert stack.text() == before
+
+
+def test_an_image_that_fails_its_check_leaves_the_stack_file(stack: Stack, east: Mock) -> None:
+    before = stack.text()
+    east.deploy.side_effect = [WarrenError("A function is missing.", ""), None]
+    with pytest.raises(WarrenError, match="A function is missing"):
+        run(upgrade.plan(stack, [], NEW))
+    assert (stack.text(), east.replaced, east.deploy.call_count) == (before, [], 2)
+
+
+def test_an_interrupted_restart_continues_with_the_rest(stack: Stack, east: Mock) -> None:
+    for name in FIVE[:2]:
+        east.pods()[name]["metadata"]["annotations"] = {"warren/restart": "true"}
+    run(restart.plan(stack, ["east"], None, force=False))
+    assert east.replaced == ["rabbitmq-1", "rabbitmq-0"]
+
+
+def test_a_file_system_that_does_not_grow_online_is_mounted_again(
+    east: Mock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(volumes, "ONLINE_SECONDS", 0)
+    east.cluster.request = lambda *_: {
+        "status": {
+            "capacity": {"storage": "2Gi" if east.replaced else "1Gi"},
+            "conditions": [{"type": "FileSystemResizePending"}],
+        }
+    }
+    volumes.grow(east, "rabbitmq-2", "2Gi")
+    assert east.replaced == ["rabbitmq-2"]

@@ -1,0 +1,36 @@
+"""`warren forget`."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Annotated
+
+import typer
+
+from warren.cli.common import Cwd, DryRun, EngineName, Json, StackName, Yes
+from warren.cli.maintenance import Asked, DeleteClassic, Region, Timeout, maintain
+from warren.cli.up import TIMEOUT
+
+
+def forget(
+    region: Region,
+    broker: Annotated[str, typer.Argument(metavar="BROKER", help="Its pod, such as rabbitmq-2.")],
+    delete_classic: DeleteClassic = False,
+    stack: StackName = "dev",
+    timeout: Timeout = TIMEOUT,
+    dry_run: DryRun = False,
+    yes: Yes = False,
+    as_json: Json = False,
+    engine: EngineName = "auto",
+    cwd: Cwd = Path(),
+) -> None:
+    """Replace a broker whose data is lost or damaged by an empty one.
+
+    Removes it from the cluster and deletes its volume. The new one gets its queues from the other brokers.
+    Exit codes: 0 success; 1 refused or failed; 2 invalid arguments; 3 not up; 130 interrupted: run it again.
+    Example: warren forget east rabbitmq-2
+    """
+    from warren.maintenance.forget import plan
+
+    asked = Asked("forget", stack, timeout, dry_run, yes, as_json, engine, cwd)
+    maintain(asked, lambda found: plan(found, region, broker, delete_classic=delete_classic))

@@ -1,0 +1,146 @@
+"""Shared by the maintenance commands: options, the stack, confirmation and output."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated
+
+import typer
+
+from warren.cli.common import confirm, print_json, say, tell
+from warren.cli.up import deploy, deployed
+from warren.errors import WarrenError
+from warren.runtime.project import read
+
+if TYPE_CHECKING:
+    from warren.maintenance.stack import Procedure, Stack
+
+Timeout = Annotated[
+    int,
+    typer.Option(
+        min=1, metavar="SECONDS", help="Limit of each wait for a broker, queues or a volume."
+    ),
+]
+Region = Annotated[str, typer.Argument(metavar="REGION", help="The region.")]
+Regions = Annotated[
+    list[str] | None,
+    typer.Argument(
+        metavar="[REGION]...", help="By default all that are not lost; the primary is last."
+    ),
+]
+DeleteClassic = Annotated[
+    bool,
+    typer.Option(
+        "--delete-classic-queues", help="Lose the classic queues of a broker that is removed."
+    ),
+]
+
+
+@dataclass(frozen=True)
+class Asked:
+    """A command's name, and the options that all have."""
+
+    command: str
+    stack: str
+    timeout: int
+    dry_run: bool
+    yes: bool
+    as_json: bool
+    engine: str
+    cwd: Path
+
+
+def maintain(asked: Asked, plan: Callable[[Stack], Procedure]) -> None:
+    """Shows a procedure, asks for confirmation, and runs it.
+
+    Raises:
+        WarrenError: it is refused, or a step failed.
+    """
+    from warren.maintenance.brokers import AGAIN
+    from warren.recovery.region import FAILURES, why
+    from warren.runtime.lock import locked
+    from warren.runtime.stack_file import difference
+
+    stack = _opened(asked)
+    before = stack.text()
+    # Not the engine's lock, which each deployment takes.
+    with locked(stack.directory / ".warren" / stack.name / "maintenance", asked.command):
+        try:
+            say("checking the brokers")
+            procedure = plan(stack)
+            _run(asked, stack, procedure)
+        except FAILURES as error:
+            raise WarrenError(f"Cannot access a region: {why(error)}.", AGAIN) from None
+    changed = difference(stack.file.name, before, stack.text())
+    if asked.as_json:
+        print_json(
+            {
+                "schema": f"warren.{asked.command}/1",
+                "steps": [text for text, _ in procedure.steps],
+                "notes": procedure.notes,
+                "stack_file": changed,
+                "done": not asked.dry_run,
+            }
+        )
+    elif procedure.steps and not asked.dry_run:
+        tell(f"\n{changed}\nDone. Commit {stack.file.name}." if changed else "Done.")
+
+
+def _run(asked: Asked, stack: Stack, procedure: Procedure) -> None:
+    lines = [f"{number}. {text}" for number, (text, _) in enumerate(procedure.steps, 1)]
+    if not asked.as_json:
+        tell("\n".join([*(lines or ["Nothing to do."]), *procedure.notes]))
+    if asked.dry_run or not lines:
+        return
+    confirm(asked.stack, f"'{asked.command}' changes running brokers", "continue", yes=asked.yes)
+    for line, (_, action) in zip(lines, procedure.steps, strict=True):
+        say(line)
+        action()
+    try:
+        stack.settle()
+    except WarrenError as error:
+        raise WarrenError(f"All steps are done. {error.message}", error.remedy) from None
+
+
+def _opened(asked: Asked) -> Stack:
+    from warren.cli.known import with_roles
+    from warren.engines.select import engine_for, outputs_of
+    from warren.estate import waiting
+    from warren.maintenance.stack import Stack
+    from warren.runtime.declared_roles import declared_roles
+    from warren.runtime.typed import typed
+
+    directory = asked.cwd.resolve()
+    project = read(directory, asked.stack)
+    known = deployed(outputs_of(project, asked.engine))
+    if known is None:
+        raise WarrenError(
+            f"The outputs of stack '{asked.stack}' are from another version of warren.",
+            f"Run {typed(f'warren up --stack {asked.stack}')}",
+        )
+
+    def undeployed() -> list[str]:
+        steps = engine_for(project, asked.engine).preview(say).steps
+        return [step.type for step in steps if step.op not in ("same", "kept")]
+
+    def settle() -> None:
+        now = read(directory, asked.stack)
+        _, status = waiting.settled(now, outputs_of(now, asked.engine), say)
+        if status is not None and status.awaited:
+            raise WarrenError(
+                f"The stack is not healthy: {'; '.join(status.awaited)}.",
+                f"See {typed(f'warren status --stack {asked.stack}')}",
+            )
+
+    return Stack(
+        directory,
+        asked.stack,
+        with_roles(known, declared_roles(project)),
+        lambda: deploy(read(directory, asked.stack), asked.engine, asked.timeout),
+        undeployed,
+        settle,
+        say,
+        asked.timeout,
+    )

@@ -1,0 +1,43 @@
+"""`warren restart`."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Annotated
+
+import typer
+
+from warren.cli.common import Cwd, DryRun, EngineName, Json, StackName, Yes, fail
+from warren.cli.maintenance import Asked, Regions, Timeout, maintain
+from warren.cli.up import TIMEOUT
+
+
+def restart(
+    regions: Regions = None,
+    broker: Annotated[str | None, typer.Option(help="Only this one, such as rabbitmq-1.")] = None,
+    force: Annotated[
+        bool,
+        typer.Option(
+            "--force", help="Ignore alarms and other brokers; queues may lose their quorum."
+        ),
+    ] = False,
+    stack: StackName = "dev",
+    timeout: Timeout = TIMEOUT,
+    dry_run: DryRun = False,
+    yes: Yes = False,
+    as_json: Json = False,
+    engine: EngineName = "auto",
+    cwd: Cwd = Path(),
+) -> None:
+    """Drain and restart brokers one by one.
+
+    Each restarts only while all others are in sync.
+    Exit codes: 0 success; 1 refused or failed; 2 invalid arguments; 3 not up; 130 interrupted: run it again.
+    Example: warren restart east
+    """
+    from warren.maintenance.restart import plan
+
+    if broker is not None and len(regions or ()) != 1:
+        fail("--broker needs one region: warren restart REGION --broker NAME.", 2)
+    asked = Asked("restart", stack, timeout, dry_run, yes, as_json, engine, cwd)
+    maintain(asked, lambda found: plan(found, regions or (), broker, force=force))

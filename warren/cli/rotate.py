@@ -1,0 +1,57 @@
+"""`warren rotate`."""
+
+from __future__ import annotations
+
+from enum import StrEnum
+from pathlib import Path
+from typing import Annotated
+
+import typer
+
+from warren.cli.common import Cwd, DryRun, EngineName, Json, StackName, Yes, fail
+from warren.cli.maintenance import Asked, Regions, Timeout, maintain
+from warren.cli.up import TIMEOUT
+
+
+class Secret(StrEnum):
+    """What can be rotated."""
+
+    PASSWORDS = "passwords"
+    COOKIE = "cookie"
+    CERTIFICATES = "certificates"
+
+
+def rotate(
+    what: Annotated[Secret, typer.Argument(help="What to replace.")],
+    regions: Regions = None,
+    user: Annotated[
+        list[str] | None,
+        typer.Option(
+            help="Whose password; can be repeated. By default all generated ones but admin's."
+        ),
+    ] = None,
+    stack: StackName = "dev",
+    timeout: Timeout = TIMEOUT,
+    dry_run: DryRun = False,
+    yes: Yes = False,
+    as_json: Json = False,
+    engine: EngineName = "auto",
+    cwd: Cwd = Path(),
+) -> None:
+    """Replace passwords, the Erlang cookie or certificates.
+
+    Brokers keep running, except for the password of admin. Edits and deploys the stack.
+    Exit codes: 0 success; 1 refused or failed; 2 invalid arguments; 3 not up; 130 interrupted: run it again.
+    Example: warren rotate passwords --user producer
+    """
+    from warren.maintenance.rotate import certificates, cookie, passwords
+
+    if what is Secret.PASSWORDS and regions:
+        fail("Passwords change in all regions: name no region, and users by --user.", 2)
+    if what is not Secret.PASSWORDS and user:
+        fail("--user is only for passwords.", 2)
+    plan = {Secret.PASSWORDS: passwords, Secret.COOKIE: cookie, Secret.CERTIFICATES: certificates}[
+        what
+    ]
+    asked = Asked("rotate", stack, timeout, dry_run, yes, as_json, engine, cwd)
+    maintain(asked, lambda found: plan(found, user or regions or ()))

@@ -1,0 +1,56 @@
+"""`warren scale`."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Annotated
+
+import typer
+
+from warren.cli.common import Cwd, DryRun, EngineName, Json, StackName, Yes, fail
+from warren.cli.maintenance import Asked, DeleteClassic, Region, Timeout, maintain
+from warren.cli.up import TIMEOUT
+
+
+def scale(
+    region: Region,
+    count: Annotated[
+        int | None, typer.Argument(metavar="[N]", help="Brokers: 3, 5, 7 or 9.")
+    ] = None,
+    storage: Annotated[
+        str | None, typer.Option(metavar="SIZE", help="Grow each volume, as to 100Gi.")
+    ] = None,
+    delete_volumes: Annotated[
+        bool, typer.Option("--delete-volumes", help="Delete the volumes of removed brokers.")
+    ] = False,
+    delete_classic: DeleteClassic = False,
+    stack: StackName = "dev",
+    timeout: Timeout = TIMEOUT,
+    dry_run: DryRun = False,
+    yes: Yes = False,
+    as_json: Json = False,
+    engine: EngineName = "auto",
+    cwd: Cwd = Path(),
+) -> None:
+    """Add or remove brokers of a region, or grow their volumes.
+
+    Quorum queues and streams grow onto new brokers, and leave old ones first. Edits and deploys the stack.
+    Exit codes: 0 success; 1 refused or failed; 2 invalid arguments; 3 not up; 130 interrupted: run it again.
+    Example: warren scale east 5
+    """
+    from warren.maintenance.scale import plan
+
+    if count is None and storage is None:
+        fail("Give a number of brokers, --storage, or both.", 2)
+    asked = Asked("scale", stack, timeout, dry_run, yes, as_json, engine, cwd)
+    maintain(
+        asked,
+        lambda found: plan(
+            found,
+            region,
+            count,
+            storage,
+            delete_volumes=delete_volumes,
+            delete_classic=delete_classic,
+        ),
+    )

@@ -1,0 +1,51 @@
+"""`warren upgrade`."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Annotated
+
+import typer
+
+from warren.cli.common import Cwd, DryRun, EngineName, Json, StackName, Yes
+from warren.cli.maintenance import Asked, Regions, Timeout, maintain
+from warren.cli.up import TIMEOUT
+
+
+def upgrade(
+    image: Annotated[str, typer.Option(help="The new RabbitMQ image.")],
+    regions: Regions = None,
+    series: Annotated[
+        str | None, typer.Option(help="Its release series, if the tag does not say it.")
+    ] = None,
+    feature_flags: Annotated[
+        bool, typer.Option(help="Enable all stable feature flags at the end.")
+    ] = True,
+    force: Annotated[
+        bool,
+        typer.Option(
+            "--force", help="Allow the primary before a standby, or an earlier patch release."
+        ),
+    ] = False,
+    stack: StackName = "dev",
+    timeout: Timeout = TIMEOUT,
+    dry_run: DryRun = False,
+    yes: Yes = False,
+    as_json: Json = False,
+    engine: EngineName = "auto",
+    cwd: Cwd = Path(),
+) -> None:
+    """Upgrade RabbitMQ broker by broker, standbys first.
+
+    Checks versions, feature flags, alarms, quorum and the image before a broker restarts. Stops at the first
+    trouble, and says how to go back. Edits and deploys the stack.
+    Exit codes: 0 success; 1 refused or failed; 2 invalid arguments; 3 not up; 130 interrupted: run it again.
+    Example: warren upgrade --image rabbitmq:4.3.6-management
+    """
+    from warren.maintenance.upgrade import Target, plan
+
+    target = Target.of(image, series)
+    asked = Asked("upgrade", stack, timeout, dry_run, yes, as_json, engine, cwd)
+    maintain(
+        asked, lambda found: plan(found, regions or (), target, force=force, flags=feature_flags)
+    )

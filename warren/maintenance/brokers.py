@@ -1,0 +1,177 @@
+"""A region's brokers through its Kubernetes API: their pods, and RabbitMQ's CLI tools in them."""
+
+from __future__ import annotations
+
+import base64
+import json
+import time
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass
+from importlib.resources import files
+from typing import Any
+
+from warren.clients.kubernetes import Cluster
+from warren.clients.objects import ObjectRef
+from warren.clients.streams import execute
+from warren.errors import WarrenError
+from warren.maintenance.survey import Survey, some
+from warren.recovery.region import FAILURES, SilentRegionError, broker_pods, ready_pods, secret, why
+from warren.runtime.progress import Progress
+
+AGAIN = "Fix this, and run the command again to continue."
+
+_POLL_SECONDS = 2
+_ANSWER = "answer: "
+# Few names, since a broker keeps each as an atom.
+_ERL = (
+    "exec erl -noinput -boot no_dot_erlang -hidden -dist_listen false -start_epmd false "
+    '-name "warren-$(($$ % 1000))@${RABBITMQ_NODENAME#*@}" $RABBITMQ_CTL_ERL_ARGS "$@"'
+)
+
+
+@dataclass(frozen=True)
+class Brokers:
+    """The brokers of a region. Methods raise `FAILURES` if its Kubernetes API does.
+
+    Attributes:
+        timeout: limit of each wait and command in seconds.
+    """
+
+    region: str
+    cluster: Cluster
+    namespace: str
+    progress: Progress
+    timeout: float
+
+    def say(self, text: str) -> None:
+        """Prints progress."""
+        self.progress(f"{self.region}: {text}")
+
+    def ref(self, kind: str, name: str = "rabbitmq") -> ObjectRef:
+        """An object in the brokers' namespace."""
+        return ObjectRef("apps/v1" if kind == "StatefulSet" else "v1", kind, self.namespace, name)
+
+    def claim(self, broker: str) -> ObjectRef:
+        """A broker's PersistentVolumeClaim."""
+        return self.ref("PersistentVolumeClaim", f"data-{broker}")
+
+    def node(self, broker: str) -> str:
+        """RabbitMQ's name of a broker."""
+        return f"rabbit@{broker}.rabbitmq-nodes.{self.namespace}.svc.cluster.local"
+
+    def stateful_set(self) -> dict[str, Any]:
+        """The live StatefulSet; a `WarrenError` if there is none."""
+        live = self.cluster.get(self.ref("StatefulSet"))
+        if live is None:
+            raise WarrenError(
+                f"The brokers of {self.region} have no StatefulSet.", "Run `warren up`."
+            )
+        return live
+
+    def have_ca(self, ca: str) -> bool:
+        """Whether they are of the stack with this CA: a context may point to another cluster by now."""
+        return secret(self.cluster, self.namespace, "rabbitmq-tls", "ca.crt") == ca
+
+    def count(self) -> int:
+        """How many brokers the StatefulSet asks for."""
+        return self.stateful_set()["spec"]["replicas"]
+
+    def pods(self) -> dict[str, dict[str, Any]]:
+        """The pods, by name."""
+        return {pod["metadata"]["name"]: pod for pod in broker_pods(self.cluster, self.namespace)}
+
+    def ready(self) -> list[str]:
+        """The brokers whose pods are ready."""
+        return ready_pods(self.cluster, self.namespace)
+
+    def patch(self, ref: ObjectRef, body: object, suffix: str = "") -> None:
+        """Merges into an object; `suffix` is a subresource or a query."""
+        self.cluster.request("PATCH", ref.path() + suffix, body, "application/merge-patch+json")
+
+    def mark(self, ref: ObjectRef, annotation: str) -> None:
+        """Annotates an object, for a later run."""
+        self.patch(ref, {"metadata": {"annotations": {annotation: "true"}}})
+
+    def run(self, broker: str, *command: str, given: str = "") -> str:
+        """The output of a command in a broker's container; `given` is its input.
+
+        Raises:
+            SilentRegionError: it failed.
+        """
+        try:
+            done = execute(
+                self.cluster,
+                self.namespace,
+                broker,
+                command,
+                container="rabbitmq",
+                given=given,
+                seconds=self.timeout,
+            )
+        except TimeoutError:
+            said = f"it has not finished within {self.timeout:.0f} s"
+        except FAILURES as error:
+            said = why(error)
+        else:
+            if not done.code:
+                return done.stdout
+            said = " ".join((done.stderr or done.stdout).split())[:200].rstrip(".")
+        what = "A command" if command[0] == "sh" else f"`{' '.join(command[:2])}`"
+        raise SilentRegionError(f"{what} failed on {broker} of {self.region}: {said}.", AGAIN)
+
+    def evaluate(self, broker: str, script: str, given: object = None) -> Any:
+        """The value of a script of `erlang/` on a broker. It gets `given` as data, never as code."""
+        texts = (_source(script), json.dumps(given))
+        packed = [base64.b64encode(text.encode()).decode() for text in texts]
+        printed = self.run(
+            broker, "sh", "-c", _ERL, "erl", "-eval", _source("remote"), "-extra", *packed
+        )
+        return json.loads(base64.b64decode(printed.partition(_ANSWER)[2].split()[0]))
+
+    def survey(self) -> Survey:
+        """The cluster, by the first broker that answers.
+
+        The last is asked first: with an empty volume, rabbitmq-0 forms a cluster of its own.
+
+        Raises:
+            SilentRegionError: none answers.
+        """
+        failure = SilentRegionError(f"No broker of {self.region} is ready.", AGAIN)
+        for broker in sorted(self.ready(), reverse=True):
+            try:
+                return Survey.of(self.evaluate(broker, "survey"))
+            except SilentRegionError as error:
+                failure = error
+        raise failure
+
+    def wait(self, pending: Callable[[], Iterable[str]]) -> None:
+        """Waits until nothing is pending; also while brokers or the API don't answer.
+
+        Raises:
+            WarrenError: the time is over.
+        """
+        end, said = time.monotonic() + self.timeout, ""
+        while True:
+            try:
+                left = some(list(pending()))
+            except SilentRegionError as error:
+                left = error.message.rstrip(".")
+            except FAILURES as error:
+                left = why(error)
+            if not left:
+                return
+            if time.monotonic() > end:
+                raise WarrenError(f"{self.region}, after {self.timeout:.0f} s: {left}.", AGAIN)
+            if left != said:
+                self.say(f"waiting: {left}")
+                said = left
+            time.sleep(_POLL_SECONDS)
+
+
+def _source(script: str) -> str:
+    return (files("warren.maintenance") / "erlang" / f"{script}.eval").read_text("utf-8")
+
+
+def marked(live: dict[str, Any] | None, annotation: str) -> bool:
+    """Whether an object exists, and has an annotation."""
+    return live is not None and annotation in (live["metadata"].get("annotations") or {})

@@ -1,0 +1,68 @@
+"""Removes a broker whose data is lost or damaged from its cluster, and lets an empty one take its place."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import partial
+
+from warren.maintenance import members, restart
+from warren.maintenance.brokers import Brokers
+from warren.maintenance.stack import Procedure, Stack, refuse
+from warren.maintenance.survey import Queue, broker_names
+
+
+def plan(stack: Stack, region: str, broker: str, *, delete_classic: bool) -> Procedure:
+    """Forgets a broker, and replaces it if the StatefulSet has it.
+
+    Raises:
+        WarrenError: the other brokers do not have all messages, or no quorum.
+    """
+    brokers = stack.brokers(*stack.regions([region]))
+    everyone, survey = broker_names(brokers.count()), brokers.survey()
+    restart.refuse_unknown_broker(region, broker, survey.members | {*everyone})
+    staying = [name for name in everyone if name != broker]
+    if broker not in survey.running:
+        # Its removal costs no vote, so others may be down too, to be forgotten next.
+        staying = [name for name in staying if name in survey.running]
+    what = f"forget {broker} of {region}"
+    refuse(what, [] if staying else ["no other broker runs"], "All messages would be lost.")
+    members.refuse_leaving(what, survey, staying, delete_classic=delete_classic)
+    procedure = Procedure()
+    procedure.add(
+        f"{region}: remove {broker} from its queues and from the cluster",
+        partial(members.remove, brokers, broker, staying),
+    )
+    if broker in everyone:
+        procedure.add(
+            f"{region}: delete the volume of {broker}, and start it empty",
+            partial(_renew, brokers, broker, staying),
+        )
+        procedure.add(
+            f"{region}: give queues that lack a member one on {broker}",
+            partial(members.grow, brokers, [*staying, broker], _whole),
+        )
+    return procedure
+
+
+def _whole(queue: Queue) -> int:
+    """The members that a queue should have: of an even number, one is missing."""
+    return queue.size or len(queue.members) | 1
+
+
+def _renew(brokers: Brokers, broker: str, staying: Sequence[str]) -> None:
+    brokers.cluster.delete(brokers.claim(broker))
+    restart.replace_pod(brokers, broker)
+
+    def booting() -> list[str]:
+        restart.starting(brokers, broker)
+        status = brokers.pods().get(broker, {}).get("status", {})
+        ready = {item["name"] for item in status.get("containerStatuses", ()) if item["ready"]}
+        return [] if "rabbitmq" in ready else [f"{broker} is starting"]
+
+    brokers.wait(booting)
+    if broker not in brokers.survey().members:
+        # rabbitmq-0 is the seed of peer discovery, and so joins nobody.
+        brokers.say(f"joining {broker} to the cluster")
+        for command in (["stop_app"], ["join_cluster", brokers.node(staying[0])], ["start_app"]):
+            brokers.run(broker, "rabbitmqctl", *command)
+    brokers.wait(partial(restart.starting, brokers, broker))

@@ -1,0 +1,161 @@
+"""Restarts brokers one by one, each only while all others are in sync."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Sequence
+from functools import partial
+from typing import Any
+
+from warren.errors import WarrenError
+from warren.maintenance import members
+from warren.maintenance.brokers import AGAIN, Brokers, marked
+from warren.maintenance.rotate import old_cookies
+from warren.maintenance.stack import Procedure, Stack, refuse
+from warren.maintenance.survey import Survey, broker_names, some
+
+_DUE = "warren/restart"
+"""Annotation of pods that a restart has not reached yet."""
+
+_BROKEN = (
+    *("CrashLoopBackOff", "CreateContainerConfigError"),
+    *("ErrImageNeverPull", "ImagePullBackOff", "InvalidImageName"),
+)
+
+
+def plan(stack: Stack, regions: Sequence[str], broker: str | None, *, force: bool) -> Procedure:
+    """Restarts one broker, those that an interrupted restart has left, or all.
+
+    Raises:
+        WarrenError: a region is not healthy, unless `force`.
+    """
+    procedure = Procedure()
+    each = [stack.brokers(region) for region in stack.regions(regions)]
+    left = {
+        brokers.region: [name for name, pod in brokers.pods().items() if marked(pod, _DUE)]
+        for brokers in each
+    }
+    rounds: list[tuple[Brokers, list[str]]] = []
+    for brokers in each:
+        names = broker_names(brokers.count())
+        if broker is not None:
+            refuse_unknown_broker(brokers.region, broker, names)
+            names = [broker]
+        elif any(left.values()):
+            names = left[brokers.region]
+        if names:
+            rounds.append((brokers, in_order(brokers, names)))
+    for brokers, names in rounds:
+        if not force:
+            procedure.notes += interruptions(
+                brokers.region, preflight(brokers, "restart", names[:1])
+            )
+
+    def run(brokers: Brokers, names: Sequence[str]) -> None:
+        if brokers is rounds[0][0]:
+            for other, due in rounds:
+                for name in other.pods().keys() & due:
+                    other.mark(other.ref("Pod", name), _DUE)
+        roll(brokers, names, force=force)
+
+    for brokers, names in rounds:
+        text = f"{brokers.region}: drain and restart {', then '.join(names)}"
+        procedure.add(text, partial(run, brokers, names))
+    return procedure
+
+
+def refuse_unknown_broker(region: str, broker: str, names: Collection[str]) -> None:
+    """Raises a `WarrenError` for a broker that is none of `names`."""
+    if broker not in names:
+        raise WarrenError(
+            f"{region} has no broker '{broker}'.", f"Brokers: {', '.join(sorted(names))}.", 2
+        )
+
+
+def in_order(brokers: Brokers, names: Collection[str]) -> list[str]:
+    """Brokers that are not ready first, then from the last to the first."""
+    ready = brokers.ready()
+    return sorted(sorted(names, reverse=True), key=lambda name: name in ready)
+
+
+def preflight(brokers: Brokers, verb: str, excused: Collection[str] = ()) -> Survey:
+    """Refuses alarms, and brokers that are down or behind, but for those that restart first."""
+    survey, what = brokers.survey(), f"{verb} {brokers.region}"
+    needed = (survey.members | {*broker_names(brokers.count())}) - {*excused}
+    refuse(what, [*survey.alarmed(), *survey.troubles(needed)])
+    refuse(
+        what,
+        (f"{name} has an old Erlang cookie" for name in old_cookies(brokers)),
+        "Finish `warren rotate cookie` first.",
+    )
+    return survey
+
+
+def interruptions(region: str, survey: Survey) -> Iterator[str]:
+    """What a restart interrupts."""
+    if len(survey.members) == 1:
+        yield f"{region} has one broker, and is down while that restarts."
+    elif few := [queue for queue in survey.queues if len(queue.members) < 3]:
+        yield f"{region}: queues with fewer than three members pause while one restarts: {some(few)}."
+
+
+def roll(brokers: Brokers, names: Sequence[str], *, force: bool = False) -> None:
+    """Replaces pods, whose preStop hook drains them. With `force`, only their readiness is checked.
+
+    Raises:
+        WarrenError: one does not come back, or there is an alarm; the others were not touched.
+    """
+    everyone = broker_names(brokers.count())
+    if names and not force and (others := {*everyone} - {names[0]}):
+        brokers.wait(partial(_unsettled, brokers, others))
+    for name in names:
+        brokers.say(f"draining and restarting {name}")
+        replace_pod(brokers, name)
+        brokers.wait(partial(starting, brokers, name))
+        if not force:
+            brokers.wait(partial(_unsettled, brokers, everyone))
+    if not force:
+        members.rebalance(brokers)
+
+
+def _unsettled(brokers: Brokers, needed: Collection[str]) -> Iterator[str]:
+    survey = brokers.survey()
+    if survey.alarms:
+        raise WarrenError(f"Stopped in {brokers.region}: {some(survey.alarmed())}.", AGAIN)
+    return survey.troubles(needed)
+
+
+def replace_pod(brokers: Brokers, name: str) -> None:
+    """Deletes a pod, and waits until it is gone."""
+    ref = brokers.ref("Pod", name)
+    old = uid(brokers.cluster.get(ref))
+    if brokers.cluster.delete(ref):
+        brokers.wait(
+            lambda: [f"{name} is stopping"] if uid(brokers.cluster.get(ref)) == old else []
+        )
+
+
+def uid(live: dict[str, Any] | None) -> str:
+    """Of an object; "" without one."""
+    return live["metadata"]["uid"] if live else ""
+
+
+def starting(brokers: Brokers, name: str) -> list[str]:
+    """What a new pod waits for.
+
+    Raises:
+        WarrenError: it will not start.
+    """
+    status = brokers.pods().get(name, {}).get("status", {})
+    for container in (
+        *status.get("initContainerStatuses", ()),
+        *status.get("containerStatuses", ()),
+    ):
+        reason = container["state"].get("waiting", {}).get("reason")
+        # Not at the first crash: a broker ends if the DNS does not know its new pod yet.
+        if reason in _BROKEN and (reason != "CrashLoopBackOff" or container["restartCount"] > 1):
+            raise WarrenError(
+                f"{name} of {brokers.region} does not start: {reason} (kubectl --namespace "
+                f"{brokers.namespace} logs {name} --container {container['name']}).",
+                AGAIN,
+            )
+    return [] if name in brokers.ready() else [f"{name} is starting"]

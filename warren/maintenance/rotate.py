@@ -1,0 +1,146 @@
+"""Replaces passwords, the Erlang cookie and certificates, by raising their generations in the stack file."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Sequence
+from functools import partial
+
+from warren.maintenance.brokers import Brokers
+from warren.maintenance.stack import Procedure, Stack, broker_key, refuse
+from warren.maintenance.survey import broker_names
+from warren.recovery.region import ADMIN, secret
+from warren.runtime.stack_edit import Edits, Key
+
+_COOKIE = ".erlang.cookie"
+
+
+def passwords(stack: Stack, users: Sequence[str]) -> Procedure:
+    """New passwords for these users; by default all generated ones but that of admin.
+
+    Raises:
+        WarrenError: a user is unknown, or warren does not generate its password.
+    """
+    topology = stack.settings().topology
+    generated = [name for name, user in topology.users.items() if user.password == "generated"]  # noqa: S105
+    names = sorted({*users} or {*generated, "monitoring"})
+    edits: Edits = {
+        ("topology", "password_generations", name): topology.password_generations.get(name, 1) + 1
+        for name in names
+    }
+    stack.settings(edits)
+    procedure = Procedure()
+    procedure.add(
+        f"deploy new passwords of {', '.join(names)} to all regions", partial(stack.apply, edits)
+    )
+    procedure.notes += [
+        "Applications need the new password when they next connect: from their Secret, or `warren client`.",
+        "Open connections stay; after a leak, close them by `warren disconnect --user NAME`.",
+    ]
+    if ADMIN in names:
+        procedure.notes.append(
+            "Brokers read the password of admin at their start: they restart one by one."
+        )
+    return procedure
+
+
+def certificates(stack: Stack, regions: Sequence[str]) -> Procedure:
+    """New keys and certificates for the servers, nodes and links of regions; by default of all."""
+    settings, names = stack.settings(), stack.regions(regions)
+    edits: dict[Key, int] = {}
+    for name in names:
+        edits["tls", "server_generations", name] = settings.tls.server_generations.get(name, 1) + 1
+        if any(link.to == name for link in settings.links):
+            edits["tls", "link_generations", name] = settings.tls.link_generations.get(name, 1) + 1
+    stack.settings(edits)
+    procedure = Procedure()
+    procedure.add(
+        f"deploy new keys and certificates of {', '.join(names)}", partial(stack.apply, edits)
+    )
+    for name in names:
+        procedure.add(
+            f"{name}: load them into the running brokers", partial(_load, stack.brokers(name))
+        )
+    procedure.notes += [
+        "Links reconnect, and their messages wait meanwhile. Their old certificates are refused.",
+        "The CAs stay: clients need no change, and trust old server certificates until those expire.",
+    ]
+    return procedure
+
+
+def _load(brokers: Brokers) -> None:
+    brokers.wait(
+        lambda: [
+            f"{broker} has not mounted the new Secret {name} yet"
+            for name in ("rabbitmq-tls", "rabbitmq-distribution")
+            for broker in _differing(brokers, name, f"/etc/{name}", "tls.crt")
+        ]
+    )
+    for broker in brokers.ready():
+        brokers.evaluate(broker, "certificates")
+
+
+def cookie(stack: Stack, regions: Sequence[str]) -> Procedure:
+    """A new Erlang cookie for regions, by default for all; or the rest of an interrupted rotation.
+
+    Raises:
+        WarrenError: a broker is down, or would restart before the others have the new cookie.
+    """
+    each, procedure = [stack.brokers(name) for name in stack.regions(regions)], Procedure()
+    unfinished = [brokers for brokers in each if old_cookies(brokers)]
+    if not unfinished:
+        for brokers in each:
+            troubles = brokers.survey().troubles(broker_names(brokers.count()))
+            refuse(f"rotate the cookie of {brokers.region}", troubles)
+        if any(kind.endswith(":StatefulSet") for kind in stack.undeployed()):
+            refuse(
+                "rotate the cookie",
+                ["the stack file has undeployed changes"],
+                "Run `warren up` first.",
+            )
+        declared = stack.settings().regions
+        names = [brokers.region for brokers in each]
+        edits: Edits = {
+            broker_key(name, "cookie_generation"): declared[name].broker.cookie_generation + 1
+            for name in names
+        }
+        stack.settings(edits)
+        procedure.add(f"deploy a new cookie of {', '.join(names)}", partial(stack.apply, edits))
+    for brokers in unfinished or each:
+        procedure.add(
+            f"{brokers.region}: give the running brokers the new cookie", partial(_set, brokers)
+        )
+    procedure.notes.append(
+        "Connected Erlang nodes stay; after a leak, run `warren restart` afterwards."
+    )
+    return procedure
+
+
+def old_cookies(brokers: Brokers) -> list[str]:
+    """Ready brokers whose cookie is not that of the Secret. A broker that restarts can't join them."""
+    return _differing(brokers, "rabbitmq-cookie", "$HOME", _COOKIE)
+
+
+def _differing(brokers: Brokers, name: str, directory: str, key: str) -> list[str]:
+    """Ready brokers whose file differs from the entry of a Secret."""
+    digest = hashlib.sha256(
+        secret(brokers.cluster, brokers.namespace, name, key).encode()
+    ).hexdigest()
+    return [
+        broker
+        for broker in brokers.ready()
+        if not brokers.run(broker, "sh", "-c", f'sha256sum "{directory}/{key}"').startswith(digest)
+    ]
+
+
+def _set(brokers: Brokers) -> None:
+    new = secret(brokers.cluster, brokers.namespace, "rabbitmq-cookie", _COOKIE)
+    for broker in old_cookies(brokers):
+        # By standard input: arguments are in process lists and audit logs.
+        write = f'umask 077; head -c {len(new)} > "$HOME/{_COOKIE}.new"'
+        brokers.run(broker, "sh", "-c", write, given=new)
+        if not brokers.evaluate(broker, "cookie"):
+            brokers.say(
+                f"warning: no agent of {broker} has taken the cookie; run `warren restart {brokers.region} "
+                f"--broker {broker}`"
+            )

@@ -1,0 +1,158 @@
+"""Adds and removes brokers of a region, with the members of its queues."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import partial
+
+from components.settings.values import quantity
+from warren.errors import WarrenError
+from warren.maintenance import members, volumes
+from warren.maintenance.brokers import Brokers
+from warren.maintenance.stack import Procedure, Stack, broker_key, refuse
+from warren.maintenance.survey import Queue, broker_names
+from warren.runtime.stack_edit import Edits, Key
+
+_SMALLEST = 3
+"""The smallest cluster that keeps a quorum when it loses a broker."""
+_LARGEST = 9
+
+
+def plan(
+    stack: Stack,
+    region: str,
+    count: int | None,
+    storage: str | None = None,
+    *,
+    delete_volumes: bool = False,
+    delete_classic: bool = False,
+) -> Procedure:
+    """Scales a region.
+
+    Args:
+        stack: that has it.
+        region: its name.
+        count: of brokers; None keeps it.
+        storage: size of each volume; None keeps it.
+        delete_volumes: those of removed brokers, also of an earlier run.
+        delete_classic: remove brokers although they have classic queues.
+
+    Raises:
+        WarrenError: a value is invalid, or a quorum or messages are at risk.
+    """
+    brokers, procedure = stack.brokers(*stack.regions([region])), Procedure()
+    declared = stack.settings().regions[region].broker
+    edits: dict[Key, str | int | None] = {
+        broker_key(region, key): value
+        for key, value in (("replicas", count), ("storage", storage))
+        if value not in (None, getattr(declared, key))
+    }
+    stack.settings(edits)
+    if storage is not None:
+        _refuse_size(brokers, declared.storage, storage)
+    if count is not None:
+        _brokers(stack, brokers, procedure, count, edits, delete_volumes, delete_classic)
+    if storage is not None and (count is None or not edits):
+        procedure.add(
+            f"{region}: grow the volumes to {storage}, one by one", partial(stack.apply, edits)
+        )
+    return procedure
+
+
+def _refuse_size(brokers: Brokers, declared: str, storage: str) -> None:
+    if quantity(storage) < quantity(declared):
+        raise WarrenError(
+            f"--storage: volumes can't shrink to {storage}.", f"Write {declared} or more.", 2
+        )
+    refuse(
+        f"grow the volumes of {brokers.region}",
+        volumes.refusals(brokers, storage),
+        volumes.OR_REPLACE,
+    )
+
+
+def _brokers(
+    stack: Stack,
+    brokers: Brokers,
+    procedure: Procedure,
+    count: int,
+    edits: Edits,
+    delete_volumes: bool,
+    delete_classic: bool,
+) -> None:
+    region, present, survey = brokers.region, brokers.count(), brokers.survey()
+    staying, what = broker_names(count), f"scale {region} to {count}"
+    leaving = sorted((survey.members | {*broker_names(present)}) - {*staying}, reverse=True)
+    leaving.sort(
+        key=lambda name: name in survey.running
+    )  # first those whose vote is missing anyway
+    if leaving:
+        refuse(what, ["one broker is no quorum"] if count < _SMALLEST else [], "Keep 3 or more.")
+        members.refuse_leaving(what, survey, staying, delete_classic=delete_classic)
+        refuse(what, survey.alarmed())
+    else:
+        refuse(what, survey.without_quorum())
+    if not delete_volumes:
+        volumes.refuse_forgotten(brokers, count)
+    elif old := volumes.forgotten(brokers, count):
+        _delete(procedure, brokers, old)
+    if present == 1 < count:
+        procedure.notes.append(
+            "rabbitmq-0 restarts once before its queues have other members: they pause."
+        )
+
+    def deploy() -> None:
+        if (
+            edits
+            or stack.known.regions[region].replicas != count
+            or (present != count and not autoscaled)
+        ):
+            more = "".join(
+                f", storage: {size}" for key, size in edits.items() if key[-1] == "storage"
+            )
+            procedure.add(f"{region}: deploy replicas: {count}{more}", partial(stack.apply, edits))
+
+    # The autoscaler would bring back brokers below its old minimum, and `up` leaves their number to it.
+    autoscaled = stack.settings().regions[region].broker.autoscaling is not None
+    if autoscaled:
+        deploy()
+    for name in leaving:
+        procedure.add(
+            f"{region}: move queue members off {name}, then drain and forget it",
+            partial(members.remove, brokers, name, staying),
+        )
+    if not autoscaled:
+        deploy()
+    elif present != count:
+        procedure.add(
+            f"{region}: scale the StatefulSet to {count}",
+            partial(
+                brokers.patch, brokers.ref("StatefulSet"), {"spec": {"replicas": count}}, "/scale"
+            ),
+        )
+
+    def size(queue: Queue) -> int:
+        return queue.size or count
+
+    if not leaving and (present < count or any(members.additions(survey, staying, size))):
+        procedure.add(
+            f"{region}: grow quorum queues and streams onto all {count} brokers",
+            partial(members.grow, brokers, staying, size),
+        )
+        procedure.add(f"{region}: rebalance queue leaders", partial(members.rebalance, brokers))
+    unused = [
+        name for name in broker_names(_LARGEST)[count:] if brokers.cluster.get(brokers.claim(name))
+    ]
+    if unused and delete_volumes:
+        _delete(procedure, brokers, unused)
+    elif unused:
+        procedure.notes.append(
+            f"The volumes of {', '.join(unused)} are kept; --delete-volumes deletes them."
+        )
+
+
+def _delete(procedure: Procedure, brokers: Brokers, names: Sequence[str]) -> None:
+    procedure.add(
+        f"{brokers.region}: delete the volumes of {', '.join(names)}",
+        partial(volumes.delete, brokers, names),
+    )

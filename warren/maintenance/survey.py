@@ -1,0 +1,119 @@
+"""The state of a region's RabbitMQ cluster, and what in it stands against maintenance. No I/O.
+
+Brokers go by the names of their pods.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+_SHOWN = 5
+
+
+def broker_names(count: int) -> list[str]:
+    """The brokers of a cluster of this size."""
+    return [f"rabbitmq-{number}" for number in range(count)]
+
+
+def some(items: Sequence[object]) -> str:
+    """The first items, and how many more there are."""
+    more = f" and {len(items) - _SHOWN} more" if len(items) > _SHOWN else ""
+    return "; ".join(map(str, items[:_SHOWN])) + more
+
+
+@dataclass(frozen=True)
+class Queue:
+    """A queue or stream that is not exclusive.
+
+    Attributes:
+        type: quorum, stream or classic.
+        members: brokers that hold it.
+        synced: members that run and have caught up; not known of a classic queue.
+        size: number of members that its arguments ask for; 0 if they don't.
+    """
+
+    vhost: str
+    name: str
+    type: str
+    members: frozenset[str]
+    synced: frozenset[str]
+    size: int = 0
+
+    def __str__(self) -> str:
+        return f"{self.vhost}/{self.name}"
+
+
+@dataclass(frozen=True)
+class Survey:
+    """A cluster.
+
+    Attributes:
+        members: its brokers.
+        running: RabbitMQ's version, by running broker.
+        drained: brokers in maintenance mode.
+        alarms: pairs of broker and resource.
+        disabled_flags: stable feature flags that are not enabled.
+    """
+
+    members: frozenset[str]
+    running: Mapping[str, str]
+    queues: Sequence[Queue] = ()
+    drained: frozenset[str] = frozenset()
+    alarms: Sequence[tuple[str, str]] = ()
+    disabled_flags: Sequence[str] = ()
+
+    @classmethod
+    def of(cls, answer: Mapping[str, Any]) -> Survey:
+        """From the answer of `survey.eval`."""
+        return cls(
+            _pods(answer["members"]),
+            {_pod(node): version for node, version in answer["running"].items()},
+            [
+                Queue(**item | {key: _pods(item[key]) for key in ("members", "synced")})
+                for item in answer["queues"]
+            ],
+            _pods(answer["drained"]),
+            [(_pod(node), resource) for node, resource in answer["alarms"]],
+            answer["disabled_flags"],
+        )
+
+    @property
+    def replicated(self) -> list[Queue]:
+        """Quorum queues and streams."""
+        return [queue for queue in self.queues if queue.type != "classic"]
+
+    def alarmed(self) -> list[str]:
+        """The alarms, as text."""
+        return [f"{broker} has a {resource} alarm" for broker, resource in self.alarms]
+
+    def troubles(self, needed: Collection[str]) -> Iterator[str]:
+        """Why the cluster can't rely on these brokers while others are away."""
+        for broker in sorted(needed):
+            if broker not in self.members:
+                yield f"{broker} is not a member of the cluster"
+            elif broker not in self.running:
+                yield f"{broker} is not running"
+            elif broker in self.drained:
+                yield f"{broker} is in maintenance mode"
+            else:
+                for queue in self.replicated:
+                    if broker in queue.members - queue.synced:
+                        yield f"{queue} is not in sync on {broker}"
+
+    def without_quorum(self) -> Iterator[str]:
+        """What has no majority, and so can't change its members."""
+        if len(self.running) * 2 <= len(self.members):
+            yield f"the cluster has no quorum ({len(self.running)} of {len(self.members)} brokers run)"
+        for queue in self.replicated:
+            if len(queue.synced) * 2 <= len(queue.members):
+                yield f"{queue} has no quorum ({len(queue.synced)} of {len(queue.members)} members)"
+
+
+def _pod(node: str) -> str:
+    return node.partition("@")[2].partition(".")[0]
+
+
+def _pods(nodes: Sequence[str]) -> frozenset[str]:
+    return frozenset(map(_pod, nodes))

@@ -1,0 +1,233 @@
+"""Upgrades RabbitMQ region by region and broker by broker.
+
+A region has `update_strategy: OnDelete` in the stack file until all its brokers run the new image. So
+Kubernetes restarts none on its own, and after a failure no `up` continues the rollout.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from functools import partial
+
+from components.settings.images import DIRECT_UPGRADES, release_of, series_of
+from warren.errors import WarrenError
+from warren.maintenance import restart
+from warren.maintenance.brokers import Brokers
+from warren.maintenance.stack import Procedure, Stack, broker_key, refuse
+from warren.maintenance.survey import Survey
+from warren.runtime import stack_file
+from warren.runtime.stack_edit import Edits, Key
+from warren.runtime.stopping import INTERRUPTED
+from warren.runtime.typed import typed
+
+
+@dataclass(frozen=True)
+class Target:
+    """An image, and its release series."""
+
+    image: str
+    series: str
+
+    @classmethod
+    def of(cls, image: str, series: str | None) -> Target:
+        """With the series of the image's tag by default.
+
+        Raises:
+            WarrenError: there is none.
+        """
+        found = series or series_of(image)
+        if found is None:
+            raise WarrenError(
+                f"--image: '{image}' has no tag with RabbitMQ's version.",
+                "Add its series: --series 4.3.",
+                2,
+            )
+        return cls(image, found)
+
+
+def plan(
+    stack: Stack, regions: Sequence[str], target: Target, *, force: bool = False, flags: bool = True
+) -> Procedure:
+    """Upgrades regions, after checking all of them.
+
+    Args:
+        stack: that has them.
+        regions: by default all that are not lost.
+        target: what they shall run.
+        force: allow the primary before a standby, and an earlier patch release.
+        flags: enable the stable feature flags at the end.
+
+    Raises:
+        WarrenError: the preflight fails.
+    """
+    names, declared, procedure = stack.regions(regions), stack.settings().regions, Procedure()
+    flagged: list[Brokers] = []
+    for name in names:
+        brokers, was = stack.brokers(name), declared[name].broker
+        stack.settings(_held(stack, name, target))
+        live = brokers.stateful_set()["spec"]["updateStrategy"]["type"]
+        unfinished = "OnDelete" in (was.update_strategy, live)
+        old = sorted(_images(brokers) - {target.image})
+        if not (old or unfinished or was.image != target.image):
+            flagged += [brokers] if brokers.survey().disabled_flags else []
+            continue
+        if name == stack.known.primary and not (force or unfinished):
+            behind = [
+                f"{other} still runs {declared[other].broker.image}"
+                for other in stack.regions()
+                if other not in names and declared[other].broker.image in old
+            ]
+            refuse(f"upgrade the primary {name}", behind, "Upgrade standbys first, or add --force.")
+        down = sorted(brokers.pods().keys() - brokers.ready())
+        if unfinished and down and brokers.count() == 1:
+            procedure.add(
+                f"{name}: start the only broker with {target.image}",
+                partial(_revive, brokers, target),
+            )
+        else:
+            survey = restart.preflight(brokers, "upgrade", down[:1] if unfinished else ())
+            refuse(f"upgrade {name}", wrong_path(survey, target, back=force or unfinished), "")
+            procedure.notes += restart.interruptions(name, survey)
+        before = old[0] if old else was.image
+        procedure.add(
+            f"{name}: check and deploy {target.image}, without a restart",
+            partial(_stage, stack, name, target),
+        )
+        procedure.add(
+            f"{name}: drain and restart the brokers one by one",
+            partial(
+                _roll, stack, brokers, target, Target(before, series_of(before) or was.version)
+            ),
+        )
+        flagged.append(brokers)
+    for brokers in flagged if flags else ():
+        procedure.add(
+            f"{brokers.region}: enable all stable feature flags, which can't be undone",
+            partial(brokers.run, "rabbitmq-0", "rabbitmqctl", "enable_feature_flag", "all"),
+        )
+    return procedure
+
+
+def wrong_path(survey: Survey, target: Target, *, back: bool) -> Iterator[str]:
+    """Why the running versions can't go to the target; `back` allows an earlier patch release."""
+    new, release = _numbers(target.series), release_of(target.image)
+    running = sorted({*survey.running.values()})
+    for text in running:
+        now = _numbers(text)
+        if new < now[:2]:
+            yield f"RabbitMQ can't be downgraded from {text} to {target.series}"
+        elif new > (now[0], now[1] + 1) and (now[:2], new) not in DIRECT_UPGRADES:
+            yield f"RabbitMQ can't go from {text} to {target.series}; upgrade to {now[0]}.{now[1] + 1} first"
+        elif release is not None and release < now and not back:
+            yield f"{target.image} is older than {text}; add --force to go back to it"
+    if survey.disabled_flags and all(_numbers(text)[:2] < new for text in running):
+        yield (
+            f"feature flags are disabled ({', '.join(survey.disabled_flags)}); to enable them, run this "
+            "command with the present image"
+        )
+
+
+def _numbers(text: str) -> tuple[int, ...]:
+    return tuple(int(part) for part in re.findall(r"\d+", text)[:3])
+
+
+def _images(brokers: Brokers) -> set[str]:
+    return {
+        container["image"]
+        for pod in brokers.pods().values()
+        for container in pod["spec"]["containers"]
+        if container["name"] == "rabbitmq"
+    }
+
+
+def _held(stack: Stack, region: str, target: Target) -> Edits:
+    declared = stack.settings().regions[region].broker
+    values = {"image": target.image, "version": target.series, "update_strategy": "OnDelete"}
+    return {
+        broker_key(region, key): value
+        for key, value in values.items()
+        if value != getattr(declared, key)
+    }
+
+
+def _released(stack: Stack, region: str, target: Target) -> Edits:
+    """Ends OnDelete. What all regions run by now becomes the common setting."""
+    settings = stack.settings()
+    edits: dict[Key, str | None] = {broker_key(region, "update_strategy"): None}
+    if all(item.broker.image == target.image for item in settings.regions.values()):
+        for key, value in (("image", target.image), ("version", target.series)):
+            if getattr(settings.broker, key) != value:
+                edits["broker", key] = value
+            edits |= dict.fromkeys(broker_key(name, key) for name in settings.regions)
+    return edits
+
+
+def _revive(brokers: Brokers, target: Target) -> None:
+    """Changes the image in the pod itself: a deployment needs a running broker for its topology Job."""
+    spec = brokers.pods()["rabbitmq-0"]["spec"]
+    (old,) = _images(brokers)
+    changes = [
+        {"op": "replace", "path": f"/spec/{kind}/{number}/image", "value": target.image}
+        for kind in ("initContainers", "containers")
+        for number, container in enumerate(spec[kind])
+        if container["image"] == old
+    ]
+    path = brokers.ref("Pod", "rabbitmq-0").path()
+    brokers.cluster.request("PATCH", path, changes, "application/json-patch+json")
+    brokers.wait(lambda: [] if brokers.ready() else ["rabbitmq-0 is starting"])
+
+
+def _stage(stack: Stack, region: str, target: Target) -> None:
+    """Deploys the image. Its Jobs show that it can be pulled, and has the functions that agents call."""
+    before = stack.text()
+    try:
+        stack.apply(_held(stack, region, target))
+    except WarrenError as error:
+        if error.exit_code == INTERRUPTED or stack.text() == before:
+            raise
+        stack.progress(f"{error.message.strip()} Restoring the stack file.")
+        stack_file.replace(stack.file, before)
+        stack.deploy()
+        raise WarrenError(
+            f"{target.image} was not deployed to {region}: {error.message}",
+            "No broker was restarted there, and its settings are as before.",
+        ) from None
+
+
+def _roll(stack: Stack, brokers: Brokers, target: Target, before: Target) -> None:
+    def unobserved() -> list[str]:
+        live = brokers.stateful_set()
+        seen = live["status"].get("observedGeneration") == live["metadata"]["generation"]
+        return [] if seen else ["the StatefulSet's controller has not seen the change"]
+
+    brokers.wait(unobserved)
+    revision = brokers.stateful_set()["status"]["updateRevision"]
+    ready = brokers.ready()
+    due = [
+        name
+        for name, pod in brokers.pods().items()
+        if pod["metadata"]["labels"]["controller-revision-hash"] != revision or name not in ready
+    ]
+    try:
+        restart.roll(brokers, restart.in_order(brokers, due))
+    except WarrenError as error:
+        raise WarrenError(
+            f"{error.message} No further broker was restarted.",
+            f"{error.remedy} {way_back(stack.name, brokers.region, target, before)}",
+        ) from None
+    stack.apply(_released(stack, brokers.region, target))
+    stack.settle()
+
+
+def way_back(stack: str, region: str, target: Target, before: Target) -> str:
+    """How to undo an upgrade that has stopped."""
+    series = "" if series_of(before.image) else f" --series {before.series}"
+    command = typed(f"warren upgrade {region} --stack {stack} --image {before.image}{series}")
+    if before.series == target.series:
+        return f"To go back: {command}"
+    return (
+        f"Once a broker runs {target.series}, RabbitMQ can't go back: continue, or switch over to another "
+        f"region. Until then: {command}, and `warren forget` for a broker that can't read its data."
+    )
