@@ -144,3 +144,5 @@ def _set(brokers: Brokers) -> None:
                 f"warning: no agent of {broker} has taken the cookie; run `warren restart {brokers.region} "
                 f"--broker {broker}`"
             )
+    brokers.say("restarting shovels and federation links")
+    brokers.evaluate(brokers.ready()[0], "links")
