@@ -25,6 +25,7 @@ class Wanted:
         vhost: only the queues of this one.
         keeper: the region whose backups have the messages; by default the first one that has them.
         margin: milliseconds to start before each watermark.
+        partial: go on without snapshots that are damaged.
     """
 
     source: str
@@ -35,6 +36,7 @@ class Wanted:
     messages: bool = True
     keeper: str | None = None
     margin: int = 1500
+    partial: bool = False
 
 
 @dataclass
@@ -99,10 +101,17 @@ def read(storage: Storage, wanted: Wanted) -> Contents:
     """
     found = Contents()
     keepers = storage.keepers(wanted.source)
+
+    def repository(region: str) -> Repository:
+        found.repositories.append(opened := storage.repository(region))
+        if not wanted.partial:
+            opened.refuse_damaged()
+        return opened
+
     if wanted.definitions:
-        _definitions(found, storage.repository(wanted.source), wanted.time)
+        _definitions(found, repository(wanted.source), wanted.time)
     if wanted.messages and (wanted.keeper or keepers):
-        _messages(found, storage.repository(wanted.keeper or keepers[0]), wanted)
+        _messages(found, repository(wanted.keeper or keepers[0]), wanted)
     elif wanted.messages:
         none = f"No region backs up messages of {wanted.source}."
         if not wanted.definitions:
@@ -119,7 +128,6 @@ def _definitions(found: Contents, repository: Repository, time: int | None) -> N
     found.definitions = repository.document(snapshot, "definitions.json")
     found.declared = repository.document(snapshot, "declared.json")
     found.notes.append(f"Definitions are those of {shown(snapshot.time)}.")
-    found.repositories.append(repository)
 
 
 def _messages(found: Contents, repository: Repository, wanted: Wanted) -> None:
@@ -146,7 +154,6 @@ def _messages(found: Contents, repository: Repository, wanted: Wanted) -> None:
         if chosen:
             _count(found, select(repository, copy, chosen, time, wanted.margin))
     found.gaps += _short(list(found.counts.values()))
-    found.repositories.append(repository)
 
 
 def _unknown(wanted: Wanted, known: set[tuple[str, tuple[str, ...]]]) -> Iterator[tuple[str, str]]:

@@ -61,13 +61,16 @@ class Repository:
     def __init__(self, region: str, restic: Restic, spool: Path, say: Progress) -> None:
         self.region, self._restic, self._spool, self._say = region, restic, spool, say
         self._manifests: dict[str, Mapping[str, Any]] = {}
-        listed = self._run(["snapshots", "--no-lock", "--json", "--tag=warren"], _SHORT)
-        # restic goes on without a snapshot that it can't decrypt, and only warns.
-        if "Ignoring" in listed.stderr:
-            raise self._unreadable(listed)
-        self.snapshots = sorted(map(_snapshot, json.loads(listed.stdout)))
+        self._listed = self._run(["snapshots", "--no-lock", "--json", "--tag=warren"], _SHORT)
+        self.snapshots = sorted(map(_snapshot, json.loads(self._listed.stdout)))
         if not self.snapshots:
+            self.refuse_damaged()
             raise self._unreadable(Executed(10, "", ""))
+
+    def refuse_damaged(self) -> None:
+        """Refuses it if a snapshot can't be decrypted, which restic lists with a mere warning."""
+        if "Ignoring" in self._listed.stderr:
+            raise self._unreadable(self._listed)
 
     def manifest(self, snapshot: Snapshot) -> Mapping[str, Any]:
         """What a snapshot has."""

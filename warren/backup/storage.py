@@ -15,7 +15,7 @@ from warren.backup.jobs import CONTAINER, Jobs
 from warren.backup.repository import Repository
 from warren.clients.streams import Executed, execute
 from warren.errors import WarrenError
-from warren.recovery.region import SilentRegionError, cluster_of, refuse_unknown, told
+from warren.recovery.region import cluster_of, refuse_unknown, told
 from warren.runtime.progress import Progress
 
 
@@ -59,7 +59,7 @@ class Storage:
         if region not in self._known.lost:
             try:
                 return self._jobs(region)
-            except SilentRegionError as error:
+            except WarrenError as error:
                 self._say(error.message)
         if self._near.storage[region]["volume"] and region != self._near.region:
             raise WarrenError(

@@ -95,7 +95,15 @@ def restore(
     refuse_unknown(known, *filter(None, (of, in_, from_)))
     source = of or known.primary
     wanted = contents.Wanted(
-        source, time, queue or (), vhost, definitions, messages, from_, round(margin * 1000)
+        source,
+        time,
+        queue or (),
+        vhost,
+        definitions,
+        messages,
+        from_,
+        round(margin * 1000),
+        partial,
     )
     region = Region(known, in_ or source, directory)
     with storage.opened(known, directory, region.name, say) as stored:

@@ -1,6 +1,7 @@
 """Which messages a restore takes from the backups, and when it says that some are missing."""
 
 import json
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -119,6 +120,14 @@ def test_restics_refusals(backups, code, said):
     backups.restic = lambda *_: Executed(code, "", "Access Denied\n")
     with pytest.raises(WarrenError, match=said):
         backups.at(51)
+
+
+def test_a_damaged_snapshot_is_passed_over_only_on_request(backups):
+    restic = backups.restic
+    backups.restic = lambda *given: replace(restic(*given), stderr='Ignoring "1a2b": invalid data')
+    with pytest.raises(WarrenError, match="damaged"):
+        backups.at(51)
+    assert taken(backups.at(51, partial=True), "slow") == ["slow.1"]
 
 
 def test_records_are_read_as_erlang_writes_them(tmp_path):

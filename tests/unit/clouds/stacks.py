@@ -3,6 +3,7 @@
 from functools import cache
 from pathlib import Path
 
+import pulumi
 import yaml
 
 from components.program import build
@@ -47,4 +48,13 @@ def settings(name):
 @cache
 def registered(name, *, preview):
     """What the stack registers, once in a test run."""
-    return record(lambda: build(settings(name)), preview=preview)
+
+    def program():
+        secrets = {"warren:backup-password": "made up"} if settings(name).backup else {}
+        pulumi.runtime.set_all_config(secrets, list(secrets))
+        try:
+            build(settings(name))
+        finally:
+            pulumi.runtime.set_all_config({}, [])
+
+    return record(program, preview=preview)

@@ -47,14 +47,22 @@ def test_no_stack_breaks_a_policy_and_one_that_did_would_be_seen(stack: str) -> 
     assert secrets <= told
 
 
+def test_backups_break_no_policy() -> None:
+    assert any("backup" in step.urn for step in steps("everything"))
+    assert [item for item in violations(steps("everything"), "prod") if "backup" in item.urn] == []
+
+
 def test_every_pod_tolerates_what_the_brokers_do() -> None:
     """Taints of a region's nodes keep none of its pods waiting."""
     found = {
-        step.name: step.inputs["spec"]["template"]["spec"].get("tolerations")
+        step.name: spec.get("jobTemplate", step.inputs)["spec"]["template"]["spec"].get(
+            "tolerations"
+        )
         for step in steps("everything")
         if step.type.endswith(("StatefulSet", "Deployment", "Job"))
         and step.name.startswith("north")
+        for spec in [step.inputs["spec"]]
     }
-    assert len(found) == 5, found
+    assert len(found) == 6, found
     effect = {"operator": "Exists", "effect": "NoExecute", "tolerationSeconds": 60}
     assert all(item == [{"key": "brokers", **effect}] for item in found.values()), found

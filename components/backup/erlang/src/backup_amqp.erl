@@ -4,33 +4,39 @@
 -export([opener/2, uri/3, unstreamed/1]).
 
 %% The client is in the broker's image alone.
--dialyzer({no_unknown, [opener/2, connect/2, close/1, next/4]}).
+-dialyzer({no_unknown, [consume/4, connect/2, close/1, next/4]}).
 
 %% Host, port, and the file with the CA.
 -type server() :: {binary(), inet:port_number(), string()}.
 -type login() :: {binary(), binary()}.
 
 -define(PREFETCH, 200).
+-define(PRECONDITION_FAILED, 406).
 %% Positions in the properties (#'P_basic'{}).
 -define(HEADERS, 4).
 -define(TYPE, 12).
 
 -spec opener(server(), login()) -> backup_stream:open().
 opener(Server, Login) ->
-    fun(Vhost, Stream, From, Read) ->
-            Connection = connect(uri(Server, Login, Vhost), 5),
-            try
-                {ok, Channel} = amqp_connection:open_channel(Connection),
-                _ = amqp_channel:call(Channel, {'basic.qos', 0, ?PREFETCH, false}),
-                Consume = {'basic.consume', 0, Stream, <<>>, false, false, false, false, [offset(From)]},
-                {'basic.consume_ok', Tag} = amqp_channel:subscribe(Channel, Consume, self()),
-                Monitor = monitor(process, Channel),
-                Read(fun(Wait) -> next(Channel, Tag, Monitor, Wait) end)
-            catch
-                exit:{{shutdown, {server_initiated_close, _, Text}}, _} -> warren_log:failed("~ts", [Text])
-            after
-                close(Connection)
-            end
+    fun(Vhost, Stream, From, Read) -> consume(uri(Server, Login, Vhost), {Stream, From}, Read, 20) end.
+
+%% Several attempts: only a broker with a replica of the stream takes a consumer, and any broker may answer.
+-spec consume(string(), {binary(), backup_stream:from()}, function(), pos_integer()) -> term().
+consume(Uri, {Stream, From}, Read, Attempts) ->
+    Connection = connect(Uri, 5),
+    try
+        {ok, Channel} = amqp_connection:open_channel(Connection),
+        _ = amqp_channel:call(Channel, {'basic.qos', 0, ?PREFETCH, false}),
+        Consume = {'basic.consume', 0, Stream, <<>>, false, false, false, false, [offset(From)]},
+        {'basic.consume_ok', Tag} = amqp_channel:subscribe(Channel, Consume, self()),
+        Monitor = monitor(process, Channel),
+        Read(fun(Wait) -> next(Channel, Tag, Monitor, Wait) end)
+    catch
+        exit:{{shutdown, {server_initiated_close, ?PRECONDITION_FAILED, _}}, _} when Attempts > 1 ->
+            consume(Uri, {Stream, From}, Read, Attempts - 1);
+        exit:{{shutdown, {server_initiated_close, _, Text}}, _} -> warren_log:failed("~ts", [Text])
+    after
+        close(Connection)
     end.
 
 -spec uri(server(), login(), binary()) -> string().

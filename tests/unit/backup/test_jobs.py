@@ -1,0 +1,89 @@
+"""The Jobs that the commands start: where, and that none is left."""
+
+import json
+from types import SimpleNamespace
+
+import pytest
+from typer.testing import CliRunner
+
+from warren.cli.app import app
+from warren.clients.streams import Executed
+from warren.errors import WarrenError
+
+
+class Cluster:
+    """Has the CronJob, and runs each Job at once."""
+
+    def __init__(self):
+        self.phase, self.log, self.jobs, self.gone = "Succeeded", "stored", [], False
+        self.storage = {
+            name: {"environment": {"RESTIC_REPOSITORY": name}, "volume": False}
+            for name in ("east", "west")
+        }
+
+    def get(self, _ref):
+        if self.gone:
+            raise ConnectionRefusedError
+        spec = {"selector": {"matchLabels": {"a": "b"}}, "template": {"spec": {"containers": [{}]}}}
+        return {
+            "spec": {"jobTemplate": {"metadata": {"name": "job"}, "spec": spec}},
+            "data": {"storage.json": json.dumps(self.storage)},
+        }
+
+    def request(self, method, _path, body=None):
+        if method == "POST":
+            self.jobs.append(body)
+            return body
+        status = {"phase": self.phase, "containerStatuses": [{"state": {}}]}
+        return {"status": status, "items": [{"metadata": {"name": "pod"}, "status": status}]}
+
+    def text(self, *_):
+        return self.log
+
+    def delete(self, _ref):
+        self.jobs.pop()
+
+
+@pytest.fixture
+def known(monkeypatch):
+    regions = {"east": Cluster(), "west": Cluster()}
+    found = SimpleNamespace(regions=regions, lost=[], primary="west", namespace="rabbitmq")
+    monkeypatch.setattr("warren.cli.backup.known_estate", lambda *_: found)
+    monkeypatch.setattr("warren.backup.jobs.POLL_SECONDS", 0)
+    for module in ("cli.backup", "backup.storage"):
+        monkeypatch.setattr(f"warren.{module}.cluster_of", lambda _, name, __: regions[name])
+    yield found
+    assert [job for cluster in regions.values() for job in cluster.jobs] == []
+
+
+def backup(*arguments):
+    return CliRunner().invoke(app, ["backup", *arguments], catch_exceptions=False)
+
+
+@pytest.mark.parametrize(
+    ("state", "said"),
+    [
+        ({"gone": True}, "Cannot access east"),
+        ({"phase": "Failed", "log": "FAILED: no room"}, "The backup of east failed: no room."),
+    ],
+)
+def test_one_regions_failure_does_not_keep_the_other_from_its_backup(known, state, said):
+    vars(known.regions["east"]).update(state)
+    done = backup()
+    assert (done.exit_code, done.stdout) == (1, "Backed up: west.\n")
+    assert said in done.stderr
+
+
+def test_a_lost_regions_backups_are_read_in_another_unless_they_are_on_its_volume(
+    known, monkeypatch
+):
+    def execute(cluster, _namespace, _pod, command, **_):
+        assert (cluster, command[1]) == (known.regions["west"], "RESTIC_REPOSITORY=east")
+        return Executed(0, '[{"id": "1a2b", "tags": ["time=0", "messages=1200"]}]', "")
+
+    monkeypatch.setattr("warren.backup.storage.execute", execute)
+    known.lost, known.regions["east"].gone = ["east"], True
+    assert "1a2b  definitions, 1,200 messages" in backup("list", "--region", "east").stdout
+    known.regions["west"].storage["east"]["volume"] = True
+    with pytest.raises(WarrenError, match="on a volume there"):
+        backup("list", "--region", "east")
