@@ -342,7 +342,7 @@ class Broker(pulumi.ComponentResource):
         checksum = updates.checksum(args.settings, files, secret)
         return apps.v1.StatefulSet(
             name,
-            metadata=self._metadata(names.name, updates.annotations(args.settings)),
+            metadata=self._metadata(names.name, updates.annotations_of(args.settings)),
             spec=apps.v1.StatefulSetSpecArgs(
                 service_name=names.nodes_service,
                 replicas=args.settings.replicas,

@@ -32,7 +32,7 @@ def checksum(
     )
 
 
-def annotations(settings: Broker) -> dict[str, str] | None:
+def annotations_of(settings: Broker) -> dict[str, str] | None:
     """Of the StatefulSet. With OnDelete there is no rollout that an engine could wait for."""
     found = dict(AUTOSCALED) if settings.autoscaling else {}
     if settings.update_strategy == "OnDelete":
