@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from typing import Any, cast
 
@@ -13,6 +14,9 @@ from warren.runtime.stack_text import flow, scalar
 Key = tuple[str, ...]
 Edits = Mapping[Key, str | int | None]
 """Values by their path, such as ("broker", "image"). None removes a key, and mappings that become empty."""
+
+_PLAIN = re.compile(r"[a-z][\w./@-]*(:[\w./@-]+)+|\d+[KMGT]i?")
+"""Images and sizes: they need no quotes where the old value had none."""
 
 
 def edited(text: str, edits: Edits) -> str:
@@ -59,7 +63,11 @@ def _with(values: Any, path: Key, value: object) -> Any:
 def _edit(text: str, node: yaml.Node, path: Key, wanted: Any) -> str:
     """The text in which a node has the value `wanted`, which differs from its own only at `path`."""
     if not path or not isinstance(node, yaml.MappingNode) or not node.value:
-        return text[: node.start_mark.index] + flow(wanted) + text[node.end_mark.index :]
+        plain = (
+            isinstance(node, yaml.ScalarNode) and not node.style and _PLAIN.fullmatch(str(wanted))
+        )
+        new = str(wanted) if plain else flow(wanted)
+        return text[: node.start_mark.index] + new + text[node.end_mark.index :]
     for number, (key, value) in enumerate(node.value):
         if key.value == path[0]:
             if path[0] in wanted:

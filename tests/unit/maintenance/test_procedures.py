@@ -50,7 +50,8 @@ def east(monkeypatch: pytest.MonkeyPatch) -> Mock:
     }
     found.wait = lambda pending: Brokers.wait(found, pending)
     monkeypatch.setattr("warren.maintenance.brokers._POLL_SECONDS", 0)
-    monkeypatch.setattr(Stack, "brokers", lambda *_: found)
+    regions = {"east": found, "west": Mock(wraps=found, region="west")}
+    monkeypatch.setattr(Stack, "brokers", lambda _, name: regions[name])
     monkeypatch.setattr(restart, "old_cookies", lambda _: [])
     monkeypatch.setattr(restart, "replace_pod", lambda _, name: found.replaced.append(name))
     return found
@@ -165,6 +166,12 @@ def test_an_upgrade_stops_at_the_first_trouble_and_can_go_back(stack: Stack, eas
     east.survey.side_effect = None
     run(upgrade.plan(stack, ["east"], upgrade.Target.of(OLD, None)))
     assert stack.text() == before
+
+
+def test_an_upgrade_of_all_regions_changes_only_the_common_image(stack: Stack) -> None:
+    before = stack.text()
+    run(upgrade.plan(stack, [], upgrade.Target.of(f"{OLD}-next", None)))
+    assert stack.text() == before.replace(OLD, f"{OLD}-next")
 
 
 def test_an_image_that_fails_its_check_leaves_the_stack_file(stack: Stack, east: Mock) -> None:
