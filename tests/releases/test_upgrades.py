@@ -77,6 +77,8 @@ def test_no_default_moves_under_a_running_cloud(release: str, stack: str) -> Non
         if item.kind != "added" and not item.type.startswith(IN_PLACE)
         for change in item.changes
         if change.new != UNKNOWN_TEXT
+        # An option of the engine, which asks nothing of the cloud.
+        and (change.path, change.new) != ("kept when it is deleted", True)
     ]
     assert not changed or release == BEFORE_THE_PROMISE
 

@@ -287,7 +287,7 @@ def test_a_broker_that_restarts_lets_devices_in_again(two: Devices) -> None:
 
 
 def test_links_status_and_a_drill_work(two: Devices) -> None:
-    drill = ("drill", "--to", "east", "--seconds", "1", "--stay")
+    drill = ("drill", "--to", "east", "--seconds", "1", "--stay", "--max-pause", f"{PATIENCE}s")
     two.purge()
     until(lambda: not two.in_the_way(*drill), lambda: two.in_the_way(*drill))
     done = warren(*drill, "--yes", *ARGUMENTS, cwd=two.directory)
