@@ -174,7 +174,8 @@ RULES = (
         "image-pinned",
         "mandatory",
         "Images have a tag other than latest; in production a digest.",
-        "Set broker.image with patch release and digest: rabbitmq:4.3.5-management@sha256:...",
+        "Set broker.image, or backup.image for restic, with patch release and digest: "
+        "rabbitmq:4.3.5-management@sha256:...",
         WORKLOADS,
         _image,
     ),

@@ -85,9 +85,10 @@ class Survey:
             self.cluster = cluster_of(self._known, self.name, directory)
             self.cluster.check(attempts=1)
             self._read_objects()
-        except (WarrenError, OSError) as error:
-            text = str(error) if isinstance(error, WarrenError) else why(error)
-            return RegionHealth(self.name, [Finding(_UNREACHABLE, "Kubernetes API", text)])
+        except WarrenError as error:
+            return RegionHealth(self.name, [Finding(_UNREACHABLE, "Kubernetes API", str(error))])
+        except OSError as error:
+            return RegionHealth(self.name, [Finding(_UNREACHABLE, "Kubernetes API", why(error))])
         self.reachable, self.login = True, self._login()
         with ThreadPoolExecutor() as pool:
             for found in pool.map(self._ask, self.pods):

@@ -5,7 +5,7 @@ import json
 import tarfile
 
 from tests.lab.conftest import warren
-from tests.lab.kube import cluster, run_in_broker
+from tests.lab.kube import cluster, delete_pod, run_in_broker
 from tests.lab.waiting import until
 from tests.support.leaks import leaked
 from warren.health.brokers import CHECKS
@@ -71,7 +71,9 @@ def secrets_of(estate):
     return found
 
 
-def test_the_bundle_has_no_secret_even_if_a_broker_logs_them(estate, tmp_path):
+def test_the_bundle_has_no_secret_even_if_a_broker_logs_them(estate, tmp_path, request):
+    # Its log goes with the pod: other tests look for secrets in all logs.
+    request.addfinalizer(lambda: delete_pod(estate, "east", "rabbitmq-0", 60))
     secrets = secrets_of(estate)
     planted = {
         "east/rabbitmq-user-producer/password",

@@ -20,6 +20,7 @@ SENTENCES = {
     "LabError",
     "ManagementError",
     "NotDeclaredError",
+    "OldClusterError",
     "OutputsError",
     "PrometheusError",
     "SettingsError",

@@ -28,7 +28,7 @@ ROOT = Path(__file__).parents[3]
 TOKEN = "warren:index:Estate"
 NOT_OFFERED = {"lab", "shared_namespace"}
 """Settings that only `warren up` reads, and one for estates that are older than this component."""
-BESIDE = {"passwords", "receivers", "logins", "externalPasswords"}
+BESIDE = {"passwords", "receivers", "logins", "externalPasswords", "backupPassword"}
 """Arguments that are secrets, which a stack file keeps beside the settings."""
 
 

@@ -49,7 +49,9 @@ def test_no_stack_breaks_a_policy_and_one_that_did_would_be_seen(stack: str) -> 
 
 def test_backups_break_no_policy() -> None:
     assert any("backup" in step.urn for step in steps("everything"))
-    assert [item for item in violations(steps("everything"), "prod") if "backup" in item.urn] == []
+    assert [
+        item for item in violations(steps("everything"), "everything") if "backup" in item.urn
+    ] == []
 
 
 def test_every_pod_tolerates_what_the_brokers_do() -> None:
