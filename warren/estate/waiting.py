@@ -27,6 +27,9 @@ RESTARTED_LINKS_SHOW = 6
 """Seconds after which orphaned connections of a restarted link are visible: management caches its numbers
 for 5 s."""
 
+COPIES_HAVE_STARTED = 20
+"""Seconds, after all else is healthy, in which new standby copies get their first heartbeats."""
+
 
 def settled(
     project: Project, outputs: Properties, progress: Progress, *, wait: bool = True
@@ -58,8 +61,17 @@ def settled(
     shown = time.monotonic() + RESTARTED_LINKS_SHOW if relinked else 0
     if put_right:
         status = look()
-    while (status.awaited or time.monotonic() < shown) and time.monotonic() < end:
-        note = f"waiting for: {'; '.join(status.awaited) or 'restarted links'}"
+    troubled = time.monotonic()
+    while (now := time.monotonic()) < end:
+        if status.awaited:
+            troubled, what = now, "; ".join(status.awaited)
+        elif now < shown:
+            what = "restarted links"
+        elif now < troubled + COPIES_HAVE_STARTED and (starting := _starting(status)):
+            what = f"heartbeats through {', '.join(starting)}"
+        else:
+            break
+        note = f"waiting for: {what}"
         if note != said:
             progress(note)
             said = note
@@ -69,3 +81,9 @@ def settled(
         time.sleep(1)
         status = look()
     return put_right, status
+
+
+def _starting(status: EstateStatus) -> list[str]:
+    """Links whose copies may be too new to be judged. Those of lost regions get no heartbeats."""
+    found = {name for region in status.regions.values() for name in region.warden.starting()}
+    return [link.name for link in status.links if link.name in found and link.state != "unknown"]

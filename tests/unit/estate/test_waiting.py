@@ -9,7 +9,8 @@ import pytest
 
 from warren.estate import waiting
 from warren.estate.links import LinkStatus
-from warren.estate.status_model import EstateStatus
+from warren.estate.status_model import EstateStatus, RegionStatus
+from warren.recovery.detection.agent_reports import Measured
 from warren.runtime.project import Project
 
 CONTENDED = "2 connections consume 'q' in east"
@@ -71,3 +72,31 @@ def test_without_a_restart_nobody_waits_on_suspicion(monkeypatch: pytest.MonkeyP
     world = World([(0, ""), (3, CONTENDED)])
     _settled(world, monkeypatch)
     assert world.now == 0
+
+
+UNHEARD = {"complete": "unknown", "why": ["no heartbeat has come by it yet"]}
+LATE = {"complete": False, "why": ["it begins 0.2 s after the mark of queue work"]}
+HOLE = {"complete": False, "why": ["a hole: messages were dropped before they were copied"]}
+
+
+@pytest.mark.parametrize(
+    ("reports", "state", "seconds"),
+    [
+        pytest.param([UNHEARD, LATE, {"complete": True, "why": []}], "running", 2, id="new"),
+        pytest.param([LATE], "incomplete", waiting.COPIES_HAVE_STARTED, id="after a backlog"),
+        pytest.param([HOLE], "incomplete", 0, id="with a hole"),
+        pytest.param([UNHEARD], "unknown", 0, id="of a lost region"),
+    ],
+)
+def test_a_copy_is_waited_for_while_it_may_be_new(monkeypatch, reports, state, seconds):
+    class Copying(World):
+        def status(self, *_):
+            report = {"link": "copy", **reports[min(int(self.now), len(reports) - 1)]}
+            west = RegionStatus(True, "standby", 1, 1, "", "", "", "")
+            west.warden = Measured(True, copies=[report])
+            link = LinkStatus("copy", "copy", "east", "west", state, 0)
+            return EstateStatus("dev", "east", 1, {"west": west}, [link])
+
+    world = Copying([])
+    _settled(world, monkeypatch)
+    assert world.now == seconds

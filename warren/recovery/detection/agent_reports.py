@@ -21,6 +21,10 @@ BETWEEN_BEATS = 1000
 NO_MARK = "no mark of queue "
 """Begins a reason of an agent that goes away by waiting."""
 
+BEGINS_LATE = "it begins "
+"""Begins a reason that every new copy has at first: its first heartbeat is younger than the watermarks in it.
+It lasts only while a message from before the copy is unacknowledged."""
+
 
 @dataclass(frozen=True)
 class Measured:
@@ -55,6 +59,15 @@ class Measured:
             for item in self.copies
             if item.get("source") == source and item.get("complete") is not True
         ]
+
+    def starting(self) -> set[str]:
+        """Links with a copy that looks as a new one does until its second heartbeat."""
+        return {
+            str(item.get("link"))
+            for item in self.copies
+            if not isinstance(item.get("complete"), bool)
+            or any(str(text).startswith(BEGINS_LATE) for text in item.get("why") or [""])
+        }
 
     def watermarks(self, source: str) -> dict[tuple[str, str], tuple[int, float]]:
         """The watermark of each queue of a region, and seconds since it arrived. If several copies have one,
