@@ -17,6 +17,7 @@ from warren.clients.streams import Executed, execute
 from warren.errors import WarrenError
 from warren.recovery.region import cluster_of, refuse_unknown, told
 from warren.runtime.progress import Progress
+from warren.runtime.stopping import unwinding
 
 
 class Storage:
@@ -108,5 +109,6 @@ def opened(
         near: a region that answers.
         say: takes the progress.
     """
-    with contextlib.ExitStack() as cleanup:
+    # The files have messages in plain text, so a cancelled job or a closed terminal must not leave them.
+    with unwinding(), contextlib.ExitStack() as cleanup:
         yield Storage(known, directory, near, say, cleanup)

@@ -86,3 +86,18 @@ def on_signals(stop: Stop, progress: Progress) -> Generator[None]:
     finally:
         for number, handler in before.items():
             signal.signal(number, handler)
+
+
+@contextlib.contextmanager
+def unwinding() -> Generator[None]:
+    """SIGTERM and SIGHUP raise KeyboardInterrupt, so that cleanup runs as it does after Ctrl-C.
+
+    A signal that is ignored, as under nohup, stays so. Does nothing outside of the main thread.
+    """
+    with contextlib.ExitStack() as handlers:
+        if threading.current_thread() is threading.main_thread():
+            for number in (signal.SIGTERM, signal.SIGHUP):
+                if signal.getsignal(number) is signal.SIG_DFL:
+                    handlers.callback(signal.signal, number, signal.SIG_DFL)
+                    signal.signal(number, signal.default_int_handler)
+        yield

@@ -29,7 +29,9 @@ main([Given, Work, Restic]) ->
             halt(1);
         Class:Reason:Stack ->
             %% Without arguments, which may be messages.
-            warren_log:say("FAILED: ~0tP in ~0tp", [{Class, Reason}, 8, [{M, F} || {M, F, _, _} <- Stack]]),
+            warren_log:say("FAILED: an unforeseen error. Earlier backups are not affected. Run the backup "
+                           "again, and if it fails again, report this: ~0tP in ~0tp",
+                           [{Class, Reason}, 8, [{M, F} || {M, F, _, _} <- Stack]]),
             halt(1)
     end.
 
