@@ -29,6 +29,7 @@ from warren.load.scratch import Scratch, scratch
 from warren.recovery.region import Region
 from warren.runtime.stopping import Stop
 
+FIGURES = ("confirmed/s", "CPU µs/message, busiest broker", "CPU µs/message, all brokers")
 PAIRS = 6
 STUDENT = 2.571
 """Student's t for 95 %, two-sided, with `PAIRS` - 1 degrees of freedom."""
@@ -56,18 +57,20 @@ def ratio(ours: Sequence[float], defaults: Sequence[float]) -> Ratio:
     return Ratio(math.exp(mean), math.exp(mean - margin), math.exp(mean + margin))
 
 
-def stack() -> dict[str, Any]:
-    """The stack file: two regions that have nothing to do with each other."""
+def stack(cpus: float) -> dict[str, Any]:
+    """The stack file: two regions that have nothing to do with each other; `cpus` limits each broker."""
     content = testbed.stack()
     config = content["config"]
     del config["warren:links"], config["warren:naming"]
     config["warren:dr"] = {"primary": "east", "fence": False}
+    if cpus:
+        config["warren:broker"]["resources"]["cpu_limit"] = f"{round(1000 * cpus)}m"
     return content
 
 
-def processor_seconds(group: str) -> float:
-    """What the brokers in a region's cgroup have used, without agents and Kubernetes."""
-    total = 0.0
+def processor_seconds(group: str) -> dict[int, float]:
+    """What each broker in a region's cgroup has used, by process; without agents and Kubernetes."""
+    found: dict[int, float] = {}
     for pid in cgroups.members(group):
         place = Path(f"/proc/{pid}")
         with suppress(OSError):
@@ -75,23 +78,27 @@ def processor_seconds(group: str) -> float:
             if name == "beam.smp" and not is_warden(
                 name, (place / "cmdline").read_bytes().split(b"\0")
             ):
-                total += used((place / "stat").read_text(), (place / "status").read_text())[0]
-    return total
+                found[pid] = used((place / "stat").read_text(), (place / "status").read_text())[0]
+    return found
 
 
-def _measure(bed: Bed, region: Region, profile: Profile, made: Scratch) -> tuple[float, float]:
-    """Confirmed messages a second, and the brokers' processor microseconds for each."""
+def _measure(bed: Bed, region: Region, profile: Profile, made: Scratch) -> tuple[float, ...]:
+    """The `FIGURES` of one run."""
     group = bed.groups[region.name]
     before = processor_seconds(group)
     report = Load(bed.client.outputs, region, profile, _quiet, Stop()).from_outside(made)
     if report.problems:
         sys.exit(f"{profile.name} in {region.name}: {' '.join(report.problems)}")
-    return report.confirmed.rate, 1e6 * (processor_seconds(group) - before) / report.confirmed.count
+    each = [
+        1e6 * (seconds - before.get(pid, 0)) / report.confirmed.count
+        for pid, seconds in processor_seconds(group).items()
+    ]
+    return report.confirmed.rate, max(each), sum(each)
 
 
 def compare(bed: Bed, regions: Sequence[Region], profile: Profile) -> list[str]:
     """Prints the figures of a profile, and returns the verdicts; `regions` has ours first."""
-    runs: list[list[tuple[float, float]]] = [[], []]
+    runs: list[list[tuple[float, ...]]] = [[], []]
     with ExitStack() as vhosts:
         made = [vhosts.enter_context(scratch(region, profile, _quiet)) for region in regions]
         for side in (0, 1):  # warm-up
@@ -101,7 +108,7 @@ def compare(bed: Bed, regions: Sequence[Region], profile: Profile) -> list[str]:
                 runs[side].append(_measure(bed, regions[side], profile, made[side]))
     print(profile)
     verdicts: list[str] = []
-    for column, name in enumerate(("confirmed/s", "CPU µs/message")):
+    for column, name in enumerate(FIGURES):
         ours, defaults = ([run[column] for run in side] for side in runs)
         found = ratio(ours, defaults)
         verdicts.append(found.verdict(more_is_better=column == 0))
@@ -120,26 +127,26 @@ def _quiet(_text: str) -> None:
     """Drops the progress of single runs."""
 
 
-def _tuning(region: Region) -> list[str]:
+def _tuning(region: Region, common: Sequence[str]) -> list[str]:
     """The lines of a running region's rabbitmq.conf that count as tuning."""
     config = ObjectRef("v1", "ConfigMap", region.namespace, "rabbitmq-config")
     lines = region.cluster.request("GET", config.path())["data"]["rabbitmq.conf"].splitlines()
-    return [line for line in lines if not untuned.defaults(line)]
+    return [line for line in lines if not untuned.defaults(line, common)]
 
 
-def figures(profiles: Sequence[Profile]) -> list[str]:
+def figures(profiles: Sequence[Profile], cpus: float, common: list[str]) -> list[str]:
     """Compares the profiles in a lab of its own, and returns all verdicts."""
     with testbed.empty_bed(lambda text: print(f"[{text}]", file=sys.stderr)) as bed:
         (bed.directory / "__main__.py").write_text(
-            "from benchmarks.untuned import build\nbuild()\n"
+            f"from benchmarks.untuned import build\nbuild({common!r})\n"
         )
-        bed.deploy(stack())
+        bed.deploy(stack(cpus))
         regions = [
             Region(bed.client.outputs, name, bed.directory) for name in ("east", untuned.REGION)
         ]
-        if left := _tuning(regions[1]):
+        if left := _tuning(regions[1], common):
             sys.exit(f"{untuned.REGION} should have RabbitMQ's defaults, and has {left}")
-        print("warren sets:", *_tuning(regions[0]), sep="\n  ")
+        print("warren sets:", *_tuning(regions[0], common), sep="\n  ")
         print(f"median (least to most) of {PAIRS} runs; ratio of the pairs (95 % confidence)")
         return [verdict for profile in profiles for verdict in compare(bed, regions, profile)]
 
@@ -149,13 +156,21 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--seconds", type=float, default=2, help="of each run (default: 2)")
     parser.add_argument("--profile", action="append", choices=PROFILES, help="default: all")
+    parser.add_argument(
+        "--cpus", type=float, default=0, help="limit of each broker (default: none)"
+    )
+    parser.add_argument(
+        "--common", action="append", default=[], metavar="KEY", help="that both regions have"
+    )
     asked = parser.parse_args()
     sys.stdout.reconfigure(line_buffering=True)  # pyright: ignore[reportAttributeAccessIssue]
     print(f"machine: {testbed.machine()}")
     names = asked.profile or PROFILES
     try:
         verdicts = figures(
-            [replace(PROFILES[name], rate=0, seconds=asked.seconds) for name in names]
+            [replace(PROFILES[name], rate=0, seconds=asked.seconds) for name in names],
+            asked.cpus,
+            asked.common,
         )
     except (LabError, WarrenError) as error:
         sys.exit(f"benchmarks: {error}")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Any
 from unittest import mock
 
@@ -14,12 +15,13 @@ NEEDED = (
 """Beginnings of the keys that make a cluster with TLS and users. Every other key counts as tuning."""
 
 
-def defaults(conf: str) -> str:
-    """A rabbitmq.conf without its tuning."""
-    return "".join(line for line in conf.splitlines(keepends=True) if line.startswith(NEEDED))
+def defaults(conf: str, common: Sequence[str] = ()) -> str:
+    """A rabbitmq.conf without its tuning, but for the keys in `common`."""
+    kept = (*NEEDED, *(f"{key} =" for key in common))
+    return "".join(line for line in conf.splitlines(keepends=True) if line.startswith(kept))
 
 
-def build() -> None:
+def build(common: Sequence[str]) -> None:
     """Registers the stack. No setting removes warren's own keys, so their rendering is wrapped."""
     from components import program
     from components.broker import configuration
@@ -28,7 +30,7 @@ def build() -> None:
 
     def conf(broker: Any, names: Any, cluster_name: str, **options: Any) -> str:
         text = rendered(broker, names, cluster_name, **options)
-        return defaults(text) if cluster_name.endswith(f"-{REGION}") else text
+        return defaults(text, common) if cluster_name.endswith(f"-{REGION}") else text
 
     with mock.patch.object(configuration, "rabbitmq_conf", conf):
         program.build()

@@ -90,7 +90,7 @@ def _keys(broker: Broker, names: BrokerNames, cluster_name: str) -> dict[str, st
         "cluster_name": cluster_name,
         "cluster_formation.peer_discovery_backend": "k8s",
         "cluster_formation.target_cluster_size_hint": str(broker.replicas),
-        "queue_leader_locator": "balanced",
+        "queue_leader_locator": settings.queue_leader_locator,
         "default_queue_type": "quorum",
         "definitions.import_backend": "local_filesystem",
         "definitions.local.path": "/etc/rabbitmq/boot/definitions.json",

@@ -26,6 +26,7 @@ TYPED = {
     "channel_max": "channel_max",
     "max_channels_per_connection": "channel_max",
     "cluster_partition_handling": "partition_handling",
+    "queue_leader_locator": "queue_leader_locator",
     "log.console.level": "log_level",
     "log.default.level": "log_level",
     "log.console.formatter": "log_format",
@@ -68,8 +69,7 @@ _INSTEAD: Mapping[str, str] = {
     "log.console": "brokers always log to the console",
     "log.syslog": "brokers log to the console only",
     "log.exchange": "brokers log to the console only",
-    "queue_master_locator": "warren sets queue_leader_locator: balanced",
-    "queue_leader_locator": "warren sets queue_leader_locator: balanced",
+    "queue_master_locator": "it is deprecated; write broker.configuration.queue_leader_locator",
     "default_queue_type": "write default_queue_type for a vhost under topology.vhosts",
 }
 """What takes the place of keys that do not come over, with all keys below them."""

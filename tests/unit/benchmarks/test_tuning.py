@@ -20,3 +20,7 @@ def test_other_noise_is_no_win():
 
 def test_a_new_key_counts_as_tuning():
     assert untuned.defaults("listeners.tcp = none\nraft.new = 1\n") == "listeners.tcp = none\n"
+
+
+def test_a_common_key_stays():
+    assert untuned.defaults("raft.new = 1\nraft.newer = 2\n", ["raft.new"]) == "raft.new = 1\n"

@@ -112,6 +112,7 @@ def test_files_of_other_kinds_come_together(tmp_path):
     conf = broker.configuration
     assert (conf.consumer_timeout, conf.disk_free_limit, conf.heartbeat) == (3_600_000, "2G", 30)
     assert (conf.channel_max, conf.log_level) == (100, "warning")
+    assert conf.queue_leader_locator == "client-local"
     assert conf.additional["tcp_listen_options.backlog"] == 128
     assert settings.regions["east"].storage_class.name == "fast"
     assert settings.topology.vhosts["shop"].queues["work"].type == "quorum"

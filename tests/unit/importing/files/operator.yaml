@@ -7,6 +7,7 @@ spec:
   rabbitmq:
     additionalConfig: |
       channel_max = 100
+      queue_leader_locator = client-local
   tls: { secretName: tls, caSecretName: clients }
   affinity:
     podAntiAffinity:
