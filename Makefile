@@ -49,8 +49,11 @@ test-unit: venv ## the tests without a lab
 test-walk: venv
 	@$(PYTEST) tests/lab/test_walk.py
 
-test-lab: venv ## all other tests on real brokers, or one part: AREA=backup, estate, links, maintenance, migration, monitoring, platform, pulumi, recovery, roles, security, topology
-	@$(VENV)/bin/python -m scripts.stages $(if $(AREA),test-lab-area,test-lab-shared test-lab-own test-pulumi)
+AREAS := $(sort $(patsubst tests/lab/%/__init__.py,%,$(wildcard tests/lab/*/__init__.py)))
+OWN_LABS = $(foreach area,$(AREAS),$(if $(shell grep -l own_lab tests/lab/$(area)/*.py),test-lab-own-$(area)))
+
+test-lab: venv ## all other tests on real brokers (JOBS=2: two labs at a time), or one part: AREA=pulumi, or a folder of tests/lab
+	@$(VENV)/bin/python -m scripts.stages --jobs $(or $(JOBS),1) $(if $(AREA),test-lab-area,test-lab-shared $(OWN_LABS) test-pulumi)
 
 # Most tests of the lab share one estate; `own_lab` is the mark of those that make a lab of their own.
 test-lab-shared: venv
@@ -58,6 +61,10 @@ test-lab-shared: venv
 
 test-lab-own: venv
 	@$(PYTEST) tests/lab --ignore tests/lab/test_walk.py -m "own_lab and not soak"
+
+# pytest exits with 5 if all such tests of the area are for `make soak`.
+test-lab-own-%: venv
+	@$(PYTEST) tests/lab/$* -m "own_lab and not soak" || [ $$? = 5 ]
 
 test-lab-area: venv
 	@$(if $(filter pulumi,$(AREA)),$(MAKE) --no-print-directory test-pulumi,$(PYTEST) tests/lab/$(AREA) -m "not soak")

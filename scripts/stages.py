@@ -1,18 +1,25 @@
-"""Runs targets of the Makefile one after another, and ends by saying how each went and how long it took.
+"""Runs targets of the Makefile, and ends by saying how each went and how long it took.
 
     python -m scripts.stages lint test-unit test-walk
 
-All are run, whatever fails. Exit code: 0 where all passed, else 1; 130 after Ctrl-C.
+All are run, whatever fails: one after another, or `--jobs` at a time. Exit code: 0 where all passed, else 1;
+130 after Ctrl-C.
 """
 
 from __future__ import annotations
 
+import argparse
+import signal
 import subprocess
 import sys
+import threading
 import time
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
 
+MAKE = ("make", "--no-print-directory")
 STATISTICS = Path("/proc/stat")
 HUNDREDTHS = 100
 """Of a second, in which Linux counts there (USER_HZ)."""
@@ -45,13 +52,41 @@ def processor_seconds() -> float | None:
     return (user + nice + system + sum(rest[:2])) / HUNDREDTHS
 
 
-def run(name: str) -> Stage:
-    """Runs a target."""
+def timed(name: str, work: Callable[[], bool]) -> Stage:
+    """Measures work that returns whether it passed."""
     began, before = time.monotonic(), processor_seconds()
-    done = subprocess.run(["make", "--no-print-directory", name], check=False)
+    passed = work()
     after = processor_seconds()
     spent = None if before is None or after is None else after - before
-    return Stage(name, done.returncode == 0, time.monotonic() - began, spent)
+    return Stage(name, passed, time.monotonic() - began, spent)
+
+
+def run(name: str) -> Stage:
+    """Runs a target."""
+    print(f"--- make {name}", flush=True)
+    return timed(name, lambda: subprocess.run([*MAKE, name], check=False).returncode == 0)
+
+
+def run_together(names: list[str], jobs: int) -> list[Stage]:
+    """Runs targets side by side, with the name before each line. Processor time is not measured."""
+    interrupted = threading.Event()
+
+    def one(name: str) -> Stage:
+        if interrupted.is_set():
+            raise KeyboardInterrupt
+        began = time.monotonic()
+        with subprocess.Popen(
+            [*MAKE, name], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, errors="replace"
+        ) as process:
+            for line in process.stdout or ():
+                print(f"{name}: {line.rstrip()}\n", end="", flush=True)
+        # This thread may take the next target before the main one has seen the Ctrl-C.
+        if process.returncode == -signal.SIGINT:
+            interrupted.set()
+        return Stage(name, process.returncode == 0, time.monotonic() - began, None)
+
+    with ThreadPoolExecutor(jobs) as pool:
+        return list(pool.map(one, names))
 
 
 def minutes(seconds: float) -> str:
@@ -61,38 +96,39 @@ def minutes(seconds: float) -> str:
 
 
 def table(stages: list[Stage]) -> str:
-    """A line for each, and one for all."""
-    spent = [stage.processor for stage in stages if stage.processor is not None]
-    whole = Stage(
-        "all",
-        all(stage.passed for stage in stages),
-        sum(stage.seconds for stage in stages),
-        sum(spent) if len(spent) == len(stages) else None,
-    )
-    lines = [""]
-    for stage in [*stages, whole]:
+    """A line for each."""
+    lines, width = [""], max(len(stage.name) for stage in stages)
+    for stage in stages:
         busy = (
             ""
             if stage.processor is None
             else f" (the machine's processors: {minutes(stage.processor)})"
         )
         said = "passed" if stage.passed else "FAILED"
-        lines.append(f"{stage.name:<10} {said} in {minutes(stage.seconds)}{busy}")
+        lines.append(f"{stage.name:<{width}}  {said} in {minutes(stage.seconds)}{busy}")
     return "\n".join(lines)
 
 
-def main(names: list[str]) -> int:
+def main() -> int:
     """Runs the targets; the exit code."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("names", nargs="+", metavar="TARGET")
+    parser.add_argument("--jobs", type=int, default=1, help="targets at a time (default: 1)")
+    asked = parser.parse_args()
     stages: list[Stage] = []
+
+    def everything() -> bool:
+        together = asked.jobs > 1
+        stages.extend(run_together(asked.names, asked.jobs) if together else map(run, asked.names))
+        return all(stage.passed for stage in stages)
+
     try:
-        for name in names:
-            print(f"--- make {name}", flush=True)
-            stages.append(run(name))
+        whole = timed("all", everything)
     except KeyboardInterrupt:
         return 130
-    print(table(stages), flush=True)
-    return 0 if all(stage.passed for stage in stages) else 1
+    print(table([*stages, whole]), flush=True)
+    return 0 if whole.passed else 1
 
 
 if __name__ == "__main__":
-    sys.exit(main(sys.argv[1:]))
+    sys.exit(main())

@@ -9,6 +9,8 @@ import sys
 import time
 from pathlib import Path
 
+import pytest
+
 from scripts.stages import Stage, minutes, table
 from tests.support.patience import PATIENCE
 
@@ -18,8 +20,12 @@ good:
 	@echo it is good
 bad:
 	@exit 3
-long:
-	@exec tail -f /dev/null > begun
+long longer:
+	@exec tail -f /dev/null > $@.begun
+writer:
+	@echo met > pipe
+reader:
+	@cat pipe
 """
 
 
@@ -36,8 +42,9 @@ def started(folder: Path, *names: str) -> subprocess.Popen[str]:
     )
 
 
-def test_all_are_run_and_one_that_fails_fails_the_whole(tmp_path: Path) -> None:
-    process = started(tmp_path, "bad", "good")
+@pytest.mark.parametrize("jobs", [1, 2])
+def test_all_are_run_and_one_that_fails_fails_the_whole(tmp_path: Path, jobs: int) -> None:
+    process = started(tmp_path, f"--jobs={jobs}", "bad", "good")
     said, _ = process.communicate(timeout=PATIENCE)
     assert process.returncode == 1
     assert "it is good" in said
@@ -45,10 +52,17 @@ def test_all_are_run_and_one_that_fails_fails_the_whole(tmp_path: Path) -> None:
     assert last == [["bad", "FAILED"], ["good", "passed"], ["all", "FAILED"]]
 
 
-def test_ctrl_c_ends_it(tmp_path: Path) -> None:
-    process = started(tmp_path, "long", "good")
+def test_jobs_run_at_once_and_name_their_lines(tmp_path: Path) -> None:
+    os.mkfifo(tmp_path / "pipe")
+    said, _ = started(tmp_path, "--jobs=2", "writer", "reader").communicate(timeout=PATIENCE)
+    assert "reader: met" in said.splitlines()
+
+
+@pytest.mark.parametrize("jobs", [1, 2])
+def test_ctrl_c_ends_it(tmp_path: Path, jobs: int) -> None:
+    process = started(tmp_path, f"--jobs={jobs}", "long", "longer", "good")
     end = time.monotonic() + PATIENCE
-    while not (tmp_path / "begun").exists() and time.monotonic() < end:
+    while len(list(tmp_path.glob("*.begun"))) < jobs and time.monotonic() < end:
         time.sleep(0.01)
     os.killpg(process.pid, signal.SIGINT)
     said, _ = process.communicate(timeout=PATIENCE / 2)
@@ -56,8 +70,9 @@ def test_ctrl_c_ends_it(tmp_path: Path) -> None:
     assert "it is good" not in said
 
 
-def test_times_are_told_in_minutes_and_added_up() -> None:
+def test_times_are_told_in_minutes() -> None:
     assert (minutes(59.4), minutes(59.6), minutes(125)) == ("59 s", "1 min 0 s", "2 min 5 s")
-    told = table([Stage("lint", True, 40, 50), Stage("test-unit", True, 30, 55)]).splitlines()
-    assert told[-1] == "all        passed in 1 min 10 s (the machine's processors: 1 min 45 s)"
-    assert table([Stage("lint", True, 40, None)]).splitlines()[-1] == "all        passed in 40 s"
+    assert table([Stage("lint", True, 40, None), Stage("all", True, 70, 105)]).splitlines()[1:] == [
+        "lint  passed in 40 s",
+        "all   passed in 1 min 10 s (the machine's processors: 1 min 45 s)",
+    ]

@@ -1,0 +1,36 @@
+"""A lab of its own for each file of maintenance tests, and their figures."""
+
+from __future__ import annotations
+
+import shutil
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from lab.api import Lab
+from tests.lab.conftest import ROOT, warren
+from tests.lab.dev_stack import EMBEDDED
+from tests.lab.maintenance.site import Site
+
+
+@pytest.fixture(scope="module")
+def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
+    directory = tmp_path_factory.mktemp("maintenance")
+    for name in ("components", "lab", "warren", "__main__.py", "Pulumi.yaml"):
+        (directory / name).symlink_to(ROOT / name)
+    shutil.copy(Path(__file__).with_name("stack.yaml"), directory / "Pulumi.dev.yaml")
+    try:
+        done = warren("up", *EMBEDDED, cwd=directory)
+        assert done.returncode == 0, done.stderr[-3000:]
+        yield Site(directory)
+    finally:
+        Lab(directory / ".lab").down()
+
+
+@pytest.fixture
+def figures(capsys: pytest.CaptureFixture[str]) -> Iterator[list[str]]:
+    found: list[str] = []
+    yield found
+    with capsys.disabled():
+        print("", *found, sep="\n")

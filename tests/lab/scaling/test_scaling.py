@@ -1,0 +1,84 @@
+"""Larger volumes, scale and forget, each under load; and their refusals."""
+
+from __future__ import annotations
+
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+
+from lab.objects import STORAGE_CLASS
+from tests.lab.maintenance.site import THREE, Site, traffic
+from tests.lab.waiting import until
+from warren.clients.objects import ObjectRef
+from warren.maintenance.restart import uid
+from warren.maintenance.survey import broker_names
+
+pytestmark = [pytest.mark.own_lab, pytest.mark.usefixtures("refusals_are_expected")]
+
+
+def test_volumes_grow_one_by_one_and_no_broker_restarts(site: Site, figures: list[str]) -> None:
+    """The lab's volumes are directories without a size, so the test answers as a storage driver would."""
+    east, pods, command = site.east, site.pods(), ("scale", "east", "--storage", "2Gi")
+    assert "allowVolumeExpansion" in site.refused(*command)
+    storage_class = ObjectRef("storage.k8s.io/v1", "StorageClass", "", STORAGE_CLASS)
+    east.patch(storage_class, {"allowVolumeExpansion": True})
+
+    def growing() -> list[str]:
+        claims = {name: east.cluster.request("GET", east.claim(name).path()) for name in THREE}
+        return [
+            name
+            for name, claim in claims.items()
+            if claim["spec"]["resources"]["requests"] != claim["status"]["capacity"]
+        ]
+
+    with traffic(site, "larger volumes", figures), ThreadPoolExecutor() as pool:
+        done = pool.submit(site.do, *command)
+        for name in THREE:
+            assert until(lambda: growing() or (done.done() and done.result())) == [name]
+            east.patch(east.claim(name), {"status": {"capacity": {"storage": "2Gi"}}}, "/status")
+        done.result()
+    live = east.stateful_set()
+    assert (
+        live["spec"]["volumeClaimTemplates"][0]["spec"]["resources"]["requests"]["storage"] == "2Gi"
+    )
+    owners = [item for item in live["metadata"]["managedFields"] if "f:spec" in item["fieldsV1"]]
+    assert [item["manager"] for item in owners] == ["warren"]
+    assert site.pods() == pods
+    assert site.ask("up")["changed"] == []
+
+
+def test_three_brokers_become_five_and_three(site: Site, figures: list[str]) -> None:
+    east, pods = site.east, site.pods()
+    assert "4 is even" in site.refused("scale", "east", "4")
+    with traffic(site, "scale 3 to 5", figures):
+        site.do("scale", "east", "5")
+    assert site.members() == {("quorum", 5), ("stream", 5)}
+
+    east.run("rabbitmq-1", "rabbitmqctl", "stop_app")
+    try:
+        assert "rabbitmq-1 is not running. To keep a quorum" in site.refused("scale", "east", "3")
+    finally:
+        east.run("rabbitmq-1", "rabbitmqctl", "start_app")
+    east.wait(lambda: east.survey().troubles(broker_names(5)))
+
+    with traffic(site, "scale 5 to 3", figures):
+        site.do("scale", "east", "3")
+    assert site.members() == {("quorum", 3), ("stream", 3)}
+    assert east.survey().members == {*THREE}
+    until(lambda: site.pods() == pods)
+    assert "the volume of rabbitmq-3 was kept" in site.refused("scale", "east", "5")
+    site.do("scale", "east", "3", "--delete-volumes")
+    assert [name for name in broker_names(5) if east.cluster.get(east.claim(name))] == THREE
+    assert site.ask("up")["changed"] == []
+
+
+def test_the_seed_is_forgotten_and_joins_again_with_an_empty_volume(
+    site: Site, figures: list[str]
+) -> None:
+    east = site.east
+    volume = uid(east.cluster.get(east.claim("rabbitmq-0")))
+    with traffic(site, "forget", figures):
+        east.run("rabbitmq-0", "rabbitmqctl", "stop_app")
+        site.do("forget", "east", "rabbitmq-0")
+    assert uid(east.cluster.get(east.claim("rabbitmq-0"))) not in ("", volume)
+    assert site.members() == {("quorum", 3), ("stream", 3)}
