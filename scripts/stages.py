@@ -9,13 +9,12 @@ All are run, whatever fails: one after another, or `--jobs` at a time. Exit code
 from __future__ import annotations
 
 import argparse
-import signal
 import subprocess
 import sys
 import threading
 import time
 from collections.abc import Callable
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -69,24 +68,24 @@ def run(name: str) -> Stage:
 
 def run_together(names: list[str], jobs: int) -> list[Stage]:
     """Runs targets side by side, with the name before each line. Processor time is not measured."""
-    interrupted = threading.Event()
 
     def one(name: str) -> Stage:
-        if interrupted.is_set():
-            raise KeyboardInterrupt
         began = time.monotonic()
         with subprocess.Popen(
             [*MAKE, name], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, errors="replace"
         ) as process:
             for line in process.stdout or ():
                 print(f"{name}: {line.rstrip()}\n", end="", flush=True)
-        # This thread may take the next target before the main one has seen the Ctrl-C.
-        if process.returncode == -signal.SIGINT:
-            interrupted.set()
         return Stage(name, process.returncode == 0, time.monotonic() - began, None)
 
+    free, started = threading.Semaphore(jobs), list[Future[Stage]]()
     with ThreadPoolExecutor(jobs) as pool:
-        return list(pool.map(one, names))
+        for name in names:
+            # None is queued: only this thread sees a Ctrl-C, after which no target may start.
+            free.acquire()
+            started.append(pool.submit(one, name))
+            started[-1].add_done_callback(lambda _: free.release())
+    return [stage.result() for stage in started]
 
 
 def minutes(seconds: float) -> str:
