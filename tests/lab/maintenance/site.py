@@ -9,7 +9,6 @@ import threading
 import time
 from collections import Counter
 from collections.abc import Generator, Iterator
-from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -30,8 +29,6 @@ from warren.maintenance.brokers import Brokers
 from warren.maintenance.survey import broker_names
 
 RATE = 1000
-IN_FLIGHT = 5 * RATE
-"""Unconfirmed messages. With the advised 256, confirms that take a quarter of a second lower the rate."""
 THREE = broker_names(3)
 
 
@@ -99,7 +96,6 @@ def traffic(site: Site, what: str, figures: list[str]) -> Generator[None]:
         return name != prefix
 
     producer, consumer = site.clients
-    producer = replace(producer, publish={**producer.publish, "in_flight": IN_FLIGHT})
     publisher = Publisher(producer, EXCHANGE, "a.b", interval=1 / RATE)
     reading = threading.Thread(target=Consumer(consumer, QUEUE, handle).run, daemon=True)
     writing = threading.Thread(
