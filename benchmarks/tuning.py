@@ -1,7 +1,8 @@
-"""`python -m benchmarks.tuning`: the rabbitmq.conf that warren renders against RabbitMQ's defaults.
+"""`python -m benchmarks.tuning`: the broker settings that warren renders against RabbitMQ's defaults.
 
-Two regions without links differ in that file alone. Each profile of `warren load` runs at full rate in both,
-in pairs of alternating order, so that what else the machine does falls on both alike.
+Two regions without links differ only in rabbitmq.conf and the flags of the Erlang VM. Each profile of
+`warren load` runs at full rate in both, in pairs of alternating order, so that what else the machine does
+falls on both alike.
 """
 
 from __future__ import annotations
@@ -63,6 +64,8 @@ def stack(cpus: float) -> dict[str, Any]:
     config = content["config"]
     del config["warren:links"], config["warren:naming"]
     config["warren:dr"] = {"primary": "east", "fence": False}
+    other = config["warren:regions"][untuned.REGION]
+    other.setdefault("broker", {})["pods"] = {"env": untuned.VARIABLES}
     if cpus:
         config["warren:broker"]["resources"]["cpu_limit"] = f"{round(1000 * cpus)}m"
     return content

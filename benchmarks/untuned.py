@@ -8,6 +8,9 @@ from unittest import mock
 
 REGION = "west"
 
+VARIABLES = {"RABBITMQ_SCHEDULER_BIND_TYPE": "db"}
+"""The values in RabbitMQ's start script of the variables with which warren tunes the Erlang VM."""
+
 NEEDED = (
     *("cluster_name", "cluster_formation.", "definitions.", "log.", "auth_mechanisms."),
     *("listeners.", "ssl_", "management.ssl.", "prometheus.ssl."),

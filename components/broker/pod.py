@@ -54,6 +54,10 @@ _DISTRIBUTION = (
     f"-kernel net_setuptime {SETUP_SECONDS}"
 )
 
+VM_DEFAULTS = {"RABBITMQ_SCHEDULER_BIND_TYPE": "u"}
+"""Variables that `broker.pods.env` may replace. RabbitMQ binds Erlang's schedulers to the node's first cores.
+A pod does not own those: it would wait for them while others are idle."""
+
 _PRELOADING = f"ERL_AFLAGS=-s file eval {CONFIG_DIRECTORY}/preload.eval"
 """The broker loads all modules at its start. This is not set in the container's environment, or each CLI
 command would load them too."""
@@ -77,7 +81,7 @@ def stop_command(broker: Broker) -> str:
     return f"rabbitmq-upgrade await_online_quorum_plus_one --timeout {seconds}; {drain}"
 
 
-def environment(names: BrokerNames) -> list[core.v1.EnvVarArgs]:
+def environment(broker: Broker, names: BrokerNames) -> list[core.v1.EnvVarArgs]:
     """Environment of the broker and of command line tools run in its container."""
     values = {
         "HOME": HOME_DIRECTORY,
@@ -88,6 +92,7 @@ def environment(names: BrokerNames) -> list[core.v1.EnvVarArgs]:
         "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS": _DISTRIBUTION,
         # A CLI command then uses a quarter less CPU, and half the time on a busy node.
         "RABBITMQ_CTL_ERL_ARGS": f"{_DISTRIBUTION} {QUIET}",
+        **{name: text for name, text in VM_DEFAULTS.items() if name not in broker.pods.env},
     }
     pod_name = core.v1.EnvVarArgs(
         name="POD_NAME",
@@ -289,7 +294,7 @@ def pod_template(
                     image=broker.image,
                     image_pull_policy=broker.image_pull_policy,
                     command=["env", _PRELOADING, "rabbitmq-server"],
-                    env=environment(names),
+                    env=environment(broker, names),
                     ports=[
                         core.v1.ContainerPortArgs(name=name, container_port=port)
                         for name, port in ports.items()

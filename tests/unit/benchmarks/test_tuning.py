@@ -1,6 +1,7 @@
 """How the tuning benchmark judges."""
 
 from benchmarks import tuning, untuned
+from components.broker.pod import VM_DEFAULTS
 
 NOISY = [100, 300, 150, 80, 220, 120]
 
@@ -20,6 +21,11 @@ def test_other_noise_is_no_win():
 
 def test_a_new_key_counts_as_tuning():
     assert untuned.defaults("listeners.tcp = none\nraft.new = 1\n") == "listeners.tcp = none\n"
+
+
+def test_the_other_region_undoes_all_tuning_of_the_vm():
+    region = tuning.stack(0)["config"]["warren:regions"][untuned.REGION]
+    assert region["broker"]["pods"]["env"].keys() == VM_DEFAULTS.keys()
 
 
 def test_a_common_key_stays():

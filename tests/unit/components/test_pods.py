@@ -6,12 +6,14 @@ from typing import Any
 
 import pytest
 
+from components.broker.pod import VM_DEFAULTS
 from components.program import build
 from components.settings import parse
 from components.settings.pods import Pods
 from tests.support.recorder import Recording, record
 from tests.unit.settings.stacks import changed, errors, shaped
 
+BIND = "RABBITMQ_SCHEDULER_BIND_TYPE"
 ENV = {
     "A": "$(D)",
     "B_TOKEN": {"secret_name": "s", "key": "k"},
@@ -32,7 +34,7 @@ def recording() -> Recording:
         "security_context": "platform",
     }
     ids = {"run_as_user": 7, "run_as_group": 0, "supplemental_groups": [8]}
-    values["regions"]["west"]["broker"] = {"pods": {"security_context": ids}}
+    values["regions"]["west"]["broker"] = {"pods": {"security_context": ids, "env": {BIND: "db"}}}
     return record(lambda: build(parse(values, "dev")))
 
 
@@ -57,7 +59,7 @@ def test_every_pod_gets_the_settings_and_keeps_its_own(recording: Recording) -> 
             "env": set(),
         }
         for container in (*pod["containers"], *pod.get("initContainers", ())):
-            own["env"] |= {item["name"] for item in container["env"][:-4]}
+            own["env"] |= {item["name"] for item in container["env"][:-4]} - {*VM_DEFAULTS}
             assert container["env"][-4:] == [
                 {"name": "B_TOKEN", "valueFrom": {"secretKeyRef": {"name": "s", "key": "k"}}},
                 {"name": "C", "valueFrom": {"configMapKeyRef": {"name": "c", "key": "k"}}},
@@ -68,6 +70,15 @@ def test_every_pod_gets_the_settings_and_keeps_its_own(recording: Recording) -> 
             for name in names:
                 with pytest.raises(ValueError, match="warren"):
                     Pods.model_validate({key: {name: "x"}})
+
+
+@pytest.mark.parametrize(("region", "value"), [("east", "u"), ("west", "db")])
+def test_schedulers_are_unbound_unless_the_stack_binds_them(recording, region, value):
+    (brokers,) = (
+        item for item in workloads(recording, region) if item.get("serviceName") == "rabbitmq-nodes"
+    )
+    env = brokers["template"]["spec"]["containers"][0]["env"]
+    assert [item["value"] for item in env if item["name"] == BIND] == [value]
 
 
 @pytest.mark.parametrize(("region", "ids"), [("east", [None] * 4), ("west", [7, 0, 7, [8]])])
