@@ -119,7 +119,8 @@ def wrong_path(survey: Survey, target: Target, *, back: bool) -> Iterator[str]:
         if new < now[:2]:
             yield f"RabbitMQ can't be downgraded from {text} to {target.series}"
         elif new > (now[0], now[1] + 1) and (now[:2], new) not in DIRECT_UPGRADES:
-            yield f"RabbitMQ can't go from {text} to {target.series}; upgrade to {now[0]}.{now[1] + 1} first"
+            major, minor = dict(DIRECT_UPGRADES).get(now[:2], (now[0], now[1] + 1))
+            yield f"RabbitMQ can't go from {text} to {target.series}; upgrade to {major}.{minor} first"
         elif release is not None and release < now and not back:
             yield f"{target.image} is older than {text}; add --force to go back to it"
     if survey.disabled_flags and all(_numbers(text)[:2] < new for text in running):

@@ -140,6 +140,7 @@ def test_wrong_arguments_are_refused(stack: Stack) -> None:
         ("4.3.5", "4.3.6", ["new"], ""),
         ("4.2.9", "4.3.6", ["khepri_db"], "disabled (khepri_db)"),
         ("4.1.0", "4.3.6", [], "to 4.2 first"),
+        ("4.0.5", "4.3.6", [], "to 4.2 first"),
         ("4.3.6", "4.2.9", [], "can't be downgraded"),
         ("4.3.10", "4.3.9", [], "--force"),
     ],
