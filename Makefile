@@ -51,9 +51,14 @@ test-walk: venv
 
 AREAS := $(sort $(patsubst tests/lab/%/__init__.py,%,$(wildcard tests/lab/*/__init__.py)))
 OWN_LABS = $(foreach area,$(AREAS),$(if $(shell grep -l own_lab tests/lab/$(area)/*.py),test-lab-own-$(area)))
+# Their 1,000 messages a second keep two cores busy.
+UNDER_LOAD := maintenance scaling upgrade
+PULUMI = $(shell command -v pulumi)
 
 test-lab: venv ## all other tests on real brokers (JOBS=2: two labs at a time), or one part: AREA=pulumi, or a folder of tests/lab
-	@$(VENV)/bin/python -m scripts.stages --jobs $(or $(JOBS),1) $(if $(AREA),test-lab-area,test-lab-shared $(OWN_LABS) test-pulumi)
+	@$(VENV)/bin/python -m scripts.stages --jobs $(or $(JOBS),1) $(UNDER_LOAD:%=--alone test-lab-own-%) \
+		$(if $(AREA),test-lab-area,test-lab-shared $(OWN_LABS) $(if $(PULUMI),test-pulumi))
+	@$(if $(AREA)$(PULUMI),,$(MAKE) --no-print-directory test-pulumi)
 
 # Most tests of the lab share one estate; `own_lab` is the mark of those that make a lab of their own.
 test-lab-shared: venv

@@ -113,12 +113,16 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("names", nargs="+", metavar="TARGET")
     parser.add_argument("--jobs", type=int, default=1, help="targets at a time (default: 1)")
+    parser.add_argument(
+        "--alone", action="append", default=[], metavar="TARGET", help="never beside another"
+    )
     asked = parser.parse_args()
     stages: list[Stage] = []
 
     def everything() -> bool:
-        together = asked.jobs > 1
-        stages.extend(run_together(asked.names, asked.jobs) if together else map(run, asked.names))
+        together = [name for name in asked.names if asked.jobs > 1 and name not in asked.alone]
+        stages.extend(run(name) for name in asked.names if name not in together)
+        stages.extend(run_together(together, asked.jobs))
         return all(stage.passed for stage in stages)
 
     try:

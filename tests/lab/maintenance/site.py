@@ -1,34 +1,21 @@
-"""A primary of three brokers and a standby of one, the commands on them, and applications meanwhile."""
+"""A primary of three brokers and a standby of one, and the commands on them."""
 
 from __future__ import annotations
 
-import contextlib
-import itertools
 import json
-import threading
-import time
-from collections import Counter
-from collections.abc import Generator, Iterator
 from pathlib import Path
 from typing import Any
 
-import pika
-
 from components.outputs import read
 from examples.client import settings
-from examples.client.consumer import Consumer
-from examples.client.outbox import Message
-from examples.client.publisher import Publisher
 from tests.lab.conftest import warren
 from tests.lab.dev_stack import EMBEDDED
 from tests.lab.kube import cluster
-from tests.lab.messaging import EXCHANGE, QUEUE, Estate
-from tests.lab.waiting import until
+from tests.lab.messaging import Estate
 from tests.support.patience import PATIENCE
 from warren.maintenance.brokers import Brokers
 from warren.maintenance.survey import broker_names
 
-RATE = 1000
 THREE = broker_names(3)
 
 
@@ -71,59 +58,3 @@ class Site(Estate):
     def members(self) -> set[tuple[str, int]]:
         """The types of east's queues, with their numbers of members."""
         return {(queue.type, len(queue.members)) for queue in self.east.survey().replicated}
-
-
-@contextlib.contextmanager
-def traffic(site: Site, what: str, figures: list[str]) -> Generator[None]:
-    """The example clients publish with confirms and consume. All that was confirmed must arrive.
-
-    A pause is the time between two deliveries, so it includes those of the publisher.
-    """
-    over, seen, moments = threading.Event(), Counter[str](), list[float]()
-    confirmed: list[str] = []
-    prefix = f"{time.time()}-"
-
-    def messages() -> Iterator[Message]:
-        for number in itertools.count():
-            if over.is_set():
-                return
-            yield Message(f"{prefix}{number}", b"maintenance")
-
-    def handle(name: str, _body: bytes) -> bool:
-        if name.startswith(prefix):
-            seen[name] += 1
-            moments.append(time.monotonic())
-        return name != prefix
-
-    producer, consumer = site.clients
-    publisher = Publisher(producer, EXCHANGE, "a.b", interval=1 / RATE)
-    reading = threading.Thread(target=Consumer(consumer, QUEUE, handle).run, daemon=True)
-    writing = threading.Thread(
-        target=lambda: confirmed.extend(publisher.run(messages())), daemon=True
-    )
-    reading.start()
-    writing.start()
-    began = time.monotonic()
-    try:
-        until(lambda: moments)
-        yield
-        over.set()
-        until(lambda: confirmed)
-        seconds = time.monotonic() - began
-        until(
-            lambda: all(name in seen for name in reversed(confirmed)),
-            lambda: f"{sum(name not in seen for name in confirmed)} confirmed messages are lost",
-        )
-        pause = max(later - earlier for earlier, later in itertools.pairwise(moments))
-        figures.append(
-            f"{what}: {seconds:.0f} s, {len(confirmed) / seconds:.0f} of {RATE} msg/s, {len(confirmed)} "
-            f"confirmed, none lost, {seen.total() - len(seen)} duplicates, longest pause {pause:.1f} s"
-        )
-    finally:
-        over.set()
-        # The last message ends the consumer.
-        with contextlib.closing(site.connect("east", "producer")) as connection:
-            channel = connection.channel()
-            channel.confirm_delivery()
-            channel.basic_publish(EXCHANGE, "a.b", b"", pika.BasicProperties(message_id=prefix))
-        reading.join(PATIENCE)

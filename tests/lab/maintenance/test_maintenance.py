@@ -7,7 +7,8 @@ import ssl
 import pytest
 from pika.exceptions import AMQPError
 
-from tests.lab.maintenance.site import THREE, Site, traffic
+from tests.lab.maintenance.site import THREE, Site
+from tests.lab.maintenance.traffic import traffic
 from warren.recovery.region import secret
 
 pytestmark = [pytest.mark.own_lab, pytest.mark.usefixtures("refusals_are_expected")]

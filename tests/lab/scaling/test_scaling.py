@@ -7,7 +7,8 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from lab.objects import STORAGE_CLASS
-from tests.lab.maintenance.site import THREE, Site, traffic
+from tests.lab.maintenance.site import THREE, Site
+from tests.lab.maintenance.traffic import traffic
 from tests.lab.waiting import until
 from warren.clients.objects import ObjectRef
 from warren.maintenance.restart import uid

@@ -8,7 +8,8 @@ import pytest
 
 from lab import store
 from lab.api import Lab
-from tests.lab.maintenance.site import THREE, Site, traffic
+from tests.lab.maintenance.site import THREE, Site
+from tests.lab.maintenance.traffic import traffic
 from tests.lab.waiting import until
 
 pytestmark = [pytest.mark.own_lab, pytest.mark.usefixtures("refusals_are_expected")]

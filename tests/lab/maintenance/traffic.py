@@ -1,0 +1,110 @@
+"""Applications that publish and consume while a maintenance command runs."""
+
+from __future__ import annotations
+
+import contextlib
+import itertools
+import threading
+import time
+from collections import defaultdict
+from collections.abc import Generator, Iterator
+from functools import partial
+
+import pika
+
+from examples.client.consumer import Consumer
+from examples.client.outbox import Message
+from examples.client.publisher import Publisher
+from tests.lab.maintenance.site import Site
+from tests.lab.messaging import EXCHANGE, QUEUE
+from tests.lab.waiting import until
+from tests.support.patience import PATIENCE
+
+RATE = 1000
+"""Messages a second of all publishers."""
+
+CLIENTS = 4
+"""Publishers, and consumers. One publisher's window would limit the rate once confirms take 0.25 s."""
+
+
+class Clients:
+    """The example clients, each in a thread."""
+
+    def __init__(self, site: Site) -> None:
+        self.site, self.prefix = site, f"{time.time()}-"
+        self.over = threading.Event()
+        self.confirmed: list[list[str]] = []
+        self.seen: list[str] = []
+        self.deliveries = defaultdict[str, list[float]](list)
+        self.readers = [
+            threading.Thread(
+                target=Consumer(site.clients[1], QUEUE, partial(self._handle, number)).run,
+                daemon=True,
+            )
+            for number in range(CLIENTS)
+        ]
+        for number, reader in enumerate(self.readers):
+            reader.start()
+            threading.Thread(target=self._publish, args=(number,), daemon=True).start()
+
+    def _messages(self, publisher: int) -> Iterator[Message]:
+        for number in itertools.count():
+            if self.over.is_set():
+                return
+            yield Message(f"{self.prefix}{publisher}-{number}", b"publisher %d" % publisher)
+
+    def _publish(self, number: int) -> None:
+        publisher = Publisher(self.site.clients[0], EXCHANGE, "a.b", interval=CLIENTS / RATE)
+        self.confirmed.append(publisher.run(self._messages(number)))
+
+    def _handle(self, consumer: int, name: str, body: bytes) -> bool:
+        if name.startswith(self.prefix) and body:
+            self.seen.append(name)
+            for client in (body.decode(), f"consumer {consumer}"):
+                self.deliveries[client].append(time.monotonic())
+        return name != self.prefix
+
+    def longest_pause(self) -> float:
+        """Seconds between two deliveries from one publisher, or to one consumer."""
+        return max(
+            later - earlier
+            for moments in self.deliveries.values()
+            for earlier, later in itertools.pairwise(moments)
+        )
+
+    def stop(self) -> None:
+        """Ends the publishers, and each consumer by a last message."""
+        self.over.set()
+        with contextlib.closing(self.site.connect("east", "producer")) as connection:
+            channel = connection.channel()
+            channel.confirm_delivery()
+            for _ in self.readers:
+                channel.basic_publish(
+                    EXCHANGE, "a.b", b"", pika.BasicProperties(message_id=self.prefix)
+                )
+        for reader in self.readers:
+            reader.join(PATIENCE / CLIENTS)
+
+
+@contextlib.contextmanager
+def traffic(site: Site, what: str, figures: list[str]) -> Generator[None]:
+    """Clients publish with confirms and consume. All that was confirmed must arrive."""
+    clients, began = Clients(site), time.monotonic()
+    try:
+        until(lambda: len(clients.deliveries) == 2 * CLIENTS)
+        yield
+        clients.over.set()
+        seconds = time.monotonic() - began
+        until(lambda: len(clients.confirmed) == CLIENTS)
+        confirmed = {*itertools.chain(*clients.confirmed)}
+        until(
+            lambda: len(clients.seen) >= len(confirmed) and confirmed <= {*clients.seen},
+            lambda: f"{len(confirmed - {*clients.seen})} confirmed messages are lost",
+        )
+        figures.append(
+            f"{what}: {seconds:.0f} s, {len(confirmed) / seconds:.0f} of {RATE} msg/s, {len(confirmed)} "
+            f"confirmed, none lost, {len(clients.seen) - len(confirmed)} duplicates, "
+            f"longest pause {clients.longest_pause():.1f} s"
+        )
+    finally:
+        clients.stop()
