@@ -58,6 +58,13 @@ def test_jobs_run_at_once_and_name_their_lines(tmp_path: Path) -> None:
     assert "reader: met" in said.splitlines()
 
 
+def test_a_target_that_runs_alone_ends_before_the_others_start(tmp_path: Path) -> None:
+    process = started(tmp_path, "--jobs=2", "--alone=good", "--alone=long", "bad", "good")
+    lines = process.communicate(timeout=PATIENCE)[0].splitlines()
+    assert lines[:2] == ["--- make good", "it is good"]
+    assert [line.split()[0] for line in lines[-3:]] == ["good", "bad", "all"]
+
+
 @pytest.mark.parametrize("jobs", [1, 2])
 def test_ctrl_c_ends_it(tmp_path: Path, jobs: int) -> None:
     process = started(tmp_path, f"--jobs={jobs}", "long", "longer", "good")
