@@ -15,7 +15,7 @@ IMAGE = re.compile(
 )
 """The grammar of references (distribution/reference, `reference.go`)."""
 
-DIRECT_UPGRADES = {((3, 13), (4, 0)), ((4, 0), (4, 2))}
+_DIRECT_UPGRADES = {(3, 13): (4, 0), (4, 0): (4, 2)}
 """Rolling upgrades besides those to the next minor version (release notes of 4.0.1 and 4.2.0)."""
 
 _SERIES = re.compile(r"^v?([0-9]{1,3})\.([0-9]{1,3})(?![0-9])")
@@ -56,3 +56,8 @@ def release_of(image: str) -> tuple[int, ...] | None:
     found = IMAGE.fullmatch(image)
     release = _RELEASE.match(found["tag"] or "") if found else None
     return tuple(int(part) for part in release.groups()) if release else None
+
+
+def furthest_upgrade(major: int, minor: int) -> tuple[int, int]:
+    """The newest series that one rolling upgrade reaches from this one."""
+    return _DIRECT_UPGRADES.get((major, minor), (major, minor + 1))

@@ -11,7 +11,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from functools import partial
 
-from components.settings.images import DIRECT_UPGRADES, release_of, series_of
+from components.settings.images import furthest_upgrade, release_of, series_of
 from warren.errors import WarrenError
 from warren.maintenance import restart
 from warren.maintenance.brokers import Brokers
@@ -116,10 +116,10 @@ def wrong_path(survey: Survey, target: Target, *, back: bool) -> Iterator[str]:
     running = sorted({*survey.running.values()})
     for text in running:
         now = _numbers(text)
+        major, minor = furthest_upgrade(now[0], now[1])
         if new < now[:2]:
             yield f"RabbitMQ can't be downgraded from {text} to {target.series}"
-        elif new > (now[0], now[1] + 1) and (now[:2], new) not in DIRECT_UPGRADES:
-            major, minor = dict(DIRECT_UPGRADES).get(now[:2], (now[0], now[1] + 1))
+        elif new > (major, minor):
             yield f"RabbitMQ can't go from {text} to {target.series}; upgrade to {major}.{minor} first"
         elif release is not None and release < now and not back:
             yield f"{target.image} is older than {text}; add --force to go back to it"

@@ -7,7 +7,7 @@ import pytest
 from components.settings.stack import NODES_CA
 from warren.comparison.consequences import Change, consequences
 from warren.comparison.consequences.access import everybody
-from warren.comparison.consequences.images import version
+from warren.comparison.consequences.images import another_image, version
 from warren.comparison.kept import kept
 from warren.comparison.property_diff import property_diff
 from warren.plan.replacement import replacing
@@ -149,6 +149,19 @@ def test_nodes_that_trust_another_ca_join_while_both_are_trusted():
 )
 def test_the_version_that_an_image_names(image, expected):
     assert version(image) == expected
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "advice"),
+    [
+        ("4.0", "4.3", "Upgrade to 4.2 first"),
+        ("3.13", "4.3", "Upgrade to 4.0 first"),
+        ("4.0", "4.1", "RabbitMQ is upgraded"),
+        ("4.0", "4.2", "RabbitMQ is upgraded"),
+    ],
+)
+def test_a_skipped_series_names_the_shortest_path(old, new, advice):
+    assert advice in another_image(f"rabbitmq:{old}", f"rabbitmq:{new}").text
 
 
 @pytest.mark.parametrize(

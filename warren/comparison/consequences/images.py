@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import re
 
-from components.settings.images import DIRECT_UPGRADES
+from components.settings.images import furthest_upgrade
 from warren.comparison.consequences.model import Consequence
 
 RESTART = "The brokers restart one by one; clients reconnect."
@@ -42,10 +42,11 @@ def another_image(old: str, new: str) -> Consequence:
             "older one.",
             loses=True,
         )
-    if (was[0], was[1] + 1) < now[:2] and (was[:2], now[:2]) not in DIRECT_UPGRADES:
+    major, minor = furthest_upgrade(was[0], was[1])
+    if now[:2] > (major, minor):
         return Consequence(
             f"RabbitMQ skips a series, {change}, which a rolling upgrade does not support. Upgrade "
-            f"to {was[0]}.{was[1] + 1} first, and enable its feature flags.",
+            f"to {major}.{minor} first, and enable its feature flags.",
             loses=True,
         )
     if now[:2] != was[:2]:
