@@ -21,6 +21,7 @@ from warren.runtime.progress import Progress
 AGAIN = "Fix this, and run the command again to continue."
 
 _POLL_SECONDS = 2
+_ELECTION_SECONDS = 30
 _ANSWER = "answer: "
 # Few names, since a broker keeps each as an atom.
 _ERL = (
@@ -143,6 +144,19 @@ class Brokers:
             except SilentRegionError as error:
                 failure = error
         raise failure
+
+    def settled_survey(self) -> Survey:
+        """The survey for a preflight: after the elections that follow a broker's stop, or after 30 s.
+
+        During an election no member counts as in sync, and the queue would seem to have no quorum.
+        """
+        end, survey = time.monotonic() + min(_ELECTION_SECONDS, self.timeout), self.survey()
+        if survey.recovering:
+            self.say(f"waiting: queues elect a leader or catch up: {some(survey.recovering)}")
+        while survey.recovering and time.monotonic() < end:
+            time.sleep(_POLL_SECONDS)
+            survey = self.survey()
+        return survey
 
     def wait(self, pending: Callable[[], Iterable[str]]) -> None:
         """Waits until nothing is pending; also while brokers or the API don't answer.

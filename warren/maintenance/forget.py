@@ -18,7 +18,7 @@ def plan(stack: Stack, region: str, broker: str, *, delete_classic: bool) -> Pro
         WarrenError: the other brokers do not have all messages, or no quorum.
     """
     brokers = stack.brokers(*stack.regions([region]))
-    everyone, survey = broker_names(brokers.count()), brokers.survey()
+    everyone, survey = broker_names(brokers.count()), brokers.settled_survey()
     restart.refuse_unknown_broker(region, broker, survey.members | {*everyone})
     staying = [name for name in everyone if name != broker]
     if broker not in survey.running:

@@ -79,7 +79,7 @@ def in_order(brokers: Brokers, names: Collection[str]) -> list[str]:
 
 def preflight(brokers: Brokers, verb: str, excused: Collection[str] = ()) -> Survey:
     """Refuses alarms, and brokers that are down or behind, but for those that restart first."""
-    survey, what = brokers.survey(), f"{verb} {brokers.region}"
+    survey, what = brokers.settled_survey(), f"{verb} {brokers.region}"
     needed = (survey.members | {*broker_names(brokers.count())}) - {*excused}
     refuse(what, [*survey.alarmed(), *survey.troubles(needed)])
     refuse(

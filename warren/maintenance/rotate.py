@@ -90,7 +90,7 @@ def cookie(stack: Stack, regions: Sequence[str]) -> Procedure:
     unfinished = [brokers for brokers in each if old_cookies(brokers)]
     if not unfinished:
         for brokers in each:
-            troubles = brokers.survey().troubles(broker_names(brokers.count()))
+            troubles = brokers.settled_survey().troubles(broker_names(brokers.count()))
             refuse(f"rotate the cookie of {brokers.region}", troubles)
         if any(kind.endswith(":StatefulSet") for kind in stack.undeployed()):
             refuse(

@@ -80,7 +80,7 @@ def _brokers(
     delete_volumes: bool,
     delete_classic: bool,
 ) -> None:
-    region, present, survey = brokers.region, brokers.count(), brokers.survey()
+    region, present, survey = brokers.region, brokers.count(), brokers.settled_survey()
     staying, what = broker_names(count), f"scale {region} to {count}"
     leaving = sorted((survey.members | {*broker_names(present)}) - {*staying}, reverse=True)
     leaving.sort(

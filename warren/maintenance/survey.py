@@ -84,6 +84,16 @@ class Survey:
         """Quorum queues and streams."""
         return [queue for queue in self.queues if queue.type != "classic"]
 
+    @property
+    def recovering(self) -> list[Queue]:
+        """Queues with a majority of running members, of which some elect a leader or catch up."""
+        return [
+            queue
+            for queue in self.replicated
+            if len(running := queue.members.intersection(self.running)) * 2 > len(queue.members)
+            and running - queue.synced
+        ]
+
     def alarmed(self) -> list[str]:
         """The alarms, as text."""
         return [f"{broker} has a {resource} alarm" for broker, resource in self.alarms]

@@ -49,6 +49,7 @@ def east(monkeypatch: pytest.MonkeyPatch) -> Mock:
         "status": {"observedGeneration": 2, "updateRevision": "new"},
     }
     found.wait = lambda pending: Brokers.wait(found, pending)
+    found.settled_survey = lambda: Brokers.settled_survey(found)
     monkeypatch.setattr("warren.maintenance.brokers._POLL_SECONDS", 0)
     regions = {"east": found, "west": Mock(wraps=found, region="west")}
     monkeypatch.setattr(Stack, "brokers", lambda _, name: regions[name])
@@ -85,9 +86,35 @@ def run(procedure: Procedure) -> None:
 def test_scaling_is_refused(
     stack: Stack, east: Mock, count: int, survey: Survey, reason: str
 ) -> None:
-    east.survey.return_value = survey
+    east.survey.return_value, east.timeout = survey, 0
     with pytest.raises(WarrenError, match=reason):
         scale.plan(stack, "east", count)
+
+
+@pytest.mark.parametrize(
+    "plan",
+    [
+        lambda stack: forget.plan(stack, "east", "rabbitmq-4", delete_classic=False),
+        lambda stack: scale.plan(stack, "east", 3),
+        lambda stack: restart.plan(stack, ["east"], "rabbitmq-4", force=False),
+    ],
+    ids=["forget", "scale", "restart"],
+)
+def test_a_preflight_waits_for_the_election_after_a_broker_has_stopped(stack, east, plan):
+    stopped = replace(WELL, running=dict.fromkeys(FIVE[:4], "4.3.6"))
+    electing, elected = replace(queue("014"), synced=frozenset()), queue("014", "01")
+    states = (electing, electing, elected)
+    east.survey.side_effect = [replace(stopped, queues=[state]) for state in states]
+    assert "rabbitmq-4" in plan(stack).steps[0][0]
+
+
+def test_a_queue_that_cannot_elect_a_leader_is_refused_at_once(stack: Stack, east: Mock) -> None:
+    running = dict.fromkeys(FIVE[:3], "4.3.6")
+    east.survey.side_effect = [
+        replace(WELL, running=running, queues=[replace(queue("234"), synced=frozenset())])
+    ]
+    with pytest.raises(WarrenError, match="shop/work has no quorum"):
+        forget.plan(stack, "east", "rabbitmq-4", delete_classic=False)
 
 
 def test_a_queue_gets_its_replacement_in_sync_before_it_loses_a_member(east: Mock) -> None:
