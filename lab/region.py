@@ -12,7 +12,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from lab import cgroups, configuration, leftovers, memory, network, store
+from lab import cgroups, configuration, device_plugins, leftovers, memory, network, store
 from lab.apiserver import ApiServer
 from lab.configuration import Paths
 from lab.errors import LabError, wait_for
@@ -96,6 +96,7 @@ class Region:
         self._start_control_plane(parts)
         began = None if self.processes.alive("kubelet") else time.time()
         self._start_node(parts)
+        self._start_kubelet(parts)
         self._apply()
         self._wait_until_ready(progress, began)
         self.bound(self._cpus)
@@ -208,7 +209,6 @@ class Region:
 
     def _start_node(self, parts: Parts) -> None:
         place, paths, pki = self.place, self.paths, self.paths.pki
-        self._start_part(parts, "kubelet", configuration.kubelet_flags(place, paths))
         self._start_part(parts, "kube-proxy", configuration.proxy_flags(place, paths))
         self._start_part(parts, "firewall", [f"--kubeconfig={pki}/admin.kubeconfig"])
         self._start_part(
@@ -225,6 +225,16 @@ class Region:
             "provisioner",
             [f"--kubeconfig={pki}/admin.kubeconfig", f"--root={self._volumes}"],
         )
+
+    def _start_kubelet(self, parts: Parts) -> None:
+        with device_plugins.turn():
+            self._start_part(parts, "kubelet", configuration.kubelet_flags(self.place, self.paths))
+            self._wait(
+                "kubelet",
+                lambda: device_plugins.bound(self.processes.pid("kubelet")),
+                90,
+                what="the kubelet to bind its socket for device plugins",
+            )
 
     @property
     def _volumes(self) -> Path:

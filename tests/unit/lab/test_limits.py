@@ -115,7 +115,7 @@ def machine(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, mounts: Mounts) -> 
     for name in ("make_bridge", "make_namespace", "connect", "remove_bridge"):
         monkeypatch.setattr(network, name, nothing)
     steps = "_write_configuration _start_runtime _import _start_control_plane _apply"
-    for name in (*steps.split(), "_wait_until_ready", "kill"):
+    for name in (*steps.split(), "_start_kubelet", "_wait_until_ready", "kill"):
         monkeypatch.setattr(Region, name, nothing)
     for name in ("_write_kubeconfig", "_impair"):
         monkeypatch.setattr(Lab, name, nothing)
