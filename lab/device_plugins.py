@@ -1,8 +1,8 @@
 """The one socket that all kubelets of a machine share.
 
-No flag moves it. A kubelet deletes the socket and then binds it, and exits if another one bound it in between.
-So kubelets start in turn, also those of different labs. The lab has no device plugins, so it does not matter
-whose socket remains.
+No flag moves it. A kubelet deletes the socket and then binds it, and exits if another one bound it in
+between. So kubelets start in turn, also those of different labs. The lab has no device plugins, so it does
+not matter whose socket remains.
 """
 
 from __future__ import annotations
