@@ -14,6 +14,7 @@ import pika
 
 from examples.client.consumer import Consumer
 from examples.client.outbox import Message
+from examples.client.pace import Pace
 from examples.client.publisher import Publisher
 from tests.lab.maintenance.site import Site
 from tests.lab.messaging import EXCHANGE, QUEUE
@@ -27,12 +28,25 @@ CLIENTS = 4
 """Publishers, and consumers. One publisher's window would limit the rate once confirms take 0.25 s."""
 
 
+class Schedule(Pace):
+    """Makes up for every late message, so that a slow cluster does not get less load."""
+
+    def __init__(self, first: float) -> None:
+        self._interval, self._due = CLIENTS / RATE, first
+
+    def take(self, now: float) -> bool:
+        if now < self._due:
+            return False
+        self._due += self._interval
+        return True
+
+
 class Clients:
     """The example clients, each in a thread."""
 
     def __init__(self, site: Site) -> None:
         self.site, self.prefix = site, f"{time.time()}-"
-        self.over = threading.Event()
+        self.began, self.over = time.monotonic(), threading.Event()
         self.confirmed: list[list[str]] = []
         self.seen: list[str] = []
         self.deliveries = defaultdict[str, list[float]](list)
@@ -54,7 +68,8 @@ class Clients:
             yield Message(f"{self.prefix}{publisher}-{number}", b"publisher %d" % publisher)
 
     def _publish(self, number: int) -> None:
-        publisher = Publisher(self.site.clients[0], EXCHANGE, "a.b", interval=CLIENTS / RATE)
+        publisher = Publisher(self.site.clients[0], EXCHANGE, "a.b")
+        publisher._pace = Schedule(self.began)
         self.confirmed.append(publisher.run(self._messages(number)))
 
     def _handle(self, consumer: int, name: str, body: bytes) -> bool:
@@ -89,12 +104,12 @@ class Clients:
 @contextlib.contextmanager
 def traffic(site: Site, what: str, figures: list[str]) -> Generator[None]:
     """Clients publish with confirms and consume. All that was confirmed must arrive."""
-    clients, began = Clients(site), time.monotonic()
+    clients = Clients(site)
     try:
         until(lambda: len(clients.deliveries) == 2 * CLIENTS)
         yield
         clients.over.set()
-        seconds = time.monotonic() - began
+        seconds = time.monotonic() - clients.began
         until(lambda: len(clients.confirmed) == CLIENTS)
         confirmed = {*itertools.chain(*clients.confirmed)}
         until(
