@@ -54,9 +54,9 @@ _DISTRIBUTION = (
     f"-kernel net_setuptime {SETUP_SECONDS}"
 )
 
-VM_DEFAULTS = {"RABBITMQ_SCHEDULER_BIND_TYPE": "u"}
-"""Variables that `broker.pods.env` may replace. RabbitMQ binds Erlang's schedulers to the node's first cores.
-A pod does not own those: it would wait for them while others are idle."""
+UNBOUND = {"RABBITMQ_SCHEDULER_BIND_TYPE": "u"}
+"""For brokers with a CPU limit, unless `broker.pods.env` sets it. Erlang then runs fewer schedulers than the
+node has cores, and RabbitMQ binds them to the first ones, even if others are idle."""
 
 _PRELOADING = f"ERL_AFLAGS=-s file eval {CONFIG_DIRECTORY}/preload.eval"
 """The broker loads all modules at its start. This is not set in the container's environment, or each CLI
@@ -92,8 +92,9 @@ def environment(broker: Broker, names: BrokerNames) -> list[core.v1.EnvVarArgs]:
         "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS": _DISTRIBUTION,
         # A CLI command then uses a quarter less CPU, and half the time on a busy node.
         "RABBITMQ_CTL_ERL_ARGS": f"{_DISTRIBUTION} {QUIET}",
-        **{name: text for name, text in VM_DEFAULTS.items() if name not in broker.pods.env},
     }
+    if broker.resources.cpu_limit is not None:
+        values |= {name: text for name, text in UNBOUND.items() if name not in broker.pods.env}
     pod_name = core.v1.EnvVarArgs(
         name="POD_NAME",
         value_from=core.v1.EnvVarSourceArgs(

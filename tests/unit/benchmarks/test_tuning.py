@@ -1,7 +1,7 @@
 """How the tuning benchmark judges."""
 
 from benchmarks import tuning, untuned
-from components.broker.pod import VM_DEFAULTS
+from components.broker.pod import UNBOUND
 
 NOISY = [100, 300, 150, 80, 220, 120]
 
@@ -25,7 +25,7 @@ def test_a_new_key_counts_as_tuning():
 
 def test_the_other_region_undoes_all_tuning_of_the_vm():
     region = tuning.stack(0)["config"]["warren:regions"][untuned.REGION]
-    assert region["broker"]["pods"]["env"].keys() == VM_DEFAULTS.keys()
+    assert region["broker"]["pods"]["env"].keys() == UNBOUND.keys()
 
 
 def test_a_common_key_stays():

@@ -6,7 +6,8 @@ from typing import Any
 
 import pytest
 
-from components.broker.pod import VM_DEFAULTS
+from components.broker.names import BrokerNames
+from components.broker.pod import UNBOUND, environment
 from components.program import build
 from components.settings import parse
 from components.settings.pods import Pods
@@ -33,6 +34,7 @@ def recording() -> Recording:
         "env": ENV,
         "security_context": "platform",
     }
+    values["broker"].setdefault("resources", {})["cpu_limit"] = "4"
     ids = {"run_as_user": 7, "run_as_group": 0, "supplemental_groups": [8]}
     values["regions"]["west"]["broker"] = {"pods": {"security_context": ids, "env": {BIND: "db"}}}
     return record(lambda: build(parse(values, "dev")))
@@ -59,7 +61,7 @@ def test_every_pod_gets_the_settings_and_keeps_its_own(recording: Recording) -> 
             "env": set(),
         }
         for container in (*pod["containers"], *pod.get("initContainers", ())):
-            own["env"] |= {item["name"] for item in container["env"][:-4]} - {*VM_DEFAULTS}
+            own["env"] |= {item["name"] for item in container["env"][:-4]} - {*UNBOUND}
             assert container["env"][-4:] == [
                 {"name": "B_TOKEN", "valueFrom": {"secretKeyRef": {"name": "s", "key": "k"}}},
                 {"name": "C", "valueFrom": {"configMapKeyRef": {"name": "c", "key": "k"}}},
@@ -73,12 +75,17 @@ def test_every_pod_gets_the_settings_and_keeps_its_own(recording: Recording) -> 
 
 
 @pytest.mark.parametrize(("region", "value"), [("east", "u"), ("west", "db")])
-def test_schedulers_are_unbound_unless_the_stack_binds_them(recording, region, value):
+def test_a_cpu_limit_unbinds_schedulers_unless_the_stack_binds_them(recording, region, value):
     (brokers,) = (
         item for item in workloads(recording, region) if item.get("serviceName") == "rabbitmq-nodes"
     )
     env = brokers["template"]["spec"]["containers"][0]["env"]
     assert [item["value"] for item in env if item["name"] == BIND] == [value]
+
+
+def test_without_a_cpu_limit_schedulers_are_bound_as_rabbitmq_does():
+    settings = parse(shaped(), "dev").regions["east"].broker
+    assert BIND not in [item.name for item in environment(settings, BrokerNames("rabbitmq"))]
 
 
 @pytest.mark.parametrize(("region", "ids"), [("east", [None] * 4), ("west", [7, 0, 7, [8]])])
