@@ -98,6 +98,11 @@ class Joined:
             logins={key: self.logins[key] for key in settings.regions[name].broker.login_secrets},
             fenced=name in members(settings.dr),
             external=settings.external,
+            classic_queues=any(
+                queue.type == "classic"
+                for vhost in topology_in(settings.topology, name).vhosts.values()
+                for queue in vhost.queues.values()
+            ),
         )
 
     def _orders(self, name: str) -> Mapping[str, Any]:

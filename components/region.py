@@ -74,6 +74,7 @@ class BrokersArgs:
         logins: secrets of `broker.authentication`, by their keys in rabbitmq.conf.
         external: clusters outside the stack that the brokers connect to, by name.
         fenced: whether brokers refuse connections until their agent has applied the region's role.
+        classic_queues: whether the region's topology may have any; they are then spread over the brokers.
     """
 
     authority: CertificateAuthority
@@ -87,6 +88,7 @@ class BrokersArgs:
     fenced: bool = False
     logins: Mapping[str, pulumi.Input[str]] = field(default_factory=dict[str, pulumi.Input[str]])
     external: Mapping[str, External] = field(default_factory=dict[str, External])
+    classic_queues: bool = True
 
 
 class Region(pulumi.ComponentResource):
@@ -176,6 +178,7 @@ class Region(pulumi.ComponentResource):
                 logins=args.logins,
                 external=args.external,
                 fenced=args.fenced,
+                classic_queues=args.classic_queues,
             ),
             in_namespace,
         )

@@ -65,6 +65,7 @@ class BrokerArgs:
         external: clusters outside the stack that the brokers connect to, by name.
         fenced: whether brokers refuse connections when they start (`configuration.rabbitmq_conf`), and the
             load balancer also serves the page /primary.
+        classic_queues: whether the region's topology may have any; they are then spread over the brokers.
     """
 
     context: Context
@@ -91,6 +92,7 @@ class BrokerArgs:
     fenced: bool = False
     logins: Mapping[str, pulumi.Input[str]] = field(default_factory=dict[str, pulumi.Input[str]])
     external: Mapping[str, External] = field(default_factory=dict[str, External])
+    classic_queues: bool = True
 
 
 class Broker(pulumi.ComponentResource):
@@ -285,6 +287,7 @@ class Broker(pulumi.ComponentResource):
             args.context.cluster_name(args.region),
             fenced=args.fenced,
             hosts=own.hosts(args.context.global_name) if own else (),
+            classic_queues=args.classic_queues,
         )
         checked = own_certificate(name, args.context, args.region, args.settings, child)
         config = core.v1.ConfigMap(

@@ -53,8 +53,23 @@ _OLDER_NAMES = {"max_channels_per_connection": "channel_max"}
 """Keys that warren sets by their old name, which all releases accept, by the new one."""
 
 
+def leader_locator(broker: Broker, *, classic_queues: bool) -> str:
+    """`queue_leader_locator`: the stack's, or `balanced` where that spreads messages and not only leaders.
+
+    `up` declares queues through one broker, which has them all with RabbitMQ's `client-local`. If each broker
+    has a replica of each queue anyway, that is faster (docs/benchmarks.md, Tuning).
+    """
+    spread = classic_queues or broker.most_replicas > GROUP_SIZE
+    return broker.configuration.queue_leader_locator or ("balanced" if spread else "client-local")
+
+
 def rabbitmq_conf(
-    broker: Broker, names: BrokerNames, cluster_name: str, *, fenced: bool = False
+    broker: Broker,
+    names: BrokerNames,
+    cluster_name: str,
+    *,
+    fenced: bool = False,
+    classic_queues: bool = True,
 ) -> str:
     """The file rabbitmq.conf.
 
@@ -64,11 +79,12 @@ def rabbitmq_conf(
         cluster_name: RabbitMQ's.
         fenced: a broker refuses connections when it starts, until its agent has applied the region's role to
             the users' limits (`warden_fence.erl`).
+        classic_queues: whether the region's topology may have any.
 
     Raises:
         ValueError: `additional` names a key that warren sets.
     """
-    keys = _keys(broker, names, cluster_name)
+    keys = _keys(broker, names, cluster_name, leader_locator(broker, classic_queues=classic_queues))
     if fenced:
         # `max_connections` since 4.3.1, where this is another name of it (rabbit.schema).
         keys["connection_max"] = "0"
@@ -84,13 +100,13 @@ def rabbitmq_conf(
     return "".join(f"{key} = {value}\n" for key, value in keys.items())
 
 
-def _keys(broker: Broker, names: BrokerNames, cluster_name: str) -> dict[str, str]:
+def _keys(broker: Broker, names: BrokerNames, cluster_name: str, locator: str) -> dict[str, str]:
     settings = broker.configuration
     keys: dict[str, str] = {
         "cluster_name": cluster_name,
         "cluster_formation.peer_discovery_backend": "k8s",
         "cluster_formation.target_cluster_size_hint": str(broker.replicas),
-        "queue_leader_locator": settings.queue_leader_locator,
+        "queue_leader_locator": locator,
         "default_queue_type": "quorum",
         "definitions.import_backend": "local_filesystem",
         "definitions.local.path": "/etc/rabbitmq/boot/definitions.json",
@@ -263,6 +279,7 @@ def files(
     *,
     fenced: bool = False,
     hosts: Sequence[str] = (),
+    classic_queues: bool = True,
 ) -> Mapping[str, str]:
     """All files of the broker's ConfigMap; `hosts` are the names of `broker.certificate`."""
     ca = None if broker.authentication is None else broker.authentication.ca
@@ -272,7 +289,9 @@ def files(
             {"advanced.config": advanced_config(broker, hosts)} if hosts or broker.client_ca else {}
         ),
         "enabled_plugins": enabled_plugins(broker),
-        "rabbitmq.conf": rabbitmq_conf(broker, names, cluster_name, fenced=fenced),
+        "rabbitmq.conf": rabbitmq_conf(
+            broker, names, cluster_name, fenced=fenced, classic_queues=classic_queues
+        ),
         "inter_node_tls.config": inter_node_tls(),
         "preload.eval": (packaged("components.broker") / "erlang" / "preload.eval").read_text(
             "utf-8"

@@ -14,6 +14,7 @@ from components.settings.broker import Broker
 from components.settings.values import duration_seconds
 
 _SIZE_HINT = "cluster_formation.target_cluster_size_hint = {}\n"
+_LOCATOR = "queue_leader_locator = {}\n"
 
 
 def checksum(
@@ -24,6 +25,12 @@ def checksum(
     conf = files["rabbitmq.conf"].replace(
         _SIZE_HINT.format(settings.replicas), _SIZE_HINT.format(min(settings.replicas, GROUP_SIZE))
     )
+    # The default locator matters only for new queues, so it waits for the next restart. One that the stack
+    # sets takes effect at once.
+    if settings.configuration.queue_leader_locator is None:
+        conf = conf.replace(_LOCATOR.format("client-local"), _LOCATOR.format("balanced"))
+    elif settings.configuration.queue_leader_locator == "balanced":
+        conf += _LOCATOR.format("balanced")
     read = {**files, "rabbitmq.conf": conf}
     return pulumi.Output.unsecret(
         secret.apply(

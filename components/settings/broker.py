@@ -121,10 +121,10 @@ class Configuration(Model):
     channel_max: Annotated[int, Field(ge=1, le=65535)] = Field(
         default=2047, description="Channels that one connection may open."
     )
-    queue_leader_locator: Literal["balanced", "client-local"] = Field(
-        default="balanced",
-        description="Where new queues get their leaders. `client-local` needs less CPU, but one broker then "
-        "leads all queues that an `up` creates, and has all classic ones.",
+    queue_leader_locator: Literal["balanced", "client-local"] | None = Field(
+        default=None,
+        description="Where new queues get their leaders. By default `balanced` in a region with classic "
+        "queues or more than three brokers, and otherwise `client-local`, which needs less CPU.",
     )
     partition_handling: Literal["pause_minority", "autoheal", "ignore"] = Field(
         default="pause_minority",

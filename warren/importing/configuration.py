@@ -206,7 +206,6 @@ def _replace(keys: dict[str, str], broker: Mapping[str, Any], notes: Notes) -> N
         ("ssl_options.verify", "verify_peer"),
         ("ssl_options.fail_if_no_peer_cert", "false"),
         ("ssl_cert_login_from", "common_name"),
-        ("queue_leader_locator", "balanced"),
     ):
         if keys.get(key) == text:
             del keys[key]

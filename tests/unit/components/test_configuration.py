@@ -108,9 +108,3 @@ def test_the_log_may_be_json() -> None:
 
 def test_other_keys_may_be_added() -> None:
     assert conf(configuration={"additional": {"mqtt.prefetch": 10}})["mqtt.prefetch"] == "10"
-
-
-def test_leaders_are_spread_unless_the_stack_says_otherwise() -> None:
-    assert conf()["queue_leader_locator"] == "balanced"
-    local = conf(configuration={"queue_leader_locator": "client-local"})
-    assert local["queue_leader_locator"] == "client-local"

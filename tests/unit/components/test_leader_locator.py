@@ -1,0 +1,47 @@
+"""Where new queues get their leaders, and which changes of that restart the brokers."""
+
+import re
+
+import pytest
+
+from components.program import build
+from components.settings import parse
+from tests.support.recorder import record
+from tests.unit.settings.stacks import shaped
+
+CLASSIC = {"type": "classic"}
+
+
+def east(replicas=3, locator=None, queue=None):
+    """The locator in east's rabbitmq.conf, and its brokers' pod template."""
+    values = shaped()
+    values["broker"]["replicas"] = replicas
+    values["broker"].setdefault("configuration", {})["queue_leader_locator"] = locator
+    values["topology"]["vhosts"]["more"] = {"queues": {"work": queue or {}}}
+    recording = record(lambda: build(parse(values, "dev")))
+    conf = recording.one("kubernetes:core/v1:ConfigMap", "east-config").inputs["data"]
+    brokers = recording.one("kubernetes:apps/v1:StatefulSet", "east").inputs["spec"]
+    (found,) = re.findall(r"queue_leader_locator = (.*)", conf["rabbitmq.conf"])
+    return found, brokers["template"]["metadata"]
+
+
+@pytest.fixture(scope="module")
+def plain():
+    return east()
+
+
+def test_three_brokers_with_replicated_queues_have_rabbitmqs_default(plain):
+    assert plain[0] == "client-local"
+    assert east(queue={**CLASSIC, "regions": ["west"]})[0] == "client-local"
+
+
+@pytest.mark.parametrize("change", [{"replicas": 5}, {"queue": CLASSIC}])
+def test_queues_that_not_every_broker_has_are_spread_without_a_restart(plain, change):
+    assert east(**change) == ("balanced", plain[1])
+
+
+@pytest.mark.parametrize(("replicas", "locator"), [(3, "balanced"), (5, "client-local")])
+def test_the_stacks_own_locator_wins_and_restarts_the_brokers(plain, replicas, locator):
+    found, pods = east(replicas, locator)
+    assert found == locator
+    assert pods != plain[1]
