@@ -27,6 +27,9 @@ RATE = 1000
 CLIENTS = 4
 """Publishers, and consumers. One publisher's window would limit the rate once confirms take 0.25 s."""
 
+TICK = 0.05
+"""Seconds between two batches. A wake-up for each message would leave two cores no time for the command."""
+
 
 class Schedule(Pace):
     """Makes up for every late message, so that a slow cluster does not get less load."""
@@ -35,10 +38,13 @@ class Schedule(Pace):
         self._interval, self._due = CLIENTS / RATE, first
 
     def take(self, now: float) -> bool:
-        if now < self._due:
+        if now - now % TICK < self._due:
             return False
         self._due += self._interval
         return True
+
+    def wait(self, now: float) -> float:
+        return TICK - now % TICK
 
 
 class Clients:
