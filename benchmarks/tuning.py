@@ -31,14 +31,15 @@ from warren.recovery.region import Region
 from warren.runtime.stopping import Stop
 
 FIGURES = ("confirmed/s", "CPU µs/message, busiest broker", "CPU µs/message, all brokers")
-PAIRS = 6
-STUDENT = 2.571
-"""Student's t for 95 %, two-sided, with `PAIRS` - 1 degrees of freedom."""
+PAIRS = 12
+STUDENT = 3.106
+"""Student's t for 99 %, two-sided, with `PAIRS` - 1 degrees of freedom. At 95 %, equal settings would lose
+one of the 15 comparisons in up to a third of all runs."""
 
 
 @dataclass(frozen=True)
 class Ratio:
-    """Ours to the defaults': the geometric mean of the pairs, and its confidence interval of 95 %."""
+    """Ours to the defaults': the geometric mean of the pairs, and its confidence interval of 99 %."""
 
     mean: float
     low: float
@@ -58,8 +59,13 @@ def ratio(ours: Sequence[float], defaults: Sequence[float]) -> Ratio:
     return Ratio(math.exp(mean), math.exp(mean - margin), math.exp(mean + margin))
 
 
-def stack(cpus: float) -> dict[str, Any]:
-    """The stack file: two regions that have nothing to do with each other; `cpus` limits each broker."""
+def stack(cpus: float, *, balanced: bool = False) -> dict[str, Any]:
+    """The stack file: two regions that have nothing to do with each other.
+
+    Args:
+        cpus: limit of each broker; 0 for none.
+        balanced: whether warren's region spreads the leaders of new queues.
+    """
     content = testbed.stack()
     config = content["config"]
     del config["warren:links"], config["warren:naming"]
@@ -68,6 +74,8 @@ def stack(cpus: float) -> dict[str, Any]:
     other.setdefault("broker", {})["pods"] = {"env": untuned.VARIABLES}
     if cpus:
         config["warren:broker"]["resources"]["cpu_limit"] = f"{round(1000 * cpus)}m"
+    if balanced:
+        config["warren:broker"].setdefault("configuration", {})["queue_leader_locator"] = "balanced"
     return content
 
 
@@ -137,20 +145,20 @@ def _tuning(region: Region, common: Sequence[str]) -> list[str]:
     return [line for line in lines if not untuned.defaults(line, common)]
 
 
-def figures(profiles: Sequence[Profile], cpus: float, common: list[str]) -> list[str]:
-    """Compares the profiles in a lab of its own, and returns all verdicts."""
+def figures(profiles: Sequence[Profile], content: dict[str, Any], common: list[str]) -> list[str]:
+    """Compares the profiles in a lab of its own with this stack file, and returns all verdicts."""
     with testbed.empty_bed(lambda text: print(f"[{text}]", file=sys.stderr)) as bed:
         (bed.directory / "__main__.py").write_text(
             f"from benchmarks.untuned import build\nbuild({common!r})\n"
         )
-        bed.deploy(stack(cpus))
+        bed.deploy(content)
         regions = [
             Region(bed.client.outputs, name, bed.directory) for name in ("east", untuned.REGION)
         ]
         if left := _tuning(regions[1], common):
             sys.exit(f"{untuned.REGION} should have RabbitMQ's defaults, and has {left}")
         print("warren sets:", *_tuning(regions[0], common), sep="\n  ")
-        print(f"median (least to most) of {PAIRS} runs; ratio of the pairs (95 % confidence)")
+        print(f"median (least to most) of {PAIRS} runs; ratio of the pairs (99 % confidence)")
         return [verdict for profile in profiles for verdict in compare(bed, regions, profile)]
 
 
@@ -165,6 +173,9 @@ def main() -> None:
     parser.add_argument(
         "--common", action="append", default=[], metavar="KEY", help="that both regions have"
     )
+    parser.add_argument(
+        "--balanced", action="store_true", help="spread the leaders in warren's region"
+    )
     asked = parser.parse_args()
     sys.stdout.reconfigure(line_buffering=True)  # pyright: ignore[reportAttributeAccessIssue]
     print(f"machine: {testbed.machine()}")
@@ -172,7 +183,7 @@ def main() -> None:
     try:
         verdicts = figures(
             [replace(PROFILES[name], rate=0, seconds=asked.seconds) for name in names],
-            asked.cpus,
+            stack(asked.cpus, balanced=asked.balanced),
             asked.common,
         )
     except (LabError, WarrenError) as error:

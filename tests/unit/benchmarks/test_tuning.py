@@ -3,7 +3,7 @@
 from benchmarks import tuning, untuned
 from components.broker.pod import UNBOUND
 
-NOISY = [100, 300, 150, 80, 220, 120]
+NOISY = [100, 300, 150, 80, 220, 120] * (tuning.PAIRS // 6)
 
 
 def test_noise_that_a_pair_shares_hides_no_difference():
@@ -26,6 +26,12 @@ def test_a_new_key_counts_as_tuning():
 def test_the_other_region_undoes_all_tuning_of_the_vm():
     region = tuning.stack(0)["config"]["warren:regions"][untuned.REGION]
     assert region["broker"]["pods"]["env"].keys() == UNBOUND.keys()
+
+
+def test_leaders_are_spread_only_when_asked():
+    assert "balanced" not in str(tuning.stack(0))
+    broker = tuning.stack(0, balanced=True)["config"]["warren:broker"]
+    assert broker["configuration"]["queue_leader_locator"] == "balanced"
 
 
 def test_a_common_key_stays():
