@@ -47,6 +47,17 @@ class Schedule(Pace):
         return TICK - now % TICK
 
 
+class BatchingConsumer(Consumer):
+    """Acknowledges `BATCH` messages at once. The last ones stay in the queue, and later clients skip them."""
+
+    BATCH = 25
+
+    def _read(self, channel, left):
+        ack = channel.basic_ack
+        channel.basic_ack = lambda tag: None if tag % self.BATCH else ack(tag, multiple=True)
+        return super()._read(channel, left)
+
+
 class Clients:
     """The example clients, each in a thread."""
 
@@ -58,7 +69,7 @@ class Clients:
         self.deliveries = defaultdict[str, list[float]](list)
         self.readers = [
             threading.Thread(
-                target=Consumer(site.clients[1], QUEUE, partial(self._handle, number)).run,
+                target=BatchingConsumer(site.clients[1], QUEUE, partial(self._handle, number)).run,
                 daemon=True,
             )
             for number in range(CLIENTS)
