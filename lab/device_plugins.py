@@ -7,25 +7,11 @@ not matter whose socket remains.
 
 from __future__ import annotations
 
-import fcntl
-import os
-from collections.abc import Generator
-from contextlib import contextmanager
 from pathlib import Path
 
 SOCKET = Path("/var/lib/kubelet/device-plugins/kubelet.sock")
-
-
-@contextmanager
-def turn() -> Generator[None]:
-    """Waits until no other kubelet is starting, and holds the others back."""
-    SOCKET.parent.mkdir(parents=True, exist_ok=True)
-    directory = os.open(SOCKET.parent, os.O_RDONLY)
-    try:
-        fcntl.flock(directory, fcntl.LOCK_EX)
-        yield
-    finally:
-        os.close(directory)
+LOCK = Path("/run/lock/warren-lab-kubelet.lock")
+"""Held from the start of a kubelet until it has bound the socket."""
 
 
 def bound(pid: int | None) -> bool:

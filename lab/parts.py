@@ -7,19 +7,17 @@ one's parts, and a changed source gets a new one.
 from __future__ import annotations
 
 import concurrent.futures
-import contextlib
-import fcntl
 import hashlib
 import os
 import shutil
 import subprocess
 import tempfile
 import time
-from collections.abc import Callable, Generator, Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from lab import memory, modules, pages
+from lab import locks, memory, modules, pages
 from lab.errors import LabError, last_line
 from lab.images import (
     DEFAULT_RABBITMQ,
@@ -276,7 +274,7 @@ def part(
     final = cache / key
     if final.is_dir():
         return final
-    with _only_one(cache / f"{key}.lock", progress, what):
+    with locks.held(cache / f"{key}.lock", progress, f"another run that builds {what}"):
         if final.is_dir():
             return final
         started = time.monotonic()
@@ -294,17 +292,6 @@ def part(
             raise
         progress(f"built {what} in {time.monotonic() - started:.0f} s")
     return final
-
-
-@contextlib.contextmanager
-def _only_one(lock: Path, progress: Progress, what: str) -> Generator[None]:
-    with lock.open("w") as file:
-        try:
-            fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        except BlockingIOError:
-            progress(f"waiting for another run that builds {what}")
-            fcntl.flock(file, fcntl.LOCK_EX)
-        yield
 
 
 def compiler_memory(total: int | None = None, processors: int | None = None) -> dict[str, str]:

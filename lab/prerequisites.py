@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-import contextlib
-import fcntl
 import os
 import shutil
 import subprocess
 import sys
-from collections.abc import Generator, Sequence
+from collections.abc import Sequence
 from pathlib import Path
 
+from lab import locks
 from lab.errors import LabError, last_line
 from lab.parts import Progress
 
@@ -84,23 +83,11 @@ def check(state: Path, cache: Path, progress: Progress) -> None:
             "Install Go 1.26 or newer and put its bin directory on PATH.",
         )
     if missing_packages():
-        with _one_at_a_time(cache, progress):
+        # apt-get gives up at once where another one runs.
+        with locks.held(cache / "apt.lock", progress, "another lab that installs packages"):
             # Another lab, started at the same time, may have installed them meanwhile.
             if packages := missing_packages():
                 install(packages, state, progress)
-
-
-@contextlib.contextmanager
-def _one_at_a_time(cache: Path, progress: Progress) -> Generator[None]:
-    """apt-get gives up at once where another one runs."""
-    cache.mkdir(parents=True, exist_ok=True)
-    with (cache / "apt.lock").open("w") as file:
-        try:
-            fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        except BlockingIOError:
-            progress("waiting for another lab that installs packages")
-            fcntl.flock(file, fcntl.LOCK_EX)
-        yield
 
 
 def _enough_disk(where: Path) -> None:

@@ -12,7 +12,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from lab import cgroups, configuration, device_plugins, leftovers, memory, network, store
+from lab import cgroups, configuration, device_plugins, leftovers, locks, memory, network, store
 from lab.apiserver import ApiServer
 from lab.configuration import Paths
 from lab.errors import LabError, wait_for
@@ -96,7 +96,7 @@ class Region:
         self._start_control_plane(parts)
         began = None if self.processes.alive("kubelet") else time.time()
         self._start_node(parts)
-        self._start_kubelet(parts)
+        self._start_kubelet(parts, progress)
         self._apply()
         self._wait_until_ready(progress, began)
         self.bound(self._cpus)
@@ -226,8 +226,8 @@ class Region:
             [f"--kubeconfig={pki}/admin.kubeconfig", f"--root={self._volumes}"],
         )
 
-    def _start_kubelet(self, parts: Parts) -> None:
-        with device_plugins.turn():
+    def _start_kubelet(self, parts: Parts, progress: Progress) -> None:
+        with locks.held(device_plugins.LOCK, progress, "the kubelet of another region to start"):
             self._start_part(parts, "kubelet", configuration.kubelet_flags(self.place, self.paths))
             self._wait(
                 "kubelet",

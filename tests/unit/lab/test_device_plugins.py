@@ -17,18 +17,17 @@ from lab.region import Region
 def path(monkeypatch):
     # A socket's path has 107 bytes at most, which `tmp_path` may exceed.
     with tempfile.TemporaryDirectory() as directory:
-        monkeypatch.setattr(device_plugins, "SOCKET", Path(directory, "plugins", "kubelet.sock"))
+        monkeypatch.setattr(device_plugins, "SOCKET", Path(directory, "kubelet.sock"))
+        monkeypatch.setattr(device_plugins, "LOCK", Path(directory, "lock"))
         yield device_plugins.SOCKET
 
 
-def others_wait(path):
-    directory = os.open(path.parent, os.O_RDONLY)
-    try:
-        fcntl.flock(directory, fcntl.LOCK_EX | fcntl.LOCK_NB)
-    except BlockingIOError:
-        return True
-    finally:
-        os.close(directory)
+def others_wait():
+    with device_plugins.LOCK.open("w") as file:
+        try:
+            fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            return True
     return False
 
 
@@ -37,23 +36,23 @@ def test_others_wait_until_a_kubelet_has_bound_the_socket(path, monkeypatch):
     region = Region(mock.MagicMock(), mock.MagicMock())
     region.processes = mock.Mock()
     waiting = []
-    region.processes.start.side_effect = lambda *_: waiting.append(others_wait(path))
+    region.processes.start.side_effect = lambda *_: waiting.append(others_wait())
     with socket.socket(socket.AF_UNIX) as listener:
 
         def pid(_name):
-            waiting.append(others_wait(path))
+            waiting.append(others_wait())
             if len(waiting) == 3:
                 listener.bind(str(path))
             return os.getpid()
 
         region.processes.pid.side_effect = pid
-        region._start_kubelet(mock.Mock())
+        region._start_kubelet(mock.Mock(), print)
     assert waiting == [True] * 3
-    assert not others_wait(path)
+    assert not others_wait()
 
 
 def test_a_socket_that_the_next_kubelet_deleted_counts_as_bound(path):
-    with device_plugins.turn(), socket.socket(socket.AF_UNIX) as listener:
+    with socket.socket(socket.AF_UNIX) as listener:
         assert not device_plugins.bound(os.getpid())
         listener.bind(str(path))
         path.unlink()
