@@ -102,6 +102,13 @@ def test_what_does_not_come_over_is_told_with_what_to_do(tmp_path):
     assert "# stays a classic queue" in text
 
 
+def test_balanced_leaders_stay_balanced(tmp_path):
+    conf = tmp_path / "rabbitmq.conf"
+    conf.write_text("queue_leader_locator = balanced\n")
+    settings, _ = imported(tmp_path, conf)
+    assert settings.regions["east"].broker.configuration.queue_leader_locator == "balanced"
+
+
 def test_files_of_other_kinds_come_together(tmp_path):
     settings, answer = imported(
         tmp_path, FILES / "chart-values.yaml", FILES / "operator.yaml", FILES / "rabbitmq.conf"
