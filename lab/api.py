@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from lab import cgroups, network, parts, prerequisites, store
+from lab.conda_forge import PREVIOUS
 from lab.configuration import VOLUMES, Paths, merge_kubeconfigs
 from lab.errors import LabError
 from lab.identity import MOST_REGIONS, Place, bridge_name, lab_identity
@@ -78,11 +79,12 @@ class Lab:
         Raises:
             LabError: what is missing or failed, and what to do.
         """
-        unknown = [item for item in versions if item not in (*RABBITMQ, MONITORING, RESTIC.tag)]
+        series = (*RABBITMQ, PREVIOUS.tag)
+        unknown = [item for item in versions if item not in (*series, MONITORING, RESTIC.tag)]
         if unknown:
             raise LabError(
                 f"There is no image of RabbitMQ {unknown[0]}.",
-                f"Choose from {', '.join(RABBITMQ)}.",
+                f"Choose from {', '.join(series)}.",
             )
         for name in regions:
             if not re.fullmatch(r"[a-z]([a-z0-9-]{0,18}[a-z0-9])?", name):

@@ -45,7 +45,7 @@ def _done(result: dict[str, Any], text: str, as_json: bool) -> None:
 def up(
     regions: Annotated[str, typer.Option(help="Names, with commas.")] = "east,west",
     with_image: Annotated[
-        list[str] | None, typer.Option(help="Further RabbitMQ series: 4.0, 3.10.")
+        list[str] | None, typer.Option(help="Further RabbitMQ series: 4.2, 4.0, 3.10.")
     ] = None,
     cpus: Annotated[
         float | None, typer.Option(help="Processors that each region may use; 0 for all.")
@@ -138,7 +138,9 @@ _one("start", "{} is back.", Lab.start)
 
 @app.command()
 def build(
-    every: Annotated[bool, typer.Option("--all", help="All RabbitMQ series.")] = False,
+    every: Annotated[
+        bool, typer.Option("--all", help="All RabbitMQ series that Debian has.")
+    ] = False,
     state_dir: Directory = DEFAULT_DIRECTORY,
 ) -> None:
     """Only build what is missing and keep it for later."""

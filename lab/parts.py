@@ -17,7 +17,8 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from lab import locks, memory, modules, pages
+from lab import conda_forge, locks, memory, modules, pages
+from lab.conda_forge import PREVIOUS
 from lab.errors import LabError, last_line
 from lab.images import (
     DEFAULT_RABBITMQ,
@@ -86,6 +87,8 @@ def build(
             for version in versions
             if version in RABBITMQ
         }
+        if PREVIOUS.tag in versions:
+            packaged[f"lab.local/rabbitmq:{PREVIOUS.tag}"] = pool.submit(_previous, cache, progress)
         if MONITORING in versions:
             packaged[f"lab.local/{MONITORING}:1"] = pool.submit(
                 _packaged, PACKAGES, HOOK, "Prometheus and Alertmanager", cache, progress
@@ -194,10 +197,29 @@ def _rabbitmq(cache: Path, distribution: Distribution, progress: Progress) -> Pa
     )
 
 
+def _previous(cache: Path, progress: Progress) -> Path:
+    title = f"RabbitMQ {PREVIOUS.tag}"
+    if not conda_forge.available():
+        raise LabError(
+            f"micromamba is not on PATH, and {title} is fetched with it.",
+            f"Install micromamba, or choose from {', '.join(RABBITMQ)}.",
+        )
+    name = f"lab.local/rabbitmq:{PREVIOUS.tag}"
+    return _packaged(
+        PREVIOUS, conda_forge.INSTALL_HOOK, title, cache, progress, name, "rabbitmq-server"
+    )
+
+
 def _packaged(
-    distribution: Distribution, script: str, title: str, cache: Path, progress: Progress
+    distribution: Distribution,
+    script: str,
+    title: str,
+    cache: Path,
+    progress: Progress,
+    name: str = "",
+    command: str = "",
 ) -> Path:
-    """An image of Debian packages, whose command is named like the first of them."""
+    """An image of Debian packages; by default it is named by its tag, and runs the first of them."""
 
     def make(target: Path, log: Path) -> None:
         with tempfile.TemporaryDirectory(dir=target) as work:
@@ -206,12 +228,12 @@ def _packaged(
             hook.chmod(0o755)
             root_file_system(distribution, hook, root, log, progress)
             versions = package_versions(root, distribution.packages)
-            labels = {f"dev.warren.lab.{name}": version for name, version in versions.items()}
+            labels = {f"dev.warren.lab.{item}": version for item, version in versions.items()}
             wrap(
-                f"lab.local/{distribution.tag}:1",
+                name or f"lab.local/{distribution.tag}:1",
                 root,
                 target / "image.tar",
-                distribution.packages[:1],
+                [command or distribution.packages[0]],
                 labels,
             )
 

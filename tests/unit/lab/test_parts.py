@@ -77,6 +77,13 @@ def test_every_image_is_made_anew_when_the_recipe_changes(tmp_path, monkeypatch)
     assert parts.image_key(PACKAGES, HOOK) != parts.image_key(PACKAGES, HOOK, changed)
 
 
+def test_the_previous_series_needs_micromamba(tmp_path, monkeypatch):
+    monkeypatch.setenv("PATH", str(tmp_path))
+    monkeypatch.setattr(parts, "_binaries", lambda *_: tmp_path)
+    with pytest.raises(LabError, match="micromamba is not on PATH"):
+        parts.build(print, ["4.2"], tmp_path)
+
+
 @pytest.mark.parametrize("before", ["always [madvise] never", "[always] madvise never"])
 def test_compilers_have_large_pages_and_then_all_is_as_before(tmp_path: Path, before: str) -> None:
     switch = tmp_path / "enabled"
