@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shutil
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -13,13 +12,20 @@ from tests.lab.conftest import ROOT, warren
 from tests.lab.dev_stack import EMBEDDED
 from tests.lab.maintenance.site import Site
 
+STACK = Path(__file__).with_name("stack.yaml").read_text()
+
 
 @pytest.fixture(scope="module")
-def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
+def stack_text() -> str:
+    return STACK
+
+
+@pytest.fixture(scope="module")
+def site(tmp_path_factory: pytest.TempPathFactory, stack_text: str) -> Iterator[Site]:
     directory = tmp_path_factory.mktemp("maintenance")
     for name in ("components", "lab", "warren", "__main__.py", "Pulumi.yaml"):
         (directory / name).symlink_to(ROOT / name)
-    shutil.copy(Path(__file__).with_name("stack.yaml"), directory / "Pulumi.dev.yaml")
+    (directory / "Pulumi.dev.yaml").write_text(stack_text)
     try:
         done = warren("up", *EMBEDDED, cwd=directory)
         assert done.returncode == 0, done.stderr[-3000:]

@@ -19,8 +19,15 @@ config:
       shop:
         exchanges:
           orders: { type: topic }
+          local: { type: topic }
         queues:
           orders.work: { type: quorum, max_length: 1000000, overflow: reject-publish }
         bindings:
           - { exchange: orders, queue: orders.work, routing_key: "#" }
-  warren:dr: { primary: east, standby: [west], epoch: 1, shape: active-passive }
+          - { exchange: local, queue: orders.work, routing_key: "#" }
+  warren:dr:
+    primary: east
+    standby: [west]
+    epoch: 1
+    shape: active-passive
+    copies: [{ vhost: shop, exchanges: ^orders$ }]

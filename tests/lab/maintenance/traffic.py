@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import itertools
+import math
 import threading
 import time
 from collections import defaultdict
@@ -24,7 +25,10 @@ from tests.support.patience import PATIENCE
 RATE = 1000
 """Messages a second of all publishers."""
 
-CLIENTS = 4
+EXCHANGES = (EXCHANGE, "local", "local", "local")
+"""Of each publisher. Only the first has a standby copy: two cores can't copy `RATE` beside five brokers."""
+
+CLIENTS = len(EXCHANGES)
 """Publishers, and consumers. One publisher's window would limit the rate once confirms take 0.25 s."""
 
 TICK = 0.05
@@ -63,8 +67,9 @@ class Clients:
 
     def __init__(self, site: Site) -> None:
         self.site, self.prefix = site, f"{time.time()}-"
-        self.began, self.over = time.monotonic(), threading.Event()
+        self.began, self.until = time.monotonic(), math.inf
         self.confirmed: list[list[str]] = []
+        self.last_confirm = self.began
         self.seen: list[str] = []
         self.deliveries = defaultdict[str, list[float]](list)
         self.readers = [
@@ -79,15 +84,18 @@ class Clients:
             threading.Thread(target=self._publish, args=(number,), daemon=True).start()
 
     def _messages(self, publisher: int) -> Iterator[Message]:
+        """Every message that is due by `until`, however late."""
         for number in itertools.count():
-            if self.over.is_set():
+            if self.began + number * CLIENTS / RATE > self.until:
                 return
             yield Message(f"{self.prefix}{publisher}-{number}", b"publisher %d" % publisher)
 
     def _publish(self, number: int) -> None:
-        publisher = Publisher(self.site.clients[0], EXCHANGE, "a.b")
+        publisher = Publisher(self.site.clients[0], EXCHANGES[number], "a.b")
         publisher._pace = Schedule(self.began)
-        self.confirmed.append(publisher.run(self._messages(number)))
+        confirmed = publisher.run(self._messages(number))
+        self.last_confirm = time.monotonic()
+        self.confirmed.append(confirmed)
 
     def _handle(self, consumer: int, name: str, body: bytes) -> bool:
         if name.startswith(self.prefix) and body:
@@ -106,7 +114,7 @@ class Clients:
 
     def stop(self) -> None:
         """Ends the publishers, and each consumer by a last message."""
-        self.over.set()
+        self.until = self.began
         with contextlib.closing(self.site.connect("east", "producer")) as connection:
             channel = connection.channel()
             channel.confirm_delivery()
@@ -120,15 +128,16 @@ class Clients:
 
 @contextlib.contextmanager
 def traffic(site: Site, what: str, figures: list[str]) -> Generator[None]:
-    """Clients publish with confirms and consume. All that was confirmed must arrive."""
+    """Clients publish with confirms and consume. All that was due must be confirmed, and arrive."""
     clients = Clients(site)
     try:
         until(lambda: len(clients.deliveries) == 2 * CLIENTS)
         yield
-        clients.over.set()
-        seconds = time.monotonic() - clients.began
+        clients.until = time.monotonic()
         until(lambda: len(clients.confirmed) == CLIENTS)
+        seconds = clients.last_confirm - clients.began
         confirmed = {*itertools.chain(*clients.confirmed)}
+        assert len(confirmed) >= RATE * (clients.until - clients.began)
         until(
             lambda: len(clients.seen) >= len(confirmed) and confirmed <= {*clients.seen},
             lambda: f"{len(confirmed - {*clients.seen})} confirmed messages are lost",
