@@ -27,6 +27,7 @@ from components.region_services import RegionServicesArgs, linked_estate
 from components.settings import Settings, SettingsError
 from components.settings.fence import fence_of, members, taking_from_applications
 from components.settings.links import LinkBase
+from components.settings.queue_placement import has_classic_queues
 from components.settings.region_scope import topology_in
 from components.topology import Users
 from components.warden import FenceOrders, WatchedLink, agent_configuration, certificate_files
@@ -98,11 +99,7 @@ class Joined:
             logins={key: self.logins[key] for key in settings.regions[name].broker.login_secrets},
             fenced=name in members(settings.dr),
             external=settings.external,
-            classic_queues=any(
-                queue.type == "classic"
-                for vhost in topology_in(settings.topology, name).vhosts.values()
-                for queue in vhost.queues.values()
-            ),
+            classic_queues=has_classic_queues(settings.topology, name),
         )
 
     def _orders(self, name: str) -> Mapping[str, Any]:

@@ -13,7 +13,6 @@ from components.broker.names import (
     AMQPS_PORT,
     CONFIG_DIRECTORY,
     DIST_DIRECTORY,
-    GROUP_SIZE,
     LINKS_DIRECTORY,
     MANAGEMENT_PORT,
     METRICS_PORT,
@@ -25,6 +24,7 @@ from components.settings.autoscaling import RECONCILIATION
 from components.settings.broker import Broker, Configuration
 from components.settings.plugins import enabled
 from components.settings.protocols import MQTT, WEB_MQTT, WEB_STOMP, Protocol, spoken
+from components.settings.queue_placement import GROUP_SIZE, leader_locator
 from components.settings.values import quantity
 
 
@@ -51,16 +51,6 @@ _LOGIN_CA = "authentication-ca.crt"
 
 _OLDER_NAMES = {"max_channels_per_connection": "channel_max"}
 """Keys that warren sets by their old name, which all releases accept, by the new one."""
-
-
-def leader_locator(broker: Broker, *, classic_queues: bool) -> str:
-    """`queue_leader_locator`: the stack's, or `balanced` where that spreads messages and not only leaders.
-
-    `up` declares queues through one broker, which has them all with RabbitMQ's `client-local`. If each broker
-    has a replica of each queue anyway, that is faster (docs/benchmarks.md, Tuning).
-    """
-    spread = classic_queues or broker.most_replicas > GROUP_SIZE
-    return broker.configuration.queue_leader_locator or ("balanced" if spread else "client-local")
 
 
 def rabbitmq_conf(

@@ -30,9 +30,6 @@ HOME_DIRECTORY = "/home/rabbitmq"
 CONTAINER = "rabbitmq"
 """Name of the container with RabbitMQ."""
 
-GROUP_SIZE = 3
-"""Default number of members of a quorum queue (RabbitMQ, "Quorum Queues")."""
-
 AMQPS_PORT = region_base.AMQPS_PORT
 MANAGEMENT_PORT = 15671
 METRICS_PORT = 15691

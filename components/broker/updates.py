@@ -9,8 +9,8 @@ from collections.abc import Mapping
 import pulumi
 
 from components.broker.autoscaler import AUTOSCALED, IGNORED
-from components.broker.names import GROUP_SIZE
 from components.settings.broker import Broker
+from components.settings.queue_placement import GROUP_SIZE
 from components.settings.values import duration_seconds
 
 _SIZE_HINT = "cluster_formation.target_cluster_size_hint = {}\n"

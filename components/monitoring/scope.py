@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from components.broker.names import GROUP_SIZE, BrokerNames
+from components.broker.names import BrokerNames
 from components.context import Context
 from components.settings import Settings
 from components.settings.alerts import AlertChange
@@ -19,6 +19,7 @@ from components.settings.links.routing import dead_letter_targets
 from components.settings.links.transports import SHOVEL
 from components.settings.monitoring import Thresholds
 from components.settings.parameters import VhostShovel
+from components.settings.queue_placement import GROUP_SIZE
 from components.settings.region_scope import parameters_in, topology_in
 from components.settings.topology import Topology, vhost_limits
 from components.warden import WatchedLink

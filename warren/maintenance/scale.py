@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import partial
 
+from components.settings import Settings
+from components.settings.queue_placement import has_classic_queues, leader_locator
 from components.settings.values import quantity
 from warren.errors import WarrenError
 from warren.maintenance import members, volumes
@@ -47,7 +49,12 @@ def plan(
         for key, value in (("replicas", count), ("storage", storage))
         if value not in (None, getattr(declared, key))
     }
-    stack.settings(edits)
+    scaled = stack.settings(edits)
+    if _locator(stack.settings(), region) != _locator(scaled, region) == "balanced":
+        procedure.notes.append(
+            "Running brokers spread new queues over all brokers only after their next restart: "
+            f"`warren restart {region}`."
+        )
     if storage is not None:
         _refuse_size(brokers, declared.storage, storage)
     if count is not None:
@@ -57,6 +64,11 @@ def plan(
             f"{region}: grow the volumes to {storage}, one by one", partial(stack.apply, edits)
         )
     return procedure
+
+
+def _locator(settings: Settings, region: str) -> str:
+    classic = has_classic_queues(settings.topology, region)
+    return leader_locator(settings.regions[region].broker, classic_queues=classic)
 
 
 def _refuse_size(brokers: Brokers, declared: str, storage: str) -> None:
