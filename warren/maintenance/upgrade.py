@@ -102,6 +102,13 @@ def plan(
             ),
         )
         flagged.append(brokers)
+    staged = {key: value for name in names for key, value in _staged(stack, name, target).items()}
+    if kept_off := _fence_kept_off(stack, staged):
+        stack.settings(kept_off)
+        procedure.notes.append(
+            f"Fencing is on by default with RabbitMQ {target.series}. The upgrade keeps it off with "
+            "`dr.fence: false`. Afterwards, remove that key and run `warren up` (docs/fencing.md)."
+        )
     for brokers in flagged if flags else ():
         procedure.add(
             f"{brokers.region}: enable all stable feature flags, which can't be undone",
@@ -144,6 +151,20 @@ def _images(brokers: Brokers) -> set[str]:
 
 
 def _held(stack: Stack, region: str, target: Target) -> Edits:
+    edits = _staged(stack, region, target)
+    return {**edits, **_fence_kept_off(stack, edits)}
+
+
+def _fence_kept_off(stack: Stack, edits: Edits) -> Edits:
+    """`dr.fence: false`, if the edits would turn its default on.
+
+    That would restart the brokers of other regions, and fence a region that still runs the old series.
+    """
+    turned_on = stack.settings(edits).dr.fence and not stack.settings().dr.fence
+    return {("dr", "fence"): False} if turned_on else {}
+
+
+def _staged(stack: Stack, region: str, target: Target) -> Edits:
     declared = stack.settings().regions[region].broker
     values = {"image": target.image, "version": target.series, "update_strategy": "OnDelete"}
     return {

@@ -6,24 +6,35 @@ import subprocess
 
 import pytest
 
-from lab import store
+from lab import conda_forge, store
 from lab.api import Lab
+from tests.lab.maintenance.conftest import STACK
 from tests.lab.maintenance.site import THREE, Site
 from tests.lab.maintenance.traffic import traffic
 from tests.lab.waiting import until
+from warren.clients.objects import ObjectRef
 
 pytestmark = [pytest.mark.own_lab, pytest.mark.usefixtures("refusals_are_expected")]
 
-OLD, NEW = "lab.local/rabbitmq:4.3", "lab.local/rabbitmq:4.3-next"
+SERIES = conda_forge.PREVIOUS.tag if conda_forge.available() else "4.3"
+"""To upgrade from. Without micromamba, the two images are one release under two tags; the figures say so."""
+
+OLD, BUILT, NEW = (f"lab.local/rabbitmq:{tag}" for tag in (SERIES, "4.3", "4.3-next"))
+
+
+@pytest.fixture(scope="module")
+def stack_text() -> str:
+    return STACK.replace(BUILT, f'{OLD}\n    version: "{SERIES}"').replace(
+        "[east, west] }", f"[east, west], rabbitmq: ['{SERIES}', '4.3'] }}"
+    )
 
 
 def test_an_upgrade_is_refused_with_an_alarm_and_then_goes_standby_first(
     site: Site, figures: list[str]
 ) -> None:
-    """The lab has no two releases with an upgrade path, so the new image is the old one by another tag."""
     for region in ("east", "west"):
         socket = Lab(site.directory / ".lab").region(region).paths.containerd_socket
-        subprocess.run(store.ctr(socket, "images", "tag", "--force", OLD, NEW), check=True)
+        subprocess.run(store.ctr(socket, "images", "tag", "--force", BUILT, NEW), check=True)
     east, text = site.east, site.file.read_text()
     east.run("rabbitmq-1", "rabbitmqctl", "set_disk_free_limit", "1000000GB")
     try:
@@ -33,17 +44,32 @@ def test_an_upgrade_is_refused_with_an_alarm_and_then_goes_standby_first(
         east.run("rabbitmq-1", "rabbitmqctl", "set_disk_free_limit", "100MB")
     until(lambda: not east.survey().alarms)
 
-    with traffic(site, "upgrade", figures):
+    def standby_revisions() -> int:
+        ref = ObjectRef("apps/v1", "ControllerRevision", east.namespace, "")
+        items = site.west.cluster.request("GET", ref.path(with_name=False))["items"]
+        return sum(item["metadata"]["ownerReferences"][0]["name"] == "rabbitmq" for item in items)
+
+    revisions = standby_revisions()
+    (before,) = {*east.survey().running.values()}
+    assert before.startswith(f"{SERIES}.")
+    with traffic(site, f"upgrade from {before} to 4.3", figures):
         site.do("upgrade", "--image", NEW)
+    for survey in (east.survey(), site.west.survey()):
+        assert {version[:4] for version in survey.running.values()} == {"4.3."}
+        assert not survey.disabled_flags
     pods = [*site.west.pods().values(), *(east.pods()[name] for name in reversed(THREE))]
     assert pods == sorted(pods, key=lambda pod: pod["metadata"]["creationTimestamp"])
     assert {item["image"] for pod in pods for item in pod["spec"]["containers"]} == {NEW}
-    assert site.file.read_text() == text.replace(OLD, NEW)
+    kept_off = "" if SERIES == "4.3" else "    fence: false\n"
+    assert (
+        site.file.read_text() == text.replace(OLD, NEW).replace(f'"{SERIES}"', '"4.3"') + kept_off
+    )
+    assert standby_revisions() == revisions + 1, "the standby restarted more than once"
     assert site.ask("up")["changed"] == []
 
 
 @pytest.mark.soak
 def test_an_image_that_cannot_be_pulled_reaches_no_broker(site: Site) -> None:
-    error = site.refused("upgrade", "east", "--force", "--image", f"{OLD}-missing")
+    error = site.refused("upgrade", "east", "--force", "--image", f"{BUILT}-missing")
     assert "No broker was restarted" in error
     assert site.ask("up")["changed"] == []

@@ -140,6 +140,14 @@ def test_a_queue_gets_its_replacement_in_sync_before_it_loses_a_member(east: Moc
     ]
 
 
+@pytest.mark.parametrize(
+    ("count", "kind", "noted"), [(5, "quorum", True), (3, "quorum", False), (5, "classic", False)]
+)
+def test_scaling_out_says_when_new_queues_are_spread(stack, count, kind, noted):
+    stack.file.write_text(stack.text().replace("type: quorum", f"type: {kind}"))
+    assert ("warren restart east" in str(scale.plan(stack, "east", count).notes)) is noted
+
+
 def test_brokers_that_are_down_leave_before_those_that_vote(stack: Stack, east: Mock) -> None:
     running = {name: "4.3.6" for name in FIVE if name != "rabbitmq-3"}
     east.survey.return_value = replace(WELL, running=running)
@@ -200,6 +208,20 @@ def test_an_upgrade_of_all_regions_changes_only_the_common_image(stack: Stack) -
     before = stack.text()
     run(upgrade.plan(stack, [], upgrade.Target.of(f"{OLD}-next", None)))
     assert stack.text() == before.replace(OLD, f"{OLD}-next")
+
+
+@pytest.mark.parametrize(("series", "fence"), [("4.2", False), ("4.3", True)])
+def test_an_upgrade_leaves_fencing_as_it_is(stack, east, series, fence):
+    stack.file.write_text(
+        stack.text().replace(OLD, f"rabbitmq:{series}.0\n    version: '{series}'")
+    )
+    deployed = []
+    east.deploy.side_effect = lambda: deployed.append(stack.settings().dr.fence)
+    procedure = upgrade.plan(stack, [], NEW)
+    run(procedure)
+    assert deployed == [fence] * 4
+    assert ("dr.fence: false" in str(procedure.notes)) is not fence
+    assert ("fence: false" in stack.text()) is not fence
 
 
 def test_an_image_that_fails_its_check_leaves_the_stack_file(stack: Stack, east: Mock) -> None:
