@@ -84,6 +84,10 @@ def remove(brokers: Brokers, broker: str, staying: Sequence[str]) -> None:
         }
         grow(brokers, staying, lambda queue: sizes.get((queue.vhost, queue.name), 0))
         if broker in survey.running:
+            # A consumer gets its deliveries from the member on its own broker. Those that a removed member
+            # has not sent fill the consumer's prefetch until its connection ends.
+            brokers.say(f"closing the client connections of {broker}")
+            brokers.evaluate(broker, "clients")
             brokers.evaluate(broker, "leaders", [brokers.node(name) for name in staying])
 
         def pending() -> list[str]:

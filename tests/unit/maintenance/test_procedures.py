@@ -133,6 +133,8 @@ def test_a_queue_gets_its_replacement_in_sync_before_it_loses_a_member(east: Moc
         [["add", "quorum", "shop", "work", "rabbitmq-2"]],
         [["remove", "quorum", "shop", "work", "rabbitmq-4"]],
     ]
+    scripts = [call.args[1] for call in east.evaluate.mock_calls]
+    assert scripts == ["members", "clients", "leaders", "members"]
     assert [call.args[2] for call in east.run.mock_calls] == [
         "drain",
         "stop_app",
