@@ -32,6 +32,10 @@ jobs:
         with:
           go-version-file: lab/go/go.mod
           cache: false
+      - name: Install micromamba, for the RabbitMQ to upgrade from
+        uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        with:
+          init-shell: none
       - name: Install the Pulumi CLI
         uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
         with:
