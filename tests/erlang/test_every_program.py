@@ -61,7 +61,7 @@ every_program = pytest.mark.parametrize("program", PROGRAMS.values(), ids=PROGRA
 
 
 @pytest.mark.parametrize(
-    ("program", "tests"), [(BACKUP, 20), (NAMES, 13), (TOPOLOGY, 50), (WARDEN, 242)], ids=PROGRAMS
+    ("program", "tests"), [(BACKUP, 20), (NAMES, 13), (TOPOLOGY, 50), (WARDEN, 245)], ids=PROGRAMS
 )
 def test_eunit(erlang: Erlang, program: Code, tests: int) -> None:
     done = run(erlang, program.files(), program.eunit())

@@ -1,9 +1,10 @@
-"""What brokers said of themselves before a test failed; the lab, and its logs, are gone afterwards."""
+"""What brokers and their agents said of themselves before a test failed; the lab, and its logs, are gone afterwards."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from contextlib import suppress
 from datetime import UTC, datetime
 
 from tests.lab.kube import cluster
@@ -31,7 +32,7 @@ def trouble(log: str, since: float) -> list[str]:
 
 
 def told(estate: Estate, since: float) -> Iterator[tuple[str, str]]:
-    """Of each broker that can be asked: its name, and what it said of trouble."""
+    """Of each broker that can be asked: its name, and what it said of trouble; and its agent's last lines."""
     for region in estate.outputs.regions:
         namespace = estate.outputs.namespace
         path = f"/api/v1/namespaces/{namespace}/pods"
@@ -40,5 +41,8 @@ def told(estate: Estate, since: float) -> Iterator[tuple[str, str]]:
             for pod in ready_pods(api, namespace):
                 log = api.text("GET", f"{path}/{pod}/log?container=rabbitmq&tailLines={READ}")
                 yield f"{region}/{pod}", "\n".join(trouble(log, since)) or "(no trouble)"
+                with suppress(ApiError):  # not every stack has agents
+                    log = api.text("GET", f"{path}/{pod}/log?container=warden&tailLines={SHOWN}")
+                    yield f"{region}/{pod}, agent", log
         except (OSError, ApiError, WarrenError) as error:
             yield region, f"can't be asked: {error}"

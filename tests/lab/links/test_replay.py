@@ -21,6 +21,8 @@ from tests.lab.kube import kill_warden, messages_in
 from tests.lab.messaging import EXCHANGE, QUEUE, Estate, Lost, Stream
 from tests.lab.waiting import until
 from tests.lab.wardens import told
+from warren.recovery.region import Region, parameter
+from warren.recovery.replay.request import progress_name
 
 pytestmark = pytest.mark.lab
 
@@ -112,8 +114,7 @@ def test_a_warden_that_is_killed_is_replaced_and_nothing_is_left_out(kept: Estat
     # In the middle: something has come, and not all of it.
     until(lambda: 0 < _depth(kept) < len(load.confirmed) * 0.8)
     kill_warden(kept, "west", active.partition("@")[2].partition(".")[0])
-    command.join(180)
-    assert results, "the command did not end"
+    until(lambda: results, lambda: _progress(kept))
     assert results[0].returncode == 0, results[0].stderr[-3000:]
     found = Counter({name: len(seen) for name, seen in delivered(kept, "west").items()})
     assert not load.confirmed - set(found), f"{len(load.confirmed - set(found))} lost"
@@ -121,6 +122,11 @@ def test_a_warden_that_is_killed_is_replaced_and_nothing_is_left_out(kept: Estat
     print(f"{len(load.confirmed)} replayed with one warden killed: {repeats} came twice")
     assert repeats < len(load.confirmed) / 2
     kept.drain()
+
+
+def _progress(estate: Estate) -> object:
+    with Region(estate.outputs, "west", project(as_shaped=True)).management() as management:
+        return parameter(management, progress_name("east"))
 
 
 def _depth(estate: Estate) -> int:

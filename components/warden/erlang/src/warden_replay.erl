@@ -9,12 +9,11 @@
 -export([start/1, tick/2, heard/3, stop/2]).
 
 %% Of each region whose copies are kept. id: of the order; running: processes of jobs; resting: when failed
-%% jobs are started again; told: the progress; kept: whether the brokers have it.
+%% jobs are started again; told: the progress.
 -type source() :: #{id := binary(), jobs := #{warden_replay_order:key() => warden_replay_job:job()},
                     running := #{pid() => warden_replay_order:key()},
                     resting := #{warden_replay_order:key() => integer()},
-                    told := #{warden_replay_order:key() => warden_replay_order:done()},
-                    kept := boolean()}.
+                    told := #{warden_replay_order:key() => warden_replay_order:done()}}.
 -type state() :: #{binary() => source()}.
 
 %% Jobs of a source at a time: each reads a stream by itself.
@@ -36,7 +35,7 @@ tick(State, #{broker := Broker} = Context) ->
       || Source <- Sources}.
 
 -spec none() -> source().
-none() -> #{id => <<>>, jobs => #{}, running => #{}, resting => #{}, told => #{}, kept => true}.
+none() -> #{id => <<>>, jobs => #{}, running => #{}, resting => #{}, told => #{}}.
 
 %% Follows the present order. One that can't be read changes nothing.
 -spec ordered(binary(), state(), warden_config:config(), warden_broker:broker()) -> source().
@@ -68,10 +67,9 @@ parameter(Broker, Name) ->
             {binary(), #{warden_replay_order:key() => warden_replay_order:done()}}) -> source().
 begun(Source, #{id := Id} = Order, Config, {Last, Before} = Told) ->
     Jobs = maps:from_list(warden_replay_order:jobs(Source, Order, Config, Told)),
-    Waiting = #{Key => (maps:with([vhost, exchange, queues], Job))
-                           #{state => <<"waiting">>, read => 0, delivered => 0} || Key := Job <- Jobs},
+    Waiting = #{Key => warden_replay_order:waiting(Job) || Key := Job <- Jobs},
     warden_log:say("replay ~ts of ~ts: ~b jobs", [Id, Source, map_size(Jobs)]),
-    (none())#{id := Id, jobs := Jobs, kept := false,
+    (none())#{id := Id, jobs := Jobs,
               told := case Last of Id -> maps:merge(Waiting, Before); _ -> Waiting end}.
 
 %% Starts waiting jobs.
@@ -85,17 +83,20 @@ work(#{jobs := Jobs, running := Running, resting := Resting} = Source, Broker) -
               || Key <- Chosen},
     Source#{running := maps:merge(Running, Begun)}.
 
-%% Writes the progress to the brokers, if it has changed.
+%% Writes the progress unless the brokers have it. They are asked each time: a late write of the agent that
+%% was active before can replace the last report, and the replay would never be seen to end.
 -spec kept(binary(), source(), warden_broker:broker()) -> source().
-kept(_, #{kept := true} = Source, _) -> Source;
+kept(_, #{id := <<>>} = Source, _) -> Source;
 kept(Name, #{id := Id, told := Told} = Source, Broker) ->
-    case warden_broker:call(Broker, rabbit_runtime_parameters, set_global,
-                            [warden_replay_order:told(Name), warden_replay_order:encode(Id, Told), ?USER]) of
-        {ok, ok} -> Source#{kept := true};
-        Other ->
-            warden_log:rarely({?MODULE, kept}, "how far a replay is can't be kept: ~tp", [Other]),
-            Source
-    end.
+    Parameter = warden_replay_order:told(Name),
+    Text = warden_replay_order:encode(Id, Told),
+    case parameter(Broker, Parameter) =:= {ok, Text} orelse
+        warden_broker:call(Broker, rabbit_runtime_parameters, set_global, [Parameter, Text, ?USER]) of
+        true -> ok;
+        {ok, ok} -> ok;
+        Other -> warden_log:rarely({?MODULE, kept}, "how far a replay is can't be kept: ~tp", [Other])
+    end,
+    Source.
 
 -spec heard(term(), state(), warden_worker:context()) -> state().
 heard({replayed, Pid, Done}, State, _) ->
@@ -103,7 +104,7 @@ heard({replayed, Pid, Done}, State, _) ->
                          %% Why the job was restarted stays in the progress.
                          Why = maps:with([why], maps:get(Key, Told, #{})),
                          Source#{told := Told#{Key => maps:merge(Why, Done)},
-                                 jobs := onwards(Key, Done, Jobs), kept := false}
+                                 jobs := onwards(Key, Done, Jobs)}
                  end, State);
 heard({'DOWN', _, process, Pid, Why}, State, _) ->
     changed(Pid, fun(Key, Source) -> gone(Pid, Key, Why, Source) end, State);
@@ -129,7 +130,7 @@ gone(Pid, Key, normal, #{jobs := Jobs, running := Running} = Source) ->
 gone(Pid, Key, Why, #{running := Running, resting := Resting, told := Told} = Source) ->
     warden_log:failed(?MODULE, Key, "the replay into ~tp failed and begins again: ~tp", [Key, Why]),
     Reason = unicode:characters_to_binary(io_lib:format("~tp", [Why], [{chars_limit, 300}])),
-    Source#{running := maps:remove(Pid, Running), kept := false,
+    Source#{running := maps:remove(Pid, Running),
             resting := Resting#{Key => erlang:monotonic_time(millisecond) + ?REST},
             told := Told#{Key => (maps:get(Key, Told, #{}))#{why => Reason}}}.
 

@@ -135,14 +135,17 @@ begun(#at{broker = Broker, reader = Reader, job = #{stream := Stream, floor := F
     Next = max(Found, Floor),
     _ = must(warden_amqp:consume(Broker, Reader, {Stream, <<"carry">>}, ?IN_FLIGHT,
                                  warden_amqp:from({offset, Next})), consume),
-    tell(At#at{next = Next, quiet = now_ms(), done = Done#{state => <<"carrying">>}}).
+    tell(At#at{next = Next, quiet = now_ms(), done = Done#{state => <<"carrying">>, next => Next}}).
 
 %% Until the mark was read, and all before it is confirmed.
 -spec carry(#at{}) -> #at{}.
 carry(#at{reader = Reader, writer = Writer, window = Window, done = Done, told = Told} = At) ->
     Ended = is_map_key('end', Done),
+    Due = Told + ?TELL_EVERY - now_ms(),
     case Ended andalso warden_replay_window:waiting(Window) =:= 0 of
         true -> At;
+        %% Before the next message: on a busy machine there always is one.
+        false when Due =< 0 -> carry(tell(At));
         false ->
             receive
                 {{'basic.deliver', <<"carry">>, Tag, _, _, Key}, Message} when not Ended ->
@@ -155,7 +158,7 @@ carry(#at{reader = Reader, writer = Writer, window = Window, done = Done, told =
                     _ = tell(At),
                     exit({channel, Why});
                 {'DOWN', _, process, _, _} -> carry(At)
-            after max(0, Told + ?TELL_EVERY - now_ms()) ->
+            after Due ->
                     carry(waited(tell(At)))
             end
     end.

@@ -2,7 +2,7 @@
 %% parameters. `warren replay` and `warren failover` write the one and read the other. Pure.
 -module(warden_replay_order).
 
--export([name/1, told/1, decode/1, jobs/4, progress/1, encode/2]).
+-export([name/1, told/1, decode/1, jobs/4, waiting/1, progress/1, encode/2]).
 
 -export_type([order/0, key/0, done/0]).
 
@@ -15,9 +15,9 @@
 %% The progress of a job, with some of ?PROGRESS.
 -type done() :: #{atom() => term()}.
 
-%% For another agent that goes on: next, end: offsets of the stream `made`.
+%% For another agent that goes on: floor, next, end: offsets of the stream `made`.
 -define(PROGRESS, [vhost, exchange, queues, state, read, delivered, refused, short_ms, why,
-                   next, 'end', made]).
+                   floor, next, 'end', made]).
 
 %% RabbitMQ has the names of global parameters as atoms: two for each region of the configuration.
 -spec name(binary()) -> atom().
@@ -72,7 +72,15 @@ from(#{margin := Margin}, _, _, Wanted) ->
 %% The offset before which a job does not start, since an earlier replay has delivered that.
 -spec floor(order(), boolean(), done()) -> non_neg_integer().
 floor(#{again := false}, false, #{'end' := End}) when is_integer(End) -> End + 1;
+floor(_, true, #{floor := Floor}) when is_integer(Floor) -> Floor;
 floor(_, _, _) -> 0.
+
+%% The progress of a job before its first report. It replaces that of the earlier replay, so it has the floor.
+-spec waiting(warden_replay_job:job()) -> done().
+waiting(#{floor := Floor, known := Known} = Job) ->
+    Kept = [{floor, Floor} || Floor > 0] ++ [{made, Known} || Floor > 0, Known =/= none],
+    maps:merge(maps:with([vhost, exchange, queues], Job),
+               maps:from_list([{state, <<"waiting">>}, {read, 0}, {delivered, 0} | Kept])).
 
 %% The progress that was written last, and of which order.
 -spec progress(term()) -> {binary(), #{key() => done()}}.

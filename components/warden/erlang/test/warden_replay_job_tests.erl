@@ -195,10 +195,24 @@ it_tells_how_far_it_is_and_counts_on_test_() ->
       fun() ->
               {Pid, _} = carrying((job({offset, 50}))#{before := #{read => 9, delivered => 8, next => 50}},
                                   50),
-              #{state := <<"carrying">>} = told(Pid),
+              %% Already the first report tells another agent where to go on.
+              ?assertMatch(#{state := <<"carrying">>, next := 50}, told(Pid)),
               message(Pid, 1, 50, <<"a">>),
               Pid ! {'basic.ack', 2, false},
               ?assertMatch(#{next := 51, read := 10, delivered := 9}, told(Pid))
+      end).
+
+%% A report is due while messages wait.
+it_tells_how_far_it_is_while_it_is_busy_test_() ->
+    warden_fake:isolated(
+      fun() ->
+              {Pid, _} = carrying({offset, 0}, 0),
+              _ = told(Pid),
+              true = erlang:suspend_process(Pid),
+              [message(Pid, Tag, Tag - 1, <<"a">>) || Tag <- lists:seq(1, 10)],
+              timer:sleep(1100),
+              true = erlang:resume_process(Pid),
+              ?assertMatch(#{read := Read} when Read < 10, told(Pid))
       end).
 
 what_fails_ends_it_test_() ->

@@ -20,7 +20,8 @@ parameters(Kept) ->
 ask(Parameters, Question) -> Parameters ! {self(), Question}, receive {answer, Answer} -> Answer end.
 
 %% West's agent. Jobs wait where they connect: only what is made of their reports matters here.
-%% Test: gets functions to write the order, to read the progress, and to run a turn.
+%% Test: gets functions to write the order, to read the progress, and to run a turn; or the parameters too.
+west(Test) when is_function(Test, 3) -> west(fun(Order, Kept, Tick, _) -> Test(Order, Kept, Tick) end);
 west(Test) ->
     warden_fake:isolated(
       fun() ->
@@ -35,7 +36,7 @@ west(Test) ->
                               {rabbit_amqqueue, lookup} => fun(_) -> timer:sleep(infinity) end})),
               Order = fun(Value) -> ok = ask(Parameters, {set, warren_replay_east, Value}) end,
               Kept = fun() -> warden_replay_order:progress(ask(Parameters, {get, warren_replayed_east})) end,
-              Test(Order, Kept, fun(State) -> warden_replay:tick(State, Context) end)
+              Test(Order, Kept, fun(State) -> warden_replay:tick(State, Context) end, Parameters)
       end).
 
 order(Id) ->
@@ -75,6 +76,29 @@ another_agent_goes_on_test_() ->
                  #{<<"east">> := #{jobs := #{?KEY := Job}}} = Tick(#{}),
                  ?assertMatch(#{from := {offset, 9}, before := #{read := 1}}, Job),
                  ?assertMatch({_, #{?KEY := #{next := 9}}}, Kept())
+         end).
+
+a_late_report_of_the_agent_before_does_not_hide_the_end_test_() ->
+    west(fun(Order, Kept, Tick, Parameters) ->
+                 Order(order(<<"one">>)),
+                 State = Tick(#{}),
+                 [{Pid, _}] = running(State),
+                 Told = heard({replayed, Pid, done(<<"done">>, 9)}, State),
+                 Ended = Tick(heard({'DOWN', make_ref(), process, Pid, normal}, Told)),
+                 Late = warden_replay_order:encode(<<"one">>, #{?KEY => done(<<"carrying">>, 7)}),
+                 ok = ask(Parameters, {set, warren_replayed_east, Late}),
+                 _ = Tick(Ended),
+                 ?assertMatch({_, #{?KEY := #{state := <<"done">>}}}, Kept())
+         end).
+
+another_agent_leaves_out_what_an_earlier_replay_delivered_test_() ->
+    west(fun(Order, _, Tick, Parameters) ->
+                 Earlier = (done(<<"done">>, 9))#{'end' => 8, made => <<"copy_1">>},
+                 ok = ask(Parameters, {set, warren_replayed_east,
+                                       warden_replay_order:encode(<<"earlier">>, #{?KEY => Earlier})}),
+                 Order(order(<<"one">>)),
+                 [?assertMatch(#{<<"east">> := #{jobs := #{?KEY := #{floor := 9, known := <<"copy_1">>}}}},
+                               Tick(#{})) || _ <- [first, second]]
          end).
 
 a_job_that_fails_rests_and_goes_on_test_() ->
