@@ -13,20 +13,27 @@ from warren.clients.kubernetes import ApiError
 from warren.clients.reasons import UnansweredError
 
 
-def until(what: Callable[[], Any], instead: Callable[[], Any] | None = None) -> Any:
+def until(
+    what: Callable[[], Any],
+    instead: Callable[[], Any] | None = None,
+    progress: Callable[[], Any] = lambda: None,
+) -> Any:
     """What it gives, as soon as that is something; who does not answer is asked again.
 
     Args:
         what: is asked twice a second.
         instead: tells what there is instead when the test gives up; without it, the last answer does.
+        progress: of long work; the test does not give up while this changes.
     """
-    end = time.monotonic() + PATIENCE
+    end, reached = time.monotonic() + PATIENCE, progress()
     while True:
         try:
             if last := what():
                 return last
         except (*Lost, http.client.HTTPException, ApiError, UnansweredError) as error:
             last = error
+        if (now := progress()) != reached:
+            end, reached = time.monotonic() + PATIENCE, now
         if time.monotonic() > end:
             found = instead() if instead else last
             raise AssertionError(f"not within {PATIENCE} s; instead: {found!r}")

@@ -134,13 +134,14 @@ def traffic(site: Site, what: str, figures: list[str]) -> Generator[None]:
         until(lambda: len(clients.deliveries) == 2 * CLIENTS)
         yield
         clients.until = time.monotonic()
-        until(lambda: len(clients.confirmed) == CLIENTS)
+        until(lambda: len(clients.confirmed) == CLIENTS, progress=lambda: len(clients.seen))
         seconds = clients.last_confirm - clients.began
         confirmed = {*itertools.chain(*clients.confirmed)}
         assert len(confirmed) >= RATE * (clients.until - clients.began)
         until(
             lambda: len(clients.seen) >= len(confirmed) and confirmed <= {*clients.seen},
             lambda: f"{len(confirmed - {*clients.seen})} confirmed messages are lost",
+            progress=lambda: len(clients.seen),
         )
         figures.append(
             f"{what}: {seconds:.0f} s, {len(confirmed) / seconds:.0f} of {RATE} msg/s, {len(confirmed)} "
