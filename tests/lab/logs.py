@@ -1,4 +1,4 @@
-"""What brokers and their agents said of themselves before a test failed; the lab, and its logs, are gone afterwards."""
+"""What brokers and agents logged before a test failed; the lab, and its logs, are gone afterwards."""
 
 from __future__ import annotations
 
