@@ -1,5 +1,19 @@
 """The regions of the tests of roles, on a lab of their own."""
 
-from tests.lab.roles.conftest import regions, two
+from __future__ import annotations
 
-__all__ = ["regions", "two"]
+from collections.abc import Iterator
+
+import pytest
+
+from tests.lab.fenced import Roles, standing
+from tests.lab.roles.conftest import two
+
+__all__ = ["two"]
+
+
+@pytest.fixture(scope="module")
+def regions(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Roles]:
+    """Deleted before the next file starts its three regions: two cores can't run both beside another area."""
+    with standing(tmp_path_factory.mktemp("faults"), Roles) as estate:
+        yield estate
