@@ -172,7 +172,11 @@ def _judge(status: LinkStatus, watch: Watch, reports: Reports) -> None:
     ended = [item for item in watch.states if item.ends and item not in there]
     if len(states) + len(ended) < len(watch.states):
         status.state = "missing"
-        status.problems.append(f"{len(states)} of {len(watch.states)} {watch.things} have a link")
+        first, *more = (item for item in watch.states if item not in there and not item.ends)
+        status.problems.append(
+            f"{len(states)} of {len(watch.states)} {watch.things} have a link; missing: {first.thing}"
+            + (f" and {len(more)} more" if more else "")
+        )
         return
     if watch.states and not states:
         status.state = "ended"

@@ -99,7 +99,7 @@ def test_what_to_watch_is_in_the_outputs_and_judged_without_knowing_the_kind() -
         report = {"name": "pigeon of east", "state": state}
         expected = "running" if state == "flying" else "lost"
         assert told([report, {"name": "another"}]) == (expected, 3, problems)
-    assert told([])[2] == ["0 of 1 pigeons have a link"]
+    assert told([])[2] == ["0 of 1 pigeons have a link; missing: the pigeon"]
     assert told(None)[0] == "unknown"
 
 

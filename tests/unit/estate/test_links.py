@@ -103,7 +103,12 @@ def test_another_links_report_does_not_stand_in_for_one_that_is_missing(
 ) -> None:
     found = judged(report("orders", "running"), strange)
     assert found.state == "missing"
-    assert found.problems == ["2 of 3 exchanges have a link"]
+    assert found.problems == ["2 of 3 exchanges have a link; missing: exchange audit"]
+
+
+def test_of_several_missing_links_the_first_is_named() -> None:
+    found = link_status(SPEC, {PLACE: []}, {})
+    assert found.problems == ["0 of 3 exchanges have a link; missing: exchange audit and 2 more"]
 
 
 def test_a_downstream_that_cannot_be_asked_is_unknown_and_no_problem_of_the_link() -> None:
