@@ -7,6 +7,7 @@ import sys
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
+from time import monotonic
 from typing import Annotated, cast
 
 import typer
@@ -17,12 +18,15 @@ from warren.engines.select import NOT_UP, outputs_of
 from warren.errors import WarrenError
 from warren.recovery.break_glass import from_region
 from warren.recovery.replay.request import Progress
-from warren.recovery.replay.text import progress_line
+from warren.recovery.replay.text import progress_line, stalled_line
 from warren.runtime.declared_roles import DeclaredRoles, declared_roles
 from warren.runtime.project import Project
 from warren.runtime.project import read as read_project
 from warren.runtime.typed import typed
 from warren.values import reveal
+
+STALLED_SECONDS = 60.0
+"""Time without progress after which a replay is reported as stalled."""
 
 BreakGlass = Annotated[
     str | None,
@@ -128,12 +132,20 @@ def _elsewhere(error: WarrenError, stack: str, contexts: Sequence[str]) -> Warre
 
 
 class Teller:
-    """Prints the progress of a replay when it changes."""
+    """Prints the progress of a replay when it changes, and a warning for each minute without any."""
 
     def __init__(self) -> None:
+        self._found: Progress | None = None
         self._last = ""
+        self._moved = self._warned = monotonic()
 
     def __call__(self, found: Progress) -> None:
+        now = monotonic()
+        if found != self._found:
+            self._found, self._moved, self._warned = found, now, now
+        elif now - self._warned >= STALLED_SECONDS:
+            self._warned = now
+            say(stalled_line(found, now - self._moved))
         line = progress_line(found)
         if line != self._last:
             self._last = line

@@ -12,9 +12,10 @@ from tests.unit.estate.regions import estate
 from tests.unit.recovery.estate import KNOWN
 from warren.cli import known as module
 from warren.cli.app import app
-from warren.cli.known import known_estate
+from warren.cli.known import Teller, known_estate
 from warren.errors import WarrenError
 from warren.estate.status import known_status
+from warren.recovery.replay.request import Job, Progress
 
 __all__ = ["estate"]
 LOST = ["failover", "--to", "west", "--lost", "east"]
@@ -79,3 +80,28 @@ def test_the_status_needs_no_password_of_the_outputs(estate):
     passwords = {login.password for login in estate.logins if login.user == "monitoring"}
     assert passwords == {"of-its-own"}
     assert found.domain == "x.test"
+
+
+def test_a_stalled_replay_is_reported_once_a_minute_until_it_moves(monkeypatch) -> None:
+    clock, lines = [0.0], []
+    monkeypatch.setattr(module, "monotonic", lambda: clock[0])
+    monkeypatch.setattr(module, "say", lines.append)
+    teller = Teller()
+
+    def printed(second, read):
+        clock[0] = second
+        lines.clear()
+        done = Job("shop", "orders", ["audit"], "done")
+        teller(Progress("one", (done, Job("shop", "orders", ["work"], "carrying", read=read))))
+        return [line.partition(". ")[0] for line in lines]
+
+    assert printed(100, 5) == ["0 delivered, 1 of 2 copies done"]
+    assert printed(159, 5) == []
+    assert printed(160, 5) == ["no progress for 60 s, still waiting for: shop/work"]
+    assert "warren health" in lines[0]
+    assert printed(161, 5) == []
+    assert printed(220, 5) == ["no progress for 120 s, still waiting for: shop/work"]
+    # Reading messages that are for other queues is progress too.
+    assert printed(280, 6) == []
+    assert printed(339, 6) == []
+    assert printed(340, 6) == ["no progress for 60 s, still waiting for: shop/work"]

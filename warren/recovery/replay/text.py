@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from warren.recovery.replay.request import Progress, Wanted
+from warren.runtime.typed import typed
 
 
 def before_table(
@@ -67,3 +68,12 @@ def progress_line(found: Progress) -> str:
     if again := [job.name for job in under_way if job.why]:
         text += f"; restarted after an error, see the agent's log: {', '.join(again)}"
     return text
+
+
+def stalled_line(found: Progress, seconds: float) -> str:
+    """The warning about a replay that has made no progress for so many seconds."""
+    waiting = dict.fromkeys(job.name for job in found.jobs if job.state != "done")
+    return (
+        f"no progress for {seconds:.0f} s, still waiting for: {', '.join(waiting)}. "
+        f"Check the brokers and the queues' leaders with {typed('warren health')}, and the agent's log"
+    )
