@@ -22,7 +22,7 @@ from warren.cli.common import (
     say,
     tell,
 )
-from warren.cli.known import BreakGlass, Kubeconfig, Teller, known_estate
+from warren.cli.known import BreakGlass, Kubeconfig, Teller, estate_options, known_estate
 from warren.cli.roles_file import written
 from warren.errors import WarrenError
 from warren.recovery.decision.readiness import MARGIN_SECONDS
@@ -108,12 +108,12 @@ def failover(
         if as_json:
             print_json({**shown, "done": False})
         return
+    estate = estate_options(stack, break_glass, kubeconfig)
     if alive and not (before.done or unfinished or force):
-        estate = f"--break-glass {break_glass}" if break_glass else f"--stack {stack}"
         planned = typed(f"warren switchover --to {to} {estate}")
         _refuse_alive(to, lost, planned, ask=not yes and sys.stdin.isatty())
     _confirmed(to, lost, before, yes=yes)
-    result = where.run(before, milliseconds, say, Teller(), order=order)
+    result = where.run(before, milliseconds, say, Teller(to, estate), order=order)
     changed = written(file, to, gone, before.epoch, keep=keep_file)
     say(f"{result.steps + 1}. stack file: {changed.step}")
     if as_json:

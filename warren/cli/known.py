@@ -131,10 +131,24 @@ def _elsewhere(error: WarrenError, stack: str, contexts: Sequence[str]) -> Warre
     )
 
 
-class Teller:
-    """Prints the progress of a replay when it changes, and a warning for each minute without any."""
+def estate_options(stack: str, break_glass: str | None, kubeconfig: str | None) -> str:
+    """The options with which a suggested command finds the same estate, quoted for a shell."""
+    if break_glass is None:
+        return shlex.join(["--stack", stack])
+    file = ["--kubeconfig", kubeconfig] if kubeconfig else []
+    return shlex.join(["--break-glass", break_glass, *file])
 
-    def __init__(self) -> None:
+
+class Teller:
+    """Prints the progress of a replay when it changes, and a warning for each minute without any.
+
+    Args:
+        region: in which the replay runs.
+        estate: the result of `estate_options`.
+    """
+
+    def __init__(self, region: str, estate: str) -> None:
+        self._health = typed(f"warren health {region} {estate}")
         self._found: Progress | None = None
         self._last = ""
         self._moved = self._warned = monotonic()
@@ -145,7 +159,7 @@ class Teller:
             self._found, self._moved, self._warned = found, now, now
         elif now - self._warned >= STALLED_SECONDS:
             self._warned = now
-            say(stalled_line(found, now - self._moved))
+            say(stalled_line(found, now - self._moved, self._health))
         line = progress_line(found)
         if line != self._last:
             self._last = line

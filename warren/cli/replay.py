@@ -23,7 +23,7 @@ from warren.cli.common import (
     say,
     tell,
 )
-from warren.cli.known import BreakGlass, Kubeconfig, Teller, known_estate
+from warren.cli.known import BreakGlass, Kubeconfig, Teller, estate_options, known_estate
 from warren.errors import WarrenError
 from warren.recovery.decision.readiness import MARGIN_SECONDS
 from warren.recovery.replay.request import Wanted
@@ -83,7 +83,7 @@ def replay(
         _confirmed(source, target, yes=yes)
         identity = where.begin(chosen, milliseconds, again=again)
         say(f"replay {identity} requested; it goes on in {target} if this command stops")
-    result = where.watch(identity, Teller())
+    result = where.watch(identity, Teller(target, estate_options(stack, break_glass, kubeconfig)))
     if not result.jobs:
         raise WarrenError(
             f"The agents of {target} have no route into any of these queues: their configuration is "

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from warren.recovery.replay.request import Progress, Wanted
-from warren.runtime.typed import typed
 
 
 def before_table(
@@ -70,10 +69,10 @@ def progress_line(found: Progress) -> str:
     return text
 
 
-def stalled_line(found: Progress, seconds: float) -> str:
-    """The warning about a replay that has made no progress for so many seconds."""
+def stalled_line(found: Progress, seconds: float, health: str) -> str:
+    """The warning about a replay without progress; `health` is the command that checks its region."""
     waiting = dict.fromkeys(job.name for job in found.jobs if job.state != "done")
     return (
         f"no progress for {seconds:.0f} s, still waiting for: {', '.join(waiting)}. "
-        f"Check the brokers and the queues' leaders with {typed('warren health')}, and the agent's log"
+        f"Read the agent's log, and check the brokers and the queues' leaders: {health}"
     )
