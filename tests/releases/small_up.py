@@ -3,14 +3,13 @@ its program and state: `python -P small_up.py CHECKOUT TARGET`."""
 
 from __future__ import annotations
 
-import importlib.util
 import shutil
 import sys
 import tempfile
 from pathlib import Path
 from typing import Any
 
-SUPPORT = Path(__file__).parents[1] / "support"
+ROOT = Path(__file__).parents[2]
 PROGRAM = """
 import pulumi, pulumi_kubernetes as k, pulumi_random as random
 provider = k.Provider("east", kubeconfig="kubeconfig", context="test")
@@ -31,18 +30,19 @@ FILES = {
 }
 
 
-def _api_server() -> Any:
-    """Today's: it has no part in what is kept."""
-    spec = importlib.util.spec_from_file_location("api_server", SUPPORT / "api_server.py")
-    assert spec is not None and spec.loader is not None
-    module = importlib.util.module_from_spec(spec)
-    spec.loader.exec_module(module)
-    return module.ApiServer()
+def _start_api_server() -> Any:
+    """Starts today's server, which has no part in what is kept, without importing today's `warren`."""
+    sys.path.insert(0, str(ROOT))
+    try:
+        from tests.support.api_server import ApiServer
+    finally:
+        sys.path.remove(str(ROOT))
+    return ApiServer()
 
 
 def main(checkout: str, target: str) -> None:
     """Writes `small/` into the target."""
-    server = _api_server()
+    server = _start_api_server()
     sys.path.insert(0, checkout)
     from warren.engines.embedded.engine import EmbeddedEngine
     from warren.runtime.project import read
