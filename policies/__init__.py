@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from policies.model import Resource, Violation
-from policies.reading import plain, secret_paths
+from policies.reading import is_postponed, plain, secret_paths
 from policies.rules import RULES, STACK_RULES
 
 __all__ = ["Resource", "Violation", "check", "from_registration"]
@@ -28,7 +28,7 @@ def check(resources: Sequence[Resource], production: bool) -> list[Violation]:
         Violation(rule.name, rule.level, resource.urn, message, rule.remedy)
         for resource in resources
         for rule in RULES
-        if rule.concerns(resource.type)
+        if rule.concerns(resource.type) and not is_postponed(resource)
         for message in rule.find(resource, production)
     ]
     found += [

@@ -21,7 +21,7 @@ from pulumi_policy.proxy import UnknownValueError
 
 from policies import secrets
 from policies.model import Level, Resource, Rule, StackRule
-from policies.reading import UNKNOWN
+from policies.reading import UNKNOWN, is_postponed
 from policies.rules import RULES, STACK_RULES
 
 PROJECT = Path(__file__).parents[1]
@@ -39,10 +39,15 @@ def pack() -> PolicyPack:
 
 
 def policies() -> list[Policy]:
-    """All rules as Pulumi policies."""
+    """All rules as Pulumi policies.
+
+    The engine passes inputs to policies of resources, and then outputs to those of the stack. A preview has
+    no outputs for a cluster that does not exist yet, so the first kind keeps the inputs for the second.
+    """
+    inputs_by_urn: dict[str, dict[str, Any]] = {}
     return [
-        *(_of_resource(rule) for rule in RULES),
-        *(_of_stack(rule) for rule in STACK_RULES),
+        *(_of_resource(rule, inputs_by_urn) for rule in RULES),
+        *(_of_stack(rule, inputs_by_urn) for rule in STACK_RULES),
         _of_secrets(),
     ]
 
@@ -69,10 +74,11 @@ def _of_secrets() -> Policy:
     )
 
 
-def _of_resource(rule: Rule) -> Policy:
+def _of_resource(rule: Rule, inputs_by_urn: dict[str, dict[str, Any]]) -> Policy:
     def validate(args: ResourceValidationArgs, report: Callable[..., None]) -> None:
         resource = _resource(args.urn, args.resource_type, args.name, args.props, args.opts)
-        if rule.concerns(resource.type):
+        inputs_by_urn[resource.urn] = resource.inputs
+        if rule.concerns(resource.type) and not is_postponed(resource):
             for message in rule.find(resource, _production()):
                 report(f"{message}. {rule.remedy}")
 
@@ -84,10 +90,16 @@ def _of_resource(rule: Rule) -> Policy:
     )
 
 
-def _of_stack(rule: StackRule) -> Policy:
+def _of_stack(rule: StackRule, inputs_by_urn: Mapping[str, dict[str, Any]]) -> Policy:
     def validate(args: StackValidationArgs, report: Callable[..., None]) -> None:
         resources = [
-            _resource(item.urn, item.resource_type, item.name, item.props, item.opts)
+            _resource(
+                item.urn,
+                item.resource_type,
+                item.name,
+                inputs_by_urn.get(item.urn, item.props),
+                item.opts,
+            )
             for item in args.resources
         ]
         for urn, message in rule.find(resources, _production()):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 import ipaddress
 import json
 from collections.abc import Collection, Iterator, Mapping, Sequence
@@ -16,6 +17,9 @@ from policies.model import Resource
 UNKNOWN: str = pulumi.runtime.rpc.UNKNOWN
 _SECRET = "4dabf18193072939515e22adb298388d"  # noqa: S105 - the SDK's mark of a special value
 EVERYWHERE = frozenset({"0.0.0.0/0", "::/0", "*", "Internet", "Any", "any"})
+POSTPONED = "warren.dev/postponed"
+_SECRET_TYPE = "kubernetes:core/v1:Secret"  # noqa: S105 - a resource type
+_DEFINITIONS = "definitions.json"
 
 
 def everybody_in(ranges: Collection[str]) -> list[str]:
@@ -126,15 +130,50 @@ def plain(value: Any) -> Any:
     return value
 
 
+def is_postponed(resource: Resource) -> bool:
+    """Whether it stands in for an object that a lost region does not have yet. It has only metadata."""
+    annotations = at(resource.inputs, "metadata.annotations")
+    return isinstance(annotations, dict) and (
+        cast("dict[str, Any]", annotations).get(POSTPONED) == "true"
+    )
+
+
+def file_text(resource: Resource, name: str) -> str | None:
+    """The text of a file in a Secret or ConfigMap; None if it is missing or not known yet.
+
+    A Secret's `data` is base64. The provider moves `stringData` there once all its values are known.
+    """
+    for key in ("stringData", "data"):
+        files = resource.inputs.get(key)
+        text = cast("dict[str, Any]", files).get(name) if isinstance(files, dict) else None
+        if unknown(text):
+            return None
+        if isinstance(text, str):
+            return _decode(text) if (resource.type, key) == (_SECRET_TYPE, "data") else text
+    return None
+
+
+def _decode(text: str) -> str:
+    try:
+        return base64.b64decode(text, validate=True).decode(errors="replace")
+    except ValueError:
+        return text  # Kubernetes refuses such a Secret
+
+
 def definitions(resources: Sequence[Resource]) -> Iterator[tuple[Resource, dict[str, Any]]]:
     """All known definitions documents, with their resources."""
     for item in resources:
-        if item.type in {"kubernetes:core/v1:Secret", "kubernetes:core/v1:ConfigMap"}:
-            for key in ("stringData", "data"):
-                held = item.inputs.get(key)
-                text = held.get("definitions.json") if isinstance(held, dict) else None
-                if text is None or unknown(text):
-                    continue
-                content = document(unpacked(text) if isinstance(text, str) else text)
-                if content:
-                    yield item, content
+        if item.type in {_SECRET_TYPE, "kubernetes:core/v1:ConfigMap"}:
+            text = file_text(item, _DEFINITIONS)
+            if text and (content := document(unpacked(text))):
+                yield item, content
+
+
+def has_unknown_definitions(resources: Sequence[Resource]) -> bool:
+    """Whether a region's definitions are not known yet, as in the preview of a new password."""
+    return any(
+        item.type == _SECRET_TYPE
+        and at(item.inputs, "metadata.name") == "rabbitmq-definitions"
+        and file_text(item, _DEFINITIONS) is None
+        for item in resources
+    )

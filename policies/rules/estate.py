@@ -8,15 +8,30 @@ from typing import Any
 from components.settings.clouds import registry
 from components.settings.links import registry as links
 from policies.model import Findings, Resource, StackRule
-from policies.reading import at, definitions, maps, monitors, unknown, whole
+from policies.reading import (
+    at,
+    definitions,
+    has_unknown_definitions,
+    is_postponed,
+    maps,
+    monitors,
+    unknown,
+    whole,
+)
 
 _STATEFUL = "kubernetes:apps/v1:StatefulSet"
 _BUDGET = "kubernetes:policy/v1:PodDisruptionBudget"
 
 
 def brokers(resources: Sequence[Resource]) -> list[Resource]:
-    """StatefulSets of RabbitMQ."""
-    return [item for item in resources if item.type == _STATEFUL and _component(item) == "broker"]
+    """StatefulSets of RabbitMQ, including postponed ones."""
+    return [item for item in resources if item.type == _STATEFUL and _is_broker(item)]
+
+
+def _is_broker(resource: Resource) -> bool:
+    if is_postponed(resource):
+        return at(resource.inputs, "metadata.name") == "rabbitmq"
+    return _component(resource) == "broker"
 
 
 def _component(resource: Resource) -> Any:
@@ -31,7 +46,7 @@ def _standby(resources: Sequence[Resource], production: bool) -> Findings:
         yield found[0].urn, "there is only one region, and no standby to take over"
     known = list(definitions(resources))
     carrying = links.carriers()
-    if production and len(found) > 1 and known:
+    if production and len(found) > 1 and known and not has_unknown_definitions(resources):
         upstreams = [
             entry
             for _, text in known
@@ -55,8 +70,7 @@ def _budget(resources: Sequence[Resource], _: bool) -> Findings:
         labels = at(item.inputs, "spec.template.metadata.labels")
         namespace = at(item.inputs, "metadata.namespace")
         if unknown(labels) or any(
-            at(other.inputs, "metadata.namespace") == namespace
-            and _selects(at(other.inputs, "spec.selector.matchLabels"), labels)
+            at(other.inputs, "metadata.namespace") == namespace and _is_budget_of(other, item)
             for other in budgets
         ):
             continue
@@ -64,6 +78,13 @@ def _budget(resources: Sequence[Resource], _: bool) -> Findings:
             item.urn,
             "no PodDisruptionBudget matches: a node upgrade can evict several pods at once",
         )
+
+
+def _is_budget_of(budget: Resource, workload: Resource) -> bool:
+    if is_postponed(budget):
+        return at(budget.inputs, "metadata.name") == at(workload.inputs, "metadata.name")
+    labels = at(workload.inputs, "spec.template.metadata.labels")
+    return _selects(at(budget.inputs, "spec.selector.matchLabels"), labels)
 
 
 def _selects(selector: Any, labels: Any) -> bool:
@@ -79,7 +100,7 @@ def _protected(resources: Sequence[Resource], production: bool) -> Findings:
         return
     holding = registry.holding()
     for item in resources:
-        if item.type in holding and not item.protect and not monitors(item):
+        if item.type in holding and not (item.protect or monitors(item) or is_postponed(item)):
             yield item.urn, "it is not protected, so a change can delete it with its messages"
 
 

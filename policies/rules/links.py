@@ -14,7 +14,7 @@ from components.settings.links import registry
 from components.settings.links.federation import UNFETCHED
 from components.settings.links.rules import dialling, downstream_of
 from policies.model import Findings, Resource, StackRule
-from policies.reading import at, definitions, maps, whole
+from policies.reading import at, definitions, has_unknown_definitions, maps, whole
 
 _RIGHTS = ("configure", "write", "read")
 
@@ -119,6 +119,8 @@ def _exposed(resources: Sequence[Resource]) -> Iterator[tuple[str, str, bool]]:
     Returns the URN, the message, and whether the only reason is a linked exchange with the same name.
     """
     consumed = list(_consumed(resources))
+    # The link that consumes a queue is in the other region's definitions.
+    links_unknown = has_unknown_definitions(resources)
     for item, text in definitions(resources):
         links = _link_users(text)
         exchanges = {
@@ -131,7 +133,8 @@ def _exposed(resources: Sequence[Resource]) -> Iterator[tuple[str, str, bool]]:
                 name = str(queue.get("name"))
                 given = [key for key in _RIGHTS if re.search(str(right.get(key, "^$")), name)]
                 if given == ["read"] and (
-                    _fetched_by(str(right.get("user")), name)
+                    links_unknown
+                    or _fetched_by(str(right.get("user")), name)
                     or any(
                         user == right.get("user")
                         and vhost == right.get("vhost")

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from typing import Any, cast
 
 from policies.model import Resource, Rule
-from policies.reading import at, maps, texts, unknown
+from policies.reading import at, file_text, maps, texts, unknown
 
 _ENFORCE = "pod-security.kubernetes.io/enforce"
 
@@ -28,9 +28,10 @@ def _plain_secret(resource: Resource, _: bool) -> Iterator[str]:
         return
     for key in ("data", "stringData"):
         held = resource.inputs.get(key)
-        for name, value in (cast("dict[str, Any]", held) if isinstance(held, dict) else {}).items():
+        for name in cast("dict[str, Any]", held) if isinstance(held, dict) else {}:
+            text = file_text(resource, name) or ""
             # Certificates are public.
-            if name.endswith((".crt", ".pem")) and "PRIVATE KEY" not in str(value):
+            if name.endswith((".crt", ".pem")) and "PRIVATE KEY" not in text:
                 continue
             if not resource.is_secret(f"{key}.{name}"):
                 yield f"{key}.{name} is not marked secret, so it would be in plaintext in the state"

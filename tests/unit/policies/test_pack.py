@@ -62,7 +62,7 @@ def test_the_stack_is_looked_at_whole(analyzer, monkeypatch):
     upstream = {"component": "federation-upstream", "name": "x", "value": {"uri": "amqp://x"}}
     secret = {"stringData": {"definitions.json": json.dumps({"parameters": [upstream]})}}
     resources = [
-        analyzer_pb2.AnalyzerResource(type=kind, properties=struct(inputs), urn=URN, name="x")
+        analyzer_pb2.AnalyzerResource(type=kind, properties=struct(inputs), urn=kind, name="x")
         for kind, inputs in ((SET, workload()), ("kubernetes:core/v1:Secret", secret))
     ]
     assert whole(analyzer, resources) == {
