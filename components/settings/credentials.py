@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import functools
 import re
+import shlex
 from collections.abc import Iterator, Mapping
 from typing import Any, cast
 
@@ -53,26 +54,35 @@ def _named_secret(key: str) -> bool:
     )
 
 
-def in_the_clear(values: Mapping[str, Any]) -> Iterator[str]:
+def in_the_clear(values: Mapping[str, Any], stack: str = "") -> Iterator[str]:
     """Plaintext secrets as error messages, without their values.
 
     Args:
         values: of a stack, by full key (`warren:broker`, `aws:secretKey`).
+        stack: its name, for the remedy; "" if it is unknown.
     """
     for key, value in values.items():
         for path in _paths(str(key), str(key), value):
             yield (
-                f"{path}: plaintext password or key; remove it and rotate the credential. {_remedy(path)}"
+                f"{path}: plaintext password or key; remove it and rotate the credential. "
+                f"{_remedy(path, stack)}"
             )
 
 
-def _remedy(path: str) -> str:
+def suggest_secret(key: str, stack: str) -> str:
+    """Makes the command that encrypts a key's value in a stack; "" is an unknown stack."""
+    chosen = ["--stack", stack] if stack else []
+    return shlex.join(["pulumi", "config", "set", "--secret", key, *chosen])
+
+
+def _remedy(path: str, stack: str) -> str:
     if not path.startswith("warren:"):
-        return f"Pass it by the environment, or encrypt it: pulumi config set --secret {path}"
+        return f"Pass it by the environment, or encrypt it: {suggest_secret(path, stack)}"
     if path.startswith("warren:external."):
-        return f"Encrypt it: pulumi config set --secret warren:external-{path.split('.')[1]}"
+        key = f"warren:external-{path.split('.')[1]}"
+        return f"Encrypt it: {suggest_secret(key, stack)}"
     if path in ("warren:backup.password", "warren:backup-password"):
-        return "Encrypt it: pulumi config set --secret warren:backup-password"
+        return f"Encrypt it: {suggest_secret('warren:backup-password', stack)}"
     if "broker.pods." in path or "broker.certificate." in path or path.startswith("warren:backup."):
         return "Put it into a Kubernetes Secret, and refer to that with secret_name"
     return "warren generates users' passwords, or uses an encrypted one with password: given"

@@ -49,7 +49,7 @@ def parse(values: Mapping[str, Any], stack: str = "", project: str = PROJECT) ->
     unread = lines(unwritable(values))
     if unread:
         raise told(where, unread)  # other rules can't read them
-    clear = in_the_clear({f"{PREFIX}:{key}": value for key, value in values.items()})
+    clear = in_the_clear({f"{PREFIX}:{key}": value for key, value in values.items()}, stack)
     found = [f"  {printable(text)}" for text in clear]
     settings, findings = _checked(values, stack, project)
     found += lines(findings)

@@ -10,6 +10,7 @@ from typing import Any
 import pulumi
 from pulumi.runtime import config as runtime_config
 
+from components.settings.credentials import suggest_secret
 from components.settings.errors import lines, told
 from components.settings.load import PREFIX, SettingsError, keys, parse, wrong_namespaces
 from components.settings.model import Finding
@@ -75,7 +76,7 @@ def refuse_unsealed(settings: Settings) -> None:
         raise SettingsError(
             "warren:production: PULUMI_CONFIG_PASSPHRASE is empty, so the CA key and the passwords "
             "in the state would not be encrypted. Unset the variable, and use a cloud KMS: pulumi "
-            "stack change-secrets-provider awskms://alias/..."
+            f"stack change-secrets-provider awskms://alias/... --stack {shlex.quote(pulumi.get_stack())}"
         )
 
 
@@ -193,7 +194,7 @@ def _secrets(
     keys_of = {f"{prefix}{config_name(name)}": name for name in sorted(asking)}
     wrong: list[Finding] = []
     for key in sorted(keys_of.keys() | having):
-        put = f"pulumi config set --secret {shlex.quote(f'{PREFIX}:{key}')}"
+        put = suggest_secret(f"{PREFIX}:{key}", pulumi.get_stack())
         if key not in having:
             loc, reason = asking[keys_of[key]]
             wrong.append((loc, f"{reason}, and the stack has none; run: {put}"))

@@ -12,6 +12,7 @@ from warren.backup.storage import Storage
 from warren.backup.times import shown
 from warren.errors import WarrenError
 from warren.estate.drift import Document
+from warren.runtime.suggestions import suggest_command
 
 
 @dataclass(frozen=True)
@@ -136,8 +137,8 @@ def _messages(found: Contents, repository: Repository, wanted: Wanted) -> None:
     if time > latest:
         raise WarrenError(
             f"The last backup with messages of {wanted.source} is of {shown(latest)}, before that time.",
-            f"{repository.region}'s standby copy has later ones: run `warren backup --region "
-            f"{repository.region}` first.",
+            f"{repository.region}'s standby copy has later ones: run "
+            f"`{suggest_command(f'warren backup --region {repository.region}')}` first.",
             2,
         )
     snapshot = next(item for item in repository.snapshots if item.time >= time)

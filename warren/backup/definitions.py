@@ -15,6 +15,7 @@ from warren.clients.rabbitmq import Management
 from warren.errors import WarrenError
 from warren.estate.drift import Document, Item, difference, identified
 from warren.recovery.region import OURS
+from warren.runtime.suggestions import suggest_command
 
 _OF_THE_CLUSTER = ("warren_", "cluster_name", "cluster_tags", "internal_cluster_id", "imported_")
 """Beginnings of global parameters that belong to one running cluster."""
@@ -112,7 +113,7 @@ def changes(
         if drift is None or (key in declared and key in present):
             continue
         if key in declared:
-            why = "the stack file declares it; run `warren up`"
+            why = f"the stack file declares it; run `{suggest_command('warren up')}`"
         elif key in earlier:
             why = "the stack file no longer declares it here"
         elif not _needs(section, item) <= there:

@@ -18,6 +18,7 @@ from warren.clients.pods import is_hopeless, log_of, pods_of, trouble_of
 from warren.errors import WarrenError
 from warren.recovery.region import FAILURES, POLL_SECONDS, told
 from warren.runtime.progress import Progress
+from warren.runtime.suggestions import suggest_command, suggest_kubectl
 
 CONTAINER = "backup"
 
@@ -46,7 +47,8 @@ class Jobs:
         if cron_job is None or files is None:
             raise WarrenError(
                 f"Region {region} has no backups.",
-                "Declare warren:backup in the stack file, and run `warren up`: docs/backup.md.",
+                f"Declare warren:backup in the stack file, and run `{suggest_command('warren up')}`: "
+                "docs/backup.md.",
                 2,
             )
         self._template = json.dumps(cron_job["spec"]["jobTemplate"])
@@ -113,7 +115,7 @@ class Jobs:
                 raise WarrenError(
                     f"The backup's pod does not start in {self.region}: {trouble or 'it is pending'}."
                     f"{log_of(self.cluster, pods)}",
-                    "Check the image, and the claim or Secret that warren:backup names: kubectl "
-                    f"--namespace {self.namespace} get events.",
+                    "Check the image, and the claim or Secret that warren:backup names: "
+                    f"{suggest_kubectl(self.cluster, self.namespace, 'get events')}.",
                 )
             time.sleep(POLL_SECONDS / 2)

@@ -18,6 +18,7 @@ from warren.backup.times import shown
 from warren.clients.streams import Executed
 from warren.errors import WarrenError
 from warren.runtime.progress import Progress
+from warren.runtime.suggestions import suggest_command
 
 FORMAT = 1
 """Of the manifests that `components/backup/erlang/src/backup.erl` writes."""
@@ -26,14 +27,23 @@ Restic = Callable[[Sequence[str], int, IO[bytes] | None], Executed]
 """Runs restic with arguments, for at most some seconds; optionally with its output into a file."""
 
 _SHORT, _LONG = 120, 3 * 3600
-_REFUSALS = {
-    10: ("there are none", "Take one with `warren backup`."),
-    11: ("the repository is locked", "Wait until the running backup ends."),
-    12: ("the password is wrong", "Set warren:backup-password to theirs, and run `warren up`."),
-    124: ("the storage does not answer", "Check warren:backup, and the network to the storage."),
-}
-"""By restic's exit code, and that of `timeout`."""
 _DAMAGED = "Nothing was changed. See 'A backup is refused' in docs/backup.md."
+
+
+def _list_refusals() -> dict[int, tuple[str, str]]:
+    """Lists reasons and remedies by restic's exit code, and that of `timeout`."""
+    return {
+        10: ("there are none", f"Take one with `{suggest_command('warren backup')}`."),
+        11: ("the repository is locked", "Wait until the running backup ends."),
+        12: (
+            "the password is wrong",
+            f"Set warren:backup-password to theirs, and run `{suggest_command('warren up')}`.",
+        ),
+        124: (
+            "the storage does not answer",
+            "Check warren:backup, and the network to the storage.",
+        ),
+    }
 
 
 @dataclass(frozen=True, order=True)
@@ -125,8 +135,8 @@ class Repository:
         return done
 
     def _unreadable(self, done: Executed) -> WarrenError:
-        if done.code in _REFUSALS:
-            why, remedy = _REFUSALS[done.code]
+        if done.code in _list_refusals():
+            why, remedy = _list_refusals()[done.code]
             return WarrenError(f"Cannot read the backups of {self.region}: {why}.", remedy)
         said = " ".join(done.stderr.split())[:400].rstrip(".")
         return WarrenError(

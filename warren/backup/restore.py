@@ -12,6 +12,7 @@ from warren.clients.rabbitmq import Management
 from warren.recovery.detection.roles import role
 from warren.recovery.region import OURS, Region, is_fenced, listed, path
 from warren.runtime.progress import Progress
+from warren.runtime.suggestions import suggest_command
 
 
 @dataclass(frozen=True)
@@ -90,9 +91,15 @@ class Restore:
             queue = f"Queue {name} in vhost {vhost}"
             if (vhost, name) not in self.held:
                 if self.options.into is None:
-                    yield f"{queue} is missing. Run `warren up`, or restore it with --queue and --into."
+                    yield (
+                        f"{queue} is missing. Run `{suggest_command('warren up')}`, or restore it with "
+                        "--queue and --into."
+                    )
             elif (held := self.held[vhost, name]) is None:
-                yield f"{queue} does not answer. Wait until `warren status` shows it running."
+                yield (
+                    f"{queue} does not answer. Wait until `{suggest_command('warren status')}` shows it "
+                    "running."
+                )
             elif held and not self.options.replace:
                 yield (
                     f"{queue} holds {held:,} messages. Restore beside it with --into, or delete them with "
@@ -125,7 +132,10 @@ def without_room(management: Management, contents: Contents) -> Iterator[str]:
     for node in management.get("/api/nodes") if size else ():
         broker = node["name"].partition("@")[2].partition(".")[0]
         if node.get("mem_alarm") or node.get("disk_free_alarm"):
-            yield f"Broker {broker} has an alarm, and takes no messages. `warren health` has the remedy."
+            yield (
+                f"Broker {broker} has an alarm, and takes no messages. "
+                f"`{suggest_command('warren health')}` has the remedy."
+            )
         elif (
             isinstance(free := node.get("disk_free"), int) and size > free - node["disk_free_limit"]
         ):

@@ -31,6 +31,7 @@ from warren.cli.migrate import migrate
 from warren.cli.old_names import flag
 from warren.cli.outputs import outputs
 from warren.cli.plan import plan, preview
+from warren.cli.recording import RecordingCommand
 from warren.cli.replay import replay
 from warren.cli.restart import restart
 from warren.cli.restore import restore
@@ -82,7 +83,7 @@ for _command in (
     *(backup, restore, health, load),
     docs,
 ):
-    app.command(_command.__name__.strip("_"))(_command)
+    app.command(_command.__name__.strip("_"), cls=RecordingCommand)(_command)
 
 
 def _wrong_settings(error: Exception) -> str | None:

@@ -11,6 +11,7 @@ import typer
 
 from warren.cli.common import fail, tell
 from warren.runtime.shipped import shipped
+from warren.runtime.suggestions import suggest_command
 
 
 def docs(
@@ -31,7 +32,9 @@ def docs(
     if name not in pages:
         near = difflib.get_close_matches(name, pages, 1)
         meant = f" Did you mean '{near[0]}'?" if near else ""
-        fail(f"There is no page '{page}'.{meant} List all pages: warren docs", 2)
+        fail(
+            f"There is no page '{page}'.{meant} List all pages: {suggest_command('warren docs')}", 2
+        )
     text = pages[name].read_text("utf-8")
     if not sys.stdout.isatty():
         typer.echo(text)

@@ -28,7 +28,7 @@ from warren.errors import WarrenError
 from warren.recovery.drill.drill import Drill, Outcome, Wanted
 from warren.recovery.drill.probe import Place
 from warren.recovery.promotion.text import planned_before
-from warren.runtime.typed import typed
+from warren.runtime.suggestions import suggest_command
 
 SCHEMA = "warren.drill/1"
 FAILED = 4
@@ -125,11 +125,11 @@ def drill(
 def _end(found: Outcome) -> None:
     if found.stopped:
         unfinished = (
-            f"Finish the switchover: {typed(f'warren switchover --to {found.under_way}')}"
+            f"Finish the switchover: {suggest_command(f'warren switchover --to {found.under_way}')}"
             if found.under_way
-            else f"To switch back: {typed(f'warren switchover --to {found.source}')}"
+            else f"To switch back: {suggest_command(f'warren switchover --to {found.source}')}"
             if found.primary != found.source
-            else f"Check the estate: {typed('warren status')}"
+            else f"Check the estate: {suggest_command('warren status')}"
         )
         raise WarrenError(
             f"The drill stopped early: {found.stopped.rstrip('.')}. {found.primary} is primary.",

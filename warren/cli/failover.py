@@ -22,14 +22,14 @@ from warren.cli.common import (
     say,
     tell,
 )
-from warren.cli.known import BreakGlass, Kubeconfig, Teller, estate_options, known_estate
+from warren.cli.known import BreakGlass, Kubeconfig, Teller, known_estate
 from warren.cli.roles_file import written
 from warren.errors import WarrenError
 from warren.recovery.decision.readiness import MARGIN_SECONDS
 from warren.recovery.promotion.failover import Before, Failover
 from warren.recovery.promotion.text import failover_after, failover_before
 from warren.recovery.region import patiently
-from warren.runtime.typed import typed
+from warren.runtime.suggestions import suggest_command
 
 SCHEMA = "warren.failover/1"
 
@@ -98,7 +98,7 @@ def failover(
             tell(
                 f"{to} {serves} at epoch {before.epoch} already: nothing to do. To deliver messages that "
                 f"arrived from {lost} since: "
-                f"{typed(f'warren replay --of {lost} --in {to} --stack {stack}')}"
+                f"{suggest_command(f'warren replay --of {lost} --in {to}')}"
             )
             tell(changed.text)
         return
@@ -108,12 +108,11 @@ def failover(
         if as_json:
             print_json({**shown, "done": False})
         return
-    estate = estate_options(stack, break_glass, kubeconfig)
     if alive and not (before.done or unfinished or force):
-        planned = typed(f"warren switchover --to {to} {estate}")
+        planned = suggest_command(f"warren switchover --to {to}")
         _refuse_alive(to, lost, planned, ask=not yes and sys.stdin.isatty())
     _confirmed(to, lost, before, yes=yes)
-    result = where.run(before, milliseconds, say, Teller(to, estate), order=order)
+    result = where.run(before, milliseconds, say, Teller(to, where.logs), order=order)
     changed = written(file, to, gone, before.epoch, keep=keep_file)
     say(f"{result.steps + 1}. stack file: {changed.step}")
     if as_json:

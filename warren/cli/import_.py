@@ -12,6 +12,7 @@ import typer
 from warren.cli import new_project
 from warren.cli.common import Cwd, DryRun, Json, StackName, fail, print_json, say, tell
 from warren.cli.new_project import DOMAIN, Allowed, Domain, Image, Kubeconfig, Regions, ServiceType
+from warren.runtime.suggestions import suggest_command
 
 if TYPE_CHECKING:
     from warren.importing.notes import Notes
@@ -88,7 +89,9 @@ def import_(
     if migrate and sum("://" in file for file in files) != 1:
         fail("--migrate needs the URL of one management API, with --user.", 2)
     notes, source = Notes(), Source()
-    contexts = choose(region or [f"east={_CONTEXT}"], kubeconfig, directory, "warren import FILE")
+    contexts = choose(
+        region or [f"east={_CONTEXT}"], kubeconfig, directory, suggest_command("warren import FILE")
+    )
     for file in files:
         _read(file, user, ca, migrate, source, notes)
     clusters = surveyed(contexts, directory, say) if region else {}
@@ -118,7 +121,7 @@ def import_(
         tell(notes.report(result.counts))
         new_project.tell_files(written)
         _next(region, cwd / secrets.relative_to(directory) if secrets else None)
-        new_project.tell_next(stack, cwd)
+        new_project.tell_next()
 
 
 def _read(
@@ -151,6 +154,7 @@ def _next(region: list[str] | None, secrets: Path | None) -> None:
         )
     if secrets:
         tell(
-            "Passwords and their hashes are in a file that Git ignores. Load it before each `warren up` "
+            "Passwords and their hashes are in a file that Git ignores. Load it before each "
+            f"`{suggest_command('warren up')}` "
             f"(. {shlex.quote(str(secrets))}); with pulumi, run the commands in it once, and delete it."
         )

@@ -7,6 +7,7 @@ from pathlib import Path
 from warren.cli import new_project
 from warren.cli.common import Cwd, StackName, say, tell
 from warren.cli.new_project import DOMAIN, Allowed, Domain, Image, Kubeconfig, Regions, ServiceType
+from warren.runtime.suggestions import suggest_command
 
 
 def init(
@@ -35,7 +36,7 @@ def init(
 
     directory = cwd.resolve()
     file = project.stack_file(directory, stack)
-    contexts = choose(region or [], kubeconfig, directory, "warren init")
+    contexts = choose(region or [], kubeconfig, directory, suggest_command("warren init"))
     clusters = surveyed(contexts, directory, say)
     target = Target(contexts, domain, clusters, allow or (), image, service_type)
     values, remarks = starter(target, stack)
@@ -48,4 +49,4 @@ def init(
     for loc, texts in remarks.items():
         for remark in texts:
             tell(f"  {dotted(loc)}: {remark}")
-    new_project.tell_next(stack, cwd)
+    new_project.tell_next()

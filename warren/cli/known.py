@@ -22,7 +22,7 @@ from warren.recovery.replay.text import progress_line, stalled_line
 from warren.runtime.declared_roles import DeclaredRoles, declared_roles
 from warren.runtime.project import Project
 from warren.runtime.project import read as read_project
-from warren.runtime.typed import typed
+from warren.runtime.suggestions import suggest_command
 from warren.values import reveal
 
 STALLED_SECONDS = 60.0
@@ -78,7 +78,7 @@ def known_estate(
     except OutputsError as error:
         raise WarrenError(
             f"The outputs of stack '{stack}' are from another version of warren ({error}).",
-            f"Run {typed(f'warren up --stack {stack}')}, or use the version that deployed it.",
+            f"Run {suggest_command('warren up')}, or use the version that deployed it.",
         ) from None
 
 
@@ -116,7 +116,7 @@ def _contexts(project: Project) -> list[str]:
 
 def _elsewhere(error: WarrenError, stack: str, contexts: Sequence[str]) -> WarrenError:
     """Points to --break-glass: `up` without the state would create a running estate a second time."""
-    again = typed(shlex.join(["warren", *sys.argv[1:]]))
+    again = suggest_command(shlex.join(["warren", *sys.argv[1:]]))
     which = f" ({'; '.join(contexts)})" if contexts else ""
     glass = (
         "If the estate is running and only its state is missing here, read it from a region that answers: "
@@ -126,17 +126,9 @@ def _elsewhere(error: WarrenError, stack: str, contexts: Sequence[str]) -> Warre
         return WarrenError(error.message, f"{error.remedy} {glass}", error.exit_code)
     return WarrenError(
         f"There is no state of stack '{stack}' on this machine.",
-        f"{glass} Only if it was never deployed: {typed(f'warren up --stack {stack}')}",
+        f"{glass} Only if it was never deployed: {suggest_command('warren up')}",
         NOT_UP,
     )
-
-
-def estate_options(stack: str, break_glass: str | None, kubeconfig: str | None) -> str:
-    """The options with which a suggested command finds the same estate, quoted for a shell."""
-    if break_glass is None:
-        return shlex.join(["--stack", stack])
-    file = ["--kubeconfig", kubeconfig] if kubeconfig else []
-    return shlex.join(["--break-glass", break_glass, *file])
 
 
 class Teller:
@@ -144,11 +136,12 @@ class Teller:
 
     Args:
         region: in which the replay runs.
-        estate: the result of `estate_options`.
+        logs: the command that shows the log of its agent.
     """
 
-    def __init__(self, region: str, estate: str) -> None:
-        self._health = typed(f"warren health {region} {estate}")
+    def __init__(self, region: str, logs: str) -> None:
+        self._health = suggest_command(f"warren health {region}")
+        self._logs = logs
         self._found: Progress | None = None
         self._last = ""
         self._moved = self._warned = monotonic()
@@ -159,7 +152,7 @@ class Teller:
             self._found, self._moved, self._warned = found, now, now
         elif now - self._warned >= STALLED_SECONDS:
             self._warned = now
-            say(stalled_line(found, now - self._moved, self._health))
+            say(stalled_line(found, now - self._moved, self._logs, self._health))
         line = progress_line(found)
         if line != self._last:
             self._last = line

@@ -27,7 +27,7 @@ from warren.recovery.failback.unreplicated import refuse_undelivered
 from warren.recovery.undelivered.quarantine import Quarantine
 from warren.recovery.undelivered.queues import MOVED, Held, Leftover
 from warren.recovery.undelivered.text import done_text, held_table, shown_text
-from warren.runtime.typed import typed
+from warren.runtime.suggestions import suggest_command
 
 SCHEMA = "warren.leftovers/1"
 
@@ -206,7 +206,7 @@ def _watched(go: Callable[[], list[dict[str, Any]]], region: str) -> list[dict[s
     except KeyboardInterrupt:
         say(
             "the brokers finish the move; run the command again to watch, or "
-            f"'{typed(f'warren leftovers --in {region} --stop')}' to stop it"
+            f"`{suggest_command(f'warren leftovers --in {region} --stop')}` to stop it"
         )
         raise
 

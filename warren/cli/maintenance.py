@@ -13,6 +13,7 @@ from warren.cli.common import confirm, print_json, say, tell
 from warren.cli.up import deploy, deployed
 from warren.errors import WarrenError
 from warren.runtime.project import read
+from warren.runtime.suggestions import suggest_command
 
 if TYPE_CHECKING:
     from warren.maintenance.stack import Procedure, Stack
@@ -110,7 +111,6 @@ def _opened(asked: Asked) -> Stack:
     from warren.estate import waiting
     from warren.maintenance.stack import Stack
     from warren.runtime.declared_roles import declared_roles
-    from warren.runtime.typed import typed
 
     directory = asked.cwd.resolve()
     project = read(directory, asked.stack)
@@ -118,7 +118,7 @@ def _opened(asked: Asked) -> Stack:
     if known is None:
         raise WarrenError(
             f"The outputs of stack '{asked.stack}' are from another version of warren.",
-            f"Run {typed(f'warren up --stack {asked.stack}')}",
+            f"Run {suggest_command('warren up')}",
         )
 
     def undeployed() -> list[str]:
@@ -131,7 +131,7 @@ def _opened(asked: Asked) -> Stack:
         if status is not None and status.awaited:
             raise WarrenError(
                 f"The stack is not healthy: {'; '.join(status.awaited)}.",
-                f"See {typed(f'warren status --stack {asked.stack}')}",
+                f"See {suggest_command('warren status')}",
             )
 
     return Stack(

@@ -22,7 +22,7 @@ from warren.cli.common import (
     tell,
 )
 from warren.cli.known import known_estate
-from warren.runtime.typed import typed
+from warren.runtime.suggestions import suggest_command
 
 SCHEMA = "warren.migrate/1"
 
@@ -116,7 +116,7 @@ def migrate(
         else:
             tell(f"What {sides.old.name} still holds is unknown.")
         return
-    following = text.next_step(found, typed(f"warren migrate --stack {stack}"))
+    following = text.next_step(found, suggest_command("warren migrate"))
     if as_json:
         print_json({"schema": SCHEMA, **asdict(found), "step": does, "next": following})
     else:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Annotated
@@ -10,7 +9,7 @@ from typing import Annotated
 import typer
 
 from warren.cli.common import tell
-from warren.runtime.typed import typed
+from warren.runtime.suggestions import suggest_command
 
 Regions = Annotated[
     list[str] | None,
@@ -48,9 +47,6 @@ def tell_files(written: Mapping[str, bool]) -> None:
         tell(f"{name}: {'written' if new else 'kept, it exists'}")
 
 
-def tell_next(stack: str, cwd: Path) -> None:
+def tell_next() -> None:
     """Prints the commands that deploy the stack."""
-    chosen = "" if stack == "dev" else f" --stack {stack}"
-    if cwd.resolve() != Path.cwd():
-        chosen += f" --cwd {shlex.quote(str(cwd))}"
-    tell(f"Next: {typed(f'warren plan{chosen}')}, then {typed(f'warren up{chosen}')}")
+    tell(f"Next: {suggest_command('warren plan')}, then {suggest_command('warren up')}")

@@ -33,7 +33,6 @@ class Asked:
 
     Attributes:
         to: the new primary.
-        estate: the options with which a suggested command finds the same estate.
         file: the stack file; None without a project.
         margin: seconds before each queue's acknowledgement watermark.
         force: ignore what blocks the change.
@@ -44,7 +43,6 @@ class Asked:
     """
 
     to: str
-    estate: str
     file: Path | None
     margin: float
     force: bool
@@ -81,7 +79,7 @@ def change(where: Switchover, asked: Asked) -> None:
         return
     refuse(before.reasons, force=asked.force)
     _confirmed(where.kind, to, before, yes=asked.yes)
-    result = where.run(before, round(asked.margin * 1000), say, Teller(to, asked.estate))
+    result = where.run(before, round(asked.margin * 1000), say, Teller(to, where.logs))
     changed = written(asked.file, to, "", before.epoch, keep=asked.keep_file, there=before.source)
     say(f"{result.steps + 1}. stack file: {changed.step}")
     if asked.as_json:

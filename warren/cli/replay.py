@@ -23,13 +23,13 @@ from warren.cli.common import (
     say,
     tell,
 )
-from warren.cli.known import BreakGlass, Kubeconfig, Teller, estate_options, known_estate
+from warren.cli.known import BreakGlass, Kubeconfig, Teller, known_estate
 from warren.errors import WarrenError
 from warren.recovery.decision.readiness import MARGIN_SECONDS
 from warren.recovery.replay.request import Wanted
 from warren.recovery.replay.target import Before, Target
 from warren.recovery.replay.text import after_table, before_table
-from warren.runtime.typed import typed
+from warren.runtime.suggestions import suggest_command
 
 SCHEMA = "warren.replay/1"
 
@@ -83,12 +83,12 @@ def replay(
         _confirmed(source, target, yes=yes)
         identity = where.begin(chosen, milliseconds, again=again)
         say(f"replay {identity} requested; it goes on in {target} if this command stops")
-    result = where.watch(identity, Teller(target, estate_options(stack, break_glass, kubeconfig)))
+    result = where.watch(identity, Teller(target, where.region.logs))
     if not result.jobs:
         raise WarrenError(
             f"The agents of {target} have no route into any of these queues: their configuration is "
             "outdated.",
-            f"Run {typed(f'warren up --stack {stack}')}.",
+            f"Run {suggest_command('warren up')}.",
         )
     if before.back and not before.under_way and len(chosen) == len(before.queues):
         where.tail_delivered()

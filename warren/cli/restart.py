@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 from pathlib import Path
 from typing import Annotated
 
@@ -10,6 +11,7 @@ import typer
 from warren.cli.common import Cwd, DryRun, EngineName, Json, StackName, Yes, fail
 from warren.cli.maintenance import Asked, Regions, Timeout, maintain
 from warren.cli.up import TIMEOUT
+from warren.runtime.suggestions import suggest_command
 
 
 def restart(
@@ -38,6 +40,7 @@ def restart(
     from warren.maintenance.restart import plan
 
     if broker is not None and len(regions or ()) != 1:
-        fail("--broker needs one region: warren restart REGION --broker NAME.", 2)
+        example = suggest_command(f"warren restart REGION --broker {shlex.quote(broker)}")
+        fail(f"--broker needs one region: {example}.", 2)
     asked = Asked("restart", stack, timeout, dry_run, yes, as_json, engine, cwd)
     maintain(asked, lambda found: plan(found, regions or (), broker, force=force))

@@ -8,7 +8,7 @@ from typing import Annotated
 import typer
 
 from warren.cli.common import Cwd, DryRun, EngineName, Json, KeepFile, Margin, StackName, Yes
-from warren.cli.known import BreakGlass, Kubeconfig, estate_options, known_estate
+from warren.cli.known import BreakGlass, Kubeconfig, known_estate
 from warren.cli.planned import Asked, Force, Without, change
 from warren.recovery.promotion.switchover import Switchover
 
@@ -45,8 +45,7 @@ def switchover(
     directory = cwd.resolve()
     known = known_estate(directory, stack, engine, break_glass, kubeconfig)
     file = None if break_glass else directory / f"Pulumi.{stack}.yaml"
-    estate = estate_options(stack, break_glass, kubeconfig)
     change(
         Switchover(known, to, directory, without or (), keep_leftovers=keep_leftovers),
-        Asked(to, estate, file, margin, force, keep_file, dry_run, yes, as_json),
+        Asked(to, file, margin, force, keep_file, dry_run, yes, as_json),
     )

@@ -99,7 +99,7 @@ def up(
             there = [name for name, region in status.regions.items() if region.nodes_ready]
             whole = len(status.regions) == len(there) > 1
             cut = there[0] if whole and labs.settings_of(project) is not None else ""
-            tell(text.next_steps(stack, cwd, cut=cut))
+            tell(text.next_steps(stack, cut=cut))
         if result.by_hand:
             tell("\n".join(["", *result.by_hand]))
         if promoted:

@@ -24,7 +24,7 @@ from urllib.request import getproxies, proxy_bypass
 import yaml
 
 from warren.errors import WarrenError
-from warren.runtime.typed import typed
+from warren.runtime.suggestions import suggest_command, suggest_kubectl
 
 _POOL = 64
 """Parallel connections to one server: as many as resources are deployed at a time."""
@@ -92,9 +92,10 @@ def access(kubeconfig: str | None, context: str, directory: Path) -> Access:
         shown = _bytes(user, "client-certificate", base), _bytes(user, "client-key", base)
         return _reached(cluster, base, lambda: _headers(user, base), shown)
     except (OSError, ValueError, KeyError) as error:
+        where = _Named(context, locate_file(kubeconfig, directory))
         raise WarrenError(
             f"Cannot use the credentials of context '{context}' ({_words(error)}).",
-            f"Fix the kubeconfig, and test it with kubectl --context {context} version.",
+            f"Fix the kubeconfig, and test it with {suggest_kubectl(where, '', 'version')}.",
             exit_code=2,
         ) from None
 
@@ -255,6 +256,19 @@ def _login(
     return headers, (content_of(settings.cert_file), content_of(settings.key_file))
 
 
+@dataclass
+class _Named:
+    context: str
+    kubeconfig_file: Path | None
+
+
+def locate_file(kubeconfig: str | None, directory: Path) -> Path | None:
+    """Finds the file that a region names; None for the user's own kubeconfig, and for content."""
+    if not kubeconfig or "\n" in kubeconfig:
+        return None
+    return directory / Path(kubeconfig).expanduser()
+
+
 def _load(kubeconfig: str | None, directory: Path) -> tuple[dict[str, Any], Path]:
     base = directory
     if kubeconfig and "\n" in kubeconfig:
@@ -272,7 +286,7 @@ def _load(kubeconfig: str | None, directory: Path) -> tuple[dict[str, Any], Path
             raise WarrenError(
                 f"Cannot read the kubeconfig {file} ({error.strerror}).",
                 "Correct warren:regions.<region>.kubeconfig. If it is the lab's, start the lab: "
-                f"{typed('python -m lab up')}.",
+                f"{suggest_command('python -m lab up')}.",
                 exit_code=2,
             ) from None
     try:

@@ -15,7 +15,7 @@ from warren.clients.reasons import UnansweredError, reason, refusal
 from warren.errors import WarrenError
 from warren.runtime.progress import Progress
 from warren.runtime.stopping import Stop
-from warren.runtime.typed import typed
+from warren.runtime.suggestions import suggest_command
 
 if TYPE_CHECKING:
     import websocket
@@ -105,6 +105,7 @@ class Cluster:
     ) -> None:
         access = kubeconfigs.access(kubeconfig, context, directory)
         self.context = context
+        self.kubeconfig_file = kubeconfigs.locate_file(kubeconfig, directory)
         self.stop = stop or Stop()
         self.server = access.server
         self._access = access
@@ -136,7 +137,7 @@ class Cluster:
                     times = {1: "", 2: ", twice", 3: ", three times"}[min(attempts, 3)]
                     raise WarrenError(
                         f"{error.told}{times}.",
-                        f"{error.reason.remedy} On the lab: {typed('python -m lab status')}.",
+                        f"{error.reason.remedy} On the lab: {suggest_command('python -m lab status')}.",
                     ) from None
                 if attempt == 0:
                     left = attempts - 1

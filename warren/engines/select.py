@@ -10,7 +10,7 @@ from warren.engines.pulumi import state as pulumi_state
 from warren.errors import WarrenError
 from warren.plan.state import State
 from warren.runtime.project import Project
-from warren.runtime.typed import typed
+from warren.runtime.suggestions import suggest_command
 from warren.values import Properties
 
 NOT_UP = 3
@@ -50,7 +50,7 @@ def outputs_of(project: Project, choice: str) -> Properties:
     if found is None:
         raise WarrenError(
             f"Stack '{project.stack}' is not up.",
-            f"Run {typed(f'warren up --stack {project.stack}')}",
+            f"Run {suggest_command('warren up')}",
             NOT_UP,
         )
     return found

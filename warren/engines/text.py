@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Sequence
-from pathlib import Path
 
 from warren.engines.base import Result
 from warren.plan import lost
-from warren.runtime.typed import typed
+from warren.runtime.suggestions import suggest_command
 
 
 def summary(result: Result, *, lab_changed: bool, put_right: Sequence[str] = ()) -> str:
@@ -28,25 +26,21 @@ def summary(result: Result, *, lab_changed: bool, put_right: Sequence[str] = ())
     return text
 
 
-def next_steps(stack: str, cwd: Path, *, cut: str = "") -> str:
+def next_steps(stack: str, *, cut: str = "") -> str:
     """Commands to try after `up`.
 
     Args:
         stack: its name.
-        cwd: the project directory, as it was given.
         cut: a region of a lab on this machine whose network can be cut; "" if there is none.
     """
-    elsewhere = cwd.resolve() != Path.cwd()
-    stack_there = f"--stack {stack}" + (f" --cwd {shlex.quote(str(cwd))}" if elsewhere else "")
     lines = [
         "",
         f"To connect (USER is one of Pulumi.{stack}.yaml, or producer or consumer):",
-        f"  {typed(f'warren client --user USER --show-secrets --json {stack_there}')}",
+        f"  {suggest_command('warren client --user USER --show-secrets --json')}",
         "To check the estate:",
-        f"  {typed(f'warren status {stack_there}')}",
+        f"  {suggest_command('warren status')}",
         "To test a link: publish to its exchange in one region, and consume in the other.",
     ]
     if cut:
-        lab = f" --state-dir {shlex.quote(str(cwd / '.lab'))}" if elsewhere else ""
-        lines += ["To simulate a WAN failure:", f"  {typed(f'python -m lab cut {cut}{lab}')}"]
+        lines += ["To simulate a WAN failure:", f"  {suggest_command(f'python -m lab cut {cut}')}"]
     return "\n".join(lines)

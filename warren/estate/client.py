@@ -7,6 +7,7 @@ from typing import Any
 from components.client import document
 from components.outputs import OutputsError, read
 from warren.errors import WarrenError
+from warren.runtime.suggestions import suggest_command
 from warren.values import MASK, Properties, reveal
 
 
@@ -64,7 +65,7 @@ def unserved_name(outputs: Properties) -> str | None:
 def _old() -> WarrenError:
     return WarrenError(
         "The stack's outputs are from another version of warren, without client settings.",
-        "Run `warren up` to update them.",
+        f"Run `{suggest_command('warren up')}` to update them.",
     )
 
 

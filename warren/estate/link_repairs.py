@@ -26,6 +26,7 @@ from warren.estate.links import LinkStatus
 from warren.estate.status_model import EstateStatus
 from warren.recovery.region import FAILURES, Brokers, cluster_of, why
 from warren.runtime.progress import Progress
+from warren.runtime.suggestions import suggest_command
 from warren.values import Properties, reveal
 
 _WELL = ("running", "ended", "silent", "incomplete", "unknown")
@@ -66,7 +67,7 @@ def restart(
         except FAILURES as error:
             raise WarrenError(
                 f"Cannot restart a link in {region}: {why(error)}.",
-                "Fix this, and run `warren up` again.",
+                f"Fix this, and run `{suggest_command('warren up')}` again.",
             ) from None
     return lines
 

@@ -25,6 +25,7 @@ from warren.errors import WarrenError
 from warren.estate.status_model import EstateStatus
 from warren.recovery.region import ADMIN, FAILURES, Brokers, cluster_of, why
 from warren.runtime.progress import Progress
+from warren.runtime.suggestions import suggest_command, suggest_kubectl
 from warren.values import Properties, reveal
 
 KEPT_SECONDS = 24 * 3600
@@ -95,7 +96,7 @@ def _put_right(name: str, known: EstateOutputs[str], directory: Path, progress: 
     except FAILURES as error:
         raise WarrenError(
             f"Cannot repair the definitions in the brokers of {name}: {why(error)}.",
-            "Fix this, and run `warren up` again.",
+            f"Fix this, and run `{suggest_command('warren up')}` again.",
         ) from None
 
 
@@ -136,7 +137,7 @@ class _Region(Brokers):
             raise WarrenError(
                 f"The user '{ADMIN}' is missing in {self.name}, and rabbitmqctl in "
                 f"{self.pods[0]} failed to restore it: {(done.stdout + done.stderr).strip()[-300:]}",
-                "Check the broker's log, fix the cause, and run `warren up` again.",
+                f"Check the broker's log, fix the cause, and run `{suggest_command('warren up')}` again.",
             )
 
     def run_job(self) -> None:
@@ -152,14 +153,15 @@ class _Region(Brokers):
             if time.monotonic() > end:
                 raise WarrenError(
                     f"{ref} in region {self.name} has not finished within {seconds:.0f} s.",
-                    "Check its pods (kubectl describe), fix the cause, and run `warren up` again.",
+                    f"Check its pods ({suggest_kubectl(self.cluster, self.namespace, 'describe pods')}), "
+                    f"fix the cause, and run `{suggest_command('warren up')}` again.",
                 )
             time.sleep(_POLL_SECONDS)
             live = self._again(ref, live)
         if outcome == "Failed":
             raise WarrenError(
                 f"{ref} in region {self.name} failed: {self._why(copy['metadata']['name'])}",
-                "Fix this, and run `warren up` again.",
+                f"Fix this, and run `{suggest_command('warren up')}` again.",
             )
 
     def _job(self) -> dict[str, Any]:
@@ -172,7 +174,7 @@ class _Region(Brokers):
         if not own:
             raise WarrenError(
                 f"The topology job of {self.name} is missing.",
-                "To create it again, run `warren up --rebuilt`.",
+                f"To create it again, run `{suggest_command('warren up --rebuilt')}`.",
             )
         return max(own, key=lambda job: job["metadata"]["creationTimestamp"])
 
@@ -200,7 +202,7 @@ class _Region(Brokers):
             said = [line for line in log.splitlines() if line.startswith("FAILED: ")]
             if said:
                 return said[-1].removeprefix("FAILED: ")
-        return f"see its log: kubectl --namespace {self.namespace} logs job/{job}"
+        return f"see its log: {suggest_kubectl(self.cluster, self.namespace, f'logs job/{job}')}"
 
 
 def copy_of(job: Mapping[str, Any], suffix: str) -> dict[str, Any]:

@@ -31,6 +31,7 @@ from warren.recovery.region import (
     ready_pods,
     secret,
 )
+from warren.runtime.suggestions import suggest_command, suggest_kubectl
 
 LOST = "skipped, since it is in dr.lost"
 
@@ -160,7 +161,8 @@ def _unscaled(cluster: Cluster, namespace: str, brokers: Mapping[str, Any]) -> I
         if item["type"] == "ScalingActive" and item["status"] == "False":
             yield (
                 f"its autoscaler has no metrics ({item.get('reason', 'no reason given')}), so no brokers are "
-                "added: check the cluster's metrics server (kubectl top pods)"
+                "added: check the cluster's metrics server "
+                f"({suggest_kubectl(cluster, namespace, 'top pods')})"
             )
 
 
@@ -208,7 +210,8 @@ def _ask_broker(
         except ManagementError as error:
             told = [
                 f"cannot query its management API: {error}. If the brokers have just started, try again in a "
-                f"minute. Otherwise check their log: kubectl --namespace {known.namespace} logs {pod}"
+                "minute. Otherwise check their log: "
+                f"{suggest_kubectl(cluster, known.namespace, f'logs {pod}')}"
             ]
             if error.status == 401 and region.drift:
                 told = []  # the drift explains why the monitoring user cannot log in
@@ -235,7 +238,7 @@ def _compare(
             region.uncopied = copies.uncopied(wanted.document, name, known.links)
         region.drift = drift.live_drift(management, wanted)
     except NotDeclaredError as error:
-        return [f"{error}; 'warren up' creates it again"]
+        return [f"{error}; `{suggest_command('warren up')}` creates it again"]
     except ApiError as error:
         return [
             "cannot read its Secrets, so its definitions were not compared with the declared ones: "

@@ -20,7 +20,7 @@ from warren.recovery.detection import roles
 from warren.recovery.detection.trouble import seen, troubles
 from warren.recovery.failback import unreplicated
 from warren.runtime.declared_roles import DeclaredRoles
-from warren.runtime.typed import typed
+from warren.runtime.suggestions import suggest_command
 from warren.values import Properties, reveal
 
 
@@ -40,7 +40,7 @@ def estate_status(
     except OutputsError as error:
         raise WarrenError(
             f"The outputs of stack '{stack}' are from another version of warren ({error}).",
-            f"Run {typed(f'warren up --stack {stack}')}, or use the version that deployed it.",
+            f"Run {suggest_command('warren up')}, or use the version that deployed it.",
         ) from None
     return known_status(stack, known, directory, declared, returned=False)
 
@@ -82,7 +82,7 @@ def known_status(
     ]
     regions = {name: item.region for name, item in found.items()}
     primary, epoch = assign_roles(known, regions)
-    _external(stack, primary, found)
+    _external(primary, found)
     journals = [item.journal for item in found.values()]
     left = _tails(known, primary, found)
     if declared is not None:
@@ -90,7 +90,7 @@ def known_status(
         for name in {one for one in back if regions[one].reachable} - left:
             regions[name].lasts(
                 f"it is back, but still in dr.lost: remove {name} from it in {declared.file}, then run "
-                f"{typed(f'warren up --stack {stack}')}"
+                f"{suggest_command('warren up')}"
             )
     looks = {
         name: seen(item.reachable, item.nodes_ready, item.nodes_wanted, item.warden, item.fence)
@@ -111,8 +111,7 @@ def known_status(
     differs = None
     if declared is not None:
         made = unfinished.made(journals, epoch)
-        command = None if made is None else f"{made} --stack {stack}"
-        differs = difference(declared, told, primary, epoch, stack=stack, promotion=command)
+        differs = difference(declared, told, primary, epoch, promotion=made)
     return EstateStatus(
         stack,
         primary,
@@ -134,7 +133,7 @@ def known_status(
     )
 
 
-def _external(stack: str, primary: str, found: Mapping[str, Found]) -> None:
+def _external(primary: str, found: Mapping[str, Found]) -> None:
     """Adds the problems of the vhosts' own shovels and upstreams. `up` does not wait for them: another
     cluster's outage is not the stack's to repair."""
     for name, item in found.items():
@@ -143,7 +142,7 @@ def _external(stack: str, primary: str, found: Mapping[str, Found]) -> None:
         if name == primary and item.fetching not in ("", primary):
             item.region.lasts(
                 f"it gets no messages from external clusters, whose shovels and upstreams are still in "
-                f"{item.fetching}: run {typed(f'warren up --stack {stack}'.removesuffix(' --stack '))}"
+                f"{item.fetching}: run {suggest_command('warren up')}"
             )
 
 

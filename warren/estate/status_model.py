@@ -160,7 +160,7 @@ class EstateStatus:
             "verdict": self.verdict,
             "primary": self.primary,
             "epoch": self.epoch,
-            "unfinished": None if self.unfinished is None else asdict(self.unfinished),
+            "unfinished": None if self.unfinished is None else self.unfinished.to_json(),
             "problems": list(self.general),
             "notes": list(self.notes),
             "regions": {name: asdict(region) for name, region in self.regions.items()},

@@ -8,7 +8,7 @@ from warren.estate.links import LinkStatus
 from warren.estate.status_model import EstateStatus
 from warren.recovery.detection import roles
 from warren.recovery.detection.agent_reports import clock
-from warren.runtime.typed import typed
+from warren.runtime.suggestions import suggest_command
 
 
 def _late(link: LinkStatus) -> str:
@@ -62,11 +62,10 @@ def _replace(status: EstateStatus) -> Iterator[str]:
     region = status.regions.get(status.primary)
     if region is None or region.trouble is None or region.trouble.kind != "lost":
         return
-    stack = f" --stack {status.stack}" if status.stack else " --break-glass CONTEXT"
     for name, ready in sorted(status.failover.items()):
         if ready.ready:
-            over = f"warren failover --to {name} --lost {status.primary}{stack}"
-            yield f"To fail over to {name}: {typed(over)}"
+            over = suggest_command(f"warren failover --to {name} --lost {status.primary}")
+            yield f"To fail over to {name}: {over}"
 
 
 def _silent(status: EstateStatus) -> Iterator[str]:
@@ -83,16 +82,11 @@ def _silent(status: EstateStatus) -> Iterator[str]:
         )
 
 
-def _up(status: EstateStatus) -> str:
-    return typed(f"warren up --stack {status.stack}" if status.stack else "warren up")
-
-
 def _unfinished(status: EstateStatus) -> list[str]:
     """An unfinished promotion, with the command that finishes it."""
     left = status.unfinished
     if left is None:
         return []
-    stack = f" --stack {status.stack}" if status.stack else " --break-glass CONTEXT"
     waits = (
         f" Unacknowledged messages of {left.lost} may not be delivered yet."
         if left.undelivered
@@ -100,7 +94,7 @@ def _unfinished(status: EstateStatus) -> list[str]:
     )
     return [
         f"UNFINISHED: '{left.command}', started by {left.by} at {left.began}.{waits} If it is not "
-        f"running any more, finish it: {typed(left.command + stack)}",
+        f"running any more, finish it: {suggest_command(left.command)}",
         "",
     ]
 
@@ -146,11 +140,12 @@ def status_table(status: EstateStatus) -> str:
         lines += [
             "",
             "Definitions in the brokers differ from the declared ones. To repair them: "
-            + _up(status),
+            + suggest_command("warren up"),
         ]
     elif any(link.restarts or link.rivals for link in status.links):
         lines += [
             "",
-            "To repair links with missing bindings or orphaned connections: " + _up(status),
+            "To repair links with missing bindings or orphaned connections: "
+            + suggest_command("warren up"),
         ]
     return "\n".join(lines)

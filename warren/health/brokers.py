@@ -7,6 +7,7 @@ from typing import Any
 
 from components.settings.region_base import AMQPS_PORT
 from warren.health.findings import Check, Finding
+from warren.runtime.suggestions import suggest_command
 
 NOT_READY = "troubleshooting#a-broker-is-not-ready"
 NAMED = 5
@@ -80,7 +81,7 @@ CHECKS = {
     "certificate-expiration/7/days": Check(
         "certificate",
         "warning",
-        "Run `warren up`, which renews the stack's certificates.",
+        lambda _: f"Run `{suggest_command('warren up')}`, which renews the stack's certificates.",
         "alerts#certificateexpiring",
     ),
 }

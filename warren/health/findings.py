@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import asdict, dataclass
 from typing import Any, Literal
+
+from warren.runtime.suggestions import suggest_command
 
 Severity = Literal["critical", "warning"]
 
@@ -15,12 +17,13 @@ class Check:
 
     Attributes:
         name: stable, for scripts.
+        remedy: a function if it suggests a command; it gets kubectl with the region's options.
         page: of the documentation, with its section: "alerts#diskalarm".
     """
 
     name: str
     severity: Severity
-    remedy: str
+    remedy: str | Callable[[str], str]
     page: str
 
 
@@ -31,17 +34,24 @@ class Finding:
     check: Check
     subject: str
     text: str
+    kubectl: str = "kubectl"
+
+    @property
+    def remedy(self) -> str:
+        """What to do about it."""
+        remedy = self.check.remedy
+        return remedy if isinstance(remedy, str) else remedy(self.kubectl)
 
     def to_json(self) -> dict[str, str]:
         """Its fields and those of its check."""
-        check = asdict(self.check)
+        check = {**asdict(self.check), "remedy": self.remedy}
         return {"check": check.pop("name"), **check, "subject": self.subject, "text": self.text}
 
     def __str__(self) -> str:
         page, _, section = self.check.page.partition("#")
         return (
-            f"  {self.check.severity}: {self.subject}: {self.text.rstrip('.')}.\n    {self.check.remedy}\n"
-            f"    See: warren docs {page}{f', section {section}' if section else ''}"
+            f"  {self.check.severity}: {self.subject}: {self.text.rstrip('.')}.\n    {self.remedy}\n"
+            f"    See: {suggest_command(f'warren docs {page}')}{f', section {section}' if section else ''}"
         )
 
 
@@ -94,5 +104,8 @@ class Health:
         return {"verdict": self.verdict, "regions": regions}
 
     def __str__(self) -> str:
-        end = f"Brokers and Kubernetes objects: {self.verdict}. For roles and links, run `warren status`."
+        end = (
+            f"Brokers and Kubernetes objects: {self.verdict}. For roles and links, run "
+            f"`{suggest_command('warren status')}`."
+        )
         return "\n\n".join([*map(str, self.regions), end])

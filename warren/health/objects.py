@@ -8,6 +8,7 @@ from typing import Any
 
 from warren.health.brokers import NOT_READY
 from warren.health.findings import Check, Finding
+from warren.runtime.suggestions import suggest_command
 
 Item = Mapping[str, Any]
 Failed = Iterator[tuple[Check, str]]
@@ -16,11 +17,19 @@ RECENT_SECONDS = 3600
 """For so long a container's crash is a finding."""
 
 _PAGE = "health#kubernetes-objects"
-_MISSING = Check("missing", "critical", "Run `warren up` to create it again.", _PAGE)
+_MISSING = Check(
+    "missing",
+    "critical",
+    lambda _: f"Run `{suggest_command('warren up')}` to create it again.",
+    _PAGE,
+)
 _REPLICAS = Check(
     "replicas",
     "warning",
-    "Repair its pods; `kubectl describe` shows why any is missing. If scaled by hand, run `warren up`.",
+    lambda kubectl: (
+        f"Repair its pods; `{kubectl} get events` shows why any is missing. "
+        f"If scaled by hand, run `{suggest_command('warren up')}`."
+    ),
     NOT_READY,
 )
 _ROLLOUT = Check(
@@ -43,26 +52,36 @@ _CRASHED = Check(
 _VOLUME = Check(
     "volume",
     "warning",
-    "Check the storage class and its driver: `kubectl describe pvc` has their events.",
+    lambda kubectl: (
+        f"Check the storage class and its driver: `{kubectl} describe pvc` has their events."
+    ),
     _PAGE,
 )
 _ADDRESS = Check(
     "load-balancer",
     "critical",
-    "Check the load balancer controller and the cloud's quotas: `kubectl describe service` has their events.",
+    lambda kubectl: (
+        "Check the load balancer controller and the cloud's quotas: "
+        f"`{kubectl} describe service` has their events."
+    ),
     _PAGE,
 )
 _ENDPOINTS = Check(
     "endpoints",
     "critical",
-    "Repair its pods. If they are ready, run `warren up` to restore its selector.",
+    lambda _: (
+        f"Repair its pods. If they are ready, run `{suggest_command('warren up')}` to restore its selector."
+    ),
     _PAGE,
 )
 _BUDGET = Check("disruption-budget", "warning", "Repair its pods before you drain a node.", _PAGE)
 _JOB = Check(
     "job",
     "warning",
-    "Read its log, repair the cause, and run `warren up`. Delete a Job that a later one has replaced.",
+    lambda _: (
+        f"Read its log, repair the cause, and run `{suggest_command('warren up')}`. "
+        "Delete a Job that a later one has replaced."
+    ),
     "troubleshooting#the-topology-job",
 )
 _NODE = Check("node", "warning", "Repair or replace the node; drain one node at a time.", _PAGE)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import AbstractContextManager, suppress
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -16,6 +17,7 @@ from warren.errors import WarrenError
 from warren.health import brokers, objects
 from warren.health.findings import Check, Finding, RegionHealth
 from warren.recovery.region import ADMIN, FAILURES, Item, cluster_of, secret, why
+from warren.runtime.suggestions import suggest_command, suggest_kubectl
 
 KINDS = {
     "StatefulSet": "apps/v1",
@@ -32,7 +34,9 @@ KINDS = {
 _UNREACHABLE = Check(
     "kubernetes-api",
     "critical",
-    "`warren status` shows whether other regions still receive its heartbeats.",
+    lambda _: (
+        f"`{suggest_command('warren status')}` shows whether other regions still receive its heartbeats."
+    ),
     "disaster-recovery",
 )
 _UNREADABLE = Check(
@@ -44,10 +48,17 @@ _UNREADABLE = Check(
 _REFUSED = Check(
     "login",
     "critical",
-    "Run `warren up`, which restores the administrator and its Secret.",
+    lambda _: (
+        f"Run `{suggest_command('warren up')}`, which restores the administrator and its Secret."
+    ),
     "health#rights",
 )
-_LOST = Check("lost", "warning", "To check it, name it: warren health REGION.", "disaster-recovery")
+_LOST = Check(
+    "lost",
+    "warning",
+    lambda _: f"To check it, name it: {suggest_command('warren health REGION')}.",
+    "disaster-recovery",
+)
 
 
 def lost(name: str) -> RegionHealth:
@@ -100,9 +111,10 @@ class Survey:
             {brokers.CHECKS[name].name for name, answer in answers if answer is None}
         ):
             self._skipped.append(f"{', '.join(lacking)}, which this release of RabbitMQ lacks")
+        kubectl = suggest_kubectl(self.cluster, self.namespace)
         return RegionHealth(
             self.name,
-            _merged(self._findings),
+            [replace(item, kubectl=kubectl) for item in _merged(self._findings)],
             brokers=len(self.answers),
             checks=sum(answer is not None for _, answer in answers),
             objects=sum(map(len, self.objects.values())),

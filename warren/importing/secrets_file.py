@@ -47,6 +47,7 @@ def write(
             # By a pipe, since other users of the machine can read a command's arguments.
             out.write(
                 f"export {name}={shlex.quote(value)}\n"
-                f'# printf %s "${name}" | pulumi config set --stack {stack} --secret {shlex.quote(key)}\n'
+                f'# printf %s "${name}" | pulumi config set --stack {shlex.quote(stack)} '
+                f"--secret {shlex.quote(key)}\n"
             )
     return file

@@ -14,6 +14,7 @@ from warren.clients.streams import Executed, execute
 from warren.errors import WarrenError
 from warren.recovery.region import Region
 from warren.runtime.stopping import Stop
+from warren.runtime.suggestions import suggest_kubectl
 
 START_SECONDS = 300
 """For a node to be found and to pull the image."""
@@ -100,7 +101,8 @@ class Pod:
             if status["phase"] != "Pending" or time.monotonic() > end:
                 raise WarrenError(
                     f"{self._ref} did not start: it is {status['phase']}.",
-                    f"See why with `kubectl --namespace {self._ref.namespace} get events`, or add --outside.",
+                    f"See why with `{suggest_kubectl(self._cluster, self._ref.namespace, 'get events')}`, "
+                    "or add --outside.",
                 )
             stop.sleep(0.5)
             status = self._cluster.request("GET", self._ref.path())["status"]

@@ -7,6 +7,7 @@ from dataclasses import asdict, dataclass
 from typing import Any
 
 from warren.load.profiles import Profile
+from warren.runtime.suggestions import suggest_command
 
 REACHED = 0.95
 """Share of the requested rate from which it counts as reached."""
@@ -80,7 +81,9 @@ class Report:
         """Why the region did not carry the load, with remedies."""
         found: list[str] = []
         if self.failure:
-            found.append(f"The run failed: {self.failure}. Check the region with `warren health`.")
+            found.append(
+                f"The run failed: {self.failure}. Check the region with `{suggest_command('warren health')}`."
+            )
         if self.refused:
             found.append(
                 f"The brokers refused {self.refused:,} messages, as when a queue is full. "

@@ -21,15 +21,20 @@ from warren.load.scratch import EXCHANGE, SPARE_SECONDS, Scratch, queue_name, sc
 from warren.recovery.region import FAILURES, Region, why
 from warren.runtime.progress import Progress
 from warren.runtime.stopping import Stop
+from warren.runtime.suggestions import suggest_command
 
 WAIT_SECONDS = 60
 """For the last confirms and deliveries."""
 
-_REMEDIES = {
-    "region": "Check the region with `warren health`.",
-    "outside": "If it could not connect, check that this machine is in broker.service.allowed_sources. "
-    "Without --outside the client runs in the region.",
-}
+
+def _advise(client: str) -> str:
+    """Says what to check after the client failed, in the region or outside."""
+    if client == "region":
+        return f"Check the region with `{suggest_command('warren health')}`."
+    return (
+        "If it could not connect, check that this machine is in broker.service.allowed_sources. "
+        "Without --outside the client runs in the region."
+    )
 
 
 class Follower:
@@ -71,7 +76,7 @@ class Follower:
         told = self._result
         if told is None:
             said = errors.strip()[-500:] or "it was killed"
-            raise WarrenError(f"The load client failed: {said}.", _REMEDIES[client])
+            raise WarrenError(f"The load client failed: {said}.", _advise(client))
         return Report(
             region=region,
             client=client,

@@ -15,6 +15,7 @@ from warren.errors import WarrenError
 from warren.load.profiles import Profile
 from warren.recovery.region import FAILURES, Region, path
 from warren.runtime.progress import Progress
+from warren.runtime.suggestions import suggest_command, suggest_kubectl
 
 EXCHANGE = "load"
 QUEUE_BYTES = 64 * 2**20
@@ -65,7 +66,7 @@ def scratch(region: Region, profile: Profile, say: Progress) -> Generator[Scratc
         if api.check("alarms")["status"] != "ok":
             raise WarrenError(
                 f"{region.name} has a memory or disk alarm, so no load was started.",
-                "`warren health` shows the broker and the remedy.",
+                f"`{suggest_command('warren health')}` shows the broker and the remedy.",
             )
     expires = int(time.time() + profile.seconds + SPARE_SECONDS)
     made = Scratch(f"warren-load-{expires}-{secrets.token_hex(4)}", secrets.token_hex(24))
@@ -116,5 +117,5 @@ def _remove(region: Region, name: str, say: Progress) -> None:
         except WarrenError:
             left.append(f"exec {region.pods[0]} -- rabbitmqctl delete_{kind} {name}")
     for command in left:
-        kubectl = f"kubectl --context {region.cluster.context} --namespace {region.namespace}"
-        say(f"{region.name} did not confirm a deletion. Run: {kubectl} {command}")
+        kubectl = suggest_kubectl(region.cluster, region.namespace, command)
+        say(f"{region.name} did not confirm a deletion. Run: {kubectl}")

@@ -17,6 +17,7 @@ from warren.errors import WarrenError
 from warren.maintenance.survey import Survey, some
 from warren.recovery.region import FAILURES, SilentRegionError, broker_pods, ready_pods, secret, why
 from warren.runtime.progress import Progress
+from warren.runtime.suggestions import suggest_command
 
 AGAIN = "Fix this, and run the command again to continue."
 
@@ -65,7 +66,8 @@ class Brokers:
         live = self.cluster.get(self.ref("StatefulSet"))
         if live is None:
             raise WarrenError(
-                f"The brokers of {self.region} have no StatefulSet.", "Run `warren up`."
+                f"The brokers of {self.region} have no StatefulSet.",
+                f"Run `{suggest_command('warren up')}`.",
             )
         return live
 

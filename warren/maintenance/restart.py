@@ -12,6 +12,7 @@ from warren.maintenance.brokers import AGAIN, Brokers, marked
 from warren.maintenance.rotate import old_cookies
 from warren.maintenance.stack import Procedure, Stack, refuse
 from warren.maintenance.survey import Survey, broker_names, some
+from warren.runtime.suggestions import suggest_command, suggest_kubectl
 
 _DUE = "warren/restart"
 """Annotation of pods that a restart has not reached yet."""
@@ -85,7 +86,7 @@ def preflight(brokers: Brokers, verb: str, excused: Collection[str] = ()) -> Sur
     refuse(
         what,
         (f"{name} has an old Erlang cookie" for name in old_cookies(brokers)),
-        "Finish `warren rotate cookie` first.",
+        f"Finish `{suggest_command('warren rotate cookie')}` first.",
     )
     return survey
 
@@ -153,9 +154,10 @@ def starting(brokers: Brokers, name: str) -> list[str]:
         reason = container["state"].get("waiting", {}).get("reason")
         # Not at the first crash: a broker ends if the DNS does not know its new pod yet.
         if reason in _BROKEN and (reason != "CrashLoopBackOff" or container["restartCount"] > 1):
+            logs = f"logs {name} --container {container['name']}"
             raise WarrenError(
-                f"{name} of {brokers.region} does not start: {reason} (kubectl --namespace "
-                f"{brokers.namespace} logs {name} --container {container['name']}).",
+                f"{name} of {brokers.region} does not start: {reason} "
+                f"({suggest_kubectl(brokers.cluster, brokers.namespace, logs)}).",
                 AGAIN,
             )
     return [] if name in brokers.ready() else [f"{name} is starting"]

@@ -11,6 +11,7 @@ from warren.maintenance.stack import Procedure, Stack, broker_key, refuse
 from warren.maintenance.survey import broker_names
 from warren.recovery.region import ADMIN, secret
 from warren.runtime.stack_edit import Edits, Key
+from warren.runtime.suggestions import suggest_command
 
 _COOKIE = ".erlang.cookie"
 
@@ -34,8 +35,10 @@ def passwords(stack: Stack, users: Sequence[str]) -> Procedure:
         f"deploy new passwords of {', '.join(names)} to all regions", partial(stack.apply, edits)
     )
     procedure.notes += [
-        "Applications need the new password when they next connect: from their Secret, or `warren client`.",
-        "Open connections stay; after a leak, close them by `warren disconnect --user NAME`.",
+        "Applications need the new password when they next connect: from their Secret, or "
+        f"`{suggest_command('warren client --user NAME')}`.",
+        "Open connections stay; after a leak, close them by "
+        f"`{suggest_command('warren disconnect --user NAME')}`.",
     ]
     if ADMIN in names:
         procedure.notes.append(
@@ -96,7 +99,7 @@ def cookie(stack: Stack, regions: Sequence[str]) -> Procedure:
             refuse(
                 "rotate the cookie",
                 ["the stack file has undeployed changes"],
-                "Run `warren up` first.",
+                f"Run `{suggest_command('warren up')}` first.",
             )
         declared = stack.settings().regions
         names = [brokers.region for brokers in each]
@@ -111,7 +114,7 @@ def cookie(stack: Stack, regions: Sequence[str]) -> Procedure:
             f"{brokers.region}: give the running brokers the new cookie", partial(_set, brokers)
         )
     procedure.notes.append(
-        "Connected Erlang nodes stay; after a leak, run `warren restart` afterwards."
+        f"Connected Erlang nodes stay; after a leak, run `{suggest_command('warren restart')}` afterwards."
     )
     return procedure
 
@@ -141,8 +144,8 @@ def _set(brokers: Brokers) -> None:
         brokers.run(broker, "sh", "-c", write, given=new)
         if not brokers.evaluate(broker, "cookie"):
             brokers.say(
-                f"warning: no agent of {broker} has taken the cookie; run `warren restart {brokers.region} "
-                f"--broker {broker}`"
+                f"warning: no agent of {broker} has taken the cookie; run "
+                f"`{suggest_command(f'warren restart {brokers.region} --broker {broker}')}`"
             )
     brokers.say("restarting shovels and federation links")
     brokers.evaluate(brokers.ready()[0], "links")

@@ -14,6 +14,7 @@ from warren.maintenance.brokers import Brokers
 from warren.maintenance.stack import Procedure, Stack, broker_key, refuse
 from warren.maintenance.survey import Queue, broker_names
 from warren.runtime.stack_edit import Edits, Key
+from warren.runtime.suggestions import suggest_command
 
 _SMALLEST = 3
 """The smallest cluster that keeps a quorum when it loses a broker."""
@@ -53,7 +54,7 @@ def plan(
     if _locator(stack.settings(), region) != _locator(scaled, region) == "balanced":
         procedure.notes.append(
             "Running brokers spread new queues over all brokers only after their next restart: "
-            f"`warren restart {region}`."
+            f"`{suggest_command(f'warren restart {region}')}`."
         )
     if storage is not None:
         _refuse_size(brokers, declared.storage, storage)
@@ -79,7 +80,7 @@ def _refuse_size(brokers: Brokers, declared: str, storage: str) -> None:
     refuse(
         f"grow the volumes of {brokers.region}",
         volumes.refusals(brokers, storage),
-        volumes.OR_REPLACE,
+        volumes.advise_expansion(),
     )
 
 

@@ -7,6 +7,7 @@ Kubernetes restarts none on its own, and after a failure no `up` continues the r
 from __future__ import annotations
 
 import re
+import shlex
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from functools import partial
@@ -20,7 +21,7 @@ from warren.maintenance.survey import Survey
 from warren.runtime import stack_file
 from warren.runtime.stack_edit import Edits, Key
 from warren.runtime.stopping import INTERRUPTED
-from warren.runtime.typed import typed
+from warren.runtime.suggestions import suggest_command
 
 
 @dataclass(frozen=True)
@@ -107,7 +108,8 @@ def plan(
         stack.settings(kept_off)
         procedure.notes.append(
             f"Fencing is on by default with RabbitMQ {target.series}. The upgrade keeps it off with "
-            "`dr.fence: false`. Afterwards, remove that key and run `warren up` (docs/fencing.md)."
+            f"`dr.fence: false`. Afterwards, remove that key and run `{suggest_command('warren up')}` "
+            "(docs/fencing.md)."
         )
     for brokers in flagged if flags else ():
         procedure.add(
@@ -237,19 +239,22 @@ def _roll(stack: Stack, brokers: Brokers, target: Target, before: Target) -> Non
     except WarrenError as error:
         raise WarrenError(
             f"{error.message} No further broker was restarted.",
-            f"{error.remedy} {way_back(stack.name, brokers.region, target, before)}",
+            f"{error.remedy} {way_back(brokers.region, target, before)}",
         ) from None
     stack.apply(_released(stack, brokers.region, target))
     stack.settle()
 
 
-def way_back(stack: str, region: str, target: Target, before: Target) -> str:
+def way_back(region: str, target: Target, before: Target) -> str:
     """How to undo an upgrade that has stopped."""
     series = "" if series_of(before.image) else f" --series {before.series}"
-    command = typed(f"warren upgrade {region} --stack {stack} --image {before.image}{series}")
+    command = suggest_command(
+        f"warren upgrade {region} --image {shlex.quote(before.image)}{series}"
+    )
     if before.series == target.series:
         return f"To go back: {command}"
     return (
         f"Once a broker runs {target.series}, RabbitMQ can't go back: continue, or switch over to another "
-        f"region. Until then: {command}, and `warren forget` for a broker that can't read its data."
+        f"region. Until then: {command}, and `{suggest_command(f'warren forget {region} BROKER')}` for a "
+        "broker that can't read its data."
     )

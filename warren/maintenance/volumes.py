@@ -26,11 +26,17 @@ from warren.recovery.region import FAILURES, cluster_of, silent, why
 from warren.runtime.progress import Progress
 from warren.runtime.project import Project
 from warren.runtime.stopping import Stop, on_signals
+from warren.runtime.suggestions import suggest_command, suggest_kubectl
 
-OR_REPLACE = (
-    "Set allowVolumeExpansion in the storage class. If it can't expand, raise broker.storage, run `warren "
-    "up`, and replace each broker by `warren forget`."
-)
+
+def advise_expansion() -> str:
+    """Says what to do about volumes that can't grow."""
+    return (
+        "Set allowVolumeExpansion in the storage class. If it can't expand, raise broker.storage, run "
+        f"`{suggest_command('warren up')}`, and replace each broker by "
+        f"`{suggest_command('warren forget REGION BROKER')}`."
+    )
+
 
 ONLINE_SECONDS = 180
 """After this time a file system that has not grown needs a new mount. A kubelet looks every minute or two."""
@@ -86,7 +92,8 @@ def refuse_forgotten(brokers: Brokers, count: int) -> None:
             f"the volume of {name} was kept when it left the cluster"
             for name in forgotten(brokers, count)
         ),
-        f"A broker can't join with it: run `warren scale {brokers.region} {count} --delete-volumes`.",
+        "A broker can't join with it: run "
+        f"`{suggest_command(f'warren scale {brokers.region} {count} --delete-volumes')}`.",
     )
 
 
@@ -130,7 +137,7 @@ def refusals(brokers: Brokers, size: str) -> Iterator[str]:
 def _grow_all(brokers: Brokers, size: str) -> Iterator[str]:
     if refused := list(refusals(brokers, size)):
         brokers.say(
-            f"warning: broker.storage: volumes stay below {size}: {some(refused)}. {OR_REPLACE}"
+            f"warning: broker.storage: volumes stay below {size}: {some(refused)}. {advise_expansion()}"
         )
         return
     for name in smaller(brokers, size):
@@ -151,8 +158,8 @@ def grow(brokers: Brokers, name: str, size: str) -> None:
         status = claim["status"]
         if "Infeasible" in status.get("allocatedResourceStatuses", {}).get("storage", ""):
             raise WarrenError(
-                f"The storage driver refuses {size} for {name} of {brokers.region} (kubectl --namespace "
-                f"{brokers.namespace} describe pvc data-{name}).",
+                f"The storage driver refuses {size} for {name} of {brokers.region} "
+                f"({suggest_kubectl(brokers.cluster, brokers.namespace, f'describe pvc data-{name}')}).",
                 AGAIN,
             )
         if any(item["type"] == "FileSystemResizePending" for item in status.get("conditions", ())):

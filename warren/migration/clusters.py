@@ -16,6 +16,7 @@ from warren.errors import WarrenError
 from warren.estate.parameters import declared_value
 from warren.recovery.detection import roles
 from warren.recovery.region import Item, Region, each
+from warren.runtime.suggestions import suggest_command
 
 
 class OldClusterError(WarrenError):
@@ -48,7 +49,7 @@ class OldCluster:
             raise WarrenError(
                 "The running stack has no migration.",
                 "Write the old cluster under warren:external, its name under warren:migration and its vhosts "
-                "under warren:topology, then run 'warren up': docs/migration.md.",
+                f"under warren:topology, then run `{suggest_command('warren up')}`: docs/migration.md.",
                 2,
             )
         self.name: str = declared["from"]
@@ -137,5 +138,7 @@ def clusters(known: EstateOutputs[str], directory: Path, url: str | None = None)
     told = {name: roles.role(region.warden()) for name, region in regions.items()}
     primary, _ = roles.highest(told, known.primary, known.epoch)
     if primary not in regions:
-        raise WarrenError(f"The primary, {primary}, is in dr.lost.", "Run 'warren status'.")
+        raise WarrenError(
+            f"The primary, {primary}, is in dr.lost.", f"Run `{suggest_command('warren status')}`."
+        )
     return Clusters(OldCluster(regions[primary].declared.document, url), regions[primary], regions)

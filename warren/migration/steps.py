@@ -13,6 +13,7 @@ from warren.migration.survey import FINISHED, Survey, survey
 from warren.migration.text import some
 from warren.recovery.region import path, set_parameter
 from warren.runtime.progress import Progress
+from warren.runtime.suggestions import suggest_command
 
 POLL_SECONDS = 2.0
 START_SECONDS = 150.0
@@ -62,7 +63,9 @@ def drain(sides: Clusters, found: Survey) -> Step | None:
     """Moves the messages that federation does not; None if there are none."""
     if found.phase != "started":
         raise WarrenError(
-            f"The migration is {found.phase}.", "Run 'warren migrate start' first.", 2
+            f"The migration is {found.phase}.",
+            f"Run `{suggest_command('warren migrate start')}` first.",
+            2,
         )
     queues = [queue for queue in found.queues if queue.needs_drain]
 
@@ -80,7 +83,9 @@ def back(sides: Clusters, found: Survey) -> Step:
     """Turns the direction round, so that applications can return."""
     if found.phase == "finished":
         raise WarrenError(
-            "The migration is finished.", "To open it again, run 'warren migrate start'.", 2
+            "The migration is finished.",
+            f"To open it again, run `{suggest_command('warren migrate start')}`.",
+            2,
         )
     sides.old.require_impersonator()
     queues = [queue for queue in found.queues if queue.movable]
@@ -127,7 +132,7 @@ def finish(sides: Clusters, found: Survey, quiet: float) -> Step:
     if found.phase == "returning":
         raise WarrenError(
             f"Messages return to {found.old}.",
-            "End that with 'warren migrate stop', or start again.",
+            f"End that with `{suggest_command('warren migrate stop')}`, or start again.",
             2,
         )
     _refuse_needed(found, found)
@@ -153,7 +158,7 @@ def _refuse_needed(now: Survey, before: Survey) -> None:
     if reasons:
         raise WarrenError(
             f"{now.old} is still in use: {some(reasons)}.",
-            "Nothing was changed. 'warren migrate' says what to do next.",
+            f"Nothing was changed. `{suggest_command('warren migrate')}` says what to do next.",
         )
 
 

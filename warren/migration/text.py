@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from warren.migration.survey import Queue, Side, Survey
+from warren.runtime.suggestions import suggest_command
 
 _NAMED = 5
 _ROWS = 30
@@ -93,7 +94,8 @@ def next_step(found: Survey, command: str) -> str:
         ),
         (
             found.phase == "finished",
-            f"remove warren:migration, warren:external.{old} and its secret from the stack file, and run up",
+            f"remove warren:migration, warren:external.{old} and its secret from the stack file, and run "
+            f"{suggest_command('warren up')}",
         ),
         (
             found.phase == "returning",

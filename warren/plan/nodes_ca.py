@@ -7,6 +7,7 @@ from typing import Any, cast
 
 from warren.errors import WarrenError
 from warren.runtime.project import Project
+from warren.runtime.suggestions import suggest_command
 
 _CONFIGURATION = "kubernetes:core/v1:ConfigMap"
 _STACKS_CA = '{cacertfile,"/etc/rabbitmq-tls/ca.crt"}'
@@ -34,8 +35,10 @@ def split(
     return WarrenError(
         "The running brokers trust the stack's CA for connections between nodes, and this release uses "
         "a CA for each region: a restarted broker could not rejoin its cluster.",
-        f"First set `warren:tls: {{ nodes_ca: both }}` in Pulumi.{project.stack}.yaml and run `warren up`. "
-        "Then remove it and run `warren up` again (docs/upgrading.md). Nothing was changed.",
+        f"First set `warren:tls: {{ nodes_ca: both }}` in Pulumi.{project.stack}.yaml and run "
+        f"`{suggest_command('warren up')}`. "
+        f"Then remove it and run `{suggest_command('warren up')}` again (docs/upgrading.md). Nothing was "
+        "changed.",
         2,
     )
 

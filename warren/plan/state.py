@@ -19,6 +19,7 @@ from pathlib import Path
 from typing import Any
 
 from warren.errors import WarrenError
+from warren.runtime.suggestions import suggest_command
 from warren.values import Properties
 
 VERSION = 1
@@ -72,7 +73,8 @@ class State:
         except ValueError as error:
             raise WarrenError(
                 f"{self.file} is damaged ({error}).",
-                f"Replace it by the backup {self.file.name}.bak in the same directory, and run `warren up` "
+                f"Replace it by the backup {self.file.name}.bak in the same directory, and run "
+                f"`{suggest_command('warren up')}` "
                 "again.",
             ) from None
         if content.get("version") != VERSION:

@@ -22,6 +22,7 @@ from warren.clients.kubernetes import ApiError, Cluster
 from warren.clients.reasons import UnansweredError
 from warren.errors import WarrenError
 from warren.recovery.region import NotDeclaredError, secret
+from warren.runtime.suggestions import suggest_command
 
 _SELECTOR = f"app.kubernetes.io/name=rabbitmq,app.kubernetes.io/component={RECORD_COMPONENT}"
 
@@ -56,7 +57,8 @@ def from_region(
         raise WarrenError(
             f"The cluster of context '{context}' has {len(found)} estates instead of one (Secrets "
             f"{RECORD} in the namespaces: {where}).",
-            "If there is none, check the context, or run `warren up` once with this version. If there are "
+            f"If there is none, check the context, or run `{suggest_command('warren up')}` once with this "
+            "version. If there are "
             "several, run the command in the stack's project.",
         )
     try:

@@ -25,6 +25,7 @@ from warren.clients.rabbitmq import Login, Management, ManagementError, opened
 from warren.clients.reasons import reason
 from warren.errors import WarrenError
 from warren.runtime.progress import Progress as Say
+from warren.runtime.suggestions import suggest_kubectl
 
 Answer = TypeVar("Answer")
 Item = Mapping[str, Any]
@@ -192,8 +193,8 @@ class Region(Brokers):
         if not self.pods:
             raise WarrenError(
                 f"No broker of {name} is ready.",
-                "If the brokers have just started, wait a minute. Otherwise check them: kubectl "
-                f"--namespace {known.namespace} get pods.",
+                "If the brokers have just started, wait a minute. Otherwise check them: "
+                f"{suggest_kubectl(cluster, known.namespace, 'get pods')}.",
             )
 
     def warden(self) -> warden.State | None:
@@ -229,7 +230,9 @@ class Region(Brokers):
     @property
     def logs(self) -> str:
         """The command that shows the agent's log."""
-        return f"kubectl --namespace {self.namespace} logs {self.pods[0]} --container warden"
+        return suggest_kubectl(
+            self.cluster, self.namespace, f"logs {self.pods[0]} --container warden"
+        )
 
     @contextmanager
     def management(self) -> Generator[Management]:

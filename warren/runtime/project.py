@@ -12,6 +12,7 @@ from typing import Any, cast
 
 from warren.errors import WarrenError
 from warren.runtime import keys, yaml_file
+from warren.runtime.suggestions import suggest_command
 
 OWN = "warren"
 """Prefix of our own keys, whatever the project is called."""
@@ -129,7 +130,8 @@ def read(directory: Path, stack: str) -> Project:
     if not (directory / "Pulumi.yaml").exists():
         raise WarrenError(
             f"{directory / 'Pulumi.yaml'} does not exist.",
-            "Run the command in the project directory, or set --cwd. To start a project: warren init --help.",
+            "Run the command in the project directory, or set --cwd. To start a project: "
+            f"{suggest_command('warren init --help')}.",
             exit_code=2,
         )
     main = yaml_file.read(directory / "Pulumi.yaml")

@@ -23,7 +23,7 @@ def check_keys(project: Project) -> None:
     others = {
         key: value for key, value in project.config.items() if not key.startswith(f"{PREFIX}:")
     }
-    found = [*wrong_namespaces(project.config), *in_the_clear(others)]
+    found = [*wrong_namespaces(project.config), *in_the_clear(others, project.stack)]
     if found:
         lines = "\n".join(f"  {line}" for line in found)
         raise WarrenError(

@@ -12,6 +12,7 @@ from types import FrameType
 
 from warren.errors import WarrenError
 from warren.runtime.progress import Progress
+from warren.runtime.suggestions import suggest_command
 
 INTERRUPTED = 130
 """Exit code after SIGINT, as a shell has it."""
@@ -41,7 +42,7 @@ class Stop:
         if self._event.is_set():
             raise WarrenError(
                 "Interrupted.",
-                f"Run `warren {self._command}` again to continue.",
+                f"Run `{suggest_command(f'warren {self._command}')}` again to continue.",
                 exit_code=INTERRUPTED,
             )
 

@@ -7,6 +7,7 @@ from typing import Any
 
 from components.settings.links.registry import known
 from warren.comparison.consequences.model import Consequence
+from warren.runtime.suggestions import suggest_command
 
 Spec = Mapping[str, Any]
 
@@ -45,7 +46,8 @@ def _promotion(before: Spec, after: Spec) -> Iterator[Consequence]:
     elif old != new:
         yield Consequence(
             f"Applications then connect to {new} instead of {old}. Messages that are not "
-            "replicated yet are missing there: check the links' lag first (`warren status`)."
+            "replicated yet are missing there: check the links' lag first "
+            f"(`{suggest_command('warren status')}`)."
         )
     elif now > was:
         yield Consequence(f"dr.epoch is raised, {was} -> {now}, and {new} stays primary.")

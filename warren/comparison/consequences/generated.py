@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from warren.comparison.consequences.model import Change, Consequence, Rule
+from warren.runtime.suggestions import suggest_command
 
 _ONE_FOR_ALL_REGIONS = ("users-admin", "users-monitoring")
 """Passwords of warren's own users in releases that used one for all regions."""
@@ -14,8 +15,8 @@ def _password(change: Change) -> Iterator[Consequence]:
     if change.name.endswith("-cookie"):
         if change.kind == "replaced":
             yield Consequence(
-                "Brokers with the old and the new Erlang cookie can't form a cluster: `warren rotate "
-                "cookie` gives the new one to running brokers.",
+                "Brokers with the old and the new Erlang cookie can't form a cluster: "
+                f"`{suggest_command('warren rotate cookie')}` gives the new one to running brokers.",
                 loses=True,
             )
     elif change.name in _ONE_FOR_ALL_REGIONS and change.kind == "removed":

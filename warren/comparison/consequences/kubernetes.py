@@ -14,6 +14,7 @@ from warren.comparison.consequences.images import RESTART, another_image
 from warren.comparison.consequences.model import Change, Consequence, Rule
 from warren.comparison.consequences.monitoring import monitors, server
 from warren.plan.differences import PropertyChange
+from warren.runtime.suggestions import suggest_command
 
 
 def _stateful_set(change: Change) -> Iterator[Consequence]:
@@ -57,7 +58,7 @@ def _stateful_set(change: Change) -> Iterator[Consequence]:
     elif wanted > replicas:
         yield Consequence(
             f"{wanted - replicas} brokers are added. Existing quorum queues get no members there "
-            "until you run `warren scale`."
+            f"until you run `{suggest_command('warren scale REGION N')}`."
         )
     if _claims_kept(change.old) and not _claims_kept(change.new):
         yield Consequence(
@@ -102,7 +103,11 @@ def _pods(change: Change) -> Iterator[Consequence]:
         )
     if change.kind == "changed" and not images:
         held = (change.new["spec"].get("updateStrategy") or {}).get("type") == "OnDelete"
-        yield Consequence("The brokers get this change by `warren restart`." if held else RESTART)
+        yield Consequence(
+            f"The brokers get this change by `{suggest_command('warren restart')}`."
+            if held
+            else RESTART
+        )
 
 
 def _apart(inputs: Mapping[str, Any]) -> bool:

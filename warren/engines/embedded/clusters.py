@@ -14,7 +14,7 @@ from warren.plan.state import Entry
 from warren.runtime.progress import Progress
 from warren.runtime.project import Project
 from warren.runtime.stopping import Stop
-from warren.runtime.typed import typed
+from warren.runtime.suggestions import suggest_command
 from warren.sdk.monitor import Registration
 from warren.values import Properties, contains, reveal
 
@@ -75,7 +75,7 @@ class Clusters:
                 if not silent or OF_REGION not in item.urn:
                     raise
                 name, stack = item.urn.rpartition("::")[2], self._project.stack
-                over = typed(f"warren failover --to REGION --lost {name} --stack {stack}")
+                over = suggest_command(f"warren failover --to REGION --lost {name}")
                 raise WarrenError(
                     error.message,
                     f"Nothing was changed. If {name} is lost, add lost: [{name}] under warren:dr in "

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field, replace
 
 from warren.engines.embedded import objects
 from warren.engines.embedded.clusters import Clusters, OtherClusterError
+from warren.engines.unreachable import advise_unreachable
 from warren.errors import WarrenError
 from warren.plan.lost import PROVIDER, Lost
 from warren.plan.state import Entry, State
@@ -31,6 +32,7 @@ class Deletion:
         stop: stops the run between two entries.
         skip_unreachable: only remove objects from the state if their cluster does not answer, or is another
             one.
+        is_down: whether the run deletes the whole stack.
         skipped: the number of these, by provider.
     """
 
@@ -40,6 +42,7 @@ class Deletion:
     note: Callable[[str, Entry], None]
     stop: Stop
     skip_unreachable: bool = False
+    is_down: bool = False
     skipped: dict[str, int] = field(default_factory=dict[str, int])
 
     def leave(self, lost: Lost, entries: Sequence[Entry]) -> None:
@@ -69,10 +72,7 @@ class Deletion:
                 if not self.skip_unreachable:
                     raise WarrenError(
                         error.message,
-                        f"Nothing was deleted. {error.remedy} If its region is lost, add it to dr.lost "
-                        "to skip "
-                        "it. If it is gone for good, run 'warren down --skip-unreachable' to remove its "
-                        "resources from the state.",
+                        f"Nothing was deleted. {error.remedy} {advise_unreachable(is_down=self.is_down)}",
                         error.exit_code,
                     ) from None
                 self._skip(provider, error)

@@ -117,7 +117,7 @@ class EmbeddedEngine:
 
             clusters = Clusters(self.project, stop, rebuilt=self.options.rebuilt)
             deletion = Deletion(
-                clusters, state, progress, note, stop, self.options.skip_unreachable
+                clusters, state, progress, note, stop, self.options.skip_unreachable, is_down=True
             )
             deletion.leave(Lost.of(self.project), entries)
             deletion.check(entries)

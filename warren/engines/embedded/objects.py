@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 import time
 from collections.abc import Sequence
 from typing import Any
@@ -13,6 +14,7 @@ from warren.engines.embedded.untouched import is_left
 from warren.engines.embedded.waiting import DEFAULT_SECONDS, failed, wait
 from warren.errors import WarrenError
 from warren.runtime.progress import Progress
+from warren.runtime.suggestions import suggest_command, suggest_kubectl
 from warren.values import Properties, reveal, secret
 
 REFUSED_KINDS = ("PersistentVolumeClaim", "PersistentVolume", "Namespace")
@@ -134,7 +136,7 @@ def _explained(cluster: Cluster, ref: ObjectRef, error: ApiError) -> WarrenError
         401: "The kubeconfig's credentials are invalid or have expired: log in again.",
         403: "Grant the kubeconfig's user this permission, or use another context.",
         404: "Check that the cluster supports this kind, and that the namespace exists.",
-    }.get(error.status, "Correct the settings, and run `warren up` again.")
+    }.get(error.status, f"Correct the settings, and run `{suggest_command('warren up')}` again.")
     return WarrenError(f"{ref} in context {cluster.context} was rejected: {error}.", remedy)
 
 
@@ -155,10 +157,13 @@ def gone(cluster: Cluster, ref: ObjectRef, seconds: float, progress: Progress) -
             said = True
         if waited > seconds:
             finalizers = live["metadata"].get("finalizers") or []
+            describe = suggest_kubectl(
+                cluster, ref.namespace, shlex.join(["describe", ref.kind, ref.name])
+            )
             raise WarrenError(
                 f"{ref} in context {cluster.context} was not deleted within {seconds:.0f} s "
                 f"(finalizers: {', '.join(finalizers) or 'none'}).",
-                "Check what blocks it (kubectl describe), and run the command again.",
+                f"Check what blocks it ({describe}), and run the command again.",
             )
         cluster.stop.sleep(0.3)
 

@@ -9,6 +9,7 @@ from warren.errors import WarrenError
 from warren.plan.lost import PROVIDER, Lost
 from warren.plan.model import Plan
 from warren.plan.state import Entry
+from warren.runtime.suggestions import suggest_command
 
 
 def refuse_unknown_types(plan: Plan) -> None:
@@ -22,7 +23,8 @@ def refuse_unknown_types(plan: Plan) -> None:
         raise WarrenError(
             f"The embedded engine does not support these resources: {', '.join(types[:5])}"
             f"{' and more' if len(types) > 5 else ''}.",
-            "Install the pulumi CLI, and run the command again. 'warren plan' works without it.",
+            f"Install the pulumi CLI, and run the command again. `{suggest_command('warren plan')}` works "
+            "without it.",
         )
 
 
@@ -67,5 +69,6 @@ def _refuse(urns: Iterable[str]) -> None:
     if protected:
         raise WarrenError(
             f"{len(protected)} protected resource(s) would be deleted, such as {protected[0]}.",
-            "First set regions.<region>.protect: false, and run `warren up`. Then run the command again.",
+            f"First set regions.<region>.protect: false, and run `{suggest_command('warren up')}`. Then "
+            "run the command again.",
         )

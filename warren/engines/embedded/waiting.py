@@ -16,6 +16,7 @@ from warren.clients.pods import (
 )
 from warren.errors import WarrenError
 from warren.runtime.progress import Progress
+from warren.runtime.suggestions import suggest_command, suggest_kubectl
 
 DEFAULT_SECONDS = 600
 """Without progress. A limit that a resource sets itself counts from the start, and is shared by its pods if
@@ -97,7 +98,7 @@ def wait(
             raise WarrenError(
                 f"{ref} in context {cluster.context} does not become ready: {what}; {trouble}."
                 f"{log_of(cluster, pods)}",
-                "Fix the cause, and run `warren up` again.",
+                f"Fix the cause, and run `{suggest_command('warren up')}` again.",
             )
         share = max(seconds / ((body.get("spec") or {}).get("replicas") or 1), DEFAULT_SECONDS)
         passed = seconds if now - start > seconds else share if now - moved > share else None
@@ -105,7 +106,8 @@ def wait(
             raise WarrenError(
                 f"{ref} in context {cluster.context} was not ready within {passed:.0f} s: "
                 f"{what}{'; ' + trouble if trouble else ''}.{log_of(cluster, pods)}",
-                "Check its pods (kubectl describe), fix the cause, and run `warren up` again.",
+                f"Check its pods ({suggest_kubectl(cluster, ref.namespace, 'describe pods')}), fix the "
+                f"cause, and run `{suggest_command('warren up')}` again.",
             )
         cluster.stop.sleep(0.5)
         body = _again(cluster, ref, body)
@@ -142,5 +144,5 @@ def _refuse_failed_job(cluster: Cluster, ref: ObjectRef, body: dict[str, Any]) -
         raise WarrenError(
             f"{ref} in context {cluster.context} failed: {why}."
             f"{log_of(cluster, pods_of(cluster, ref, body))}",
-            "Fix the cause, and run `warren up` again.",
+            f"Fix the cause, and run `{suggest_command('warren up')}` again.",
         )

@@ -95,7 +95,7 @@ class PulumiEngine:
         workspace = cast("automation.LocalWorkspace", stack.workspace)
         left = pulumi_recovery.remembered(stack)
         refuse_split(left.inputs, self.project)
-        left.tell(self.project.stack, progress)
+        left.tell(pulumi_state.suggest_refresh(self.project), progress)
         if left.protected:
             # pulumi would find a protected resource that is to go only after it has changed others.
             stack.preview(
@@ -122,7 +122,7 @@ class PulumiEngine:
         """`pulumi destroy`. The stack itself and its history stay."""
         backend = pulumi_state.backend_of(self.project)
         with (
-            explained(self.project, backend) as told,
+            explained(self.project, backend, is_down=True) as told,
             spoken(progress, STARTS) as progress,  # noqa: PLR1704
         ):
             stack = self._select(backend, progress)

@@ -4,12 +4,15 @@ from __future__ import annotations
 
 import contextlib
 import re
+import shlex
 from collections.abc import Generator
 from typing import TYPE_CHECKING
 
-from warren.engines.pulumi.recovery import UNPROTECT
+from warren.engines.pulumi.recovery import advise_unprotect
+from warren.engines.unreachable import advise_unreachable
 from warren.errors import WarrenError
 from warren.runtime.project import Project
+from warren.runtime.suggestions import suggest_command
 
 if TYPE_CHECKING:
     from warren.engines.pulumi.events import EventCollector
@@ -24,36 +27,32 @@ _AFTERMATH = re.compile(r"^(?:update|preview|destroy|refresh) failed$")
 _ADVICE = re.compile(r"This can happen when:")
 _URN = re.compile(r'"?urn:pulumi:[^"\s]*?::([^":\s]+)"(?=\s)')
 
-_REMEDIES = (
-    (
-        re.compile(r"already exists in the cluster"),
-        "Another deployment created it. If that was this stack, and its state is lost, run the command once "
-        "with PULUMI_K8S_UPSERT_EXISTING_OBJECTS=true to adopt it. Otherwise choose another "
-        "`warren:namespace`, or delete the other estate.",
-    ),
-    (
-        re.compile(r"it is protected|protected resource"),
-        UNPROTECT,
-    ),
-    (
-        re.compile(r"incorrect passphrase|passphrase must be set", re.IGNORECASE),
-        "Set the stack's passphrase in PULUMI_CONFIG_PASSPHRASE or PULUMI_CONFIG_PASSPHRASE_FILE.",
-    ),
-    (
-        re.compile(r"PULUMI_ACCESS_TOKEN must be set|problem logging in|invalid access token"),
-        "Log in with `pulumi login`, or keep state in files: `pulumi login file://DIRECTORY`.",
-    ),
-    (
-        re.compile(r"unreachable|connection refused|no route to host|i/o timeout"),
-        "Check that the cluster is running and that the region's context points to it (for a lab: "
-        "'python -m lab up'), and run the command again. If the region is lost, add it to dr.lost. If the "
-        "cluster is gone for good, run 'warren down --skip-unreachable'.",
-    ),
-    (
-        re.compile(r"virtualenv|virtual environment"),
-        "Create the virtual environment of Pulumi.yaml with 'make venv' or 'pulumi install'.",
-    ),
-)
+
+def _list_remedies(*, is_down: bool) -> dict[str, str]:
+    """Lists the remedies by the pattern of their error; the first that matches applies."""
+    return {
+        r"already exists in the cluster": (
+            "Another deployment created it. If that was this stack, and its state is lost, run the command "
+            "once with PULUMI_K8S_UPSERT_EXISTING_OBJECTS=true to adopt it. Otherwise choose another "
+            "`warren:namespace`, or delete the other estate."
+        ),
+        r"it is protected|protected resource": advise_unprotect(),
+        r"(?i)incorrect passphrase|passphrase must be set": (
+            "Set the stack's passphrase in PULUMI_CONFIG_PASSPHRASE or PULUMI_CONFIG_PASSPHRASE_FILE."
+        ),
+        r"PULUMI_ACCESS_TOKEN must be set|problem logging in|invalid access token": (
+            "Log in with `pulumi login`, or keep state in files: `pulumi login file://DIRECTORY`."
+        ),
+        r"unreachable|connection refused|no route to host|i/o timeout": (
+            "Check that the cluster is running and that the region's context points to it (for a lab: "
+            f"`{suggest_command('python -m lab up')}`), and run the command again. "
+            f"{advise_unreachable(is_down=is_down)}"
+        ),
+        r"virtualenv|virtual environment": (
+            "Create the virtual environment of Pulumi.yaml with `make venv` or "
+            f"`{suggest_command('pulumi install')}`."
+        ),
+    }
 
 
 class Operation:
@@ -80,12 +79,15 @@ class Operation:
 
 
 @contextlib.contextmanager
-def explained(project: Project, backend: Backend | None = None) -> Generator[Operation]:
+def explained(
+    project: Project, backend: Backend | None = None, *, is_down: bool = False
+) -> Generator[Operation]:
     """Raises WarrenErrors in the place of the Automation API's.
 
     Args:
         project: whose stack it is about.
         backend: where it is kept, for the remedy.
+        is_down: whether the run deletes the whole stack.
 
     Raises:
         WarrenError: pulumi failed.
@@ -98,7 +100,7 @@ def explained(project: Project, backend: Backend | None = None) -> Generator[Ope
     except automation.ConcurrentUpdateError as error:
         raise WarrenError(
             f"Another update of stack '{project.stack}' is running.{_holder(str(error))}",
-            f"Wait until it ends. If it is dead, run '{cancel(project, backend)}', and then the command "
+            f"Wait until it ends. If it is dead, run `{cancel(project, backend)}`, and then the command "
             "again.",
         ) from error
     except automation.InvalidVersionError as error:
@@ -107,15 +109,15 @@ def explained(project: Project, backend: Backend | None = None) -> Generator[Ope
             "Install a newer pulumi, or use --engine embedded.",
         ) from error
     except automation.CommandError as error:
-        raise _failure(operation, str(error)) from error
+        raise _failure(operation, str(error), is_down=is_down) from error
 
 
 def cancel(project: Project, backend: Backend | None) -> str:
     """The command that takes a dead update's lock away."""
     where = ""
     if backend is not None and backend.private:
-        where = f"PULUMI_BACKEND_URL={backend.env['PULUMI_BACKEND_URL']} "
-    return f"{where}pulumi cancel --yes --stack {project.stack}"
+        where = f"PULUMI_BACKEND_URL={shlex.quote(backend.env['PULUMI_BACKEND_URL'])} "
+    return where + suggest_command(f"pulumi cancel --yes --stack {shlex.quote(project.stack)}")
 
 
 def _holder(text: str) -> str:
@@ -123,7 +125,7 @@ def _holder(text: str) -> str:
     return f" {found[1]} started it at {found[3]} (process {found[2]})." if found else ""
 
 
-def _failure(operation: Operation, text: str) -> WarrenError:
+def _failure(operation: Operation, text: str, *, is_down: bool) -> WarrenError:
     told = [_short(item) for item in operation.errors if not _AFTERMATH.search(item)]
     cause = ("; ".join(told[:3]) or _diagnosis(text)).rstrip(".")
     searched = f"{cause}\n{text}"
@@ -132,10 +134,10 @@ def _failure(operation: Operation, text: str) -> WarrenError:
         return WarrenError(
             f"The pulumi {kind} plugin '{name}' of version {version} is not installed.",
             f"Install it with 'pulumi plugin install {kind} {name} {version}', or all plugins of the program "
-            "with 'pulumi install', and run the command again.",
+            f"with `{suggest_command('pulumi install')}`, and run the command again.",
         )
-    for pattern, remedy in _REMEDIES:
-        if pattern.search(searched):
+    for pattern, remedy in _list_remedies(is_down=is_down).items():
+        if re.search(pattern, searched):
             return WarrenError(f"pulumi failed: {cause}.", remedy)
     return WarrenError(
         f"pulumi failed: {cause}.",

@@ -11,6 +11,7 @@ from warren.errors import WarrenError
 from warren.runtime.declared_roles import lost_regions
 from warren.runtime.progress import Progress
 from warren.runtime.project import Project
+from warren.runtime.suggestions import suggest_command
 
 if TYPE_CHECKING:
     from pulumi import automation
@@ -19,15 +20,19 @@ UPSERT = {"PULUMI_K8S_UPSERT_EXISTING_OBJECTS": "true"}
 """Lets the Kubernetes provider take over objects that are there already; it refuses them otherwise,
 which is what keeps a second estate from being made over a first."""
 
-UNPROTECT = (
-    "First set regions.<region>.protect: false, and run `warren up`. Then run the command again."
-)
-
 _STACK = "pulumi:pulumi:Stack"
 """Type of the resource whose outputs are the stack's."""
 
 _OURS = ("kubernetes:", "random:", "tls:")
 """Where making it once more is harmless: named objects, and values that live in the state alone."""
+
+
+def advise_unprotect() -> str:
+    """Says how to delete what is protected."""
+    return (
+        f"First set regions.<region>.protect: false, and run `{suggest_command('warren up')}`. Then run "
+        "the command again."
+    )
 
 
 @dataclass(frozen=True)
@@ -49,8 +54,8 @@ class Remembered:
     primary: str = ""
     inputs: Sequence[tuple[str, Mapping[str, Any]]] = ()
 
-    def tell(self, stack: str, progress: Progress) -> None:
-        """Says what is done about them, and what somebody has to do."""
+    def tell(self, refresh: str, progress: Progress) -> None:
+        """Says what is done about them, and what somebody has to do with the command `refresh`."""
         if self.names:
             progress(
                 f"the last run was killed while it created {', '.join(self.names)}: "
@@ -59,7 +64,7 @@ class Remembered:
         if self.foreign:
             progress(
                 f"the last run was killed while it created {', '.join(self.foreign)}: check in the cloud "
-                f"whether they exist, and pass their IDs to 'pulumi refresh --stack {stack}'; otherwise they "
+                f"whether they exist, and pass their IDs to `{refresh}`; otherwise they "
                 "may be created twice"
             )
 
@@ -75,7 +80,7 @@ class Remembered:
             raise WarrenError(
                 f"{len(self.protected)} protected resource(s) would be deleted, such as "
                 f"{self.protected[0]}.",
-                UNPROTECT,
+                advise_unprotect(),
             )
 
 

@@ -23,6 +23,7 @@ from typing import Any, cast
 import yaml
 
 from warren.runtime.project import Project
+from warren.runtime.suggestions import suggest_command
 
 PASSPHRASE = "PULUMI_CONFIG_PASSPHRASE"  # noqa: S105 - a variable's name
 PASSPHRASE_FILE = "PULUMI_CONFIG_PASSPHRASE_FILE"  # noqa: S105 - a variable's name
@@ -78,7 +79,7 @@ def by_hand(project: Project, backend: Backend) -> list[str]:
     lines = [
         "To run plain pulumi on this stack:",
         *(f"  export {key}={shlex.quote(value)}" for key, value in sorted(backend.env.items())),
-        f"  pulumi preview --stack {project.stack}",
+        f"  {suggest_command(f'pulumi preview --stack {shlex.quote(project.stack)}')}",
     ]
     if salt and "encryptionsalt" not in _mapping(project.directory / name):
         lines += [
@@ -86,6 +87,14 @@ def by_hand(project: Project, backend: Backend) -> list[str]:
             f"  encryptionsalt: {salt}",
         ]
     return lines
+
+
+def suggest_refresh(project: Project) -> str:
+    """Makes the command that refreshes the stack, with the variables of the project's own backend."""
+    backend = backend_of(project)
+    variables = sorted(backend.env.items()) if backend.private else []
+    command = suggest_command(f"pulumi refresh --stack {shlex.quote(project.stack)}")
+    return " ".join([*(f"{key}={shlex.quote(value)}" for key, value in variables), command])
 
 
 def login(project: Project) -> str | None:

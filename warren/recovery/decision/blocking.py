@@ -13,7 +13,7 @@ from warren.recovery.replay.request import Wanted
 from warren.recovery.replay.target import Target
 from warren.recovery.undelivered.quarantine import Quarantine
 from warren.recovery.undelivered.queues import MOVED, Leftover
-from warren.runtime.typed import typed
+from warren.runtime.suggestions import suggest_command
 
 
 def full(known: EstateOutputs[str], region: str, directory: Path) -> list[Leftover]:
@@ -32,10 +32,10 @@ def stale(queues: Sequence[Leftover], to: str, *, was_primary: bool) -> list[str
         to: the new primary.
         was_primary: whether it was before, and so may have unreplicated messages.
     """
-    remedy = f"quarantine them with {typed(f'warren leftovers --in {to} --set-aside')}"
+    remedy = f"quarantine them with {suggest_command(f'warren leftovers --in {to} --set-aside')}"
     if was_primary:
         remedy = (
-            f"it was primary before, so use {typed(f'warren failback --to {to}')}, which delivers "
+            f"it was primary before, so use {suggest_command(f'warren failback --to {to}')}, which delivers "
             "its unreplicated messages and quarantines the rest"
         )
     return [

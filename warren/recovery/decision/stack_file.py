@@ -10,7 +10,7 @@ from dataclasses import dataclass
 
 from warren.recovery.detection.roles import Role, taken
 from warren.runtime.declared_roles import DeclaredRoles
-from warren.runtime.typed import typed
+from warren.runtime.suggestions import suggest_command
 
 
 @dataclass(frozen=True)
@@ -32,7 +32,6 @@ def difference(
     primary: str,
     epoch: int,
     *,
-    stack: str,
     promotion: str | None,
 ) -> Difference | None:
     """The difference; None if there is none, or no region reports its role.
@@ -42,7 +41,6 @@ def difference(
         told: roles of the regions.
         primary: the current primary.
         epoch: the current epoch.
-        stack: its name.
         promotion: the command that made this epoch, and writes the file when it is run again; None if there
             was none.
     """
@@ -52,9 +50,9 @@ def difference(
     own_traffic = taken(told) is not None
     should = f"dr.epoch {epoch}" if own_traffic else f"dr.primary {primary}, dr.epoch {epoch}"
     says = f"{declared.file} says dr.primary {declared.primary}, dr.epoch {declared.epoch}"
-    up, wrong = typed(f"warren up --stack {stack}"), True
+    up, wrong = suggest_command("warren up"), True
     if declared.epoch < epoch:
-        write = "Correct it" if promotion is None else f"To update it: {typed(promotion)}"
+        write = "Correct it" if promotion is None else f"To update it: {promotion}"
         text = f"{says}, which is outdated: it should say {should}. {write}"
     elif declared.epoch > epoch:
         text = f"{says}, which is not applied yet: the regions are at {should}. To apply it: {up}"

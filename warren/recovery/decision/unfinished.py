@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass
+from typing import Any
 
 from warren.recovery.journal.entry import RECORDS, Entry, merged
+from warren.runtime.suggestions import suggest_command
 
 
 @dataclass(frozen=True)
@@ -13,7 +15,7 @@ class Unfinished:
     """An unfinished promotion.
 
     Attributes:
-        command: that finishes it, without the stack's name.
+        command: that was run, and finishes it; `suggest_command` adds the options that find the estate.
         by: who started it: user@host.
         began: UTC.
         steps: names of the finished steps.
@@ -25,6 +27,10 @@ class Unfinished:
     began: str
     steps: tuple[str, ...]
     lost: str
+
+    def to_json(self) -> dict[str, Any]:
+        """Gives its fields, with a command that can be pasted."""
+        return {**asdict(self), "command": suggest_command(self.command)}
 
     @property
     def undelivered(self) -> bool:
@@ -47,6 +53,8 @@ def unfinished(journals: Sequence[Sequence[Entry]]) -> Unfinished | None:
 
 
 def made(journals: Sequence[Sequence[Entry]], epoch: int) -> str | None:
-    """The command that made an epoch, without the stack's name; None if there is none."""
+    """The command that made an epoch; None if there is none."""
     found = (entry for entry in merged(journals) if entry.kind not in RECORDS)
-    return next((f"warren {entry.title}" for entry in found if entry.epoch == epoch), None)
+    return next(
+        (suggest_command(f"warren {entry.title}") for entry in found if entry.epoch == epoch), None
+    )

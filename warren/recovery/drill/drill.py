@@ -23,7 +23,7 @@ from warren.recovery.journal.run import held
 from warren.recovery.promotion.switchover import Before, Switchover
 from warren.recovery.region import Item, Region, path, set_parameter
 from warren.runtime.progress import Progress as Say
-from warren.runtime.typed import typed
+from warren.runtime.suggestions import suggest_command
 
 DRILLED = "warren_drilled"
 """The global parameter with the time of the last successful drill
@@ -183,7 +183,7 @@ class Drill:
             if found is None:
                 raise WarrenError(
                     f"{name} has no queue {place.queue} in vhost {place.vhost}.",
-                    f"Check what differs from the declaration: {typed('warren status')}.",
+                    f"Check what differs from the declaration: {suggest_command('warren status')}.",
                 )
             if found.get("consumers"):
                 raise WarrenError(
@@ -316,7 +316,7 @@ class Drill:
                 raise WarrenError(
                     f"The switchover back is blocked for {SETTLE_SECONDS:.0f} s: {last}.",
                     f"{self._wanted.to} stays primary. When this is fixed: "
-                    f"{typed(f'warren switchover --to {source}')}.",
+                    f"{suggest_command(f'warren switchover --to {source}')}.",
                 )
             time.sleep(POLL_SECONDS)
 

@@ -25,7 +25,7 @@ from warren.recovery.promotion.switchover import Before, Result, Switchover
 from warren.recovery.replay.request import Progress, marks_of
 from warren.recovery.replay.target import Target
 from warren.runtime.progress import Progress as Say
-from warren.runtime.typed import typed
+from warren.runtime.suggestions import suggest_command
 
 SETTLE_SECONDS = 120.0
 """Time limit for consumers to acknowledge the recovered messages."""
@@ -51,7 +51,7 @@ class Failback(Switchover):
             raise WarrenError(
                 f"{self._to} never was primary: it is neither in dr.primary, dr.lost nor a journal.",
                 f"To make it primary instead of {before.source}: "
-                f"{typed(f'warren switchover --to {self._to}')}.",
+                f"{suggest_command(f'warren switchover --to {self._to}')}.",
                 2,
             )
         own = before.roles[self._to]
@@ -60,7 +60,7 @@ class Failback(Switchover):
                 f"{self._to} is not closed to applications: "
                 f"{'its agents do not report a role' if own is None else own.why}.",
                 f"It closes by itself when it receives heartbeats from {before.source}. Check "
-                f"{typed('warren status')}.",
+                f"{suggest_command('warren status')}.",
             )
         tail = self._tail(before.source).look()
         return replace(
@@ -97,7 +97,7 @@ class Failback(Switchover):
             raise WarrenError(
                 f"{by} has taken over the traffic of {self._to}, and does not answer.",
                 f"Run the command again when it does. If {by} is lost: "
-                f"{typed(f'warren failover --to {self._to} --lost {by}')}.",
+                f"{suggest_command(f'warren failover --to {self._to} --lost {by}')}.",
             )
         rest = {lost: other for lost, other in taken.items() if lost != self._to}
         silent = [error.message for error in self._silent.values()]

@@ -14,7 +14,7 @@ from warren.recovery.detection.agent_reports import copies
 from warren.recovery.journal.entry import Entry
 from warren.recovery.journal.history import history
 from warren.runtime.progress import Progress as Say
-from warren.runtime.typed import typed
+from warren.runtime.suggestions import suggest_command
 
 
 def undelivered(entries: Iterable[Entry]) -> set[str]:
@@ -42,8 +42,9 @@ def told(region: str, primary: str, links: Sequence[LinkOutputs]) -> str:
     return (
         "it is back, and its unreplicated messages are not delivered yet. They now arrive in "
         f"{primary}{kept}. "
-        f"To deliver them and make {region} primary again: {typed(f'warren failback --to {region}')}; to "
-        f"deliver them only: {typed(f'warren replay --of {region} --in {primary}')}"
+        f"To deliver them and make {region} primary again: "
+        f"{suggest_command(f'warren failback --to {region}')}; to "
+        f"deliver them only: {suggest_command(f'warren replay --of {region} --in {primary}')}"
     )
 
 
@@ -74,6 +75,7 @@ def refuse_undelivered(known: EstateOutputs[str], region: str, directory: Path, 
         raise WarrenError(
             f"{region} was lost, and its unreplicated messages were not delivered yet. No replay "
             "delivers them once its queues are empty.",
-            f"First run {typed(f'warren replay --of {region} --in {primary}')}. Or run "
-            f"{typed(f'warren failback --to {region}')}, which does both. To quarantine anyway, add --force.",
+            f"First run {suggest_command(f'warren replay --of {region} --in {primary}')}. Or run "
+            f"{suggest_command(f'warren failback --to {region}')}, which does both. To quarantine anyway, "
+            "add --force.",
         )

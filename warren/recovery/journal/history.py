@@ -12,7 +12,7 @@ from warren.recovery.journal.entry import Entry, merged, put_ended, title
 from warren.recovery.journal.journal import Journal, entry, now
 from warren.recovery.region import cluster_of, each, refuse_unknown
 from warren.runtime.progress import Progress as Say
-from warren.runtime.typed import typed
+from warren.runtime.suggestions import suggest_command
 
 
 @dataclass(frozen=True)
@@ -89,7 +89,7 @@ def journaled(before: str, known: EstateOutputs[str], directory: Path, say: Say)
     outcome = f"{to} replaced {before} as primary, as the stack file declares"
     summary = (
         f"{outcome}. Unacknowledged messages of {before} were not delivered in {to}; to deliver them: "
-        f"{typed(f'warren replay --of {before} --in {to}')}"
+        f"{suggest_command(f'warren replay --of {before} --in {to}')}"
     )
     try:
         entries = history(known, known.lost, directory).entries

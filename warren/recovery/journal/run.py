@@ -16,6 +16,7 @@ from warren.recovery.journal.entry import Entry, Step, continued, put, title, un
 from warren.recovery.journal.journal import Journal, SilentJournalError, now, readable
 from warren.recovery.region import Answer, Region, patiently
 from warren.runtime.progress import Progress as Say
+from warren.runtime.suggestions import suggest_command
 
 BEAT_SECONDS = 2.0
 """Between two heartbeats of a running command."""
@@ -92,7 +93,7 @@ class Run:
         if self._taken:
             raise WarrenError(
                 f"{self._taken} has taken over this promotion.",
-                "Wait for its end, and check warren history.",
+                f"Wait for its end, and check {suggest_command('warren history')}.",
             )
 
     def live(self) -> None:
@@ -197,7 +198,8 @@ def _unchanged(
     last = under_way(entries)
     if last is not None and last.holder not in others and last.holder != chosen.holder:
         raise WarrenError(
-            f"{last.by} has just started '{last.title}'.", "Check its result with warren history."
+            f"{last.by} has just started '{last.title}'.",
+            f"Check its result with {suggest_command('warren history')}.",
         )
     return entries
 

@@ -27,7 +27,7 @@ from warren.recovery.region import Region, each, refuse_unknown
 from warren.recovery.replay.request import Progress, Wanted, marks_of
 from warren.recovery.replay.target import Replays, Target, checked
 from warren.runtime.progress import Progress as Say
-from warren.runtime.typed import typed
+from warren.runtime.suggestions import suggest_command
 
 BEATS_SECONDS = 2.5
 """Time without heartbeats, which are sent each second, after which a region counts as silent."""
@@ -145,6 +145,11 @@ class Failover:
         self._silent = [f"{name}: {error.message}" for name, error in silent.items()]
         self._target = Target(known, lost, to, directory, self._regions[to])
 
+    @property
+    def logs(self) -> str:
+        """The command that shows the log of the new primary's agent."""
+        return self._target.region.logs
+
     def look(self) -> Before:
         """Checks the regions, and what a failover would do.
 
@@ -160,7 +165,8 @@ class Failover:
                 f"{self._lost} when it comes back.",
                 "If dr.fence is on, its agent has just started: try again in a few seconds. Otherwise "
                 "deliver "
-                f"the messages with {typed(f'warren replay --of {self._lost} --in {self._to}')}, and point "
+                f"the messages with {suggest_command(f'warren replay --of {self._lost} --in {self._to}')}, "
+                "and point "
                 f"the applications at {self._to}.",
             )
         others = {name: region for name, region in self._regions.items() if name != self._to}
@@ -207,7 +213,7 @@ class Failover:
             raise WarrenError(
                 f"{self._to} is closed: {taken[self._to]} has taken over its traffic.",
                 f"Choose another region with --to, or first run "
-                f"{typed(f'warren failback --to {self._to}')}.",
+                f"{suggest_command(f'warren failback --to {self._to}')}.",
                 2,
             )
         by = taken.get(self._lost, self._to)

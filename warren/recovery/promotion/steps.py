@@ -25,7 +25,7 @@ from warren.recovery.region import (
 )
 from warren.recovery.replay.request import Progress
 from warren.recovery.undelivered.queues import counts
-from warren.runtime.typed import typed
+from warren.runtime.suggestions import suggest_command
 
 ROLE = "warren_role"
 """The global parameter with a region's role (`components/warden/erlang/src/warden_broker_store.erl`)."""
@@ -114,8 +114,8 @@ def raised(region: Region, role: Mapping[str, Any]) -> str:
         if kept.get("epoch", 0) >= role["epoch"]:
             raise WarrenError(
                 f"Somebody else has raised the epoch: {role_text(kept)}.",
-                f"Check who did it with {typed('warren history')}, and the present state with "
-                f"{typed('warren status')}.",
+                f"Check who did it with {suggest_command('warren history')}, and the present state with "
+                f"{suggest_command('warren status')}.",
             )
         set_parameter(management, ROLE, role)
     return role_text(role)
@@ -151,7 +151,7 @@ def opened(region: Region, epoch: int, *, vouched: bool = False) -> str:
         if found is not None and found.epoch > epoch:
             raise WarrenError(
                 f"Somebody else has raised the epoch to {found.epoch}: {found.why}.",
-                f"Check {typed('warren status')}.",
+                f"Check {suggest_command('warren status')}.",
             )
         if time.monotonic() > end:
             why = "its agents do not answer" if found is None else found.why
@@ -173,7 +173,7 @@ def served(region: Region) -> str:
         if time.monotonic() > end:
             raise WarrenError(
                 f"{region.name} is open, but none of its brokers confirms messages.",
-                f"Check {typed('warren status')}.",
+                f"Check {suggest_command('warren status')}.",
             )
         time.sleep(POLL_SECONDS)
     return f"a broker of {region.name} confirms messages"
@@ -194,7 +194,8 @@ def closed(region: Region, epoch: int) -> str:
             why = "its agents do not answer" if found is None else found.why
             raise WarrenError(
                 f"{region.name} is not closed {OPEN_SECONDS:.0f} s after its epoch was raised: {why}.",
-                f"Run the command again to continue. If {region.name} is lost now, run warren failover.",
+                f"Run the command again to continue. If {region.name} is lost now, run "
+                f"{suggest_command(f'warren failover --to REGION --lost {region.name}')}.",
             )
         time.sleep(POLL_SECONDS)
 
@@ -219,7 +220,7 @@ def drained(links: Sequence[LinkOutputs], source: Region, to: str) -> str:
             left = "an unknown number of" if waiting is None else waiting
             raise WarrenError(
                 f"{to} has not received {left} messages of {source.name} after {DRAIN_SECONDS:.0f} s.",
-                f"Check the links with {typed('warren status')}, then run the command again.",
+                f"Check the links with {suggest_command('warren status')}, then run the command again.",
             )
         time.sleep(POLL_SECONDS)
 

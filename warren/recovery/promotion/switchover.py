@@ -30,7 +30,7 @@ from warren.recovery.replay.target import Target
 from warren.recovery.undelivered.quarantine import Quarantine
 from warren.recovery.undelivered.shovels import SETTLED_SECONDS
 from warren.runtime.progress import Progress as Say
-from warren.runtime.typed import typed
+from warren.runtime.suggestions import suggest_command
 
 MARK_SECONDS = 30.0
 """Time limit for new watermarks to arrive once the copies have all messages."""
@@ -126,6 +126,11 @@ class Switchover:
         if to in self._silent:
             raise self._silent[to]
 
+    @property
+    def logs(self) -> str:
+        """The command that shows the log of the new primary's agent."""
+        return self._regions[self._to].logs
+
     def _ask(self, names: Sequence[str]) -> None:
         found, silent = each(names, lambda name: Region(self._known, name, self._directory))
         self._regions |= found
@@ -143,7 +148,7 @@ class Switchover:
             raise WarrenError(
                 f"Fencing is inactive in {self._to}, which a switchover needs.",
                 "If dr.fence is on, its agent has just started: try again in a few seconds. Otherwise change "
-                f"dr.primary, raise dr.epoch, and run {typed('warren up')}.",
+                f"dr.primary, raise dr.epoch, and run {suggest_command('warren up')}.",
             )
         primary, epoch = roles.highest(told, self._known.primary, self._known.epoch)
         taken = roles.taken(told)
@@ -160,7 +165,7 @@ class Switchover:
             raise WarrenError(
                 why.message if why else f"{primary} is primary, and excluded by --without.",
                 f"A switchover needs the old primary. If {primary} is lost: "
-                f"{typed(f'warren failover --to {self._to} --lost {primary}')}.",
+                f"{suggest_command(f'warren failover --to {self._to} --lost {primary}')}.",
             )
         ready = readiness(self._to, primary, self._known.links, states)
         if ready is None:
@@ -192,8 +197,8 @@ class Switchover:
         raise WarrenError(
             "An active-active estate has no primary to change: each region serves its own traffic.",
             f"To make {self._to} take over another region's traffic: "
-            f"{typed(f'warren failover --to {self._to} --lost REGION')}. To return it: "
-            f"{typed('warren failback --to REGION')}.",
+            f"{suggest_command(f'warren failover --to {self._to} --lost REGION')}. To return it: "
+            f"{suggest_command('warren failback --to REGION')}.",
             2,
         )
 
@@ -219,7 +224,7 @@ class Switchover:
             raise WarrenError(
                 f"{before.source} does not answer, and not all its messages are replicated yet.",
                 f"Run the command again when it does. If it is lost: "
-                f"{typed(f'warren replay --of {before.source} --in {self._to}')}.",
+                f"{suggest_command(f'warren replay --of {before.source} --in {self._to}')}.",
             )
         source, to = self._regions[before.source], self._regions[self._to]
         copies = self._copies(before.source)

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import shlex
+
 from warren.recovery.detection.agent_reports import clock
 from warren.recovery.detection.roles import table
 from warren.recovery.promotion import failover, switchover
 from warren.recovery.replay.request import Progress, Wanted
 from warren.recovery.replay.text import short
-from warren.runtime.typed import typed
+from warren.runtime.suggestions import suggest_command
 
 
 def failover_before(
@@ -44,7 +46,8 @@ def failover_before(
             "consumers acknowledge until then are delivered again."
             if beside
             else f"CAUTION: {to} still receives heartbeats from {lost}. A planned switchover loses nothing: "
-            f"{typed(f'warren switchover --to {to}')}. After a failover {to} opens only when {lost} has "
+            f"{suggest_command(f'warren switchover --to {to}')}. After a failover {to} opens only when "
+            f"{lost} has "
             "closed.",
         ]
     if before.clock_ahead_seconds:
@@ -109,7 +112,7 @@ def _lost(to: str, lost: str, before: failover.Before) -> list[str]:
     aside = [
         f"{item.aside} quarantined messages of {item.name} in {to}: {lost} may not have acknowledged them "
         "all, and no other region has them. To restore them: "
-        f"{typed(f'warren leftovers --in {to} --bring-back --queue {item.name}')}"
+        f"{suggest_command(f'warren leftovers --in {to} --bring-back --queue {shlex.quote(item.name)}')}"
         for item in before.holds
         if item.aside
     ]
@@ -126,8 +129,10 @@ def failover_after(found: failover.Result, to: str, lost: str) -> str:
     lines += [
         "",
         f"When {lost} is back it stays closed, and its unreplicated messages arrive in {to}. To deliver them "
-        f"and make {lost} primary again: {typed(f'warren failback --to {lost}')}. To deliver them only: "
-        f"{typed(f'warren replay --of {lost} --in {to}')}. warren status reports when {lost} is back.",
+        f"and make {lost} primary again: {suggest_command(f'warren failback --to {lost}')}. To deliver "
+        "them only: "
+        f"{suggest_command(f'warren replay --of {lost} --in {to}')}. {suggest_command('warren status')} "
+        f"reports when {lost} is back.",
     ]
     return "\n".join(lines)
 
@@ -188,7 +193,7 @@ def planned_after(found: switchover.Result, source: str, *, back: bool = False) 
     if found.aside:
         lines += [
             "",
-            "The new primary has delivered the quarantined messages. To look at them and delete them: warren "
-            f"leftovers --in {source}",
+            "The new primary has delivered the quarantined messages. To look at them and delete them: "
+            f"{suggest_command(f'warren leftovers --in {source}')}",
         ]
     return "\n".join(lines)

@@ -34,7 +34,7 @@ from warren.recovery.replay.request import (
     progress_name,
     wanted,
 )
-from warren.runtime.typed import typed
+from warren.runtime.suggestions import suggest_command
 
 POLL_SECONDS = 0.5
 TAKEN_SECONDS = 30.0
@@ -229,6 +229,6 @@ def checked(known: EstateOutputs[str], source: str, target: str) -> None:
         raise WarrenError(
             f"{target} has no copies of {source} to replay.",
             f"Existing copies: {kept}. Declare them with dr.shape, or as links of kind copy, and run "
-            f"{typed('warren up')}.",
+            f"{suggest_command('warren up')}.",
             2,
         )

@@ -69,10 +69,10 @@ def progress_line(found: Progress) -> str:
     return text
 
 
-def stalled_line(found: Progress, seconds: float, health: str) -> str:
-    """The warning about a replay without progress; `health` is the command that checks its region."""
+def stalled_line(found: Progress, seconds: float, logs: str, health: str) -> str:
+    """The warning about a replay without progress, with the commands for its agent's log and its region."""
     waiting = dict.fromkeys(job.name for job in found.jobs if job.state != "done")
     return (
         f"no progress for {seconds:.0f} s, still waiting for: {', '.join(waiting)}. "
-        f"Read the agent's log, and check the brokers and the queues' leaders: {health}"
+        f"Read the agent's log: {logs}. Check the brokers and the queues' leaders: {health}"
     )

@@ -37,7 +37,7 @@ from warren.recovery.undelivered.queues import (
 )
 from warren.recovery.undelivered.reading import first, reader, shown
 from warren.recovery.undelivered.shovels import Move, shovels, stop, watch
-from warren.runtime.typed import typed
+from warren.runtime.suggestions import suggest_command
 
 GUARD_SECONDS = 5.0
 """Between two checks that the region is still closed."""
@@ -86,12 +86,12 @@ class Quarantine:
             raise WarrenError(
                 f"{found.why}, and messages would be taken from connected applications.",
                 f"Make sure that no application is connected to {self.name}, then add --unfenced. Or turn on "
-                f"dr.fence, and run {typed('warren up')}.",
+                f"dr.fence, and run {suggest_command('warren up')}.",
                 2,
             )
         raise WarrenError(
             f"{found.why}.",
-            f"Messages can only be quarantined in a closed region. Check {typed('warren status')}.",
+            f"Messages can only be quarantined in a closed region. Check {suggest_command('warren status')}.",
         )
 
     def set_aside(
@@ -227,7 +227,7 @@ class Quarantine:
         raise WarrenError(
             f"{why}, so the move was stopped.",
             "Up to 500 messages of each queue may now be both in the queue and in quarantine. Check "
-            f"{typed(f'warren leftovers --in {self.name}')}.",
+            f"{suggest_command(f'warren leftovers --in {self.name}')}.",
         )
 
     def _refuse_reach(self, vhost: str, queue: str) -> None:
@@ -247,7 +247,7 @@ class Quarantine:
         if who:
             raise WarrenError(
                 f"Applications have permissions on {aside(queue)}: {', '.join(dict.fromkeys(who))}.",
-                f"Narrow their permissions in the stack file, and run {typed('warren up')}.",
+                f"Narrow their permissions in the stack file, and run {suggest_command('warren up')}.",
                 2,
             )
 
@@ -256,7 +256,7 @@ class Quarantine:
         if queue is None:
             raise WarrenError(
                 f"Queue {item.name} no longer exists in {self.name}.",
-                f"Declare it and run {typed('warren up')}, or select other queues with --queue.",
+                f"Declare it and run {suggest_command('warren up')}, or select other queues with --queue.",
             )
         waiting: list[Item] = [
             management.get(path("queues", item.vhost, name)) or {}

@@ -19,7 +19,7 @@ from warren.errors import WarrenError
 from warren.recovery.region import OURS, Region, cluster_of, listed
 from warren.recovery.undelivered.queues import counts
 from warren.runtime.project import Project
-from warren.runtime.typed import typed
+from warren.runtime.suggestions import suggest_command
 
 MEMBERS = "/api/queues?disable_stats=true"
 """Has the nodes with a member of each queue."""
@@ -65,7 +65,7 @@ def refuse_loss(
                 f"{region} was removed from the stack file, and `up` would delete it with the messages "
                 f"in its queues: {_some(held)}. Nothing was changed.",
                 "Consume or move the messages first. To delete them, run "
-                f"{typed(f'warren up --stack {stack} --delete-messages-of {region}')}.",
+                f"{suggest_command(f'warren up --stack {stack} --delete-messages-of {region}')}.",
             )
 
 
@@ -119,7 +119,8 @@ def refuse_fewer(
         lost = _asked(known, region, directory, partial(_stranded, stays=stays))
         if lost:
             move = (
-                f"Run {typed(f'warren scale {region} {stays} --stack {stack}')}, which moves their members."
+                f"Run {suggest_command(f'warren scale {region} {stays} --stack {stack}')}, "
+                "which moves their members."
                 if stays > 1
                 else "First remove the queues' members from these brokers, the last broker first: "
                 "`rabbitmq-queues shrink NODE` (streams: `rabbitmq-streams delete_replica`)."
@@ -128,7 +129,7 @@ def refuse_fewer(
                 f"`up` would scale {region} down to {stays} brokers, but queues need the removed ones: "
                 f"{_some(lost)}. Nothing was changed.",
                 f"{move} Consume the messages of classic queues there. To lose these messages, run "
-                f"{typed(f'warren up --stack {stack} --delete-messages-of {region}')}.",
+                f"{suggest_command(f'warren up --stack {stack} --delete-messages-of {region}')}.",
             )
 
 

@@ -1,0 +1,130 @@
+"""Commands in messages: they can be pasted, and act on the estate of the run that printed them."""
+
+from __future__ import annotations
+
+import contextlib
+import shlex
+import shutil
+import sys
+from collections.abc import Collection, Generator, Mapping
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Protocol
+
+CARRIED = ("--stack", "--cwd", "--engine", "--break-glass", "--kubeconfig")
+"""The options that say which estate is meant, and how it is reached."""
+
+UNKNOWN_STACK = "STACK"
+"""Stands for the stack of a run with --break-glass alone, so that a pasted command is refused rather than
+run on the default stack."""
+
+_PULUMI: Mapping[str, Collection[str]] = {
+    **dict.fromkeys(("cancel", "config", "preview", "refresh"), ("--stack", "--cwd")),
+    "install": ("--cwd",),
+}
+
+
+@dataclass(frozen=True)
+class Run:
+    """A run of the command line.
+
+    Attributes:
+        options: its values of those in `CARRIED`.
+        accepted: the options of each of warren's commands.
+    """
+
+    options: Mapping[str, str]
+    accepted: Mapping[str, Collection[str]]
+
+
+class KubernetesContext(Protocol):
+    """A context, and its kubeconfig; None if that is the user's own, or no file."""
+
+    context: str
+    kubeconfig_file: Path | None
+
+
+# No context variable: worker threads would not inherit it.
+_runs: list[Run] = []
+
+
+@contextlib.contextmanager
+def record_run(run: Run) -> Generator[None]:
+    """Gives the run's options to the commands that any thread suggests meanwhile."""
+    _runs.append(run)
+    try:
+        yield
+    finally:
+        _runs.remove(run)
+
+
+def suggest_command(command: str) -> str:
+    """Adds the run's options that the command takes and lacks, and its program's path if a shell needs it.
+
+    Call it when the message is made, not when a module is loaded: outside of a run it adds nothing.
+
+    Args:
+        command: `warren ...`, `python -m lab ...` or `pulumi ...`. Free text in it, such as a queue's name,
+            is quoted with `shlex.quote`; the settings allow only plain words for regions.
+    """
+    run = next(reversed(_runs), None)
+    if run is None:
+        return command
+    words = shlex.split(command)
+    present = {"--stack" if word == "-s" else word.partition("=")[0] for word in words}
+    added = [
+        shlex.join(option)
+        for option in _select_options(run, words).items()
+        if option[0] not in present
+    ]
+    return _locate_program(" ".join([command, *added]))
+
+
+def suggest_kubectl(cluster: KubernetesContext, namespace: str, arguments: str = "") -> str:
+    """Makes a kubectl command for a cluster and a namespace; "" is no namespace."""
+    file = cluster.kubeconfig_file
+    options = [
+        *(["--kubeconfig", _shorten_path(file)] if file else []),
+        *(["--context", cluster.context] if cluster.context else []),
+        *(["--namespace", namespace] if namespace else []),
+    ]
+    return f"{shlex.join(['kubectl', *options])} {arguments}".rstrip()
+
+
+def _select_options(run: Run, words: list[str]) -> dict[str, str]:
+    """Selects the run's options that a command takes."""
+    options = dict(run.options)
+    if words[:3] == ["python", "-m", "lab"]:
+        return {"--state-dir": str(Path(options["--cwd"], ".lab"))} if "--cwd" in options else {}
+    commands = _PULUMI if words[0] == "pulumi" else run.accepted
+    accepted = commands.get(words[1], ()) if len(words) > 1 else ()
+    if "--break-glass" in options and "--break-glass" not in accepted:
+        options.setdefault("--stack", UNKNOWN_STACK)
+    return {name: options[name] for name in CARRIED if name in options and name in accepted}
+
+
+def _locate_program(command: str) -> str:
+    """Adds the path of the virtual environment if the shell would not find the program by name."""
+    program, _, rest = command.partition(" ")
+    # Not resolved: an environment's python is a link to another one, which lacks its packages.
+    own = Path(sys.executable).parent / program
+    if not own.exists():
+        return _locate_program(f"python -m {command}") if program == "warren" else command
+    found = shutil.which(program)
+    if found is not None and _is_same_program(Path(found).absolute(), own):
+        return command
+    return f"{shlex.quote(_shorten_path(own))} {rest}"
+
+
+def _is_same_program(found: Path, own: Path) -> bool:
+    """Scripts may be linked to from elsewhere, but no interpreter."""
+    return found == own or (not own.is_symlink() and found.samefile(own))
+
+
+def _shorten_path(file: Path) -> str:
+    """Makes a path relative where it is below the current directory."""
+    here = Path.cwd()
+    if not file.is_relative_to(here):
+        return str(file)
+    found = str(file.relative_to(here))
+    return found if "/" in found else f"./{found}"
