@@ -17,7 +17,7 @@ from components.broker.names import (
     WARDEN_PORT,
     BrokerNames,
 )
-from components.kubernetes import load_balancer_address
+from components.kubernetes import await_annotations, load_balancer_address
 from components.settings.broker import Broker
 from components.settings.protocols import ports as more_ports
 
@@ -75,7 +75,7 @@ def nodes_service(
             name=names.nodes_service,
             namespace=names.namespace,
             labels=dict(labels),
-            annotations={"pulumi.com/skipAwait": "true"},
+            annotations=await_annotations(),
         ),
         spec=core.v1.ServiceSpecArgs(
             cluster_ip="None",
@@ -103,7 +103,7 @@ def client_service(
             name=names.client_service,
             namespace=names.namespace,
             labels=dict(labels),
-            annotations={"pulumi.com/skipAwait": "true"},
+            annotations=await_annotations(),
         ),
         spec=core.v1.ServiceSpecArgs(selector=dict(labels), ports=ports),
         opts=opts,
@@ -140,7 +140,11 @@ def entry_service(
             name=names.entry_service,
             namespace=names.namespace,
             labels=dict(labels),
-            annotations={**annotations, **broker.service.annotations},
+            annotations={
+                **await_annotations(broker.service.type),
+                **annotations,
+                **broker.service.annotations,
+            },
         ),
         spec=core.v1.ServiceSpecArgs(
             type=broker.service.type,

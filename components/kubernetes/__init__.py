@@ -5,7 +5,7 @@ Each workload describes itself by a `Workload`.
 
 from components.kubernetes.companion import Companion
 from components.kubernetes.erlang_program import QUIET, erlang_loop, erlang_program
-from components.kubernetes.load_balancer import load_balancer_address
+from components.kubernetes.load_balancer import await_annotations, load_balancer_address
 from components.kubernetes.network_policy import NetworkPolicyArgs, network_policy
 from components.kubernetes.secret_data import secret_data
 from components.kubernetes.security import container_security, pod_security
@@ -17,6 +17,7 @@ __all__ = [
     "Companion",
     "NetworkPolicyArgs",
     "Workload",
+    "await_annotations",
     "container_security",
     "erlang_loop",
     "erlang_program",

@@ -1,9 +1,21 @@
-"""The address of a load balancer."""
+"""The address of a load balancer, and how Pulumi waits for it."""
 
 from __future__ import annotations
 
 import pulumi
 from pulumi_kubernetes import core
+
+
+def await_annotations(service_type: str = "ClusterIP") -> dict[str, str]:
+    """Annotations with which Pulumi waits for a load balancer's address, and for nothing else.
+
+    By default it also waits for a Service's pods. Their workload depends on the Service, so an `up` could not
+    repair a workload that has no ready pod.
+    """
+    if service_type == "LoadBalancer":
+        # The entry has an `ip` or a `hostname`.
+        return {"pulumi.com/waitFor": "jsonpath={.status.loadBalancer.ingress[0]}"}
+    return {"pulumi.com/skipAwait": "true"}
 
 
 def load_balancer_address(service: core.v1.Service) -> pulumi.Output[str]:

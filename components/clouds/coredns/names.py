@@ -17,7 +17,13 @@ import pulumi
 from pulumi_kubernetes import apps, core, meta, policy
 
 from components.clouds.coredns import follower, server, zone
-from components.kubernetes import NetworkPolicyArgs, Workload, load_balancer_address, network_policy
+from components.kubernetes import (
+    NetworkPolicyArgs,
+    Workload,
+    await_annotations,
+    load_balancer_address,
+    network_policy,
+)
 from components.kubernetes.network_rules import (
     CLIENT_NAMESPACE,
     METADATA,
@@ -112,7 +118,9 @@ class CorednsNames(pulumi.ComponentResource):
         balanced = wanted.type == "LoadBalancer"
         return core.v1.Service(
             f"{region}-names",
-            metadata=self._metadata(region, "coredns", wanted.annotations),
+            metadata=self._metadata(
+                region, "coredns", await_annotations(wanted.type) | wanted.annotations
+            ),
             spec=core.v1.ServiceSpecArgs(
                 type=wanted.type,
                 # Without it nodes rewrite clients' addresses, and no rule on addresses would match.
