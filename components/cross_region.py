@@ -194,6 +194,7 @@ class Joined:
             authority=self.authority,
             tls=settings.tls,
             storage_class=self.regions[name].cloud.storage_class,
+            volumes_after=self.regions[name].cloud.volumes_after,
             network_policies=settings.regions[name].broker.network_policies,
             tolerations=settings.regions[name].broker.placement.tolerations,
             pods=settings.regions[name].broker.pods,

@@ -164,6 +164,7 @@ class Region(pulumi.ComponentResource):
                 boot_definitions=args.boot_definitions,
                 links=args.links,
                 storage_class=self.cloud.storage_class,
+                volumes_after=self.cloud.volumes_after,
                 addresses=self.cloud.addresses,
                 service_annotations=self.cloud.service_annotations,
                 fixed_annotations=self.cloud.fixed_annotations,

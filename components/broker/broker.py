@@ -66,6 +66,7 @@ class BrokerArgs:
         fenced: whether brokers refuse connections when they start (`configuration.rabbitmq_conf`), and the
             load balancer also serves the page /primary.
         classic_queues: whether the region's topology may have any; they are then spread over the brokers.
+        volumes_after: resources that must exist before a volume is claimed, such as the storage class.
     """
 
     context: Context
@@ -93,6 +94,7 @@ class BrokerArgs:
     logins: Mapping[str, pulumi.Input[str]] = field(default_factory=dict[str, pulumi.Input[str]])
     external: Mapping[str, External] = field(default_factory=dict[str, External])
     classic_queues: bool = True
+    volumes_after: Sequence[pulumi.Resource] = ()
 
 
 class Broker(pulumi.ComponentResource):
@@ -167,6 +169,7 @@ class Broker(pulumi.ComponentResource):
                     headless,
                     *mounted,
                     *checked,
+                    *args.volumes_after,
                     *(item for companion in args.companions for item in companion.after),
                 ]
             ),
@@ -345,7 +348,9 @@ class Broker(pulumi.ComponentResource):
         checksum = updates.checksum(args.settings, files, secret)
         return apps.v1.StatefulSet(
             name,
-            metadata=self._metadata(names.name, updates.annotations_of(args.settings)),
+            metadata=self._metadata(
+                names.name, updates.annotations_of(args.settings, args.storage_class)
+            ),
             spec=apps.v1.StatefulSetSpecArgs(
                 service_name=names.nodes_service,
                 replicas=args.settings.replicas,

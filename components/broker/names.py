@@ -49,6 +49,12 @@ USER_ID = 999
 
 BROKER = Workload("rabbitmq", "broker")
 
+SERIES_ANNOTATION = "warren.dev/rabbitmq-series"
+"""The StatefulSet's annotation with RabbitMQ's release series, such as "4.3"."""
+STORAGE_ANNOTATION = "warren.dev/storage"
+"""The StatefulSet's annotation with the declared size and class of volumes, such as "20Gi, class fast". A
+preview shows its change, although Pulumi ignores those of claim templates."""
+
 MOST_NODES = 9
 """Certificates contain the names of this many nodes, so that a cluster can grow without new ones."""
 

@@ -9,6 +9,7 @@ from collections.abc import Mapping
 import pulumi
 
 from components.broker.autoscaler import AUTOSCALED, IGNORED
+from components.broker.names import SERIES_ANNOTATION, STORAGE_ANNOTATION
 from components.settings.broker import Broker
 from components.settings.queue_placement import GROUP_SIZE
 from components.settings.values import duration_seconds
@@ -39,12 +40,21 @@ def checksum(
     )
 
 
-def annotations_of(settings: Broker) -> dict[str, str] | None:
-    """Of the StatefulSet. With OnDelete there is no rollout that an engine could wait for."""
-    found = dict(AUTOSCALED) if settings.autoscaling else {}
+def annotations_of(
+    settings: Broker, storage_class: pulumi.Input[str] | None = None
+) -> dict[str, str]:
+    """Returns the StatefulSet's own annotations, whose change restarts nothing."""
+    storage = settings.storage
+    # An output would make the metadata depend on the class, and its replacement replace the StatefulSet.
+    if isinstance(storage_class, str):
+        storage += f", class {storage_class}"
+    found = {SERIES_ANNOTATION: settings.version, STORAGE_ANNOTATION: storage}
+    if settings.autoscaling:
+        found |= AUTOSCALED
     if settings.update_strategy == "OnDelete":
+        # There is no rollout that an engine could wait for.
         found["pulumi.com/skipAwait"] = "true"
-    return found or None
+    return found
 
 
 def ignored(settings: Broker) -> list[str]:

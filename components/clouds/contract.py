@@ -21,6 +21,7 @@ class Cloud(Protocol):
     Attributes:
         provider: the cluster's Kubernetes provider.
         storage_class: name of the class for broker volumes; None is the cluster's default class.
+        volumes_after: resources that must exist before a volume is claimed, such as that class.
         egress: address ranges (CIDR) of outgoing connections, which other regions allow.
         pods: pod CIDRs in the region's network, if the program allocates them; in addition to the settings'
             `inner_ranges`.
@@ -36,6 +37,7 @@ class Cloud(Protocol):
 
     provider: kubernetes.Provider
     storage_class: pulumi.Input[str] | None
+    volumes_after: Sequence[pulumi.Resource]
     egress: Sequence[pulumi.Input[str]]
     pods: Sequence[str]
     addresses: Sequence[pulumi.Input[str]]

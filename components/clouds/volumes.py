@@ -40,16 +40,22 @@ def make_storage_class(
     labels: Mapping[str, str],
     opts: pulumi.ResourceOptions,
     kept: Sequence[str] = (),
-) -> pulumi.Output[str]:
-    """Registers the class and gives its name, so that volumes wait for it.
+) -> storage.v1.StorageClass:
+    """Registers the class.
+
+    Workloads must name it by `CLASS_NAME` and `depends_on`, not by one of its outputs: when Pulumi replaces
+    the class, it first deletes every StatefulSet whose `spec` depends on it.
 
     An existing class keeps the parameters in `kept`. This is for tags: a new class would not tag existing
     volumes.
     """
     own = pulumi.ResourceOptions(
-        delete_before_replace=True, ignore_changes=[f"parameters.{key}" for key in kept] or None
+        delete_before_replace=True,
+        # Kubernetes refuses to change these, and the provider would try to.
+        replace_on_changes=["reclaimPolicy", "volumeBindingMode"],
+        ignore_changes=[f"parameters.{key}" for key in kept] or None,
     )
-    made = storage.v1.StorageClass(
+    return storage.v1.StorageClass(
         name,
         metadata=meta.v1.ObjectMetaArgs(name=CLASS_NAME, labels=dict(labels)),
         provisioner=spec.provisioner,
@@ -59,4 +65,3 @@ def make_storage_class(
         allow_volume_expansion=True,
         opts=pulumi.ResourceOptions.merge(opts, own),
     )
-    return made.metadata.apply(lambda metadata: metadata.name or CLASS_NAME)

@@ -31,6 +31,7 @@ class MonitoringArgs:
         tolerations: of the region's brokers.
         secrets: what nobody else may know of the receivers, by their names; secret.
         pods: the region's settings of all pods.
+        volumes_after: resources that must exist before a volume is claimed, such as the storage class.
     """
 
     context: Context
@@ -43,3 +44,4 @@ class MonitoringArgs:
     tolerations: Sequence[Toleration] = ()
     secrets: Mapping[str, pulumi.Input[str]] = field(default_factory=dict[str, pulumi.Input[str]])
     pods: Pods = field(default_factory=Pods)
+    volumes_after: Sequence[pulumi.Resource] = ()

@@ -14,7 +14,13 @@ from pulumi_kubernetes import apps, core, meta
 
 from components.broker.names import BROKER, METRICS_PORT, WARDEN_PORT
 from components.certificates import Certificate, CertificateArgs
-from components.kubernetes import NetworkPolicyArgs, Workload, network_policy, secret_data
+from components.kubernetes import (
+    NetworkPolicyArgs,
+    Workload,
+    await_annotations,
+    network_policy,
+    secret_data,
+)
 from components.kubernetes.network_rules import (
     EVERYWHERE,
     METADATA,
@@ -106,9 +112,12 @@ class OwnMonitoring(pulumi.ComponentResource):
             resources=wanted.resources,
         )
 
-    def _metadata(self, server: Server, suffix: str = "") -> meta.v1.ObjectMetaArgs:
+    def _metadata(
+        self, server: Server, suffix: str = "", annotations: dict[str, str] | None = None
+    ) -> meta.v1.ObjectMetaArgs:
         return meta.v1.ObjectMetaArgs(
             name=f"{server.name}{suffix}",
+            annotations=annotations,
             namespace=self._args.scope.namespace,
             labels=server.workload.labels(self._args.context, self._region),
         )
@@ -145,7 +154,7 @@ class OwnMonitoring(pulumi.ComponentResource):
             )
         service = core.v1.Service(
             base,
-            metadata=self._metadata(server),
+            metadata=self._metadata(server, annotations=await_annotations()),
             spec=core.v1.ServiceSpecArgs(
                 selector=server.workload.selector(),
                 ports=[
@@ -161,7 +170,7 @@ class OwnMonitoring(pulumi.ComponentResource):
                 server, args, server.workload.labels(args.context, self._region), _digest(server)
             ),
             opts=pulumi.ResourceOptions.merge(
-                child, pulumi.ResourceOptions(depends_on=[*made, service])
+                child, pulumi.ResourceOptions(depends_on=[*made, service, *args.volumes_after])
             ),
         )
 

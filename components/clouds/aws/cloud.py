@@ -19,7 +19,7 @@ from components.clouds.aws.network import AwsNetwork, AwsNetworkArgs
 from components.clouds.aws.node_pools import AwsNodePools, AwsNodePoolsArgs
 from components.clouds.aws.storage_class import TAG_PARAMETERS, storage_class
 from components.clouds.provider import kubernetes_provider
-from components.clouds.volumes import VOLUMES, make_storage_class
+from components.clouds.volumes import CLASS_NAME, VOLUMES, make_storage_class
 from components.context import Context
 from components.settings.clouds.aws import AwsRegion
 from components.settings.clouds.aws.places import partition as partition_of
@@ -47,6 +47,7 @@ class AwsCloud(pulumi.ComponentResource):
 
     provider: kubernetes.Provider
     storage_class: pulumi.Input[str] | None
+    volumes_after: Sequence[pulumi.Resource]
     egress: Sequence[pulumi.Input[str]]
     pods: Sequence[str]
     addresses: Sequence[pulumi.Input[str]]
@@ -181,13 +182,14 @@ class AwsCloud(pulumi.ComponentResource):
             cluster_identifier=args.context.cluster_name(name),
             opts=pulumi.ResourceOptions(parent=self, depends_on=[*cluster.access, *nodes.ready]),
         )
-        self.storage_class = make_storage_class(
+        volume_class = make_storage_class(
             name,
             storage_class(settings.storage, keys.volumes.arn, tags),
             VOLUMES.labels(args.context, name),
             pulumi.ResourceOptions(parent=self, provider=self.provider),
             kept=TAG_PARAMETERS if settings.writes_tags() else (),
         )
+        self.storage_class, self.volumes_after = CLASS_NAME, [volume_class]
         self.addresses = entry.addresses if entry else []
         self.service_annotations = service_annotations(
             tags, entry.allocations if entry else None, _balancer_subnets(settings)

@@ -20,7 +20,7 @@ from components.clouds.azure.network import AzureNetwork, AzureNetworkArgs
 from components.clouds.azure.node_pools import AzureNodePools, AzureNodePoolsArgs
 from components.clouds.azure.storage_class import TAG_PARAMETERS, storage_class
 from components.clouds.provider import kubernetes_provider
-from components.clouds.volumes import VOLUMES, make_storage_class
+from components.clouds.volumes import CLASS_NAME, VOLUMES, make_storage_class
 from components.context import Context
 from components.settings.clouds.azure import AzureRegion
 from components.settings.clouds.entry import has_own_address
@@ -46,6 +46,7 @@ class AzureCloud(pulumi.ComponentResource):
 
     provider: kubernetes.Provider
     storage_class: pulumi.Input[str] | None
+    volumes_after: Sequence[pulumi.Resource]
     egress: Sequence[pulumi.Input[str]]
     pods: Sequence[str]
     addresses: Sequence[pulumi.Input[str]]
@@ -215,13 +216,14 @@ class AzureCloud(pulumi.ComponentResource):
             cluster_identifier=args.context.cluster_name(name),
             opts=pulumi.ResourceOptions(parent=self, depends_on=[*nodes.pools]),
         )
-        self.storage_class = make_storage_class(
+        volume_class = make_storage_class(
             name,
             storage_class(settings.storage, keys.disks.id, tags),
             VOLUMES.labels(args.context, name),
             pulumi.ResourceOptions(parent=self, provider=self.provider),
             kept=TAG_PARAMETERS if settings.writes_tags() else (),
         )
+        self.storage_class, self.volumes_after = CLASS_NAME, [volume_class]
         self.addresses = [entry.ip] if entry else []
         self.pods = ()
         self.fixed_annotations = ()

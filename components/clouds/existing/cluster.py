@@ -35,6 +35,7 @@ class ExistingCluster(pulumi.ComponentResource):
 
     provider: kubernetes.Provider
     storage_class: pulumi.Input[str] | None
+    volumes_after: Sequence[pulumi.Resource]
     egress: Sequence[pulumi.Input[str]]
     pods: Sequence[str]
     addresses: Sequence[pulumi.Input[str]]
@@ -55,6 +56,7 @@ class ExistingCluster(pulumi.ComponentResource):
             opts=pulumi.ResourceOptions(parent=self),
         )
         self.storage_class = args.storage_class
+        self.volumes_after = ()
         self.egress = list(args.egress)
         self.pods, self.addresses, self.fixed_annotations = (), (), ()
         self.service_annotations = {}

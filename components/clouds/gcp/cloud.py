@@ -19,7 +19,7 @@ from components.clouds.gcp.network import GcpNetwork, GcpNetworkArgs
 from components.clouds.gcp.node_pools import GcpNodePools, GcpNodePoolsArgs
 from components.clouds.gcp.storage_class import TAG_PARAMETERS, storage_class
 from components.clouds.provider import kubernetes_provider
-from components.clouds.volumes import VOLUMES, make_storage_class
+from components.clouds.volumes import CLASS_NAME, VOLUMES, make_storage_class
 from components.context import Context
 from components.settings.clouds.entry import has_own_address
 from components.settings.clouds.gcp import GcpRegion
@@ -49,6 +49,7 @@ class GcpCloud(pulumi.ComponentResource):
 
     provider: kubernetes.Provider
     storage_class: pulumi.Input[str] | None
+    volumes_after: Sequence[pulumi.Resource]
     egress: Sequence[pulumi.Input[str]]
     pods: Sequence[str]
     addresses: Sequence[pulumi.Input[str]]
@@ -192,13 +193,14 @@ class GcpCloud(pulumi.ComponentResource):
             cluster_identifier=args.context.cluster_name(name),
             opts=pulumi.ResourceOptions(parent=self, depends_on=[*nodes.pools]),
         )
-        self.storage_class = make_storage_class(
+        volume_class = make_storage_class(
             name,
             storage_class(settings.storage, keys.volumes.id, labels),
             VOLUMES.labels(args.context, name),
             pulumi.ResourceOptions(parent=self, provider=self.provider),
             kept=TAG_PARAMETERS if settings.writes_tags() else (),
         )
+        self.storage_class, self.volumes_after = CLASS_NAME, [volume_class]
         self.addresses = [entry.address] if entry else []
         self.service_annotations = service_annotations(entry.name if entry else None)
         self.fixed_annotations = ()

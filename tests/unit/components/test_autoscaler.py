@@ -31,7 +31,7 @@ def test_there_is_none_by_default() -> None:
     assert found.of("HorizontalPodAutoscaler") == []
     brokers = found.one("StatefulSet", "east")
     assert brokers.ignored == ("spec.volumeClaimTemplates",)
-    assert "annotations" not in brokers.inputs["metadata"]
+    assert "warren/autoscaled" not in brokers.inputs["metadata"]["annotations"]
 
 
 def test_each_regions_brokers_have_one_that_goes_out_alone_and_an_up_leaves_them_to_it() -> None:
@@ -57,7 +57,7 @@ def test_each_regions_brokers_have_one_that_goes_out_alone_and_an_up_leaves_them
     assert all(item["name"] in asked[item["container"]] for item in measured)
     assert brokers.ignored == ("spec.replicas", "spec.volumeClaimTemplates")
     assert brokers.inputs["spec"]["replicas"] == 3
-    assert brokers.inputs["metadata"]["annotations"] == {"warren/autoscaled": "true"}
+    assert brokers.inputs["metadata"]["annotations"]["warren/autoscaled"] == "true"
     # Every broker that may join is in the certificate.
     names = found.one("CertRequest", "east-server").inputs["dnsNames"]
     assert any(name.startswith("rabbitmq-8.") for name in names)

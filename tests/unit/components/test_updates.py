@@ -21,7 +21,11 @@ def test_maintenance_leaves_the_pod_template() -> None:
     before, after = registered({}), registered(broker, tls={"server_generations": {"east": 2}})
     old, new = (found.one("StatefulSet", "east").inputs for found in (before, after))
     assert new["spec"]["template"] == old["spec"]["template"]
-    assert new["metadata"]["annotations"] == {"pulumi.com/skipAwait": "true"}
+    assert new["metadata"]["annotations"] == {
+        "pulumi.com/skipAwait": "true",
+        "warren.dev/rabbitmq-series": "4.3",
+        "warren.dev/storage": "50Gi",
+    }
     assert after.one("RandomPassword", "east-cookie").inputs["keepers"] == {"generation": "2"}
     keys = [{key.name for key in found.of("PrivateKey")} for found in (before, after)]
     assert keys[0] - keys[1] == {"east-server", "east-distribution"}

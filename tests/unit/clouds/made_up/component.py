@@ -34,6 +34,7 @@ class MadeUpCloud(pulumi.ComponentResource):
 
     provider: kubernetes.Provider
     storage_class: pulumi.Input[str] | None
+    volumes_after: Sequence[pulumi.Resource]
     egress: Sequence[pulumi.Input[str]]
     pods: Sequence[str]
     addresses: Sequence[pulumi.Input[str]]
@@ -60,6 +61,7 @@ class MadeUpCloud(pulumi.ComponentResource):
             opts=inside,
         )
         self.storage_class = "barrels"
+        self.volumes_after = ()
         self.egress = ["192.0.2.77/32"]
         self.addresses = [Buoy(name, inside).position]
         self.service_annotations = {"made-up/flag": "red"}
