@@ -77,5 +77,5 @@ def test_what_there_is_not_is_told_with_what_there_is(monkeypatch, arguments, wo
 
 def test_outputs_of_before_are_told(monkeypatch: pytest.MonkeyPatch) -> None:
     old = {key: value for key, value in KNOWN.items() if key != "client"}
-    with pytest.raises(WarrenError, match="Run `warren up`"):
+    with pytest.raises(WarrenError, match="warren up --stack dev"):
         asked(monkeypatch, "--user", "producer", outputs=old)

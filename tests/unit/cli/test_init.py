@@ -58,8 +58,8 @@ def test_files_that_exist_are_kept(tmp_path):
 @pytest.mark.parametrize(
     ("arguments", "message"),
     [
-        (ALLOW, "warren init --region east=CONTEXT"),
-        (("--region", "east", *ALLOW), "warren init --region east=CONTEXT"),
+        (ALLOW, " --region east=CONTEXT --region west=CONTEXT"),
+        (("--region", "east", *ALLOW), " --region east=CONTEXT --region west=CONTEXT"),
         ((*EAST, *EAST, *ALLOW), "given twice"),
         ((*EAST, *ALLOW, "--stack", "../x"), "Invalid stack name"),
         ((*EAST, *ALLOW, "--service-type", "NodePort"), "address of a node"),

@@ -12,7 +12,7 @@ from tests.unit.estate.regions import estate
 from tests.unit.recovery.estate import KNOWN
 from warren.cli import known as module
 from warren.cli.app import app
-from warren.cli.known import Teller, estate_options, known_estate
+from warren.cli.known import Teller, known_estate
 from warren.errors import WarrenError
 from warren.estate.status import known_status
 from warren.recovery.replay.request import Job, Progress
@@ -86,7 +86,7 @@ def test_a_stalled_replay_is_reported_once_a_minute_until_it_moves(monkeypatch) 
     clock, lines = [0.0], []
     monkeypatch.setattr(module, "monotonic", lambda: clock[0])
     monkeypatch.setattr(module, "say", lines.append)
-    teller = Teller("west", estate_options("prod", None, None))
+    teller = Teller("west", "kubectl logs rabbitmq-0")
 
     def printed(second, read):
         clock[0] = second
@@ -98,15 +98,11 @@ def test_a_stalled_replay_is_reported_once_a_minute_until_it_moves(monkeypatch) 
     assert printed(100, 5) == ["0 delivered, 1 of 2 copies done"]
     assert printed(159, 5) == []
     assert printed(160, 5) == ["no progress for 60 s, still waiting for: shop/work"]
-    assert lines[0].endswith("warren health west --stack prod")
+    assert "Read the agent's log: kubectl logs rabbitmq-0. " in lines[0]
+    assert lines[0].endswith("warren health west")
     assert printed(161, 5) == []
     assert printed(220, 5) == ["no progress for 120 s, still waiting for: shop/work"]
     # Reading messages that are for other queues is progress too.
     assert printed(280, 6) == []
     assert printed(339, 6) == []
     assert printed(340, 6) == ["no progress for 60 s, still waiting for: shop/work"]
-
-
-def test_a_suggested_command_keeps_the_context_and_the_kubeconfig() -> None:
-    assert estate_options("dev", "west", None) == "--break-glass west"
-    assert estate_options("dev", "west", "my file") == "--break-glass west --kubeconfig 'my file'"

@@ -100,16 +100,19 @@ def test_the_summary_ends_with_what_to_try_next(ended, monkeypatch):
 
 
 def test_what_to_try_next_fits_a_terminal(monkeypatch):
-    monkeypatch.setattr("warren.engines.text.typed", lambda command: f".venv/bin/{command}")
+    monkeypatch.setattr(
+        text, "suggest_command", lambda command: f".venv/bin/{command} --stack prod"
+    )
     for cut in ("east", ""):
-        steps = text.next_steps("prod", Path(), cut=cut)
+        steps = text.next_steps("prod", cut=cut)
         assert max(map(len, steps.splitlines())) <= 80
 
 
-def test_what_to_try_next_names_a_project_that_is_elsewhere(tmp_path):
-    steps = text.next_steps("dev", tmp_path, cut="east").splitlines()
-    assert sum(f"--stack dev --cwd {tmp_path}" in line for line in steps) == 2
-    assert any(line.endswith(f"cut east --state-dir {tmp_path}/.lab") for line in steps)
+def test_what_to_try_next_names_a_project_that_is_elsewhere(ended, monkeypatch, tmp_path):
+    monkeypatch.chdir(tmp_path)
+    steps = ended(estate()).stdout.splitlines()
+    assert sum(f"--stack dev --cwd {ROOT}" in line for line in steps) == 2
+    assert any(line.endswith(f"cut east --state-dir {ROOT}/.lab") for line in steps)
 
 
 RUNS = (

@@ -149,7 +149,7 @@ def test_up_changes_nothing_where_a_region_does_not_answer_and_says_what_to_do(t
         EmbeddedEngine(two.project(value="b")).up(said.append)
     assert two.east.objects == before
     assert told.value.remedy.startswith("Nothing was changed. If west is lost, add lost: [west]")
-    assert "warren failover --to REGION --lost west --stack test" in told.value.remedy
+    assert "warren failover --to REGION --lost west" in told.value.remedy
     (waits,) = [text for text in said if "retrying twice" in text]
     assert waits.endswith(
         "Nothing was changed yet. If west is lost, press Ctrl-C and add it to dr.lost"

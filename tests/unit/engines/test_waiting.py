@@ -79,6 +79,7 @@ def test_a_rollout_has_the_whole_time_for_each_step(monkeypatch: pytest.MonkeyPa
 
     live = SimpleNamespace(
         context="test",
+        kubeconfig_file=None,
         stop=SimpleNamespace(sleep=sleep),
         get=lambda _ref: steps.pop(0) if steps else brokers(2, 3),
     )

@@ -118,7 +118,7 @@ def test_a_region_that_does_not_know_us_is_not_reachable(estate: Estate) -> None
 def test_outputs_of_another_version_are_told_with_the_remedy(estate: Estate) -> None:
     outputs = estate.outputs()
     del outputs["namespace"]
-    with pytest.raises(WarrenError, match=r"namespace.*warren up --stack dev") as found:
+    with pytest.raises(WarrenError, match=r"namespace.*warren up") as found:
         estate_status("dev", outputs, Path())
     assert not REPRESENTATION.search(str(found.value))
 
@@ -166,8 +166,8 @@ def test_the_next_broker_is_asked_until_none_is_left(estate: Estate) -> None:
     assert (region.version, region.nodes_ready) == ("", 3)
     assert region.problems == [
         "cannot query its management API: rabbitmq-2 did not answer within 10 s. If the brokers have "
-        "just started, try again in a minute. Otherwise check their log: kubectl --namespace rabbitmq "
-        "logs rabbitmq-2"
+        "just started, try again in a minute. Otherwise check their log: kubectl --context test "
+        "--namespace rabbitmq logs rabbitmq-2"
     ]
 
 
@@ -256,7 +256,7 @@ def forbidden(region: Region, name: str) -> None:
     [
         (
             missing,
-            "Secret rabbitmq/{name} with the declared definitions or a password is missing; 'warren up' "
+            "Secret rabbitmq/{name} with the declared definitions or a password is missing; `warren up` "
             "creates it again",
         ),
         (

@@ -128,6 +128,7 @@ def answering(
     class Cluster:
         def __init__(self, _kubeconfig: object, context: str, _directory: Path) -> None:
             self.place, self.who = found[context], context
+            self.context, self.kubeconfig_file = context, None
             self.request = self.place.maps.request
 
         def check(self, attempts: int) -> None:

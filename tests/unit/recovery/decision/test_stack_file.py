@@ -17,7 +17,7 @@ def found(
 ) -> tuple[str, bool] | None:
     declared = DeclaredRoles("Pulumi.prod.yaml", primary, epoch, [], own_traffic=own)
     roles = {"east": None, "west": role}
-    told = difference(declared, roles, "west", 2, stack="prod", promotion=None)
+    told = difference(declared, roles, "west", 2, promotion=None)
     return None if told is None else (told.text, told.wrong)
 
 

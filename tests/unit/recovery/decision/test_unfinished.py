@@ -36,10 +36,10 @@ def test_the_command_that_made_an_epoch_is_known() -> None:
 
 
 def test_it_is_the_first_line_and_says_what_may_wait() -> None:
-    def first(*steps: str, stack: str = "prod") -> str:
+    def first(*steps: str) -> str:
         done = tuple(Step(name, 1.0, "") for name in steps)
         left = unfinished([[_made("west", "east", 2, steps=done)]])
-        status = EstateStatus(stack, "west", 2, {}, [], domain="x.test", unfinished=left)
+        status = EstateStatus("prod", "west", 2, {}, [], domain="x.test", unfinished=left)
         assert status.problems == ["warren failover --to west --lost east: unfinished"]
         assert status.awaited == []
         return status_table(status).splitlines()[0]
@@ -49,5 +49,4 @@ def test_it_is_the_first_line_and_says_what_may_wait() -> None:
     )
     assert "Unacknowledged messages of east may not be delivered yet." in first("epoch")
     assert "may not be delivered" not in first("epoch", "replayed")
-    assert first("epoch").endswith("warren failover --to west --lost east --stack prod")
-    assert first("epoch", stack="").endswith("--lost east --break-glass CONTEXT")
+    assert first("epoch").endswith("warren failover --to west --lost east")

@@ -1,0 +1,89 @@
+"""What the recovery commands suggest acts on the same estate when it is pasted."""
+
+from __future__ import annotations
+
+import json
+import re
+import shlex
+from pathlib import Path
+
+import pytest
+from typer.testing import CliRunner
+
+from tests.unit.recovery.hearing import Estate, hearing
+from warren.cli import known
+from warren.cli.app import app
+from warren.errors import WarrenError
+from warren.recovery.promotion import failover
+from warren.runtime.suggestions import UNKNOWN_STACK
+
+__all__ = ["hearing"]
+
+OVER = "failover --to west --lost east --yes"
+
+
+@pytest.fixture
+def lost(hearing: Estate, monkeypatch: pytest.MonkeyPatch) -> Estate:
+    """The primary is lost."""
+    monkeypatch.setattr(failover, "BEATS_SECONDS", 0.1)
+    hearing.regions["east"].lost = hearing.regions["west"].echo = True
+    return hearing
+
+
+def test_a_failover_of_prod_suggests_no_failback_of_dev(lost: Estate) -> None:
+    done = lost.type(f"{OVER} --engine embedded")
+    options = f"--stack prod --cwd {lost.directory} --engine embedded"
+    assert f"warren failback --to east {options}. " in done.output
+    assert f"warren status {options} reports" in done.output
+    replay = re.search(r"warren (replay .*?)\. ", done.output)
+    assert replay
+    pasted = CliRunner().invoke(app, [*shlex.split(replay[1]), "--dry-run"])
+    assert "Messages of east to deliver in west" in pasted.output
+
+
+def test_a_failover_without_the_state_suggests_commands_that_need_none(
+    lost: Estate, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(known, "from_region", lambda *_: lost.outputs)
+    options = "--break-glass 'west one' --kubeconfig 'my file'"
+    done = CliRunner().invoke(app, shlex.split(f"{OVER} {options}"))
+    assert f"warren failback --to east {options}. " in done.output
+    assert "--stack" not in done.output
+
+
+def test_the_unfinished_command_in_json_has_the_stack(
+    lost: Estate, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def fail_to_open(*_: object, **__: object) -> None:
+        raise WarrenError("It does not open.", "")
+
+    monkeypatch.setattr(failover.steps, "opened", fail_to_open)
+    assert "It does not open." in str(lost.type(OVER).exception)
+    command = json.loads(lost.type("status --json").stdout)["unfinished"]["command"]
+    assert command.endswith(
+        f"warren failover --to west --lost east --stack prod --cwd {lost.directory}"
+    )
+
+
+def test_the_placeholder_of_an_unknown_stack_deploys_nothing(hearing: Estate) -> None:
+    (hearing.directory / "Pulumi.dev.yaml").write_text(hearing.file.read_text("utf-8"), "utf-8")
+    arguments = ["up", "--stack", UNKNOWN_STACK, "--cwd", str(hearing.directory)]
+    refused = CliRunner().invoke(app, arguments).exception
+    assert isinstance(refused, WarrenError)
+    assert f"Pulumi.{UNKNOWN_STACK}.yaml" in str(refused)
+    assert not Path(hearing.directory, ".warren").exists()
+
+
+def test_a_stalled_replay_is_told_with_the_command_for_the_agents_log(
+    lost: Estate, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    given: list[tuple[str, str]] = []
+
+    def make_teller(region: str, logs: str) -> known.Teller:
+        given.append((region, logs))
+        return known.Teller(region, logs)
+
+    monkeypatch.setattr("warren.cli.failover.Teller", make_teller)
+    assert lost.type(OVER).exit_code == 0
+    logs = "kubectl --context west --namespace rabbitmq logs rabbitmq-0 --container warden"
+    assert given == [("west", logs)]
