@@ -99,7 +99,7 @@ def backup_pod(
             volumes=volumes,
         ),
     )
-    return customized(broker.pods, template)
+    return customized(broker.pods, template, erlang_image=broker.image)
 
 
 def _environment(storage: BackupStorage, access: Access) -> list[core.v1.EnvVarArgs]:

@@ -9,6 +9,7 @@ from collections.abc import Mapping, Sequence
 from importlib.resources import files as packaged
 
 from components.broker import client_ca
+from components.broker.memory import memory_for_rabbitmq
 from components.broker.names import (
     AMQPS_PORT,
     CONFIG_DIRECTORY,
@@ -20,6 +21,7 @@ from components.broker.names import (
     TLS_DIRECTORY,
     BrokerNames,
 )
+from components.broker.wal import wal_keys
 from components.settings.autoscaling import RECONCILIATION
 from components.settings.broker import Broker, Configuration
 from components.settings.plugins import enabled
@@ -31,16 +33,6 @@ from components.settings.values import quantity
 def enabled_plugins(broker: Broker) -> str:
     """The file `enabled_plugins`: an Erlang list."""
     return f"[{','.join(sorted(enabled(broker)))}].\n"
-
-
-def memory_for_rabbitmq(memory: str) -> int:
-    """Memory that RabbitMQ may use, in bytes: the pod's memory less a fifth, and less 2 GiB at most.
-
-    The Erlang VM releases memory late, and the page cache counts too, so without this headroom a broker would
-    be killed before its memory alarm triggers (the RabbitMQ Cluster Operator keeps the same headroom).
-    """
-    total = int(quantity(memory))
-    return total - min(total // 5, 2 * 2**30)
 
 
 MOST_IN_A_PACKET = 2**28 - 1
@@ -117,6 +109,7 @@ def _keys(broker: Broker, names: BrokerNames, cluster_name: str, locator: str) -
     keys |= {
         "total_memory_available_override_value": str(memory_for_rabbitmq(broker.resources.memory)),
         "vm_memory_high_watermark.relative": str(settings.vm_memory_high_watermark),
+        **wal_keys(broker),
         "disk_free_limit.absolute": str(int(quantity(settings.disk_free_limit))),
         "heartbeat": str(settings.heartbeat),
         "channel_max": str(settings.channel_max),

@@ -86,7 +86,7 @@ def own_certificate(
         spec=batch.v1.JobSpecArgs(
             backoff_limit=_RETRIES,
             active_deadline_seconds=600,
-            template=customized(settings.pods, template),
+            template=customized(settings.pods, template, erlang_image=settings.image),
         ),
         opts=pulumi.ResourceOptions.merge(
             opts, pulumi.ResourceOptions(depends_on=needed, delete_before_replace=True)

@@ -32,6 +32,7 @@ from components.broker.names import (
 from components.broker.pod_settings import customized
 from components.broker.scheduling import affinity, spread
 from components.broker.tolerations import tolerations
+from components.broker.wal import wal_arguments
 from components.kubernetes import (
     QUIET,
     Companion,
@@ -62,6 +63,13 @@ _PRELOADING = f"ERL_AFLAGS=-s file eval {CONFIG_DIRECTORY}/preload.eval"
 """The broker loads all modules at its start. This is not set in the container's environment, or each CLI
 command would load them too."""
 
+RAISE_FILE_LIMIT = (
+    'ulimit -Sn "${RABBITMQ_MAX_OPEN_FILES:-1048576}" 2>/dev/null || ulimit -Sn "$(ulimit -Hn)"; '
+    'unset RABBITMQ_MAX_OPEN_FILES; exec "$@"'
+)
+"""A script that sets the soft limit of open files, which is 1,024 under containerd 2, and runs its arguments.
+RabbitMQ does not get the variable: 4.0 ignores it, and later series exit if it is above the hard limit."""
+
 # Copy the cookie, since fsGroup makes it readable for its group, which Erlang refuses.
 _COPY_COOKIE = (
     f"cp /cookie/.erlang.cookie {HOME_DIRECTORY}/.erlang.cookie && "
@@ -89,7 +97,7 @@ def environment(broker: Broker, names: BrokerNames) -> list[core.v1.EnvVarArgs]:
         "RABBITMQ_USE_LONGNAME": "true",
         "RABBITMQ_NODENAME": f"rabbit@$(POD_NAME).{names.nodes_domain}",
         "RABBITMQ_LOGS": "-",
-        "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS": _DISTRIBUTION,
+        "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS": " ".join([_DISTRIBUTION, *wal_arguments(broker)]),
         # A CLI command then uses a quarter less CPU, and half the time on a busy node.
         "RABBITMQ_CTL_ERL_ARGS": f"{_DISTRIBUTION} {QUIET}",
     }
@@ -294,7 +302,15 @@ def pod_template(
                     name=CONTAINER,
                     image=broker.image,
                     image_pull_policy=broker.image_pull_policy,
-                    command=["env", _PRELOADING, "rabbitmq-server"],
+                    command=[
+                        "sh",
+                        "-c",
+                        RAISE_FILE_LIMIT,
+                        "sh",
+                        "env",
+                        _PRELOADING,
+                        "rabbitmq-server",
+                    ],
                     env=environment(broker, names),
                     ports=[
                         core.v1.ContainerPortArgs(name=name, container_port=port)
@@ -321,4 +337,4 @@ def pod_template(
             ],
         ),
     )
-    return customized(broker.pods, template)
+    return customized(broker.pods, template, erlang_image=broker.image)

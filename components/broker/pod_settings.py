@@ -15,13 +15,20 @@ from components.settings.pods import Pods, SecurityContext, VariableSource
 
 _OPENSHIFT_DNS_PORT = 5353
 
+PORT_LIMIT = {"ERL_MAX_PORTS": "65536"}
+"""The value of RabbitMQ's own scripts. Without it Erlang sizes its port table by the limit of open files, and
+allocates 2 GiB at its start where that is a billion."""
 
-def customized(pods: Pods, template: core.v1.PodTemplateSpecArgs) -> core.v1.PodTemplateSpecArgs:
+
+def customized(
+    pods: Pods, template: core.v1.PodTemplateSpecArgs, *, erlang_image: str | None = None
+) -> core.v1.PodTemplateSpecArgs:
     """Changes a pod template by the settings, and returns it. Its own labels, annotations and variables win.
 
     Args:
         pods: the region's settings; the defaults change nothing.
         template: with metadata, containers and a security context that are plain arguments, not outputs.
+        erlang_image: the broker's image; its containers get `PORT_LIMIT`, unless the settings have their own.
     """
     metadata = cast("meta.v1.ObjectMetaArgs", template.metadata)
     spec = cast("core.v1.PodSpecArgs", template.spec)
@@ -30,6 +37,9 @@ def customized(pods: Pods, template: core.v1.PodTemplateSpecArgs) -> core.v1.Pod
     for containers in (spec.init_containers or (), spec.containers):
         for container in cast("Sequence[core.v1.ContainerArgs]", containers):
             own = cast("Sequence[core.v1.EnvVarArgs]", container.env or ())
+            if erlang_image is not None and container.image == erlang_image:
+                limits = PORT_LIMIT.keys() - pods.env.keys()
+                own = [*own, *(_variable(name, PORT_LIMIT[name]) for name in limits)]
             added = pods.env.keys() - {item.name for item in own}
             # Sorted, so that the order in the stack file restarts nothing. Plain values come last, since
             # `$(NAME)` only refers to earlier variables.

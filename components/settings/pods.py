@@ -30,7 +30,7 @@ _OWN_VARIABLES = re.compile(
 """Variables that warren sets, or that could move a broker's files, listeners or identity."""
 
 _TUNING = re.compile(
-    r"RABBITMQ_(DISTRIBUTION_BUFFER_SIZE|MAX_NUMBER_OF_(ATOMS|PROCESSES)|SCHEDULER_BIND_TYPE)"
+    r"RABBITMQ_(DISTRIBUTION_BUFFER_SIZE|MAX_NUMBER_OF_(ATOMS|PROCESSES)|MAX_OPEN_FILES|SCHEDULER_BIND_TYPE)"
     r"|ERL_(MAX_PORTS|MAX_ETS_TABLES|FULLSWEEP_AFTER|CRASH_DUMP.*)"
 )
 """Those of `_OWN_VARIABLES` that may be set, since they only tune the Erlang VM."""
@@ -141,7 +141,7 @@ class Pods(Model):
     )
 
     def findings(self) -> Iterator[Finding]:
-        """Keys that would override warren's own."""
+        """Keys that would override warren's own, and a limit of files that is none."""
         for key in self.annotations:
             if key.startswith(_OWN_PREFIXES):
                 yield ("annotations", key), "this prefix is warren's own; use another one"
@@ -151,6 +151,14 @@ class Pods(Model):
                     ("labels", key),
                     "reserved for selectors of warren and Kubernetes; use another key",
                 )
+        files = self.env.get("RABBITMQ_MAX_OPEN_FILES")
+        if isinstance(files, str) and not (
+            re.fullmatch(r"[0-9]{1,10}", files) and int(files) >= 1024
+        ):
+            yield (
+                ("env", "RABBITMQ_MAX_OPEN_FILES"),
+                'not a limit that a broker can run with; write 1024 or more, such as "65536"',
+            )
         for key in self.env:
             if _OWN_VARIABLES.fullmatch(key) and not _TUNING.fullmatch(key):
                 yield (

@@ -220,7 +220,7 @@ class Topology(pulumi.ComponentResource):
             spec=batch.v1.JobSpecArgs(
                 backoff_limit=4,
                 active_deadline_seconds=600,
-                template=customized(args.settings.pods, template),
+                template=customized(args.settings.pods, template, erlang_image=args.settings.image),
             ),
             opts=opts,
         )

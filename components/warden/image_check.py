@@ -122,7 +122,7 @@ def image_check(
         spec=batch.v1.JobSpecArgs(
             backoff_limit=1,
             active_deadline_seconds=600,
-            template=customized(settings.pods, template),
+            template=customized(settings.pods, template, erlang_image=settings.image),
         ),
         opts=pulumi.ResourceOptions.merge(
             opts, pulumi.ResourceOptions(depends_on=[code], delete_before_replace=True)

@@ -24,9 +24,9 @@ AGAIN = "Fix this, and run the command again to continue."
 _POLL_SECONDS = 2
 _ELECTION_SECONDS = 30
 _ANSWER = "answer: "
-# Few names, since a broker keeps each as an atom.
+# Few names, since a broker keeps each as an atom. +Q, since pods of earlier releases have no ERL_MAX_PORTS.
 _ERL = (
-    "exec erl -noinput -boot no_dot_erlang -hidden -dist_listen false -start_epmd false "
+    "exec erl +Q 1024 -noinput -boot no_dot_erlang -hidden -dist_listen false -start_epmd false "
     '-name "warren-$(($$ % 1000))@${RABBITMQ_NODENAME#*@}" $RABBITMQ_CTL_ERL_ARGS "$@"'
 )
 

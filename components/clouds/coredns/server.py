@@ -93,7 +93,9 @@ def deployment_spec(
     return apps.v1.DeploymentSpecArgs(
         replicas=settings.replicas,
         selector=meta.v1.LabelSelectorArgs(match_labels=dict(selector)),
-        template=customized(pods or Pods(), template),
+        template=customized(
+            pods or Pods(), template, erlang_image=following.image if following else None
+        ),
     )
 
 

@@ -8,6 +8,7 @@ import pytest
 
 from components.broker.names import BrokerNames
 from components.broker.pod import UNBOUND, environment
+from components.broker.pod_settings import PORT_LIMIT
 from components.program import build
 from components.settings import parse
 from components.settings.pods import Pods
@@ -61,7 +62,7 @@ def test_every_pod_gets_the_settings_and_keeps_its_own(recording: Recording) -> 
             "env": set(),
         }
         for container in (*pod["containers"], *pod.get("initContainers", ())):
-            own["env"] |= {item["name"] for item in container["env"][:-4]} - {*UNBOUND}
+            own["env"] |= {item["name"] for item in container["env"][:-4]} - {*UNBOUND, *PORT_LIMIT}
             assert container["env"][-4:] == [
                 {"name": "B_TOKEN", "valueFrom": {"secretKeyRef": {"name": "s", "key": "k"}}},
                 {"name": "C", "valueFrom": {"configMapKeyRef": {"name": "c", "key": "k"}}},
@@ -117,6 +118,8 @@ def test_pods_on_openshift_may_ask_its_dns(recording: Recording) -> None:
     [
         ({"labels": {"job-name": "x"}}, "labels.job-name: reserved"),
         ({"env": {"MNESIA_DIR": "x", "ERL_MAX_PORTS": "9999"}}, "env.MNESIA_DIR: warren sets"),
+        ({"env": {"RABBITMQ_MAX_OPEN_FILES": "64k"}}, "env.RABBITMQ_MAX_OPEN_FILES: not a limit"),
+        ({"env": {"RABBITMQ_MAX_OPEN_FILES": "100"}}, "write 1024 or more"),
         ({"env": {"API_TOKEN": "hunter2"}}, "env.API_TOKEN: plaintext"),
         ({"env": {"A": 1}}, "env.A: write a string in quotes"),
         ({"env": {"A": {}}}, "env.A: write exactly one"),

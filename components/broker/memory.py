@@ -1,0 +1,15 @@
+"""How much of its pod's memory a broker may use."""
+
+from __future__ import annotations
+
+from components.settings.values import quantity
+
+
+def memory_for_rabbitmq(memory: str) -> int:
+    """Memory that RabbitMQ may use, in bytes: the pod's memory less a fifth, and less 2 GiB at most.
+
+    The Erlang VM releases memory late, and the page cache counts too, so without this headroom a broker would
+    be killed before its memory alarm triggers (the RabbitMQ Cluster Operator keeps the same headroom).
+    """
+    total = int(quantity(memory))
+    return total - min(total // 5, 2 * 2**30)
