@@ -51,7 +51,10 @@ def small(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Estate]:
 
 
 def pass_messages(estate: Estate, batches: int) -> None:
-    """Publishes with confirms and consumes in turns, so that the queue stays nearly empty."""
+    """Publishes with confirms and consumes in turns, so that the queue stays nearly empty.
+
+    The first message stays unacknowledged: a broker skips what its WAL has before the oldest live message.
+    """
     with (
         contextlib.closing(estate.connect("east", "producer")) as producer,
         contextlib.closing(estate.connect("east", "consumer")) as consumer,
@@ -59,6 +62,8 @@ def pass_messages(estate: Estate, batches: int) -> None:
         publishing, consuming = producer.channel(), consumer.channel()
         publishing.confirm_delivery()
         deliveries = consuming.consume(QUEUE, inactivity_timeout=PATIENCE)
+        publishing.basic_publish(EXCHANGE, "a.b", BODY, pika.BasicProperties(delivery_mode=2))
+        assert next(deliveries)[2] == BODY
         for _ in range(batches):
             for _ in range(BATCH):
                 publishing.basic_publish(
