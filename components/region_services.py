@@ -130,7 +130,8 @@ def declared_fence(region: str, settings: Settings) -> DeclaredFence | None:
     if region not in members(dr):
         return None
     taken = dict.fromkeys(dr.lost, dr.primary) if dr.shape == "active-active" else None
-    return DeclaredFence(dr.primary, dr.epoch, fenced_users(settings.topology.users), taken)
+    users = fenced_users(settings.topology.users)
+    return DeclaredFence(dr.primary, dr.epoch, users, taken, dr.lost)
 
 
 def _document(name: str, context: Context, args: RegionServicesArgs) -> pulumi.Output[str]:

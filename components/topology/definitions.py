@@ -80,12 +80,14 @@ class DeclaredFence:
         users: users that the region refuses while it is closed.
         taken: with active-active: the regions whose traffic was taken over, and by which region; None with
             active-passive.
+        lost: the regions in `dr.lost`. A new primary does not wait for their messages.
     """
 
     primary: str
     epoch: int
     users: Mapping[str, User]
     taken: Mapping[str, str] | None = None
+    lost: Sequence[str] = ()
 
 
 def definitions(
@@ -193,7 +195,8 @@ def _fence(fence: DeclaredFence, topology: Topology, links: LinkDefinitions) -> 
     limits = {name: _limits(user, topology) for name, user in fence.users.items()}
     limits |= {user["name"]: user["limits"] for user in links.fenced_users}
     whose = {"primary": fence.primary} if fence.taken is None else {"taken": dict(fence.taken)}
-    return {"name": FENCE, "value": {**whose, "epoch": fence.epoch, "users": limits}}
+    lost = {"lost": sorted(fence.lost)} if fence.lost else {}
+    return {"name": FENCE, "value": {**whose, **lost, "epoch": fence.epoch, "users": limits}}
 
 
 _TAGS: dict[str, list[str]] = {

@@ -1,11 +1,12 @@
 """Documents that Python and the programs in Erlang exchange. The files in `erlang/` define their keys.
 
 `python -m tests.golden` writes those that Python produces, from the stack `dev`, and EUnit reads them
-(`warden_fake:document/1`). The agent produces `state.json` and `replay-progress.json`: EUnit compares them
-with what it writes, and Python's tests read them.
+(`warden_fake:document/1`). The agent produces `state.json`, `promotions.json` and `replay-progress.json`:
+EUnit compares them with what it writes, and Python's tests read them.
 """
 
 import json
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -13,6 +14,8 @@ from components.program import build
 from components.settings import parse
 from tests.support.recorder import Recording, record
 from tests.unit.settings.stacks import shaped
+from warren.recovery.journal.journal import entry
+from warren.recovery.journal.records import format_request
 from warren.recovery.promotion.steps import role_at
 from warren.recovery.replay.request import Wanted, order
 
@@ -53,6 +56,9 @@ def documents() -> dict[str, Any]:
         **{f"configuration-{name}": json.loads(data["orders.json"]) for name, data in maps.items()},
         "definitions": json.loads(secret["definitions.json"]),
         "replay-order": json.loads(order("one", queues, 2000, again=False)),
+        "promotion-request": json.loads(
+            format_request(replace(entry("west", "east", 2), identity="one"), 2000)
+        ),
         "roles": [role_at(2, "west"), role_at(3, "west", {"east": "west"})],
     }
 

@@ -6,6 +6,7 @@ from tests.golden.documents import answers, read
 from tests.golden.test_against import REWRITE
 from warren.recovery.detection.agent_reports import Lag, lag, measured
 from warren.recovery.detection.roles import role
+from warren.recovery.journal.records import read_records
 from warren.recovery.replay.request import progress
 
 
@@ -23,5 +24,8 @@ def test_what_the_agent_writes_is_understood():
     assert (told.epoch, told.primary, told.boot, told.connections) == (2, "east", "b", 3)
     assert (told.heard, told.serving) == ({"east": True}, {"east": True})
     assert lag("east.west:shop:copy", "east", "west", {"west": state}) == Lag(4.0)
+    (promotion,) = read_records("west", read("promotions"))
+    assert (promotion.kind, promotion.lost, promotion.to) == ("failover", "east", "west")
+    assert (promotion.clock, promotion.given) == (100_000, {"east": {"shop/orders.work": 80_000}})
     (job,) = progress(json.dumps(read("replay-progress"))).jobs
     assert all(vars(job).values())

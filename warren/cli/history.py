@@ -30,8 +30,6 @@ def history(
 ) -> None:
     """List all promotions with their steps, from the regions' journals.
 
-    Promotions by `pulumi up` are not in the journals: see the stack file's Git history.
-
     Exit codes: 0 success; 1 no region answers; 2 invalid arguments. Example: warren history --stack prod
     """
     directory = cwd.resolve()

@@ -42,7 +42,8 @@ def up(
         list[str] | None,
         typer.Option(
             metavar="REGION",
-            help="Delete a removed region, or scale its brokers down, even if its queues lose messages.",
+            help="Delete a region or its namespace, or scale its brokers down, even if its queues lose "
+            "messages.",
         ),
     ] = None,
     cwd: Cwd = Path(),
@@ -64,23 +65,23 @@ def up(
     watch = Stopwatch(os.environ, Path(sys.prefix))
     project = read(cwd.resolve(), stack)
     declared = settings.check(project)
-    runner = engine_for(project, engine, Options(rebuilt=rebuilt))
+    runner = engine_for(project, engine)
     say(f"stack {stack}, engine {runner.name}")
     known = deployed(runner.outputs())
-    _refuse_loss(known, project, declared, delete_messages_of or ())
+    checked = _check_losses(known, project, declared, delete_messages_of or ())
     with watch.part("lab"):
         lab_changed = labs.ensure(project, say)
-    if lab_changed:
-        # A lab that was just started may be a new one under the old name, and is ours to fill.
-        runner = engine_for(project, engine, Options(rebuilt=True))
+    # A lab that was just started may be a new one under the old name, and is ours to fill.
+    options = Options(rebuilt=rebuilt or lab_changed)
+    runner = engine_for(project.accept_losses(checked), engine, options)
     with watch.part("resources"):
         result = _apply(runner, project, known, declared, TIMEOUT)
-    promoted = _journaled(result, project)
     notes = job_notes(result.changed, result.outputs, project.directory)
     for note in notes:
         say(note)
     with watch.part("health"):
         put_right, status = waiting.settled(project, result.outputs, say, wait=wait)
+    promoted = _report_promotion(result, project, declared)
     if as_json:
         more = {
             "schema": SCHEMA,
@@ -120,16 +121,27 @@ def _collect_rarely() -> None:
     atexit.register(gc.freeze)
 
 
-def deploy(project: Project, engine: str, timeout: float) -> None:
-    """Applies a running stack's file with the checks of `up`; `timeout`: seconds for each volume."""
+def deploy(project: Project, engine: str, timeout: float, *, any_series: bool = False) -> None:
+    """Applies a running stack's file with the checks of `up`.
+
+    Args:
+        project: with the stack file.
+        engine: the `--engine` option.
+        timeout: seconds for each volume.
+        any_series: accept a lower series of RabbitMQ, by which an upgrade goes back.
+    """
     from warren.engines.select import engine_for
     from warren.runtime import settings
 
     _collect_rarely()
-    runner, declared = engine_for(project, engine), settings.check(project)
-    known = deployed(runner.outputs())
-    _refuse_loss(known, project, declared, ())
-    if promoted := _journaled(_apply(runner, project, known, declared, timeout), project):
+    declared = settings.check(project)
+    known = deployed(engine_for(project, engine).outputs())
+    checked = _check_losses(known, project, declared, ())
+    if any_series and known is not None:
+        checked += [f"series/{region}" for region in known.regions]
+    runner = engine_for(project.accept_losses(checked), engine)
+    result = _apply(runner, project, known, declared, timeout)
+    if promoted := _report_promotion(result, project, declared):
         say(promoted)
 
 
@@ -163,38 +175,47 @@ def _apply(
     return replace(result, counts=counts, changed=[*grown, *result.changed])
 
 
-def _refuse_loss(
+def _check_losses(
     known: EstateOutputs[str] | None,
     project: Project,
     declared: Settings | None,
     allowed: Collection[str],
-) -> None:
-    """Refuses to delete regions and brokers whose queues still hold messages."""
+) -> list[str]:
+    """Refuses to delete regions and brokers whose queues still hold messages.
+
+    Returns:
+        The losses that the program's guards may accept then: they can't ask the brokers.
+    """
     if known is None:
-        return
+        return []
     from warren.recovery.undelivered.removal import leaving, refuse_fewer, refuse_loss, removed
 
-    gone = [region for region in removed(known, project) if region not in allowed]
+    meant = [f"{kind}/{region}" for region in allowed for kind in ("region", "brokers")]
+    accepted = {*meant, *(declared.accept_loss if declared else ())}
+    gone = [region for region in removed(known, project) if f"region/{region}" not in accepted]
     refuse_loss(known, gone, project.stack, project.directory)
+    checked = [*meant, *(f"region/{name}" for name in gone)]
     if declared is None:
-        return
+        return checked
     brokers = {
-        name: region.broker.replicas
+        name: region.broker.most_replicas
         for name, region in declared.regions.items()
-        if region.broker.autoscaling is None and name not in {*allowed, *declared.dr.lost}
+        if f"brokers/{name}" not in accepted and name not in declared.dr.lost
     }
     fewer = leaving(known, brokers, project.directory)
     refuse_fewer(known, fewer, project.stack, project.directory)
+    return [*checked, *(f"brokers/{name}" for name in brokers)]
 
 
-def _journaled(result: Result, project: Project) -> str:
-    """Writes a promotion by the stack file into the journals. Its summary; "" if the primary is the same."""
+def _report_promotion(result: Result, project: Project, declared: Settings | None) -> str:
+    """Returns the summary of a promotion by the stack file; "" if the primary is the same."""
     known = deployed(result.outputs) if result.was_primary else None
     if known is None or result.was_primary == known.primary:
         return ""
-    from warren.recovery.journal.history import journaled
+    from warren.recovery.journal.history import report_promotion
 
-    return journaled(result.was_primary, known, project.directory, say)
+    fenced = declared is None or (bool(declared.dr.fence) and declared.dr.shape != "active-active")
+    return report_promotion(result.was_primary, known, project.directory, say, fenced=fenced)
 
 
 def _run(engine: Engine, project: Project) -> Result:

@@ -135,7 +135,7 @@ def ask(name: str, known: EstateOutputs[str], directory: Path) -> Found:
         _ask_pods(name, known, cluster, pods, found)
     if region.fenced:
         with contextlib.suppress(SilentJournalError):
-            found.journal = Journal(name, cluster, namespace).entries()
+            found.journal = Journal(name, cluster, namespace, lambda: found.measured).entries()
     return found
 
 

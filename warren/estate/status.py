@@ -85,6 +85,8 @@ def known_status(
     _external(primary, found)
     journals = [item.journal for item in found.values()]
     left = _tails(known, primary, found)
+    for item in found.values():
+        item.region.problems += unfinished.describe_running(item.journal)
     if declared is not None:
         # Only if its API answers: otherwise `up` would wait for it.
         for name in {one for one in back if regions[one].reachable} - left:
@@ -124,6 +126,7 @@ def known_status(
         general=[differs.text] if differs is not None and differs.wrong else [],
         notes=[
             *([differs.text] if differs is not None and not differs.wrong else []),
+            *(text for journal in journals for text in unfinished.describe_gaps(journal, epoch)),
             *copies.unlinked(
                 (name for name, spec in known.regions.items() if spec.role == "standby"),
                 known.links,

@@ -6,10 +6,11 @@ import difflib
 import json
 import re
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, cast
 
+from components.engine_protocol import CHECKED_LOSSES
 from warren.errors import WarrenError
 from warren.runtime import keys, yaml_file
 from warren.runtime.suggestions import suggest_command
@@ -56,6 +57,11 @@ class Project:
     config: Mapping[str, Any]
     encrypted: Sequence[str] = ()
     secrets_provider: str = ""
+
+    def accept_losses(self, losses: Sequence[str]) -> Project:
+        """Returns the project with losses that the program's guards accept in this run alone."""
+        config = {**self.config, CHECKED_LOSSES: list(losses)}
+        return replace(self, config=config) if losses else self
 
     def runtime_config(self) -> dict[str, str]:
         """The config as the Pulumi engine hands it to a program: structures as JSON text."""

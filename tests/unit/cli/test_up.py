@@ -68,7 +68,8 @@ def test_a_change_of_the_primary_gets_into_the_journals(ended, monkeypatch, was,
     monkeypatch.setattr("components.outputs.read", lambda found: SimpleNamespace(**found))
     found = []
     monkeypatch.setattr(
-        "warren.recovery.journal.history.journaled", lambda before, *_: found.append(before)
+        "warren.recovery.journal.history.report_promotion",
+        lambda before, *_, **__: found.append(before),
     )
     result = Result({}, (), {"primary": "east"}, was_primary=was)
     assert ended(estate(), result=result).exit_code == 0

@@ -15,6 +15,7 @@ SMALL = {
     "components/backup_names.py",
     "components/client.py",
     "components/context.py",
+    "components/engine_protocol.py",
     "components/outputs.py",
     "components/series.py",
     "components/packing.py",

@@ -58,6 +58,7 @@ class Place:
         self.tees = [0]
         self.clocks = {"east": 0.9}
         self.short_ms: int | None = None
+        self.promotions: list[dict[str, Any]] = []
 
     def get(self, path: str) -> Any:
         if path.startswith("/api/queues?"):
@@ -116,6 +117,7 @@ class Place:
             "links": [{"link": f"{self.source}.{self.name}:shop:copy", "lag_seconds": 4.0}],
             "role": told if self.fenced else None,
             "clocks": self.clocks,
+            "promotions": self.promotions,
         }
 
 

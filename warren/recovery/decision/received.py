@@ -119,7 +119,7 @@ def given_to(entries: Sequence[Entry], region: str) -> Iterator[Given]:
         region: the former primary.
     """
     for entry in entries:
-        if entry.kind in RECORDS:
+        if entry.kind in RECORDS and not (entry.agent and entry.given):
             continue
         until = replayed_until(entry)
         if entry.to == region:
@@ -133,11 +133,11 @@ def given_to(entries: Sequence[Entry], region: str) -> Iterator[Given]:
 
 
 def replayed_until(entry: Entry) -> int | None:
-    """The end of a replay, by the region's clock. Without it, the end of the second in which the entry
-    ended."""
+    """The end of a replay, by the region's clock. Without it, the end of the second in which a
+    command's entry ended."""
     if entry.clock:
         return entry.clock
-    if not entry.ended:
+    if entry.agent or not entry.ended:
         return None
     return (calendar.timegm(time.strptime(entry.ended, TIME)) + 1) * 1000
 

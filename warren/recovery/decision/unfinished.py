@@ -39,17 +39,41 @@ class Unfinished:
 
 
 def unfinished(journals: Sequence[Sequence[Entry]]) -> Unfinished | None:
-    """The newest promotion, if no journal has its end.
+    """The newest promotion, if it is a command's and no journal has its end.
 
     Args:
         journals: entries of each region's, oldest first.
     """
-    entries = [entry for entry in merged(journals) if entry.kind not in RECORDS]
+    entries = [entry for entry in merged(journals) if entry.agent or entry.kind not in RECORDS]
     last = max(entries, key=lambda entry: (entry.began, entry.epoch), default=None)
-    if last is None or last.ended:
+    if last is None or last.ended or last.agent:
         return None
     steps = tuple(step.name for step in last.steps)
     return Unfinished(f"warren {last.title}", last.by, last.began, steps, last.lost)
+
+
+def describe_running(entries: Sequence[Entry]) -> list[str]:
+    """Describes the promotions that agents are carrying out without a command."""
+    return [
+        f"{entry.to} has not delivered all unacknowledged messages of {entry.lost} yet: "
+        + (
+            "its agents are replaying them"
+            if entry.given
+            else f"its agents wait for {entry.lost} to close, and for its last messages"
+        )
+        for entry in entries
+        if entry.agent and not entry.ended
+    ]
+
+
+def describe_gaps(entries: Sequence[Entry], epoch: int) -> list[str]:
+    """Describes what the agents' promotion to an epoch may have left undelivered."""
+    return [
+        f"the promotion of {entry.to} may have missed messages: {reason}"
+        for entry in entries
+        if entry.epoch == epoch
+        for reason in entry.lacking
+    ]
 
 
 def made(journals: Sequence[Sequence[Entry]], epoch: int) -> str | None:

@@ -10,6 +10,7 @@ from pathlib import Path
 
 from components.outputs import EstateOutputs, LinkOutputs
 from warren.errors import WarrenError
+from warren.recovery.decision.unfinished import describe_running
 from warren.recovery.detection.agent_reports import copies
 from warren.recovery.journal.entry import Entry
 from warren.recovery.journal.history import history
@@ -66,10 +67,19 @@ def refuse_undelivered(known: EstateOutputs[str], region: str, directory: Path, 
     if len(without) == len(known.regions):
         return
     try:
-        entries = history(known, without, directory).entries
+        found = history(known, without, directory)
     except WarrenError as error:
         say(f"NOTE: cannot check whether all messages of {region} were delivered: {error}")
         return
+    entries = found.entries
+    for text in found.silent:
+        say(f"NOTE: {text}")
+    if running := describe_running([entry for entry in entries if entry.lost == region]):
+        raise WarrenError(
+            f"{running[0]}.",
+            f"Wait until {suggest_command('warren history')} shows the end of the promotion. To quarantine "
+            "anyway, add --force.",
+        )
     if region in undelivered(entries):
         primary = next(entry.to for entry in reversed(entries) if entry.kind != "drill")
         raise WarrenError(

@@ -15,7 +15,7 @@ PLANNED = ("switchover", "failback")
 """Both have the same steps once the epoch is raised, so that one can finish the other."""
 
 RECORDS = ("drill", "up")
-"""Entries that no command resumes: a drill's switchovers have their own, and `up` replays nothing."""
+"""Entries that no command resumes: a drill's switchovers have their own, and agents carry out `up`'s."""
 
 _TITLES = {
     "tail carried": "caught up",
@@ -61,7 +61,7 @@ class Entry:
 
     Attributes:
         identity: unique; its replay has the same.
-        kind: the command.
+        kind: the command; of the agents' entries, `failover`, or `up` for a planned change.
         to: the region that becomes primary.
         lost: the old primary, also of a planned change.
         epoch: the new one.
@@ -78,6 +78,8 @@ class Entry:
         given: regions whose messages were replayed, each with the watermarks by "vhost/queue", if known.
             They were delivered in `to`; those of `to` itself in `lost`.
         tail: of a failover, whether the lost region's unreplicated messages were delivered after it was back.
+        agent: the region whose agents journaled it; "" if a command did.
+        lacking: why the agents' replay may have missed messages.
     """
 
     identity: str
@@ -96,6 +98,13 @@ class Entry:
     clock: int = 0
     given: Mapping[str, Mapping[str, int]] = field(default_factory=dict[str, Mapping[str, int]])
     tail: bool = False
+    agent: str = ""
+    lacking: Sequence[str] = ()
+
+    @property
+    def is_observed(self) -> bool:
+        """Whether it is from the agents of another region than the promoted one."""
+        return self.agent not in ("", self.to)
 
     @property
     def title(self) -> str:
@@ -139,10 +148,9 @@ def write(entries: Sequence[Entry]) -> str:
 
 
 def continued(left: Entry, wanted: Entry) -> Entry:
-    """The unfinished entry of a dead run, taken over by another run."""
-    return replace(
-        left, by=wanted.by, process=wanted.process, holder=wanted.holder, beat=left.beat + 1
-    )
+    """The unfinished entry of a dead run or of the agents, taken over by another run."""
+    runner = {"by": wanted.by, "process": wanted.process, "holder": wanted.holder}
+    return replace(left, **runner, beat=left.beat + 1, agent="")
 
 
 def under_way(entries: Sequence[Entry]) -> Entry | None:
@@ -176,11 +184,17 @@ def merged(journals: Sequence[Sequence[Entry]]) -> list[Entry]:
         known = found.get(entry.identity)
         if known is None or _knows(entry) > _knows(known):
             found[entry.identity] = entry
-    return sorted(found.values(), key=lambda entry: (entry.began, entry.identity))
+    made = {(entry.epoch, entry.to) for entry in found.values() if not entry.is_observed}
+    return sorted(
+        (one for one in found.values() if not (one.is_observed and (one.epoch, one.to) in made)),
+        key=lambda entry: (entry.began, entry.identity),
+    )
 
 
-def _knows(entry: Entry) -> tuple[bool, int, int]:
-    return bool(entry.ended), len(entry.steps), entry.beat
+def _knows(entry: Entry) -> tuple[int, ...]:
+    """A command's entry has more steps than the agents' of the same promotion, and ends later."""
+    writer = (not entry.agent, not entry.is_observed)
+    return *writer, bool(entry.ended), entry.tail, len(entry.steps), entry.beat
 
 
 def _entry(item: object) -> Entry | None:
@@ -194,6 +208,7 @@ def _entry(item: object) -> Entry | None:
     }
     try:
         known["steps"] = tuple(Step(**step) for step in told.get("steps") or ())
+        known["lacking"] = tuple(told.get("lacking") or ())
         return Entry(**known)
     except TypeError:
         return None  # of another version

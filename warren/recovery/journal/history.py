@@ -2,17 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import time
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 from pathlib import Path
+from typing import Any
 
 from components.outputs import EstateOutputs
 from warren.errors import WarrenError
 from warren.recovery.journal.entry import Entry, merged, put_ended, title
 from warren.recovery.journal.journal import Journal, entry, now
-from warren.recovery.region import cluster_of, each, refuse_unknown
+from warren.recovery.region import POLL_SECONDS, Region, cluster_of, each, refuse_unknown
 from warren.runtime.progress import Progress as Say
 from warren.runtime.suggestions import suggest_command
+
+JOURNALED_SECONDS = 20.0
+"""Time limit for agents to journal a promotion that `up` has declared."""
 
 
 @dataclass(frozen=True)
@@ -40,20 +46,34 @@ def history(known: EstateOutputs[str], without: Sequence[str], directory: Path) 
         WarrenError: no region answers, or one of `without` does not exist.
     """
     refuse_unknown(known, *without)
+    silent: list[str] = []
+
+    def ask_agents(name: str) -> Mapping[str, Any] | None:
+        try:
+            return Region(known, name, directory).state()
+        except WarrenError as error:
+            silent.append(f"skipped what the agents of {name} have journaled: {error.message}")
+            return None
+
     journals, errors = each(
         [name for name in known.regions if name not in without],
-        lambda name: _journal(known, name, directory).entries(),
+        lambda name: _journal(known, name, directory, partial(ask_agents, name)).entries(),
     )
-    silent = [f"skipped {name}: {error.message}" for name, error in errors.items()]
+    silent += [f"skipped {name}: {error.message}" for name, error in errors.items()]
     if not journals:
         raise WarrenError("No region answers.", "; ".join(silent))
     return History(merged(list(journals.values())), silent)
 
 
-def _journal(known: EstateOutputs[str], name: str, directory: Path) -> Journal:
+def _journal(
+    known: EstateOutputs[str],
+    name: str,
+    directory: Path,
+    ask_agents: Callable[[], Mapping[str, Any] | None] = lambda: None,
+) -> Journal:
     cluster = cluster_of(known, name, directory)
     cluster.check(attempts=1)
-    return Journal(name, cluster, known.namespace)
+    return Journal(name, cluster, known.namespace, ask_agents)
 
 
 def table(entries: Sequence[Entry]) -> str:
@@ -64,9 +84,8 @@ def table(entries: Sequence[Entry]) -> str:
 
 
 def _lines(entry: Entry) -> list[str]:
-    end = (
-        f"{entry.outcome} ({entry.ended})" if entry.ended else "running, or its command was stopped"
-    )
+    running = "running" if entry.agent else "running, or its command was stopped"
+    end = f"{entry.outcome} ({entry.ended})" if entry.ended else running
     return [
         f"{entry.began}  epoch {entry.epoch}  {entry.title}  by {entry.by}",
         *(f"    {step.seconds:6.1f} s  {title(step.name)}: {step.said}" for step in entry.steps),
@@ -74,16 +93,20 @@ def _lines(entry: Entry) -> list[str]:
     ]
 
 
-def journaled(before: str, known: EstateOutputs[str], directory: Path, say: Say) -> str:
-    """Journals that this `up` changed the primary, and returns a summary.
+def report_promotion(
+    before: str, known: EstateOutputs[str], directory: Path, say: Say, *, fenced: bool
+) -> str:
+    """Returns a summary of the primary's change by this `up`; "" if a command had made it before.
 
-    Returns "" if a command promoted the region before: then the journals have it already.
+    Agents journal it and deliver the messages. Without fencing, or with agents of an earlier release, this
+    journals it, and nobody delivers them.
 
     Args:
         before: the primary after the last `up`, another one than now.
         known: the stack's outputs.
         directory: of the project.
         say: prints which journals could not be written. `up` needs none of them.
+        fenced: whether the stack has fencing.
     """
     to = known.primary
     outcome = f"{to} replaced {before} as primary, as the stack file declares"
@@ -92,13 +115,12 @@ def journaled(before: str, known: EstateOutputs[str], directory: Path, say: Say)
         f"{suggest_command(f'warren replay --of {before} --in {to}')}"
     )
     try:
-        entries = history(known, known.lost, directory).entries
+        made = _wait_for_entry(known, directory, JOURNALED_SECONDS if fenced else 0)
     except WarrenError as error:
         say(f"NOTE: no journal has the promotion of {to}: {error}")
         return summary
-    made = [one.to for one in entries if one.epoch == known.epoch and one.kind != "drill"]
-    if made[-1:] == [to]:
-        return ""
+    if made is not None:
+        return _summarize_entry(made) if made.agent else ""
     promotion = replace(entry(to, before, known.epoch, "up"), ended=now(), outcome=outcome)
     _, errors = each(
         [name for name in known.regions if name not in known.lost],
@@ -109,3 +131,29 @@ def journaled(before: str, known: EstateOutputs[str], directory: Path, say: Say)
     for error in errors.values():
         say(f"NOTE: {error.message} It lacks the promotion of {to}")
     return summary
+
+
+def _wait_for_entry(known: EstateOutputs[str], directory: Path, seconds: float) -> Entry | None:
+    """Returns the promotion of the declared primary at the declared epoch; None if no journal gets one."""
+    end = time.monotonic() + seconds
+    while True:
+        for one in reversed(history(known, known.lost, directory).entries):
+            if (one.epoch, one.to) == (known.epoch, known.primary) and one.kind != "drill":
+                return one
+        if time.monotonic() >= end:
+            return None
+        time.sleep(POLL_SECONDS)
+
+
+def _summarize_entry(made: Entry) -> str:
+    if not made.ended or made.is_observed:
+        return (
+            f"{made.to} replaces {made.lost}, and delivers its unacknowledged messages. To follow it: "
+            f"{suggest_command('warren history')}"
+        )
+    if made.kind == "failover":
+        return made.outcome
+    return (
+        f"{made.outcome} The queues of {made.lost} still hold them; before it is primary again: "
+        f"{suggest_command(f'warren leftovers --in {made.lost} --set-aside')}"
+    )

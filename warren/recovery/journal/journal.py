@@ -2,7 +2,7 @@
 
 Each region has one in a ConfigMap beside its brokers. It is written with the resourceVersion that was read,
 so that only one of two simultaneous promotions succeeds. Brokers and agents do not need it: they store the
-roles themselves.
+roles themselves, and a journal of their own, which is read with it.
 """
 
 from __future__ import annotations
@@ -15,13 +15,15 @@ import time
 import uuid
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
+from functools import partial
 from typing import Any
 
 from warren.clients.kubernetes import ApiError, Cluster
 from warren.clients.objects import ObjectRef
 from warren.clients.reasons import UnansweredError
 from warren.errors import WarrenError
-from warren.recovery.journal.entry import TIME, Entry, Kind, merged, read, write
+from warren.recovery.journal.entry import TIME, Entry, Kind, merged, put_ended, read, write
+from warren.recovery.journal.records import read_records
 from warren.recovery.region import Region
 
 JOURNAL = "warren-journal"
@@ -70,23 +72,33 @@ class Journal:
         region: its name, for messages.
         cluster: its Kubernetes API.
         namespace: of the brokers.
+        ask_agents: returns the report of the region's active agent, or None.
     """
 
-    def __init__(self, region: str, cluster: Cluster, namespace: str) -> None:
+    def __init__(
+        self,
+        region: str,
+        cluster: Cluster,
+        namespace: str,
+        ask_agents: Callable[[], Mapping[str, Any] | None] = lambda: None,
+    ) -> None:
         self.region = region
+        self._ask_agents = ask_agents
         self._cluster = cluster
         self._ref = ObjectRef("v1", "ConfigMap", namespace, JOURNAL)
 
     def entries(self) -> list[Entry]:
-        """All entries, oldest first.
+        """All entries, also those of the agents if they answer, oldest first.
 
         Raises:
             SilentJournalError: the journal cannot be read.
         """
-        return read(self._data(self._found()))
+        written = read(self._data(self._found()))
+        recorded = read_records(self.region, self._ask_agents())
+        return merged([written, recorded]) if recorded else written
 
     def change(self, how: Callable[[Sequence[Entry]], Sequence[Entry]]) -> None:
-        """Updates the journal.
+        """Updates the entries that commands have written.
 
         Args:
             how: returns the new entries from the current ones; called again after a conflict. May raise to
@@ -143,7 +155,8 @@ class Journal:
 def journals(regions: Mapping[str, Region]) -> list[Journal]:
     """The journals of regions, always in the same order."""
     return [
-        Journal(name, regions[name].cluster, regions[name].namespace) for name in sorted(regions)
+        Journal(name, region.cluster, region.namespace, region.warden)
+        for name, region in sorted(regions.items())
     ]
 
 
@@ -191,11 +204,17 @@ def tail_delivered(journals: Sequence[Journal], source: str) -> None:
     cannot be written, `warren status` goes on asking for it."""
     for journal in journals:
         with contextlib.suppress(SilentJournalError):
-            journal.change(
-                lambda entries: [
-                    replace(entry, tail=True)
-                    if (entry.kind, entry.lost) == ("failover", source)
-                    else entry
-                    for entry in entries
-                ]
-            )
+            recorded = [one for one in journal.entries() if one.agent and one.ended]
+            journal.change(partial(_mark_tail, source=source, recorded=recorded))
+
+
+def _mark_tail(entries: Sequence[Entry], source: str, recorded: Sequence[Entry]) -> list[Entry]:
+    """Only agents write their own journal, so their entry is copied."""
+
+    def is_failover(entry: Entry) -> bool:
+        return (entry.kind, entry.lost) == ("failover", source)
+
+    for one in filter(is_failover, recorded):
+        if all(one.identity != other.identity for other in entries):
+            entries = put_ended(entries, one)
+    return [replace(entry, tail=True) if is_failover(entry) else entry for entry in entries]

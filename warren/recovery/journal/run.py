@@ -14,7 +14,8 @@ from typing import Any
 from warren.errors import WarrenError
 from warren.recovery.journal.entry import Entry, Step, continued, put, title, under_way
 from warren.recovery.journal.journal import Journal, SilentJournalError, now, readable
-from warren.recovery.region import Answer, Region, patiently
+from warren.recovery.journal.records import REQUEST, format_request
+from warren.recovery.region import Answer, Region, parameter, patiently, set_parameter
 from warren.runtime.progress import Progress as Say
 from warren.runtime.suggestions import suggest_command
 
@@ -63,6 +64,21 @@ class Run:
     def asked(self, step: Callable[[], Answer]) -> Answer:
         """Runs a part of a step `patiently`, without output."""
         return patiently(step, self._say)
+
+    def request(self, region: Region, margin_ms: int) -> None:
+        """Announces the promotion to the promoted region's agents, before the epoch is raised.
+
+        They order the replay under this run's identity, also if the command stops. The command's own order,
+        which agents of earlier releases need, then changes nothing.
+        """
+        text = format_request(self.entry, margin_ms)
+
+        def write() -> None:
+            with region.management() as management:
+                if parameter(management, REQUEST) != text:
+                    set_parameter(management, REQUEST, text)
+
+        self.asked(write)
 
     def gives(self, source: str, marks: Mapping[str, int]) -> None:
         """Journals the watermarks from which a region's messages are replayed. At once: if the region that
@@ -206,6 +222,8 @@ def _unchanged(
 
 def _dead(entry: Entry, journal: Journal, say: Say) -> bool:
     """Whether the run of an entry has ended: by its process on this machine, by its heartbeats elsewhere."""
+    if entry.agent:
+        return True  # the agents go on beside a command, and order no replay twice
     if entry.by.rpartition("@")[2] == socket.gethostname() and not _runs(entry.process):
         return True
     say(

@@ -1,8 +1,8 @@
 """Promotes a standby when the primary is lost. Contacts only the surviving regions.
 
-The promoted region's brokers store the new epoch and the request for the replay, and its agents open the
-region and replay its copies of the lost one. So these steps go on when the command stops, and a command that
-is run again skips what is done.
+The promoted region's brokers store the request and the new epoch, and its agents open the region and replay
+its copies of the lost one. So these steps go on when the command stops, and a command that is run again skips
+what is done.
 """
 
 from __future__ import annotations
@@ -287,6 +287,7 @@ class Failover:
             replays = Replays(
                 [*copies, (self._target, before.queues)], margin_ms, run.entry.identity
             )
+            run.request(region, margin_ms)
             if order:
                 run.do("replay ordered", lambda: replays.order(together=False))
                 run.do("replayed", lambda: steps.replayed_text(*replays.in_order(told).values()))

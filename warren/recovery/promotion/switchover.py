@@ -17,6 +17,7 @@ from components.outputs import EstateOutputs
 from warren.errors import WarrenError
 from warren.recovery.decision import blocking
 from warren.recovery.decision.readiness import readiness
+from warren.recovery.decision.unfinished import describe_running
 from warren.recovery.detection import roles
 from warren.recovery.detection.roles import Role
 from warren.recovery.journal.entry import PLANNED, Entry, Kind
@@ -178,6 +179,7 @@ class Switchover:
         reasons = [
             *ready.reasons,
             *self._stale(entries),
+            *describe_running(entries),
             *blocking.second_hand(self._copies(primary), entries),
             *(error.message for error in self._silent.values()),
             *unread,
@@ -231,6 +233,7 @@ class Switchover:
         with self._prepared(before, say, told) as run:
             epoch, identity = run.entry.epoch, run.entry.identity
             role = steps.role_at(epoch, self._to)
+            run.request(to, margin_ms)
             began = time.monotonic()
             # First in the old primary: the new one waits until it has closed.
             run.do("epoch", lambda: steps.raised(source, role))
@@ -313,7 +316,7 @@ class Switchover:
     def _begun_by(self, epoch: int) -> str:
         """The old primary of the switchover to this epoch; the declared primary if unknown."""
         for one in reversed(self._entries()[0]):
-            if (one.to, one.epoch) == (self._to, epoch) and one.kind in PLANNED:
+            if (one.to, one.epoch) == (self._to, epoch) and one.kind in (*PLANNED, "up"):
                 return one.lost
         return self._known.primary
 

@@ -84,7 +84,7 @@ def leaving(
 
     Args:
         known: the stack's outputs.
-        declared: brokers by region, of regions without autoscaling.
+        declared: the most brokers that each region may have.
         directory: of the project; relative kubeconfigs are below it.
     """
     found: dict[str, int] = {}

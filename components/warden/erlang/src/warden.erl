@@ -1,5 +1,5 @@
-%% The agent beside each broker: measures what RabbitMQ's APIs do not report, fences the region and replays
-%% copies. This module starts and supervises its parts.
+%% The agent beside each broker: measures what RabbitMQ's APIs do not report, fences the region, carries
+%% out promotions and replays copies. This module starts and supervises its parts.
 %%
 %% Arguments of erl after -extra: the broker's node, the directory of this code, the configuration file, the
 %% directory with the server's certificate, and the port of the pages.
@@ -60,4 +60,4 @@ parts() ->
      {warden_replay, 500}, {warden_certificates, 15_000}, {warden_quorum_members, 15_000},
      {warden_copy_sizes, 30_000}, {warden_link_bindings, 30_000}, {warden_drills, 30_000},
      {warden_role_sync, 1000}, {warden_fence, 1000}, {warden_publish_counter, 1000}, {warden_probe, 1000},
-     {warden_primary_endpoint, 1000}, {warden_backups, 30_000}].
+     {warden_primary_endpoint, 1000}, {warden_backups, 30_000}, {warden_promotion, 500}].

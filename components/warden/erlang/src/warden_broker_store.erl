@@ -6,8 +6,8 @@
 %% streams have limits of their own, which are 0 and lifted with it.
 -module(warden_broker_store).
 
--export([role/1, raise/3, vouched/1, drilled/1, backed_up/1, declared/1, nodes/2, remember/3]).
--export([lift/2, shut/1, limits/3, let_in/2]).
+-export([role/1, raise/3, vouched/1, drilled/1, backed_up/1, declared/1, declared_lost/2]).
+-export([nodes/2, remember/3, lift/2, shut/1, limits/3, let_in/2]).
 
 -export_type([limits/0, here/0, declared/0]).
 
@@ -89,6 +89,16 @@ declared(Broker) ->
                           _ -> error
                       end
               end).
+
+%% The regions that the stack declares lost; none if it declares another role than this one.
+-spec declared_lost(broker(), warden_role:role()) -> warden_broker:answer([binary()]).
+declared_lost(Broker, Role) ->
+    parameter(Broker, ?FENCE, [], fun(Given) ->
+                                          case warden_role:read(Given) of
+                                              Role -> maps:get(<<"lost">>, Given, []);
+                                              _ -> []
+                                          end
+                                  end).
 
 %% RabbitMQ may store a JSON object as a list of pairs.
 -spec map(map() | [{binary(), term()}]) -> #{binary() => term()}.

@@ -212,5 +212,5 @@ told(#{role := Role, open := Open, reachable := Reachable, why := Why} = Finding
     warden_cache:put(fence, Finding),
     case Last of
         #{role := Role, open := Open, reachable := Reachable} -> ok;
-        _ -> lists:foreach(fun warden_worker:soon/1, [warden_role_sync, warden_probe])
+        _ -> lists:foreach(fun warden_worker:soon/1, [warden_role_sync, warden_probe, warden_promotion])
     end.

@@ -1,8 +1,8 @@
 %% The order to replay a region's copies, and the progress: JSON texts that the brokers keep as global
-%% parameters. `warren replay` and `warren failover` write the one and read the other. Pure.
+%% parameters. warden_promotion and `warren replay` write the one and read the other. Pure.
 -module(warden_replay_order).
 
--export([name/1, told/1, decode/1, jobs/4, waiting/1, progress/1, encode/2]).
+-export([name/1, told/1, decode/1, encode_order/1, jobs/4, waiting/1, progress/1, encode/2]).
 
 -export_type([order/0, key/0, done/0]).
 
@@ -42,6 +42,12 @@ decoded(#{<<"v">> := 1, <<"id">> := Id, <<"margin_ms">> := Margin, <<"again">> :
 mark(#{<<"vhost">> := Vhost, <<"queue">> := Queue, <<"mark">> := null}) -> {{Vhost, Queue}, none};
 mark(#{<<"vhost">> := Vhost, <<"queue">> := Queue, <<"mark">> := Mark}) when is_integer(Mark) ->
     {{Vhost, Queue}, Mark}.
+
+-spec encode_order(order()) -> binary().
+encode_order(#{id := Id, again := Again, margin := Margin, marks := Marks}) ->
+    Queues = [#{vhost => Vhost, queue => Queue, mark => case Mark of none -> null; _ -> Mark end}
+              || {Vhost, Queue} := Mark <- maps:iterator(Marks, ordered)],
+    iolist_to_binary(json:encode(#{v => 1, id => Id, again => Again, margin_ms => Margin, queues => Queues})).
 
 %% The jobs of an order: one for each route into a queue that it names, without those that are done. Told: the
 %% last progress, and of which order.

@@ -23,6 +23,7 @@ collect(Name, Now) ->
           drilled => warden_worker:measured(warden_drills, unknown),
           backed_up => warden_worker:measured(warden_backups, unknown),
           fence => warden_fence:finding(), fence_failure => warden_fence:failure(),
+          promotions => warden_promotion:promotions(),
           intake => warden_publish_counter:counted(),
           failures => #{Part => Count || {_, Part} := Count <- warden_cache:matching(failures)},
           turns => #{Part => Took || {_, Part} := Took <- warden_cache:matching(turn)},
@@ -75,7 +76,7 @@ state(#{node := #{active := Active, active_node := Measuring, connected := Conne
         links := Links, queues := Queues, marks := Marks, copies := Copies, last_clocks := Clocks,
         fence := Fence, fence_failure := Failure} = Report) ->
     json:encode(
-      (maps:with([region, now, peers, sizes, feeds, told], Report))
+      (maps:with([region, now, peers, sizes, feeds, told, promotions], Report))
           #{schema => <<"warren.warden/1">>, warden => Name, active => Active, measuring => Measuring,
             connected => Connected,
             links => [(maps:remove(milliseconds, Link))#{lag_seconds => Lag / 1000}

@@ -8,7 +8,7 @@
 
 -export([decide/1, memory/3, serves/2, fields/1, read/1]).
 
--export_type([role/0, memory/0, peer/0, seen/0, verdict/0, alone/0, vouched/0]).
+-export_type([role/0, whose/0, memory/0, peer/0, seen/0, verdict/0, alone/0, vouched/0]).
 
 -type role() :: {non_neg_integer(), whose()}.
 %% The primary; or with active-active, the regions whose traffic was taken over, and by whom.

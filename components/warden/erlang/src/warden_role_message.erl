@@ -8,8 +8,10 @@
 %% time: milliseconds since 1970, by the sender's clock; open: whether applications can reach the sender's
 %% brokers; boot: of its brokers (warden_role:memory()); heard: the boots of other regions that it heard last.
 %% A region that finds its own boot there knows that the message was sent after its brokers had started.
+%% replayed: the epoch of the sender's last promotion, and when its replay ended.
 -type told() :: #{source := binary(), time := integer(), role := warden_role:role(),
-                  open := boolean(), boot := binary(), heard := #{binary() => binary()}}.
+                  open := boolean(), boot := binary(), heard := #{binary() => binary()},
+                  replayed => #{epoch := non_neg_integer(), clock := integer()}}.
 
 -spec type() -> binary().
 type() -> <<"warren.role">>.
@@ -27,5 +29,8 @@ decoded(#{<<"v">> := 1, <<"source">> := Source, <<"time">> := Time, <<"open">> :
           <<"heard">> := Heard} = Given)
   when is_binary(Source), is_integer(Time), is_boolean(Open), is_binary(Boot), is_map(Heard) ->
     {_, _} = Role = warden_role:read(Given),
-    #{source => Source, time => Time, role => Role, open => Open, boot => Boot,
-      heard => #{Region => Known || Region := Known <- Heard, is_binary(Known)}}.
+    Replayed = #{replayed => #{epoch => Epoch, clock => Clock}
+                 || #{<<"replayed">> := #{<<"epoch">> := Epoch, <<"clock">> := Clock}} <- [Given],
+                    is_integer(Epoch), is_integer(Clock)},
+    Replayed#{source => Source, time => Time, role => Role, open => Open, boot => Boot,
+              heard => #{Region => Known || Region := Known <- Heard, is_binary(Known)}}.

@@ -29,8 +29,9 @@ tick(Channels, #{broker := Broker, clock := Clock}) ->
 %% none: the role is not known yet.
 -spec message(warden_fence:finding(), integer()) -> none | binary().
 message(#{role := {_, _} = Role, reachable := Open, boot := Boot, region := Region}, Now) ->
-    warden_role_message:encode(#{source => Region, time => Now, role => Role, open => Open, boot => Boot,
-                                 heard => #{Source => Known || Source := #{boot := Known} <- told()}});
+    warden_role_message:encode((warden_promotion:last_replay())
+                                   #{source => Region, time => Now, role => Role, open => Open, boot => Boot,
+                                     heard => #{Source => Known || Source := #{boot := Known} <- told()}});
 message(_, _) -> none.
 
 -spec go(warden_config:way(), none | binary(), warden_broker:broker(), warden_channels:channels()) ->

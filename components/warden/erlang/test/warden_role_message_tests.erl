@@ -8,7 +8,8 @@ told() ->
 
 there_and_back_test_() ->
     [?_assertEqual({ok, Told}, warden_role_message:decode(warden_role_message:encode(Told)))
-     || Told <- [told(), (told())#{role := {2, #{<<"east">> => <<"west">>}}}]].
+     || Told <- [told(), (told())#{role := {2, #{<<"east">> => <<"west">>}}},
+                 (told())#{replayed => #{epoch => 2, clock => 4}}]].
 
 what_is_none_of_ours_is_left_test_() ->
     Good = json:decode(warden_role_message:encode(told())),

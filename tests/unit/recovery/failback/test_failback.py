@@ -63,7 +63,7 @@ def test_the_tail_is_delivered_and_the_rest_set_aside_before_the_epoch_moves(
     places["east"].tees = [4, 0]
     result, said = _run(Failback(BOTH, "east", Path()))
     assert places["west"].puts == ["warren_replay_east", "warren_role"]
-    assert places["east"].puts == ["warren_role", "warren_replay_west"]
+    assert places["east"].puts == ["warren_promotion_request", "warren_role", "warren_replay_west"]
     assert places["east"].tees == [0], "its tail was waited for"
     assert steps_of(places["east"]) == [*FIRST, *THEN]
     assert "2. recovered: 7 messages replayed in west" in said
@@ -93,7 +93,7 @@ def test_a_run_that_broke_after_a_step_is_gone_on_with(
     result, _ = _run(again)
     assert result.resumed
     assert places["west"].puts.count("warren_role") == 1, "raised once"
-    assert places["east"].puts == ["warren_role", "warren_replay_west"]
+    assert places["east"].puts == ["warren_promotion_request", "warren_role", "warren_replay_west"]
 
 
 def test_a_tail_that_nobody_settles_holds_the_epoch(

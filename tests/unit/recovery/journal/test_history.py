@@ -1,4 +1,4 @@
-"""A promotion by the stack file is in the journals, once, whoever made it first."""
+"""Where no agent journals a promotion by the stack file, `up` does: once, whoever made it first."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from tests.unit.recovery.places import Place, answering, journal
 from warren.clients.kubernetes import ApiError
 from warren.recovery.decision.received import given_to
 from warren.recovery.journal.entry import merged
-from warren.recovery.journal.history import journaled, table
+from warren.recovery.journal.history import report_promotion, table
 from warren.recovery.journal.journal import entry, now
 
 PROMOTED = replace(KNOWN, primary="west", epoch=2)
@@ -26,7 +26,7 @@ def regions(monkeypatch: pytest.MonkeyPatch) -> dict[str, Place]:
 
 def _told(known: Any = PROMOTED) -> list[str]:
     said: list[str] = []
-    journaled("east", known, Path(), said.append)
+    report_promotion("east", known, Path(), said.append, fenced=False)
     return said
 
 

@@ -75,7 +75,9 @@ def test_the_epoch_is_raised_the_copies_replayed_and_the_region_opens(
     west.short_ms = 12_300
     result, said = _run(where, where.look())
     assert west.parameters["warren_role"] == {"epoch": 2, "primary": "west"}
-    assert west.puts == ["warren_role", "warren_replay_east"], "it needs nobody to vouch for it"
+    assert west.puts == ["warren_promotion_request", "warren_role", "warren_replay_east"], (
+        "it needs nobody to vouch for it"
+    )
     assert json.loads(west.parameters["warren_replay_east"])["margin_ms"] == 2000
     assert steps_of(west) == STEPS
     assert said[0] == "1. epoch: west is primary at epoch 2"
@@ -117,7 +119,7 @@ def test_in_order_it_is_replayed_before_the_region_opens(places: dict[str, Place
     assert f"{price}at most 8 s" in _shown(before, order=True)
     assert price not in _shown(before)
     _run(where, before, order=True)
-    assert places["west"].puts == ["warren_replay_east", "warren_role"]
+    assert places["west"].puts == ["warren_promotion_request", "warren_replay_east", "warren_role"]
     assert steps_of(places["west"]) == ["replay ordered", "replayed", "epoch", "open", "serves"]
 
 
@@ -134,7 +136,11 @@ def test_a_run_that_broke_after_a_step_is_gone_on_with(
     assert (before.done, before.epoch) == (True, 2)
     result, _ = _run(again, before)
     assert result.resumed
-    assert places["west"].puts == ["warren_role", "warren_replay_east"], "nothing is done twice"
+    assert places["west"].puts == [
+        "warren_promotion_request",
+        "warren_role",
+        "warren_replay_east",
+    ], "nothing is done twice"
     assert not _failover().unfinished()
     assert len(journal(places["west"]).entries()) == 1
 
@@ -147,7 +153,7 @@ def test_an_epoch_that_moved_meanwhile_ends_it(places: dict[str, Place]) -> None
         WarrenError, match=r"Somebody else has raised the epoch: north is primary at epoch 2"
     ):
         _run(where, before)
-    assert places["west"].puts == []
+    assert places["west"].puts == ["warren_promotion_request"]
 
 
 def test_a_region_that_does_not_open_is_told_with_its_reason(

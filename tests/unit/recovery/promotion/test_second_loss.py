@@ -104,7 +104,12 @@ def test_in_order_the_oldest_is_replayed_first(north: Place) -> None:
     _promoted(north, "west", "east")
     where, before = _look()
     _run(where, before, order=True)
-    assert north.puts == ["warren_replay_east", "warren_replay_west", "warren_role"]
+    assert north.puts == [
+        "warren_promotion_request",
+        "warren_replay_east",
+        "warren_replay_west",
+        "warren_role",
+    ]
 
 
 def test_the_tail_that_a_failback_delivered_in_it_is_replayed_too(north: Place) -> None:

@@ -81,7 +81,7 @@ def test_the_old_primary_closes_first_and_all_it_has_is_carried_over(
     queues.aside["east"] = 4  # what lay aside before is not counted again
     result, said = _run(_switchover())
     assert places["east"].puts == ["warren_role"]
-    assert places["west"].puts == ["warren_role", "warren_replay_east"]
+    assert places["west"].puts == ["warren_promotion_request", "warren_role", "warren_replay_east"]
     for place in places.values():
         assert place.parameters["warren_role"] == {"epoch": 2, "primary": "west"}
         assert steps_of(place) == ALL
@@ -185,7 +185,11 @@ def test_a_run_that_broke_after_a_step_is_gone_on_with(
     assert again.unfinished(before)
     assert _run(again, before)[0].resumed
     assert places["east"].puts == ["warren_role"], "raised once"
-    assert places["west"].puts == ["warren_role", "warren_replay_east"], "nothing is done twice"
+    assert places["west"].puts == [
+        "warren_promotion_request",
+        "warren_role",
+        "warren_replay_east",
+    ], "nothing is done twice"
     after = _switchover()
     assert not after.unfinished(after.look())
 
@@ -229,7 +233,7 @@ def test_an_old_primary_that_does_not_close_is_told(
     monkeypatch.setattr(Place, "state", property(lambda _self: state))
     with pytest.raises(WarrenError, match="east is not closed 0 s after its epoch was raised"):
         _run(where, before)
-    assert places["west"].puts == []
+    assert places["west"].puts == ["warren_promotion_request"]
 
 
 def test_marks_that_stay_old_are_told_and_hold_nothing_up(
@@ -250,7 +254,7 @@ def test_marks_that_stay_old_are_told_and_hold_nothing_up(
     _, said = _run(where, before)
     assert places["east"].tees == [0], "the copies were looked at once more"
     assert any("no new watermarks of 2 queues" in text for text in said)
-    assert places["west"].puts == ["warren_role", "warren_replay_east"]
+    assert places["west"].puts == ["warren_promotion_request", "warren_role", "warren_replay_east"]
 
 
 def test_without_a_fence_there_is_none(places: dict[str, Place]) -> None:

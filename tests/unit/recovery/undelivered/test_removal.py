@@ -128,6 +128,7 @@ def test_the_cluster_says_how_many_brokers_there_are(monkeypatch: pytest.MonkeyP
 
 def test_up_asks_before_it_changes_anything(monkeypatch: pytest.MonkeyPatch) -> None:
     asked: list[Any] = []
+    checked: list[str] = []
     monkeypatch.setattr("components.outputs.read", lambda _outputs: KNOWN)
     monkeypatch.setattr(removal, "refuse_loss", lambda _known, regions, *_: asked.append(regions))
     monkeypatch.setattr(removal, "refuse_fewer", lambda _known, fewer, *_: asked.append(fewer))
@@ -137,7 +138,7 @@ def test_up_asks_before_it_changes_anything(monkeypatch: pytest.MonkeyPatch) -> 
 
     def refuse(declared: Any, allowed: list[str]) -> list[Any]:
         asked.clear()
-        up._refuse_loss(up.deployed(engine.outputs()), project, declared, allowed)  # pyright: ignore[reportPrivateUsage]
+        checked[:] = up._check_losses(up.deployed(engine.outputs()), project, declared, allowed)  # pyright: ignore[reportPrivateUsage]
         return asked
 
     assert refuse(None, []) == [sorted(KNOWN.regions)]
@@ -148,3 +149,6 @@ def test_up_asks_before_it_changes_anything(monkeypatch: pytest.MonkeyPatch) -> 
     declared = parse(values(regions, dr=roles))
     assert refuse(declared, [])[1] == {"east": 3, "west": 5}
     assert refuse(declared, ["west"])[1] == {"east": 3}
+    assert sorted(checked) == ["brokers/east", "brokers/west", "region/east", "region/west"]
+    accepting = parse({**values(regions, dr=roles), "accept_loss": ["brokers/east", "region/west"]})
+    assert refuse(accepting, []) == [["east"], {"west": 5}]

@@ -1,0 +1,11 @@
+"""The names by which `warren` and its embedded engine talk to the program's guards."""
+
+READ_STATE = "pulumi:pulumi:readStackResourceOutputs"
+"""The engine's function that returns `outputs`: each resource of a stack by its URN, with `type` and
+`outputs`."""
+
+SKIPS_LOST = "skipsLostRegions"
+"""A further key of that answer: true if the engine leaves lost regions alone by itself."""
+
+CHECKED_LOSSES = "command:checked_losses"
+"""The config key with the losses that `warren up` accepts for one run, named as in `warren:accept_loss`."""

@@ -1,0 +1,176 @@
+%% Carries out a promotion of this region, whoever raised the epoch: journals it, orders the replay of the old
+%% primary's copies, and journals the result. Other regions' promotions are only journaled.
+%%
+%% Each step can be repeated, so that another agent can go on from the journal.
+-module(warden_promotion).
+
+-behaviour(warden_worker).
+
+-export([start/1, tick/2, promotions/0, last_replay/0]).
+
+%% The journal as the brokers have it, and since when this agent is the active one.
+-type state() :: #{journal => warden_journal:journal(), since => integer()}.
+-type promotion() :: warden_journal:promotion().
+
+%% Global parameters.
+-define(JOURNAL, warren_promotions).
+-define(REQUEST, warren_promotion_request).
+-define(USER, <<"warren">>).
+
+-spec start(warden_worker:context()) -> state().
+start(_) -> #{}.
+
+-spec tick(state(), warden_worker:context()) -> state().
+tick(State, #{broker := Broker, clock := Clock}) ->
+    case {warden_node:active(), warden_fence:finding()} of
+        {true, #{role := {_, _}} = Finding} ->
+            Since = maps:get(since, State, Clock()),
+            try
+                #{since => Since, journal => follow(load_journal(State, Broker), Finding,
+                                                    #{now => Clock(), since => Since}, Broker)}
+            catch
+                throw:{failed, Reason} ->
+                    warden_log:failed(?MODULE, journal, "the promotion can't go on yet: ~tp", [Reason]),
+                    #{since => Since}
+            end;
+        _ ->
+            warden_cache:put(promotions, null),
+            #{}
+    end.
+
+%% The journal's promotions, for the page /state; null unless this agent has read them as the active one.
+-spec promotions() -> null | [promotion()].
+promotions() -> warden_cache:get(promotions, null).
+
+%% The epoch of this region's last promotion and the end of its replay, which other regions are told.
+-spec last_replay() -> #{replayed => #{epoch := non_neg_integer(), clock := integer()}}.
+last_replay() -> warden_cache:get(last_replay, #{}).
+
+-spec load_journal(state(), warden_broker:broker()) -> warden_journal:journal().
+load_journal(#{journal := Journal}, _) -> Journal;
+load_journal(_, Broker) ->
+    case warden_journal:decode(read(Broker, ?JOURNAL)) of
+        {ok, Journal} -> Journal;
+        error -> throw({failed, {?JOURNAL, "is of another version"}})
+    end.
+
+-spec follow(warden_journal:journal(), map(), map(), warden_broker:broker()) -> warden_journal:journal().
+follow(#{role := Last, promotions := Before} = Journal, #{role := Role, settled := Settled} = Finding, Times,
+       Broker) ->
+    Busy = Role =/= Last orelse not Settled orelse lists:any(fun warden_journal:is_running/1, Before),
+    #{promotions := Promotions} = Advanced =
+        if Busy -> advance_all(Journal, Finding, collect_view(Finding, Times, Broker), Broker);
+           true -> Journal
+        end,
+    Told = warden_role_sync:told(),
+    Next = Advanced#{promotions := [note_clock(Promotion, Told) || Promotion <- Promotions]},
+    _ = Next =:= Journal orelse write(Broker, ?JOURNAL, warden_journal:encode(Next)),
+    warden_cache:put(promotions, maps:get(promotions, Next)),
+    warden_cache:put(last_replay,
+                     #{replayed => #{epoch => Epoch, clock => Clock}
+                       || #{state := <<"done">>, epoch := Epoch, clock := Clock} <- Promotions}),
+    Next.
+
+-spec collect_view(map(), map(), warden_broker:broker()) -> warden_takeover:view().
+collect_view(#{role := Role, region := Region, boot := Boot}, #{now := Now, since := Since}, Broker) ->
+    #{region => Region, boot => Boot, now => Now, since => Since, config => warden_config:current(),
+      found => lists:foldl(fun(Kind, All) -> maps:merge(All, warden_cache:matching(Kind)) end, #{},
+                           [beat, told, first]),
+      lost => must(warden_broker_store:declared_lost(Broker, Role)),
+      request => warden_journal:decode_request(read(Broker, ?REQUEST))}.
+
+-spec advance_all(warden_journal:journal(), map(), warden_takeover:view(), warden_broker:broker()) ->
+          warden_journal:journal().
+advance_all(Journal, #{role := {_, Whose} = Role} = Finding, View, Broker) ->
+    #{promotions := Promotions} = Recorded = warden_journal:record_role(Role, View, Journal),
+    vouch(Promotions, Finding, View, Broker),
+    {Advanced, _} =
+        lists:mapfoldl(fun(Promotion, Previous) ->
+                               %% With active-active, each region's copies have a promotion of their own.
+                               {advance(Promotion, Previous, View, Broker),
+                                if is_binary(Whose) -> Promotion; true -> none end}
+                       end, none, Promotions),
+    Recorded#{promotions := Advanced}.
+
+%% Whoever names the old primary as lost confirms that it serves nobody. So the region opens without a
+%% majority, but only in the run of its brokers in which it was promoted.
+-spec vouch([promotion()], map(), warden_takeover:view(), warden_broker:broker()) -> ok.
+vouch(Promotions, #{settled := false, role := {Epoch, _}, boot := Boot}, #{lost := Lost}, Broker) ->
+    _ = [write(Broker, warren_promoted, [{<<"boot">>, Boot}, {<<"epoch">>, Epoch}])
+         || #{epoch := At, boot := In, from := From} <- Promotions, {At, In} =:= {Epoch, Boot},
+            lists:member(From, Lost)],
+    ok;
+vouch(_, _, _, _) -> ok.
+
+-spec advance(promotion(), none | promotion(), warden_takeover:view(), warden_broker:broker()) -> promotion().
+advance(#{state := <<"waiting">>} = Waiting, Previous, View, Broker) ->
+    {Promotion, Orders} = warden_takeover:advance(Waiting, Previous, View),
+    maps:foreach(fun(Source, Order) -> order_replay(Source, Order, Broker) end, Orders),
+    Promotion;
+advance(#{state := <<"replaying">>, id := Id, marks := Marks, lacking := Lacking} = Promotion, _,
+        #{now := Now}, Broker) ->
+    Results = [read_result(Source, Id, Broker) || Source := _ <- maps:iterator(Marks, ordered)],
+    case lists:member(running, Results) of
+        true -> Promotion;
+        false ->
+            Delivered = lists:sum([Count || {Count, _} <- Results]),
+            warden_log:say("promotion ~ts: ~b messages replayed", [Id, Delivered]),
+            Promotion#{state := <<"done">>, delivered => Delivered, ended => Now, clock => Now,
+                       lacking := Lacking ++ lists:append([Why || {_, Why} <- Results])}
+    end;
+advance(Promotion, _, _, _) -> Promotion.
+
+%% An order with the same id is that of an earlier agent, or of the command that requested the promotion.
+-spec order_replay(binary(), warden_replay_order:order(), warden_broker:broker()) -> ok.
+order_replay(Source, #{id := Id} = Order, Broker) ->
+    _ = is_ordered(Source, Id, Broker)
+        orelse write(Broker, warden_replay_order:name(Source), warden_replay_order:encode_order(Order)),
+    warden_worker:soon(warden_replay).
+
+-spec is_ordered(binary(), binary(), warden_broker:broker()) -> boolean().
+is_ordered(Source, Id, Broker) ->
+    case warden_replay_order:decode(read(Broker, warden_replay_order:name(Source))) of
+        {ok, #{id := Id}} -> true;
+        _ -> false
+    end.
+
+%% The number of messages that a finished replay delivered, and why some may be missing.
+-spec read_result(binary(), binary(), warden_broker:broker()) -> running | {non_neg_integer(), [binary()]}.
+read_result(Source, Id, Broker) ->
+    {Of, Progress} = warden_replay_order:progress(read(Broker, warden_replay_order:told(Source))),
+    Jobs = maps:values(Progress),
+    case Of =:= Id andalso lists:all(fun(Job) -> maps:get(state, Job, none) =:= <<"done">> end, Jobs) of
+        true ->
+            {lists:sum([maps:get(delivered, Job, 0) || Job <- Jobs]),
+             [<<"the copy of ", Exchange/binary, " starts too late for ", Queue/binary>>
+              || #{short_ms := Short, exchange := Exchange, queues := [Queue | _]} <- Jobs,
+                 is_integer(Short)]};
+        false ->
+            case is_ordered(Source, Id, Broker) of
+                true -> running;
+                false -> {0, [<<"another replay of ", Source/binary, " replaced this one">>]}
+            end
+    end.
+
+%% The promoted region reports when its replay ended.
+-spec note_clock(promotion(), #{binary() => map()}) -> promotion().
+note_clock(#{state := <<"observed">>, epoch := Epoch, to := To} = Promotion, Told) ->
+    case Told of
+        #{To := #{replayed := #{epoch := Epoch, clock := Clock}}} -> Promotion#{clock => Clock};
+        _ -> Promotion
+    end;
+note_clock(Promotion, _) -> Promotion.
+
+-spec read(warden_broker:broker(), atom()) -> term().
+read(Broker, Name) -> must(warden_broker:call(Broker, rabbit_runtime_parameters, value_global, [Name])).
+
+-spec write(warden_broker:broker(), atom(), term()) -> ok.
+write(Broker, Name, Value) ->
+    case must(warden_broker:call(Broker, rabbit_runtime_parameters, set_global, [Name, Value, ?USER])) of
+        ok -> ok;
+        Other -> throw({failed, {Name, Other}})
+    end.
+
+-spec must(warden_broker:answer(Value)) -> Value.
+must({ok, Value}) -> Value;
+must({error, Reason}) -> throw({failed, Reason}).

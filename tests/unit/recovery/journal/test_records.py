@@ -1,0 +1,118 @@
+"""The commands know of a promotion that a region's agents have made, as if one of them had made it."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from tests.golden.documents import read
+from tests.unit.recovery.estate import BOTH, with_north
+from tests.unit.recovery.places import Place, answering, journal, quiet
+from warren.errors import WarrenError
+from warren.recovery.decision.received import given_to
+from warren.recovery.decision.unfinished import describe_gaps, describe_running, unfinished
+from warren.recovery.failback.failback import Failback
+from warren.recovery.failback.unreplicated import refuse_undelivered
+from warren.recovery.journal.history import history, report_promotion, table
+from warren.recovery.journal.journal import entry, now
+from warren.recovery.journal.records import read_records
+from warren.recovery.promotion.failover import Failover
+from warren.recovery.promotion.switchover import Switchover
+from warren.recovery.replay.target import Target
+
+PROMOTED = replace(BOTH, primary="west", epoch=2)
+(DONE,) = read("promotions")["promotions"]
+RUNNING = {
+    **{key: value for key, value in DONE.items() if key not in ("ended", "clock", "delivered")},
+    "state": "replaying",
+}
+OBSERVED = {**RUNNING, "state": "observed", "kind": "planned", "began": 500_000}
+
+
+@pytest.fixture
+def regions(monkeypatch: pytest.MonkeyPatch) -> dict[str, Place]:
+    """West has replaced east, which is back."""
+    found = answering(monkeypatch, "east", "west", "north")
+    for place in found.values():
+        place.parameters["warren_role"] = {"epoch": 2, "primary": "west"}
+    found["west"].promotions, found["east"].promotions = [DONE], [OBSERVED]
+    found["east"].source = "west"
+    return found
+
+
+def list_entries(*without: str) -> list[Any]:
+    return list(history(PROMOTED, without, Path()).entries)
+
+
+def test_history_has_the_promotion_once_and_from_the_promoted_region(regions) -> None:
+    shown = table(list_entries())
+    assert shown.count("epoch 2  ") == 1
+    assert "failover --to west --lost east  by the agents of west" in shown
+    assert "replayed: 200 messages replayed" in shown
+    assert "May be missing: until east is back" in shown
+    assert "its own journal has the result" in table(list_entries("west"))
+
+
+def test_a_commands_entry_hides_the_agents_entries_of_the_same_promotion(regions) -> None:
+    made = replace(entry("west", "east", 2), identity="one", ended=now(), outcome="done")
+    journal(regions["west"]).change(lambda _: [made])
+    regions["west"].promotions = [{**DONE, "id": "one"}]
+    assert list_entries() == [made]
+    assert report_promotion("east", PROMOTED, Path(), quiet, fenced=True) == ""
+
+
+def test_up_reports_what_the_agents_delivered_and_journals_nothing(regions) -> None:
+    summary = report_promotion("east", PROMOTED, Path(), quiet, fenced=True)
+    assert "west replaced east, and delivered 200 messages" in summary
+    assert journal(regions["west"]).entries() == []
+
+
+def test_failback_knows_that_the_region_was_primary(regions) -> None:
+    before = Failback(PROMOTED, "east", Path()).look()
+    assert (before.source, before.epoch) == ("west", 3)
+
+
+def test_leftovers_stay_until_the_tail_was_delivered(regions) -> None:
+    with pytest.raises(WarrenError, match="east was lost, and its unreplicated messages"):
+        refuse_undelivered(PROMOTED, "east", Path(), quiet)
+    for _ in range(2):
+        Target(PROMOTED, "east", "west", Path()).tail_delivered()
+    refuse_undelivered(PROMOTED, "east", Path(), quiet)
+    assert [one.tail for one in list_entries()] == [True]
+
+
+def test_a_running_planned_change_blocks_leftovers_and_the_next_change(regions) -> None:
+    regions["west"].promotions = [{**RUNNING, "kind": "planned"}]
+    running = "west has not delivered all unacknowledged messages of east yet"
+    with pytest.raises(WarrenError, match=running):
+        refuse_undelivered(PROMOTED, "east", Path(), quiet)
+    assert any(running in text for text in Switchover(PROMOTED, "east", Path()).look().reasons)
+
+
+def test_status_asks_for_no_command_while_the_agents_work() -> None:
+    entries = read_records("west", {"promotions": [{**RUNNING, "lacking": ["a hole"]}]})
+    assert unfinished([entries]) is None
+    assert "its agents are replaying them" in describe_running(entries)[0]
+    assert describe_gaps(entries, 2) == ["the promotion of west may have missed messages: a hole"]
+    assert describe_gaps(entries, 3) == []
+
+
+def test_failover_joins_the_agents_replay_and_starts_no_second_one(regions) -> None:
+    regions["west"].promotions = [RUNNING]
+    where = Failover(PROMOTED, "west", "east", Path())
+    assert where.unfinished()
+    where.run(where.look(), 1500, quiet, quiet, order=False)
+    assert json.loads(regions["west"].parameters["warren_replay_east"])["id"] == RUNNING["id"]
+    (made,) = list_entries()
+    assert (made.identity, made.agent, bool(made.ended)) == (RUNNING["id"], "", True)
+
+
+def test_a_second_failover_learns_from_an_observer_what_the_lost_region_was_given(regions) -> None:
+    regions["north"].promotions = [OBSERVED]
+    entries = history(with_north(PROMOTED), ["east", "west"], Path()).entries
+    (given,) = given_to(entries, "west")
+    assert (given.source, given.until, given.marks) == ("east", None, {"shop/orders.work": 80_000})

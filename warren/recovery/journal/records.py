@@ -1,0 +1,83 @@
+"""The promotions that a region's agents have journaled, and the request by which a command announces one.
+
+The agents carry out every promotion of their region, whoever raised the epoch
+(`components/warden/erlang/src/warden_journal.erl`). Version 1. Pure functions.
+"""
+
+from __future__ import annotations
+
+import json
+import time
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from warren.recovery.journal.entry import TIME, Entry, Step
+
+REQUEST = "warren_promotion_request"
+"""The global parameter with the request."""
+
+_Record = Mapping[str, Any]
+
+
+def format_request(entry: Entry, margin_ms: int) -> str:
+    """Returns the text that tells the agents a promotion's identity, kind and margin."""
+    kind = "failover" if entry.kind == "failover" else "planned"
+    request = {"id": entry.identity, "epoch": entry.epoch, "from": entry.lost, "kind": kind}
+    return json.dumps({"v": 1, **request, "margin_ms": margin_ms})
+
+
+def read_records(region: str, state: Mapping[str, Any] | None) -> list[Entry]:
+    """Returns the promotions in an agent's report, oldest first; an agent of an earlier release has none."""
+    records: list[_Record] = (state or {}).get("promotions") or []
+    return [_convert_record(region, record) for record in records]
+
+
+def _convert_record(region: str, record: _Record) -> Entry:
+    running = record["state"] in ("waiting", "replaying")
+    return Entry(
+        identity=record["id"],
+        kind="failover" if record["kind"] == "failover" else "up",
+        to=record["to"],
+        lost=record["from"],
+        epoch=record["epoch"],
+        by=f"the agents of {region}",
+        process=0,
+        holder=region,
+        beat=0,
+        began=_format_time(record["began"]),
+        ended="" if running else _format_time(record.get("ended", record["began"])),
+        outcome="" if running else _describe_outcome(record),
+        steps=tuple(_list_steps(record)),
+        clock=record.get("clock", 0),
+        given=record.get("marks", {}),
+        agent=region,
+        lacking=tuple(record.get("lacking", ())),
+    )
+
+
+def _list_steps(record: _Record) -> Iterator[Step]:
+    def count_seconds(key: str) -> float:
+        return round((record[key] - record["began"]) / 1000, 1)
+
+    yield Step("epoch", 0.0, f"{record['to']} replaces {record['from']} at epoch {record['epoch']}")
+    if "ordered" in record:
+        yield Step("replay ordered", count_seconds("ordered"), "from the queues' watermarks on")
+    if record["state"] == "done":
+        yield Step("replayed", count_seconds("ended"), f"{record['delivered']} messages replayed")
+
+
+def _describe_outcome(record: _Record) -> str:
+    to, source = record["to"], record["from"]
+    if record["state"] == "observed":
+        return f"{to} replaced {source}; its own journal has the result"
+    if record["state"] == "cancelled":
+        return f"cancelled by a later epoch, before {to} had delivered the messages of {source}"
+    missing = list(record["lacking"])
+    if record["kind"] == "failover":
+        missing.insert(0, f"until {source} is back, what its copies had not received")
+    done = f"{to} replaced {source}, and delivered {record['delivered']} messages from its copies"
+    return f"{done}. May be missing: {'; '.join(missing)}." if missing else f"{done}."
+
+
+def _format_time(milliseconds: int) -> str:
+    return time.strftime(TIME, time.gmtime(milliseconds / 1000))
