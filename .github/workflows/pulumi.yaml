@@ -132,7 +132,7 @@ jobs:
         if: inputs.command == 'up'
         run: |
           pulumi up --stack "$STACK" --yes --non-interactive --color never --policy-pack policies
-          .venv/bin/warren status --stack "$STACK"
+          .venv/bin/warren status --stack "$STACK" --wait
 
       - name: Look for drift
         if: inputs.command == 'drift'

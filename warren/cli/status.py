@@ -41,6 +41,14 @@ def status(
     every: Annotated[
         float, typer.Option("--every", min=0.5, help="With --watch: seconds between refreshes.")
     ] = 2.0,
+    wait: Annotated[
+        bool,
+        typer.Option(
+            "--wait",
+            help="After a deployment: wait up to three minutes for brokers and links. Exit with 0 if only "
+            "problems are left that waiting does not solve, such as a lost region.",
+        ),
+    ] = False,
     engine: EngineName = "auto",
     break_glass: BreakGlass = None,
     kubeconfig: Kubeconfig = None,
@@ -53,6 +61,8 @@ def status(
     """
     if watching and as_json:
         fail("--watch does not work with --json. Remove one of them.", 2)
+    if watching and wait:
+        fail("--watch does not work with --wait. Remove one of them.", 2)
     directory = cwd.resolve()
     known = known_estate(directory, stack, engine, break_glass, kubeconfig)
     name = "" if break_glass else stack
@@ -76,11 +86,16 @@ def status(
         found = look()
     finally:
         patient.cancel()
+    if wait:
+        from warren.estate.waiting import wait_until_settled
+
+        found = wait_until_settled(found, look, say)
     if as_json:
         print_json(found.to_json())
     else:
         tell(status_table(found))
-    raise typer.Exit({"healthy": 0, "degraded": 1, "down": 3}[found.verdict])
+    degraded = 0 if wait and not found.awaited else 1
+    raise typer.Exit({"healthy": 0, "degraded": degraded, "down": 3}[found.verdict])
 
 
 def watch(

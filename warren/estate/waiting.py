@@ -4,6 +4,7 @@ healthy."""
 from __future__ import annotations
 
 import time
+from collections.abc import Callable
 
 from warren.estate import link_repairs, reconcile
 from warren.estate.link_repairs import Orphans
@@ -55,13 +56,38 @@ def settled(
     put_right = [*healed, *relinked]
     if not wait:
         return put_right, None
-    end, said = time.monotonic() + SETTLE_SECONDS, ""
     orphans = Orphans(outputs, project.directory, progress)
     next_look = time.monotonic() + LINKS_HAVE_STARTED
+
+    def close_orphans(last: EstateStatus) -> None:
+        nonlocal next_look
+        if time.monotonic() > next_look:
+            orphans.close(last)
+            next_look = time.monotonic() + BETWEEN_LOOKS
+
     shown = time.monotonic() + RESTARTED_LINKS_SHOW if relinked else 0
-    if put_right:
-        status = look()
-    troubled = time.monotonic()
+    status = look() if put_right else status
+    return put_right, wait_until_settled(status, look, progress, close_orphans, shown)
+
+
+def wait_until_settled(
+    status: EstateStatus,
+    look: Callable[[], EstateStatus],
+    progress: Progress,
+    repair: Callable[[EstateStatus], None] = lambda _status: None,
+    shown: float = 0,
+) -> EstateStatus:
+    """Returns the status once it has no problem that waiting may solve, or the time is over.
+
+    Args:
+        status: the present one.
+        look: returns a new one.
+        progress: prints what it waits for.
+        repair: is called with each status that is not the last.
+        shown: by `time.monotonic`, when links that were restarted show their new state.
+    """
+    troubled, said = time.monotonic(), ""
+    end = troubled + SETTLE_SECONDS
     while (now := time.monotonic()) < end:
         if status.awaited:
             troubled, what = now, "; ".join(status.awaited)
@@ -75,12 +101,10 @@ def settled(
         if note != said:
             progress(note)
             said = note
-        if time.monotonic() > next_look:
-            orphans.close(status)
-            next_look = time.monotonic() + BETWEEN_LOOKS
+        repair(status)
         time.sleep(1)
         status = look()
-    return put_right, status
+    return status
 
 
 def _starting(status: EstateStatus) -> list[str]:

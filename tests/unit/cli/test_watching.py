@@ -13,6 +13,7 @@ import pytest
 from typer.testing import CliRunner
 
 from tests.unit.cli.test_loading import OUTPUTS, ROOT
+from tests.unit.cli.test_up import estate
 from warren.cli.app import app
 from warren.cli.status import HOME, LINE, REST, watch
 
@@ -80,3 +81,17 @@ def test_ctrl_c_ends_it_and_a_region_that_fails_does_not(tmp_path: Path) -> None
     assert process.returncode == 130, errors
     assert "DOWN" not in rest, "the same was told twice"
     assert "Traceback" not in errors
+
+
+@pytest.mark.parametrize(
+    ("lasting", "flags", "code"), [([], ["--wait"], 0), (["gap"], ["--wait"], 0), (["gap"], [], 1)]
+)
+def test_a_pipeline_waits_for_links_and_does_not_fail_for_lasting_problems(
+    monkeypatch: pytest.MonkeyPatch, lasting: list[str], flags: list[str], code: int
+) -> None:
+    answers = [estate("it is starting"), estate(lasting=lasting)]
+    monkeypatch.setattr("warren.cli.status.known_estate", lambda *_: None)
+    monkeypatch.setattr("warren.cli.status.roles_in", lambda *_: None)
+    monkeypatch.setattr("warren.cli.status.known_status", lambda *_: answers.pop(0))
+    assert CliRunner().invoke(app, ["status", *flags]).exit_code == code
+    assert len(answers) == (0 if flags else 1)
