@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
-from typing import Any
+from typing import Any, cast
 
 import pulumi
 
@@ -12,6 +12,7 @@ from components.certificates import CertificateAuthority, CertificateAuthorityAr
 from components.context import COMMON_NAME, Context, shortened
 from components.cross_region import Joined
 from components.document_size import refuse_large
+from components.guards import Protection
 from components.links import LinkCertificates, LinkCertificatesArgs
 from components.naming import Following, Naming, NamingArgs, build_naming, order
 from components.outputs import EstateOutputs, NamesOutputs, properties, record
@@ -139,7 +140,20 @@ class Estate(pulumi.ComponentResource):
         known = pulumi.Output.secret(pulumi.Output.from_input(own).apply(record))
         for region in self.regions.values():
             region.keep_record(known)
+        self._add_protection(certificates)
         self.register_outputs({"regions": sorted(self.regions)})
+
+    def _add_protection(self, certificates: LinkCertificates) -> None:
+        parts: list[pulumi.Resource | None] = [self.authority, self.users, certificates]
+        for region in self.regions.values():
+            parts += [region, cast("pulumi.Resource", region.cloud)]
+        parts.append(cast("pulumi.Resource | None", self.naming))
+        protect = any(region.protect for region in self._args.settings.regions.values())
+        kept = [part for part in parts if protect and part is not None]
+        Protection(
+            "all-messages-and-passwords",
+            pulumi.ResourceOptions(parent=self, protect=protect, depends_on=kept),
+        )
 
     def _names(self) -> Naming | None:
         settings = self._args.settings

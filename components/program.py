@@ -6,6 +6,7 @@ from __future__ import annotations
 import pulumi
 
 from components.estate import Estate, EstateArgs, context_of
+from components.guards import guard_update
 from components.settings import Settings
 from components.settings.running import (
     given_backup,
@@ -14,6 +15,7 @@ from components.settings.running import (
     given_passwords,
     given_receivers,
     load,
+    read_checked_losses,
 )
 
 
@@ -24,21 +26,21 @@ def build(settings: Settings | None = None) -> Estate:
         settings: the running stack's by default.
 
     Raises:
-        SettingsError: the stack's settings are wrong; nothing is registered.
+        SettingsError: the stack's settings are wrong, or the update would lose data that `accept_loss` does
+            not name; nothing is registered.
     """
     settings = settings or load()
-    estate = Estate(
-        "estate",
-        EstateArgs(
-            context=context_of(settings),
-            settings=settings,
-            passwords=given_passwords(settings.topology.users),
-            receivers=given_receivers(settings.monitoring),
-            logins=given_logins(settings),
-            external_passwords=given_external(settings),
-            backup_password=given_backup(settings),
-        ),
+    args = EstateArgs(
+        context=context_of(settings),
+        settings=settings,
+        passwords=given_passwords(settings.topology.users),
+        receivers=given_receivers(settings.monitoring),
+        logins=given_logins(settings),
+        external_passwords=given_external(settings),
+        backup_password=given_backup(settings),
     )
+    with guard_update(args.context, settings, read_checked_losses()) as guarded:
+        estate = Estate("estate", args, guarded)
     for key, value in estate.exports().items():
         pulumi.export(key, value)
     return estate

@@ -15,6 +15,7 @@ import pulumi
 from components.estate import Estate as Regions
 from components.estate import EstateArgs as RegionsArgs
 from components.estate import context_of
+from components.guards import guard_update
 from components.outputs import properties
 from components.settings import SettingsError, parse
 from components.settings.running import refuse_unsealed, warn
@@ -67,6 +68,8 @@ class EstateArgs(TypedDict):
     """Password that encrypts the backups; secret."""
     production: NotRequired[bool]
     """Enables stricter policies for production."""
+    accept_loss: NotRequired[list[str]]
+    """What the next update may destroy, as its refusal names it; nothing by default."""
 
 
 class Estate(pulumi.ComponentResource):
@@ -101,7 +104,10 @@ class Estate(pulumi.ComponentResource):
             backup_password=None if backup is None else pulumi.Output.secret(backup),
         )
         try:
-            inside = Regions(name, arguments, pulumi.ResourceOptions(parent=self))
+            with guard_update(arguments.context, settings) as guarded:
+                inside = Regions(
+                    name, arguments, guarded.merge(pulumi.ResourceOptions(parent=self))
+                )
         except SettingsError as error:
             raise pulumi.RunError(str(error)) from None
         found = inside.outputs()

@@ -10,6 +10,7 @@ from typing import Any
 import pulumi
 from pulumi.runtime import config as runtime_config
 
+from components.engine_protocol import CHECKED_LOSSES
 from components.settings.credentials import suggest_secret
 from components.settings.errors import lines, told
 from components.settings.load import PREFIX, SettingsError, keys, parse, wrong_namespaces
@@ -58,6 +59,13 @@ def load() -> Settings:
     refuse_unsealed(settings)
     warn(settings)
     return settings
+
+
+def read_checked_losses() -> list[str]:
+    """Returns the losses that `warren up` accepts for this run: it has checked the live brokers, or was told
+    to delete."""
+    namespace, _, key = CHECKED_LOSSES.partition(":")
+    return pulumi.Config(namespace).get_object(key) or []
 
 
 def warn(settings: Settings) -> None:

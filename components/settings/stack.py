@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from typing import Annotated, Literal
 
-from pydantic import Field
+from pydantic import AfterValidator, Field
 
 from components.settings.arguments import unknown_arguments
 from components.settings.backup import Backup
@@ -95,6 +96,17 @@ _SHORTEST = 3_600_000
 """An hour, the unit of Pulumi's TLS provider."""
 
 
+def _validate_loss_name(name: str) -> str:
+    if not re.fullmatch("ca|(region|brokers|series|vhost|volume|secret)/.+", name):
+        raise ValueError(
+            f"'{name[:60]}' names no loss; copy the name from the refusal, such as region/west"
+        )
+    return name
+
+
+LossName = Annotated[str, AfterValidator(_validate_loss_name)]
+
+
 class Lab(Model):
     """The lab that `warren up` starts on this machine. `pulumi up` ignores it."""
 
@@ -143,6 +155,11 @@ class Settings(Model):
         default=False,
         description="Enables stricter policies: images pinned to a patch release, replicated queues, and "
         "protection of all resources that hold messages. The stack's name has no effect.",
+    )
+    accept_loss: list[LossName] = Field(
+        default_factory=list[str],
+        description="What the next update may destroy, as its refusal names it: region/NAME, brokers/REGION, "
+        "series/REGION, vhost/NAME, volume/NAME, secret/NAME or ca. Remove it after that update.",
     )
     regions: dict[Label, Region] = Field(min_length=1, description="By name.")
     links: list[Link] = Field(

@@ -141,6 +141,28 @@ def test_it_comes_back_closed_and_is_primary_again_by_one_command(walk: Walk) ->
     assert (walk.takes("east"), walk.takes("west")) == (True, False)
 
 
+def test_a_failover_by_the_stack_file_delivers_every_confirmed_message(walk: Walk) -> None:
+    """`up` only declares the roles: the region does the rest."""
+    walk.ready_to_lose("east", "west", 200)
+    walk.lab.cut("east")
+    summary = walk.up("west", 4, lost=["east"])["summary"]
+    assert "west replaced east, and delivered" in summary
+    assert {f"east-{number}" for number in range(200)} <= set(delivered(walk, "west"))
+    last = walk.promotions("--without", "east")[-1]
+    assert (last["kind"], last["lost"], last["agent"]) == ("failover", "east", "west")
+
+
+def test_status_leftovers_and_failback_know_of_that_failover(walk: Walk) -> None:
+    walk.lab.heal("east")
+    until(lambda: not walk.fence("east")["reachable"])
+    until(lambda: "failback --to east" in str(walk.status_now()["regions"]["east"]["problems"]))
+    walk.warren("leftovers", "--in", "east", "--set-aside", "--yes", code=1)
+    walk.wait_until_possible("failback", "--to", "east")
+    walk.warren("failback", "--to", "east", "--yes")
+    assert walk.declared() == ("east", ["west"], 5, [])
+    assert delivered(walk, "east") == {}, "west has delivered what east held"
+
+
 def test_down_leaves_nothing(walk: Walk) -> None:
     walk.warren("down", "--yes", "--lab")
     assert walk.lab.status()["regions"] == {}

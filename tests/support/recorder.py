@@ -16,6 +16,7 @@ import yaml
 from pulumi.runtime import mocks, rpc
 from pulumi.runtime.proto import resource_pb2
 
+from components.engine_protocol import READ_STATE
 from warren.plan.model import Step
 
 PROJECT, STACK = "warren", "test"
@@ -162,6 +163,8 @@ class Answers(mocks.Mocks):
         return (f"{args.name}-id" if args.custom else None, state)
 
     def call(self, args):
+        if args.token == READ_STATE:
+            return {}, []
         if args.token == "aws:eks/getAddonVersion:getAddonVersion":
             version = f"v1-of-{args.args['addonName']}-for-{args.args['kubernetesVersion']}"
             return {**args.args, "version": version}, []

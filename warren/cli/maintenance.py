@@ -138,7 +138,12 @@ def _opened(asked: Asked) -> Stack:
         directory,
         asked.stack,
         with_roles(known, declared_roles(project)),
-        lambda: deploy(read(directory, asked.stack), asked.engine, asked.timeout),
+        lambda: deploy(
+            read(directory, asked.stack),
+            asked.engine,
+            asked.timeout,
+            any_series=asked.command == "upgrade",
+        ),
         undeployed,
         settle,
         say,

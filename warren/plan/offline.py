@@ -7,6 +7,7 @@ import atexit
 import gc
 from collections.abc import Mapping
 
+from components.engine_protocol import READ_STATE, SKIPS_LOST
 from warren.plan import renewal
 from warren.plan.differences import PropertyChange, diff
 from warren.plan.lost import Lost
@@ -22,10 +23,13 @@ from warren.values import UNKNOWN, Properties
 
 class PlanHandler:
     """Answers registrations from the last state: with the outputs if nothing changes, else with the
-    inputs."""
+    inputs. With `guarded`, the program's guards get that state too, and may refuse the plan."""
 
-    def __init__(self, entries: Mapping[str, Entry], lost: Lost | None = None) -> None:
+    def __init__(
+        self, entries: Mapping[str, Entry], lost: Lost | None = None, *, guarded: bool = False
+    ) -> None:
         self._entries = entries
+        self._guarded = guarded
         self._lost = lost or Lost()
 
     def register(self, registration: Registration) -> Registered:
@@ -49,8 +53,14 @@ class PlanHandler:
 
     def invoke(self, token: str, arguments: Properties) -> Properties:
         """Provider functions are not called: their results are unknown."""
-        del token, arguments
-        return {}
+        del arguments
+        if token != READ_STATE or not self._guarded:
+            return {}
+        resources = {
+            urn: {"type": entry.type, "outputs": entry.outputs or entry.inputs}
+            for urn, entry in self._entries.items()
+        }
+        return {"outputs": resources, SKIPS_LOST: True}
 
 
 def kept(registration: Registration, entry: Entry | None) -> Registered:
@@ -65,14 +75,16 @@ def plan(project: Project, state: State, progress: Progress | None = None) -> Pl
     return planned(project, state, progress)[0]
 
 
-def planned(project: Project, state: State, progress: Progress | None = None) -> tuple[Plan, Run]:
-    """The plan, and the program's run that it is from."""
+def planned(
+    project: Project, state: State, progress: Progress | None = None, *, guarded: bool = False
+) -> tuple[Plan, Run]:
+    """The plan, and the program's run that it is from; `guarded`: as for `PlanHandler`."""
     if not gc.isenabled():
         # Of a process that does without the collector, its end is one collection of all there is;
         # what is frozen is left out of it.
         atexit.register(gc.freeze)
     lost = Lost.of(project)
-    result = run(project, PlanHandler(state.entries, lost), dry_run=True)
+    result = run(project, PlanHandler(state.entries, lost, guarded=guarded), dry_run=True)
     if progress is not None:
         for warning in result.warnings:
             progress(f"warning: {warning}")

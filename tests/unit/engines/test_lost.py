@@ -9,7 +9,6 @@ from tests.support.projects import silent
 from warren.engines import text
 from warren.engines.base import Options
 from warren.engines.embedded.engine import EmbeddedEngine
-from warren.engines.pulumi import recovery
 from warren.errors import WarrenError
 from warren.plan.text import plan_tree
 from warren.runtime.declared_roles import lost_regions
@@ -286,12 +285,3 @@ def test_what_is_written_wrong_names_nobody(tmp_path, dr):
     assert lost_regions(project) == frozenset()
     as_text = Project(tmp_path, "small", "test", {"warren:dr": '{"lost": ["west"]}'})
     assert lost_regions(as_text) == {"west"}
-
-
-def test_with_pulumi_it_is_told_that_the_region_is_dialled(two: Two) -> None:
-    said: list[str] = []
-    recovery.tell_lost(two.project(), said.append)
-    assert said == []
-    recovery.tell_lost(two.project("west"), said.append)
-    (line,) = said
-    assert line.startswith("west is lost (dr.lost), but pulumi still connects to it")

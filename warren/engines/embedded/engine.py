@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from concurrent.futures import Executor
 from dataclasses import replace
 
+from components.engine_protocol import READ_STATE
 from warren.clients.kubernetes import Cluster
 from warren.clients.objects import ObjectRef
 from warren.engines.base import Options, Result
@@ -58,7 +59,7 @@ class EmbeddedEngine:
 
     def _plan(self, state: State, progress: Progress) -> tuple[Plan, Run]:
         refuse_split(((item.type, item.inputs) for item in state.entries.values()), self.project)
-        plan, ran = offline.planned(self.project, state, progress)
+        plan, ran = offline.planned(self.project, state, progress, guarded=True)
         preflight.refuse_unknown_types(plan)
         preflight.refuse_protected_deletes(plan)
         preflight.refuse_never_made(plan, state.entries)
@@ -189,6 +190,8 @@ class _Apply:
     def invoke(self, token: str, arguments: Properties) -> Properties:
         """No provider's function is known here."""
         del arguments
+        if token == READ_STATE:
+            return {}  # the guards have passed the plan, under the same lock
         raise WarrenError(
             f"The embedded engine does not support the function {token}, which the program calls.",
             "Install the pulumi CLI and use --engine pulumi.",
@@ -200,7 +203,7 @@ class _Apply:
         old = self._state.entries.get(registration.urn)
         entry = _entry(registration)
         if not registration.custom:
-            if old is None or old.inputs != entry.inputs or old.parent != entry.parent:
+            if old != entry:
                 self._state.put(entry)
             return Registered("", {})
         if self._lost.region(registration):

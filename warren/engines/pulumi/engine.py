@@ -57,7 +57,6 @@ class PulumiEngine:
                 stack = self._create(pulumi_state.private_backend(base), progress, base)
             told.by(EventCollector(progress, planning=True))
             self._announce_venv(progress)
-            pulumi_recovery.tell_lost(self.project, progress)
             stack.preview(
                 on_event=told.events,
                 refresh=self.options.rebuilt,
@@ -78,7 +77,6 @@ class PulumiEngine:
             pulumi_state.mark(self.project, backend)
             told.by(EventCollector(progress))
             self._announce_venv(progress)
-            pulumi_recovery.tell_lost(self.project, progress)
             was_primary = self._up(stack, told.events, progress)
             outputs = self._outputs(stack)
         return Result(
@@ -131,7 +129,6 @@ class PulumiEngine:
             self._break_dead_lock(stack, backend, progress)
             pulumi_recovery.remembered(stack).refuse_protected()
             told.by(EventCollector(progress))
-            pulumi_recovery.tell_lost(self.project, progress)
             if self.options.skip_unreachable:
                 stack.workspace.env_vars = {
                     **stack.workspace.env_vars,

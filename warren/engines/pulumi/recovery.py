@@ -8,9 +8,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, cast
 
 from warren.errors import WarrenError
-from warren.runtime.declared_roles import lost_regions
 from warren.runtime.progress import Progress
-from warren.runtime.project import Project
 from warren.runtime.suggestions import suggest_command
 
 if TYPE_CHECKING:
@@ -82,16 +80,6 @@ class Remembered:
                 f"{self.protected[0]}.",
                 advise_unprotect(),
             )
-
-
-def tell_lost(project: Project, progress: Progress) -> None:
-    """Prints that pulumi connects to lost regions too: the Kubernetes provider does so as soon as it is
-    started, and the Automation API cannot skip a provider."""
-    for region in sorted(lost_regions(project)):
-        progress(
-            f"{region} is lost (dr.lost), but pulumi still connects to it, which can take a minute; set "
-            "PULUMI_K8S_SKIP_UPDATE_UNREACHABLE=true to continue without it (docs/fencing.md)"
-        )
 
 
 def remembered(stack: automation.Stack) -> Remembered:

@@ -22,6 +22,7 @@ from typing import Any, cast
 
 import yaml
 
+from components.engine_protocol import CHECKED_LOSSES
 from warren.runtime.project import Project
 from warren.runtime.suggestions import suggest_command
 
@@ -129,6 +130,9 @@ def settings_copy(project: Project, base: Path | None = None) -> Path:
     copy = directory / name
     if not any(key in given for key in _SECRETS_KEYS) and copy.exists():
         given |= {key: value for key, value in _mapping(copy).items() if key in _SECRETS_KEYS}
+    if CHECKED_LOSSES in project.config:
+        checked = {CHECKED_LOSSES: project.config[CHECKED_LOSSES]}
+        given["config"] = {**(given.get("config") or {}), **checked}
     copy.write_text(yaml.safe_dump(given, sort_keys=False))
     return copy
 

@@ -1,0 +1,73 @@
+"""Compares the vhosts and roles of the settings with the deployed definitions."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+from components.guards.losses import Loss
+from components.guards.resources import Deployed, read_property
+from components.settings import Settings
+from components.settings.dr import Dr
+from components.topology.definitions import FENCE
+
+_Documents = Sequence[Mapping[str, Any]]
+
+
+def find_removed_vhosts(documents: _Documents, settings: Settings) -> Iterator[Loss]:
+    """Yields the vhosts that are deployed, and no longer declared."""
+    deployed = {vhost["name"] for document in documents for vhost in document.get("vhosts", ())}
+    for name in sorted(deployed - settings.topology.vhosts.keys()):
+        yield Loss(
+            f"vhost/{name}",
+            f"vhost '{name}' would be removed (warren:topology.vhosts). Queues with messages stay, but "
+            "get no new standby copies, and a failover would not deliver them",
+        )
+
+
+def read_deployed_role(documents: _Documents) -> tuple[int, str] | None:
+    """Returns the highest deployed epoch and its primary; None without fencing, or with active-active."""
+    roles = [
+        (int(item["value"]["epoch"]), str(item["value"]["primary"]))
+        for document in documents
+        for item in document.get("global_parameters", ())
+        if item["name"] == FENCE and "primary" in item["value"]
+    ]
+    return max(roles, default=None)
+
+
+def validate_epoch(deployed: tuple[int, str], dr: Dr) -> Iterator[str]:
+    """Yields the error of another primary at the same epoch, which the regions would ignore."""
+    epoch, primary = deployed
+    if dr.epoch == epoch and dr.primary != primary:
+        yield (
+            f"warren:dr.epoch: {primary} was deployed as primary at epoch {epoch}, so {dr.primary} would "
+            f"not be promoted; write {epoch + 1}"
+        )
+
+
+def describe_promotion(role: tuple[int, str], dr: Dr, deployed: Deployed) -> Iterator[str]:
+    """Yields what a reviewer or an operator has to know about new roles."""
+    epoch, primary = role
+    if dr.epoch < epoch:
+        yield (
+            f"warren:dr.epoch: epoch {epoch} is deployed, with {primary} as primary, and regions ignore a "
+            "lower one. This stack file may be older than the last promotion"
+        )
+    if dr.epoch <= epoch or dr.primary == primary:
+        return
+    if not any(read_property(one, "data", "warden_promotion.erl") for one in deployed.values()):
+        yield (
+            f"warren:dr.primary: the agents are of an earlier release. Unless a command has promoted "
+            f"{dr.primary} already, nobody delivers the messages of {primary}: see docs/upgrading.md"
+        )
+    elif primary in dr.lost:
+        yield (
+            f"warren:dr.primary: {dr.primary} replaces {primary}, which is lost, and delivers its "
+            f"unacknowledged messages. Those that {primary} had not replicated are missing until it is back"
+        )
+    else:
+        yield (
+            f"warren:dr.primary: {dr.primary} replaces {primary}, and delivers its unacknowledged "
+            f"messages, besides those in its own queues. If {primary} is lost, add it to dr.lost"
+        )

@@ -1,0 +1,159 @@
+"""Holds a program's resources back until it is known that they destroy nothing unasked."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import json
+import traceback
+from collections.abc import Collection, Generator, Iterator, Sequence
+
+import pulumi
+
+from components.context import Context
+from components.guards import definitions
+from components.guards.losses import Loss, find_losses
+from components.guards.lost_regions import LostRegions, is_postponed
+from components.guards.resources import PROVIDER, Deployed, Key, Planned, read_property
+from components.guards.state import State, read_definitions, read_state
+from components.kubernetes.workload import INSTANCE
+from components.settings import Settings, SettingsError
+from components.settings.fence import members
+
+
+class RefusedError(SettingsError, pulumi.RunError):
+    """An update was refused before anything was changed. Pulumi prints the text without a traceback."""
+
+
+@contextlib.contextmanager
+def guard_update(
+    context: Context, settings: Settings, accepted: Collection[str] = ()
+) -> Generator[pulumi.ResourceOptions]:
+    """Checks the resources of a block against the stack's state, before the engine gets any of them.
+
+    It also keeps Pulumi out of the regions in `dr.lost`.
+
+    Args:
+        context: of the stack.
+        settings: of the stack.
+        accepted: losses that the caller accepts, besides those of `settings.accept_loss`.
+
+    Yields:
+        Options for warren's outermost components. Create them and all their children inside the block.
+
+    Raises:
+        RefusedError: the update would destroy something that is not accepted, or can't do what it says.
+    """
+    state = read_state()
+    if state is None:
+        yield pulumi.ResourceOptions()
+        return
+    guard = _Guard(context, settings, state)
+    try:
+        yield pulumi.ResourceOptions(transformations=[guard.transform])
+        guard.check(accepted)
+    except Exception as error:
+        # The SDK reports the error of the waiting resources, without the place where it was raised.
+        is_explained = isinstance(error, SettingsError | pulumi.RunError)
+        guard.passed.set_exception(
+            error if is_explained else pulumi.RunError(traceback.format_exc())
+        )
+        raise
+    guard.passed.set_result([])
+
+
+class _Guard:
+    """Collects the planned resources. The SDK registers them only once `passed` has a result."""
+
+    def __init__(self, context: Context, settings: Settings, state: State) -> None:
+        self._context, self._settings, self._state = context, settings, state
+        self._lost = LostRegions(() if state.skips_lost else settings.dr.lost)
+        self._keys: dict[int, Key] = {}
+        self._planned: dict[Key, Planned] = {}
+        self._roots: set[str] = set()
+        self._deployed: Deployed = {}
+        self.passed: asyncio.Future[Sequence[pulumi.Resource]] = asyncio.Future()
+
+    def transform(
+        self, args: pulumi.ResourceTransformationArgs
+    ) -> pulumi.ResourceTransformationResult | None:
+        """Notes a resource, and makes an outermost one wait for the check."""
+        if id(args.resource) in self._keys:
+            return None  # a component has passed its own options on
+        parent = self._keys.get(id(args.opts.parent))
+        key = Key((*(parent.types if parent else ()), args.type_), args.name)
+        self._keys[id(args.resource)] = key
+        self._planned[key] = Planned(args.resource, args.props, args.opts.ignore_changes or ())
+        if parent is not None:
+            return self._lost.transform(args, exists=key in self._deployed)
+        self._roots.add(args.type_)
+        below = self._state.select_below(self._roots).items()
+        self._deployed = {one: outputs for one, outputs in below if not is_postponed(outputs)}
+        waiting = pulumi.ResourceOptions(depends_on=pulumi.Output.from_input(self.passed))
+        return pulumi.ResourceTransformationResult(
+            args.props, pulumi.ResourceOptions.merge(args.opts, waiting)
+        )
+
+    def check(self, accepted: Collection[str]) -> None:
+        """Refuses the update, or warns of what it does."""
+        settings = self._settings
+        documents = list(read_definitions(self._deployed))
+        has_primary = members(settings.dr) and settings.dr.shape != "active-active"
+        role = definitions.read_deployed_role(documents) if has_primary else None
+        errors = [
+            *self._validate_lost(),
+            *(definitions.validate_epoch(role, settings.dr) if role else ()),
+        ]
+        if errors:
+            raise RefusedError("\n".join([*errors, "Nothing was changed."]))
+        reached = self._select_reached()
+        losses = [
+            *find_losses(reached, self._planned),
+            *definitions.find_removed_vhosts(list(read_definitions(reached)), settings),
+        ]
+        self._refuse(losses, {*accepted, *settings.accept_loss})
+        needed = {loss.name for loss in losses}
+        for text in (
+            *(loss.text for loss in losses),
+            *(definitions.describe_promotion(role, settings.dr, reached) if role else ()),
+            *(
+                f"warren:accept_loss: this update does not need '{name}'; remove it, or it accepts a "
+                "later loss unseen"
+                for name in settings.accept_loss
+                if name not in needed
+            ),
+        ):
+            pulumi.log.warn(text)
+        instances = {region: self._context.cluster_name(region) for region in settings.dr.lost}
+        self._lost.keep_removed(self._deployed, self._planned, instances)
+
+    def _validate_lost(self) -> Iterator[str]:
+        """The other regions need the addresses of a lost one, which only the state has."""
+        created = {key.name for key in self._deployed if key.type == PROVIDER}
+        for region in sorted(self._lost.providers.keys() - created):
+            yield (
+                f"warren:dr.lost: '{region}' was never deployed; remove it from this list, or from the "
+                "whole stack file"
+            )
+
+    def _select_reached(self) -> Deployed:
+        """Objects in lost regions don't change now. They are judged when their region is back."""
+        lost = {self._context.cluster_name(region) for region in self._settings.dr.lost}
+        return {
+            key: outputs
+            for key, outputs in self._deployed.items()
+            if read_property(outputs, "metadata", "labels", INSTANCE) not in lost
+        }
+
+    def _refuse(self, losses: Sequence[Loss], accepted: Collection[str]) -> None:
+        refused = [loss for loss in losses if loss.name is not None and loss.name not in accepted]
+        if not refused:
+            return
+        names = dict.fromkeys([*self._settings.accept_loss, *(loss.name for loss in refused)])
+        lines = [
+            "This update would lose data or stop brokers. Nothing was changed.",
+            *(f"  - {loss.text}." for loss in refused),
+            f"Undo the change. If you mean it, add this to Pulumi.{self._context.stack}.yaml for one update:",
+            f"  warren:accept_loss: {json.dumps(list(names), ensure_ascii=False)}",
+        ]
+        raise RefusedError("\n".join(lines))

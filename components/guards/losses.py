@@ -1,0 +1,237 @@
+"""Finds what an update would destroy, by comparing the planned resources with the deployed ones."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from typing import Any
+
+from components.broker.names import BROKER, SERIES_ANNOTATION
+from components.guards.resources import (
+    NAMESPACE,
+    PROVIDER,
+    STATEFUL_SET,
+    Deployed,
+    Key,
+    Planned,
+    read_fields,
+    read_property,
+)
+from components.kubernetes.workload import COMPONENT
+from components.settings.values import quantity
+
+_CLAIM = "kubernetes:core/v1:PersistentVolumeClaim"
+_AUTOSCALER = "kubernetes:autoscaling/v2:HorizontalPodAutoscaler"
+_PASSWORD = "random:index/randomPassword:RandomPassword"  # noqa: S105
+_AUTHORITY = "warren:certificates:CertificateAuthority"
+_LINK_CERTIFICATE = ("warren:links:LinkCertificates", "warren:certificates:Certificate")
+_REGION = "warren:region:Region"
+
+_NAMES = ("metadata.name", "metadata.namespace")
+_IMMUTABLE = {
+    NAMESPACE: _NAMES,
+    STATEFUL_SET: (*_NAMES, "spec.serviceName", "spec.podManagementPolicy", "spec.selector"),
+    _CLAIM: (*_NAMES, "spec.storageClassName", "spec.accessModes"),
+    _PASSWORD: ("length", "special"),
+    "tls:index/privateKey:PrivateKey": ("algorithm", "ecdsaCurve"),
+    "tls:index/selfSignedCert:SelfSignedCert": (
+        "validityPeriodHours",
+        "subject.commonName",
+        "subject.organization",
+        "allowedUses",
+    ),
+}
+"""The properties whose change replaces a resource that holds data or a secret."""
+
+_Plan = Mapping[Key, Planned]
+_Outputs = Mapping[str, Any]
+
+
+@dataclass(frozen=True)
+class Loss:
+    """Something that an update would destroy.
+
+    Attributes:
+        name: by which `accept_loss` accepts it; None if it only deserves a warning.
+        text: what would happen, without a full stop.
+    """
+
+    name: str | None
+    text: str
+
+
+def find_losses(deployed: Deployed, planned: _Plan) -> Iterator[Loss]:
+    """Yields what would be deleted, replaced or set back."""
+    for key, outputs in sorted(deployed.items()):
+        new = planned.get(key)
+        if key.type in (NAMESPACE, PROVIDER) or _is_broker(key, outputs):
+            yield from _judge_region(key, outputs, new)
+        elif key.type in (STATEFUL_SET, _CLAIM):
+            yield from _judge_volume(key, outputs, new)
+        elif key.type == _PASSWORD:
+            yield from _judge_password(key, outputs, new)
+        elif key.types[-2:-1] == (_AUTHORITY,):
+            yield from _judge_authority(key, outputs, new)
+        elif key.types[-2:] == _LINK_CERTIFICATE and new is None:
+            yield from _judge_link_certificate(key, planned)
+        if new is not None and _is_broker(key, outputs):
+            yield from _judge_brokers(key, deployed, planned)
+
+
+def _is_broker(key: Key, outputs: _Outputs) -> bool:
+    labeled = read_property(outputs, "metadata", "labels", COMPONENT)
+    return key.type == STATEFUL_SET and labeled == BROKER.component
+
+
+def _describe_destruction(key: Key, outputs: _Outputs, new: Planned | None) -> str:
+    """Returns "deleted", or "replaced" with the reason; "" if the resource stays."""
+    if new is None:
+        return "deleted"
+    for path in _IMMUTABLE.get(key.type, ()):
+        was, wanted = (read_property(side, *path.split(".")) for side in (outputs, new.inputs))
+        if was is not None and _differs(was, wanted):
+            was = int(was) if isinstance(was, float) else was
+            values = (
+                f" changes from {was} to {wanted}" if isinstance(was, str | int) else " changes"
+            )
+            return f"replaced, since {path}{values}"
+    if "spec.volumeClaimTemplates" not in new.ignored and _describe_storage(outputs, new):
+        return "replaced, since its volume's class or size changes"
+    return ""
+
+
+def _differs(was: object, wanted: object) -> bool:
+    """Providers add defaults to outputs, so only what the program gives is compared."""
+    if fields := read_fields(wanted):
+        by_name = {name.replace("_", "").lower(): item for name, item in read_fields(was).items()}
+        return any(
+            _differs(by_name.get(name.replace("_", "").lower()), read_property(fields, name))
+            for name in fields
+        )
+    return isinstance(wanted, str | int | list) and was != wanted
+
+
+def _describe_storage(outputs: _Outputs, new: Planned) -> str:
+    """Returns how a StatefulSet's claim template changes; "" if it does not."""
+    was, wanted = (
+        read_property(side, "spec", "volumeClaimTemplates", 0, "spec")
+        for side in (outputs, new.inputs)
+    )
+    sizes = [read_property(one, "resources", "requests", "storage") for one in (was, wanted)]
+    if None not in sizes and quantity(sizes[0]) != quantity(sizes[1]):
+        return f"size {sizes[0]}, not {sizes[1]}"
+    classes = [read_property(one, "storageClassName") or "default" for one in (was, wanted)]
+    return f"class {classes[0]}, not {classes[1]}" if classes[0] != classes[1] else ""
+
+
+def _judge_region(key: Key, outputs: _Outputs, new: Planned | None) -> Iterator[Loss]:
+    """A region's namespace, provider and StatefulSet all have its name."""
+    if how := _describe_destruction(key, outputs, new):
+        name = read_property(outputs, "metadata", "name")
+        what = {
+            NAMESPACE: f"namespace {name} would be {how} (warren:regions, warren:namespace). All its "
+            "messages, quarantines and volumes would be lost",
+            PROVIDER: "it would leave its cluster (warren:regions), and all its messages would be lost",
+            STATEFUL_SET: f"the brokers' StatefulSet would be {how}. All brokers would stop at once",
+        }
+        yield Loss(f"region/{key.name}", f"{key.name}: {what[key.type]}")
+
+
+def _judge_brokers(key: Key, deployed: Deployed, planned: _Plan) -> Iterator[Loss]:
+    region, outputs, new = key.name, deployed[key], planned[key]
+    scaler = Key((*key.types[:-1], _AUTOSCALER), region)
+    was = _count_brokers(outputs, deployed.get(scaler))
+    wanted = _count_brokers(new.inputs, planned[scaler].inputs if scaler in planned else None)
+    if wanted < was:
+        yield Loss(
+            f"brokers/{region}",
+            f"{region}: {was} brokers would become {wanted} (broker.replicas, broker.autoscaling). Queues "
+            "with most of their members on the removed ones would stop, and classic queues there would "
+            "be gone. `warren scale` moves the members first",
+        )
+    series = [
+        read_property(side, "metadata", "annotations", SERIES_ANNOTATION)
+        for side in (outputs, new.inputs)
+    ]
+    if None not in series and _parse_series(series[1]) < _parse_series(series[0]):
+        yield Loss(
+            f"series/{region}",
+            f"{region}: RabbitMQ {series[0]} is deployed, and {series[1]} can't read its data "
+            "(broker.version). This stack file may be older than the last upgrade",
+        )
+    if change := _describe_storage(outputs, new):
+        yield Loss(
+            None,
+            f"{region}: the brokers' volumes have {change} (broker.storage). Pulumi leaves volumes as "
+            "they are; `warren up` grows them, and gives new ones the new class",
+        )
+
+
+def _count_brokers(stateful_set: _Outputs, scaler: _Outputs | None) -> int:
+    """The most that there may be: nobody here knows how far an autoscaler has gone."""
+    most = read_property(scaler, "spec", "maxReplicas")
+    return int(most or read_property(stateful_set, "spec", "replicas") or 0)
+
+
+def _parse_series(text: str) -> list[int]:
+    return [int(part) for part in text.split(".") if part.isdecimal()]
+
+
+def _judge_volume(key: Key, outputs: _Outputs, new: Planned | None) -> Iterator[Loss]:
+    if not (how := _describe_destruction(key, outputs, new)):
+        return
+    what = f"{key.type.rpartition(':')[2]} {key.name} would be {how}"
+    policy = read_property(outputs, "spec", "persistentVolumeClaimRetentionPolicy", "whenDeleted")
+    if key.type == STATEFUL_SET and policy != "Delete":
+        yield Loss(None, f"{what}. Its volume stays until the namespace is deleted")
+    else:
+        yield Loss(f"volume/{key.name}", f"{what}, with the data on its volume")
+
+
+def _judge_password(key: Key, outputs: _Outputs, new: Planned | None) -> Iterator[Loss]:
+    """A higher generation replaces a password too, and has no other purpose."""
+    how = _describe_destruction(key, outputs, new)
+    if new is None:
+        if _REGION not in key.types:
+            yield Loss(
+                None, f"password {key.name} would be deleted. Nobody can log in with it then"
+            )
+        return
+    was, wanted = (
+        int(read_property(side, "keepers", "generation") or 1) for side in (outputs, new.inputs)
+    )
+    if wanted < was:
+        yield _describe_older(key.name, was, wanted)
+    elif how and wanted == was:
+        yield Loss(
+            f"secret/{key.name}", f"{key.name} would be {how}. Its users would be locked out"
+        )
+
+
+def _judge_link_certificate(key: Key, planned: _Plan) -> Iterator[Loss]:
+    """The name of a link's certificate ends with its generation."""
+    pair, _, was = key.name.rpartition("-")
+    for other in planned:
+        name, _, wanted = other.name.rpartition("-")
+        if (other.types, name) == (key.types, pair) and was.isdecimal() and int(wanted) < int(was):
+            yield _describe_older(pair, int(was), int(wanted))
+
+
+def _describe_older(name: str, was: int, wanted: int) -> Loss:
+    return Loss(
+        f"secret/{name}",
+        f"{name} is at generation {was}, and generation {wanted} would replace it by yet another secret "
+        "(password_generations, cookie_generation, link_generations). This stack file may be older than "
+        "the last rotation",
+    )
+
+
+def _judge_authority(key: Key, outputs: _Outputs, new: Planned | None) -> Iterator[Loss]:
+    if new is None and _REGION in key.types:
+        return  # the CA of a region's nodes goes with the region
+    if how := _describe_destruction(key, outputs, new):
+        yield Loss(
+            "ca",
+            f"the CA {key.name} would be {how} (tls.ca_validity). All certificates that it signed would "
+            "be replaced, and clients would need the new CA certificate",
+        )

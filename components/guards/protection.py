@@ -1,0 +1,21 @@
+"""`warren:guards:Protection`: stops `pulumi destroy` before it deletes anything of a protected stack."""
+
+from __future__ import annotations
+
+import pulumi
+
+
+class Protection(pulumi.ComponentResource):
+    """An empty resource that keeps all that it depends on, while it is protected.
+
+    Pulumi goes on deleting past a protected resource, and spares only that resource's dependencies.
+    Protecting each resource instead would also stop the replacements of an ordinary update.
+
+    Args:
+        name: what a preview of `destroy` lists.
+        opts: with `protect` and `depends_on`.
+    """
+
+    def __init__(self, name: str, opts: pulumi.ResourceOptions | None = None) -> None:
+        super().__init__("warren:guards:Protection", name, None, opts)
+        self.register_outputs({})

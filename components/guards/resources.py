@@ -1,0 +1,74 @@
+"""Resources as the guards compare them: those in the stack's state, and those that the program plans."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any, NamedTuple, cast
+
+import pulumi
+
+NAMESPACE = "kubernetes:core/v1:Namespace"
+STATEFUL_SET = "kubernetes:apps/v1:StatefulSet"
+PROVIDER = "pulumi:providers:kubernetes"
+
+
+class Key(NamedTuple):
+    """Identifies a resource, as its URN does.
+
+    Attributes:
+        types: those of its parents and its own, the outermost first.
+        name: its logical name.
+    """
+
+    types: tuple[str, ...]
+    name: str
+
+    @property
+    def type(self) -> str:
+        """The resource's own type."""
+        return self.types[-1]
+
+
+Deployed = Mapping[Key, Mapping[str, Any]]
+"""The outputs of each resource in the stack's state."""
+
+
+@dataclass(frozen=True)
+class Planned:
+    """A resource that the program is about to register.
+
+    Attributes:
+        resource: its object.
+        inputs: as the program gave them, so some may be unresolved outputs.
+        ignored: its `ignore_changes`.
+    """
+
+    resource: pulumi.Resource
+    inputs: Mapping[str, Any]
+    ignored: Sequence[str] = ()
+
+
+def read_property(value: object, *path: str | int) -> Any:
+    """Returns the value at a path of inputs or outputs; None if there is none, or it is not known yet.
+
+    Args:
+        value: mappings, lists and the SDKs' argument classes.
+        path: keys in camelCase, as providers name them, and positions in lists.
+    """
+    for key in path:
+        if isinstance(key, int):
+            items = cast("Sequence[object]", value) if isinstance(value, list | tuple) else ()
+            value = items[key] if key < len(items) else None
+        else:
+            fields = read_fields(value)
+            value = fields.get(key, fields.get(re.sub("(?=[A-Z])", "_", key).lower()))
+    return None if isinstance(value, pulumi.Output) else value
+
+
+def read_fields(value: object) -> Mapping[str, Any]:
+    """Returns the fields of a mapping or an argument class; none of anything else."""
+    if isinstance(value, Mapping):
+        return cast("Mapping[str, Any]", value)
+    return {} if isinstance(value, pulumi.Output) else getattr(value, "__dict__", {})

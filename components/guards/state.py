@@ -1,0 +1,103 @@
+"""Reads the stack's state from the engine that runs the program.
+
+Resource hooks see a single resource, when others have been changed already, and a hook on deletion makes
+`pulumi destroy` fail without `--run-program`. So the guards compare the whole state before the first change.
+"""
+
+from __future__ import annotations
+
+import base64
+import json
+import subprocess
+from collections.abc import Collection, Iterator, Mapping
+from dataclasses import dataclass
+from typing import Any, cast
+
+import pulumi
+
+from components.engine_protocol import READ_STATE, SKIPS_LOST
+from components.guards.resources import Deployed, Key, read_property
+from components.packing import unpacked
+
+_DEFINITIONS = "definitions.json"
+
+
+@dataclass(frozen=True)
+class State:
+    """The stack's state.
+
+    Attributes:
+        outputs: of each resource, by its URN.
+        skips_lost: whether the engine leaves lost regions alone by itself, as the embedded one does.
+    """
+
+    outputs: Mapping[str, Mapping[str, Any]]
+    skips_lost: bool = False
+
+    def select_below(self, types: Collection[str]) -> Deployed:
+        """Returns the resources of these types and their descendants, by keys that begin with such a type."""
+        selected: dict[Key, Mapping[str, Any]] = {}
+        for urn, outputs in self.outputs.items():
+            _, _, qualified, name = urn.split("::", 3)
+            chain = qualified.split("$")
+            start = next((index for index, one in enumerate(chain) if one in types), None)
+            if start is not None:
+                selected[Key(tuple(chain[start:]), name)] = outputs
+        return selected
+
+
+def read_state() -> State | None:
+    """Returns the state as it was before this run; None in offline plans and under mocks, which have none."""
+    stack = f"{pulumi.get_organization()}/{pulumi.get_project()}/{pulumi.get_stack()}"
+    try:
+        answer = pulumi.runtime.invoke(READ_STATE, {"stackName": stack}).value
+    except Exception as error:
+        # The function is built into the engine, but no part of its documented interface.
+        if "unrecognized function name" not in str(error):
+            raise
+        return export_state(stack)
+    resources = cast("dict[str, dict[str, Any]] | None", read_property(answer, "outputs"))
+    if resources is None:
+        return None
+    outputs = {urn: item.get("outputs") or {} for urn, item in resources.items()}
+    return State(outputs, bool(read_property(answer, SKIPS_LOST)))
+
+
+def export_state(stack: str) -> State:
+    """Returns the state as `pulumi stack export` prints it.
+
+    Raises:
+        RunError: that command failed.
+    """
+    command = ["pulumi", "stack", "export", "--show-secrets", "--non-interactive", "--stack", stack]
+    try:
+        done = subprocess.run(command, capture_output=True, text=True, check=True)
+    except (OSError, subprocess.CalledProcessError) as error:
+        raise pulumi.RunError(
+            f"Cannot check what this update deletes: {getattr(error, 'stderr', None) or error}. "
+            "Make sure that `pulumi stack export` works in this directory. Nothing was changed."
+        ) from None
+    exported = json.loads(done.stdout, object_hook=_reveal_secret)
+    resources: list[dict[str, Any]] = read_property(exported, "deployment", "resources") or []
+    return State(
+        {item["urn"]: item.get("outputs") or {} for item in resources if not item.get("delete")}
+    )
+
+
+def _reveal_secret(item: dict[str, Any]) -> Any:
+    """An export has each secret as JSON text."""
+    if "plaintext" in item and "4dabf18193072939515e22adb298388d" in item:
+        return json.loads(item["plaintext"], object_hook=_reveal_secret)
+    return item
+
+
+def read_definitions(deployed: Deployed) -> Iterator[Mapping[str, Any]]:
+    """Yields the definitions document that each region was given last."""
+    for outputs in deployed.values():
+        if read_property(outputs, "metadata", "name") != "rabbitmq-definitions":
+            continue
+        text = read_property(outputs, "stringData", _DEFINITIONS)
+        if text is None and (encoded := read_property(outputs, "data", _DEFINITIONS)):
+            text = base64.b64decode(encoded).decode()
+        if text:
+            yield json.loads(unpacked(text))

@@ -1,0 +1,186 @@
+"""Deployment, preview and failover by plain `pulumi`, with the real engine and providers on real clusters.
+
+The tests build on one another, in their order. `warren` only looks, and changes nothing.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import logging
+from collections.abc import Generator, Iterator
+from pathlib import Path
+
+import pytest
+
+from components.guards.state import export_state
+from lab.api import Lab
+from tests.lab.consuming import delivered
+from tests.lab.kube import cluster, messages_in
+from tests.lab.messaging import QUEUE
+from tests.lab.waiting import until
+from tests.pulumi.conftest import needs_pulumi, needs_root
+from tests.pulumi.team import STACK, Team
+from warren.clients.objects import ObjectRef
+
+pytestmark = [pytest.mark.engine, needs_pulumi, needs_root]
+
+COUNT = 200
+UP = "pulumi up --yes"
+
+
+@pytest.fixture(scope="module")
+def team(tmp_path_factory: pytest.TempPathFactory, clusters: Path) -> Iterator[Team]:
+    logging.getLogger("pika").setLevel(logging.CRITICAL)
+    found = Team(tmp_path_factory.mktemp("team"), Lab(clusters.parent))
+    found.run(f"pulumi stack init {STACK}")
+    yield found
+    for region in found.lab.state().cut:
+        found.lab.heal(region)
+
+
+@contextlib.contextmanager
+def change_config(team: Team, values: dict[str, object]) -> Generator[None]:
+    before = team.file.read_text()
+    team.set_config(values)
+    try:
+        yield
+    finally:
+        team.file.write_text(before)
+
+
+def consume(team: Team, region: str, names: set[str]) -> None:
+    """Consumes in a region until all these messages have come."""
+    missing = set(names)
+
+    def has_all() -> bool:
+        missing.difference_update(delivered(team, region))
+        return not missing
+
+    until(has_all, lambda: f"{len(missing)} of {len(names)} messages are missing in {region}")
+
+
+def has_secret(team: Team, region: str, user: str) -> bool:
+    secret = ObjectRef("v1", "Secret", team.outputs.namespace, f"rabbitmq-user-{user}")
+    return cluster(team, region).get(secret) is not None
+
+
+def test_the_workflow_previews_a_new_stack_and_finds_it_undeployed(team: Team) -> None:
+    assert "to create" in team.run_workflow("preview")
+    assert "is not as its settings say" in team.run_workflow("drift", code=1)
+
+
+def test_the_workflow_deploys_a_healthy_stack_without_drift(team: Team) -> None:
+    assert "HEALTHY" in team.run_workflow("up")
+    team.read_outputs()
+    assert team.takes("east")
+    assert not team.takes("west")
+    team.run_workflow("drift")
+
+
+def test_the_workflow_previews_a_change_of_a_deployed_stack(team: Team) -> None:
+    changes = {"topology.vhosts.shop.queues.more.type": "quorum", "broker.storage": "2Gi"}
+    with change_config(team, changes):
+        said = team.run_workflow("preview")
+    assert "east-definitions" in said
+    assert "east: the brokers' volumes have size 1Gi, not 2Gi" in said
+
+
+def test_an_update_that_would_lose_messages_changes_nothing(team: Team) -> None:
+    before = team.list_resources()
+    with change_config(team, {"namespace": "other"}):
+        said = team.run(f"{UP} --skip-preview", code=None)
+        assert 'warren:accept_loss: ["region/east", "region/west"]' in said
+        assert "Traceback" not in said
+        assert team.list_resources() == before
+        team.set_config({"accept_loss[0]": "region/east", "accept_loss[1]": "region/west"})
+        assert "east: namespace warren-walk would be replaced" in team.run("pulumi preview")
+    with change_config(team, {"broker.replicas": 1}):
+        assert "east: 3 brokers would become 1" in team.run_workflow("preview", code=None)
+
+
+def test_an_export_gives_the_guards_the_state_too(
+    team: Team, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    for name, value in team.environment.items():
+        monkeypatch.setenv(name, value)
+    monkeypatch.chdir(team.directory)
+    outputs = export_state(f"organization/warren/{STACK}").outputs
+    (password,) = [one for urn, one in outputs.items() if urn.endswith("::users-producer")]
+    assert password["result"] == team.outputs.users["producer"]
+
+
+def test_a_failover_by_the_stack_file_delivers_every_confirmed_message(team: Team) -> None:
+    team.ready_to_lose("east", "west", COUNT)
+    team.lab.cut("east")
+    team.set_config(
+        {"dr.primary": "west", "dr.standby[0]": "east", "dr.epoch": 2, "dr.lost[0]": "east"}
+    )
+    team.run(UP)
+    consume(team, "west", {f"east-{number}" for number in range(COUNT)})
+    until(lambda: team.promotions("--without east")[-1]["ended"])
+    (promotion,) = team.promotions("--without east")
+    assert [promotion[key] for key in ("kind", "to", "lost", "epoch")] == [
+        "failover",
+        "west",
+        "east",
+        2,
+    ]
+
+
+def test_users_come_and_go_while_a_region_is_lost(team: Team) -> None:
+    team.set_config({"topology.users.late.role": "consumer"})
+    team.run("pulumi config rm --path warren:topology.users.leaver")
+    assert "DEGRADED" in team.run_workflow("up")
+    team.read_outputs()
+    team.connect("west", "late").close()
+    assert (has_secret(team, "west", "late"), has_secret(team, "west", "leaver")) == (True, False)
+    team.run_workflow("drift")
+
+
+def test_the_commands_know_of_the_promotion_when_the_region_is_back(team: Team) -> None:
+    team.lab.heal("east")
+    until(lambda: not team.fence("east")["reachable"])
+    until(
+        lambda: f"failback --to east --stack {STACK}" in str(team.status_now()["regions"]["east"])
+    )
+    warren = f".venv/bin/warren {{}} --stack {STACK}"
+    refused = team.run(warren.format("leftovers --in east --set-aside --yes"), code=1)
+    assert "east was lost, and its unreplicated messages were not delivered" in refused
+    assert "arrived after the failover" in team.run(warren.format("failback --to east --dry-run"))
+
+
+def test_a_failback_by_the_stack_file_loses_nothing_and_applies_what_was_skipped(
+    team: Team,
+) -> None:
+    team.publish_to("west", COUNT)
+    team.set_config({"dr.primary": "east", "dr.standby[0]": "west", "dr.epoch": 3})
+    team.run("pulumi config rm --path warren:dr.lost")
+    team.run_workflow("up")
+    consume(team, "east", {f"west-{number}" for number in range(COUNT)})
+    assert (team.takes("east"), team.takes("west")) == (True, False)
+    team.connect("east", "late").close()
+    assert (has_secret(team, "east", "late"), has_secret(team, "east", "leaver")) == (True, False)
+    assert [(one["kind"], one["to"]) for one in team.promotions()] == [
+        ("failover", "west"),
+        ("up", "east"),
+    ]
+    until(lambda: team.status_now()["verdict"] == "healthy", team.status_now)
+    team.run_workflow("drift")
+
+
+def test_destroy_deletes_nothing_of_a_protected_stack(team: Team) -> None:
+    with change_config(team, {"regions.east.protect": "true"}):
+        team.run(f"{UP} --skip-preview")
+        before = team.list_resources()
+        assert "protect" in team.run("pulumi destroy --yes --skip-preview", code=None)
+        assert team.list_resources() == before
+    assert messages_in(team, "east", QUEUE) > 0
+
+
+def test_destroy_of_an_unprotected_stack_is_one_step(team: Team) -> None:
+    team.run(f"{UP} --skip-preview")
+    assert "all-messages-and-passwords" in team.run("pulumi destroy --yes")
+    assert team.list_resources() == set()
+    assert (
+        cluster(team, "east").get(ObjectRef("v1", "Namespace", "", team.outputs.namespace)) is None
+    )

@@ -1,0 +1,3 @@
+from tests.unit.guards.deployed import deployed
+
+__all__ = ["deployed"]

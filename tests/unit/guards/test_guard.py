@@ -1,0 +1,137 @@
+"""The program refuses an update that would destroy something, before it registers anything."""
+
+import json
+import re
+
+import pytest
+
+from components.guards import RefusedError
+from components.settings import SettingsError
+from tests.support.changes import MISSING
+from tests.support.projects import silent
+from warren.engines.embedded.engine import EmbeddedEngine
+from warren.errors import WarrenError
+
+WITHOUT_WEST = {"regions.west": MISSING, "dr": {"primary": "east"}, "tls": MISSING}
+LOSSES = {
+    "namespace": (
+        {"namespace": "other"},
+        ["region/east", "region/west"],
+        "east: namespace rabbitmq would be replaced, since metadata.name changes from rabbitmq to other",
+    ),
+    "region": (WITHOUT_WEST, ["region/west"], "west: namespace rabbitmq would be deleted"),
+    "brokers": ({"regions.east.broker.replicas": 1}, ["brokers/east"], "3 brokers would become 1"),
+    "vhost": (
+        {"topology.vhosts.audit": MISSING},
+        ["vhost/audit"],
+        "vhost 'audit' would be removed",
+    ),
+    "ca": ({"tls.ca_validity": "3000d"}, ["ca"], "the CA ca would be replaced"),
+    "password": (
+        {"topology.password_generations": MISSING},
+        ["secret/users-till"],
+        "users-till is at generation 2, and generation 1 would replace it",
+    ),
+    "cookie": (
+        {"regions.west.broker.cookie_generation": 1},
+        ["secret/west-cookie"],
+        "older than the last rotation",
+    ),
+    "link": ({"tls": MISSING}, ["secret/links-east.west"], "older than the last rotation"),
+    "series": (
+        {"regions.west.broker.version": "4.2", "regions.west.broker.image": "rabbitmq:4.2"},
+        ["series/west"],
+        "RabbitMQ 4.3 is deployed, and 4.2 can't read its data",
+    ),
+}
+
+
+@pytest.mark.parametrize(("changes", "names", "text"), LOSSES.values(), ids=LOSSES)
+def test_a_loss_is_refused_until_the_stack_file_accepts_it(deployed, changes, names, text):
+    requests = [len(server.requests) for server in deployed.servers.values()]
+    with pytest.raises(RefusedError, match=re.escape(text)) as refused:
+        deployed.engine(changes).up(silent)
+    assert [len(server.requests) for server in deployed.servers.values()] == requests
+    key, _, accepted = str(refused.value).splitlines()[-1].strip().partition(": ")
+    assert (key, sorted(json.loads(accepted))) == ("warren:accept_loss", names)
+    assert text in deployed.list_warnings({**changes, "accept_loss": names})
+
+
+def test_one_accepted_loss_does_not_accept_another(deployed):
+    changes = {"namespace": "other", "accept_loss": ["region/east", "brokers/west"]}
+    with pytest.raises(RefusedError, match="west: namespace") as refused:
+        deployed.engine(changes).preview(silent)
+    assert "east: " not in str(refused.value)
+
+
+def test_an_unchanged_stack_gets_no_warning(deployed):
+    assert deployed.list_warnings({}) == ""
+
+
+def test_changes_that_are_meant_by_their_key_pass_with_warnings(deployed):
+    warnings = deployed.list_warnings(
+        {
+            "broker.replicas": 5,
+            "broker.cookie_generation": 3,
+            "tls.link_generations.west": 3,
+            "regions.east.broker.storage": "2Gi",
+            "regions.west.storage_class": {"name": "fast"},
+            "topology.users": {"packer": {"role": "consumer"}},
+            "topology.password_generations": MISSING,
+            "monitoring": MISSING,
+            "accept_loss": ["ca"],
+        }
+    )
+    for text in (
+        "east: the brokers' volumes have size 1Gi, not 2Gi",
+        "west: the brokers' volumes have class default, not fast",
+        "password users-till would be deleted",
+        "StatefulSet east-prometheus would be deleted. Its volume stays",
+        "does not need 'ca'; remove it",
+    ):
+        assert text in warnings
+
+
+def test_a_loss_in_a_lost_region_waits_until_it_is_back(deployed):
+    assert deployed.list_warnings({"dr.lost": ["west"], "regions.west.broker.replicas": 1}) == ""
+
+
+def test_warren_up_accepts_what_it_has_checked_in_the_brokers(deployed):
+    project = deployed.engine({"regions.east.broker.replicas": 1}).project
+    plan = EmbeddedEngine(project.accept_losses(["brokers/east"])).preview(silent)
+    assert ("update", "east") in [
+        (one.op, one.name) for one in plan.steps if "StatefulSet" in one.type
+    ]
+
+
+def test_another_primary_at_the_same_epoch_is_refused(deployed):
+    with pytest.raises(RefusedError, match=r"warren:dr\.epoch: east was deployed .* write 2"):
+        deployed.engine({"dr.primary": "west", "dr.standby": ["east"]}).up(silent)
+
+
+def test_a_preview_says_what_a_promotion_delivers(deployed):
+    roles = {"dr.primary": "west", "dr.standby": ["east"], "dr.epoch": 2}
+    assert "If east is lost, add it to dr.lost" in deployed.list_warnings(roles)
+    lost = deployed.list_warnings({**roles, "dr.lost": ["east"]})
+    assert "west replaces east, which is lost, and delivers its unacknowledged messages" in lost
+
+
+def test_a_name_that_is_no_loss_is_refused_with_its_key(deployed):
+    with pytest.raises(SettingsError, match=r"accept_loss\[0\]: 'east' names no loss"):
+        deployed.engine({"accept_loss": ["east"]}).preview(silent)
+
+
+def test_protection_depends_on_everything_and_can_be_lifted(deployed):
+    engine = deployed.engine({"regions.east.protect": True})
+    engine.up(silent)
+    entries = json.loads((deployed.directory / ".warren/dev/state.json").read_text())["resources"]
+    (protection,) = [one for one in entries if one["type"] == "warren:guards:Protection"]
+    assert protection["protect"]
+    assert {one["urn"] for one in entries if one["custom"]} <= set(protection["dependencies"])
+    with pytest.raises(WarrenError, match="protected"):
+        engine.down(silent)
+    lifted = deployed.engine({})
+    lifted.up(silent)
+    assert not [one for one in lifted.preview(silent).steps if one.op != "same"]
+    entries = json.loads((deployed.directory / ".warren/dev/state.json").read_text())["resources"]
+    assert not [one for one in entries if one["protect"]]
