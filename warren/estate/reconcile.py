@@ -37,7 +37,9 @@ _POLL_SECONDS = 0.5
 def put_right(
     status: EstateStatus, outputs: Properties, directory: Path, progress: Progress
 ) -> list[str]:
-    """Runs the topology job again in every region that drifted, in parallel.
+    """Runs the topology job again in every region that drifted or can delete what it has kept, in parallel.
+
+    Not in a region with a separated broker: the job might reach that one, and make a second region of it.
 
     Args:
         status: of the estate.
@@ -52,10 +54,15 @@ def put_right(
         WarrenError: a region could not be repaired.
     """
     known = read(reveal(outputs))
-    names = [name for name, region in status.regions.items() if region.drift]
-    lines = [f"{name}: {item}" for name in names for item in status.regions[name].drift]
+    regions = {name: region for name, region in status.regions.items() if not region.separated}
+    names = [name for name, region in regions.items() if region.drift or region.removable]
+    lines = [f"{name}: {item}" for name in names for item in regions[name].drift]
     for line in lines:
         progress(f"{line}; repairing it")
+    for name in names:
+        for item in regions[name].removable:
+            lines.append(f"{name}: {item} was kept, and was checked for removal again")
+            progress(f"{name}: {item} was kept; checking whether it can go")
     with concurrent.futures.ThreadPoolExecutor(max(1, len(names))) as pool:
         list(pool.map(lambda name: _put_right(name, known, directory, progress), names))
     return lines

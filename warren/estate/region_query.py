@@ -16,13 +16,14 @@ from warren.clients.objects import ObjectRef
 from warren.clients.rabbitmq import Login, Management, ManagementError, opened
 from warren.clients.reasons import UnansweredError, refusal
 from warren.errors import WarrenError
-from warren.estate import copies, drift, parameters
+from warren.estate import copies, drift, kept, parameters, separation
 from warren.estate.links import Report
 from warren.estate.status_model import RegionStatus
 from warren.recovery.detection import agent_reports, roles
 from warren.recovery.journal.entry import Entry
 from warren.recovery.journal.journal import Journal, SilentJournalError
 from warren.recovery.region import (
+    ADMIN,
     NotDeclaredError,
     cluster_of,
     declared,
@@ -55,6 +56,8 @@ class Found:
         journal: of promotions, oldest first; empty if it cannot be read.
         fetching: the region that is declared to fetch from external clusters; "" if none does.
         stopped: the vhosts' own shovels and upstreams that do not run, as text.
+        administrator_password: "" if it cannot be read, or the brokers refuse it.
+        undeclared: the queues and vhosts that the topology job has kept.
     """
 
     region: RegionStatus
@@ -74,6 +77,8 @@ class Found:
     journal: Sequence[Entry] = ()
     fetching: str = ""
     stopped: Sequence[str] = ()
+    administrator_password: str = field(default="", repr=False)
+    undeclared: kept.KeptObjects = field(default_factory=kept.KeptObjects)
 
 
 def _unasked(name: str, known: EstateOutputs[str]) -> RegionStatus:
@@ -183,6 +188,10 @@ def _ask_pods(
         told = pool.submit(warden.state, cluster, known.namespace, pods, login)
         _ask_broker(name, known, cluster, pods, login, found)
         found.measured = told.result()
+    if found.region.separated:
+        # Such a broker's agent is active too, and knows no role.
+        others = [pod for pod in pods if pod not in found.region.separated]
+        found.measured = warden.state(cluster, known.namespace, others, login) if others else None
     found.region.warden = agent_reports.measured(found.measured)
     found.region.fence = roles.role(found.measured)
     found.region.fenced |= found.region.fence is not None
@@ -203,6 +212,16 @@ def _ask_broker(
         try:
             with opened(cluster, known.namespace, pod, login) as management:
                 differing = _compare(name, known, cluster, management, found)
+                if found.administrator_password:
+                    administrator = management.acting_as(ADMIN, found.administrator_password)
+                    if separation.is_separated(administrator, pods, region.nodes_wanted):
+                        region.separated.append(pod)
+                        differing, region.drift = [], []
+                        continue
+                    kubectl = suggest_kubectl(
+                        cluster, known.namespace, f"exec {pod} -c rabbitmq --"
+                    )
+                    found.undeclared = kept.read_kept(administrator, kubectl)
                 overview = management.get("/api/overview")
                 region.version = overview["rabbitmq_version"]
                 alarms = _alarms(management)
@@ -220,6 +239,11 @@ def _ask_broker(
             told = []
             break
     region.problems += [*differing, *alarms, *told]
+    region.notes, region.removable = found.undeclared.notes, found.undeclared.removable
+    for text in found.undeclared.problems:
+        region.lasts(text)
+    region.nodes_ready = max(0, region.nodes_ready - len(region.separated))
+    region.problems += [separation.describe_separated(name, pod) for pod in region.separated]
 
 
 def _compare(
@@ -237,6 +261,7 @@ def _compare(
         if any(spec.role == "standby" for spec in known.regions.values()):
             region.uncopied = copies.uncopied(wanted.document, name, known.links)
         region.drift = drift.live_drift(management, wanted)
+        found.administrator_password = "" if drift.LOCKED_OUT in region.drift else wanted.password
     except NotDeclaredError as error:
         return [f"{error}; `{suggest_command('warren up')}` creates it again"]
     except ApiError as error:

@@ -42,6 +42,9 @@ class RegionStatus:
         lasting: problems that waiting does not solve.
         uncopied: declared queues ("vhost/queue") whose messages no other region gets a copy of.
         was: its former role, if another region has taken that over; "" otherwise.
+        notes: information that is no problem.
+        removable: undeclared queues and vhosts that were kept, and that the topology job would delete now.
+        separated: ready brokers that have formed a cluster of their own; they are not in `nodes_ready`.
     """
 
     reachable: bool
@@ -62,6 +65,9 @@ class RegionStatus:
     lasting: list[str] = field(default_factory=list[str])
     uncopied: list[str] = field(default_factory=list[str])
     was: str = ""
+    notes: list[str] = field(default_factory=list[str])
+    removable: list[str] = field(default_factory=list[str])
+    separated: list[str] = field(default_factory=list[str])
 
     def lasts(self, text: str) -> None:
         """Adds a problem that waiting does not solve."""
@@ -110,6 +116,12 @@ class EstateStatus:
             ),
             *(f"{link.name}: {text}" for link in self.links for text in link.problems),
         ]
+
+    @property
+    def all_notes(self) -> list[str]:
+        """The notes of the stack and of its regions."""
+        regions = self.regions.items()
+        return [*self.notes, *(f"{name}: {text}" for name, one in regions for text in one.notes)]
 
     @property
     def awaited(self) -> list[str]:
@@ -162,7 +174,7 @@ class EstateStatus:
             "epoch": self.epoch,
             "unfinished": None if self.unfinished is None else self.unfinished.to_json(),
             "problems": list(self.general),
-            "notes": list(self.notes),
+            "notes": self.all_notes,
             "regions": {name: asdict(region) for name, region in self.regions.items()},
             "failover": {name: asdict(ready) for name, ready in self.failover.items()},
             "links": [

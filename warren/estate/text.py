@@ -134,8 +134,8 @@ def status_table(status: EstateStatus) -> str:
     lines += _takeover(status)
     if status.problems:
         lines += ["", "wrong:", *(f"  {text}" for text in status.problems)]
-    if status.notes:
-        lines += ["", *(f"NOTE: {text}" for text in status.notes)]
+    if status.all_notes:
+        lines += ["", *(f"NOTE: {text}" for text in status.all_notes)]
     if any(region.drift for region in status.regions.values()):
         lines += [
             "",

@@ -278,3 +278,20 @@ LARGE = {**CLUSTER, "pools": [{"name": "system", "size": "large"}]}
 )
 def test_what_ignore_changes_keeps_is_as_it_was_whatever_the_program_gives(new, ignored, result):
     assert kept(CLUSTER, new, ignored) == result
+
+
+def document(entries):
+    return {"stringData": {"definitions.json": {"vhosts[v]": {"name": "v"}, **entries}}}
+
+
+def test_a_removed_queue_is_not_said_to_lose_its_dead_letters():
+    keys = {"dead-letter-exchange": "dlx", "delivery-limit": 99, "federation-upstream-set": "west"}
+    policy = {"vhost": "v", "name": "warren.queue.q", "pattern": "^q$", "definition": keys}
+    binding = {"vhost": "v", "destination": "dead", "destination_type": "queue"}
+    queue = {"queues[v/q]": {"vhost": "v", "name": "q"}}
+    before = document({**queue, "policies[v/warren.queue.q]": policy, "bindings[b]": binding})
+    kept_queue, unlinked, unbound = dangers(DEFINITIONS, before, document({}))
+    assert "it stays, with its policy and the route of its dead letters" in kept_queue
+    assert unlinked.endswith("this is no longer linked.")
+    assert unbound.endswith("unless dead letters of a kept queue need it.")
+    assert "dead-letter-exchange dlx -> none" in str(dangers(DEFINITIONS, before, document(queue)))

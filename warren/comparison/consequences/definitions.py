@@ -1,6 +1,6 @@
 """Consequences of changed definitions for messages, publishers and consumers.
 
-How the topology Job removes undeclared objects: `components/topology/reconcile.escript`.
+How the topology Job removes undeclared objects: `components/topology/erlang/src/warren_pruning.erl`.
 """
 
 from __future__ import annotations
@@ -9,6 +9,7 @@ import re
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any, cast
 
+from components.settings.links.registry import policy_keys
 from warren.comparison.consequences.limits import Entry, Sides, policy, shorter
 from warren.comparison.consequences.model import Change, Consequence
 
@@ -36,13 +37,24 @@ def _document(inputs: Mapping[str, Any]) -> dict[str, Any]:
     return cast("dict[str, Any]", found) if isinstance(found, dict) else {}
 
 
-def _queue(name: str, old: Entry, new: Entry, _sides: Sides) -> Iterator[Consequence]:
-    if not new and _ours(name, "tee", "holes"):
-        return  # reported with its link
-    if not new:
+def _queue(name: str, old: Entry, new: Entry, sides: Sides) -> Iterator[Consequence]:
+    if not new and (_ours(name, "tee", "holes", "role") or name.endswith("/warren.primary")):
+        return  # always deleted, and reported with its link
+    if not new and _ours(name, "copy"):
+        in_vhost = f"vhosts[{old.get('vhost')}]" in sides.after
         yield Consequence(
-            f"Queue '{name}' is no longer declared. It is deleted if it is empty and unused; "
-            "otherwise it stays, and `up` reports it.",
+            f"Stream '{name}' is no longer declared, and gets no more copies. "
+            + (
+                "It stays until you delete it."
+                if in_vhost
+                else "If its source may have had messages, it stays for the copy's max_age."
+            ),
+            loses=True,
+        )
+    elif not new:
+        yield Consequence(
+            f"Queue '{name}' is no longer declared. It is deleted if it is empty and unused; otherwise it "
+            "stays, with its policy and the route of its dead letters, and `status` reports it.",
             loses=True,
         )
     elif old:
@@ -59,8 +71,8 @@ def _exchange(name: str, old: Entry, new: Entry, _sides: Sides) -> Iterator[Cons
         return  # reported with its link
     if not new:
         yield Consequence(
-            f"Exchange '{name}' is no longer declared. It is deleted if nothing is bound to it; "
-            "publishing to it then closes the channel.",
+            f"Exchange '{name}' is no longer declared. It is deleted if nothing is bound to it and no kept "
+            "queue dead-letters to it; publishing to it then closes the channel.",
             loses=True,
         )
     elif old:
@@ -102,23 +114,56 @@ def _shown(value: Any) -> str:
     )
 
 
-def _binding(name: str, old: Entry, new: Entry, _sides: Sides) -> Iterator[Consequence]:
+def _binding(name: str, old: Entry, new: Entry, sides: Sides) -> Iterator[Consequence]:
     if new or not old:
         return
     if _ours(str(old.get("destination")), "tee", "copy"):
         return  # reported with its link
     kind = "queue" if old.get("destination_type") == "queue" else "exchange"
     yield Consequence(
-        f"Binding '{name}' is removed: {kind} '{old.get('destination')}' gets no more messages by "
-        "it.",
+        f"Binding '{name}' is removed: {kind} '{old.get('destination')}' gets no more messages by it"
+        + (
+            ", unless dead letters of a kept queue need it."
+            if _has_leaving_dead_letters(str(old.get("vhost")), sides)
+            else "."
+        ),
         loses=True,
     )
+
+
+def _has_leaving_dead_letters(vhost: str, sides: Sides) -> bool:
+    """Whether a vhost loses a queue, and has a dead-letter exchange that the queue may use."""
+    inside = {key: entry for key, entry in sides.before.items() if _is_in(entry, vhost)}
+    return any(key.startswith("queues[") and key not in sides.after for key in inside) and any(
+        "dead-letter-exchange" in (entry.get("definition") or {})
+        or (entry.get("arguments") or {}).get("x-dead-letter-exchange")
+        for entry in inside.values()
+    )
+
+
+def _is_in(entry: object, vhost: str) -> bool:
+    return isinstance(entry, dict) and cast("Entry", entry).get("vhost") == vhost
+
+
+def _policy(name: str, old: Entry, new: Entry, sides: Sides) -> Iterator[Consequence]:
+    vhost, own = old.get("vhost"), str(old.get("name"))
+    queue = f"queues[{vhost}/{own.removeprefix('warren.queue.')}]"
+    stays = (own.startswith("warren.queue.") and queue not in sides.after) or (
+        f"vhosts[{vhost}]" not in sides.after
+    )
+    if old and not new and stays:
+        # Its keys apply as long as there are messages, but for those of links.
+        keys = cast("Entry", old.get("definition") or {})
+        left = {key: value for key, value in keys.items() if key not in policy_keys()}
+        new = {**old, "definition": left}
+    yield from policy(name, old, new, sides)
 
 
 def _vhost(name: str, _old: Entry, new: Entry, _sides: Sides) -> Iterator[Consequence]:
     if not new:
         yield Consequence(
-            f"Vhost '{name}' is no longer declared. It is deleted once all its queues are empty.",
+            f"Vhost '{name}' is no longer declared. It is deleted once all its queues are empty and unused. "
+            "Until then its users keep their permissions, but its links and standby copies stop.",
             loses=True,
         )
 
@@ -207,7 +252,7 @@ _RULES: Mapping[str, Callable[[str, Entry, Entry, Sides], Iterator[Consequence]]
     "exchanges": _exchange,
     "parameters": _parameter,
     "permissions": _permission,
-    "policies": policy,
+    "policies": _policy,
     "queues": _queue,
     "users": _user,
     "vhosts": _vhost,

@@ -3,6 +3,7 @@
 
 -export([unpacked/1, without_ended/2, without_ending/1]).
 -export([declared/1, section/2, path/1, in_order/1, may_hold_messages/1, users/1, summary/1]).
+-export([item/3, policy/3, parts/1, vhost/1, exact_pattern/1]).
 
 -export_type([document/0, kind/0, item/0, object/0]).
 
@@ -24,6 +25,35 @@ section(Key, Document) -> maps:get(Key, Document, []).
 %% Quotes each part.
 -spec path([unicode:chardata()]) -> binary().
 path(Parts) -> iolist_to_binary(["/api" | [["/", uri_string:quote(Part)] || Part <- Parts]]).
+
+%% A queue, an exchange or a policy.
+-spec item(kind(), binary(), binary()) -> item().
+item(Kind, Vhost, Name) -> {Kind, path([Kind, Vhost, Name])}.
+
+%% A document has operator policies as parameters.
+-spec policy(user | operator, binary(), binary()) -> item().
+policy(user, Vhost, Name) -> item(<<"policies">>, Vhost, Name);
+policy(operator, Vhost, Name) -> {<<"parameters">>, path(["parameters", "operator_policy", Vhost, Name])}.
+
+%% The names in an item's path; of a binding, its vhost, source and destination.
+-spec parts(item()) -> [binary()].
+parts({<<"bindings">>, Encoded}) ->
+    [Vhost, Source, Destination | _] = json:decode(Encoded),
+    [Vhost, Source, Destination];
+parts({_, Path}) ->
+    [uri_string:unquote(Part) || Part <- lists:nthtail(3, binary:split(Path, <<"/">>, [global]))].
+
+%% The vhost that an item is, or belongs to.
+-spec vhost(item()) -> binary() | none.
+vhost({Kind, _}) when Kind =:= <<"users">>; Kind =:= <<"global_parameters">> -> none;
+vhost({<<"parameters">>, _} = Item) -> lists:nth(2, parts(Item));
+vhost(Item) -> hd(parts(Item)).
+
+%% The pattern of a policy for one name.
+-spec exact_pattern(binary()) -> binary().
+exact_pattern(Name) ->
+    Escaped = re:replace(Name, "[][\\\\^$.|?*+(){}]", "\\\\&", [global, unicode, {return, binary}]),
+    <<"^", Escaped/binary, "$">>.
 
 %% All objects of a document.
 -spec declared(document()) -> [item()].

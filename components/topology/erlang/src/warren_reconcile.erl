@@ -31,26 +31,39 @@ main(_) ->
 run(Client, Body, Pause) ->
     Declared = json:decode(Body),
     warren_http:wait_until_up(Client),
-    warren_checks:unchangeable(Client, Declared),
     Before = warren_declared:read(Client),
+    Now = warren_document:declared(Declared),
+    warren_vhosts:restore_access(Client, Before ++ Now),
+    warren_checks:unchangeable(Client, Declared),
+    #{policies := Policies, kept := KeptBefore} = Plan = warren_pruning:plan(Client, Declared, Before),
+    import_own_policies(Client, Policies, Before),
     New = warren_upstreams:new(Client, Declared),
     Wanted = warren_upstreams:as_before(Client, warren_document:without_ended(Declared, Before)),
     Fenced = warren_fenced_users:document(Client, Wanted),
     import(Client, iolist_to_binary(json:encode(Fenced)), Wanted),
-    Now = warren_document:declared(Declared),
-    Stale = warren_document:in_order(Before -- Now),
-    {Late, Early} = lists:partition(fun warren_document:may_hold_messages/1, Stale),
+    Early = warren_pruning:early(Plan),
     lists:foreach(fun(Item) -> warren_removal:remove(Client, Item) end, Early),
     warren_connections:close_of(Client, warren_document:users(Early), Pause),
     warren_stale_links:forget_dead(Client, Wanted, Before ++ Now, Pause),
     warren_upstreams:adapt(Client, New, Pause, 0),
-    warren_unfetched:remove(Client, Wanted, Pause),
-    Logs = warren_removal:look(Client, Late),
-    Late =:= [] orelse timer:sleep(Pause),
-    Kept = [Item || Item <- Late, warren_removal:remove(Client, Item, Logs) =:= kept],
+    Unfetched = warren_unfetched:remove(Client, Wanted, Pause),
+    {Kept, Reasons} = warren_pruning:finish(Client, Plan, Pause),
+    warren_kept:write(Client, KeptBefore,
+                      #{Path => warren_kept:entry(Reason)
+                        || {_, Path} := Reason <- maps:merge(maps:from_keys(Unfetched, in_use), Reasons)}),
     warren_checks:present(Client, warren_document:without_ending(Wanted)),
     warren_declared:write(Client, Now ++ Kept),
     warren_log:say("done", []).
+
+%% They are remembered first, so that the next run deletes them if this one is killed.
+-spec import_own_policies(warren_http:client(), warren_document:document(), [warren_document:item()]) -> ok.
+import_own_policies(Client, Policies, Before) ->
+    case warren_document:declared(Policies) of
+        [] -> ok;
+        Items ->
+            warren_declared:write(Client, lists:usort(Before ++ Items)),
+            import(Client, iolist_to_binary(json:encode(Policies)), Policies)
+    end.
 
 -spec import(warren_http:client(), binary(), warren_document:document()) -> ok.
 import(Client, Body, Wanted) ->

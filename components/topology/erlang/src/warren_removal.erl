@@ -1,8 +1,10 @@
-%% Deletes what is no longer declared, except queues that hold messages or have consumers, vhosts with queues,
-%% and exchanges in use. Queues whose messages only wait for a copy are always deleted.
+%% Deletes one object, except queues that hold messages or have consumers, and exchanges in use.
+%% Queues whose messages only wait for a copy are always deleted.
 -module(warren_removal).
 
--export([look/2, remove/2, remove/3]).
+-export([look/2, judge/3, remove/2, remove/3, remove_copy/3, is_buffer/1]).
+
+-export_type([logs/0]).
 
 %% The ends of queues' logs, by the queues' paths.
 -type logs() :: #{binary() => warren_emptiness:log()}.
@@ -19,7 +21,15 @@ remove(Client, Item) -> remove(Client, Item, #{}).
 
 %% The same. Logs: from `look`; without them no quorum queue is deleted.
 -spec remove(warren_http:client(), warren_document:item(), logs()) -> ok | kept.
-remove(Client, {<<"queues">>, Path}, Logs) -> queue(Client, Path, maps:get(Path, Logs, unknown));
+remove(Client, {<<"queues">>, Path} = Item, Logs) ->
+    case judge(Client, Item, Logs) of
+        {empty, <<"classic">>} ->
+            unless_used(Client, Path, "?if-empty=true&if-unused=true",
+                        fun(_) -> kept(Path, <<"classic">>, "it holds messages or has consumers") end);
+        {empty, _} -> delete(Client, Path);
+        gone -> ok;
+        kept -> kept
+    end;
 remove(Client, {<<"exchanges">>, Path}, _) ->
     unless_used(Client, Path, "?if-unused=true",
                 fun(Why) ->
@@ -27,10 +37,24 @@ remove(Client, {<<"exchanges">>, Path}, _) ->
                                        [Path, Why]),
                         kept
                 end);
-remove(Client, {<<"vhosts">>, Path}, _) -> vhost(Client, Path);
 remove(Client, {<<"bindings">>, Encoded}, _) -> binding(Client, Encoded);
 remove(Client, {_, Path}, _) -> delete(Client, Path).
 
+%% Deletes the stream of a standby copy once its time is over, in seconds since 1970.
+-spec remove_copy(warren_http:client(), warren_document:item(), integer()) -> ok | kept.
+remove_copy(Client, {_, Path}, Deadline) ->
+    case os:system_time(second) >= Deadline of
+        true -> delete(Client, Path);
+        false ->
+            warren_log:say("KEPT stream ~ts, the standby copy of a vhost that is no longer declared: it may "
+                           "have messages that still wait in its source. The first 'warren up' after ~s "
+                           "removes it.",
+                           [Path, calendar:system_time_to_rfc3339(Deadline, [{offset, "Z"}])]),
+            kept
+    end.
+
+%% Whether a queue can go, with its type; or logs why it is kept.
+%%
 %% Keeps a queue that has messages, acknowledged or not, or consumers, or of which that is unknown. Its
 %% bindings were deleted first, and the statistics are newer. Classic queues check once more when they are
 %% deleted; quorum queues and streams do not implement if-empty and if-unused (rabbit_quorum_queue,
@@ -38,25 +62,26 @@ remove(Client, {_, Path}, _) -> delete(Client, Path).
 %%
 %% Getting a message would not help: streams do not support basic.get, and the administrator may not use
 %% queues.
--spec queue(warren_http:client(), binary(), warren_emptiness:log()) -> ok | kept.
-queue(Client, Path, Before) ->
-    Buffer = buffer(lists:last(binary:split(Path, <<"/">>, [global]))),
-    case warren_http:read(Client, Path, none) of
-        none -> ok;
-        _ when Buffer -> delete(Client, Path);
-        Queue ->
+-spec judge(warren_http:client(), warren_document:item(), logs()) -> {empty, none | binary()} | gone | kept.
+judge(Client, {_, Path} = Item, Logs) ->
+    case {warren_http:read(Client, Path, none), is_buffer(Item)} of
+        {none, _} -> gone;
+        {_, true} -> {empty, none};
+        {Queue, false} ->
             Type = maps:get(<<"type">>, Queue, none),
-            case {warren_emptiness:unused(Queue, Before, warren_emptiness:log(Client, Path)), Type} of
-                {empty, <<"classic">>} ->
-                    unless_used(Client, Path, "?if-empty=true&if-unused=true",
-                                fun(_) -> kept(Path, Type, "it holds messages or has consumers") end);
-                {empty, _} -> delete(Client, Path);
-                {{kept, Why}, _} -> kept(Path, Type, Why)
+            Before = maps:get(Path, Logs, unknown),
+            case warren_emptiness:unused(Queue, Before, warren_emptiness:log(Client, Path)) of
+                empty -> {empty, Type};
+                {kept, Why} -> kept(Path, Type, Why)
             end
     end.
 
+%% Whether a queue is deleted whatever it holds.
+-spec is_buffer(warren_document:item()) -> boolean().
+is_buffer({_, Path}) -> buffer(lists:last(binary:split(Path, <<"/">>, [global]))).
+
 %% Queues of links: what waits for a standby copy, and the sign that it has a gap. The applications' queues
-%% have these messages too, and nobody else may read them. Likewise regions' roles, and the agents' probe.
+%% have these messages too, and nobody else may read them. Likewise roles, heartbeats and the agents' probe.
 %% What waits for a shovel is kept: if the shovel comes back, it goes on. Names are percent-encoded; after the
 %% region, which has no dot, a shovel's has `shovel:`.
 -spec buffer(binary()) -> boolean().
@@ -68,32 +93,21 @@ buffer(<<"warren.tee.", Rest/binary>>) ->
 buffer(<<"warren.holes.", _/binary>>) -> true;
 buffer(<<"warren.role.", _/binary>>) -> true;
 buffer(<<"warren.primary">>) -> true;
+buffer(<<"warren.heartbeats">>) -> true;
 buffer(_) -> false.
 
 -spec kept(binary(), none | binary(), string()) -> kept.
 kept(Path, Type, Why) ->
-    [Vhost, Name] = [uri_string:percent_decode(Part)
-                     || Part <- lists:nthtail(3, binary:split(Path, <<"/">>, [global]))],
+    [Vhost, Name] = warren_document:parts({<<"queues">>, Path}),
     %% A stream keeps what was read, so it never becomes empty.
     {Kind, Next} = case Type of
                        <<"stream">> -> {"stream", "When"};
-                       _ -> {"queue", "The next up that changes the topology looks again; or, when"}
+                       _ -> {"queue", "Once it is empty and unused, 'warren up' removes it; or, when"}
                    end,
     warren_log:say("KEPT ~s ~ts, which is no longer declared: ~ts. ~s nobody needs it: "
                    "rabbitmqctl --vhost ~ts delete_queue ~ts",
                    [Kind, Path, Why, Next, warren_log:typed(Vhost), warren_log:typed(Name)]),
     kept.
-
--spec vhost(warren_http:client(), binary()) -> ok | kept.
-vhost(Client, Path) ->
-    case warren_http:read(Client, ["/api/queues/", lists:last(binary:split(Path, <<"/">>, [global]))], []) of
-        [] -> delete(Client, Path);
-        Queues ->
-            warren_log:say("KEPT vhost ~ts, which is no longer declared: it has ~b queue(s). "
-                           "Once they are gone, the next up that changes the topology removes it.",
-                           [Path, length(Queues)]),
-            kept
-    end.
 
 -spec binding(warren_http:client(), binary()) -> ok.
 binding(Client, Encoded) ->

@@ -111,8 +111,7 @@ nothing_federated(Client, V, X) ->
     InForce = in_force(Client, V, X),
     Definition = maps:without([<<"federation-upstream">>, <<"federation-upstream-pattern">>],
                               maps:get(<<"definition">>, InForce, #{})),
-    Escaped = re:replace(X, "[][\\\\^$.|?*+(){}]", "\\\\&", [global, unicode, {return, binary}]),
-    #{<<"pattern">> => <<"^", Escaped/binary, "$">>,
+    #{<<"pattern">> => warren_document:exact_pattern(X),
       <<"apply-to">> => <<"exchanges">>,
       <<"priority">> => maps:get(<<"priority">>, InForce, 0) + 1,
       <<"definition">> => Definition#{<<"federation-upstream-set">> => <<"warren.none">>}}.

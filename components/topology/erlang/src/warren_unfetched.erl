@@ -21,13 +21,13 @@
 %% Heartbeats need not be kept.
 -define(HEARTBEATS, ?FEDERATION "warren.heartbeat -> ").
 
-%% Pause: milliseconds until statistics are new.
--spec remove(warren_http:client(), warren_document:document(), non_neg_integer()) -> ok.
+%% Returns the queues that are kept. Pause: milliseconds until statistics are new.
+-spec remove(warren_http:client(), warren_document:document(), non_neg_integer()) -> [warren_document:item()].
 remove(Client, Wanted, Pause) ->
     Queues = unfetched(Wanted, queues(Client)),
     Cut = [Queue || Queue <- Queues, cut_off(Client, Queue)],
     Cut =:= [] orelse timer:sleep(Pause),
-    lists:foreach(fun(Queue) -> queue(Client, Queue) end, Queues).
+    [warren_document:item(<<"queues">>, V, Name) || {V, Name} <- Queues, queue(Client, {V, Name}) =:= kept].
 
 %% The queues that were created for links of this stack, but not for declared ones.
 -spec unfetched(warren_document:document(), [queue()]) -> [queue()].
@@ -58,7 +58,7 @@ cut_off(Client, {V, Name}) ->
     lists:member(true, [warren_http:remove(Client, warren_document:path(["exchanges", V, [Name, Letter]]))
                         || Letter <- [" A", " B"]]).
 
--spec queue(warren_http:client(), queue()) -> ok.
+-spec queue(warren_http:client(), queue()) -> ok | kept.
 queue(Client, {V, Name}) ->
     Path = warren_document:path(["queues", V, Name]),
     Heartbeats = string:prefix(Name, ?HEARTBEATS) =/= nomatch,
@@ -71,7 +71,8 @@ queue(Client, {V, Name}) ->
                       "KEPT queue ~ts in vhost ~ts, of a link that is no longer declared: ~ts. Messages stay "
                       "for a day, and go on if the link comes back. Nothing is added. "
                       "When nobody needs them: rabbitmqctl --vhost ~ts delete_queue ~ts",
-                      [Name, V, Why, warren_log:typed(V), warren_log:typed(Name)]);
+                      [Name, V, Why, warren_log:typed(V), warren_log:typed(Name)]),
+                    kept;
                 _ ->
                     _ = warren_http:remove(Client, Path) andalso
                         warren_log:say("removed queue ~ts of a link that is no longer declared", [Name]),

@@ -3,6 +3,7 @@
 -include_lib("eunit/include/eunit.hrl").
 
 -define(MEMORY, "/api/global-parameters/warren_declared").
+-define(KEPT, "/api/global-parameters/warren_kept").
 -define(DOCUMENT, <<"{\"users\":[{\"name\":\"new\"}]}">>).
 
 answers(Import) ->
@@ -17,6 +18,7 @@ answers(Import) ->
       {delete, "/api/connections/c"} => {204, <<>>},
       {get, "/api/queues?columns=vhost,name"} => {200, <<"[]">>},
       {get, "/api/queues/v/old"} => {200, <<"{\"messages\":1}">>},
+      {put, ?KEPT} => {204, <<>>},
       {put, ?MEMORY} => {204, <<>>}}.
 
 %% It is remembered last: a run that is killed before leaves the old list.
@@ -24,7 +26,7 @@ in_order_and_remembered_last_test() ->
     {Client, Log} = warren_fake:client(answers({204, <<>>})),
     ?assertEqual(ok, warren_reconcile:run(Client, ?DOCUMENT, 0)),
     ?assertEqual([{post, "/api/definitions"}, {delete, "/api/users/old"},
-                  {delete, "/api/connections/c"}, {put, ?MEMORY}],
+                  {delete, "/api/connections/c"}, {put, ?KEPT}, {put, ?MEMORY}],
                  warren_fake:changed(Log)).
 
 %% A queue that was kept is known to the next run.

@@ -30,7 +30,7 @@ what_waited_for_a_copy_goes_test_() ->
      || {Name, Told, Deleted} <- [{"warren.tee.west.orders", ok, 1},
                                   {"warren.holes.west.orders", ok, 1},
                                   {"warren.role.to.west", ok, 1}, {"warren.primary", ok, 1},
-                                  {"warren.primaries", kept, 0},
+                                  {"warren.heartbeats", ok, 1}, {"warren.primaries", kept, 0},
                                   {"warren.copy.east.orders", kept, 0},
                                   {uri_string:quote("warren.tee.west.shovel:lab"), kept, 0},
                                   {uri_string:quote("warren.tee.west.Shop.Paid:shovel:x"), ok, 1},
@@ -63,7 +63,7 @@ what_can_not_be_looked_at_stays_test() ->
 what_is_gone_already_is_no_fault_test_() ->
     {Client, _} = warren_fake:client(#{}),
     [?_assertEqual(ok, warren_removal:remove(Client, {Kind, Path}))
-     || {Kind, Path} <- [{<<"queues">>, <<?QUEUE>>}, {<<"vhosts">>, <<"/api/vhosts/v">>},
+     || {Kind, Path} <- [{<<"queues">>, <<?QUEUE>>},
                          {<<"exchanges">>, <<"/api/exchanges/v/x">>},
                          {<<"users">>, <<"/api/users/u">>},
                          {<<"bindings">>, <<"[\"v\",\"x\",\"q\",\"queue\",\"#\",{}]">>}]].
@@ -72,16 +72,6 @@ an_exchange_in_use_stays_test() ->
     {Client, _} = warren_fake:client(
                     #{{delete, "/api/exchanges/v/x?if-unused=true"} => {400, <<"in use">>}}),
     ?assertEqual(kept, warren_removal:remove(Client, {<<"exchanges">>, <<"/api/exchanges/v/x">>})).
-
-vhost(Queues) ->
-    {Client, Log} = warren_fake:client(#{{get, "/api/queues/a%2Fb"} => {200, Queues},
-                                         {delete, "/api/vhosts/a%2Fb"} => {204, <<>>}}),
-    {warren_removal:remove(Client, {<<"vhosts">>, <<"/api/vhosts/a%2Fb">>}),
-     warren_fake:changed(Log)}.
-
-a_vhost_with_queues_stays_test_() ->
-    [?_assertEqual({ok, [{delete, "/api/vhosts/a%2Fb"}]}, vhost(<<"[]">>)),
-     ?_assertEqual({kept, []}, vhost(<<"[{\"name\":\"q\"}]">>))].
 
 only_the_binding_with_these_arguments_goes_test() ->
     Between = "/api/bindings/v/e/x/q/q",

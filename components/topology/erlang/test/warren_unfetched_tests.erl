@@ -26,7 +26,10 @@ removed(Exchange, Messages) ->
                                          {delete, Leads} => {204, <<>>},
                                          {get, Path} => {200, iolist_to_binary(Held)},
                                          {delete, Path} => {204, <<>>}}),
-    ok = warren_unfetched:remove(Client, warren_fake:definitions(), 0),
+    Kept = warren_unfetched:remove(Client, warren_fake:definitions(), 0),
+    ?assertEqual([{<<"queues">>, list_to_binary(Path)}
+                  || not lists:member({delete, Path}, warren_fake:changed(Log))],
+                 Kept),
     [case Changed of Path -> queue; Leads -> exchange; _ -> other end
      || {delete, Changed} <- warren_fake:changed(Log)].
 

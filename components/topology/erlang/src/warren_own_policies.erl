@@ -1,0 +1,48 @@
+%% Gives a queue or exchange that leaves the document a policy of its own, with the keys that apply to it now.
+%%
+%% The policy in force may apply to others too, for which the new document changes or deletes it. And a quorum
+%% queue deletes its pending dead letters if it is without `dead-letter-strategy` for a moment
+%% (rabbit_fifo, switch_from). So these policies are imported before the document.
+-module(warren_own_policies).
+
+-export([document/3]).
+
+%% OWN_PRIORITY of `definitions.py`: above all policies of users.
+-define(PRIORITY, 100).
+
+%% The policies to import. Leaving: the queues and exchanges. Changing: what the run may change or delete.
+-spec document(#{binary() => warren_layout:layout()}, [warren_document:item()], [warren_document:item()]) ->
+          warren_document:document().
+document(Layouts, Leaving, Changing) ->
+    Objects = [{maps:get(Vhost, Layouts), Object}
+               || Item <- Leaving, {Vhost, Object} <- object(Item), is_map_key(Vhost, Layouts)],
+    Policies = fun(Level) -> lists:append([policy(Layout, Level, Object, Changing)
+                                           || {Layout, Object} <- Objects]) end,
+    #{<<"policies">> => Policies(user),
+      <<"parameters">> => [#{<<"component">> => <<"operator_policy">>, <<"vhost">> => Vhost,
+                             <<"name">> => Name,
+                             <<"value">> => maps:without([<<"vhost">>, <<"name">>], Policy)}
+                           || #{<<"vhost">> := Vhost, <<"name">> := Name} = Policy <- Policies(operator)]}.
+
+-spec object(warren_document:item()) -> [{binary(), {warren_layout:kind(), binary()}}].
+object({Section, _} = Item) ->
+    case {Section, warren_document:parts(Item)} of
+        %% The policy for the queues of removed links takes over.
+        {<<"queues">>, [_, <<"warren.tee.", _/binary>>]} -> [];
+        {<<"queues">>, [Vhost, Name]} -> [{Vhost, {queue, Name}}];
+        {<<"exchanges">>, [Vhost, Name]} -> [{Vhost, {exchange, Name}}];
+        _ -> []
+    end.
+
+-spec policy(warren_layout:layout(), warren_layout:level(), {warren_layout:kind(), binary()},
+             [warren_document:item()]) -> [warren_document:object()].
+policy(#{vhost := Vhost} = Layout, Level, {Kind, Name} = Object, Changing) ->
+    Own = warren_layout:own_policy(Kind, Name),
+    Keys = warren_layout:definition(Layout, Level, Object),
+    [#{<<"vhost">> => Vhost, <<"name">> => Own, <<"pattern">> => warren_document:exact_pattern(Name),
+       <<"apply-to">> => <<(atom_to_binary(Kind))/binary, "s">>, <<"priority">> => ?PRIORITY,
+       <<"definition">> => Keys}
+     || is_map_key(Name, maps:get(Kind, Layout)), Keys =/= #{},
+        #{<<"name">> := InForce, <<"definition">> := All} <- [warren_layout:policy(Layout, Level, Object)],
+        All =/= Keys orelse
+            (InForce =/= Own andalso lists:member(warren_document:policy(Level, Vhost, InForce), Changing))].
