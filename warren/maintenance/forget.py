@@ -26,6 +26,9 @@ def plan(stack: Stack, region: str, broker: str, *, delete_classic: bool) -> Pro
         staying = [name for name in staying if name in survey.running]
     what = f"forget {broker} of {region}"
     refuse(what, [] if staying else ["no other broker runs"], "All messages would be lost.")
+    members.refuse_minority(what, region, survey, everyone)
+    if broker in everyone:
+        members.refuse_foreign_volumes(what, brokers, survey, [broker])
     members.refuse_leaving(what, survey, staying, delete_classic=delete_classic)
     procedure = Procedure()
     procedure.add(

@@ -6,12 +6,16 @@ from collections import Counter
 from collections.abc import Callable, Collection, Iterator, Sequence
 from typing import Literal
 
-from warren.maintenance.brokers import Brokers
+from warren.maintenance.brokers import Brokers, marked
 from warren.maintenance.stack import refuse
 from warren.maintenance.survey import Queue, Survey
+from warren.runtime.suggestions import suggest_command, suggest_kubectl
 
 FORGOTTEN = "warren/forgotten"
 """Annotation of a claim whose broker has left the cluster, and can't join it again with that data."""
+
+SEED = "rabbitmq-0"
+"""The broker that the others join. With an empty volume it forms a cluster of its own."""
 
 _AT_ONCE = 50
 """Changes in one command."""
@@ -48,6 +52,46 @@ def rebalance(brokers: Brokers) -> None:
     """Spreads the leaders of quorum queues. Streams are left out: a new leader restarts them."""
     if len(ready := brokers.ready()) > 1:
         brokers.run(ready[0], "rabbitmq-queues", "rebalance", "quorum")
+
+
+def refuse_minority(what: str, region: str, survey: Survey, everyone: Collection[str]) -> None:
+    """Refuses a cluster without most of the StatefulSet's brokers: its own quorum proves nothing."""
+    inside = sorted(survey.members.intersection(everyone))
+    if len(inside) * 2 <= len(everyone):
+        refuse(
+            what,
+            [
+                f"the cluster that answers has only {len(inside)} of the {len(everyone)} brokers "
+                f"({', '.join(inside)})"
+            ],
+            f"With an empty volume {SEED} forms a cluster of its own, and the messages are on the other "
+            "brokers' volumes. Get those brokers running; if that was the cause, then run "
+            f"`{suggest_command(f'warren forget {region} {SEED}')}`.",
+        )
+
+
+def refuse_foreign_volumes(
+    what: str, brokers: Brokers, survey: Survey, names: Collection[str]
+) -> None:
+    """Refuses to delete volumes of brokers that this cluster neither has nor has forgotten.
+
+    Empty brokers join an empty seed, so even a majority may have none of the messages. The seed is exempt: no
+    cluster forms without it.
+    """
+    foreign = [
+        name
+        for name in sorted({*names} - survey.members - {SEED})
+        if (claim := brokers.cluster.get(brokers.claim(name))) and not marked(claim, FORGOTTEN)
+    ]
+    if foreign:
+        claims = " ".join(brokers.claim(name).name for name in foreign)
+        command = suggest_kubectl(brokers.cluster, brokers.namespace, f"delete pvc {claims}")
+        refuse(
+            what,
+            (f"{name} is no member of the cluster that answers" for name in foreign),
+            "Its volume may have messages that this cluster lacks. If you are sure that it has none, delete "
+            f"it yourself, and then its pod: `{command} --wait=false`.",
+        )
 
 
 def refuse_leaving(

@@ -12,7 +12,7 @@ from warren.errors import WarrenError
 from warren.maintenance import members, volumes
 from warren.maintenance.brokers import Brokers
 from warren.maintenance.stack import Procedure, Stack, broker_key, refuse
-from warren.maintenance.survey import Queue, broker_names
+from warren.maintenance.survey import Queue, Survey, broker_names
 from warren.runtime.stack_edit import Edits, Key
 from warren.runtime.suggestions import suggest_command
 
@@ -104,7 +104,7 @@ def _brokers(
         members.refuse_leaving(what, survey, staying, delete_classic=delete_classic)
         refuse(what, survey.alarmed())
     else:
-        refuse(what, survey.without_quorum())
+        _refuse_growing(what, brokers, survey, count)
     if not delete_volumes:
         volumes.refuse_forgotten(brokers, count)
     elif old := volumes.forgotten(brokers, count):
@@ -157,11 +157,18 @@ def _brokers(
         name for name in broker_names(_LARGEST)[count:] if brokers.cluster.get(brokers.claim(name))
     ]
     if unused and delete_volumes:
+        members.refuse_foreign_volumes(what, brokers, survey, unused)
         _delete(procedure, brokers, unused)
     elif unused:
         procedure.notes.append(
             f"The volumes of {', '.join(unused)} are kept; --delete-volumes deletes them."
         )
+
+
+def _refuse_growing(what: str, brokers: Brokers, survey: Survey, count: int) -> None:
+    refuse(what, survey.without_quorum())
+    if count > (present := brokers.count()):  # new brokers would join an empty seed
+        members.refuse_minority(what, brokers.region, survey, broker_names(present))
 
 
 def _delete(procedure: Procedure, brokers: Brokers, names: Sequence[str]) -> None:

@@ -9,6 +9,7 @@ from unittest.mock import Mock
 
 import pytest
 
+from warren.clients.objects import ObjectRef
 from warren.errors import WarrenError
 from warren.maintenance import forget, members, restart, rotate, scale, upgrade, volumes
 from warren.maintenance.brokers import Brokers
@@ -156,6 +157,56 @@ def test_brokers_that_are_down_leave_before_those_that_vote(stack: Stack, east: 
     assert "off rabbitmq-3" in scale.plan(stack, "east", 3).steps[0][0]
     with pytest.raises(WarrenError, match="rabbitmq-3 is not running"):
         forget.plan(stack, "east", "rabbitmq-4", delete_classic=False)
+
+
+def cluster_of(*names: str) -> Survey:
+    return Survey(frozenset(names), dict.fromkeys(names, "4.3.6"))
+
+
+def give_claims(east: Mock, annotations: dict[str, str]) -> None:
+    east.namespace, east.cluster.kubeconfig_file, east.cluster.context = "rabbitmq", None, "east"
+    east.claim = lambda name: ObjectRef("v1", "PersistentVolumeClaim", "rabbitmq", f"data-{name}")
+    east.cluster.get.return_value = {"metadata": {"annotations": annotations}}
+
+
+@pytest.mark.parametrize(
+    "plan",
+    [
+        lambda stack: forget.plan(stack, "east", "rabbitmq-1", delete_classic=True),
+        lambda stack: scale.plan(stack, "east", 7),
+    ],
+    ids=["forget", "scale"],
+)
+def test_an_empty_seed_alone_is_no_quorum(stack, east, plan):
+    east.survey.return_value = cluster_of("rabbitmq-0")
+    with pytest.raises(WarrenError, match=r"only 1 of the 5 brokers \(rabbitmq-0\)") as raised:
+        plan(stack)
+    assert "warren forget east rabbitmq-0" in str(raised.value)
+
+
+@pytest.mark.parametrize(
+    "plan",
+    [
+        lambda stack: forget.plan(stack, "east", "rabbitmq-4", delete_classic=True),
+        lambda stack: scale.plan(stack, "east", 3, delete_volumes=True),
+    ],
+    ids=["forget", "scale"],
+)
+def test_a_majority_of_empty_brokers_deletes_no_other_volume(stack, east, plan):
+    east.survey.return_value = cluster_of(*FIVE[:3])
+    give_claims(east, {})
+    with pytest.raises(WarrenError, match="rabbitmq-4 is no member of the cluster that answers"):
+        plan(stack)
+    give_claims(east, {members.FORGOTTEN: "true"})  # as an interrupted run leaves it
+    assert "delete the volume" in str([text for text, _ in plan(stack).steps])
+
+
+@pytest.mark.parametrize("known", [FIVE, FIVE[1:]], ids=["still a member", "forgotten before"])
+def test_the_empty_seed_itself_can_be_forgotten(stack, east, known):
+    east.survey.return_value = replace(cluster_of(*FIVE[1:]), members=frozenset(known))
+    give_claims(east, {})
+    steps = forget.plan(stack, "east", "rabbitmq-0", delete_classic=False).steps
+    assert "delete the volume of rabbitmq-0" in steps[1][0]
 
 
 def test_wrong_arguments_are_refused(stack: Stack) -> None:
