@@ -108,7 +108,7 @@ class _Guard:
             raise RefusedError("\n".join([*errors, "Nothing was changed."]))
         reached = self._select_reached()
         losses = [
-            *find_losses(reached, self._planned),
+            *find_losses(reached, self._planned, self._context.stack),
             *definitions.find_removed_vhosts(list(read_definitions(reached)), settings),
         ]
         self._refuse(losses, {*accepted, *settings.accept_loss})

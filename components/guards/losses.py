@@ -21,6 +21,7 @@ from components.kubernetes.workload import COMPONENT
 from components.settings.values import quantity
 
 _CLAIM = "kubernetes:core/v1:PersistentVolumeClaim"
+_CLASS = "kubernetes:storage.k8s.io/v1:StorageClass"
 _AUTOSCALER = "kubernetes:autoscaling/v2:HorizontalPodAutoscaler"
 _PASSWORD = "random:index/randomPassword:RandomPassword"  # noqa: S105
 _AUTHORITY = "warren:certificates:CertificateAuthority"
@@ -60,8 +61,8 @@ class Loss:
     text: str
 
 
-def find_losses(deployed: Deployed, planned: _Plan) -> Iterator[Loss]:
-    """Yields what would be deleted, replaced or set back."""
+def find_losses(deployed: Deployed, planned: _Plan, stack: str) -> Iterator[Loss]:
+    """Yields what would be deleted, replaced or set back; `stack` is for suggested commands."""
     for key, outputs in sorted(deployed.items()):
         new = planned.get(key)
         if key.type in (NAMESPACE, PROVIDER) or _is_broker(key, outputs):
@@ -75,7 +76,8 @@ def find_losses(deployed: Deployed, planned: _Plan) -> Iterator[Loss]:
         elif key.types[-2:] == _LINK_CERTIFICATE and new is None:
             yield from _judge_link_certificate(key, planned)
         if new is not None and _is_broker(key, outputs):
-            yield from _judge_brokers(key, deployed, planned)
+            yield from _judge_brokers(key, deployed, planned, stack)
+            yield from _judge_storage_class(key, deployed, planned)
 
 
 def _is_broker(key: Key, outputs: _Outputs) -> bool:
@@ -137,7 +139,7 @@ def _judge_region(key: Key, outputs: _Outputs, new: Planned | None) -> Iterator[
         yield Loss(f"region/{key.name}", f"{key.name}: {what[key.type]}")
 
 
-def _judge_brokers(key: Key, deployed: Deployed, planned: _Plan) -> Iterator[Loss]:
+def _judge_brokers(key: Key, deployed: Deployed, planned: _Plan, stack: str) -> Iterator[Loss]:
     region, outputs, new = key.name, deployed[key], planned[key]
     scaler = Key((*key.types[:-1], _AUTOSCALER), region)
     was = _count_brokers(outputs, deployed.get(scaler))
@@ -147,7 +149,7 @@ def _judge_brokers(key: Key, deployed: Deployed, planned: _Plan) -> Iterator[Los
             f"brokers/{region}",
             f"{region}: {was} brokers would become {wanted} (broker.replicas, broker.autoscaling). Queues "
             "with most of their members on the removed ones would stop, and classic queues there would "
-            "be gone. `warren scale` moves the members first",
+            f"be gone. `warren scale {region} {max(wanted, 3)} --stack {stack}` moves the members first",
         )
     series = [
         read_property(side, "metadata", "annotations", SERIES_ANNOTATION)
@@ -163,8 +165,33 @@ def _judge_brokers(key: Key, deployed: Deployed, planned: _Plan) -> Iterator[Los
         yield Loss(
             None,
             f"{region}: the brokers' volumes have {change} (broker.storage). Pulumi leaves volumes as "
-            "they are; `warren up` grows them, and gives new ones the new class",
+            f"they are; `warren up --stack {stack}` grows them, and gives new ones the new class",
         )
+
+
+def _judge_storage_class(brokers: Key, deployed: Deployed, planned: _Plan) -> Iterator[Loss]:
+    """In the state of releases without the series annotation, the brokers' spec depends on their storage
+    class, and Pulumi replaces both."""
+    if read_property(deployed[brokers], "metadata", "annotations", SERIES_ANNOTATION):
+        return
+    for key in deployed.keys() & planned.keys():
+        if (key.type, key.name) == (_CLASS, brokers.name) and _is_class_replaced(
+            deployed[key], planned[key]
+        ):
+            yield Loss(
+                f"region/{key.name}",
+                f"{key.name}: the brokers' StatefulSet would be replaced with its storage class "
+                "(warren:regions, storage), and all brokers would stop at once. Run one update with this "
+                "release before that change",
+            )
+
+
+def _is_class_replaced(outputs: _Outputs, new: Planned) -> bool:
+    was, wanted = (read_fields(read_property(side, "parameters")) for side in (outputs, new.inputs))
+    names = [name for name in {*was, *wanted} if f"parameters.{name}" not in new.ignored]
+    return _differs(
+        outputs.get("reclaimPolicy"), read_property(new.inputs, "reclaimPolicy")
+    ) or any(name not in wanted or _differs(was.get(name), wanted[name]) for name in names)
 
 
 def _count_brokers(stateful_set: _Outputs, scaler: _Outputs | None) -> int:

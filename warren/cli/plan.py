@@ -43,10 +43,13 @@ def preview(
     Exit codes: 0 success; 1 refused or failed; 2 invalid settings; 4 there are changes (with
     --detailed-exitcode). Example: warren preview --stack prod --detailed-exitcode
     """
+    from warren.cli.up import check_losses, deployed
     from warren.engines.select import engine_for
 
     project = read(cwd.resolve(), stack)
     settings.check_keys(project)
+    if known := deployed(engine_for(project, engine).outputs()):
+        project = project.accept_losses(check_losses(known, project, settings.check(project), ()))
     found = engine_for(project, engine).preview(say)
     _show(found, as_json, unchanged)
     if detailed and found.changes:

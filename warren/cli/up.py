@@ -68,7 +68,7 @@ def up(
     runner = engine_for(project, engine)
     say(f"stack {stack}, engine {runner.name}")
     known = deployed(runner.outputs())
-    checked = _check_losses(known, project, declared, delete_messages_of or ())
+    checked = check_losses(known, project, declared, delete_messages_of or ())
     with watch.part("lab"):
         lab_changed = labs.ensure(project, say)
     # A lab that was just started may be a new one under the old name, and is ours to fill.
@@ -136,7 +136,7 @@ def deploy(project: Project, engine: str, timeout: float, *, any_series: bool = 
     _collect_rarely()
     declared = settings.check(project)
     known = deployed(engine_for(project, engine).outputs())
-    checked = _check_losses(known, project, declared, ())
+    checked = check_losses(known, project, declared, ())
     if any_series and known is not None:
         checked += [f"series/{region}" for region in known.regions]
     runner = engine_for(project.accept_losses(checked), engine)
@@ -175,7 +175,7 @@ def _apply(
     return replace(result, counts=counts, changed=[*grown, *result.changed])
 
 
-def _check_losses(
+def check_losses(
     known: EstateOutputs[str] | None,
     project: Project,
     declared: Settings | None,

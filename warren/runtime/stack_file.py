@@ -49,7 +49,7 @@ def promoted(text: str, primary: str, lost: str, epoch: int, *, there: str = "")
     old = values.get("primary")
     if not isinstance(old, yaml.ScalarNode):
         raise _by_hand("it has no dr.primary", primary, lost, epoch)
-    changes = [_change(old, primary)]
+    changes = [] if _is_written(old, primary) else [_change(old, primary)]
     standby = values.get("standby")
     if isinstance(standby, yaml.SequenceNode):
         changes += [
@@ -61,6 +61,8 @@ def promoted(text: str, primary: str, lost: str, epoch: int, *, there: str = "")
     gone = _lost(values.get("lost"), {primary, there}, lost)
     for key, value in (("epoch", str(epoch)), ("lost", gone)):
         node = values.get(key)
+        if node is not None and _is_written(node, value or "[]"):
+            continue
         if node is not None:
             changes.append(_change(node, value or "[]"))
         elif value:
@@ -125,6 +127,16 @@ def _lost(named: yaml.Node | None, there: Collection[str], lost: str) -> str:
     ]
     names = [*known, lost] if lost else known
     return f"[{', '.join(names)}]" if names else ""
+
+
+def _is_written(node: yaml.Node, text: str) -> bool:
+    """Whether a node has this value already, however it is quoted or listed."""
+    wanted = yaml.compose(text, Loader=yaml.SafeLoader)
+    if isinstance(node, yaml.SequenceNode) and isinstance(wanted, yaml.SequenceNode):
+        return sorted(str(one.value) for one in node.value) == sorted(
+            one.value for one in wanted.value
+        )
+    return wanted is not None and node.value == wanted.value
 
 
 def _change(node: yaml.Node, text: str) -> _Change:

@@ -108,3 +108,17 @@ def test_a_file_is_replaced_whole_and_keeps_its_rights(tmp_path: Path) -> None:
     assert [item.name for item in tmp_path.iterdir()] == [file.name]
     with pytest.raises(WarrenError, match="Cannot write"):
         replace(tmp_path / "none" / "file", "b")
+
+
+def test_roles_that_pulumi_config_set_has_written_stay_as_they_are() -> None:
+    text = """config:
+  warren:dr:
+    primary: "west"
+    standby:
+      - east
+    epoch: "2"
+    lost:
+      - east
+      - north
+"""
+    assert promoted(text, "west", "east", 2) == text

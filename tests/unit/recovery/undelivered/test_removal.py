@@ -138,7 +138,7 @@ def test_up_asks_before_it_changes_anything(monkeypatch: pytest.MonkeyPatch) -> 
 
     def refuse(declared: Any, allowed: list[str]) -> list[Any]:
         asked.clear()
-        checked[:] = up._check_losses(up.deployed(engine.outputs()), project, declared, allowed)  # pyright: ignore[reportPrivateUsage]
+        checked[:] = up.check_losses(up.deployed(engine.outputs()), project, declared, allowed)
         return asked
 
     assert refuse(None, []) == [sorted(KNOWN.regions)]

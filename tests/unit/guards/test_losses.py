@@ -1,0 +1,59 @@
+"""Losses of resources that the stack `dev` does not have, judged from outputs as the real providers give."""
+
+from typing import Any
+
+import pytest
+
+from components.broker.names import SERIES_ANNOTATION
+from components.guards.losses import find_losses
+from components.guards.resources import PROVIDER, STATEFUL_SET, Key, Planned
+
+BROKERS = Key(("warren:broker:Broker", STATEFUL_SET), "east")
+SCALER = Key(("warren:broker:Broker", "kubernetes:autoscaling/v2:HorizontalPodAutoscaler"), "east")
+CLASS = Key(("warren:clouds:Aws", "kubernetes:storage.k8s.io/v1:StorageClass"), "east")
+CLAIM = Key(("kubernetes:core/v1:PersistentVolumeClaim",), "files")
+LABELS = {"app.kubernetes.io/component": "broker"}
+THREE = {"metadata": {"labels": LABELS}, "spec": {"replicas": 3.0}}
+
+
+def name_losses(deployed: dict[Key, Any], planned: dict[Key, Any]) -> list[str | None]:
+    resource: Any = None
+    plan = {key: Planned(resource, inputs, ["parameters.tag"]) for key, inputs in planned.items()}
+    return [loss.name for loss in find_losses(deployed, plan, "prod")]
+
+
+@pytest.mark.parametrize(
+    ("was", "wanted", "names"),
+    [(7, 5, ["brokers/east"]), (7, None, ["brokers/east"]), (7, 9, []), (None, 5, [])],
+)
+def test_an_autoscaled_region_may_have_as_many_brokers_as_its_maximum(was, wanted, names):
+    deployed = {BROKERS: THREE} | ({SCALER: {"spec": {"maxReplicas": was}}} if was else {})
+    planned = {BROKERS: THREE} | ({SCALER: {"spec": {"max_replicas": wanted}}} if wanted else {})
+    assert name_losses(deployed, planned) == names
+
+
+def test_a_region_that_moves_to_another_cloud_leaves_its_messages():
+    old, new = (
+        Key((cloud, PROVIDER), "east") for cloud in ("warren:clouds:Aws", "warren:clouds:Gcp")
+    )
+    assert name_losses({old: {}}, {new: {}}) == ["region/east"]
+
+
+def test_a_claim_is_not_deleted_or_replaced_unasked():
+    claim = {"metadata": {"name": "files"}, "spec": {"storageClassName": "fast"}}
+    assert name_losses({CLAIM: claim}, {CLAIM: claim}) == []
+    assert name_losses({CLAIM: claim}, {}) == ["volume/files"]
+    other = {"metadata": {"name": "files"}, "spec": {"storage_class_name": "slow"}}
+    assert name_losses({CLAIM: claim}, {CLAIM: other}) == ["volume/files"]
+
+
+@pytest.mark.parametrize(
+    ("parameters", "replaced"),
+    [({"iops": "3000", "tag": "new"}, False), ({"iops": "4000"}, True), ({}, True)],
+)
+def test_a_new_storage_class_would_replace_brokers_of_an_earlier_release(parameters, replaced):
+    volumes = {CLASS: {"parameters": {"iops": "3000", "tag": "old"}}}
+    planned = {BROKERS: THREE, CLASS: {"parameters": parameters}}
+    assert name_losses({BROKERS: THREE, **volumes}, planned) == ["region/east"] * replaced
+    today = {**THREE, "metadata": {"labels": LABELS, "annotations": {SERIES_ANNOTATION: "4.3"}}}
+    assert name_losses({BROKERS: today, **volumes}, planned) == []
