@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from typing import Any, cast
 
@@ -9,6 +10,9 @@ from policies.model import Resource, Rule
 from policies.reading import at, file_text, maps, texts, unknown
 
 _ENFORCE = "pod-security.kubernetes.io/enforce"
+
+_PASSWORD_HASH = re.compile(r"""password_hash\\?["']?\s*[:=]""")
+"""The key with a value. Programs in ConfigMaps may name the key alone."""
 
 
 def _pod_security(resource: Resource, _: bool) -> Iterator[str]:
@@ -40,7 +44,7 @@ def _plain_secret(resource: Resource, _: bool) -> Iterator[str]:
 def _key_in_config(resource: Resource, _: bool) -> Iterator[str]:
     held = resource.inputs.get("data")
     for name, value in (cast("dict[str, Any]", held) if isinstance(held, dict) else {}).items():
-        if "PRIVATE KEY-----" in str(value) or "password_hash" in str(value):
+        if "PRIVATE KEY-----" in str(value) or _PASSWORD_HASH.search(str(value)):
             yield f"data.{name} of a ConfigMap contains a key or password"
 
 

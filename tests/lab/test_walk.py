@@ -134,7 +134,7 @@ def test_a_region_that_is_cut_off_is_replaced_and_nothing_confirmed_is_lost(walk
 
 def test_it_comes_back_closed_and_is_primary_again_by_one_command(walk: Walk) -> None:
     walk.lab.heal("east")
-    until(lambda: not walk.fence("east")["open"])
+    until(lambda: walk.fence("east").get("open") is False)
     walk.wait_until_possible("failback", "--to", "east")
     walk.warren("failback", "--to", "east", "--yes")
     assert walk.declared() == ("east", ["west"], 3, [])
@@ -154,7 +154,7 @@ def test_a_failover_by_the_stack_file_delivers_every_confirmed_message(walk: Wal
 
 def test_status_leftovers_and_failback_know_of_that_failover(walk: Walk) -> None:
     walk.lab.heal("east")
-    until(lambda: not walk.fence("east")["reachable"])
+    until(lambda: walk.fence("east").get("reachable") is False)
     until(lambda: "failback --to east" in str(walk.status_now()["regions"]["east"]["problems"]))
     walk.warren("leftovers", "--in", "east", "--set-aside", "--yes", code=1)
     walk.wait_until_possible("failback", "--to", "east")

@@ -139,7 +139,7 @@ def test_users_come_and_go_while_a_region_is_lost(team: Team) -> None:
 
 def test_the_commands_know_of_the_promotion_when_the_region_is_back(team: Team) -> None:
     team.lab.heal("east")
-    until(lambda: not team.fence("east")["reachable"])
+    until(lambda: team.fence("east").get("reachable") is False)
     until(
         lambda: f"failback --to east --stack {STACK}" in str(team.status_now()["regions"]["east"])
     )
