@@ -17,6 +17,7 @@ TOGETHER = {
         "tests/releases/",
         "tests/unit/clouds/",
         "tests/unit/comparison/test_dangers.py",
+        "tests/unit/guards/test_every_key.py",
         "tests/unit/policies/test_estate.py",
         "tests/unit/rendered/",
     ),

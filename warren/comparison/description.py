@@ -16,7 +16,7 @@ from typing import Any, cast
 
 from warren.runtime.project import Project
 from warren.sdk.monitor import Registered, Registration
-from warren.sdk.program import run
+from warren.sdk.program import Run, run
 from warren.values import Properties, is_secret, is_unknown, mask, reveal, secret
 
 _FACTS = ("domain", "namespace", "primary", "epoch")
@@ -107,6 +107,12 @@ def describe(
     # Import it before the program runs, which puts its own version's modules first.
     judge = _judge() if judged else None
     result = run(project, Assuming(addresses), dry_run=True)
+    violations = judge(result.registrations, project) if judge else None
+    return {**describe_run(result, salt), "violations": violations}
+
+
+def describe_run(result: Run, salt: str) -> dict[str, Any]:
+    """Describes a run that `Assuming` has answered, without policy violations."""
     outputs = cast("dict[str, Any]", mask(result.outputs))
     return {
         "resources": [
@@ -134,7 +140,6 @@ def describe(
             for link in outputs.get("links") or []
         ],
         "warnings": list(result.warnings),
-        "violations": judge(result.registrations, project) if judge else None,
     }
 
 

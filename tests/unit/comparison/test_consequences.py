@@ -255,7 +255,7 @@ def test_a_server_of_monitoring_is_no_broker(kind):
         return said(BROKERS, side("a"), side("b"), kind)
 
     ((text, loses),) = texts("monitoring")
-    assert not loses
+    assert loses is (kind != "changed")
     assert "clients" not in text
     assert texts("broker") != [(text, loses)]
 

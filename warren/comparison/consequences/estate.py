@@ -24,6 +24,7 @@ def of_estate(before: Spec, after: Spec) -> Iterator[Consequence]:
     yield from _promotion(before["facts"], after["facts"])
     yield from _lost(set(before.get("lost") or ()), set(after.get("lost") or ()))
     yield from _names(before["facts"], after["facts"])
+    yield from _describe_moves(before["regions"], after["regions"])
     yield from _standbys(before["regions"], after["regions"])
     yield from _links(before["links"], after)
 
@@ -74,6 +75,18 @@ def _names(before: Spec, after: Spec) -> Iterator[Consequence]:
             "clients that use the old names can no longer connect.",
             loses=True,
         )
+
+
+def _describe_moves(before: Spec, after: Spec) -> Iterator[Consequence]:
+    """A moved region's Kubernetes objects keep their names, so they look unchanged."""
+    for name in sorted(before.keys() & after.keys()):
+        old, new = (side[name].get("cloud") for side in (before, after))
+        if old != new:
+            yield Consequence(
+                f"{name} moves to another cluster, cloud {old} -> {new}: its messages are lost. "
+                "Add a region with another name instead, and switch over.",
+                loses=True,
+            )
 
 
 def _standbys(before: Spec, after: Spec) -> Iterator[Consequence]:

@@ -18,7 +18,17 @@ def server(change: Change) -> Iterator[Consequence]:
     if change.kind == "removed":
         yield Consequence(
             "It no longer monitors the region. Its PersistentVolumeClaim, with all metrics, stays "
-            "until the namespace is deleted."
+            "until the namespace is deleted.",
+            loses=not change.with_region,
         )
-    elif change.kind == "replaced" or change.touches(r"spec\.template"):
+    elif change.kind == "replaced":
+        claim = (
+            " Its PersistentVolumeClaim keeps its size and class."
+            if change.touches(r"spec\.volumeClaimTemplates")
+            else ""
+        )
+        yield Consequence(
+            f"It is deleted and created again, and sends no alerts meanwhile.{claim}", loses=True
+        )
+    elif change.touches(r"spec\.template"):
         yield Consequence("It restarts, and sends no alerts meanwhile. Brokers are not affected.")
