@@ -35,6 +35,12 @@ from warren.clients.objects import ObjectRef, reference
 ROOT = Path(__file__).parents[2]
 DRY_RUN = "dry-run"
 """Namespace of what the API server only checks; pods are held to `restricted` there."""
+UNDONE = [
+    "vhost/trading",
+    *("secret/links-east.west", "secret/users-consumer"),
+    *("secret/users-monitoring@east", "secret/users-monitoring@west"),
+]
+"""What tests add or rotate, and take back by an `up` of the tests' stack."""
 
 
 def federated(config: dict[str, Any]) -> None:
@@ -58,7 +64,7 @@ def project(*, as_shaped: bool = False) -> Path:
     for item in ROOT.iterdir():
         if item.name not in ("Pulumi.dev.yaml", ".git"):
             (directory / item.name).symlink_to(item)
-    config = unwatched()
+    config = {**unwatched(), "warren:accept_loss": UNDONE}
     if as_shaped:
         config["warren:dr"]["fence"] = False  # applications use both regions
     else:

@@ -63,7 +63,7 @@ def stack(
 
 
 def accept_loss(config: Config, *vhosts: str) -> None:
-    config["warren:accept_loss"] = [f"vhost/{name}" for name in vhosts]
+    config["warren:accept_loss"] += [f"vhost/{name}" for name in vhosts]
 
 
 def list_names(estate: Estate, region: str, what: str, vhost: str = "") -> set[str]:
