@@ -78,7 +78,7 @@ class Team(Roles):
             check=False,
         )
         said = done.stdout + done.stderr
-        print(f"$ {script}\n{said[-6000:]}")
+        print(f"$ {script}\n{'' if '--json' in script or 'export' in script else said[-6000:]}")
         assert done.returncode != 0 if code is None else done.returncode == code, said[-6000:]
         return said
 
@@ -98,8 +98,10 @@ class Team(Roles):
         self.outputs = read(self.read_json("pulumi stack output --json --show-secrets"))
 
     def list_resources(self) -> set[str]:
+        """Returns the URNs in the state, without that of the engine's own provider."""
         exported = self.read_json("pulumi stack export")["deployment"]
-        return {item["urn"] for item in exported.get("resources") or ()}
+        resources = exported.get("resources") or ()
+        return {item["urn"] for item in resources if item["type"] != "pulumi:providers:pulumi"}
 
     def status_now(self) -> dict[str, Any]:
         return dict(self.read_json(f".venv/bin/warren status --stack {STACK} --json"))
