@@ -152,10 +152,12 @@ class Journal:
         )
 
 
-def journals(regions: Mapping[str, Region]) -> list[Journal]:
-    """The journals of regions, always in the same order."""
+def journals(regions: Mapping[str, Region], agents_of: str | None = None) -> list[Journal]:
+    """The journals of regions, always in the same order; with `agents_of`, only its agents are asked."""
     return [
         Journal(name, region.cluster, region.namespace, region.warden)
+        if agents_of in (None, name)
+        else Journal(name, region.cluster, region.namespace)
         for name, region in sorted(regions.items())
     ]
 

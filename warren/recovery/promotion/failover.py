@@ -320,4 +320,5 @@ class Failover:
         return sentence(lost, twice, f"{self._to} {does} since {since}")
 
     def _journals(self) -> list[Journal]:
-        return journals(self._regions)
+        # The promoted region's agents have observed all promotions, and no other region may delay this one.
+        return journals(self._regions, agents_of=self._to)

@@ -74,10 +74,10 @@ decode_request(Text) ->
     end.
 
 %% Adds the promotions by which a role differs from the last one, and cancels those that it ends. The first
-%% role of a journal is no promotion.
+%% role of a journal is no promotion, nor is a lower one, which an agent may have just after it takes over.
 -spec record_role(warden_role:role(), warden_takeover:view(), journal()) -> journal().
-record_role(Role, _, #{role := Role} = Journal) -> Journal;
 record_role(Role, _, #{role := none} = Journal) -> Journal#{role := Role};
+record_role(Role, _, #{role := Last} = Journal) when Role =< Last -> Journal;
 record_role({Epoch, Whose} = Role, #{now := Now} = View, #{role := {_, Before}, promotions := Promotions}) ->
     #{role => Role,
       promotions => trim([cancel_if_replaced(Promotion, Whose, Now) || Promotion <- Promotions]

@@ -22,6 +22,7 @@ only_a_change_of_who_serves_is_a_promotion_test_() ->
      || {Roles, Expected} <-
             [{[{1, ?E}, {2, ?E}], []},
              {[{1, ?E}, {2, #{}}], []},
+             {[{2, ?E}, {1, ?W}, {2, ?E}], []},
              {[{1, ?E}, {2, ?W}, {3, ?W}], [{?E, ?W, waiting}]},
              {[{1, ?E}, {2, ?W}, {3, ?N}], [{?E, ?W, cancelled}, {?W, ?N, observed}]},
              {[{1, #{}}, {2, #{?E => ?W}}, {3, #{?E => ?W}}], [{?E, ?W, waiting}]},
