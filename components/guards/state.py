@@ -53,7 +53,7 @@ def read_state() -> State | None:
         answer = pulumi.runtime.invoke(READ_STATE, {"stackName": stack}).value
     except Exception as error:
         # The function is built into the engine, but no part of its documented interface.
-        if "unrecognized function name" not in str(error):
+        if not any("unrecognized function name" in str(part) for part in error.args):
             raise
         return export_state(stack)
     resources = cast("dict[str, dict[str, Any]] | None", read_property(answer, "outputs"))
@@ -72,15 +72,21 @@ def export_state(stack: str) -> State:
     command = ["pulumi", "stack", "export", "--show-secrets", "--non-interactive", "--stack", stack]
     try:
         done = subprocess.run(command, capture_output=True, text=True, check=True)
-    except (OSError, subprocess.CalledProcessError) as error:
-        raise pulumi.RunError(
-            f"Cannot check what this update deletes: {getattr(error, 'stderr', None) or error}. "
-            "Make sure that `pulumi stack export` works in this directory. Nothing was changed."
-        ) from None
+    except OSError as error:
+        raise _explain_failure(f"pulumi: {error.strerror}") from None
+    except subprocess.CalledProcessError as error:
+        raise _explain_failure(error.stderr.strip()) from None
     exported = json.loads(done.stdout, object_hook=_reveal_secret)
     resources: list[dict[str, Any]] = read_property(exported, "deployment", "resources") or []
     return State(
         {item["urn"]: item.get("outputs") or {} for item in resources if not item.get("delete")}
+    )
+
+
+def _explain_failure(reason: str) -> pulumi.RunError:
+    return pulumi.RunError(
+        f"Cannot check what this update deletes: {reason}. Make sure that `pulumi stack export` works in "
+        "this directory. Nothing was changed."
     )
 
 

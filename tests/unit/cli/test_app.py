@@ -167,7 +167,7 @@ def test_a_detailed_exit_code(monkeypatch: pytest.MonkeyPatch, op: str, code: in
     type_ = "kubernetes:core/v1:Namespace"
     step = Step(op, "urn:x", type_, "x", "", custom=True)
     found = (Plan("dev", [step], {}), Run([], {}))
-    monkeypatch.setattr("warren.plan.offline.planned", lambda *_: found)
+    monkeypatch.setattr("warren.plan.offline.planned", lambda *_, **__: found)
     embedded = ("--engine", "embedded")
     for command in (("plan",), ("preview", *embedded)):
         assert told(*command, "--cwd", str(ROOT), "--detailed-exitcode")[0] == code

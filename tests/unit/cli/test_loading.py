@@ -76,7 +76,7 @@ def loaded(script: str, argument: str) -> list[str]:
 
 def heavy(modules: list[str]) -> list[str]:
     """Modules that have no business in a command that only looks."""
-    small = ("client", "outputs", "link_monitoring", "packing", "external_names")
+    small = ("engine_protocol", "client", "outputs", "link_monitoring", "packing", "external_names")
     allowed = {"components", *(f"components.{name}" for name in small)}
     # pydantic is not among them: the command line's own library loads it to read arguments.
     roots = ["pulumi", "kubernetes", "google", "grpc", "components", "cryptography", "grafana"]

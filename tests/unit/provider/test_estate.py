@@ -41,7 +41,7 @@ def schema() -> dict[str, Any]:
 def test_every_setting_is_an_argument_and_the_required_ones_are_required() -> None:
     resource = schema()["resources"][TOKEN]
     wanted = {key: field for key, field in Settings.model_fields.items() if key not in NOT_OFFERED}
-    assert set(resource["inputProperties"]) == set(wanted) | BESIDE
+    assert set(resource["inputProperties"]) == {*map(to_camel, wanted), *BESIDE}
     required = {key for key, field in wanted.items() if field.is_required()}
     assert set(resource["requiredInputs"]) == required
 
