@@ -64,7 +64,9 @@ def promoted(text: str, primary: str, lost: str, epoch: int, *, there: str = "")
         if node is not None and _is_written(node, value or "[]"):
             continue
         if node is not None:
-            changes.append(_change(node, value or "[]"))
+            # A list of dashes may stand at its key's indentation; a list in brackets may not.
+            indent = "  " if node.start_mark.column == section.start_mark.column else ""
+            changes.append(_change(node, indent + (value or "[]")))
         elif value:
             added.append(f"{key}: {value}")
     if added:

@@ -122,3 +122,15 @@ def test_roles_that_pulumi_config_set_has_written_stay_as_they_are() -> None:
       - north
 """
     assert promoted(text, "west", "east", 2) == text
+
+
+@pytest.mark.parametrize(("lost", "wanted"), [("", []), ("west", ["west"])])
+def test_a_list_at_the_indentation_of_its_key_stays_valid_yaml(lost, wanted):
+    roles = {"epoch": 4, "lost": ["east"], "primary": "west", "standby": ["east"]}
+    text = promoted(yaml.safe_dump({"config": {"warren:dr": roles}}), "east", lost, 5)
+    assert yaml.safe_load(text)["config"]["warren:dr"] == {
+        "epoch": 5,
+        "lost": wanted,
+        "primary": "east",
+        "standby": ["west"],
+    }
