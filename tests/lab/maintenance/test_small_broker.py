@@ -19,6 +19,7 @@ from tests.lab.dev_stack import EMBEDDED
 from tests.lab.kube import cluster, delete_pod, run_in_broker
 from tests.lab.maintenance.conftest import STACK
 from tests.lab.messaging import EXCHANGE, QUEUE, Estate
+from tests.lab.waiting import until
 from tests.support.patience import PATIENCE
 from warren.maintenance.brokers import Brokers
 
@@ -94,6 +95,8 @@ def test_a_broker_of_768_mib_restarts_without_an_alarm_after_a_gigabyte(small: E
     assert_no_memory_alarm(small)
     delete_pod(small, "east", "rabbitmq-0", grace=120)
     assert_no_memory_alarm(small)
+    # The load balancer learns of a ready pod a moment later.
+    until(lambda: small.connect("east", "producer")).close()
     pass_messages(small, 1)
 
 
