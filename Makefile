@@ -15,7 +15,7 @@ LOCK := $(VENV)/bin/uv pip compile --quiet --universal --python-version 3.11 --g
 unexport PYTHONDONTWRITEBYTECODE
 
 .PHONY: up down status test test-unit test-walk test-lab test-lab-shared test-lab-own test-lab-area \
-	test-pulumi test-clouds soak bench bench-failover lint venv lock clean
+	test-pulumi test-clouds soak bench bench-replication bench-failover lint venv lock clean
 
 venv: $(VENV)/.made
 
@@ -90,6 +90,9 @@ soak: venv ## what takes longer: tests of tests, linters that are compiled, rand
 
 bench: venv ## figures, printed, in a lab of its own (about 10 minutes); see docs/benchmarks.md
 	@$(VENV)/bin/python -m benchmarks
+
+bench-replication: venv ## the cost and the lag of replicated queues, in a lab of its own (about 20 minutes)
+	@$(VENV)/bin/python -m benchmarks.replication
 
 bench-failover: venv ## ten failovers by chance at 1,000 msg/s, in a lab of its own (about 10 minutes; RUNS=3 for fewer)
 	@$(VENV)/bin/python -m benchmarks.failover --runs $(or $(RUNS),10)

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=schema/warren.schema.json
-# Two regions of RabbitMQ on this machine, each with a standby copy of the other, in the lab that `make up` starts.
+# Two regions of RabbitMQ on this machine, each with a replica of the other, in the lab that `make up` starts.
 # For Kubernetes clusters of your own (kind, k3d, any cloud), `warren init` writes a stack file:
 # docs/own-clusters.md.
 config:
@@ -43,4 +43,5 @@ config:
     primary: east
     standby: [west]
     epoch: 1
-    shape: active-passive # each keeps a standby copy of the other
+    shape: active-passive # each keeps a replica of the other's queues
+    replicate: queues

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=schema/warren.schema.json
-# Production: a region on each of three clouds, the primary in Virginia; each keeps copies of the others, by mutual
+# Production: a region on each of three clouds, the primary in Virginia; each keeps replicas of the others, by mutual
 # TLS, so that any of them can take over.
 #
 # Accounts, subscriptions, projects, groups and address ranges stand for yours; 203.0.113.0/26 are the
@@ -73,7 +73,8 @@ config:
     primary: use1
     standby: [weu, ane1]
     epoch: 1
-    shape: active-passive # each keeps standby copies of the two others
+    shape: active-passive # each keeps replicas of the two others' queues
+    replicate: queues
   warren:naming:
     cloud: aws
     account: "123456789012"

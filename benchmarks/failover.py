@@ -74,7 +74,7 @@ class Run:
 
 
 class Pair:
-    """Two fenced regions in a lab of their own."""
+    """Two fenced regions with standby copies, in a lab of their own."""
 
     def __init__(self, directory: Path, replicas: int) -> None:
         self.directory = directory
@@ -86,7 +86,7 @@ class Pair:
         # What watches the regions would take its share of the processors.
         del content["config"]["warren:monitoring"], content["config"]["warren:lab"]["monitoring"]
         content["config"]["warren:broker"]["replicas"] = replicas
-        content["config"]["warren:dr"]["fence"] = True
+        content["config"]["warren:dr"] |= {"fence": True, "replicate": "exchanges"}
         for_drills(content["config"]["warren:topology"])
         (directory / "Pulumi.dev.yaml").write_text(yaml.safe_dump(content), "utf-8")
         self.lab.up(REGIONS)

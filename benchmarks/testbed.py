@@ -61,7 +61,7 @@ def stack(queues: int = 0) -> dict[str, Any]:
     del config["warren:monitoring"], config["warren:lab"]["monitoring"]
     config["warren:broker"] |= {"storage": "4Gi"}
     config["warren:broker"]["resources"]["memory"] = BROKER_MEMORY
-    del config["warren:dr"]["shape"]
+    del config["warren:dr"]["shape"], config["warren:dr"]["replicate"]
     ends = {"from": "east", "to": "west", "vhost": VHOST}
     config["warren:links"] = [
         {"kind": "federation", **ends, "exchanges": f"^{FEDERATED}$"},
@@ -109,8 +109,8 @@ class Bed:
         (self.directory / "Pulumi.dev.yaml").write_text(text, "utf-8")
         self.lab.up(REGIONS, cpus=0, memory_volumes=MEBIBYTES)
         self.lab.delay(*REGIONS, 60)
-        self._warren("up")
-        shown = self._warren("outputs", "--json", "--show-secrets")
+        self.warren("up")
+        shown = self.warren("outputs", "--json", "--show-secrets")
         self.client = Client(client.build(self._progress), read(json.loads(shown)))
 
     @property
@@ -126,8 +126,8 @@ class Bed:
     def copy_reader(self) -> Reading:
         """Of west's copy; a user made for it, since no application may read one."""
         password, right = secrets.token_hex(16), r"^warren[.]copy[.]"
-        self._control("west", "add_user", _READER, password)
-        self._control("west", "set_permissions", "-p", VHOST, _READER, "^$", "^$", right)
+        self.control("west", "add_user", _READER, password)
+        self.control("west", "set_permissions", "-p", VHOST, _READER, "^$", "^$", right)
         return Reading("west", f"warren.copy.east.{COPIED}", _READER, password, stream=True)
 
     def clear(self) -> tuple[int, float]:
@@ -160,7 +160,8 @@ class Bed:
             return None
         return max(link["lag_messages"] or 0 for link in links)
 
-    def _control(self, region: str, *command: str) -> None:
+    def control(self, region: str, *command: str) -> str:
+        """Runs `rabbitmqctl` beside a region's first broker, and returns what it prints."""
         outputs = self.client.outputs
         spec = outputs.regions[region]
         cluster = Cluster(spec.kubeconfig, spec.context, self.directory)
@@ -168,8 +169,10 @@ class Bed:
         done = execute(cluster, outputs.namespace, "rabbitmq-0", line, container="rabbitmq")
         if done.code:
             sys.exit(f"rabbitmqctl {command[0]} failed: {done.stderr[-500:]}")
+        return done.stdout
 
-    def _warren(self, *arguments: str) -> str:
+    def warren(self, *arguments: str) -> str:
+        """Runs a command that has to succeed, and returns what it prints."""
         done = self._run(*arguments)
         if done.returncode:
             sys.exit(f"warren {arguments[0]} failed: {done.stderr[-1500:]}")

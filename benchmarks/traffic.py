@@ -98,6 +98,9 @@ class Publisher:
 class Consumer:
     """Settles each message as it comes, until its region is silent or it is stopped.
 
+    Args:
+        stuck: so many of its first messages are never settled.
+
     Attributes:
         settled: names of messages that it told to have settled.
         in_hand: how many it takes before it settles them.
@@ -105,8 +108,9 @@ class Consumer:
 
     in_hand = 50
 
-    def __init__(self, outputs: EstateOutputs[str], region: str) -> None:
+    def __init__(self, outputs: EstateOutputs[str], region: str, stuck: int = 0) -> None:
         self._parameters = parameters(outputs, region, "consumer")
+        self._stuck = stuck
         self._over = threading.Event()
         self.settled: set[str] = set()
         threading.Thread(target=self._run, daemon=True).start()
@@ -122,7 +126,7 @@ class Consumer:
             for method, _, body in channel.consume(QUEUE, inactivity_timeout=0.2):
                 if self._over.is_set():
                     return
-                if method is not None and body is not None:
+                if method is not None and body is not None and method.delivery_tag > self._stuck:
                     channel.basic_ack(method.delivery_tag)
                     self.settled.add(body.decode())
 

@@ -27,6 +27,7 @@ from components.region_services import RegionServicesArgs, linked_estate
 from components.settings import Settings, SettingsError
 from components.settings.fence import fence_of, members, taking_from_applications
 from components.settings.links import LinkBase
+from components.settings.links.replication import ReplicationLink
 from components.settings.queue_placement import has_classic_queues
 from components.settings.region_scope import topology_in
 from components.settings.replication import list_exclusions
@@ -175,6 +176,11 @@ class Joined:
             for copy in link.watch.copies
             if backup.includes(copy.exchange)
         }
+        replicas = {
+            (link.to, link.from_)
+            for link in settings.links
+            if isinstance(link, ReplicationLink) and link.backed_up is not None
+        }
         return BackupArgs(
             context=self.context,
             region=name,
@@ -187,11 +193,12 @@ class Joined:
                 if copy["target"] == name and backup.includes(copy["exchange"])
             ],
             sources={
-                region: sorted(source for target, source in kept if target == region)
+                region: sorted(source for target, source in kept | replicas if target == region)
                 for region in settings.regions
             },
             places={region: spec.place() for region, spec in settings.regions.items()},
             buckets=self.buckets,
+            replicas=sorted(source for target, source in replicas if target == name),
         )
 
     def _monitoring(self, name: str) -> MonitoringArgs | None:

@@ -50,6 +50,7 @@ class BackupArgs:
         sources: for every region of the stack, the regions whose messages it backs up.
         places: for every region, the cloud's region or location that it is in.
         buckets: for every region with `managed` storage, its bucket (`create_buckets`).
+        replicas: the regions whose replicas it backs up.
     """
 
     context: Context
@@ -61,6 +62,7 @@ class BackupArgs:
     sources: Mapping[str, Sequence[str]]
     places: Mapping[str, str | None] = field(default_factory=dict[str, str | None])
     buckets: Mapping[str, ManagedBucket] = field(default_factory=dict[str, ManagedBucket])
+    replicas: Sequence[str] = ()
 
 
 class Backup(pulumi.ComponentResource):
@@ -162,6 +164,7 @@ def _files(args: BackupArgs, names: BrokerNames) -> dict[str, str]:
             {key: copy[key] for key in ("source", "vhost", "exchange", "stream")}
             for copy in args.copies
         ],
+        **({"replicas": args.replicas, "queues": settings.queue_pattern} if args.replicas else {}),
     }
     repositories = {
         region: {

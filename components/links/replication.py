@@ -15,10 +15,11 @@ from collections.abc import Sequence
 
 from components.link_monitoring import Watch
 from components.links.contract import Additions, Estate, Right
+from components.links.copy import SEGMENT
 from components.links.outbound_queues import queue_binding
 from components.links.roles import HEARTBEAT, latest_only_queue
 from components.settings.links.replication import VHOST, ReplicationLink
-from components.topology.definitions import Item
+from components.topology.definitions import OWN_PRIORITY, Item
 
 PARAMETER = "warren_replication"
 
@@ -33,6 +34,11 @@ def request_queue(target: str) -> str:
     return f"warren.replication.{target}"
 
 
+def name_history(source: str) -> str:
+    """Returns the name of the stream with what a region's replica has stored and dropped, for backups."""
+    return f"warren.replication.{source}.history"
+
+
 def additions(region: str, links: Sequence[ReplicationLink], estate: Estate) -> Additions:
     """What the links add to the definitions of `region`."""
     outgoing = [link for link in links if link.from_ == region]
@@ -40,13 +46,16 @@ def additions(region: str, links: Sequence[ReplicationLink], estate: Estate) -> 
     if not outgoing:
         return Additions()
     targets = [link.to for link in outgoing]
-    configuration = {
+    configuration: dict[str, object] = {
         "v": 1,
         "region": region,
         "vhost": VHOST,
         "peers": {link.from_: estate.uris(link, HEARTBEAT) for link in incoming},
         "excluded": estate.exclusions,
     }
+    histories = [name_history(link.from_) for link in incoming if link.backed_up is not None]
+    if histories:
+        configuration["backed_up"] = incoming[0].backed_up
     return Additions(
         vhosts=[VHOST],
         # An exchange for each region, since the default one would let it publish to every queue.
@@ -55,7 +64,11 @@ def additions(region: str, links: Sequence[ReplicationLink], estate: Estate) -> 
             for link in outgoing
         ],
         exchanges=[_fanout_exchange(request_exchange(to)) for to in targets],
-        queues=[latest_only_queue(VHOST, request_queue(to)) for to in targets],
+        queues=[
+            *(latest_only_queue(VHOST, request_queue(to)) for to in targets),
+            *(_define_stream(name) for name in histories),
+        ],
+        policies=[_limit_history(name, estate.stream_room[region]) for name in histories],
         bindings=[
             queue_binding(VHOST, request_exchange(to), request_queue(to), "", {}) for to in targets
         ],
@@ -79,4 +92,29 @@ def _fanout_exchange(name: str) -> Item:
         "auto_delete": False,
         "internal": False,
         "arguments": {},
+    }
+
+
+def _define_stream(name: str) -> Item:
+    arguments = {"x-queue-type": "stream"}
+    return {
+        "vhost": VHOST,
+        "name": name,
+        "durable": True,
+        "auto_delete": False,
+        "arguments": arguments,
+    }
+
+
+def _limit_history(name: str, size: int) -> Item:
+    return {
+        "vhost": VHOST,
+        "name": name,
+        "pattern": f"^{re.escape(name)}$",
+        "apply-to": "queues",
+        "priority": OWN_PRIORITY,
+        "definition": {
+            "max-length-bytes": size,
+            "stream-max-segment-size-bytes": min(SEGMENT, max(size // 10, 1)),
+        },
     }

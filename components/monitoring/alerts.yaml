@@ -120,8 +120,8 @@
   for: 0s
   severity: warning
   summary: A backup of the last day has a gap
-  description: A standby copy lost messages before they were backed up, and they can't be restored.
-  remedy: Back up more often, or let the copy keep more.
+  description: A standby dropped messages before they were backed up, and they can't be restored.
+  remedy: Back up more often, or give the standby more room.
 
 - alert: FileDescriptorsNearLimit
   expr: rabbitmq_process_open_fds{job="warren-broker"} / rabbitmq_process_max_fds{job="warren-broker"} > CONNECTIONS

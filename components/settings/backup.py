@@ -206,12 +206,17 @@ class Backup(Model):
     schedule: Schedule | None = Field(
         default="0 * * * *",
         description="When backups are taken, as in a crontab, in UTC; null for `warren backup` alone. Take "
-        "them before standby copies delete their messages (`max_age`, `max_bytes`).",
+        "them before a standby's history, or its standby copies, run out of room.",
     )
     keep: Seconds = Field(
         default="14d",
-        description="How far back a restore can go. Older backups are deleted, unless they hold messages "
-        "that were unacknowledged within this time.",
+        description="How far back a restore can go. Older backups are deleted, unless a restore to "
+        "this time needs them.",
+    )
+    queues: Regex | None = Field(
+        default=".*",
+        description="Replicated queues whose messages are backed up; null for none. None by default if "
+        "`exchanges` leaves anything out.",
     )
     exchanges: Regex | None = Field(
         default=".*",
@@ -225,6 +230,11 @@ class Backup(Model):
     image_pull_policy: Literal["IfNotPresent", "Always", "Never"] = Field(
         default="IfNotPresent", description="Pull policy of that image."
     )
+
+    @property
+    def queue_pattern(self) -> str | None:
+        """The replicated queues whose messages are backed up."""
+        return self.queues if "queues" in self.model_fields_set or self.exchanges == ".*" else None
 
     def includes(self, exchange: str) -> bool:
         """Whether the messages in an exchange's standby copy are backed up."""

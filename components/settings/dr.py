@@ -1,4 +1,4 @@
-"""Settings of disaster recovery: the regions' roles, and the standby copies between them."""
+"""Settings of disaster recovery: the regions' roles, and what is replicated between them."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ class Exclusion(Model):
 
 
 class Dr(Model):
-    """Roles of the regions, and the standby copies between them."""
+    """Roles of the regions, and what is replicated between them."""
 
     primary: Label = Field(description="The primary region, which applications connect to.")
     standby: list[Label] = Field(
@@ -61,26 +61,28 @@ class Dr(Model):
     )
     shape: Shape = Field(
         default="none",
-        description="active-passive: the primary and the standbys keep standby copies of each other, so "
+        description="active-passive: the primary and the standbys keep replicas of each other's queues, so "
         "that any of them can become primary. active-active: all regions do, since each serves "
-        "its own traffic; with `fence`, another region takes over that of a lost one. Each "
-        "pair of regions and vhost becomes a link of kind copy; a link that you declare under "
-        "warren:links replaces it. none: only declared links.",
+        "its own traffic; with `fence`, another region takes over that of a lost one. none: only "
+        "the links under warren:links.",
     )
-    replicate: Literal["exchanges", "queues", "both"] = Field(
-        default="exchanges",
-        description="What the shape takes to other regions. exchanges: standby copies of what is published "
-        "to declared exchanges. queues: the messages of every quorum queue, whoever declared it and "
-        "however they came, and the definitions that applications and people make; it needs fencing. "
-        "both: the two together, for backups, and for the change from one to the other. Turning the "
-        "replication of queues on or off restarts the brokers one by one. See docs/replication.md.",
+    replicate: Literal["exchanges", "queues", "both"] | None = Field(
+        default=None,
+        description="What the shape takes to other regions. queues: the messages of every quorum queue and "
+        "stream, whoever declared it and however they came, and the definitions that applications and "
+        "people make; it needs fencing. exchanges: standby copies of what is published to declared "
+        "exchanges; each pair of regions and vhost becomes a link of kind copy, unless you declare that "
+        "link. both: the two together, for the change from one to the other. By default both, since a "
+        "running stack may have copies; exchanges if the stack chooses its copies, or can't have both. "
+        "Turning the replication of queues on or off restarts the brokers one by one. See "
+        "docs/replication.md.",
     )
     exclude: list[Exclusion] = Field(
-        default_factory=list[Exclusion], description="Queues that `replicate: queues` leaves out."
+        default_factory=list[Exclusion], description="Queues and streams that are not replicated."
     )
     copies: list[DrCopies] = Field(
         default_factory=list[DrCopies],
-        description="Which vhosts the shape copies, and how; all vhosts by default.",
+        description="Which vhosts get standby copies, and how; all vhosts by default.",
     )
 
     fence: bool | None = Field(
@@ -107,7 +109,7 @@ class Dr(Model):
     @property
     def replicates_queues(self) -> bool:
         """Whether the regions that can become primary keep replicas of each other's queues."""
-        return self.replicate != "exchanges"
+        return self.replicate in ("queues", "both")
 
     def role(self, region: str) -> str:
         """A region's role: primary, standby, or active for all others."""

@@ -86,5 +86,6 @@ def wrong_permissions(permissions: Mapping[str, Permission]) -> Iterator[Finding
                     f"'{pattern}' also matches '{name}', a queue of a link, whose messages the user "
                     "could take or forge; write a narrower pattern, such as "
                     "^(orders|orders[.].*)$, or, for applications that invent names, all but the "
-                    f"links' queues: {ALL_BUT_OURS}",
+                    f"links' queues: {ALL_BUT_OURS}. With dr.replicate: queues and no other links, "
+                    "any pattern is fine",
                 )

@@ -45,8 +45,8 @@ _TEXTS: Mapping[Cause, tuple[str, str]] = {
         "Use type: quorum, without the arguments that only classic queues have, such as x-max-priority",
     ),
     "stream": (
-        "a failover fills only quorum queues, not streams",
-        "Copy each stream with a link of kind shovel and mode: copy",
+        "standby copies fill only quorum queues, not streams",
+        "Write dr.replicate: queues, or copy each stream with a link of kind shovel and mode: copy",
     ),
     "expires": (
         "RabbitMQ deletes a queue with x-expires, or the policy key expires, in a standby, where it has "
@@ -104,6 +104,13 @@ UNDECLARED = (
     "quorum queue (docs/replication.md)"
 )
 """What no stack file shows, and no copy holds."""
+
+_BOTH = (
+    "other regions get the messages of all quorum queues and streams, and the definitions that applications "
+    "make, except what dr.exclude names. They also get standby copies, which slow publishers down: write "
+    "dr.replicate: queues in a new stack, or once `warren status` shows the links of kind replication "
+    "running (docs/replication.md)"
+)
 
 _NAMED = 40
 """How many queues or exchanges one sentence names."""
@@ -235,6 +242,8 @@ def copy_caveats(dr: Dr, links: Sequence[LinkBase]) -> Iterator[str]:
     """The warning that holds for every stack with standby copies, whatever it declares."""
     if not dr.replicates_queues and (dr.shape != "none" or has_copies(links)):
         yield f"dr: {UNDECLARED}"
+    elif dr.replicate == "both" and has_copies(links):
+        yield f"dr.replicate: {_BOTH}"
 
 
 def has_copies(links: Iterable[LinkBase]) -> bool:
@@ -255,7 +264,7 @@ def _find_unreplicated(dr: Dr, name: str, vhost: Vhost) -> Iterator[Gap]:
     for queue, declared in vhost.queues.items():
         if any(pattern is None or matches(pattern, queue) for pattern in patterns):
             yield Gap(name, "excluded", (queue,))
-        elif (cause := _own_cause(vhost, queue)) not in (None, "expires"):
+        elif (cause := _own_cause(vhost, queue)) not in (None, "expires", "stream"):
             yield Gap(name, cause, (queue,))
         elif not all(within(declared, region) for region in dr.candidates):
             yield Gap(name, "regional", (queue,))

@@ -2,24 +2,49 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from itertools import permutations
+from typing import Any, cast
 
+from components.settings.backup import Backup
 from components.settings.dr import Dr
 from components.settings.exchanges import pattern_of
 from components.settings.links.copy import CopyLink
 from components.settings.links.replication import ReplicationLink
 from components.settings.model import Finding
+from components.settings.parameters import UPSTREAM, UPSTREAMS, VhostShovel
 from components.settings.patterns import unending
 from components.settings.region_scope import within
 from components.settings.stack import Settings
 from components.settings.topology import Topology
+from components.settings.vhost import Policy, Vhost
 
 
-def make_replication_links(dr: Dr) -> list[ReplicationLink]:
+def add_default_replication(values: Mapping[str, Any]) -> dict[str, Any] | None:
+    """Returns a stack's values with `dr.replicate: both`; None if they say what goes to other regions.
+
+    The copies stay: the stack may be running, and a failover needs them until its replicas are complete.
+    """
+    dr, links = values.get("dr"), values.get("links")
+    if not isinstance(dr, Mapping):
+        return None
+    given = cast("Mapping[str, Any]", dr)
+    declares_copy = isinstance(links, list) and any(
+        isinstance(link, Mapping) and cast("Mapping[str, Any]", link).get("kind") == "copy"
+        for link in cast("list[Any]", links)
+    )
+    if given.get("replicate") or given.get("shape", "none") == "none":
+        return None
+    if given.get("copies") or declares_copy:
+        return None
+    return {**values, "dr": {**given, "replicate": "both"}}
+
+
+def make_replication_links(dr: Dr, backup: Backup | None) -> list[ReplicationLink]:
     """Returns a link each way between all regions that can become primary."""
+    backed_up = None if backup is None else backup.queue_pattern
     pairs = permutations(dr.candidates, 2) if dr.replicates_queues and dr.shape != "none" else ()
-    return [ReplicationLink.between(source, target) for source, target in pairs]
+    return [ReplicationLink.between(source, target, backed_up) for source, target in pairs]
 
 
 def list_exclusions(dr: Dr, topology: Topology) -> dict[str, list[str] | None]:
@@ -59,12 +84,6 @@ def validate_replication(settings: Settings) -> Iterator[Finding]:
             "has no effect with dr.replicate: queues, which replicates all vhosts; name what has to "
             "stay out in dr.exclude, and remove dr.copies",
         )
-    has_copies = any(isinstance(link, CopyLink) for link in settings.links)
-    if dr.replicate == "queues" and settings.backup is not None and not has_copies:
-        yield (
-            ("dr", "replicate"),
-            "backups take their messages from standby copies, and 'queues' makes none; write both",
-        )
     for number, item in enumerate(dr.exclude):
         vhost = settings.topology.vhosts.get(item.vhost)
         names = ("orders.work", *(vhost.queues if vhost else ()))
@@ -85,6 +104,35 @@ def _find_fed_standbys(settings: Settings) -> Iterator[Finding]:
                 f"to the primary as duplicates; add {{vhost: {link.vhost}}} to dr.exclude, or remove "
                 "the link",
             )
+    for name, vhost in settings.topology.vhosts.items():
+        if dr.shape == "active-passive" and name not in whole:
+            for place in _list_feeders(settings, vhost):
+                yield (
+                    ("topology", "vhosts", name, *place),
+                    "runs in a standby too, so with dr.replicate its messages would come twice; write "
+                    f"regions: [{dr.primary}], or add {{vhost: {name}}} to dr.exclude",
+                )
+
+
+def _list_feeders(settings: Settings, vhost: Vhost) -> Iterator[tuple[str, str]]:
+    """Yields the keys of what moves the same messages in several regions that can become primary."""
+
+    def is_everywhere(item: Policy | VhostShovel) -> bool:
+        return sum(within(item, region) for region in settings.dr.candidates) > 1
+
+    for key, policy in vhost.policies.items():
+        is_federated = {UPSTREAM, UPSTREAMS} & policy.definition.keys()
+        if is_federated and policy.apply_to in ("exchanges", "all") and is_everywhere(policy):
+            yield "policies", key
+    for key, shovel in vhost.shovels.items():
+        source = settings.topology.vhosts.get(shovel.source.vhost or "", vhost)
+        queue = source.queues.get(shovel.source.queue or "")
+        if shovel.fetches:
+            doubles = bool(shovel.regions) and shovel.source.queue is None
+        else:
+            doubles = queue is not None and queue.type == "stream"
+        if doubles and is_everywhere(shovel):
+            yield "shovels", key
 
 
 def require_fence(settings: Settings) -> Iterator[Finding]:

@@ -25,6 +25,7 @@ from components.settings.namespaces import foreign
 from components.settings.own_certificate import reserved_names, unlike_primary, without_client_ca
 from components.settings.patterns import unending
 from components.settings.replication import (
+    add_default_replication,
     make_replication_links,
     require_fence,
     validate_replication,
@@ -37,6 +38,14 @@ Rule = Callable[[Settings], Iterator[Finding]]
 
 def check(values: Mapping[str, Any]) -> tuple[Settings, list[Finding]]:
     """The settings, and what is wrong with them. If anything is, they are incomplete."""
+    if (with_replication := add_default_replication(values)) is not None:
+        settings, wrong = _check_values(with_replication)
+        if not wrong or "exclude" in values["dr"]:
+            return settings, wrong
+    return _check_values(values)
+
+
+def _check_values(values: Mapping[str, Any]) -> tuple[Settings, list[Finding]]:
     wrong: list[Finding] = []
     try:
         settings = Settings.model_validate(values)
@@ -69,7 +78,7 @@ def _completed(settings: Settings) -> Settings:
     all_links = [
         *settings.links,
         *shape.shape_links(settings),
-        *make_replication_links(settings.dr),
+        *make_replication_links(settings.dr, settings.backup),
     ]
     dr, naming = settings.dr, settings.naming
     if dr.fence is None:
@@ -113,6 +122,8 @@ def _wrong_backup(settings: Settings) -> Iterator[Finding]:
         return
     exchanges = (name for vhost in settings.topology.vhosts.values() for name in vhost.exchanges)
     yield from unending(("backup", "exchanges"), backup.exchanges or "", (*exchanges, *OWN))
+    queues = (name for vhost in settings.topology.vhosts.values() for name in vhost.queues)
+    yield from unending(("backup", "queues"), backup.queues or "", ("orders.work", *queues))
     for name in backup.regions:
         if name not in settings.regions:
             regions = ", ".join(settings.regions)

@@ -179,7 +179,7 @@ class Settings(Model):
     migration: Migration | None = Field(
         default=None, description="A move from one of them into the stack; none by default."
     )
-    dr: Dr = Field(description="Roles of the regions, and standby copies.")
+    dr: Dr = Field(description="Roles of the regions, and the replication.")
     tls: Tls = Field(default_factory=Tls, description="Certificates of the stack's CA.")
     broker: Broker = Field(
         default_factory=Broker,
@@ -238,7 +238,7 @@ class Settings(Model):
             return
         for loc, text in under((), list_identity_warnings(backup, self.regions)):
             yield f"{dotted(loc)}: {text}"
-        if backup.exchanges is None:
+        if backup.exchanges is None or (self.dr.replicates_queues and backup.queue_pattern):
             return
         copied = (
             exchange
@@ -247,9 +247,10 @@ class Settings(Model):
             for exchange in link.copied(self.topology.vhosts[link.vhost])
         )
         if not any(map(backup.includes, copied)):
+            remedy = "backup.queues" if self.dr.replicates_queues else "dr.shape"
             yield (
                 "backup.exchanges: matches no exchange with a standby copy, so backups have no messages; "
-                "copy the exchanges (dr.shape), or write null"
+                f"write {remedy}, or null"
             )
 
     def _of_brokers(self) -> Iterator[str]:

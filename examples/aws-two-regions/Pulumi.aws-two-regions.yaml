@@ -42,7 +42,8 @@ config:
   warren:dr:
     primary: use1
     standby: [euw1]
-    shape: active-passive # each keeps a standby copy of the other
+    shape: active-passive # each keeps a replica of the other's queues
+    replicate: queues
   # Set its password: pulumi config set --secret warren:backup-password
   warren:backup:
     to: { managed: { aws: eu-north-1 } }

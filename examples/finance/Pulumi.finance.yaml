@@ -61,6 +61,6 @@ config:
     standby: [euw1, eun1]
     epoch: 1
     shape: active-passive
-    copies: [{ vhost: payments, exchanges: "^(instructions|results)$", max_age: 72h }]
+    replicate: queues
     fence: true
   warren:naming: { cloud: aws, account: "123456789012" }

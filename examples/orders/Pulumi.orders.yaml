@@ -78,5 +78,5 @@ config:
     standby: [neu]
     epoch: 1
     shape: active-passive
-    copies: [{ vhost: shop, exchanges: "^(orders|payments)$", max_age: 48h }]
+    replicate: queues
     fence: true

@@ -77,6 +77,7 @@ IN_A_BROKER = {
     "warren_replication",
     *(f"warren_replication_{name}" for name in ("alarms", "amqp", "catalog", "objects", "queues")),
     *(f"warren_replication_{name}" for name in ("receiver", "release", "sender", "store")),
+    *(f"warren_replication_{name}" for name in ("history", "http", "osiris", "records")),
 }
 """Modules that consist of calls to RabbitMQ and Ra; `tests/lab/replication` runs them."""
 

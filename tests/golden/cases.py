@@ -44,7 +44,7 @@ class Case:
 
 def _with_copies(config: Config) -> None:
     config["warren:links"] = []
-    config["warren:dr"]["shape"] = "active-passive"
+    config["warren:dr"] |= {"shape": "active-passive", "replicate": "exchanges"}
 
 
 def _new_region(config: Config) -> None:

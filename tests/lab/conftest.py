@@ -28,7 +28,7 @@ from lab.api import Lab
 from tests.lab import logs
 from tests.lab.kube import cluster
 from tests.lab.messaging import Estate
-from tests.support.dev import unwatched
+from tests.support.dev import with_copies
 from warren.clients.kubernetes import Cluster
 from warren.clients.objects import ObjectRef, reference
 
@@ -55,7 +55,7 @@ def project(*, as_shaped: bool = False) -> Path:
     """The checkout, state and lab included, with the stack that the tests use.
 
     Args:
-        as_shaped: with the stack's own copies, and not the link of federation.
+        as_shaped: with standby copies, and not the link of federation.
     """
     directory = Path(tempfile.mkdtemp(prefix="warren-tests-"))
     atexit.register(shutil.rmtree, directory, ignore_errors=True)
@@ -64,7 +64,7 @@ def project(*, as_shaped: bool = False) -> Path:
     for item in ROOT.iterdir():
         if item.name not in ("Pulumi.dev.yaml", ".git"):
             (directory / item.name).symlink_to(item)
-    config = {**unwatched(), "warren:accept_loss": UNDONE}
+    config = {**with_copies(), "warren:accept_loss": UNDONE}
     if as_shaped:
         config["warren:dr"]["fence"] = False  # applications use both regions
     else:

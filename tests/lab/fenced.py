@@ -24,7 +24,7 @@ from tests.lab.conftest import ROOT, warren
 from tests.lab.kube import cluster, messages_in, run_in_broker
 from tests.lab.messaging import EXCHANGE, QUEUE, VHOST, Estate, Lost
 from tests.lab.waiting import until
-from tests.support.dev import unwatched
+from tests.support.dev import with_copies
 from warren.clients import warden
 from warren.clients.streams import forwarded
 
@@ -41,7 +41,7 @@ class Roles(Estate):
         self.lab = Lab(directory / ".lab")
 
     def up(self, primary: str, epoch: int, **dr: Any) -> dict[str, Any]:
-        config = unwatched()
+        config = with_copies()
         config["warren:broker"]["replicas"] = 1
         standby = [name for name in ("east", "west") if name != primary]
         roles = {"primary": primary, "standby": standby, "epoch": epoch, "fence": True}

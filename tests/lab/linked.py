@@ -19,7 +19,7 @@ from components.outputs import read
 from tests.lab.conftest import warren
 from tests.lab.kube import delete_pod
 from tests.lab.messaging import EXCHANGE, QUEUE, VHOST, Estate, Lost
-from tests.support.dev import unwatched
+from tests.support.dev import with_copies
 from tests.support.patience import PATIENCE
 
 REGIONS = ("east", "west", "north")
@@ -50,7 +50,7 @@ class Links(Estate):
         self.result: dict[str, Any] = {}
 
     def up(self, links: list[dict[str, Any]]) -> None:
-        config = unwatched()
+        config = with_copies()
         config["warren:lab"]["regions"] = list(REGIONS)
         config["warren:broker"]["replicas"] = 1
         config["warren:regions"]["north"] = {

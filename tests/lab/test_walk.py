@@ -13,13 +13,15 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+import pika
 import pytest
 
 from tests.lab.conftest import ROOT, warren
 from tests.lab.consuming import delivered
-from tests.lab.fenced import ARGUMENTS, Roles, standing
+from tests.lab.fenced import ARGUMENTS, standing
 from tests.lab.kube import run_in_broker
 from tests.lab.messaging import QUEUE, VHOST
+from tests.lab.replication.estate import EVERYTHING, QUORUM, USER, Replicated, consume_all
 from tests.lab.waiting import until
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
@@ -28,13 +30,16 @@ ADDED = "orders.late"
 POLICY = f"warren.queue.{QUEUE}"
 
 
-class Walk(Roles):
+class Walk(Replicated):
     """Three brokers in east, one in west."""
 
     declared_later = False
 
     def adapt(self, config: dict[str, Any]) -> None:
         config["warren:regions"]["east"]["broker"] = {"replicas": 3}
+        config["warren:dr"]["replicate"] = "queues"
+        application = {"role": "application", "permissions": {VHOST: EVERYTHING}}
+        config["warren:topology"]["users"][USER] = application
         if self.declared_later:
             config["warren:topology"]["vhosts"][VHOST]["queues"][ADDED] = {"max_length": 10}
 
@@ -120,7 +125,14 @@ def test_what_somebody_changed_by_hand_is_told_and_put_right(walk: Walk) -> None
 
 def test_a_region_that_is_cut_off_is_replaced_and_nothing_confirmed_is_lost(walk: Walk) -> None:
     """While an application publishes, and follows the global name to the other region."""
-    walk.ready_to_lose("east", "west", 20)
+    tasks = [f"task {number}".encode() for number in range(100)]
+    with walk.channel("east") as channel:
+        # As RabbitMQ's tutorial "work queues" does it. The stack file knows nothing of this queue.
+        channel.queue_declare("task_queue", durable=True, arguments=QUORUM)
+        for body in tasks:
+            channel.basic_publish("", "task_queue", body, pika.BasicProperties(delivery_mode=2))
+    walk.publish_to("east", 20)
+    walk.wait_until_replicated("west", "east")
     publisher = client(walk, "publish", "producer", 300, "--interval", "0.1")
     walk.lab.cut("east")
     until(lambda: not walk.status_now()["regions"]["east"]["reachable"])
@@ -129,11 +141,17 @@ def test_a_region_that_is_cut_off_is_replaced_and_nothing_confirmed_is_lost(walk
     assert "300 confirmed" in said(publisher)
     read = set(delivered(walk, "west"))
     assert {f"east-{number}" for number in range(20)} <= read, "unacknowledged in the lost region"
+    with walk.channel("west") as channel:
+        assert [body for _, _, body in consume_all(channel, "task_queue")] == tasks
+
+    # What east confirmed in its last moment comes by itself.
+    walk.lab.heal("east")
+    walk.wait_until_empty("east")
+    read.update(delivered(walk, "west"))
     assert {f"message {number}" for number in range(1, 301)} <= read
 
 
 def test_it_comes_back_closed_and_is_primary_again_by_one_command(walk: Walk) -> None:
-    walk.lab.heal("east")
     until(lambda: walk.fence("east").get("open") is False)
     walk.wait_until_possible("failback", "--to", "east")
     walk.warren("failback", "--to", "east", "--yes")
@@ -143,20 +161,20 @@ def test_it_comes_back_closed_and_is_primary_again_by_one_command(walk: Walk) ->
 
 def test_a_failover_by_the_stack_file_delivers_every_confirmed_message(walk: Walk) -> None:
     """`up` only declares the roles: the region does the rest."""
-    walk.ready_to_lose("east", "west", 200)
+    walk.publish_to("east", 200)
+    walk.wait_until_replicated("west", "east")
     walk.lab.cut("east")
     summary = walk.up("west", 4, lost=["east"])["summary"]
-    assert "west replaced east, and delivered" in summary
+    assert "west replaced east" in summary
     assert {f"east-{number}" for number in range(200)} <= set(delivered(walk, "west"))
     last = walk.promotions("--without", "east")[-1]
     assert (last["kind"], last["lost"], last["agent"]) == ("failover", "east", "west")
 
 
-def test_status_leftovers_and_failback_know_of_that_failover(walk: Walk) -> None:
+def test_status_and_failback_know_of_that_failover(walk: Walk) -> None:
     walk.lab.heal("east")
     until(lambda: walk.fence("east").get("reachable") is False)
     until(lambda: "failback --to east" in str(walk.status_now()["regions"]["east"]["problems"]))
-    walk.warren("leftovers", "--in", "east", "--set-aside", "--yes", code=1)
     walk.wait_until_possible("failback", "--to", "east")
     walk.warren("failback", "--to", "east", "--yes")
     assert walk.declared() == ("east", ["west"], 5, [])

@@ -13,7 +13,7 @@ import pytest
 import yaml
 
 from lab.api import Lab
-from tests.support.dev import unwatched
+from tests.support.dev import with_copies
 from warren.runtime.project import Project, read
 
 ROOT = Path(__file__).parents[2]
@@ -89,4 +89,4 @@ def quiet(_text: str) -> None:
 
 def dev_settings() -> dict[str, Any]:
     """What Pulumi.dev.yaml says but of monitoring, by the names of its settings."""
-    return {key.partition(":")[2]: value for key, value in unwatched().items()}
+    return {key.partition(":")[2]: value for key, value in with_copies().items()}

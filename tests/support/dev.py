@@ -12,3 +12,10 @@ def unwatched():
     config = yaml.safe_load(FILE.read_text("utf-8"))["config"]
     del config["warren:monitoring"], config["warren:lab"]["monitoring"]
     return config
+
+
+def with_copies():
+    """The same with standby copies in place of the replication of queues."""
+    config = unwatched()
+    config["warren:dr"]["replicate"] = "exchanges"
+    return config

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
+from warren.backup.history import SavedQueue, SavedRegion, read_region
 from warren.backup.point_in_time import Selection, select
 from warren.backup.repository import Repository
 from warren.backup.routing import Route
@@ -74,6 +75,8 @@ class Contents:
     Attributes:
         definitions: the region's, if they are wanted.
         declared: what its stack declared then.
+        selections: the messages from standby copies.
+        queues: those from a replica.
         counts: by vhost and queues.
         notes: what is worth knowing.
         gaps: why messages may be missing.
@@ -84,6 +87,7 @@ class Contents:
     definitions: Document | None = None
     declared: Document = field(default_factory=dict[str, object])
     selections: list[Selection] = field(default_factory=list[Selection])
+    queues: list[SavedQueue] = field(default_factory=list[SavedQueue])
     counts: dict[tuple[str, tuple[str, ...]], Count] = field(default_factory=dict)
     notes: list[str] = field(default_factory=list[str])
     gaps: list[str] = field(default_factory=list[str])
@@ -94,6 +98,11 @@ class Contents:
         for route, number in routed.items():
             count = self.counts[selection.vhost, route.queues]
             count.restored = (count.restored or 0) + number
+
+    def note_queue(self, queue: SavedQueue, confirmed: int) -> None:
+        """Adds the messages that were restored from a replica's queue to the counts."""
+        count = self.counts[queue.vhost, (queue.name,)]
+        count.restored = (count.restored or 0) + confirmed
 
 
 def read(storage: Storage, wanted: Wanted) -> Contents:
@@ -118,7 +127,7 @@ def read(storage: Storage, wanted: Wanted) -> Contents:
     elif wanted.messages:
         none = f"No region backs up messages of {wanted.source}."
         if not wanted.definitions:
-            raise WarrenError(none, "That needs a standby copy: docs/backup.md.", 2)
+            raise WarrenError(none, "That needs a second region: docs/backup.md.", 2)
         found.notes.append(none)
     return found
 
@@ -139,16 +148,26 @@ def _messages(found: Contents, repository: Repository, wanted: Wanted) -> None:
     if time > latest:
         raise WarrenError(
             f"The last backup with messages of {wanted.source} is of {shown(latest)}, before that time.",
-            f"{repository.region}'s standby copy has later ones: run "
+            f"{repository.region} has later ones: run "
             f"`{suggest_command(f'warren backup --region {repository.region}')}` first.",
             2,
         )
+    if (saved := read_region(repository, wanted.source, wanted.time)) is not None:
+        _choose_queues(found, saved, wanted)
+        return
     snapshot = next(item for item in repository.snapshots if item.time >= time)
     copies = [
         (copy, [Route(item) for item in copy["routes"]])
         for copy in repository.document(snapshot, "copies.json")["copies"]
         if copy["source"] == wanted.source and wanted.vhost in (None, copy["vhost"])
     ]
+    if not copies and repository.manifest(snapshot).get("replicas"):
+        raise WarrenError(
+            f"No backup with the queues of {wanted.source} had ended by {shown(time)}.",
+            f"Choose a later time: `{suggest_command('warren backup list')}`. A backup has them only "
+            "while their replica is up to date.",
+            2,
+        )
     known = {(copy["vhost"], route.queues) for copy, routes in copies for route in routes}
     for message, remedy in _unknown(wanted, known):
         raise WarrenError(message, remedy, 2)
@@ -157,6 +176,34 @@ def _messages(found: Contents, repository: Repository, wanted: Wanted) -> None:
         if chosen:
             _count(found, select(repository, copy, chosen, time, wanted.margin))
     found.gaps += _short(list(found.counts.values()))
+
+
+def _choose_queues(found: Contents, saved: SavedRegion, wanted: Wanted) -> None:
+    queues = [queue for queue in saved.queues.values() if wanted.vhost in (None, queue.vhost)]
+    found.time = saved.time if wanted.time is None else wanted.time
+    for name in wanted.queues:
+        vhosts = {queue.vhost for queue in queues if queue.name == name}
+        if not vhosts:
+            some = ", ".join(sorted({queue.name for queue in queues})[:10]) or "none"
+            raise WarrenError(
+                f"The backups have no messages of queue '{name}' at {shown(found.time)}.",
+                f"It was empty then, or is not backed up. Queues with messages: {some}.",
+                2,
+            )
+        if len(vhosts) > 1:
+            raise WarrenError(
+                f"Several vhosts have a queue '{name}'.", "Choose one with --vhost.", 2
+            )
+    found.queues = [queue for queue in queues if not wanted.queues or queue.name in wanted.queues]
+    for queue in found.queues:
+        key = (queue.vhost, (queue.name,))
+        count = found.counts.setdefault(key, Count(*key, 0))
+        count.unacknowledged = count.selected = count.selected + len(queue.places)
+        count.bytes += sum(len(message.body) for message in queue.read_messages())
+    if not found.queues:
+        found.notes.append("No queue that is backed up held messages then.")
+    found.notes += saved.notes
+    found.gaps += saved.gaps
 
 
 def _unknown(wanted: Wanted, known: set[tuple[str, tuple[str, ...]]]) -> Iterator[tuple[str, str]]:

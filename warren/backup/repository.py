@@ -20,8 +20,8 @@ from warren.errors import WarrenError
 from warren.runtime.progress import Progress
 from warren.runtime.suggestions import suggest_command
 
-FORMAT = 1
-"""Of the manifests that `components/backup/erlang/src/backup.erl` writes."""
+FORMAT = 2
+"""The highest of the manifests that `components/backup/erlang/src/backup.erl` writes."""
 
 Restic = Callable[[Sequence[str], int, IO[bytes] | None], Executed]
 """Runs restic with arguments, for at most some seconds; optionally with its output into a file."""
@@ -96,10 +96,10 @@ class Repository:
             self._say(f"{self.region}: reading the backup of {shown(snapshot.time)}")
             dumped = self._run(["dump", "--no-lock", snapshot.id, "/manifest.json"], _SHORT)
             found = json.loads(dumped.stdout)
-            if found["format"] != FORMAT:
+            if found["format"] > FORMAT:
                 raise WarrenError(
                     f"The backup of {shown(snapshot.time)} in {self.region} is too new: it has format "
-                    f"{found['format']}, and this warren reads format {FORMAT}.",
+                    f"{found['format']}, and this warren reads formats up to {FORMAT}.",
                     "Nothing was changed. Use the warren that made it.",
                 )
             self._manifests[snapshot.id] = found

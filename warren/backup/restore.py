@@ -7,9 +7,11 @@ import time
 from collections.abc import Iterator
 from dataclasses import dataclass
 
+from components.settings.links.replication import VHOST
 from warren.backup import definitions
 from warren.backup.contents import Contents, Count
 from warren.backup.delivery import deliver
+from warren.backup.replica_delivery import deliver_queue
 from warren.clients.rabbitmq import Management
 from warren.errors import WarrenError
 from warren.recovery.detection.roles import role
@@ -55,6 +57,11 @@ class Restore:
         self._queues = sorted(
             {(vhost, options.into or name) for vhost, names in contents.counts for name in names}
         )
+        self._arguments = {
+            (queue.vhost, queue.name): queue.arguments
+            for queue in contents.queues
+            if options.into is None
+        }
         self.changes = definitions.Changes([], [], [])
         self.missing: list[str] = []
         with region.management() as management:
@@ -80,8 +87,14 @@ class Restore:
     def _wrong_place(self) -> Iterator[str]:
         into, region = self.options.into, self.region
         routes = [route for item in self.contents.selections for route in item.starts]
+        vhosts = region.declared.document.get("vhosts", ())
+        if self.contents.queues and not any(item["name"] == VHOST for item in vhosts):
+            yield (
+                f"These messages are restored by the replication's plugin, which {region.name} does not "
+                "run. Write dr.replicate: queues, or choose another region with --in."
+            )
         if into is None:
-            if routes and is_fenced(region.declared.document):
+            if self.contents.counts and is_fenced(region.declared.document):
                 found = role(region.state())
                 if found is not None and not found.open:
                     yield (
@@ -99,7 +112,7 @@ class Restore:
         for vhost, name in self._queues:
             queue = f"Queue {name} in vhost {vhost}"
             if (vhost, name) not in self.held:
-                if self.options.into is None:
+                if self.options.into is None and (vhost, name) not in self._arguments:
                     yield (
                         f"{queue} is missing. Run `{suggest_command('warren up')}`, or restore it with "
                         "--queue and --into."
@@ -168,6 +181,16 @@ class Restore:
                 count.held = None
                 say(f"{queues} has consumers, so its messages could not be counted.")
 
+    def _declare_queue(self, management: Management, key: tuple[str, str]) -> None:
+        """An application's queue gets the arguments that it had, unless the definitions have brought it."""
+        if key in self._arguments:
+            if management.get(path("queues", *key)) is not None:
+                return
+            if management.get(path("vhosts", key[0])) is None:
+                management.put(path("vhosts", key[0]), {})
+        arguments = {**self._arguments.get(key, {}), "x-queue-type": "quorum"}
+        management.put(path("queues", *key), {"durable": True, "arguments": arguments})
+
     def run(self, say: Progress) -> None:
         """Carries it out, and notes in the counts what was restored, and what the queues hold then.
 
@@ -180,8 +203,7 @@ class Restore:
                 definitions.import_(management, self.changes.objects)
             for key in self._queues:
                 if key not in self.held:
-                    quorum = {"durable": True, "arguments": {"x-queue-type": "quorum"}}
-                    management.put(path("queues", *key), quorum)
+                    self._declare_queue(management, key)
             # A new queue or an imported policy shows its limits only now.
             for reason in self._find_overflows(management):
                 raise WarrenError(reason, "No message was deleted or restored.")
@@ -193,6 +215,10 @@ class Restore:
                 self.region, selection.vhost, selection, lambda _: self.options.into, say
             )
             self.contents.note(selection, routed)
+        for queue in self.contents.queues:
+            say(f"restoring messages of queue {queue.name} in vhost {queue.vhost}")
+            target = (queue.vhost, self.options.into or queue.name)
+            self.contents.note_queue(queue, deliver_queue(self.region, queue, target, say))
         self._count_held(say)
 
 

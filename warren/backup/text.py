@@ -56,6 +56,8 @@ def _count(count: Count) -> str:
         line += f" (it holds {count.held:,} now)"
     if count.unacknowledged is None:
         return f"{line}; how many were unacknowledged is not known"
+    if not count.besides and number == count.unacknowledged:
+        return line
     return f"{line}; {count.unacknowledged:,} were unacknowledged, {count.besides:,} come besides"
 
 

@@ -12,7 +12,11 @@ from pika.adapters.blocking_connection import BlockingChannel
 from warren.backup import definitions
 from warren.backup.contents import Contents
 from warren.backup.delivery import connected, deleting, deliver, scratch_name
+from warren.backup.history import SavedQueue
 from warren.backup.point_in_time import Selection
+from warren.backup.records import Record
+from warren.backup.replica_delivery import deliver_queue
+from warren.backup.replica_records import AMQP_091
 from warren.backup.restore import without_room
 from warren.errors import WarrenError
 from warren.estate.drift import Item, difference, identified
@@ -38,7 +42,7 @@ def verify(region: Region, contents: Contents, say: Progress) -> list[str]:
             raise WarrenError(reason, "")
         if contents.definitions is not None:
             definitions.refuse_newer(contents.definitions, management.get("/api/overview"))
-    objects: dict[str, list[tuple[str, Item]]] = {item.vhost: [] for item in contents.selections}
+    objects: dict[str, list[tuple[str, Item]]] = {vhost: [] for vhost, _ in contents.counts}
     for (section, *_), item in definitions.lasting(contents.definitions or {}).items():
         if section in _OF_A_VHOST:
             objects.setdefault(item["vhost"], []).append((section, item))
@@ -51,6 +55,9 @@ def verify(region: Region, contents: Contents, say: Progress) -> list[str]:
             for selection in contents.selections:
                 if selection.vhost == vhost:
                     found += _messages(region, scratch, selection, contents, say)
+            for queue in contents.queues:
+                if queue.vhost == vhost:
+                    found += _compare_queue(region, scratch, queue, contents, say)
     return found
 
 
@@ -92,6 +99,30 @@ def _messages(
                     f"After a restore, {missing.total():,} messages of queue {', '.join(route.queues)} "
                     "are missing or differ."
                 )
+
+
+def _compare_queue(
+    region: Region, scratch: str, queue: SavedQueue, contents: Contents, say: Progress
+) -> Iterator[str]:
+    """Messages of AMQP 1.0 and MQTT are only counted, since the client gets them converted."""
+    name = scratch_name("verify")
+    with region.management() as management:
+        management.put(path("queues", scratch, name), {"durable": True})
+    confirmed = deliver_queue(region, queue, (scratch, name), say)
+    contents.note_queue(queue, confirmed)
+    saved, others = Counter[bytes](), 0
+    for message in queue.read_messages():
+        if message.kind != AMQP_091:
+            others += 1
+            continue
+        properties = Record(False, 0, message.key, message.properties, message.body).decoded
+        if properties.expiration is None:
+            saved[_digest(message.key, properties, message.body)] += 1
+    with connected(region, scratch) as channel:
+        channel.basic_qos(prefetch_count=200)
+        consumed = Counter(_consumed(channel, name, confirmed))
+    if missing := (saved - consumed).total() + max(0, others - (consumed - saved).total()):
+        yield f"After a restore, {missing:,} messages of queue {queue.name} are missing or differ."
 
 
 def _consumed(channel: BlockingChannel, queue: str, count: int) -> Iterable[bytes]:

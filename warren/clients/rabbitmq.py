@@ -106,7 +106,7 @@ class Management:
         self._write("PUT", path, value)
 
     def post(self, path: str, value: Any) -> Any:
-        """The answer to a POST; None where it has no content.
+        """The answer to a POST of JSON, or of bytes as they are; None where it has no content.
 
         Raises:
             ManagementError: it was refused, or there was no answer.
@@ -141,8 +141,9 @@ class Management:
         return body
 
     def _ask(self, method: str, path: str, value: Any = None) -> tuple[int, bytes]:
-        content = None if value is None else json.dumps(value)
-        headers = self._headers | ({"Content-Type": "application/json"} if content else {})
+        content = value if value is None or isinstance(value, bytes) else json.dumps(value)
+        kind = "application/octet-stream" if isinstance(value, bytes) else "application/json"
+        headers = self._headers | ({"Content-Type": kind} if content else {})
         try:
             self._connection.request(method, self._prefix + path, body=content, headers=headers)
             answer = self._connection.getresponse()

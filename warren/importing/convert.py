@@ -87,9 +87,11 @@ def convert(source: Source, target: Target, stack: str, notes: Notes, head: str 
         raise standby.too_large(f"{sizes} exceed the {yaml_file.MOST} values of a stack file.")
     # First without links, whose rules would remove what the standby can't copy or fence.
     values["dr"].pop("shape", None)
+    values["dr"].pop("replicate", None)
     accepted(values, stack, notes)
-    values["dr"] |= standby.protection(parse(values, stack), notes)
-    if values["dr"].get("shape") == "active-passive":
+    replicated = standby.can_replicate(values, stack)
+    values["dr"] |= standby.protection(parse(values, stack), notes, replicated=replicated)
+    if values["dr"].get("shape") == "active-passive" and not replicated:
         accepted(values, stack, notes)
     text = stack_text.text(values, notes.remarks(), head)
     if len(text.encode()) > yaml_file.LARGEST:

@@ -1,10 +1,10 @@
-"""Chooses what the standby of an imported stack copies, and whether regions are fenced."""
+"""Chooses what the standby of an imported stack gets, and whether regions are fenced."""
 
 from __future__ import annotations
 
 import zlib
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 from components.packing import LARGEST, LARGEST_AGENT_CONFIGURATION
@@ -13,19 +13,32 @@ from components.settings.dr import published_to
 from components.settings.errors import printable
 from components.settings.exchanges import pattern_of
 from components.settings.links.copy import refused
+from components.settings.load import wrong
 from components.settings.protection import UNDECLARED, Protection, describe_unlinked, list_names
 from components.settings.protocols import spoken
 from components.settings.vhost import Binding, Vhost
 from warren.errors import WarrenError
 from warren.importing.notes import Notes
 
+_REPLICATED = {"shape": "active-passive", "replicate": "queues"}
 
-def protection(settings: Settings, notes: Notes) -> dict[str, Any]:
+_CLASSIC = (
+    "classic queues that applications declare: `warren status` names them (docs/frameworks.md)"
+)
+
+
+def can_replicate(values: Mapping[str, Any], stack: str) -> bool:
+    """Whether a stack without a shape would be valid with the replication of queues."""
+    return not wrong({**values, "dr": {**values["dr"], **_REPLICATED}}, stack)
+
+
+def protection(settings: Settings, notes: Notes, *, replicated: bool) -> dict[str, Any]:
     """The keys of `warren:dr` besides the roles.
 
     Args:
         settings: the imported ones, without a shape.
         notes: gets what is not protected.
+        replicated: whether its queues can be replicated; otherwise its exchanges are copied.
 
     Raises:
         WarrenError: there are more quorum queues than an agent can watch; exit code 2.
@@ -44,6 +57,8 @@ def protection(settings: Settings, notes: Notes) -> dict[str, Any]:
         raise too_large(f"The names of {len(sizes)} quorum queues exceed the agent configuration.")
     if not settings.dr.standby:
         return {}
+    if replicated:
+        return dict(_REPLICATED)
     largest = _largest(settings, 3 * len(settings.dr.standby))
     for part in (part for name, vhost in vhosts.items() for part in _copy_sizes(name, vhost)):
         size += part * len(settings.dr.standby)
@@ -66,15 +81,17 @@ def describe_protection(settings: Settings, judged: Protection) -> str:
             "  Nothing: the stack has one region. Name a second --region to get a standby."
         )
         return "\n".join([*lines, ""])
+    which = "all messages of" if dr.replicates_queues else "messages that exchanges route to"
     sentences = [
-        f"messages that exchanges route to {list_names('queue', queues)} in vhost '{vhost}'"
+        f"{which} {list_names('queue', queues)} in vhost '{vhost}'"
         for vhost, queues in judged.protected.items()
     ]
+    sentences += ["quorum queues and streams that applications declare"] * dr.replicates_queues
     lines += [f"  {_sentence(text)}" for text in sentences or ["no queue"]]
     sentences = [
         *(gap.describe() for gap in judged.gaps),
         *describe_unlinked(dr, links),
-        UNDECLARED,
+        _CLASSIC if dr.replicates_queues else UNDECLARED,
     ]
     lines += ["What it would not:", *(f"  {_sentence(text)}" for text in sentences)]
     return "\n".join([*lines, ""])

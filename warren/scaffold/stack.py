@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from components.settings import SettingsError, parse
+from components.settings.fence import OLDEST
 from components.settings.images import series_of
 from components.settings.model import Loc
 from warren.errors import WarrenError
@@ -27,7 +28,7 @@ _EXAMPLE = {
     "queues": {"orders.work": {"type": "quorum"}},
     "bindings": [{"exchange": "orders", "queue": "orders.work", "routing_key": "#"}],
 }
-"""A vhost to begin with: regions are linked and fenced only if there is an exchange to copy."""
+"""A vhost to begin with."""
 
 
 @dataclass(frozen=True)
@@ -122,7 +123,13 @@ def settings(
     roles: Item = {"primary": primary}
     if standby:
         roles |= {"standby": standby, "shape": "active-passive"}
+        if "version" not in common or _parse_series(str(common["version"])) >= OLDEST:
+            roles["replicate"] = "queues"
     return {"domain": target.domain, "broker": common, "regions": regions, "dr": roles}, remarks
+
+
+def _parse_series(version: str) -> tuple[int, ...]:
+    return tuple(int(part) for part in version.split(".")[:2] if part.isdigit())
 
 
 def _fitted(name: str, region: Item, target: Target, common: Item) -> list[str]:

@@ -12,7 +12,7 @@ main([Plugins]) ->
     Modules = [Module || File <- Files, {ok, Module} <- [compile:file(File, [report_errors, {outdir, Ebin}])]],
     length(Modules) =:= length(Files) orelse halt(1),
     Application = {application, warren_replication,
-                   [{description, "Replicates quorum queues between regions"}, {vsn, "1"},
+                   [{description, "Replicates quorum queues and streams between regions"}, {vsn, "1"},
                     {modules, Modules}, {registered, []}, {mod, {warren_replication, []}},
                     {applications, [kernel, stdlib, crypto, ra, rabbit_common, rabbit, amqp_client]}]},
     ok = file:write_file(filename:join(Ebin, "warren_replication.app"), io_lib:format("~p.~n", [Application])).

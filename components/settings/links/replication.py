@@ -17,13 +17,14 @@ class ReplicationLink(LinkBase):
     """Keeps in `to` a replica of the quorum queues of `from`, in all vhosts."""
 
     kind: Literal["replication"] = REPLICATION  # pyright: ignore[reportIncompatibleVariableOverride]
+    backed_up: str | None = None
+    """The pattern of the queues that `to` backs up, for which it keeps a history."""
 
     @classmethod
-    def between(cls, source: str, target: str) -> ReplicationLink:
+    def between(cls, source: str, target: str, backed_up: str | None = None) -> ReplicationLink:
         """Makes a link without validation, which refuses the reserved name of its vhost."""
-        return cls.model_construct(from_=source, to=target, vhost=VHOST).made_by(
-            ("dr", "replicate")
-        )
+        link = cls.model_construct(from_=source, to=target, vhost=VHOST, backed_up=backed_up)
+        return link.made_by(("dr", "replicate"))
 
     @property
     def name(self) -> str:
@@ -39,3 +40,13 @@ class ReplicationLink(LinkBase):
         """Counts two, since the connection of a former store leader may not be closed yet."""
         del vhost
         return 2
+
+    def streams(self, vhost: Vhost) -> int:
+        """Counts the history."""
+        del vhost
+        return int(self.backed_up is not None)
+
+    def bytes_at(self, vhost: Vhost, region: str, backlog: int, stream: int) -> int:
+        """Counts the history. The replica is as large as the applications' queues."""
+        del backlog
+        return self.streams(vhost) * stream if region == self.to else 0

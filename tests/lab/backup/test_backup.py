@@ -114,7 +114,7 @@ def test_a_damaged_backup_is_refused(two, folder, damage):
 def test_a_backup_of_a_newer_warren_is_refused(two):
     with in_the_pod(two) as run:
         tags = f"warren,time={time.time() * 1000:.0f},needs=0,messages=0"
-        run(f"""echo '{{"format": 2}}' > manifest.json; {RESTIC} backup . --tag {tags}""")
+        run(f"""echo '{{"format": 3}}' > manifest.json; {RESTIC} backup . --tag {tags}""")
         try:
             assert "too new" in refused(two, "--replace", "--to", "latest")
         finally:

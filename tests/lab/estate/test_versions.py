@@ -16,7 +16,7 @@ from tests.lab.conftest import ROOT, federated, warren
 from tests.lab.definitions import Broker, takes_all
 from tests.lab.messaging import Estate
 from tests.support.accepted import topologies
-from tests.support.dev import unwatched
+from tests.support.dev import with_copies
 
 pytestmark = pytest.mark.lab
 
@@ -53,7 +53,7 @@ def mixed(estate: Estate, lab: Lab, tmp_path_factory: pytest.TempPathFactory) ->
     directory = tmp_path_factory.mktemp("mixed")
     for name in ("components", "lab", "warren", "__main__.py", "Pulumi.yaml", ".lab"):
         (directory / name).symlink_to(ROOT / name)
-    stack = {"config": _mixed(unwatched())}
+    stack = {"config": _mixed(with_copies())}
     (directory / "Pulumi.mixed.yaml").write_text(yaml.safe_dump(stack))
     done = warren("up", *ARGUMENTS, "--json", cwd=directory)
     try:

@@ -45,7 +45,7 @@ def test_two_clusters_are_an_estate_after_init_and_up(clusters: None, tmp_path: 
     assert "warren:lab" not in written
     status = json.loads(run("up", "--engine", "embedded", "--json"))["status"]
     assert [link["state"] for link in status["links"]] == ["running", "running"]
-    # A new standby is ready once the queue's watermark has passed the start of its copy.
+    # A new standby is ready once its replica is complete.
     until(
         lambda: json.loads(warren("status", "--json", cwd=project).stdout)["verdict"] == "healthy"
     )

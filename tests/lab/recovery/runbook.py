@@ -1,4 +1,4 @@
-"""The commands of docs/disaster-recovery.md, run as they stand there."""
+"""The commands of docs/disaster-recovery.md and docs/replay.md, run as they stand there."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from pathlib import Path
 from tests.lab.conftest import ROOT
 from tests.lab.fenced import ARGUMENTS, Roles
 
-PAGE = ROOT / "docs" / "disaster-recovery.md"
+PAGES = (ROOT / "docs" / "disaster-recovery.md", ROOT / "docs" / "replay.md")
 GLASS = "CONTEXT-OF-WEST"
 RAN: set[str] = set()
 ANSWERS = {"status": (0, 1), "drill": (0, 4)}
@@ -23,7 +23,8 @@ it may be on a machine that is busy. What a drill has to come to is held by `tes
 
 def commands() -> list[str]:
     """The commands that stand on lines of their own, without what is said of them."""
-    lines = re.findall(r"^    ((?:warren|python) .+)$", PAGE.read_text("utf-8"), re.MULTILINE)
+    text = "".join(page.read_text("utf-8") for page in PAGES)
+    lines = re.findall(r"^    ((?:warren|python) .+)$", text, re.MULTILINE)
     return [line.partition(" #")[0].strip() for line in lines]
 
 
@@ -36,7 +37,7 @@ def run(two: Roles, line: str, typed: str = "", *, where: Path | None = None) ->
         typed: the region's name, where it is asked for.
         where: the working directory, if it is not the project's.
     """
-    assert line in commands(), f"{PAGE.name} does not say: {line}"
+    assert line in commands(), f"no page says: {line}"
     RAN.add(line)
     words = shlex.split(line)
     module, rest = ("warren", words[1:]) if words[0] == "warren" else (words[2], words[3:])

@@ -18,15 +18,16 @@ import yaml
 from components.outputs import EstateOutputs, read
 from lab.api import Lab
 from tests.lab.conftest import ROOT
-from tests.lab.kube import brokers, cluster
-from tests.lab.messaging import QUEUE, Estate, Stream
+from tests.lab.kube import brokers, cluster, messages_in
+from tests.lab.messaging import EXCHANGE, QUEUE, Estate, Stream
 from tests.lab.waiting import until
 from tests.support.dev import unwatched
 from warren.comparison.versions import checkout
+from warren.recovery.detection.replicas import read_replica
+from warren.recovery.region import Region
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
 
-RELEASE = "c265b65"
 REGIONS = ("east", "west")
 RATE = 500
 """Messages a second."""
@@ -118,10 +119,25 @@ def kept(outputs: EstateOutputs[str]) -> object:
     return outputs.operators, outputs.ca, regions
 
 
-def test_nothing_confirmed_is_lost_when_a_release_is_brought_up_to_date(tmp_path: Path) -> None:
+def wait_for_replica(estate: Estate, project: Path) -> None:
+    """Until west has all that east has confirmed."""
+    since = time.time() * 1000
+
+    def read() -> int:
+        state = Region(estate.outputs, "west", project).warden()
+        return read_replica(state, "east").complete_until or 0
+
+    until(lambda: read() > since, read)
+
+
+@pytest.mark.parametrize("release", ["c265b65", "0c26ba53"])
+def test_nothing_confirmed_is_lost_from_a_release_to_replicated_queues(
+    tmp_path: Path, release: str
+) -> None:
     config = unwatched()
-    del config["warren:lab"]
-    (tmp_path / "Pulumi.dev.yaml").write_text(yaml.safe_dump({"config": config}), "utf-8")
+    del config["warren:lab"], config["warren:dr"]["replicate"]
+    stack_file = tmp_path / "Pulumi.dev.yaml"
+    stack_file.write_text(yaml.safe_dump({"config": config}), "utf-8")
     lab = Lab(tmp_path / ".lab")
     lab.up(REGIONS)
 
@@ -129,7 +145,7 @@ def test_nothing_confirmed_is_lost_when_a_release_is_brought_up_to_date(tmp_path
         return read(json.loads(warren(code, tmp_path, "outputs", "--json", "--show-secrets")))
 
     try:
-        with checkout(ROOT, RELEASE) as old:
+        with checkout(ROOT, release) as old:
             warren(old, tmp_path, "up")
             before = outputs(old)
         estate = Estate(before, tmp_path)
@@ -137,14 +153,25 @@ def test_nothing_confirmed_is_lost_when_a_release_is_brought_up_to_date(tmp_path
         until(lambda: application._stream and application._stream.confirmed)
         with fewest_ready(estate) as ready:
             warren(ROOT, tmp_path, "up")
-        application.end()
         after = outputs(ROOT)
         assert kept(after) == kept(before)
         assert before.users.items() <= after.users.items()
-        print(f"{len(application.confirmed)} confirmed, longest pause {application.pause:.1f} s")
         # One after the other restarts, in each region.
         assert ready == dict.fromkeys(REGIONS, 2)
-        read_ = estate.read("east", application.confirmed)
+        estate = Estate(after, tmp_path)
+        wait_for_replica(estate, tmp_path)
+        count = len(application.confirmed)
+        until(lambda: messages_in(estate, "west", f"warren.copy.east.{EXCHANGE}") >= count)
+
+        config["warren:dr"]["replicate"] = "queues"
+        stack_file.write_text(yaml.safe_dump({"config": config}), "utf-8")
+        warren(ROOT, tmp_path, "up")
+        application.end()
+        print(f"{len(application.confirmed)} confirmed, longest pause {application.pause:.1f} s")
+        wait_for_replica(estate, tmp_path)
+        lab.cut("east")
+        warren(ROOT, tmp_path, "failover", "--to", "west", "--lost", "east", "--yes", "--force")
+        read_ = estate.read("west", application.confirmed)
         print(f"{sum(read_.values()) - len(read_)} of them came twice, {QUEUE}")
         assert application.confirmed - set(read_) == set()
     finally:

@@ -12,8 +12,10 @@ from tests.lab.replication.estate import Replicated
 
 @pytest.fixture(scope="package")
 def regions(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Replicated]:
-    with standing(tmp_path_factory.mktemp("replication"), Replicated) as estate:
-        yield estate
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("WARREN_BACKUP_PASSWORD", "of the lab")
+        with standing(tmp_path_factory.mktemp("replication"), Replicated) as estate:
+            yield estate
 
 
 @pytest.fixture

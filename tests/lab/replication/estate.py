@@ -8,6 +8,7 @@ from typing import Any
 
 import pika
 
+from components.client import document
 from tests.lab.conftest import warren
 from tests.lab.fenced import ARGUMENTS, Roles
 from tests.lab.kube import run_in_broker
@@ -19,6 +20,8 @@ from warren.recovery.region import Region, listed, path
 USER = "app"
 EVERYTHING = {"configure": ".*", "write": ".*", "read": ".*"}
 QUORUM = {"x-queue-type": "quorum"}
+STREAM = {"x-queue-type": "stream"}
+BACKUPS = "backups"
 
 
 class Replicated(Roles):
@@ -26,9 +29,16 @@ class Replicated(Roles):
 
     def adapt(self, config: dict[str, Any]) -> None:
         config["warren:regions"]["east"]["broker"] = {"replicas": 3}
-        config["warren:broker"]["plugins"] = ["rabbitmq_mqtt"]
+        config["warren:broker"]["plugins"] = ["rabbitmq_mqtt", "rabbitmq_stream"]
         additional = {"mqtt.durable_queue_type": "quorum", "mqtt.vhost": VHOST}
         config["warren:broker"]["configuration"]["additional"] = additional
+        config["warren:lab"]["restic"] = True
+        config["warren:backup"] = {
+            "to": {"volume": {"claim": BACKUPS}},
+            "schedule": None,
+            "image": "lab.local/restic:1",
+            "image_pull_policy": "Never",
+        }
         config["warren:dr"] |= {
             "replicate": "queues",
             "exclude": [{"vhost": VHOST, "queues": "^local[.]"}],
@@ -56,6 +66,12 @@ class Replicated(Roles):
         until(lambda: not self.count_messages("west"), lambda: self.count_messages("west"))
         until(lambda: self.status_now()["verdict"] == "healthy", self.status_now)
 
+    def describe_client(self, region: str, protocol: str) -> dict[str, Any]:
+        """What the stack's outputs tell a client of a protocol."""
+        outputs = self.outputs
+        found = document(outputs.client, USER, outputs.users[USER], outputs.ca, region=region)
+        return {"host": found["host"], **found["protocols"][protocol]}
+
     def ctl(self, region: str, *arguments: str) -> str:
         return run_in_broker(self, region, "rabbitmqctl", "-q", *arguments)
 
@@ -77,6 +93,15 @@ class Replicated(Roles):
         self.lab.cut(lost)
         until(lambda: not self.hears(to, lost))
         return self.failover(to, lost, *more)
+
+    def wait_for_stream(self, region: str, name: str, bodies: list[bytes]) -> None:
+        """Until a stream of an open region has these messages and no others, in any order."""
+
+        def read() -> list[bytes]:
+            with self.channel(region) as channel:
+                return sorted(body for _, _, body in read_stream(channel, name))
+
+        until(lambda: read() == sorted(bodies), lambda: f"{len(read())} of {len(bodies)}")
 
     def wait_until_empty(self, region: str) -> None:
         until(
@@ -146,5 +171,19 @@ def consume_all(channel, queue: str) -> list[tuple[Any, Any, bytes]]:
             channel.basic_ack(method.delivery_tag)
             if len(found) == count:
                 break
+    channel.cancel()
+    return found
+
+
+def read_stream(channel, name: str) -> list[tuple[Any, Any, bytes]]:
+    """Returns all that a stream holds."""
+    found = []
+    channel.basic_qos(prefetch_count=500)
+    deliveries = channel.consume(name, arguments={"x-stream-offset": "first"}, inactivity_timeout=2)
+    for method, properties, body in deliveries:
+        if method is None:
+            break
+        found.append((method, properties, body))
+        channel.basic_ack(method.delivery_tag)
     channel.cancel()
     return found

@@ -9,7 +9,7 @@ import pytest
 
 from tests.lab.fenced import standing
 from tests.lab.messaging import QUEUE, VHOST
-from tests.lab.replication.estate import QUORUM, USER, Replicated, consume_all
+from tests.lab.replication.estate import QUORUM, STREAM, USER, Replicated, consume_all
 from tests.lab.waiting import until
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
@@ -26,20 +26,25 @@ class Three(Replicated):
         regions["north"] = {**regions["west"], "context": "lab-north"}
         config["warren:lab"]["regions"] = list(REGIONS)
         dr["standby"] = [name for name in REGIONS if name != dr["primary"]]
-        rights = dict.fromkeys(("configure", "write", "read"), "^(tasks|orders.*|amq[.]default)$")
+        rights = dict.fromkeys(
+            ("configure", "write", "read"), "^(tasks|log.*|orders.*|amq[.]default)$"
+        )
         application = {"role": "application", "permissions": {VHOST: rights}}
         config["warren:topology"]["users"] = {USER: application, "producer": {"role": "producer"}}
 
     def count_messages(self, region: str) -> dict[str, int | None]:
         counts = super().count_messages(region)
-        return {name: count for name, count in counts.items() if not name.startswith("warren.")}
+        return {name: count for name, count in counts.items() if name in ("tasks", QUEUE)}
 
-    def publish_tasks(self, region: str, prefix: str) -> list[bytes]:
+    def publish_tasks(self, region: str, prefix: str, stream: str = "log") -> list[bytes]:
+        """Publishes the same to a queue and to a stream."""
         bodies = [f"{prefix}-{number}".encode() for number in range(COUNT)]
         with self.channel(region) as channel:
             channel.queue_declare("tasks", durable=True, arguments=QUORUM)
+            channel.queue_declare(stream, durable=True, arguments=STREAM)
             for body in bodies:
                 channel.basic_publish("", "tasks", body)
+                channel.basic_publish("", stream, body)
         return bodies
 
     def take_bodies(self, region: str, queue: str = "tasks") -> list[bytes]:
@@ -79,12 +84,13 @@ def test_a_backlog_from_before_the_replication_comes_once_after_two_lost_primari
     for region in ("east", "west"):
         three.wait_until_empty(region)
     assert three.take_bodies("north") == []
+    three.wait_for_stream("north", "log", first + second)
 
 
 def test_an_open_region_takes_over_the_queues_of_another_beside_its_own(three):
     three.wait_until_all_are_heard()
     three.up("north", three.fence("north")["epoch"] + 1, shape="active-active", replicate="queues")
-    bodies = {region: three.publish_tasks(region, region) for region in REGIONS}
+    bodies = {region: three.publish_tasks(region, region, "log.own") for region in REGIONS}
     assert three.wait_until_replicated("west", "east")["messages"] == COUNT
 
     assert three.lose("east", "west")["replayed"] == COUNT
@@ -93,3 +99,11 @@ def test_an_open_region_takes_over_the_queues_of_another_beside_its_own(three):
     assert three.take_bodies("west") == bodies["west"] + bodies["east"]
     assert three.take_bodies("north") == bodies["north"]
     assert three.take_bodies("east") == []
+    for region, sources in {"east": ["east"], "west": ["west", "east"], "north": ["north"]}.items():
+        three.wait_for_stream(
+            region, "log.own", [body for name in sources for body in bodies[name]]
+        )
+        earlier = [
+            f"{name}-{number}".encode() for name in ("east", "west") for number in range(COUNT)
+        ]
+        three.wait_for_stream(region, "log", earlier)

@@ -144,7 +144,7 @@ def test_a_cut_off_file_and_a_newer_format_are_refused(backups):
     backups.files[41]["1"] = backups.files[41]["1"][:-1]
     with pytest.raises(WarrenError, match="damaged"):
         backups.at(51)
-    backups.take(81, format=2)
+    backups.take(81, format=3)
     with pytest.raises(WarrenError, match="too new"):
         backups.at(None)
 

@@ -34,7 +34,12 @@ def told(*arguments):
         (["east=kind-east"], {"primary": "east"}),
         (
             ["a=arn:aws:eks:eu-west-1:1:cluster/a", "no=it's: no, #1", "b=True"],
-            {"primary": "a", "standby": ["no", "b"], "shape": "active-passive"},
+            {
+                "primary": "a",
+                "standby": ["no", "b"],
+                "shape": "active-passive",
+                "replicate": "queues",
+            },
         ),
     ],
 )

@@ -35,6 +35,7 @@ TOLD = {
 def registered(preview, *, added, linked=False):
     stack = stacks.values("aws-two-regions")
     del stack["backup"]  # every region would learn of the new one's bucket
+    stack["dr"] = {**stack["dr"], "replicate": "exchanges"}  # links may then lead to the primary
     if added:
         stack["regions"] = {**stack["regions"], "apse1": BLOCK}
     if linked:

@@ -66,7 +66,7 @@ def test_a_reviewer_is_told_what_can_no_longer_be_restored(found):
     less = built({"warren:backup-password": "hunter2"}, keep="1d", exchanges=None)
     assert told("changed", "ConfigMap", less.one("ConfigMap", "west-backup").inputs) == [
         "The next backup deletes those older than the new limit.",
-        "Messages of orders are no longer backed up.",
+        "Messages of orders are no longer backed up from a standby copy.",
         "Restores no longer find the backups in the old storage.",
     ]
     assert "Scheduled backups stop" in told("removed", "CronJob", {})[0]

@@ -13,7 +13,7 @@ import pytest
 from components.outputs import properties, read_record
 from components.program import build
 from components.settings import SettingsError, parse
-from tests.support.dev import unwatched
+from tests.support.dev import with_copies
 from tests.support.recorder import PASSWORD, PRIVATE_KEY, known_after, record
 
 ROOT = Path(__file__).parents[3]
@@ -22,7 +22,7 @@ REGIONS = ("east", "west")
 
 def values():
     """Of `dev`, whose monitoring has tests of its own."""
-    return {key.removeprefix("warren:"): value for key, value in unwatched().items()}
+    return {key.removeprefix("warren:"): value for key, value in with_copies().items()}
 
 
 @functools.cache

@@ -18,7 +18,7 @@ __all__ = ["estate"]
 
 def values(shape, queues):
     vhost = {"queues": {f"jobs{number}": {} for number in range(queues)}}
-    roles = {"primary": "east", "standby": ["west"], "shape": shape}
+    roles = {"primary": "east", "standby": ["west"], "shape": shape, "replicate": "exchanges"}
     return dev() | {"links": [], "topology": {"vhosts": {"shop": vhost}}, "dr": roles}
 
 

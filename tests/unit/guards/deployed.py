@@ -60,6 +60,7 @@ def deployed(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
         shutil.copy(FILE.with_name(name), directory)
     config = yaml.safe_load(FILE.read_text("utf-8"))["config"]
     del config["warren:lab"]
+    config["warren:dr"]["replicate"] = "exchanges"  # so that a change may end the fencing
     config["warren:broker"]["cookie_generation"] = 2
     config["warren:tls"] = {"link_generations": {"west": 2}}
     config["warren:topology"]["vhosts"]["audit"] = {}

@@ -80,7 +80,7 @@ def test_what_rabbitmq_accepts_comes_over():
     assert set(settings.topology.users) == {"imported-admin", "ops"}
     assert settings.broker.plugins == ["rabbitmq_random_exchange"]
     assert settings.broker.configuration.additional[PERMIT] is True
-    assert (len(settings.links), "'any' is an exchange of type x-random" in report) == (2, True)
+    assert [link.kind for link in settings.links] == ["replication"] * 2
 
 
 def test_no_default_replaces_what_is_refused_and_all_is_reported():
@@ -128,7 +128,9 @@ def test_keys_of_rabbitmq_conf_that_have_another_form():
 def test_copies_are_off_only_if_they_do_not_fit_when_packed(limit, shape, monkeypatch):
     for module in (standby, document_size, packing):
         monkeypatch.setattr(module, "LARGEST", limit)
-    settings, _ = converted(**definitions(40))
+    # A stack with this backend can't be fenced, and so gets copies.
+    conf = "auth_backends.1 = http\nauth_http.user_path = https://192.0.2.1/user"
+    settings, _ = converted(conf, **definitions(40))
     assert settings.dr.shape == shape
     assert document_size.agent_excess(CONTEXT, settings) is None
 

@@ -17,27 +17,15 @@ BROUGHT = FILES.with_name("brought")
 @pytest.mark.parametrize(
     ("file", "protected", "causes"),
     [
-        ("celery-default.json", [], {"celery": ["celery"]}),
-        (
-            "retry-into-work-exchange.json",
-            [],
-            {"expires": ["delay_messages__60000_delay"], "dead-letter-exchange": ["messages"]},
-        ),
+        ("celery-default.json", ["celery"], {}),
+        ("retry-into-work-exchange.json", ["delay_messages__60000_delay", "messages"], {}),
         ("priority-queue.json", [], {"classic": ["jobs"]}),
-        ("queue-that-expires.json", [], {"expires": ["events"]}),
-        (
-            "copies-hide-warnings.json",
-            ["orders.work"],
-            {"unbound": ["mail"], "exchange-type": ["shard.1"]},
-        ),
-        (
-            "dramatiq.json",
-            [],
-            {"unbound": ["default", "default.DQ"], "dead-letter-key": ["default.XQ"]},
-        ),
+        ("queue-that-expires.json", ["events"], {}),
+        ("copies-hide-warnings.json", ["mail", "orders.work", "shard.1"], {}),
+        ("dramatiq.json", ["default", "default.DQ", "default.XQ"], {}),
     ],
 )
-def test_import_and_plan_name_each_unprotected_queue(tmp_path, file, protected, causes):
+def test_each_imported_queue_is_protected_or_named(tmp_path, file, protected, causes):
     settings, answer = imported(tmp_path, BROUGHT / file, *REGIONS)
     assert answer["protection"]["protected"].get("/", []) == protected
     assert {gap["cause"]: gap["queues"] for gap in answer["protection"]["gaps"]} == causes
@@ -45,8 +33,17 @@ def test_import_and_plan_name_each_unprotected_queue(tmp_path, file, protected, 
         assert any(f"'{queue}'" in warning for warning in settings.warnings)
 
 
-def test_the_report_ends_with_the_default_exchange_and_missing_fencing(tmp_path):
+def test_the_report_names_what_applications_declare(tmp_path):
     _, text, _ = run(BROUGHT / "dramatiq.json", *REGIONS, "--dry-run", "--cwd", tmp_path)
+    protected, _, missed = text.partition("would protect:\n")[2].partition("What it would not:")
+    assert "All messages of queues 'default', 'default.DQ', 'default.XQ'" in protected
+    assert "Quorum queues and streams that applications declare" in protected
+    assert "Classic queues that applications declare" in missed
+
+
+def test_the_report_for_an_old_series_ends_with_the_default_exchange_and_missing_fencing(tmp_path):
+    options = ("--image", "rabbitmq:4.2.5-management", "--dry-run", "--cwd", tmp_path)
+    _, text, _ = run(BROUGHT / "dramatiq.json", *REGIONS, *options)
     ending = text.partition("What a failover would protect:\n")[2].strip().splitlines()
     assert ending[0] == "No queue."
     assert "fencing is off" in ending[-2]

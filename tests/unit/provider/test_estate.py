@@ -20,7 +20,7 @@ from pydantic.alias_generators import to_camel
 
 from components.settings.stack import Settings
 from provider.estate import NAME, Estate, EstateArgs
-from tests.support.dev import unwatched
+from tests.support.dev import with_copies
 from tests.support.patience import PATIENCE
 from tests.support.recorder import PASSWORD, Recording, held, record
 
@@ -56,7 +56,7 @@ def test_every_argument_and_every_output_is_described() -> None:
 
 
 def values() -> dict[str, Any]:
-    found = {key.removeprefix("warren:"): value for key, value in unwatched().items()}
+    found = {key.removeprefix("warren:"): value for key, value in with_copies().items()}
     return {key: value for key, value in found.items() if key not in NOT_OFFERED}
 
 

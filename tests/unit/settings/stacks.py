@@ -24,8 +24,9 @@ FEDERATION = {
 
 
 def shaped() -> dict[str, Any]:
-    """The stack `dev`, as it is."""
+    """The stack `dev`, with standby copies in place of the replication of queues."""
     content = yaml.safe_load(FILE.read_text("utf-8"))["config"]
+    content["warren:dr"]["replicate"] = "exchanges"
     return {key.removeprefix("warren:"): copy.deepcopy(value) for key, value in content.items()}
 
 

@@ -21,6 +21,7 @@ def estate(shape: str, *standby: str, **dr: Any) -> dict[str, Any]:
     values = shaped()
     values["regions"] = {name: {"cloud": "existing", "context": name} for name in REGIONS}
     values["dr"] = {"primary": "east", "standby": list(standby), "shape": shape, **dr}
+    values["dr"]["replicate"] = "exchanges"
     return values
 
 

@@ -29,11 +29,69 @@ def test_a_stack_without_topology_is_replicated_and_fenced():
     assert [*settings.warnings, *copy_caveats(settings.dr, settings.links)] == []
 
 
-def test_both_keeps_the_copies_which_backups_need():
-    both = {**replicated(replicate="both"), "backup": BACKUP}
-    assert [kind for kind, *_ in kinds(both)] == ["copy", "copy", "replication", "replication"]
-    [line] = errors({**replicated(), "backup": BACKUP})
-    assert "dr.replicate: backups take their messages from standby copies" in line
+def without_the_key(**dr):
+    values = replicated(**dr)
+    del values["dr"]["replicate"]
+    return values
+
+
+def test_a_stack_file_without_the_key_keeps_its_copies_and_is_told_what_else_leaves():
+    values = without_the_key()
+    assert [kind for kind, *_ in kinds(values)] == ["copy", "copy", "replication", "replication"]
+    settings = parse(values, "dev")
+    [caveat] = copy_caveats(settings.dr, settings.links)
+    assert "all quorum queues and streams" in caveat
+    assert "write dr.replicate: queues" in caveat
+
+
+@pytest.mark.parametrize(
+    "values",
+    [
+        without_the_key(copies=[{"vhost": "shop"}]),
+        without_the_key(fence=False),
+        without_the_key(shape="active-active"),
+        without_the_key() | {"links": [FEDERATION]},
+        without_the_key() | {"links": [FEDERATION | {"kind": "copy"}]},
+    ],
+    ids=["chosen copies", "unfenced", "active-active", "federated", "declared copy"],
+)
+def test_the_default_takes_nothing_more_from_a_stack_that_chooses_or_cannot_be_replicated(values):
+    assert "replication" not in [kind for kind, *_ in kinds(values)]
+
+
+def test_an_error_of_a_stack_file_without_the_key_is_told_once():
+    [line] = errors(without_the_key(epoch=0))
+    assert "dr.epoch" in line
+
+
+@pytest.mark.parametrize(
+    ("keys", "pattern"),
+    [
+        ({}, ".*"),
+        ({"queues": "^a"}, "^a"),
+        ({"queues": None}, None),
+        ({"exchanges": "^orders$"}, None),
+        ({"exchanges": None, "queues": ".*"}, ".*"),
+    ],
+)
+def test_backups_take_no_queues_that_they_left_out_before(keys, pattern):
+    links = parse({**replicated(), "backup": BACKUP | keys}, "dev").links
+    assert [link.backed_up for link in links] == [pattern, pattern]
+
+
+def test_an_upstream_that_would_feed_the_standby_too_is_refused():
+    values = replicated() | {"external": {"old": {"uri": "amqps://old.example.com", "user": "u"}}}
+    shop = values["topology"]["vhosts"]["shop"]
+    policy = {
+        "pattern": "^orders$",
+        "apply_to": "exchanges",
+        "definition": {"federation-upstream": "old"},
+    }
+    shop |= {"upstreams": {"old": {"external": "old"}}, "policies": {"fetch": policy}}
+    [line] = errors(values)
+    assert "policies.fetch: runs in a standby too" in line
+    policy["regions"] = ["east"]
+    assert len(kinds(values)) == 2
 
 
 @pytest.mark.parametrize(
@@ -81,13 +139,12 @@ def test_every_quorum_queue_is_protected_and_the_others_are_named():
     }
     settings = parse(values, "dev")
     judged = judge_protection(settings.dr, settings.links, settings.topology)
-    assert judged.protected == {"shop": ["expiring", "orders.work", "unbound"]}
+    assert judged.protected == {"shop": ["expiring", "log", "orders.work", "unbound"]}
     assert {gap.cause: gap.queues for gap in judged.gaps} == {
         "classic": ("old",),
-        "stream": ("log",),
         "regional": ("here",),
         "excluded": ("cache",),
     }
-    assert len(settings.warnings) == 3
+    assert len(settings.warnings) == 2
     found = list_exclusions(settings.dr, settings.topology)
     assert (found["private"], len(found["shop"] or ())) == (None, 2)

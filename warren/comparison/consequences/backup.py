@@ -45,7 +45,16 @@ def backups(change: Change) -> Iterator[Consequence]:
     if new["keep_ms"] < old["keep_ms"]:
         yield Consequence("The next backup deletes those older than the new limit.", loses=True)
     if ended := sorted({item["exchange"] for item in old["copies"] if item not in new["copies"]}):
-        yield Consequence(f"Messages of {', '.join(ended)} are no longer backed up.", loses=True)
+        yield Consequence(
+            f"Messages of {', '.join(ended)} are no longer backed up from a standby copy.",
+            loses=not (old.get("replicas") and new.get("queues") == ".*"),
+        )
+    if started := sorted(set(new.get("replicas", ())) - set(old.get("replicas", ()))):
+        yield Consequence(f"The storage gets the messages of the queues of {', '.join(started)}.")
+    if ended := sorted(set(old.get("replicas", ())) - set(new.get("replicas", ()))):
+        yield Consequence(f"The queues of {', '.join(ended)} are no longer backed up.", loses=True)
+    elif old.get("queues") and new["queues"] not in (old["queues"], ".*"):
+        yield Consequence(f"Only queues that match {new['queues']} are backed up.", loses=True)
     before, after = (json.loads(item[STORAGE])[old["region"]]["environment"] for item in files)
     if any(before.get(key) != after.get(key) for key in _REPOSITORY):
         yield Consequence("Restores no longer find the backups in the old storage.", loses=True)

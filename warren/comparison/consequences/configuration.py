@@ -19,6 +19,9 @@ Judge = Callable[[str, str], str]
 _NAMES = {"max_connections": "connection_max", "max_channels_per_connection": "channel_max"}
 """Keys that were renamed in 4.3.1, by their new name (rabbit.schema)."""
 
+_STREAMS = "warren_replication_streams.erl"
+"""The plugin of e3e7ab13 lacks this file, and replicates only queues."""
+
 
 def configuration(change: Change) -> Iterator[Consequence]:
     """The rule for a ConfigMap with a broker's files."""
@@ -38,6 +41,10 @@ def configuration(change: Change) -> Iterator[Consequence]:
         yield Consequence(
             f"Inter-node TLS trusts {now} instead of {was}. {JOINS_BOTH if both else JOINS_NOT}",
             loses=not both,
+        )
+    if _STREAMS in new and _STREAMS not in old:
+        yield Consequence(
+            "Other regions get the messages of this one's streams too, except what dr.exclude names."
         )
     gone = _plugins(old) - _plugins(new)
     if gone:

@@ -122,8 +122,8 @@ def _links(before: Sequence[Spec], after: Spec) -> Iterator[Consequence]:
     replicated, earlier = _replicated_pairs(after["links"]), _replicated_pairs(before)
     for source, target in sorted(replicated - earlier):
         yield Consequence(
-            f"{target} gets the messages of all quorum queues of {source}, in every vhost, and the users and "
-            "definitions that were made there, except what dr.exclude names."
+            f"{target} gets the messages of all quorum queues and streams of {source}, in every vhost, and "
+            "the users and definitions that were made there, except what dr.exclude names."
         )
     for link in before:
         target = after["regions"].get(link["to"])

@@ -28,7 +28,8 @@ class Replica:
         silent_seconds: since that sign of life; 0 while they arrive, and None if there was none.
         waiting: messages that the other region has yet to send; None if unknown.
         unreadable: queues without a leader there.
-        errors: the last errors of the plugin's workers `receiver`, `restore` and `definitions`.
+        errors: the last errors of the plugin's workers `receiver`, `restore` and `definitions`;
+            under `streams`, those with entries that can't be replicated.
         paused: whether an alarm of this region keeps it from fetching messages.
         orphaned: messages that the other region no longer has, since it came back without its disks.
         restored: all messages that this region has ever restored from it.
@@ -59,6 +60,11 @@ class Replica:
             yield f"the replica of {source} is {self.behind_seconds:.0f} s behind{waiting}"
         if self.paused:
             yield f"a memory or disk alarm keeps the replica of {source} from growing"
+        if "streams" in self.errors:
+            yield (
+                f"the replica lacks messages of these streams of {source}, which are compressed or no AMQP "
+                f"(docs/replication.md#streams): {self.errors['streams']}"
+            )
         for queue in self.unreadable:
             yield f"queue {queue} of {source} has no leader, and can't be read"
 

@@ -25,8 +25,8 @@ CAUSES = {
 }
 
 REMEDY = (
-    "dr.replicate: queues protects every quorum queue, whoever declared it and however its messages came "
-    "(docs/disaster-recovery.md#messages-that-no-standby-has)"
+    "dr.replicate: queues protects every quorum queue and stream, whoever declared it and however its "
+    "messages came (docs/disaster-recovery.md#messages-that-no-standby-has)"
 )
 
 SHOWN = 5

@@ -1,4 +1,5 @@
-%% Takes a backup of a region: its definitions, and what is new in the standby copies that it keeps.
+%% Takes a backup of a region: its definitions, its replicas of other regions' queues, and what is new in the
+%% standby copies that it keeps.
 %%
 %% Each snapshot in restic's repository has a manifest, from which the next one goes on. docs/backup.md
 %% describes the format; warren/backup reads it.
@@ -12,7 +13,6 @@
                  http := warren_http:client(),
                  reading := fun((fun((backup_stream:open()) -> ok)) -> ok)}.
 
--define(FORMAT, 1).
 %% Bytes of messages in one snapshot. It bounds the disk space, and what an interrupted backup does again.
 -define(SNAPSHOT, 256 * 1024 * 1024).
 
@@ -52,14 +52,17 @@ job(Given, Work, Restic) ->
                  end}.
 
 -spec run(job()) -> ok.
-run(#{config := #{<<"keep_ms">> := Keep}, restic := Restic, http := Http, reading := Reading} = Job) ->
+run(#{config := #{<<"keep_ms">> := Keep} = Config, restic := Restic, http := Http,
+      reading := Reading} = Job) ->
     backup_restic:prepare(Restic),
-    Before = case backup_restic:snapshots(Restic) of
-                 [] -> [];
-                 All -> copies(backup_restic:manifest(Restic, lists:last(All)))
-             end,
+    {Copies, Parts} = case backup_restic:snapshots(Restic) of
+                          [] -> {[], []};
+                          All -> list_parts(backup_restic:manifest(Restic, lists:last(All)))
+                      end,
     warren_http:wait_until_up(Http),
-    Reading(fun(Open) -> snapshots(Job, Open, Before) end),
+    Replicas = [backup_replica:begin_backup(Http, Source, Parts)
+                || Source <- maps:get(<<"replicas">>, Config, [])],
+    Reading(fun(Open) -> snapshots(Job, Open, {Copies, Replicas}) end),
     Now = erlang:system_time(millisecond),
     Stored = backup_restic:snapshots(Restic),
     backup_restic:forget(Restic, backup_retention:expired(Stored, Now - Keep)),
@@ -67,39 +70,46 @@ run(#{config := #{<<"keep_ms">> := Keep}, restic := Restic, http := Http, readin
     warren_http:write(Http, "/api/global-parameters/warren_backed_up",
                       #{value => #{time => Now div 1000, gap => backup_restic:last_gap(Stored) div 1000}}).
 
--spec copies(map()) -> [map()].
-copies(#{<<"format">> := ?FORMAT, <<"copies">> := Copies}) -> Copies;
-copies(_) ->
+%% Returns a manifest's parts of copies, and of replicas.
+-spec list_parts(map()) -> {[map()], [map()]}.
+list_parts(#{<<"format">> := 1, <<"copies">> := Copies}) -> {Copies, []};
+list_parts(#{<<"format">> := 2, <<"copies">> := Copies, <<"replicas">> := Parts}) -> {Copies, Parts};
+list_parts(_) ->
     warren_log:failed("the last backup was made by a newer warren. Upgrade, or write another prefix", []).
 
 %% Until all streams are read to their ends. A stream that can't be read fails the backup only after the others
 %% are stored.
--spec snapshots(job(), backup_stream:open(), [map()]) -> ok.
+-spec snapshots(job(), backup_stream:open(), {[map()], [backup_replica:progress()]}) -> ok.
 snapshots(#{config := #{<<"region">> := Region, <<"copies">> := Wanted}, work := Work,
-            restic := Restic} = Job, Open, Before) ->
+            restic := Restic, http := Http} = Job, Open, {Before, Replicas}) ->
     _ = [ok = file:delete(File) || File <- filelib:wildcard(filename:join(Work, "*"))],
     Documents = documents(Job),
-    {Copies, _} = lists:mapfoldl(fun({Number, Copy}, Room) ->
-                                         File = filename:join(Work, integer_to_list(Number) ++ ".messages"),
-                                         Part = backup_stream:export(Open, before(Copy, Before), File, Room),
-                                         {Part, Room - maps:get(<<"bytes">>, Part)}
-                                 end, ?SNAPSHOT, lists:enumerate(Wanted)),
+    {Copies, Left} =
+        lists:mapfoldl(fun({Number, Copy}, Room) ->
+                               File = filename:join(Work, integer_to_list(Number) ++ ".messages"),
+                               Part = backup_stream:export(Open, before(Copy, Before), File, Room),
+                               {Part, Room - maps:get(<<"bytes">>, Part)}
+                       end, ?SNAPSHOT, lists:enumerate(Wanted)),
+    {Parts, Progress} = backup_replica:export(Http, Replicas, Work, Left),
     Time = erlang:system_time(millisecond),
-    Manifest = #{format => ?FORMAT, region => Region, time => Time, documents => Documents, copies => Copies},
+    %% Without replicas, earlier releases can read it.
+    Format = if Replicas =:= [] -> #{format => 1}; true -> #{format => 2, replicas => Parts} end,
+    Manifest = Format#{region => Region, time => Time, documents => Documents, copies => Copies},
     ok = file:write_file(filename:join(Work, "manifest.json"), json:encode(Manifest)),
-    Messages = lists:sum([Count || #{<<"messages">> := Count} <- Copies]),
-    Needs = lists:min([Time | [Mark || #{<<"oldest">> := Mark} <- Copies, is_integer(Mark)]]),
-    Gap = #{gap => 1 || #{<<"gap">> := true} <- Copies},
+    Messages = lists:sum([Count || #{<<"messages">> := Count} <- Copies ++ Parts]),
+    Needs = lists:min([Time | [Mark || #{<<"oldest">> := Mark} <- Copies ++ Parts, is_integer(Mark)]]),
+    Gap = #{gap => 1 || #{<<"gap">> := true} <- Copies ++ Parts},
     backup_restic:store(Restic, Region, Gap#{time => Time, needs => Needs, messages => Messages}),
     warren_log:say("stored the definitions and ~b messages", [Messages]),
     _ = [warren_log:say("WARNING: ~ts no longer has the last message of the previous backup: messages in "
                         "between are missing", [Stream])
          || #{<<"stream">> := Stream, <<"gap">> := true} <- Copies],
-    case {[more || #{<<"more">> := true} <- Copies],
+    case {[more || #{<<"more">> := true} <- Copies]
+          ++ [more || #{phase := Phase} <- Progress, Phase =/= done],
           [[Stream, ": ", Why] || #{<<"stream">> := Stream, <<"error">> := Why} <- Copies]} of
         {[], []} -> ok;
         {[], Errors} -> warren_log:failed("could not read ~ts", [lists:join("; ", Errors)]);
-        _ -> snapshots(Job, Open, Copies)
+        _ -> snapshots(Job, Open, {Copies, Progress})
     end.
 
 %% The copy with the position that the last snapshot has reached.

@@ -41,5 +41,5 @@ a_broken_stream_fails_it_after_the_rest_is_stored_test() ->
     ?assertMatch({[_], []}, {stored(), backup_fake:asked(http)}).
 
 nothing_is_added_to_a_newer_format_test() ->
-    ?assertThrow({failed, _}, run(backup_fake:stream([]), following(<<"{\"format\": 2, \"copies\": []}">>))),
+    ?assertThrow({failed, _}, run(backup_fake:stream([]), following(<<"{\"format\": 3, \"copies\": []}">>))),
     ?assertEqual([], stored()).

@@ -1,4 +1,4 @@
-%% A RabbitMQ plugin that replicates quorum queues between regions, and the functions that the agent calls.
+%% A RabbitMQ plugin that replicates quorum queues and streams between regions, and what the agent calls.
 %%
 %% Each region fetches the messages of every other region's queues (warren_replication_receiver, _sender), and
 %% keeps them in a Raft log of its own (_store). A region that takes over another one's traffic puts them into

@@ -2,14 +2,14 @@
 %% components/links/replication.py writes.
 -module(warren_replication_config).
 
--export([read/0, decode/1, is_vhost_included/2, is_queue_included/3, is_reserved/1]).
+-export([read/0, decode/1, is_vhost_included/2, is_queue_included/3, is_backed_up/2, is_reserved/1]).
 
 -export_type([config/0]).
 
 %% vhost: warren's own. peers: the URIs of each other region. excluded: by vhost, the patterns of the queues
-%% that are left out, or all.
+%% that are left out, or all. backed_up: the pattern of the queues whose messages this region backs up.
 -type config() :: #{region := binary(), vhost := binary(), peers := #{binary() => [binary()]},
-                    excluded := #{binary() => all | [binary()]}}.
+                    excluded := #{binary() => all | [binary()]}, backed_up := none | binary()}.
 
 -spec read() -> none | config().
 read() -> decode(rabbit_runtime_parameters:value_global(warren_replication)).
@@ -18,14 +18,15 @@ read() -> decode(rabbit_runtime_parameters:value_global(warren_replication)).
 decode(not_found) -> none;
 decode(Text) ->
     #{<<"v">> := 1, <<"region">> := Region, <<"vhost">> := Vhost, <<"peers">> := Peers,
-      <<"excluded">> := Excluded} = json:decode(Text),
-    #{region => Region, vhost => Vhost, peers => Peers,
+      <<"excluded">> := Excluded} = Given = json:decode(Text),
+    #{region => Region, vhost => Vhost, peers => Peers, backed_up => maps:get(<<"backed_up">>, Given, none),
       excluded => #{Name => if Patterns =:= null -> all; true -> Patterns end
                     || Name := Patterns <- Excluded}}.
 
 %% warren's own vhosts are not: that of the replication, and the temporary ones of its commands.
 -spec is_vhost_included(binary(), config()) -> boolean().
 is_vhost_included(<<"warren.", _/binary>>, _) -> false;
+is_vhost_included(<<"warren-load-", _/binary>>, _) -> false;
 is_vhost_included(Vhost, #{excluded := Excluded}) -> maps:get(Vhost, Excluded, []) =/= all.
 
 -spec is_queue_included(binary(), binary(), config()) -> boolean().
@@ -34,9 +35,15 @@ is_queue_included(Vhost, Name, #{excluded := Excluded} = Config) ->
         lists:all(fun(Pattern) -> re:run(Name, Pattern, [{capture, none}]) =:= nomatch end,
                   maps:get(Vhost, Excluded, [])).
 
+-spec is_backed_up(#{id := binary(), name := binary(), _ => _}, config()) -> boolean().
+is_backed_up(#{id := Id, name := Name}, #{backed_up := Pattern}) ->
+    Pattern =/= none andalso not warren_replication_streams:is_stream(Id)
+        andalso re:run(Name, Pattern, [{capture, none}]) =:= match.
+
 %% Says whether a name is one of warren's or RabbitMQ's own.
 -spec is_reserved(binary()) -> boolean().
 is_reserved(<<"warren.", _/binary>>) -> true;
+is_reserved(<<"warren-load-", _/binary>>) -> true;
 is_reserved(<<"federation: ", _/binary>>) -> true;
 is_reserved(<<"amq.", _/binary>>) -> true;
 is_reserved(Name) -> Name =:= <<>>.

@@ -5,7 +5,8 @@
 %% have the message in both queues, and never has it in neither.
 -module(warren_replication_cursors).
 
--export([new/1, seen/2, last_sent/2, observe/2, list_backlogs/1, record_sent/4, end_round/2, has_removals/1]).
+-export([new/1, seen/2, last_sent/2, observe/2, list_backlogs/1, record_sent/4, end_round/2, has_removals/1,
+         merge_removals/2]).
 
 -export_type([cursors/0, observation/0]).
 
@@ -64,16 +65,21 @@ list_backlogs(#{queues := Queues}) ->
 -spec record_sent(id(), ranges(), ok | interrupted, cursors()) -> cursors().
 record_sent(Id, Sent, Result, #{queues := Queues} = Cursors) ->
     #{Id := #{seen := Seen, last := Last, held := Held, backlog := Backlog}} = Queues,
-    Cursors#{queues := Queues#{Id := #{seen => if Result =:= ok -> Seen; true -> none end,
-                                       last => max(Last, warren_replication_ranges:last(Sent)),
-                                       held => warren_replication_ranges:union(Held, Sent),
-                                       backlog => warren_replication_ranges:subtract(Backlog, Sent)}}}.
+    Reached = max(Last, warren_replication_ranges:last(Sent)),
+    %% With the indexes in between, at which a stream has nothing for this receiver.
+    {Passed, Rest} = warren_replication_ranges:split(Reached, Backlog),
+    Cursors#{queues := Queues#{Id := #{seen => if Result =:= ok -> Seen; true -> none end, last => Reached,
+                                       held => warren_replication_ranges:union(Held, Passed),
+                                       backlog => Rest}}}.
 
 %% Returns the removals to send, which are those of earlier rounds if this one was complete.
 -spec end_round(Complete :: boolean(), cursors()) -> {removals(), cursors()}.
 end_round(true, #{found := Found, due := Due} = Cursors) -> {Due, Cursors#{found := #{}, due := Found}};
 end_round(false, #{found := Found, due := Due} = Cursors) ->
-    {#{}, Cursors#{found := #{}, due := maps:merge_with(fun merge_removals/3, Due, Found)}}.
+    {#{}, Cursors#{found := #{}, due := merge_removals(Due, Found)}}.
+
+-spec merge_removals(removals(), removals()) -> removals().
+merge_removals(Earlier, Later) -> maps:merge_with(fun merge_removals/3, Earlier, Later).
 
 -spec merge_removals(id(), all | ranges(), all | ranges()) -> all | ranges().
 merge_removals(_, Earlier, Later) when Earlier =:= all; Later =:= all -> all;

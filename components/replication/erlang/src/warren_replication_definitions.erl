@@ -4,7 +4,7 @@
 %% each region gets them from the stack alone.
 -module(warren_replication_definitions).
 
--export([export/1, list_objects/1, read_declared/1, read_epoch/0, is_followed/2]).
+-export([export/1, list_objects/1, read_declared/1, read_epoch/0, read_primary/0, is_followed/2]).
 
 -export_type([export/0, key/0, objects/0, declared/0]).
 
@@ -41,6 +41,14 @@ read_epoch() ->
     case read_parameter(warren_role) of
         #{<<"epoch">> := Epoch} -> Epoch;
         _ -> 0
+    end.
+
+%% Returns none with active-active.
+-spec read_primary() -> none | binary().
+read_primary() ->
+    case read_parameter(warren_role) of
+        #{<<"primary">> := Primary} when is_binary(Primary) -> Primary;
+        _ -> none
     end.
 
 -spec read_parameter(atom()) -> none | map().

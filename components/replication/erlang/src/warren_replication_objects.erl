@@ -1,8 +1,8 @@
-%% Creates, changes and deletes single definitions (warren_replication_definitions) in this region. Nothing
-%% that holds messages is deleted.
+%% Creates, changes and deletes single definitions (warren_replication_definitions) in this region. No
+%% queue that holds messages is deleted, and a stream only after the primary has deleted its own.
 -module(warren_replication_objects).
 
--export([change/1, ensure_queue/1]).
+-export([change/1, ensure_queue/2]).
 
 -type key() :: warren_replication_definitions:key().
 
@@ -15,7 +15,7 @@
 change(Change) ->
     try apply_change(Change) of
         {Failure, Reason} when Failure =:= error; Failure =:= error_string -> {error, Reason};
-        {protocol_error, _, Format, Arguments} ->
+        {Failure, _, Format, Arguments} when Failure =:= protocol_error; Failure =:= error ->
             {error, {text, unicode:characters_to_binary(io_lib:format(Format, Arguments))}};
         _ -> ok
     catch
@@ -23,12 +23,19 @@ change(Change) ->
     end.
 
 -spec apply_change({delete, key()} | {put | replace, key(), term()}) -> term().
+apply_change({delete, [<<"queues">>, Vhost, Name] = Key}) ->
+    case warren_replication_queues:find(Vhost, Name) of
+        #{type := stream} ->
+            {ok, Record} = rabbit_amqqueue:lookup(rabbit_misc:r(Vhost, queue, Name)),
+            rabbit_amqqueue:delete(Record, false, false, ?ACTOR);
+        _ -> delete(Key)
+    end;
 apply_change({delete, Key}) -> delete(Key);
 %% Their arguments can't change. Their bindings come back at the next comparison.
 apply_change({replace, [Kind | _] = Key, Value}) when Kind =:= <<"queues">>; Kind =:= <<"exchanges">> ->
-    maybe
-        ok ?= change({delete, Key}),
-        create(Key, Value)
+    case delete(Key) of
+        {error, _} = Refused -> Refused;
+        _ -> create(Key, Value)
     end;
 apply_change({put, [<<"users">>, Name] = Key, User}) ->
     case rabbit_auth_backend_internal:exists(Name) of
@@ -104,12 +111,13 @@ to_binding([_, Vhost, Source, Destination, Type, Key, Arguments]) ->
      Arguments}.
 
 %% Returns the record of a queue whose messages are restored. Its definition may not have come over in time.
--spec ensure_queue(#{vhost := binary(), name := binary(), arguments := list(), _ => _}) -> tuple().
-ensure_queue(#{vhost := Vhost, name := Name, arguments := Arguments}) ->
+-spec ensure_queue(#{vhost := binary(), name := binary(), arguments := list(), _ => _}, Type :: binary()) ->
+          tuple().
+ensure_queue(#{vhost := Vhost, name := Name, arguments := Arguments}, Type) ->
     Resource = rabbit_misc:r(Vhost, queue, Name),
-    Quorum = lists:keystore(<<"x-queue-type">>, 1, Arguments, {<<"x-queue-type">>, longstr, <<"quorum">>}),
+    Typed = lists:keystore(<<"x-queue-type">>, 1, Arguments, {<<"x-queue-type">>, longstr, Type}),
     Changes = [{put, [<<"vhosts">>, Vhost], {<<>>, [], undefined}} || not rabbit_vhost:exists(Vhost)]
-        ++ [{put, [<<"queues">>, Vhost, Name], Quorum} || not rabbit_amqqueue:exists(Resource)],
+        ++ [{put, [<<"queues">>, Vhost, Name], Typed} || not rabbit_amqqueue:exists(Resource)],
     _ = [exit({cannot_declare, Name, Reason}) || Change <- Changes, {error, Reason} <- [change(Change)]],
     {ok, Record} = rabbit_amqqueue:lookup(Resource),
     Record.

@@ -1,9 +1,9 @@
-%% Reads this region's quorum queues from their Raft logs, without consuming.
+%% Reads this region's quorum queues from their Raft logs, without consuming, and lists them with its streams.
 %%
 %% Each queue is asked at its leader: a follower may not have applied a message that was confirmed already.
 -module(warren_replication_queues).
 
--export([list/1, find/2, poll/1, read/3, read_live/1, renew_id/1, count_changes/0]).
+-export([list/1, find/2, poll/1, read/4, read_live/1, renew_id/1, mark_opaque/1, count_changes/0]).
 %% Called in other brokers of the region, or in a queue's process.
 -export([poll_here/1, read_here/4, inspect/1]).
 
@@ -12,10 +12,12 @@
 -type id() :: warren_replication_wire:id().
 -type index() :: warren_replication_ranges:index().
 -type ranges() :: warren_replication_ranges:ranges().
--type member() :: {atom(), node()}.
-%% id: none until one could be stored. member: its leader, as the metadata store knows it.
--type queue() :: #{id := none | id(), vhost := binary(), name := binary(), arguments := list(),
-                   member := member()}.
+%% A quorum queue's Ra server, or a stream's writer.
+-type member() :: {atom() | pid(), node()}.
+%% id: none until one could be stored. member: its leader, as the metadata store knows it. opaque: whether it
+%% is a stream with entries that can't be replicated.
+-type queue() :: #{id := none | id(), type := quorum | stream, vhost := binary(), name := binary(),
+                   arguments := list(), member := member(), opaque := boolean()}.
 %% rewound: its log ends before what was sent, as after a restore of the volumes. bytes: of all its messages.
 -type polled() :: unchanged | unreadable | rewound |
                   #{member := member(), applied := index(), live := ranges(), bytes := non_neg_integer()}.
@@ -23,6 +25,7 @@
 %% A key among the options of a queue's record, which is deleted with the queue. A queue that is declared
 %% again starts at index 0, and RabbitMQ has nothing that tells it from the earlier one.
 -define(ID, warren_id).
+-define(OPAQUE, warren_opaque).
 %% Queues that get an id in one call, since each takes a write to the metadata store.
 -define(NEW_IDS, 100).
 %% Milliseconds.
@@ -34,7 +37,7 @@
 %% Returns the queues that are replicated.
 -spec list(warren_replication_config:config()) -> [queue()].
 list(Config) ->
-    Queues = [Queue || Record <- rabbit_amqqueue:list_by_type(quorum),
+    Queues = [Queue || Type <- [quorum, stream], Record <- rabbit_amqqueue:list_by_type(Type),
                        #{vhost := Vhost, name := Name} = Queue <- [describe(Record)],
                        warren_replication_config:is_queue_included(Vhost, Name, Config)],
     {New, Known} = lists:partition(fun(#{id := Id}) -> Id =:= none end, Queues),
@@ -50,7 +53,7 @@ find(Vhost, Name) ->
     case rabbit_amqqueue:lookup(rabbit_misc:r(Vhost, queue, Name)) of
         {ok, Record} ->
             case amqqueue:get_type(Record) of
-                rabbit_quorum_queue -> describe(Record);
+                Type when Type =:= rabbit_quorum_queue; Type =:= rabbit_stream_queue -> describe(Record);
                 _ -> none
             end;
         _ -> none
@@ -59,13 +62,20 @@ find(Vhost, Name) ->
 -spec describe(tuple()) -> queue().
 describe(Record) ->
     {resource, Vhost, queue, Name} = amqqueue:get_name(Record),
-    #{id => maps:get(?ID, amqqueue:get_options(Record), none), vhost => Vhost, name => Name,
-      arguments => amqqueue:get_arguments(Record), member => amqqueue:get_pid(Record)}.
+    {Type, Member} = case {amqqueue:get_type(Record), amqqueue:get_pid(Record)} of
+                         {rabbit_quorum_queue, Server} -> {quorum, Server};
+                         {_, Writer} when is_pid(Writer) -> {stream, {Writer, node(Writer)}};
+                         _ -> {stream, {none, node()}}
+                     end,
+    Options = amqqueue:get_options(Record),
+    #{id => maps:get(?ID, Options, none), type => Type, vhost => Vhost, name => Name, member => Member,
+      arguments => amqqueue:get_arguments(Record), opaque => is_map_key(?OPAQUE, Options)}.
 
 %% Gives a queue a new id, unless somebody else just has. Other regions then take it for a new queue.
 -spec renew_id(queue()) -> queue().
-renew_id(#{id := Old, vhost := Vhost, name := Name} = Queue) ->
-    New = binary:encode_hex(crypto:strong_rand_bytes(12), lowercase),
+renew_id(#{id := Old, type := Type, vhost := Vhost, name := Name} = Queue) ->
+    New = iolist_to_binary([["stream-" || Type =:= stream],
+                            binary:encode_hex(crypto:strong_rand_bytes(12), lowercase)]),
     Renew = fun(Record) ->
                     Options = amqqueue:get_options(Record),
                     case maps:get(?ID, Options, none) of
@@ -76,6 +86,12 @@ renew_id(#{id := Old, vhost := Vhost, name := Name} = Queue) ->
     try describe(rabbit_amqqueue:update(rabbit_misc:r(Vhost, queue, Name), Renew))
     catch _:_ -> Queue#{id := none}
     end.
+
+-spec mark_opaque(queue()) -> term().
+mark_opaque(#{opaque := true}) -> ok;
+mark_opaque(#{vhost := Vhost, name := Name}) ->
+    Mark = fun(Record) -> amqqueue:set_options(Record, (amqqueue:get_options(Record))#{?OPAQUE => true}) end,
+    rabbit_amqqueue:update(rabbit_misc:r(Vhost, queue, Name), Mark).
 
 %% Asks queues which messages they hold. With each queue come its applied index at the last poll, and the last
 %% index that was sent.
@@ -94,6 +110,7 @@ poll(Wanted) ->
             end || {#{id := Id} = Queue, _, _} <- Wanted}.
 
 -spec find_leader(queue()) -> member().
+find_leader(#{type := stream, member := Member}) -> Member;
 find_leader(#{member := {Cluster, _} = Member}) ->
     case ra_leaderboard:lookup_leader(Cluster) of
         undefined -> Member;
@@ -112,6 +129,9 @@ is_same(#{id := Id, vhost := Vhost, name := Name}) ->
 poll_here(Items) -> [{Id, poll_member(Member, Seen, Sent)} || {Id, Member, Seen, Sent} <- Items].
 
 -spec poll_member(member(), none | index(), index()) -> polled().
+poll_member({Writer, _}, Seen, Sent) when is_pid(Writer) ->
+    warren_replication_streams:poll_writer(Writer, Seen, Sent);
+poll_member({none, _}, _, _) -> unreadable;
 poll_member(Member, Seen, Sent) ->
     case ra:key_metrics(Member) of
         #{state := leader, last_index := Last} when Last < Sent -> rewound;
@@ -138,6 +158,11 @@ inspect(State) ->
 
 %% Returns the messages that a queue holds now, as a majority of its members confirms.
 -spec read_live(queue()) -> {ok, ranges()} | error.
+read_live(#{type := stream, member := Member}) ->
+    case poll_member(Member, none, 0) of
+        #{live := Live} -> {ok, Live};
+        _ -> error
+    end;
 read_live(Queue) ->
     case ra:consistent_query(find_leader(Queue), {?MODULE, inspect, []}, ?TIMEOUT) of
         {ok, {Live, _}, _} ->
@@ -150,12 +175,18 @@ read_live(Queue) ->
 
 %% Reads the first of these messages until a budget of bytes is spent, from the member that was polled.
 %% Returns interrupted if one of them could not be read, as when it was acknowledged and compacted meanwhile.
--spec read(queue(), {polled(), ranges()}, pos_integer()) ->
+-spec read(queue(), {polled(), ranges()}, pos_integer(), none | warren_replication_streams:reader()) ->
           {ok | interrupted, [warren_replication_wire:batch()]}.
-read(Queue, {#{member := {_, Node} = Member, bytes := Bytes, live := Live}, Wanted}, Budget) ->
+read(#{type := stream} = Stream, {#{member := {_, Node} = Member}, Wanted}, Budget, Reader) ->
+    read_at(Node, Stream, warren_replication_streams, [Stream#{member := Member}, Wanted, Budget, Reader]);
+read(Queue, {#{member := {_, Node} = Member, bytes := Bytes, live := Live}, Wanted}, Budget, _) ->
     Average = Bytes div max(1, warren_replication_ranges:count(Live)),
     Enough = warren_replication_ranges:take(max(1, Budget div max(Average, 100)), Wanted),
-    try erpc:call(Node, ?MODULE, read_here, [Member, Enough, Average, Budget], 10 * ?TIMEOUT) of
+    read_at(Node, Queue, ?MODULE, [Member, Enough, Average, Budget]).
+
+-spec read_at(node(), queue(), module(), [term()]) -> {ok | interrupted, [warren_replication_wire:batch()]}.
+read_at(Node, Queue, Module, Arguments) ->
+    try erpc:call(Node, Module, read_here, Arguments, 10 * ?TIMEOUT) of
         {Result, Batches} ->
             Origin = maps:with([id, vhost, name, arguments], Queue),
             case is_same(Queue) of

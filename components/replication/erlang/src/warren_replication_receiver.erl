@@ -13,24 +13,28 @@
 -define(REPLY_TO, <<"amq.rabbitmq.reply-to">>).
 
 %% commands: the number of those that the store has of this session. written: when it got the last one.
--type session() :: #{source := binary(), region := binary(), channel := warren_replication_amqp:channel(),
-                     id := binary(), commands := non_neg_integer(), written := integer()}.
+-type session() :: #{source := binary(), config := warren_replication_config:config(),
+                     channel := warren_replication_amqp:channel(), id := binary(),
+                     commands := non_neg_integer(), written := integer()}.
 
 -spec run(binary(), warren_replication_config:config()) -> no_return().
-run(Source, #{region := Region, peers := Peers}) ->
+run(Source, #{peers := Peers} = Config) ->
     Uris = maps:get(Source, Peers),
     Channel = warren_replication_amqp:connect(lists:nth(rand:uniform(length(Uris)), Uris)),
     _ = warren_replication_amqp:consume(Channel, ?REPLY_TO, no_ack),
-    open_session(#{source => Source, region => Region, channel => Channel}).
+    open_session(#{source => Source, config => Config, channel => Channel}).
 
 -spec open_session(map()) -> no_return().
-open_session(#{source := Source} = Session) ->
+open_session(#{source := Source, config := Config} = Session) ->
     Id = binary:encode_hex(crypto:strong_rand_bytes(8), lowercase),
     Cursors = warren_replication_store:command({open, Source, Id}),
-    fetch(#{number => 1, cursors => Cursors}, Session#{id => Id, commands => 0, written => 0}).
+    warren_replication_history:record_session(Source, Cursors, Config),
+    fetch(#{number => 1, cursors => Cursors, cluster => rabbit_nodes:persistent_cluster_id()},
+          Session#{id => Id, commands => 0, written => 0}).
 
 -spec fetch(map(), session()) -> no_return().
-fetch(#{number := Number} = Request, #{id := Id, region := Region, channel := Channel} = Session) ->
+fetch(#{number := Number} = Request,
+      #{id := Id, config := #{region := Region}, channel := Channel} = Session) ->
     Correlation = <<Id/binary, "-", (integer_to_binary(Number))/binary>>,
     Budget = case rabbit_alarm:get_alarms() of [] -> ?BUDGET; _ -> 0 end,
     Asked = os:system_time(millisecond),
@@ -63,7 +67,8 @@ receive_reply(Correlation, Parts, Size) ->
 -spec store(map(), {integer(), non_neg_integer()}, session()) -> session().
 store(#{batches := Batches, removed := Removed, cluster := Cluster, now := There, held := Held,
         complete := Complete, epoch := Epoch, interval := Interval} = Reply,
-      {Asked, Budget}, #{source := Source, id := Id, commands := Count, written := Written} = Session) ->
+      {Asked, Budget},
+      #{source := Source, config := Config, id := Id, commands := Count, written := Written} = Session) ->
     Now = os:system_time(millisecond),
     %% Before the messages, which a region with a lower epoch must not restore.
     warren_replication_status:update({replica, Source}, #{epoch => Epoch}),
@@ -73,6 +78,7 @@ store(#{batches := Batches, removed := Removed, cluster := Cluster, now := There
     Next = case Batches =/= [] orelse map_size(Removed) > 0 orelse map_size(Changes) > 0
                orelse abs(Now - Written) > ?IDLE_WRITES of
                true ->
+                   warren_replication_history:record_round(Source, Reply, Config),
                    Round = maps:merge(Changes, Until#{removed => Removed, cluster => Cluster,
                                                       clock_offset => Now - There}),
                    Commands = [{append, Batch#{cluster => Cluster}} || Batch <- Batches] ++ [{commit, Round}],
@@ -87,5 +93,8 @@ store(#{batches := Batches, removed := Removed, cluster := Cluster, now := There
                                      maps:merge(maps:merge(Until, Acknowledged),
                                                 (maps:with([waiting, unreadable], Reply))
                                                     #{answered => Now, paused => Budget =:= 0})),
+    _ = [warren_replication_status:record_error({streams, Source},
+                                                {text, iolist_to_binary(lists:join(", ", Names))})
+         || #{opaque := Names} <- [Reply]],
     warren_replication_status:clear_error({receiver, Source}),
     Next.

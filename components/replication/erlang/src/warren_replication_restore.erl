@@ -1,10 +1,10 @@
-%% Puts another region's messages into this region's queues, for as long as the agent says so.
+%% Puts another region's messages into this region's queues and streams, for as long as the agent says so.
 %%
 %% They go straight into their queue, as they were in the other one. The store drops them once the queue has
 %% confirmed them, so that a restore that is interrupted goes on where it was.
 -module(warren_replication_restore).
 
--export([run/2, find_remaining_ttl/3]).
+-export([run/2, publish/2, select_step/1, find_remaining_ttl/3]).
 
 -type key() :: warren_replication_machine:key().
 
@@ -22,7 +22,7 @@
 
 -spec run(binary(), warren_replication_config:config()) -> no_return().
 run(Source, Config) ->
-    Results = case warren_replication_status:may_restore(Source) of
+    Results = case warren_replication_status:may_append(Source) of
                   true -> restore_replica(Source, Config);
                   false -> []
               end,
@@ -39,15 +39,24 @@ run(Source, Config) ->
 
 -spec restore_replica(binary(), warren_replication_config:config()) -> [ok | {error, term()}].
 restore_replica(Source, Config) ->
-    Queues = warren_replication_store:query(list_queues, [Source]),
+    Queues = #{Id => Queue || Id := Queue <- warren_replication_store:query(list_queues, [Source]),
+                              may_deliver({Source, Id})},
     _ = [warren_replication_store:command({take, {Source, Id}, all, 0})
-         || Id := #{count := 0, last := Last, taken := Taken} <- Queues, Last > Taken],
+         || Id := #{count := 0, last := Last, taken := Taken} <- Queues, Last > Taken,
+            not warren_replication_streams:is_stream(Id)],
     case lists:sort([{Count, Id, Queue} || Id := #{count := Count} = Queue <- Queues, Count > 0]) of
         [] -> [];
         Waiting ->
             #{Source := #{clock_offset := Offset}} = warren_replication_store:query(summarize, []),
             run_jobs([fun() -> restore_queue({Source, Id}, Queue, Offset, Config) end
                       || {_, Id, Queue} <- Waiting], 0, [])
+    end.
+
+-spec may_deliver(key()) -> boolean().
+may_deliver({Source, Id}) ->
+    case warren_replication_streams:is_stream(Id) of
+        true -> warren_replication_status:may_append(Source);
+        false -> warren_replication_status:may_restore(Source)
     end.
 
 %% Each job has a process of its own, since a queue sends its confirms to the process that publishes.
@@ -61,38 +70,68 @@ run_jobs(Jobs, Running, Results) ->
     receive {restored, Result} -> run_jobs(Jobs, Running - 1, [Result | Results]) end.
 
 -spec restore_queue(key(), map(), integer(), warren_replication_config:config()) -> ok | {error, term()}.
-restore_queue(Key, #{vhost := Vhost, name := Name} = Queue, Offset, Config) ->
+restore_queue({_, Id} = Key, #{vhost := Vhost, name := Name} = Queue, Offset, Config) ->
     Refuse = fun(Why) -> {error, {text, <<"queue ", Vhost/binary, "/", Name/binary, " ", Why/binary>>}} end,
     maybe
         true ?= warren_replication_config:is_vhost_included(Vhost, Config)
             andalso not warren_replication_config:is_reserved(Name),
-        Record = warren_replication_objects:ensure_queue(Queue),
-        rabbit_quorum_queue ?= amqqueue:get_type(Record),
+        {Type, Module} = case warren_replication_streams:is_stream(Id) of
+                             true -> {<<"stream">>, rabbit_stream_queue};
+                             false -> {<<"quorum">>, rabbit_quorum_queue}
+                         end,
+        Record = warren_replication_objects:ensure_queue(Queue, Type),
+        Module ?= amqqueue:get_type(Record),
         Ttl = rabbit_queue_type_util:args_policy_lookup(<<"message-ttl">>, fun min/2, Record),
         ok ?= restore_steps(?TURN, Key, #{record => Record, ttl => Ttl, offset => Offset},
                             rabbit_queue_type:init())
     else
         false -> Refuse(<<"is left out of the replication">>);
         refused -> Refuse(<<"is full or has no leader">>);
-        _ -> Refuse(<<"is not a quorum queue here">>)
+        _ -> Refuse(<<"is of another type here">>)
     end.
 
 -spec restore_steps(non_neg_integer(), key(), map(), term()) -> ok | refused.
-restore_steps(Steps, {Source, _} = Key, Target, Client) ->
+restore_steps(Steps, Key, Target, Client) ->
     Batches = warren_replication_store:query(list_batches, [Key, 0, ?STEP]),
-    case Steps > 0 andalso Batches =/= [] andalso warren_replication_status:may_restore(Source) of
+    case Steps > 0 andalso Batches =/= [] andalso may_deliver(Key) of
         true ->
-            Messages = warren_replication_store:read_messages(select_step(Batches, 0, 0)),
-            {Accepted, Sending} = deliver(Messages, Target, Client),
-            Confirmed = await_confirms(maps:from_keys(Accepted, []), Sending),
-            _ = Accepted =:= [] orelse
-                warren_replication_store:command({take, Key, lists:last(Accepted), length(Accepted)}),
+            Messages = warren_replication_store:read_messages(select_step(Batches)),
+            {Accepted, Confirmed} = deliver_step(Key, Messages, Target, Client),
             case length(Accepted) =:= length(Messages) of
                 true -> restore_steps(Steps - 1, Key, Target, Confirmed);
                 false -> refused
             end;
         false -> ok
     end.
+
+%% Returns the indexes that were confirmed, and that the store has dropped. Those of streams count as no
+%% restored messages.
+-spec deliver_step(key(), [warren_replication_wire:message()], map(), term()) ->
+          {[non_neg_integer()], term()}.
+deliver_step({_, Id} = Key, Messages, #{record := Record} = Target, Client) ->
+    {Accepted, Count, Next} =
+        case warren_replication_streams:is_stream(Id) of
+            true ->
+                warren_replication_streams:append(amqqueue:get_pid(Record), Messages),
+                {[Index || {Index, _, _} <- Messages], 0, Client};
+            false ->
+                {Sent, Sending} = deliver([age_message(Message, Target) || Message <- Messages], Record,
+                                          Client),
+                {Sent, length(Sent), await_confirms(maps:from_keys(Sent, []), Sending)}
+        end,
+    _ = Accepted =:= [] orelse warren_replication_store:command({take, Key, lists:last(Accepted), Count}),
+    {Accepted, Next}.
+
+%% Puts messages of a backup into a queue, with their whole time to live. Returns how many it has confirmed.
+-spec publish(tuple(), [tuple()]) -> non_neg_integer().
+publish(Record, Contents) ->
+    {Sent, Sending} = deliver(lists:enumerate(Contents), Record, rabbit_queue_type:init()),
+    _ = await_confirms(maps:from_keys(Sent, []), Sending),
+    length(Sent).
+
+%% Returns the first batches, as many as are read at a time. Pure.
+-spec select_step([{_, warren_replication_batches:batch()}]) -> [warren_replication_batches:batch()].
+select_step(Batches) -> select_step(Batches, 0, 0).
 
 -spec select_step([{_, warren_replication_batches:batch()}], non_neg_integer(), non_neg_integer()) ->
           [warren_replication_batches:batch()].
@@ -101,21 +140,22 @@ select_step([{_, #{size := Size, bytes := More} = Batch} | Rest], Count, Bytes)
     [Batch | select_step(Rest, Count + Size, Bytes + More)];
 select_step(_, _, _) -> [].
 
-%% Returns the indexes that were sent. It stops at the first message that the queue refuses, to keep the
-%% order.
--spec deliver([warren_replication_wire:message()], map(), term()) -> {[non_neg_integer()], term()}.
+-spec age_message(warren_replication_wire:message(), map()) -> {non_neg_integer(), tuple()}.
+age_message({Index, Time, Content}, #{ttl := Ttl, offset := Offset}) ->
+    case find_remaining_ttl(Ttl, mc:ttl(Content), os:system_time(millisecond) - Offset - Time) of
+        undefined -> {Index, Content};
+        Remaining -> {Index, mc:set_ttl(Remaining, Content)}
+    end.
+
+%% Returns the indexes that were sent. To keep the order, it stops at the first one that is refused.
+-spec deliver([{non_neg_integer(), tuple()}], tuple(), term()) -> {[non_neg_integer()], term()}.
 deliver([], _, Client) -> {[], Client};
-deliver([{Index, Time, Content} | Rest], #{record := Record, ttl := Ttl, offset := Offset} = Target,
-        Client) ->
-    Message = case find_remaining_ttl(Ttl, mc:ttl(Content), os:system_time(millisecond) - Offset - Time) of
-                  undefined -> Content;
-                  Remaining -> mc:set_ttl(Remaining, Content)
-              end,
+deliver([{Index, Message} | Rest], Record, Client) ->
     {ok, Next, Actions} = rabbit_queue_type:deliver([Record], Message, #{correlation => Index}, Client),
     case lists:keymember(rejected, 1, Actions) of
         true -> {[], Next};
         false ->
-            {Accepted, Last} = deliver(Rest, Target, Next),
+            {Accepted, Last} = deliver(Rest, Record, Next),
             {[Index | Accepted], Last}
     end.
 

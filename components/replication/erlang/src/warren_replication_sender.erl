@@ -10,9 +10,10 @@
 -type config() :: warren_replication_config:config().
 %% polled: the last answer of each queue with a backlog. silent: since when queues could not be read.
 %% catalog: the queues and definitions as last read. sent: what a reply only has when it changes.
-%% began: the start of the last round; resume: the earliest start of the next one.
--type session() :: #{id := binary(), number := non_neg_integer(),
-                     cursors := warren_replication_cursors:cursors(),
+%% began: the start of the last round; resume: the earliest start of the next one. cluster: the peer's; none
+%% if it runs a release that knows no streams.
+-type session() :: #{id := binary(), number := non_neg_integer(), peer := binary(),
+                     cluster := none | binary(), cursors := warren_replication_cursors:cursors(),
                      polled := #{id() => warren_replication_queues:polled()},
                      silent := #{id() => integer()}, catalog := warren_replication_catalog:catalog(),
                      sent := #{atom() => term()}, began := integer(), resume := integer()}.
@@ -36,24 +37,24 @@
 run(Peer, #{vhost := Vhost} = Config) ->
     Channel = warren_replication_amqp:connect_locally(Vhost),
     _ = warren_replication_amqp:consume(Channel, <<"warren.replication.", Peer/binary>>, {prefetch, 1}),
-    serve(Channel, none, Config).
+    serve(Channel, none, {Peer, Config}).
 
--spec serve(warren_replication_amqp:channel(), none | session(), config()) -> no_return().
-serve(Channel, Session, Config) ->
+-spec serve(warren_replication_amqp:channel(), none | session(), {binary(), config()}) -> no_return().
+serve(Channel, Session, Link) ->
     receive
         {{'basic.deliver', _, Tag, _, _, _}, {amqp_msg, Properties, Body}} ->
             Request = try warren_replication_wire:decode_request(Body)
                       catch error:{invalid, _} -> invalid
                       end,
-            {Reply, Next} = answer(Request, Session, Config),
+            {Reply, Next} = answer(Request, Session, Link),
             send(Channel, Properties, warren_replication_wire:encode(Reply)),
             %% Only now, so that the next leader gets the request if this one ends before it has answered.
             warren_replication_amqp:acknowledge(Channel, Tag),
-            serve(Channel, Next, Config);
+            serve(Channel, Next, Link);
         {'basic.cancel', _, _} -> exit(request_queue_deleted)
     after 60_000 ->
             true = garbage_collect(),
-            serve(Channel, none, Config)
+            serve(Channel, none, Link)
     end.
 
 %% A reply may be larger than a message may, so it is sent in parts. Each starts with the bytes that follow
@@ -70,15 +71,16 @@ send(Channel, Properties, Reply) ->
         _ -> ok
     end.
 
--spec answer(invalid | warren_replication_wire:request(), none | session(), config()) ->
+-spec answer(invalid | warren_replication_wire:request(), none | session(), {binary(), config()}) ->
           {warren_replication_wire:reply(), none | session()}.
-answer(#{session := Id, number := 1, cursors := Marks} = Request, _, Config) ->
+answer(#{session := Id, number := 1, cursors := Marks} = Request, _, {Peer, Config}) ->
     hold(Request, now_ms(),
          #{id => Id, number => 1, cursors => warren_replication_cursors:new(Marks), polled => #{},
            silent => #{}, catalog => warren_replication_catalog:new(), sent => #{},
-           began => now_ms() - ?PATIENCE, resume => now_ms()},
+           began => now_ms() - ?PATIENCE, resume => now_ms(), peer => Peer,
+           cluster => maps:get(cluster, Request, none)},
          Config);
-answer(#{session := Id, number := Number} = Request, #{id := Id, number := Last} = Session, Config)
+answer(#{session := Id, number := Number} = Request, #{id := Id, number := Last} = Session, {_, Config})
   when Number =:= Last + 1 ->
     hold(Request, now_ms(), Session#{number := Number}, Config);
 answer(_, Session, _) -> {reset, Session}.
@@ -101,12 +103,15 @@ has_news(#{batches := Batches, removed := Removed} = Reply) ->
         orelse is_map_key(definitions, Reply).
 
 -spec run_round(non_neg_integer(), session(), config()) -> {map(), session()}.
-run_round(Budget, #{catalog := Known, cursors := Before, began := Previous} = Session, Config) ->
+run_round(Budget, #{catalog := Known, cursors := Before, began := Previous, cluster := Reading} = Session,
+          Config) ->
     %% Before the queues are read: whoever is told of a restore has to have the restored messages.
     Taken = warren_replication_store:read_taken(),
     Catalog = warren_replication_catalog:refresh(Known, Config),
     {Identified, Nameless} = lists:partition(fun(#{id := Id}) -> Id =/= none end,
-                                             warren_replication_catalog:queues(Catalog)),
+                                             [Queue || #{type := Type} = Queue
+                                                           <- warren_replication_catalog:queues(Catalog),
+                                                       Type =:= quorum orelse Reading =/= none]),
     Queues = #{Id => Queue || #{id := Id} = Queue <- Identified},
     Began = now_ms(),
     Answers = warren_replication_queues:poll([{Queue, warren_replication_cursors:seen(Id, Before),
@@ -125,12 +130,17 @@ run_round(Budget, #{catalog := Known, cursors := Before, began := Previous} = Se
     {Removed, Cursors} = warren_replication_cursors:end_round(Complete orelse Budget =:= 0, Sent),
     {Changed, Told} = select_changed([{definitions, warren_replication_catalog:export(Catalog)}
                                       | [{taken, Taken} || Complete, map_size(Silent) =:= 0]], Read),
+    Opaque = #{opaque => lists:sublist(Names, ?NAMED)
+               || [_ | _] = Names <- [[format_name(Queue) || #{opaque := true} = Queue <- Identified]]},
     Idle = Batches =:= [] andalso not warren_replication_cursors:has_removals(Cursors),
     Pause = if Idle -> min(?HOLD, ?IDLE_PAUSE * Took); true -> ?BUSY_PAUSE * min(Took, ?HOLD) end,
-    {Changed#{cluster => rabbit_nodes:persistent_cluster_id(), now => os:system_time(millisecond),
-              complete => Complete, waiting => Waiting, batches => Batches, removed => Removed,
-              epoch => warren_replication_definitions:read_epoch(), interval => Began - Previous,
-              unreadable => lists:sublist([format_name(maps:get(Id, Queues)) || Id := _ <- Silent], ?NAMED)},
+    {(maps:merge(Changed, Opaque))
+         #{cluster => rabbit_nodes:persistent_cluster_id(), now => os:system_time(millisecond),
+           complete => Complete, waiting => Waiting, epoch => warren_replication_definitions:read_epoch(),
+           batches => [maps:remove(passed, Batch) || Batch <- Batches], interval => Began - Previous,
+           removed => lists:foldl(fun warren_replication_cursors:merge_removals/2, Removed,
+                                  [#{Id => [{Index, Index}]} || #{id := Id, passed := [Index]} <- Batches]),
+           unreadable => lists:sublist([format_name(maps:get(Id, Queues)) || Id := _ <- Silent], ?NAMED)},
      Told#{cursors := Cursors, began := Began, resume := Began + max(?INTERVAL, Took + Pause)}}.
 
 -spec observe(#{id() => warren_replication_queues:polled()}, session()) -> session().
@@ -150,13 +160,14 @@ observe(Answers, #{cursors := Cursors, polled := Polled, silent := Silent} = Ses
 read_backlogs(Budget, Queues, #{cursors := Cursors, polled := Polled, silent := Silent} = Session) ->
     Backlogs = [Item || {Id, _} = Item <- warren_replication_cursors:list_backlogs(Cursors),
                         not is_map_key(Id, Silent)],
+    Reader = describe_reader(Session),
     {Batches, {_, _, Sent}} =
         lists:mapfoldl(
           fun(_, {Left, Count, Before}) when Left =< 0 -> {[], {Left, Count - 1, Before}};
              ({Id, Backlog}, {Left, Count, Before}) ->
                   {Result, Read} = warren_replication_queues:read(maps:get(Id, Queues),
                                                                   {maps:get(Id, Polled), Backlog},
-                                                                  max(1, Left div Count)),
+                                                                  max(1, Left div Count), Reader),
                   Indexes = lists:foldr(fun warren_replication_ranges:union/2, [],
                                         [Part || #{indexes := Part} <- Read]),
                   {Read, {Left - lists:sum([byte_size(Payload) || #{payload := Payload} <- Read]), Count - 1,
@@ -164,6 +175,14 @@ read_backlogs(Budget, Queues, #{cursors := Cursors, polled := Polled, silent := 
           end, {Budget, length(Backlogs), Cursors}, Backlogs),
     Unfinished = [Id || {Id, _} <- warren_replication_cursors:list_backlogs(Sent)],
     {lists:append(Batches), Session#{cursors := Sent, polled := maps:with(Unfinished, Polled)}}.
+
+%% The primary gets each region's messages from that region alone. Its streams have so many producers that
+%% they may have forgotten which messages they have.
+-spec describe_reader(session()) -> none | warren_replication_streams:reader().
+describe_reader(#{cluster := none}) -> none;
+describe_reader(#{cluster := Cluster, peer := Peer}) ->
+    #{cluster => Cluster,
+      relay => not lists:member(warren_replication_definitions:read_primary(), [none, Peer])}.
 
 -spec select_changed([{atom(), term()}], session()) -> {map(), session()}.
 select_changed(Parts, #{sent := Sent} = Session) ->

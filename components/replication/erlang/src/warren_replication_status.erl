@@ -1,8 +1,8 @@
 %% What the agent has asked for, and what the workers report, on the broker of the store's leader.
 -module(warren_replication_status).
 
--export([new/0, direct/1, read_directive/0, may_restore/1, update/2, record_error/2, clear_error/1,
-         format_reason/1]).
+-export([new/0, direct/1, read_directive/0, may_restore/1, may_append/1, update/2, read_fields/1,
+         record_error/2, clear_error/1, format_reason/1]).
 
 -export_type([directive/0, report/0]).
 
@@ -16,6 +16,7 @@
 %% unreleased: how many messages that another region has restored are still in this one's queues, and when
 %% they were counted.
 -type report() :: #{now := integer(), replicas := #{binary() => map()}, unreleased := map()}.
+-type part() :: unreleased | {replica | history, binary()}.
 
 %% Milliseconds for which a directive holds. Without an agent nobody knows whether it is still right.
 -define(LEASE, 5000).
@@ -60,13 +61,17 @@ may_restore(Source) ->
     lists:member(Source, Sources) andalso
         ets:lookup_element(?MODULE, {field, {replica, Source}, epoch}, 2, 0) =< Epoch.
 
-%% Adds fields to a part of the report. Each field has one worker that writes it.
--spec update(unreleased | {replica, binary()}, map()) -> ok.
+%% A standby's streams get every region's messages at once: nobody consumes them there.
+-spec may_append(binary()) -> boolean().
+may_append(Source) -> maps:get(follow, read_directive()) =/= none orelse may_restore(Source).
+
+%% Each field has one worker that writes it.
+-spec update(part(), map()) -> ok.
 update(Part, Fields) ->
     true = ets:insert(?MODULE, [{{field, Part, Key}, Value} || Key := Value <- Fields]),
     ok.
 
--spec read_fields(unreleased | {replica, binary()}) -> map().
+-spec read_fields(part()) -> map().
 read_fields(Part) -> #{Key => Value || [Key, Value] <- ets:match(?MODULE, {{field, Part, '$1'}, '$2'})}.
 
 %% Returns the reason as text.

@@ -41,7 +41,8 @@ query(Function, Arguments) ->
 read_taken() ->
     {_, #{here := Marks}} =
         unwrap(ra:local_query(member(), {warren_replication_machine, list_taken, []}, ?READ_TIMEOUT)),
-    Marks.
+    %% What a stream has appended is no other region's to drop.
+    #{Id => Index || Id := Index <- Marks, not warren_replication_streams:is_stream(Id)}.
 
 %% Returns the live messages of batches, in order.
 -spec read_messages([warren_replication_batches:batch()]) -> [warren_replication_wire:message()].

@@ -4,33 +4,40 @@
 
 -export([encode/1, decode_request/1, decode_reply/1, encode_messages/1, decode_messages/1, largest_reply/0]).
 
--export_type([request/0, reply/0, batch/0, message/0, id/0, marks/0]).
+-export_type([request/0, reply/0, batch/0, message/0, stream_entry/0, id/0, marks/0]).
 
 -type index() :: warren_replication_ranges:index().
 %% Identifies a queue from its declaration to its deletion.
 -type id() :: binary().
 -type marks() :: #{id() => index()}.
-%% time: when it entered its queue, in milliseconds since 1970 by its region's clock; content: RabbitMQ's
-%% `mc`.
--type message() :: {index(), Time :: integer(), Content :: tuple()}.
-%% Messages of one queue, in its order, with all that is needed to declare it.
+%% time: when it entered its queue, in milliseconds since 1970 by its region's clock. content: RabbitMQ's
+%% `mc`; of a stream an entry, or [] as a placeholder.
+-type message() :: {index(), Time :: integer(), Content :: tuple() | []}.
+%% The stream that it was published to and its index there, its filter value if any, and its sections.
+-type stream_entry() :: {id(), index(), [binary()], binary()}.
+%% Messages of one queue, in its order, with all that is needed to declare it. passed: only in the sender, the
+%% index of its placeholder.
 -type batch() :: #{id := id(), vhost := binary(), name := binary(), arguments := list(),
-                   indexes := warren_replication_ranges:ranges(), payload := binary()}.
+                   indexes := warren_replication_ranges:ranges(), payload := binary(),
+                   passed => [index()]}.
 %% A request says that the replies before it are stored. cursors: in the first one of a session, the last
-%% stored index of each queue. budget: bytes of messages that the reply may have, beyond one batch.
+%% stored index of each queue. budget: bytes of messages that the reply may have, beyond one batch. cluster:
+%% identifies the data of the region that asks, which then gets streams too.
 -type request() :: #{session := binary(), number := pos_integer(), budget := non_neg_integer(),
-                     cursors => marks()}.
+                     cursors => marks(), cluster => binary()}.
 %% cluster: identifies the sender's data; now: its clock; held: milliseconds from the request to the round.
 %% epoch: the highest that it knows. interval: milliseconds since the round before, whose removals this one
 %% has.
 %% complete: the receiver now has all that the queues held at the round, but for those in `unreadable`.
 %% waiting: messages that did not fit. removed: messages and queues that are gone.
 %% taken: up to which index the sender has restored other regions' queues. It and definitions: if changed.
+%% opaque: streams with entries that can't be replicated.
 -type reply() :: reset | #{cluster := binary(), now := integer(), held := non_neg_integer(),
                            complete := boolean(), unreadable := [binary()], waiting := non_neg_integer(),
                            epoch := integer(), interval := non_neg_integer(), batches := [batch()],
                            removed := #{id() => all | warren_replication_ranges:ranges()},
-                           taken => marks(), definitions => warren_replication_definitions:export()}.
+                           taken => marks(), definitions => warren_replication_definitions:export(),
+                           opaque => [binary()]}.
 
 -define(VERSION, 1).
 -define(PROTOCOLS, [mc_amqp, mc_amqpl, mc_mqtt]).
@@ -48,6 +55,7 @@ decode_request(Binary) ->
         {?VERSION, #{session := Session, number := Number, budget := Budget} = Request}
           when is_binary(Session), is_integer(Number), is_integer(Budget), Budget >= 0 ->
             require(are_marks(maps:get(cursors, Request, #{})), cursors),
+            require(is_binary(maps:get(cluster, Request, <<>>)), cluster),
             Request;
         _ -> error({invalid, request})
     end.
@@ -60,9 +68,9 @@ decode_reply(Binary) ->
                      unreadable := Unreadable, waiting := Waiting, epoch := Epoch, batches := Batches,
                      removed := Removed, interval := Interval} = Reply}
           when is_binary(Cluster), is_integer(Now), is_integer(Held), Held >= 0, is_boolean(Complete),
-               length(Unreadable) >= 0, is_integer(Waiting), is_integer(Epoch), length(Batches) >= 0,
+               is_integer(Waiting), is_integer(Epoch), length(Batches) >= 0,
                is_map(Removed), is_integer(Interval), Interval >= 0 ->
-            require(lists:all(fun is_binary/1, Unreadable), unreadable),
+            require(are_binaries(Unreadable) andalso are_binaries(maps:get(opaque, Reply, [])), names),
             require(lists:all(fun is_batch/1, Batches), batch),
             require(lists:all(fun is_removal/1, maps:to_list(Removed)), removal),
             require(are_marks(maps:get(taken, Reply, #{})), taken),
@@ -98,7 +106,15 @@ is_data(Term) -> not (is_function(Term) orelse is_pid(Term) orelse is_port(Term)
 is_message({Index, Time, {mc, Protocol, _, Annotations}}) ->
     is_integer(Index) andalso is_integer(Time) andalso is_map(Annotations)
         andalso lists:member(Protocol, ?PROTOCOLS);
+is_message({Index, 0, {Id, At, Filter, Sections}})
+  when byte_size(Id) < 256, is_integer(At), length(Filter) < 2 ->
+    is_integer(Index) andalso At > 0 andalso At < 1 bsl 59 andalso are_binaries([Id, Sections | Filter]);
+is_message({Index, 0, []}) -> is_integer(Index);
 is_message(_) -> false.
+
+-spec are_binaries(term()) -> boolean().
+are_binaries(Terms) when length(Terms) >= 0 -> lists:all(fun is_binary/1, Terms);
+are_binaries(_) -> false.
 
 -spec is_batch(term()) -> boolean().
 is_batch(#{id := Id, vhost := Vhost, name := Name, arguments := Arguments, indexes := [_ | _] = Indexes,

@@ -15,7 +15,7 @@ the_stacks_document_names_the_peers_test() ->
 excluded_and_reserved_queues_are_left_out_test() ->
     Queues = [{<<"shop">>, <<"orders">>}, {<<"unknown">>, <<"local.a">>}, {<<"shop">>, <<"local.a">>},
               {<<"private">>, <<"orders">>}, {<<"shop">>, <<"warren.tee.west.orders">>},
-              {<<"warren.replication">>, <<"orders">>}],
+              {<<"warren.replication">>, <<"orders">>}, {<<"warren-load-1-a">>, <<"load.0">>}],
     ?assertEqual(lists:sublist(Queues, 2),
                  [Queue || {Vhost, Name} = Queue <- Queues,
                            warren_replication_config:is_queue_included(Vhost, Name, config())]).

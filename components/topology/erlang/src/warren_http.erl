@@ -1,7 +1,7 @@
 %% The management API of the cluster, over TLS.
 -module(warren_http).
 
--export([connect/4, client/3, at_node/2, wait_until_up/1]).
+-export([connect/4, client/3, at_node/2, wait_until_up/1, pause/1]).
 -export([get/2, delete/2, put/3, post/3, read/3, write/3, remove/2]).
 
 -export_type([client/0, answer/0, method/0, send/0]).
@@ -46,6 +46,10 @@ at_node(#client{base = Base} = Client, Node) ->
     [_, Host] = binary:split(Node, <<"@">>),
     #{port := Port} = uri_string:parse(Base),
     Client#client{base = lists:flatten(io_lib:format("https://~ts:~b", [Host, Port]))}.
+
+%% Waits as long as between two attempts.
+-spec pause(client()) -> ok.
+pause(#client{pause = Pause}) -> timer:sleep(Pause).
 
 -spec get(client(), iodata()) -> answer().
 get(Client, Path) -> request(Client, get, Path, <<>>, ?ATTEMPTS).

@@ -51,7 +51,7 @@ decide({Vhost, Name}, Kind, #{excluded := Excluded}) ->
     if
         Kind =:= temporary -> ignored;
         LeftOut -> {none, left_out};
-        Kind =:= quorum -> ignored;
+        Kind =:= quorum; Kind =:= stream -> ignored;
         true -> {none, Kind}
     end;
 decide({Vhost, _} = Queue, Kind,

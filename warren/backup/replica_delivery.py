@@ -1,0 +1,58 @@
+"""Puts the messages of a replica's backup into a queue, by the plugin in the region's brokers."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterable, Iterator
+
+from warren.backup.delivery import AGAIN
+from warren.backup.history import SavedQueue
+from warren.backup.replica_records import ReplicaRecord
+from warren.errors import WarrenError
+from warren.recovery.region import Region, path
+from warren.runtime.progress import Progress
+
+_MESSAGES, _BYTES = 1000, 2 * 2**20
+"""Of one request, which ends when the queue has confirmed all of it."""
+_PROGRESS_SECONDS = 5
+
+
+def deliver_queue(region: Region, saved: SavedQueue, target: tuple[str, str], say: Progress) -> int:
+    """Restores messages with their exchange and routing key. Returns how many the queue has confirmed.
+
+    Args:
+        region: to restore in.
+        saved: has the messages.
+        target: vhost and name of the queue that gets them.
+        say: takes the progress.
+
+    Raises:
+        WarrenError: the region does not answer, or the queue refuses messages.
+    """
+    confirmed, said = 0, time.monotonic()
+    with region.management() as management:
+        for step in _split_steps(saved.read_messages()):
+            answer = management.post(path("warren", "restored", *target), b"".join(step))
+            confirmed += answer["confirmed"]
+            if answer["confirmed"] < len(step):
+                raise WarrenError(
+                    f"Queue {target[1]} in {region.name} refused messages, after {confirmed:,}.",
+                    f"If it is full, raise its limit or restore with --into. {AGAIN}",
+                )
+            if time.monotonic() - said > _PROGRESS_SECONDS:
+                said = time.monotonic()
+                say(f"{confirmed:,} messages of queue {saved.name} restored")
+    return confirmed
+
+
+def _split_steps(messages: Iterable[ReplicaRecord]) -> Iterator[list[bytes]]:
+    step: list[bytes] = []
+    size = 0
+    for message in messages:
+        step.append(message.encode())
+        size += len(step[-1])
+        if len(step) == _MESSAGES or size > _BYTES:
+            yield step
+            step, size = [], 0
+    if step:
+        yield step
