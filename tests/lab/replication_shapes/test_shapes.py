@@ -91,7 +91,8 @@ def test_an_open_region_takes_over_the_queues_of_another_beside_its_own(three):
     three.wait_until_all_are_heard()
     three.up("north", three.fence("north")["epoch"] + 1, shape="active-active", replicate="queues")
     bodies = {region: three.publish_tasks(region, region, "log.own") for region in REGIONS}
-    assert three.wait_until_replicated("west", "east")["messages"] == COUNT
+    # An open region keeps another one's stream in the replica too.
+    assert three.wait_until_replicated("west", "east")["messages"] == 2 * COUNT
 
     assert three.lose("east", "west")["replayed"] == COUNT
     three.lab.heal("east")
