@@ -174,7 +174,7 @@ def test_a_failover_by_the_stack_file_delivers_every_confirmed_message(walk: Wal
 def test_status_and_failback_know_of_that_failover(walk: Walk) -> None:
     walk.lab.heal("east")
     until(lambda: walk.fence("east").get("reachable") is False)
-    until(lambda: "failback --to east" in str(walk.status_now()["regions"]["east"]["problems"]))
+    until(lambda: "it is back" in str(walk.status_now()["regions"]["east"]["problems"]))
     walk.wait_until_possible("failback", "--to", "east")
     walk.warren("failback", "--to", "east", "--yes")
     assert walk.declared() == ("east", ["west"], 5, [])
