@@ -121,6 +121,10 @@ def test_undeclared_topic_permission_and_operator_policy_are_deleted(
     done = warren("up", *EMBEDDED)
     assert done.returncode == 0, done.stderr[-2000:]
     assert listed(estate, "east", "list_topic_permissions", "-p", VHOST) == []
-    assert listed(estate, "east", "list_operator_policies", "-p", VHOST) == []
+    policies = {
+        item["name"] for item in listed(estate, "east", "list_operator_policies", "-p", VHOST)
+    }
+    # The queue stays while it holds messages, and with it the limit that it had.
+    assert policies <= {f"warren.queue.{QUEUE}"}
     users = {item["user"] for item in listed(estate, "east", "list_users")}
     assert "legacy" not in users
