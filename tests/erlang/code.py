@@ -84,6 +84,7 @@ BACKUP = Application(
     APPS / "warren_backup", shared=[TOPOLOGY.folder / "src" / name for name in SHARED_MODULES]
 )
 REPLICATION = Application(APPS / "warren_replication")
+WATCHDOG = Application(APPS / "warren_watchdog")
 DNS = Application(APPS / "warren_dns")
 
 

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from tests.erlang.code import AGENT, DIALYZER, REPLICATION, run_script
+from tests.erlang.code import AGENT, DIALYZER, REPLICATION, WATCHDOG, run_script
 from tests.erlang.toolchain import Erlang, Finished
 
 
@@ -63,7 +63,7 @@ def test_the_escript_compiles_the_mounted_modules(erlang: Erlang) -> None:
 
 
 def test_modules_stay_small() -> None:
-    for name, text in (AGENT.files() | REPLICATION.files()).items():
+    for name, text in (AGENT.files() | REPLICATION.files() | WATCHDOG.files()).items():
         if name.startswith("src/"):
             assert len(text.splitlines()) < 250, name
             assert max(map(len, text.splitlines())) <= 110, name

@@ -13,6 +13,7 @@ from tests.erlang.code import (
     DNS,
     REPLICATION,
     TOPOLOGY,
+    WATCHDOG,
     Application,
     run_script,
 )
@@ -24,6 +25,7 @@ PROGRAMS = {
     "replication": REPLICATION,
     "topology": TOPOLOGY,
     "warden": AGENT,
+    "watchdog": WATCHDOG,
 }
 
 DEFECTS = {
@@ -64,6 +66,10 @@ DEFECTS = {
         ("warden_copy_sizes", "=> Bound + if", "=> if"),
         ("warden_link_bindings", "andalso is_bound(", "orelse is_bound("),
         ("warden_heartbeat_consumer", "when Time >= Before ->", "when Time < Before ->"),
+        ("warden_lease", "Length - max(?MIN_MARGIN, Length div 10)", "Length"),
+        ("warden_lease", "orelse Waited >= Length orelse", "orelse Waited >= 0 * Length orelse"),
+        ("warden_election", "Lag =< MaxLag]", "Lag =< 9 * MaxLag]"),
+        ("warden_election", "At > Voted, lag_ms", "At >= Voted, lag_ms"),
         ("warden_role", "> length(Members)", ">= length(Members)"),
         ("warden_role", "Epoch > StoredEpoch", "Epoch >= StoredEpoch"),
         ("warden_role_sync", "=:= Boot", "=< Boot"),
@@ -83,19 +89,21 @@ DEFECTS = {
 """By program: a module, a piece of its code, and a defect in its place that its tests must find."""
 
 IN_A_BROKER = {
+    "warren_watchdog",
+    "warren_watchdog_alarms",
     "warren_replication",
     *(f"warren_replication_{name}" for name in ("alarms", "amqp", "catalog", "objects", "queues")),
     *(f"warren_replication_{name}" for name in ("receiver", "release", "sender", "store")),
     *(f"warren_replication_{name}" for name in ("history", "http", "osiris", "records")),
 }
-"""Modules that consist of calls to RabbitMQ and Ra; `tests/lab/replication` runs them."""
+"""Modules that consist of calls to RabbitMQ and Ra; the lab's `replication` and `automatic` run them."""
 
 every_program = pytest.mark.parametrize("program", PROGRAMS.values(), ids=PROGRAMS)
 
 
 @pytest.mark.parametrize(
     ("program", "tests"),
-    [(BACKUP, 20), (DNS, 13), (REPLICATION, 40), (TOPOLOGY, 50), (AGENT, 245)],
+    [(BACKUP, 20), (DNS, 13), (REPLICATION, 40), (TOPOLOGY, 50), (AGENT, 245), (WATCHDOG, 7)],
     ids=PROGRAMS,
 )
 def test_eunit_tests_pass(erlang: Erlang, program: Application, tests: int) -> None:
@@ -137,7 +145,7 @@ def test_every_module_has_tests(program: Application) -> None:
 def test_dialyzer_passes(erlang: Erlang, program: Application) -> None:
     # The toolchain has no RabbitMQ. The image check asks for each function that the plugin calls.
     done = run_script(
-        erlang, program.files(), DIALYZER + " -Wno_unknown" * (program is REPLICATION)
+        erlang, program.files(), DIALYZER + " -Wno_unknown" * (program in (REPLICATION, WATCHDOG))
     )
     assert done.code == 0, done.output
 

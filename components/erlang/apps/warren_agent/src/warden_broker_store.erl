@@ -41,23 +41,13 @@ read_role(Broker) -> read_parameter(Broker, ?ROLE, none, fun warden_role:from_fi
 
 %% Replaces the role that was read by a higher one. Fails if it has changed since.
 -spec raise_role(broker(), none | warden_role:role(), warden_role:role()) -> ok | {error, term()}.
-raise_role(Broker, Old, New) ->
-    maybe
-        {ok, Path} ?= parameter_path(Broker, ?ROLE),
-        {ok, Store} ?= warden_broker:call(Broker, rabbit_khepri, get_store_id, []),
-        Answer = case Old of
-                     none -> warden_broker:call(Broker, khepri, create, [Store, Path, role_record(New)]);
-                     _ -> warden_broker:call(Broker, khepri, compare_and_swap,
-                                             [Store, Path, role_record(Old), role_record(New)])
-                 end,
-        warden_broker:expect(ok, Answer)
-    end.
+raise_role(Broker, Old, New) -> warden_parameter:swap(Broker, ?ROLE, to_pairs(Old), to_pairs(New)).
 
-%% Returns a role as #runtime_parameters{}, where a JSON object is a list of pairs.
--spec role_record(warden_role:role()) -> tuple().
-role_record(Role) ->
-    Fields = maps:to_list(maps:iterator(warden_role:to_fields(Role), ordered)),
-    {runtime_parameters, ?ROLE, [{atom_to_binary(Name), Value} || {Name, Value} <- Fields]}.
+%% RabbitMQ stores a JSON object as a list of pairs.
+-spec to_pairs(none | warden_role:role()) -> not_found | [{binary(), term()}].
+to_pairs(none) -> not_found;
+to_pairs(Role) ->
+    [{atom_to_binary(Name), Value} || Name := Value <- maps:iterator(warden_role:to_fields(Role), ordered)].
 
 %% Reads the epoch and the boot in which a failover lets the region open without a quorum.
 -spec read_vouched_boot(broker()) -> warden_broker:answer(none | warden_role:vouched()).
@@ -117,26 +107,16 @@ to_map(Object) -> maps:from_list(Object).
 -spec read_parameter(broker(), atom(), Missing, fun((map()) -> Value | error)) ->
           warden_broker:answer(Missing | Value).
 read_parameter(Broker, Name, Missing, Parse) ->
-    maybe
-        {ok, Path} ?= parameter_path(Broker, Name),
-        %% From the store's leader: a broker that has just started may not have the latest value.
-        {ok, {ok, {runtime_parameters, Name, Value}}} ?=
-            warden_broker:call(Broker, rabbit_khepri, get, [Path, #{favor => consistency}]),
-        true ?= is_list(Value),
-        case Parse(maps:from_list(Value)) of
-            error -> {error, {unexpected, Value}};
-            Parsed -> {ok, Parsed}
-        end
-    else
-        {ok, {error, {khepri, node_not_found, _}}} -> {ok, Missing};
-        false -> {error, {unexpected, Name}};
-        {ok, Other} -> {error, Other};
+    case warden_parameter:read_latest(Broker, Name) of
+        {ok, not_found} -> {ok, Missing};
+        {ok, Value} when is_list(Value) ->
+            case Parse(maps:from_list(Value)) of
+                error -> {error, {unexpected, Value}};
+                Parsed -> {ok, Parsed}
+            end;
+        {ok, _} -> {error, {unexpected, Name}};
         {error, Reason} -> {error, Reason}
     end.
-
--spec parameter_path(broker(), atom()) -> warden_broker:answer(term()).
-parameter_path(Broker, Name) ->
-    warden_broker:call(Broker, rabbit_db_rtparams, khepri_global_rp_path, [Name]).
 
 %% Reads the memory and the gate of each running broker; an error if one of them does not answer.
 -spec read_brokers(broker(), [node()]) -> warden_broker:answer([broker_state()]).

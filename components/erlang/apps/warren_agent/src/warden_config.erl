@@ -6,11 +6,12 @@
 
 -behaviour(warden_worker).
 
--export([current/0, decode/1, fence_config/0, measured_queues/1, outgoing_heartbeats/1, incoming_heartbeats/1,
-         local_copies/1]).
+-export([current/0, decode/1, fence_config/0, list_voters/1, measured_queues/1, outgoing_heartbeats/1,
+         incoming_heartbeats/1, local_copies/1]).
 -export([start/1, tick/2]).
 
--export_type([config/0, queue/0, exchange/0, heartbeat/0, copy/0, route/0, link/0, fence/0, role_queue/0]).
+-export_type([config/0, queue/0, exchange/0, heartbeat/0, copy/0, route/0, link/0, fence/0, role_queue/0,
+              automatic/0]).
 
 %% Vhost and name.
 -type queue() :: {binary(), binary()}.
@@ -38,9 +39,14 @@
 %% sources: the name of the link from each region with a replica here. excluded: by vhost, the patterns of the
 %% queues that are not replicated; null for all.
 -type replication() :: #{sources := #{binary() => binary()}, excluded := #{binary() => null | [binary()]}}.
+%% members: the regions that can be primary. exempt: only if the brokers have a watchdog, the users that it
+%% lets in while the region is closed.
 -type fence() :: #{region := binary(), members := [binary()], alone := warden_role:without_quorum(),
                    ways := [role_queue()], probe := queue(), port := inet:port_number(),
-                   exchanges := [exchange()]}.
+                   exchanges := [exchange()], exempt => [binary()], automatic => automatic()}.
+%% voters: the members, and the witness.
+-type automatic() :: #{voters := [binary()], lease_ms := pos_integer(), max_lag_ms := non_neg_integer(),
+                       hold_down_ms := non_neg_integer()}.
 %% out: vhost and name of a queue that another region empties; in: of one that it fills.
 -type role_queue() :: {out | in, binary(), binary()}.
 
@@ -53,6 +59,11 @@ current() ->
 %% Returns unknown until a configuration has been read.
 -spec fence_config() -> unknown | off | fence().
 fence_config() -> maps:get(fence, current()).
+
+%% Returns the regions that exchange roles: those that can be primary, and a witness.
+-spec list_voters(fence()) -> [binary()].
+list_voters(#{automatic := #{voters := Voters}}) -> Voters;
+list_voters(#{members := Members}) -> Members.
 
 %% All queues whose watermark is measured: applications' quorum queues, and those of links.
 -spec measured_queues(config()) -> [queue()].
@@ -178,7 +189,10 @@ parse_route(Json) ->
 parse_fence(Region, Json) ->
     #{alone := WithoutQuorum, out := Out, in := In, probe := Probe, exchanges := Exchanges} = Fence =
         pick_fields([members, alone, out, in, probe, port, exchanges], Json),
-    (maps:with([members, port], Fence))
+    Optional = maps:merge(#{exempt => Users || #{<<"exempt">> := Users} <- [Json]},
+                          #{automatic => pick_fields([voters, lease_ms, max_lag_ms, hold_down_ms], Automatic)
+                            || #{<<"automatic">> := Automatic} <- [Json]}),
+    (maps:merge(Optional, maps:with([members, port], Fence)))
         #{region => Region, alone => maps:get(WithoutQuorum, #{<<"open">> => open, <<"closed">> => closed}),
           ways => [{Direction, Vhost, Queue} || {Direction, Queues} <- [{out, Out}, {in, In}],
                                                 {Vhost, Queue} <- pick_tuples([vhost, queue], Queues)],

@@ -24,7 +24,8 @@
 -spec standby_regions(warden_config:config()) -> [binary()].
 standby_regions(#{region := Region, copies := Copies, fence := Fence}) ->
     lists:usort([Target || #{source := Source, target := Target} <- Copies, Source =:= Region]
-                ++ [Member || #{members := Members} <- [Fence], Member <- Members]) -- [Region].
+                ++ [Member || #{members := Members} <- [Fence], lists:member(Region, Members),
+                              Member <- Members]) -- [Region].
 
 %% Indexes what the configuration says about one standby, for many decisions.
 -spec build_index(warden_config:config(), binary()) -> index().

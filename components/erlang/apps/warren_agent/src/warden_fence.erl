@@ -11,12 +11,12 @@
 -export_type([status/0]).
 
 %% open: as decided; reachable: whether applications may still publish; connections: of fenced users; since:
-%% when the region was opened or closed.
+%% when the region was opened or closed; declared: the role as of the stack's last `up`.
 -type status() :: off | unknown |
                   #{region := binary(), role := none | warden_role:role(), open := boolean(),
                     reachable := boolean(), why := binary(), boot := binary(), settled := boolean(),
                     at := integer(), connections := non_neg_integer(), since => integer(),
-                    peers := #{binary() => warden_role:peer()}}.
+                    declared => none | warden_role:role(), peers := #{binary() => warden_role:peer()}}.
 %% The users that were fenced at the last turn.
 -type state() :: warden_broker_store:limits().
 
@@ -72,6 +72,8 @@ lift_fence(State, #{broker := Broker, clock := Clock}) ->
                 ok ?= warden_broker_store:set_user_limits(Broker, State, open),
                 {ok, Brokers} ?= warden_broker_store:read_brokers(Broker,
                                                                   maps:get(running, warden_node:status())),
+                Watchdogs = warden_watchdog:describe(Broker, [Node || #{node := Node} <- Brokers]),
+                ok ?= warden_watchdog:direct(Broker, Watchdogs, true, #{}),
                 ok ?= warden_broker_store:open_gates(Broker, Brokers),
                 #{}
             else
@@ -98,16 +100,21 @@ enforce_fence(#{region := Region} = Fence, State, #{broker := Broker, clock := C
                                   is_already_serving(Broker, Memories, {Stored, Declared}, Fenced)),
         Peers = warden_role_sync:peers(Fence, maps:get(boot, Memory), Now),
         #{role := Role, settled := Settled} = Verdict =
-            warden_role:decide((maps:with([region, members, alone], Fence))
-                               #{ordered => Declared, kept => Stored, now => Now,
+            warden_role:decide((maps:with([region, alone], Fence))
+                               #{members => warden_config:list_voters(Fence),
+                                 ordered => Declared, kept => Stored, now => Now,
                                  memory => Memory#{settled := Serves orelse maps:get(settled, Memory)},
                                  vouched => Vouched, peers => Peers}),
-        {ok, #{open := Open, why := Why}} ?= name_step("read a command's request",
-                                                       hold_for_restore(Broker, Verdict, Memory)),
+        Nodes = [Node || #{node := Node} <- Brokers],
+        Watchdogs = warden_watchdog:describe(Broker, Nodes),
+        Leased = warden_watchdog:require_lease(Verdict, Fence, Watchdogs, Nodes),
+        {ok, #{open := Open, why := Why}} ?=
+            name_step("read a command's request", warden_promotion:hold_for_restore(Broker, Leased, Memory)),
         ok ?= name_step("write the region's role",
                         if Role =:= Stored -> ok;
                            true -> warden_broker_store:raise_role(Broker, Stored, Role)
                         end),
+        ok ?= name_step("tell the watchdogs", warden_watchdog:direct(Broker, Watchdogs, Open, Fence)),
         %% These users are not fenced any more.
         ok ?= name_step("give users their limits back",
                         warden_broker_store:set_user_limits(Broker, maps:without(maps:keys(Fenced), State),
@@ -122,7 +129,6 @@ enforce_fence(#{region := Region} = Fence, State, #{broker := Broker, clock := C
                                                          Memory#{settled := Settled, role := Role, why := Why,
                                                                  opened := opened_epoch(Open, Role)})),
         ok ?= name_step("open the brokers' gates", warden_broker_store:open_gates(Broker, Brokers)),
-        Nodes = [Node || #{node := Node} <- Brokers],
         {ok, Connected} ?= name_step("count users' connections",
                                      warden_connections:count_tracked(Broker, Nodes, Users)),
         Suspects = if Open orelse Connected =/= #{} -> []; true -> Users end,
@@ -139,22 +145,11 @@ enforce_fence(#{region := Region} = Fence, State, #{broker := Broker, clock := C
         publish_status(#{region => Region, role => Role, open => Open, why => Why, at => Now, peers => Peers,
                          reachable => Open orelse (Count > 0 andalso Now - Since < ?CLOSED_AFTER),
                          boot => maps:get(boot, Memory), settled => Settled, since => Since,
-                         connections => Count}),
+                         connections => Count, declared => Declared}),
         Fenced
     else
         {error, Reason} -> record_failure(Reason, State)
     end.
-
-%% A region that is about to open stays closed if it has to restore first.
--spec hold_for_restore(warden_broker:broker(), warden_role:verdict(), warden_role:memory()) ->
-          warden_broker:answer(warden_role:verdict()).
-hold_for_restore(Broker, #{open := true, role := {Epoch, _}} = Verdict, #{opened := none}) ->
-    case warden_promotion:is_held_for_restore(Broker, Epoch) of
-        {ok, true} -> {ok, Verdict#{open := false, why := <<"it restores old messages before it opens">>}};
-        {ok, false} -> {ok, Verdict};
-        Error -> Error
-    end;
-hold_for_restore(_, Verdict, _) -> {ok, Verdict}.
 
 %% Whether the region gets its first role while it serves applications. It need not wait for other regions
 %% then: before there were roles, no region was promoted. In a new region no fenced user may connect yet.
@@ -206,7 +201,11 @@ last_failure() -> warden_cache:get(fence_failure, none).
 %% for it, so that a rolling restart stops at the first broker that stays shut.
 -spec gate_response(warden_broker:broker()) -> {200 | 503, binary()}.
 gate_response(Broker) ->
-    case {warden_broker_store:is_gate_shut(Broker), last_failure()} of
+    Shut = case warden_broker_store:is_gate_shut(Broker) of
+               {ok, false} -> {ok, warden_watchdog:is_unattended(Broker)};
+               Other -> Other
+           end,
+    case {Shut, last_failure()} of
         {{ok, false}, _} -> {200, <<"open">>};
         {{ok, true}, none} -> {503, <<"shut: the region's warden has not looked after it yet">>};
         {{ok, true}, Why} -> {503, <<"shut: ", Why/binary>>};
@@ -238,5 +237,6 @@ publish_status(#{role := Role, open := Open, reachable := Reachable, why := Why}
     warden_cache:put(fence, Status),
     case Last of
         #{role := Role, open := Open, reachable := Reachable} -> ok;
-        _ -> lists:foreach(fun warden_worker:wake/1, [warden_role_sync, warden_probe, warden_promotion])
+        _ -> lists:foreach(fun warden_worker:wake/1,
+                           [warden_role_sync, warden_probe, warden_promotion, warden_voter])
     end.

@@ -17,15 +17,17 @@
 %% restored_before: the plugin's count of restored messages when it began.
 %% marks: by replayed region, the watermarks that the replay started from.
 %% clock: the end of the replay, by the clock of `to`; lacking: why messages may be missing.
+%% votes: the voters that elected `to`, if no person did; lag_ms: of its replica then.
 -type promotion() :: #{id := binary(), epoch := non_neg_integer(), from := binary(), to := binary(),
                        kind := binary(), state := binary(), began := integer(), atom() => term()}.
 %% Watermarks by "vhost/queue".
 -type watermarks() :: #{binary() => integer()}.
 -type request() :: #{id := binary(), epoch := non_neg_integer(), from := binary(), kind := binary(),
-                     margin_ms := non_neg_integer(), order => true}.
+                     margin_ms := non_neg_integer(), order => true, votes => [binary()],
+                     lag_ms => non_neg_integer()}.
 
 -define(KEYS, [id, epoch, from, to, kind, asked, state, began, boot, closed, margin_ms, marks, ordered,
-               delivered, lacking, clock, ended, noticed, method, restored_before]).
+               delivered, lacking, clock, ended, noticed, method, restored_before, votes, lag_ms]).
 %% Promotions that are kept, and how many of the newest keep their watermarks.
 -define(MAX_PROMOTIONS, 30).
 -define(WITH_WATERMARKS, 4).
@@ -71,7 +73,8 @@ decode_request(Text) ->
           <<"margin_ms">> := Margin} = Json
           when is_binary(Id), is_binary(From), is_integer(Margin), Margin >= 0 ->
             Order = #{order => true || #{<<"order">> := true} <- [Json]},
-            Order#{id => Id, epoch => Epoch, from => From, kind => Kind, margin_ms => Margin};
+            (maps:merge(Order, maps:with([votes, lag_ms], take_keys(Json))))
+                #{id => Id, epoch => Epoch, from => From, kind => Kind, margin_ms => Margin};
         _ -> none
     catch
         _:_ -> none
@@ -110,9 +113,11 @@ new_promotion(Epoch, {How, From, To}, #{region := Region, now := Now, boot := Bo
             New#{kind := if Lost -> <<"failover">>; true -> <<"planned">> end,
                  marks => #{From => warden_takeover:last_watermarks(From, View)}};
         %% The command asked all regions who is primary, which this one may have missed.
-        #{request := #{epoch := Epoch, id := Id, from := Named, kind := Kind, margin_ms := Margin}} ->
-            New#{id := Id, from := if How =:= primary -> Named; true -> From end, kind := Kind,
-                 state := <<"waiting">>, boot => Boot, asked => Kind, margin_ms => Margin};
+        #{request := #{epoch := Epoch, id := Id, from := Named, kind := Kind, margin_ms := Margin}
+              = Request} ->
+            (maps:merge(New, maps:with([votes, lag_ms], Request)))
+                #{id := Id, from := if How =:= primary -> Named; true -> From end, kind := Kind,
+                  state := <<"waiting">>, boot => Boot, asked => Kind, margin_ms => Margin};
         _ -> New#{state := <<"waiting">>, boot => Boot}
     end.
 

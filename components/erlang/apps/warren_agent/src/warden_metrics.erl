@@ -18,7 +18,7 @@
 -spec render(warden_report:report()) -> iodata().
 render(Report) ->
     [format_family(Family) || {_, _, _, [_ | _]} = Family <- fence_families(Report)
-         ++ measurement_families(Report) ++ replica_families(Report)
+         ++ measurement_families(Report) ++ replica_families(Report) ++ voter_families(Report)
                                   ++ agent_families(Report)].
 
 -spec measurement_families(warden_report:report()) -> [family()].
@@ -112,6 +112,30 @@ fence_families(#{node := #{active := true}, intake := Intake, drilled := Drilled
       [{[{peer, Peer}], PeerEpoch}
        || Peer := #{role := {PeerEpoch, _}, heard := true} <- maps:iterator(Peers, ordered)]}];
 fence_families(_) -> [].
+
+-spec voter_families(warden_report:report()) -> [family()].
+voter_families(#{automatic := #{armed := Armed, pause := #{paused := Paused}, voters := Voters,
+                                obstacle := Obstacle, elected := Elected},
+                 fence := #{region := Region, role := Role} = Fence}) ->
+    %% An atom is less than any role.
+    Undeclared = maps:get(declared, Fence, Role) < Role,
+    [{<<"warren_automatic_armed">>, gauge,
+      <<"Whether a lost primary would be replaced: not before all voters have answered once.">>,
+      [{[], to_number(Armed)}]},
+     {<<"warren_automatic_paused">>, gauge, <<"Whether somebody has paused the automatic failover.">>,
+      [{[], to_number(Paused)}]},
+     {<<"warren_voter_heard">>, gauge, <<"Whether another voter takes part, and is heard.">>,
+      [{[{peer, Voter}], to_number(Heard)}
+       || Voter := Heard <- maps:iterator(Voters, ordered), Voter =/= Region]},
+     {<<"warren_election_blocked">>, gauge, <<"Why no standby replaces a primary that seems lost.">>,
+      [{[{reason, Obstacle}], 1} || Obstacle =/= null]},
+     {<<"warren_automatic_promotion_lag_seconds">>, gauge,
+      <<"How far this region was behind when it was elected; only until the stack declares its role.">>,
+      [{[{from, From}, {epoch, integer_to_binary(Epoch)}, {votes, iolist_to_binary(lists:join(", ", Votes))}],
+        Lag / 1000}
+       || #{epoch := Epoch, from := From, to := To, votes := Votes, lag_ms := Lag} <- [Elected],
+          To =:= Region, {Epoch, To} =:= Role, Undeclared]}];
+voter_families(_) -> [].
 
 -spec agent_families(warden_report:report()) -> [family()].
 agent_families(#{node := #{active := Active, connected := Connected}, certificates := Certificates,

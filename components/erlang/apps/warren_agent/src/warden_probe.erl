@@ -16,7 +16,11 @@ start(_) -> warden_channels:new(?MODULE).
 tick(Channels, #{broker := Broker, clock := Clock}) ->
     case {warden_fence:status(), warden_config:fence_config()} of
         {#{open := true}, #{probe := Probe}} ->
-            {Result, Open} = publish_probe(Probe, Broker, Channels),
+            %% The probe's own client gets past a watchdog whose lease has ended.
+            {Result, Open} = case warden_watchdog:is_refusing(Broker) of
+                                 true -> {{error, closed}, Channels};
+                                 false -> publish_probe(Probe, Broker, Channels)
+                             end,
             warden_cache:put(probe, #{result => Result, at => Clock()}),
             Open;
         _ ->

@@ -6,7 +6,7 @@
 
 -behaviour(warden_worker).
 
--export([start/1, tick/2, promotions/0, journal/0, last_replay/0, is_held_for_restore/2]).
+-export([start/1, tick/2, promotions/0, journal/0, last_replay/0, hold_for_restore/3]).
 
 %% The journal as the brokers have it, and since when this agent is the active one.
 -type state() :: #{journal => warden_journal:journal(), since => integer()}.
@@ -15,7 +15,6 @@
 %% Global parameters.
 -define(JOURNAL, warren_promotions).
 -define(REQUEST, warren_promotion_request).
--define(USER, <<"warren">>).
 
 -spec start(warden_worker:context()) -> state().
 start(_) -> #{}.
@@ -49,12 +48,22 @@ promotions() ->
 -spec journal() -> none | warden_journal:journal().
 journal() -> warden_cache:get(journal, none).
 
-%% Says whether the region has to restore its replicas before it opens at an epoch.
+%% Keeps a region that is about to open closed, if it has to restore its replicas first.
+-spec hold_for_restore(warden_broker:broker(), warden_role:verdict(), warden_role:memory()) ->
+          warden_broker:answer(warden_role:verdict()).
+hold_for_restore(Broker, #{open := true, role := {Epoch, _}} = Verdict, #{opened := none}) ->
+    case is_held_for_restore(Broker, Epoch) of
+        {ok, true} -> {ok, Verdict#{open := false, why := <<"it restores old messages before it opens">>}};
+        {ok, false} -> {ok, Verdict};
+        Error -> Error
+    end;
+hold_for_restore(_, Verdict, _) -> {ok, Verdict}.
+
 -spec is_held_for_restore(warden_broker:broker(), non_neg_integer()) -> warden_broker:answer(boolean()).
 is_held_for_restore(Broker, Epoch) ->
     maybe
         true ?= is_map_key(replication, warden_config:current()) orelse {ok, false},
-        {ok, Text} ?= warden_broker:call(Broker, rabbit_runtime_parameters, value_global, [?REQUEST]),
+        {ok, Text} ?= warden_parameter:read(Broker, ?REQUEST),
         {ok, warden_handover:is_held_for_restore(Epoch, warden_journal:decode_request(Text), journal())}
     end.
 
@@ -191,14 +200,13 @@ record_replay_end(#{state := <<"observed">>, epoch := Epoch, to := To} = Promoti
 record_replay_end(Promotion, _) -> Promotion.
 
 -spec read_parameter(warden_broker:broker(), atom()) -> term().
-read_parameter(Broker, Name) ->
-    unwrap(warden_broker:call(Broker, rabbit_runtime_parameters, value_global, [Name])).
+read_parameter(Broker, Name) -> unwrap(warden_parameter:read(Broker, Name)).
 
 -spec write_parameter(warden_broker:broker(), atom(), term()) -> ok.
 write_parameter(Broker, Name, Value) ->
-    case unwrap(warden_broker:call(Broker, rabbit_runtime_parameters, set_global, [Name, Value, ?USER])) of
+    case warden_parameter:write(Broker, Name, Value) of
         ok -> ok;
-        Other -> throw({failed, {Name, Other}})
+        {error, Reason} -> throw({failed, Reason})
     end.
 
 -spec unwrap(warden_broker:answer(Value)) -> Value.

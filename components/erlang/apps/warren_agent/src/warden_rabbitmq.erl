@@ -61,6 +61,6 @@ required_functions() ->
      {rabbit_networking, close_all_user_connections, 2}, {rabbit_networking, close_connection, 2},
      {rabbit_networking, connection_info, 2}, {rabbit_networking, local_connections, 0},
      {rabbit_networking, local_non_amqp_connections, 0},
-     {rabbit_nodes, list_running, 0},
+     {rabbit_nodes, list_members, 0}, {rabbit_nodes, list_running, 0},
      {rabbit_policy, get, 2},
      {rabbit_runtime_parameters, set_global, 3}, {rabbit_runtime_parameters, value_global, 1}].

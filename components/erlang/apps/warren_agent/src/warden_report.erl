@@ -28,7 +28,7 @@ collect(Name, Now) ->
           drilled => warden_worker:last_measurement(warden_drills, unknown),
           backed_up => warden_worker:last_measurement(warden_backups, unknown),
           fence => warden_fence:status(), fence_failure => warden_fence:last_failure(),
-          promotions => warden_promotion:promotions(),
+          promotions => warden_promotion:promotions(), automatic => warden_voter:last_report(),
           inventory => warden_inventory:current(), inventories => warden_inventory:received_summaries(),
           intake => warden_publish_counter:published_while_closed(),
           failures => #{Worker => Count || {_, Worker} := Count <- warden_cache:entries_of_kind(failures)},
@@ -95,8 +95,10 @@ watermark_rows(Config, Cached, Now) ->
 render_state(#{node := #{active := Active, active_node := Measuring, connected := Connected}, name := Name,
                links := Links, queues := Queues, marks := Watermarks, copies := Copies, last_clocks := Clocks,
                fence := Fence, fence_failure := Failure, inventory := Inventory} = Report) ->
+    Keys = [region, now, peers, sizes, feeds, told, promotions, replication, inventories
+            | [automatic || #{automatic := #{}} <- [Report]]],
     json:encode(
-      (maps:with([region, now, peers, sizes, feeds, told, promotions, replication, inventories], Report))
+      (maps:with(Keys, Report))
           #{schema => <<"warren.warden/1">>, warden => Name, active => Active, measuring => Measuring,
             connected => Connected,
             links => [(maps:remove(milliseconds, Link))#{lag_seconds => Lag / 1000}

@@ -10,10 +10,12 @@
 %% A region that finds its own boot there knows that the message was sent after its brokers had started.
 %% replayed: the epoch of the sender's last promotion, and when its replay ended.
 %% inventory: by standby, what a failover to it would not carry.
+%% voter: with dr.automatic, the sender's part in it.
 -type message() :: #{source := binary(), time := integer(), role := warden_role:role(),
                      open := boolean(), boot := binary(), heard := #{binary() => binary()},
                      replayed => #{epoch := non_neg_integer(), clock := integer()},
-                     inventory => #{binary() => warden_inventory_summary:summary()}}.
+                     inventory => #{binary() => warden_inventory_summary:summary()},
+                     voter => warden_ballot:statement()}.
 
 -spec message_type() -> binary().
 message_type() -> <<"warren.role">>.
@@ -39,6 +41,7 @@ from_json(#{<<"v">> := 1, <<"source">> := Source, <<"time">> := Time, <<"open">>
                                  || Standby := Sent <- All,
                                     {ok, Summary} <- [warden_inventory_summary:decode(Sent)]}
                   || #{<<"inventory">> := #{} = All} <- [Json]},
-    Optional = maps:merge(Replayed, Inventory),
+    Voter = #{voter => warden_ballot:parse_statement(Told) || #{<<"voter">> := #{} = Told} <- [Json]},
+    Optional = maps:merge(maps:merge(Replayed, Inventory), Voter),
     Optional#{source => Source, time => Time, role => Role, open => Open, boot => Boot,
               heard => #{Region => PeerBoot || Region := PeerBoot <- Heard, is_binary(PeerBoot)}}.

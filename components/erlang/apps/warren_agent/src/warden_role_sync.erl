@@ -7,7 +7,7 @@
 
 -behaviour(warden_worker).
 
--export([start/1, tick/2, handle_message/3, stop/2, last_messages/0, peers/3]).
+-export([start/1, tick/2, handle_message/3, stop/2, last_messages/0, peers/3, statements/2]).
 
 %% Milliseconds after which a region counts as silent.
 -define(SILENCE, 5000).
@@ -33,7 +33,8 @@ tick(Channels, #{broker := Broker, clock := Clock}) ->
 -spec build_message(warden_fence:status(), integer()) -> none | binary().
 build_message(#{role := {_, _} = Role, reachable := Open, boot := Boot, region := Region}, Now) ->
     Inventory = #{inventory => All || All <- [warden_inventory:summaries(?MAX_NAMED)], All =/= #{}},
-    warden_role_message:encode((maps:merge(warden_promotion:last_replay(), Inventory))
+    Voter = #{voter => Statement || #{} = Statement <- [warden_voter:statement()]},
+    warden_role_message:encode((maps:merge(maps:merge(warden_promotion:last_replay(), Inventory), Voter))
                                    #{source => Region, time => Now, role => Role, open => Open, boot => Boot,
                                      heard => #{Source => PeerBoot
                                                 || Source := #{boot := PeerBoot} <- last_messages()}});
@@ -48,7 +49,9 @@ send_or_consume({in, Vhost, Queue} = RoleQueue, _, Broker, Channels) ->
     element(2, warden_channels:consume(RoleQueue, {Vhost, Queue}, none, Broker, Rested));
 send_or_consume(_, none, _, Channels) -> Channels;
 send_or_consume({out, Vhost, Queue} = RoleQueue, Message, Broker, Channels) ->
-    case warden_channels:ensure_channel(RoleQueue, Vhost, Broker, Channels) of
+    %% Nor here: a pause would take half of a lease.
+    Rested = warden_channels:clear_backoff(RoleQueue, Channels),
+    case warden_channels:ensure_channel(RoleQueue, Vhost, Broker, Rested) of
         {none, Open} -> Open;
         {_, Channel, Open} ->
             _ = warden_amqp:publish(Broker, Channel, {<<>>, Queue}, warden_role_message:message_type(),
@@ -77,23 +80,32 @@ record_message(#{source := Source, time := Time} = Received) ->
         Before ->
             warden_cache:put({told, Source}, Received),
             stable_fields(Before) =:= stable_fields(Received) orelse warden_worker:wake(warden_fence),
+            maps:find(voter, Before) =:= maps:find(voter, Received) orelse warden_worker:wake(warden_voter),
             ok
     end.
 
 %% What stays the same from message to message while no role changes.
 -spec stable_fields(map()) -> map().
-stable_fields(Received) -> maps:without([time, arrived, inventory], Received).
+stable_fields(Received) -> maps:without([time, arrived, inventory, voter], Received).
 
 -spec last_messages() -> #{binary() => map()}.
 last_messages() -> #{Source => Received || {told, Source} := Received <- warden_cache:entries_of_kind(told)}.
 
-%% The other regions that can be primary. Boot: of this region's brokers.
+%% The other regions that can be primary, and a witness. Boot: of this region's brokers.
 -spec peers(warden_config:fence(), binary(), integer()) -> #{binary() => warden_role:peer()}.
-peers(#{region := Region, members := Members}, Boot, Now) ->
+peers(#{region := Region} = Fence, Boot, Now) ->
+    Voters = warden_config:list_voters(Fence),
     #{Source => #{role => Role, open => Open, heard => Now - Arrived < ?SILENCE,
                   answered => maps:get(Region, Heard, none) =:= Boot}
       || Source := #{role := Role, open := Open, heard := Heard, arrived := Arrived} <- last_messages(),
-         Source =/= Region, lists:member(Source, Members)}.
+         Source =/= Region, lists:member(Source, Voters)}.
+
+%% What the same regions last said as voters, if anything; each with whether it is heard, and open.
+-spec statements(warden_config:fence(), integer()) -> #{binary() => map()}.
+statements(#{region := Region} = Fence, Now) ->
+    #{Source => (maps:get(voter, Message, #{}))#{heard => Now - Arrived < ?SILENCE, open => Open}
+      || Source := #{open := Open, arrived := Arrived} = Message
+             <- maps:with(warden_config:list_voters(Fence) -- [Region], last_messages())}.
 
 -spec stop(warden_channels:channels(), warden_worker:context()) -> warden_channels:channels().
 stop(Channels, #{broker := Broker}) -> warden_channels:close_all(Broker, Channels).

@@ -1,0 +1,62 @@
+"""Spin checks the model of the automatic failover, and finds the rules that are broken on purpose."""
+
+from __future__ import annotations
+
+import shutil
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from tests.erlang.code import AGENT
+from warren.lab import prerequisites
+
+MODEL = AGENT.folder / "model" / "automatic_failover.pml"
+TWO_OPEN, TWO_WINNERS = "assertion violated 0", "assertion violated ((primary["
+
+
+@pytest.fixture(scope="module", autouse=True)
+def _spin(erlang, tmp_path_factory):
+    """It is installed like the toolchain's programs, and skipped where that is."""
+    if missing := [name for name in ("spin", "gcc") if shutil.which(name) is None]:
+        prerequisites.install_packages(missing, tmp_path_factory.mktemp("spin"), print)
+
+
+def check_model(directory: Path, *definitions: str) -> str:
+    flags = [f"-D{item}" for item in definitions]
+    shutil.copy(MODEL, directory)
+    for command in (
+        ["spin", *flags, "-a", MODEL.name],
+        ["gcc", "-O1", "-DSAFETY", "-o", "pan", "pan.c"],
+    ):
+        subprocess.run(command, cwd=directory, check=True)
+    return subprocess.run(
+        ["./pan", "-m1000000", "-n", "-E"],
+        cwd=directory,
+        capture_output=True,
+        text=True,
+        check=False,
+    ).stdout
+
+
+@pytest.mark.parametrize(
+    "half", ["ELECTION", "RENEWALS=2", pytest.param("RENEWALS=3", marks=pytest.mark.soak)]
+)
+def test_no_state_has_two_open_regions_or_two_winners_of_an_epoch(tmp_path, half):
+    output = check_model(tmp_path, half)
+    assert "errors: 0" in output, output
+    assert "Search not completed" not in output, output
+    assert "depth too small" not in output, output
+
+
+@pytest.mark.parametrize(
+    ("fault", "found"),
+    [
+        ("NO_MARGIN", TWO_OPEN),
+        ("ELECTION VOTE_NOT_STORED", TWO_WINNERS),
+        pytest.param("NO_WAIT_AT_RESTART", TWO_OPEN, marks=pytest.mark.soak),
+        pytest.param("LEASE_FROM_ANSWER", TWO_OPEN, marks=pytest.mark.soak),
+    ],
+)
+def test_the_checker_finds_a_broken_rule(tmp_path, fault, found):
+    assert found in check_model(tmp_path, *fault.split())
