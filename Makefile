@@ -8,7 +8,7 @@ WARREN := $(VENV)/bin/warren
 STARTED := $(shell date +%s.%N)
 
 .PHONY: up down status test test-unit test-walk test-lab test-lab-shared test-lab-own test-lab-area \
-	test-pulumi test-clouds soak bench bench-replication bench-failover lint docs venv lock clean
+	test-pulumi test-clouds soak bench bench-replication bench-automatic bench-failover lint docs venv lock clean
 
 venv: $(VENV)/.made
 
@@ -89,6 +89,9 @@ bench: venv ## figures, printed, in a lab of its own (about 10 minutes); see doc
 
 bench-replication: venv ## the cost and the lag of replicated queues, in a lab of its own
 	@$(VENV)/bin/python -m benchmarks.replication
+
+bench-automatic: venv ## five automatic failovers, and an hour of a bad network, in a lab of its own
+	@$(VENV)/bin/python -m benchmarks.automatic
 
 bench-failover: venv ## ten failovers by chance at 1,000 msg/s, in a lab of its own (about 10 minutes; RUNS=3 for fewer)
 	@$(VENV)/bin/python -m benchmarks.failover --runs $(or $(RUNS),10)

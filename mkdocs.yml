@@ -48,6 +48,7 @@ nav:
   - Guides:
       - Daily tasks: daily-tasks.md
       - Disaster recovery: disaster-recovery.md
+      - Automatic failover: automatic-failover.md
       - Replication of queues: replication.md
       - DNS: dns.md
       - Frameworks: frameworks.md

@@ -42,6 +42,8 @@ from warren.components.settings.models.dr import list_exclusions
 from warren.components.settings.models.fence import (
     build_fence,
     fenced_regions,
+    fenced_users,
+    has_watchdog,
     list_application_only_exchanges,
 )
 from warren.components.settings.models.links import LinkBase
@@ -54,13 +56,13 @@ from warren.components.topology import Users
 
 
 def list_watched_links(context: Context, settings: Settings) -> list[WatchedLink]:
-    """Returns all links of a stack, with their monitoring data."""
+    """Returns the links of a stack that carry messages, with their monitoring data."""
     link_context = build_link_context(context, settings)
     return [
         WatchedLink(
             link.name, link.kind, link.from_, link.to, describe_link_monitoring(link, link_context)
         )
-        for link in settings.links
+        for link in settings.message_links
     ]
 
 
@@ -98,7 +100,7 @@ class Joined:
 
     def brokers(self, name: str) -> BrokersArgs:
         """Returns the arguments for `Region.start_brokers` of the region `name`. All regions must exist."""
-        settings = self.settings
+        settings = self.settings.narrow_to_region(name)
         linked = list_linked_regions(name, settings.links)
         load_balancers = [self.regions[peer].load_balancer_ranges for peer in linked]
         return BrokersArgs(
@@ -119,16 +121,18 @@ class Joined:
             fenced=name in fenced_regions(settings.dr),
             external=settings.external,
             classic_queues=has_classic_queues(settings.topology, name),
-            replicated=settings.dr.replicates_queues and name in fenced_regions(settings.dr),
+            replicated=settings.dr.replicates_queues and name in settings.dr.candidates,
+            watchdog=has_watchdog(settings.dr, name, settings.regions[name].broker),
         )
 
     def _build_agent_configuration(self, name: str) -> Mapping[str, Any]:
         """Returns the configuration of a region's agents: what to measure, and the routes for a replay."""
         links = list_watched_links(self.context, self.settings)
         copies = [copy for link in links for copy in link.watch.copies if copy.source == name]
+        topology = self.settings.narrow_to_region(name).topology
         return build_agent_configuration(
             name,
-            topology_in_region(self.settings.topology, name),
+            topology_in_region(topology, name),
             links,
             certificate_files(
                 self.certificates.for_downstream(name, self.settings.links),
@@ -136,8 +140,8 @@ class Joined:
             ),
             self._build_fence_configuration(name),
             backup=self.settings.backup is not None,
-            left_out=list_uncopied_queues(name, self.settings.topology, self.settings.dr, copies),
-            expiring=list_expiring_queues(name, self.settings.topology),
+            left_out=list_uncopied_queues(name, topology, self.settings.dr, copies),
+            expiring=list_expiring_queues(name, topology),
             exclusions=list_exclusions(self.settings.dr, self.settings.topology),
         )
 
@@ -145,8 +149,9 @@ class Joined:
         dr, fence = self.settings.dr, build_fence(self.settings.dr, self.settings.links)
         if fence is None or name not in fence.members:
             return None
+        exempt = self.users.roles.keys() - fenced_users(self.users.roles).keys()
         return FenceConfiguration(
-            fence.members,
+            dr.candidates,
             dr.without_quorum,
             outgoing_queues=[
                 (link.vhost, outgoing_role_queue(to))
@@ -158,9 +163,13 @@ class Joined:
             ],
             probe=(fence.probe_vhost(name), PROBE_QUEUE),
             exchanges=list_application_only_exchanges(
-                topology_in_region(self.settings.topology, name),
+                topology_in_region(self.settings.narrow_to_region(name).topology, name),
                 [link for link in self.settings.links if link.to == name],
             ),
+            exempt=list(exempt)
+            if has_watchdog(dr, name, self.settings.regions[name].broker)
+            else None,
+            automatic=dr.automatic,
         )
 
     def services(self, name: str, name_servers: Any = ()) -> RegionServicesArgs:
@@ -171,7 +180,7 @@ class Joined:
             name_servers: addresses of the stack's own name servers, if the domain is not delegated to them.
         """
         return RegionServicesArgs(
-            settings=self.settings,
+            settings=self.settings.narrow_to_region(name),
             dialled={
                 source: self.regions[source].broker
                 for source in list_upstream_regions(name, self.settings.links)
@@ -231,7 +240,10 @@ class Joined:
             context=self.context,
             settings=settings.monitoring,
             scope=build_region_scope(
-                name, self.context, settings, list_watched_links(self.context, settings)
+                name,
+                self.context,
+                settings.narrow_to_region(name),
+                list_watched_links(self.context, settings),
             ),
             authority=self.authority,
             tls=settings.tls,
@@ -256,7 +268,11 @@ class Joined:
             name = own_certificate.host_names(name)[0]
         return ClientOutputs(
             global_=Endpoint(name, primary.port, name, primary.heartbeat, primary.protocols),
-            regions={region: item.endpoint for region, item in self.regions.items()},
+            regions={
+                region: item.endpoint
+                for region, item in self.regions.items()
+                if region != self.settings.dr.witness
+            },
             vhosts=self.settings.topology.vhosts_by_application_user(),
             # These servers answer only for the stack's own names.
             name_servers=name_servers if name == self.context.global_name else [],

@@ -96,6 +96,7 @@ def _build_placeholder_definitions(
     region: str, context: Context, settings: Settings
 ) -> tuple[Mapping[str, Sequence[Mapping[str, Any]]], LinkDefinitions]:
     """Returns a region's definitions with placeholders for unknown values, and the links' part of them."""
+    settings = settings.narrow_to_region(region)
     upstreams: dict[str, Upstream] = {}
     for source in list_upstream_regions(region, settings.links):
         advertise = settings.regions[source].advertise

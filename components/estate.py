@@ -31,7 +31,6 @@ from warren.components.outputs import (
 )
 from warren.components.region import Region, RegionArgs
 from warren.components.settings import Settings
-from warren.components.settings.models.fence import fenced_regions
 from warren.components.settings.values import duration_seconds
 from warren.components.topology import Users, UsersArgs
 
@@ -196,7 +195,7 @@ class Estate(pulumi.ComponentResource):
         dr = self._args.settings.dr
         if not dr.fence:
             return None
-        pages = {name: self.regions[name].primary_endpoint for name in fenced_regions(dr)}
+        pages = {name: self.regions[name].primary_endpoint for name in dr.candidates}
         return PrimaryFollowing(dr.primary, pages, self.authority.certificate)
 
     def exports(self) -> dict[str, pulumi.Input[Any]]:
@@ -221,7 +220,7 @@ class Estate(pulumi.ComponentResource):
                 name: region.outputs(settings.dr.role(name))
                 for name, region in self.regions.items()
             },
-            links=[self._joined.link_outputs(link) for link in settings.links],
+            links=[self._joined.link_outputs(link) for link in settings.message_links],
             names=NamesOutputs(self.naming.global_name, self.naming.name_servers)
             if self.naming
             else None,

@@ -37,7 +37,7 @@ class RegionOutputs(Generic[Text]):
 
     Attributes:
         cloud: existing, aws, azure or gcp.
-        role: primary, standby or active.
+        role: primary, standby, witness or active.
         kubeconfig: path or content; None for the user's default.
         cluster_name: RabbitMQ's `cluster_name`.
         replicas: number of declared brokers.

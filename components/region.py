@@ -68,6 +68,7 @@ class BrokersArgs:
         fenced: whether brokers refuse connections until their agent has applied the region's role.
         classic_queues: whether the region's topology may have any; they are then spread over the brokers.
         replicated: whether the brokers run the plugin that replicates queues.
+        watchdog: whether that plugin also has the fence that holds for every client, and ends with a lease.
     """
 
     authority: CertificateAuthority
@@ -83,6 +84,7 @@ class BrokersArgs:
     external: Mapping[str, External] = field(default_factory=dict[str, External])
     classic_queues: bool = True
     replicated: bool = False
+    watchdog: bool = False
 
 
 class Region(pulumi.ComponentResource):
@@ -135,7 +137,7 @@ class Region(pulumi.ComponentResource):
     def start_brokers(self, args: BrokersArgs) -> None:
         """Creates the brokers, which accept connections from `args.peers` and connect to `args.upstreams`."""
         settings, in_namespace = self._args.settings, self._in_namespace
-        plugin = replication_plugin() if args.replicated else None
+        plugin = replication_plugin(watchdog=args.watchdog) if args.replicated else None
         agent = Agent(
             self._region,
             AgentArgs(

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any
+from typing import Any, TypeVar
 
 import pulumi
 
@@ -31,6 +31,8 @@ from warren.components.topology import (
     Users,
     build_definitions,
 )
+
+_Value = TypeVar("_Value")
 
 
 @dataclass(frozen=True)
@@ -89,14 +91,14 @@ class RegionServices:
                 settings=settings.regions[name].broker,
                 broker=broker,
                 document=_render_definitions(name, context, args),
-                passwords=args.users.passwords_in(name),
+                passwords=_select_users(args.users.passwords_in(name), name, args),
                 certificate_authority=args.certificate_authority,
                 vhosts=tuple(settings.topology.vhosts),
                 applications=settings.topology.vhosts_by_application_user(),
                 client=pulumi.Output.from_input(serialize_outputs(args.client)).apply(
                     parse_client_outputs
                 ),
-                hashed=tuple(args.users.hashes),
+                hashed=tuple(_select_users(args.users.hashes, name, args)),
             ),
             inside,
         )
@@ -139,6 +141,18 @@ def build_declared_fence(region: str, settings: Settings) -> DeclaredFence | Non
     return DeclaredFence(dr.primary, dr.epoch, users, taken, dr.lost)
 
 
+def _select_users(
+    by_user: Mapping[str, _Value], region: str, args: RegionServicesArgs
+) -> dict[str, _Value]:
+    """Returns the entries of the users that a region has: a witness has none of an application."""
+    is_witness = region == args.settings.dr.witness
+    return {
+        user: value
+        for user, value in by_user.items()
+        if not is_witness or args.users.roles[user].is_operator
+    }
+
+
 def _render_definitions(
     name: str, context: Context, args: RegionServicesArgs
 ) -> pulumi.Output[str]:
@@ -157,7 +171,7 @@ def _render_definitions(
         return json.dumps(
             build_definitions(
                 topology_in_region(settings.topology, name),
-                args.users.roles,
+                _select_users(args.users.roles, name, args),
                 dict(zip(users, passwords, strict=True)),
                 add_external_definitions(
                     build_link_definitions(name, settings.links, link_context),

@@ -20,7 +20,9 @@ from warren.components.broker.names import (
     TLS_DIRECTORY,
 )
 from warren.components.link_monitoring import REPLICATION, CopiedExchange, LinkMonitoring
+from warren.components.settings.models.automatic import AutomaticFailover
 from warren.components.settings.models.topology.topology import Topology
+from warren.components.settings.values import duration_ms
 
 VERSION = 1
 
@@ -55,6 +57,8 @@ class FenceConfiguration:
         port: port of the page /primary.
         exchanges: exchanges that only applications publish to. Messages that they get while the region is
             closed are counted.
+        exempt: users that the brokers' watchdog lets in while the region is closed; None without one.
+        automatic: `dr.automatic`; None if it is off.
     """
 
     members: Sequence[str]
@@ -64,6 +68,8 @@ class FenceConfiguration:
     probe: tuple[str, str]
     port: int = PRIMARY_PORT
     exchanges: Sequence[tuple[str, str]] = ()
+    exempt: Sequence[str] | None = None
+    automatic: AutomaticFailover | None = None
 
     def to_data(self) -> dict[str, Any]:
         """Returns it in the format that the agent reads."""
@@ -75,6 +81,16 @@ class FenceConfiguration:
             "probe": _queue_reference(*self.probe),
             "port": self.port,
             "exchanges": [{"vhost": vhost, "exchange": name} for vhost, name in self.exchanges],
+            **({} if self.exempt is None else {"exempt": sorted(self.exempt)}),
+            **({"automatic": self._serialize_automatic(self.automatic)} if self.automatic else {}),
+        }
+
+    def _serialize_automatic(self, automatic: AutomaticFailover) -> dict[str, Any]:
+        return {
+            "voters": sorted([*self.members, *filter(None, [automatic.witness])]),
+            "lease_ms": duration_ms(automatic.lease),
+            "max_lag_ms": duration_ms(automatic.max_lag),
+            "hold_down_ms": duration_ms(automatic.hold_down),
         }
 
 

@@ -417,6 +417,54 @@
     primary stays open beside the new one.
   remedy: "`warren status` shows each region's epoch, and which of the shovels that carry roles does not run."
 
+- alert: PrimaryReplaced
+  expr: warren:automatic_promotion_lag_seconds >= 0
+  for: 0s
+  severity: critical
+  summary: >-
+    THIS_REGION has replaced {{ $labels.from }}, {{ $value }} s behind it. Write dr.primary THIS_REGION, dr.epoch
+    {{ $labels.epoch }}
+  description: >-
+    What the old primary confirmed last is missing until it is back: for as long as the replica was behind, and up to a
+    lease's length more. Messages that are not replicated stay there.
+  remedy: >-
+    Write that `dr.primary` and `dr.epoch` into the stack file, move the old primary to `dr.standby`, add it to
+    `dr.lost` if it is still away, and run `up`. The alert ends then. `warren history` has the promotion.
+
+- alert: FailoverNeedsPerson
+  expr: count(warren:election_blocked) > 0
+  for: 30s
+  severity: critical
+  summary: The primary seems lost from this region, and no standby is promoted
+  description: >-
+    The automatic failover is paused or held down, no standby is within dr.automatic.max_lag, or this region hears no
+    majority of the voters. Applications may have no region.
+  remedy: "`warren status` says which, and what a failover would lose. Decide, and run `warren failover`."
+
+- alert: AutomaticFailoverPaused
+  expr: warren:automatic_paused == 1
+  for: 0s
+  severity: warning
+  summary: The automatic failover is paused
+  description: A lost primary is not replaced until somebody runs a command.
+  remedy: "`warren status` says who paused it. When that work is done, run `warren resume`."
+
+- alert: AutomaticFailoverUnarmed
+  expr: (warren:automatic_armed == 0) or absent(warren:automatic_armed)
+  for: 10m
+  severity: warning
+  summary: The automatic failover is not in force in this region
+  description: It begins when all voters have granted the primary a lease, and each of its brokers has restarted.
+  remedy: "`warren status` names the voters that do not answer. Finish the `up` that turned it on."
+
+- alert: VoterSilent
+  expr: warren:voter_heard{peer!~"LOST_REGIONS"} == 0
+  for: 2m
+  severity: warning
+  summary: The voter {{ $labels.peer }} is not heard in this region
+  description: Applications are not affected while a majority is left. Without one, the primary closes.
+  remedy: "`warren status` shows whether the region is lost, or only the network between the two."
+
 - alert: StandbyNotReady
   expr: >-
     (min(warren:copy_complete{source="PRIMARY"}) == 0) or (max(absent(warren:copy_complete{source="PRIMARY"}))) or

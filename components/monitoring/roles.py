@@ -9,13 +9,21 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from warren.components.monitoring.alerts import build_alert
-from warren.components.monitoring.model import Alert, RecordingRule, RuleGroup
+from warren.components.monitoring.model import Alert, RecordingRule, Rule, RuleGroup
 from warren.components.monitoring.scope import RegionScope
 from warren.components.prometheus_names import AGENT_JOB
 from warren.components.settings.values import duration_ms, duration_seconds
 
 _OPEN, _PRIMARY = "warren:region_open", "warren:region_primary"
 _EPOCH, _PEER_EPOCH = "warren:region_epoch", "warren:peer_epoch"
+_VOTER_METRICS = {
+    "automatic_armed": "",
+    "automatic_paused": "",
+    "voter_heard": " by (peer) ",
+    "election_blocked": " by (reason) ",
+    "automatic_promotion_lag_seconds": " by (from, epoch, votes) ",
+}
+"""The agents' metrics of the automatic failover, and how each is grouped."""
 
 
 def build_role_rules(scope: RegionScope) -> RuleGroup:
@@ -33,10 +41,24 @@ def build_role_rules(scope: RegionScope) -> RuleGroup:
                 build_alert,
                 ("PrimaryClosed", "FenceUnattended", "ClosedRegionReached", "EpochsDiffer"),
             ),
+            *_build_voter_rules(scope),
             *_build_standby_alerts(scope),
             *_build_drill_alerts(scope),
         ],
     )
+
+
+def _build_voter_rules(scope: RegionScope) -> Iterator[Rule]:
+    """Yields the rules of the automatic failover."""
+    if not scope.votes:
+        return
+    for name, labels in _VOTER_METRICS.items():
+        yield RecordingRule(f"warren:{name}", f'max{labels}(warren_{name}{{job="{AGENT_JOB}"}})')
+    yield build_alert("PrimaryReplaced", THIS_REGION=scope.region)
+    yield from map(
+        build_alert, ("FailoverNeedsPerson", "AutomaticFailoverPaused", "AutomaticFailoverUnarmed")
+    )
+    yield build_alert("VoterSilent", LOST_REGIONS="|".join(scope.lost))
 
 
 def _build_standby_alerts(scope: RegionScope) -> Iterator[Alert]:

@@ -70,6 +70,7 @@ class RegionScope:
         lost: the regions of `dr.lost`; links to and from them raise no alerts.
         shovels: number of the vhosts' own shovels that run here.
         backed_up: whether it takes backups on a schedule.
+        votes: whether it is a voter of the automatic failover.
     """
 
     stack: str
@@ -90,6 +91,7 @@ class RegionScope:
     alert_overrides: Mapping[str, AlertChange] = field(default_factory=dict[str, AlertChange])
     shovels: int = 0
     backed_up: bool = False
+    votes: bool = False
 
     @property
     def default_members(self) -> int:
@@ -179,6 +181,7 @@ def build_region_scope(
         thresholds=settings.monitoring.thresholds,
         runbooks=settings.monitoring.runbooks,
         fenced=region in fenced_regions(settings.dr),
+        votes=settings.dr.automatic is not None and region in settings.dr.voters,
         role_sources=sorted(set(fence.inbound_links(region)) - set(settings.dr.lost))
         if fence
         else (),

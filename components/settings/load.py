@@ -87,8 +87,19 @@ def merge_common_broker(values: Mapping[str, Any]) -> Mapping[str, Any]:
     common, regions = {"broker": values.get("broker", {})}, values.get("regions")
     if not isinstance(regions, dict):
         return values
-    each = cast("dict[str, Any]", regions).items()
-    return {**values, "regions": {name: _merge_values(common, region) for name, region in each}}
+    witness = _read_witness(values)
+    small = _merge_values(common, {"broker": {"replicas": 1, "autoscaling": None}})
+    merged = {
+        name: _merge_values(small if name == witness else common, region)
+        for name, region in cast("dict[str, Any]", regions).items()
+    }
+    return {**values, "regions": merged}
+
+
+def _read_witness(values: Any) -> Any:
+    for key in ("dr", "automatic", "witness"):
+        values = cast("dict[str, Any]", values).get(key) if isinstance(values, Mapping) else None
+    return values
 
 
 def _merge_values(common: Any, own: Any) -> Any:

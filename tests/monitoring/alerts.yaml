@@ -73,6 +73,9 @@ well:
   warren_region_application_connections: 0
   warren_region_published_while_closed_total: 0
   warren_drill_timestamp_seconds: 0
+  warren_automatic_armed: 1
+  warren_automatic_paused: 0
+  warren_voter_heard peer=east: 1
   warren_region_epoch: 3
   told: 3
   ahead: -0.05
@@ -348,6 +351,33 @@ alerts:
       quiet: { warren_region_published_while_closed_total: 3 } # counted before, and nothing comes since
       says: Messages are published to a region that is closed
       when: [5m, 6m]
+  PrimaryReplaced:
+    - fires: { "warren_automatic_promotion_lag_seconds from=east,epoch=2,votes=west": 1.5 }
+      quiet: { "warren_automatic_promotion_lag_seconds from=east,epoch=2,votes=west": 1.5x10 stale }
+      says:
+        "west has replaced east, 1.5 s behind it. Write dr.primary west, dr.epoch 2": from=east,epoch=2,votes=west
+      when: [null]
+  FailoverNeedsPerson:
+    - fires: { warren_election_blocked reason=lag: 1 }
+      quiet: { warren_election_blocked reason=undecided: _x39 1 } # an election under way
+      says: The primary seems lost from this region, and no standby is promoted
+  AutomaticFailoverPaused:
+    - fires: { warren_automatic_paused: 1 }
+      quiet: { warren_automatic_paused: 1x20 0x400 }
+      says: The automatic failover is paused
+      when: [null]
+  AutomaticFailoverUnarmed:
+    - &unarmed
+      fires: { warren_automatic_armed: 0 }
+      quiet: { warren_automatic_armed: 0x20 1x400 }
+      says: The automatic failover is not in force in this region
+      when: [9m, 11m]
+    - { <<: *unarmed, fires: { warren_automatic_armed: null } }
+  VoterSilent:
+    - fires: { warren_voter_heard peer=east: 0 }
+      quiet: { warren_voter_heard peer=east: 1x36 0x4 }
+      says: { The voter east is not heard in this region: peer=east }
+      when: [1m]
   StandbyNotReady:
     - &unready
       fires: { complete: 0 }

@@ -2,6 +2,7 @@
 another kind, and a queue of each sort that a rule knows."""
 
 import functools
+from dataclasses import replace
 
 from tests.unit.clouds.regions import region, values
 from warren.components.context import Context
@@ -72,4 +73,5 @@ def settings():
 
 @functools.cache
 def scope(name):
-    return build_region_scope(name, CONTEXT, settings(), list_watched_links(CONTEXT, settings()))
+    found = build_region_scope(name, CONTEXT, settings(), list_watched_links(CONTEXT, settings()))
+    return replace(found, votes=found.fenced)

@@ -33,6 +33,7 @@ from warren.cli.load import load
 from warren.cli.migrate import migrate
 from warren.cli.old_names import current_flag
 from warren.cli.outputs import outputs
+from warren.cli.pause import pause, resume
 from warren.cli.plan import plan, preview
 from warren.cli.recording import RecordingCommand
 from warren.cli.replay import replay
@@ -83,7 +84,7 @@ GROUPS = {
     "Deploy": (plan, preview, up, outputs, client, down),
     "Observe": (status, health, dashboard, history, load),
     "Maintain": (scale, upgrade, restart, rotate, forget, disconnect, backup),
-    "Recover": (failover, switchover, failback, drill, replay, leftovers, restore),
+    "Recover": (failover, switchover, failback, pause, resume, drill, replay, leftovers, restore),
 }
 """The commands under the headings of `--help`."""
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from typing import Annotated, Any
 
@@ -24,20 +26,37 @@ from warren.cli.procedure import Proposal, confirm_and_run
 from warren.cli.promotion import Force, refuse_blocked
 from warren.cli.recovery import BreakGlass, Kubeconfig
 from warren.cli.roles_file import NO_CHANGE, write_roles
+from warren.components.outputs import StackOutputs
 from warren.deployment.outputs import load_outputs
 from warren.errors import WarrenError
 from warren.recovery.drill.drill import Drill, DrillOptions, DrillOutcome
+from warren.recovery.drill.loss import (
+    PAUSE_BEYOND_LEASE_SECONDS,
+    LossDrill,
+    find_standby,
+    require_armed_voter,
+)
 from warren.recovery.drill.probe import ProbeRoute
 from warren.recovery.promotion.text import format_switchover_plan
+from warren.runtime.labs import cut_off_region, refuse_regions_outside_lab
 from warren.runtime.suggestions import suggest_command
 
 SCHEMA = "warren.drill/1"
+MAX_PAUSE_SECONDS = 3.0
 FAILED = 4
 """The exit code of a drill that ran and failed."""
 
 
 def drill(
-    to: Annotated[str, typer.Option("--to", help="The standby that becomes primary.")],
+    to: Annotated[
+        str | None, typer.Option("--to", help="The standby that becomes primary.")
+    ] = None,
+    lose: Annotated[
+        bool,
+        typer.Option(
+            "--lose", help="Instead of --to, on the lab: cut the primary off, for dr.automatic."
+        ),
+    ] = False,
     stack: StackName = "dev",
     stay: Annotated[bool, typer.Option("--stay", help="Do not switch back.")] = False,
     rate: Annotated[
@@ -47,8 +66,11 @@ def drill(
         float, duration_option("How long the probe runs before and after each switchover.")
     ] = 10,
     max_pause: Annotated[
-        float, duration_option("Fail if publishing is interrupted for longer.")
-    ] = 3,
+        float | None,
+        duration_option(
+            "Fail if publishing is interrupted for longer: by default 3s, or with --lose the lease and 10s."
+        ),
+    ] = None,
     max_lost: Annotated[int, typer.Option(help="Fail if more messages are lost.", min=0)] = 0,
     report: Annotated[
         Path | None, typer.Option(metavar="FILE", help="The HTML report; drill.html by default.")
@@ -87,21 +109,35 @@ def drill(
     outputs = load_outputs(directory, stack, engine, break_glass, kubeconfig, user)
     vhosts = outputs.client.vhosts.get(user, ()) if outputs.client else ()
     place = ProbeRoute(vhost or next(iter(vhosts), ""), exchange, queue, routing_key, user)
-    exercise = Drill(
-        outputs,
-        DrillOptions(to, place, rate, duration, stay, max_pause, max_lost),
-        directory,
+    if lose == (to is not None):
+        raise WarrenError(
+            "A drill either switches over to a standby, or loses the primary.",
+            "Give one of --to REGION and --lose.",
+            2,
+        )
+    options = DrillOptions(
+        to or "",
+        place,
+        rate,
+        duration,
+        stay,
+        MAX_PAUSE_SECONDS if max_pause is None else max_pause,
+        max_lost,
+        lose,
     )
+    if lose:
+        exercise = _prepare_loss(outputs, options, directory, keeps_max_pause=max_pause is not None)
+    else:
+        exercise = Drill(outputs, options, directory)
     preflight = exercise.run_preflight()
-    back = "" if stay else ", and back"
-    afterwards = (
-        f"{to} stays primary." if stay else f"Then the same steps back to {preflight.source}."
-    )
     proposal = Proposal(
-        f"{format_switchover_plan(exercise.plan(preflight))}\n{afterwards}",
-        to,
-        f"'drill' makes {to} primary instead of {preflight.source}{back}, for all applications",
-        f"make it primary{back}",
+        *(
+            _describe_loss(preflight.source, stay=stay)
+            if to is None
+            else _describe_switchovers(
+                format_switchover_plan(exercise.plan(preflight)), preflight.source, to, stay=stay
+            )
+        ),
         run=lambda: exercise.run(preflight, print_progress),
         guard=lambda: refuse_blocked(preflight.reasons, force=force),
     )
@@ -135,6 +171,49 @@ def drill(
         for part in ("", drill_report.format_drill_report(outcome), "", changed.text, file):
             print_result(part)
     _exit_if_failed(outcome)
+
+
+def _prepare_loss(
+    outputs: StackOutputs[str], options: DrillOptions, directory: Path, *, keeps_max_pause: bool
+) -> LossDrill:
+    refuse_regions_outside_lab(outputs, directory)
+    standby = find_standby(outputs, directory)
+    voter = require_armed_voter(outputs, standby, directory)
+    limit = (
+        options.max_pause if keeps_max_pause else voter.lease_seconds + PAUSE_BEYOND_LEASE_SECONDS
+    )
+    return LossDrill(
+        outputs,
+        replace(options, to=standby, max_pause=limit),
+        directory,
+        voter,
+        partial(cut_off_region, directory),
+    )
+
+
+def _describe_switchovers(
+    plan: str, source: str, to: str, *, stay: bool
+) -> tuple[str, str, str, str]:
+    """Returns the texts of the `Proposal`."""
+    back = "" if stay else ", and back"
+    afterwards = f"{to} stays primary." if stay else f"Then the same steps back to {source}."
+    return (
+        f"{plan}\n{afterwards}",
+        to,
+        f"'drill' makes {to} primary instead of {source}{back}, for all applications",
+        f"make it primary{back}",
+    )
+
+
+def _describe_loss(source: str, *, stay: bool) -> tuple[str, str, str, str]:
+    """Returns the texts of the `Proposal`."""
+    afterwards = "That one stays primary." if stay else f"Then a switchover back to {source}."
+    return (
+        f"{source} is cut off in the lab until the voters have elected a standby. {afterwards}",
+        source,
+        f"'drill' cuts {source} off, for all applications",
+        "cut it off",
+    )
 
 
 def _exit_if_failed(outcome: DrillOutcome) -> None:

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import contextlib
+from collections.abc import Generator
 from pathlib import Path
 from typing import Any, cast
 
+from warren.components.outputs import StackOutputs
 from warren.errors import WarrenError
 from warren.runtime.progress import Progress
 from warren.runtime.project import Project
@@ -28,7 +31,7 @@ def ensure_lab(project: Project, progress: Progress) -> bool:
     from warren.lab.restic import RESTIC
 
     more = [image for image in (MONITORING, RESTIC.tag) if settings.get(image) is True]
-    lab = Lab(_lab_directory(project), progress)
+    lab = Lab(_lab_directory(project.directory), progress)
     try:
         changed = lab.up(
             [str(item) for item in settings.get("regions", [])],
@@ -53,13 +56,43 @@ def delete_lab(project: Project, progress: Progress) -> bool:
     from warren.lab.errors import LabError
 
     try:
-        return Lab(_lab_directory(project), progress).down()
+        return Lab(_lab_directory(project.directory), progress).down()
     except LabError as error:
         raise WarrenError(error.message, error.remedy) from None
 
 
-def _lab_directory(project: Project) -> Path:
-    return project.directory / ".lab"
+def refuse_regions_outside_lab(outputs: StackOutputs[str], directory: Path) -> None:
+    """Raises a `WarrenError` unless all regions are those of the project's lab."""
+    kubeconfig = (_lab_directory(directory) / "kubeconfig").resolve()
+    for name, region in outputs.regions.items():
+        is_lab = region.context == f"lab-{name}"
+        if not is_lab or (directory / (region.kubeconfig or "")).resolve() != kubeconfig:
+            raise WarrenError(
+                f"{name} is not a region of this project's lab, and warren cuts off no other.",
+                "Rehearse the loss with a stack on the lab, or leave out --lose.",
+                2,
+            )
+
+
+@contextlib.contextmanager
+def cut_off_region(directory: Path, region: str) -> Generator[None]:
+    """Drops all packets of a region of the project's lab until the block ends, also by Ctrl-C."""
+    from warren.lab.api import Lab
+    from warren.lab.errors import LabError
+
+    lab = Lab(_lab_directory(directory))
+    try:
+        try:
+            lab.cut(region)
+            yield
+        finally:
+            lab.heal(region)
+    except LabError as error:
+        raise WarrenError(error.message, error.remedy) from None
+
+
+def _lab_directory(directory: Path) -> Path:
+    return directory / ".lab"
 
 
 def _set_round_trip(lab: Any, regions: list[str], trip: str) -> None:

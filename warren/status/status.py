@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import concurrent.futures
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from pathlib import Path
 
 from warren.components.outputs import StackOutputs
@@ -14,6 +15,7 @@ from warren.recovery.decision.stack_file import compare_declared_roles
 from warren.recovery.detection import roles
 from warren.recovery.detection.replicas import select_replica
 from warren.recovery.detection.trouble import collect_signals, diagnose_regions
+from warren.recovery.detection.voters import list_voter_problems, parse_voters
 from warren.recovery.failback import unreplicated
 from warren.runtime.declared_roles import DeclaredRoles
 from warren.runtime.suggestions import suggest_command
@@ -66,6 +68,13 @@ def fetch_status(
     regions = {name: item.region for name, item in found.items()}
     primary, epoch = assign_roles(outputs, regions)
     _add_external_problems(primary, found)
+    voters = parse_voters(states)
+    for name, voter in voters.items():
+        # That a region in dr.lost is silent is no news.
+        hears = {other: is_heard or other in gone for other, is_heard in voter.hears.items()}
+        regions[name].problems += list_voter_problems(
+            voter if voter.obstacle else replace(voter, hears=hears), primary
+        )
     journals = [item.journal for item in found.values()]
     left = _flag_unreplicated_regions(outputs, primary, found)
     for item in found.values():
@@ -122,6 +131,7 @@ def fetch_status(
             ),
             *copies.describe_inventories(serving, standbys, states),
         ],
+        voters=voters,
     )
 
 
@@ -179,6 +189,8 @@ def assign_roles(
             region.problems += wrong
             # It stays closed until a failback returns its traffic.
             region.lasting += wrong if name in (taken or {}) else []
+        if region.role == "witness":
+            continue
         if region.fenced:
             region.role = "primary" if name == primary else "standby"
             if taken is not None:

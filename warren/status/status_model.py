@@ -11,6 +11,7 @@ from warren.recovery.decision.unfinished import UnfinishedPromotion
 from warren.recovery.detection.agent_reports import AgentReport
 from warren.recovery.detection.roles import Role
 from warren.recovery.detection.trouble import Trouble
+from warren.recovery.detection.voters import Voter
 from warren.status.drift import Drift
 from warren.status.links import LinkStatus
 
@@ -25,7 +26,7 @@ class RegionStatus:
 
     Attributes:
         reachable: whether its Kubernetes API answered.
-        role: primary, standby or active.
+        role: primary, standby, witness or active.
         nodes_ready: number of ready brokers.
         nodes_wanted: desired number of brokers.
         version: the version of RabbitMQ; "" if unknown.
@@ -88,6 +89,7 @@ class StackStatus:
         unfinished: an unfinished promotion; None if there is none.
         general: problems of the stack as a whole. Waiting does not solve them.
         notes: information that is no problem.
+        voters: the regions that report as voters of the automatic failover.
     """
 
     stack: str
@@ -100,6 +102,7 @@ class StackStatus:
     unfinished: UnfinishedPromotion | None = None
     general: Sequence[str] = field(default_factory=list[str])
     notes: Sequence[str] = field(default_factory=list[str])
+    voters: Mapping[str, Voter] = field(default_factory=dict[str, Voter])
 
     @property
     def problems(self) -> list[str]:
@@ -174,6 +177,7 @@ class StackStatus:
             "notes": self.all_notes,
             "regions": {name: asdict(region) for name, region in self.regions.items()},
             "failover": {name: asdict(ready) for name, ready in self.failover.items()},
+            "voters": {name: asdict(voter) for name, voter in self.voters.items()},
             "links": [
                 {
                     "from" if key == "from_" else key: value

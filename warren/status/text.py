@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from warren.recovery.decision.readiness import Readiness
 from warren.recovery.detection import roles
 from warren.recovery.detection.agent_reports import format_clock_time
+from warren.recovery.detection.voters import summarize_voters
 from warren.runtime.suggestions import suggest_command
 from warren.status.links import LinkStatus
 from warren.status.status_model import StackStatus
@@ -160,6 +161,8 @@ def format_status(status: StackStatus) -> str:
     if status.links:
         lines += ["", *_format_links(status.links)]
     lines += _describe_standbys(status)
+    if status.voters:
+        lines += ["", f"automatic failover: {summarize_voters(status.voters)}"]
     if status.problems:
         lines += ["", "wrong:", *(f"  {text}" for text in status.problems)]
     if status.all_notes:

@@ -6,6 +6,7 @@ from typing import Annotated, Literal
 
 from pydantic import Field
 
+from warren.components.settings.models.automatic import AutomaticFailover
 from warren.components.settings.models.links.copy import CopyTerms
 from warren.components.settings.models.topology.exchanges import (
     build_exact_pattern,
@@ -104,6 +105,22 @@ class Dr(Model):
         "the regions answers, so that it may have been replaced: stay closed, or open after 30 "
         "seconds, at the risk of two primaries.",
     )
+    automatic: AutomaticFailover | None = Field(
+        default=None,
+        description="Failover without a person; off by default, and `{}` turns it on. It needs three voters: "
+        "the primary, the standbys and a witness. Turning it on or off restarts the brokers one by one. See "
+        "docs/automatic-failover.md.",
+    )
+
+    @property
+    def witness(self) -> str | None:
+        """The region that only votes, if there is one."""
+        return None if self.automatic is None else self.automatic.witness
+
+    @property
+    def voters(self) -> tuple[str, ...]:
+        """The regions that can become primary, and the witness."""
+        return tuple(dict.fromkeys([*self.candidates, *filter(None, [self.witness])]))
 
     @property
     def candidates(self) -> tuple[str, ...]:
@@ -116,9 +133,11 @@ class Dr(Model):
         return self.replicate in ("queues", "both")
 
     def role(self, region: str) -> str:
-        """Returns a region's role: primary, standby, or active for all others."""
+        """Returns a region's role: primary, standby, witness, or active for all others."""
         if region == self.primary:
             return "primary"
+        if region == self.witness:
+            return "witness"
         return "standby" if region in self.standby else "active"
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
+from warren.components.settings.models.broker.broker import Broker, enabled_protocols
 from warren.components.settings.models.dr import Dr, list_application_exchanges
 from warren.components.settings.models.links.base import LinkBase
 from warren.components.settings.models.topology.topology import Topology
@@ -16,7 +17,7 @@ class Fence:
     """Which regions receive heartbeats from which, and by which link's user and vhost.
 
     Attributes:
-        members: the regions that can become primary.
+        members: the regions that can become primary, and a witness.
         heartbeat_links: by source and target, the link whose user and vhost the heartbeats use.
     """
 
@@ -52,8 +53,22 @@ def build_fence(dr: Dr, links: Sequence[LinkBase]) -> Fence | None:
 
 
 def fenced_regions(dr: Dr) -> tuple[str, ...]:
-    """Returns the regions that can become primary; empty if fencing is off."""
-    return dr.candidates if dr.fence else ()
+    """Returns the regions that can become primary, and a witness; empty if fencing is off."""
+    return dr.voters if dr.fence else ()
+
+
+def has_watchdog(dr: Dr, region: str, broker: Broker) -> bool:
+    """Returns whether a region's brokers have the fence inside them, beside the users' limits.
+
+    The automatic failover needs it for the lease. So do logins and protocols that those limits do not hold.
+    """
+    if not (dr.fence and dr.replicates_queues and region in dr.candidates):
+        return False
+    return (
+        dr.automatic is not None
+        or broker.authentication is not None
+        or any(protocol.connection_limit_key is None for protocol in enabled_protocols(broker))
+    )
 
 
 def choose_heartbeat_links(

@@ -33,6 +33,8 @@ ALERTS = (
     *("PrimaryClosed", "QueueDeep", "QueueFilling", "QueueMemberMissing", "QueueOld"),
     *("QueueUnacknowledged", "QueueWithoutMajority", "RegionUnreachable", "StandbyNotReady"),
     *("BackupGap", "BackupOld", "MessagesUnprotected", "ReplicaFailing", "WardenDown"),
+    *("AutomaticFailoverPaused", "AutomaticFailoverUnarmed", "FailoverNeedsPerson"),
+    *("PrimaryReplaced", "VoterSilent"),
 )
 """The alerts that a stack may change: all of docs/alerts.md but the Watchdog, which has no condition."""
 

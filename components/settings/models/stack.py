@@ -14,6 +14,7 @@ from warren.components.settings.models.clouds.registry import Naming, Region
 from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.external import External, Migration
 from warren.components.settings.models.links import Link, LinkBase
+from warren.components.settings.models.links.witness import WitnessLink
 from warren.components.settings.models.mesh import Mesh
 from warren.components.settings.models.monitoring import Monitoring
 from warren.components.settings.models.topology.topology import Topology
@@ -190,6 +191,26 @@ class Settings(Model):
         description="Objects for an existing service mesh; none by default.",
     )
     lab: Lab | None = Field(default=None, description="The lab, for stacks that run on it.")
+
+    @property
+    def message_links(self) -> list[LinkBase]:
+        """The links that carry messages: all but those of a witness."""
+        return [link for link in self.links if not isinstance(link, WitnessLink)]
+
+    def narrow_to_region(self, region: str) -> Settings:
+        """Returns the settings that apply in a region: a witness gets nothing of applications."""
+        if region != self.dr.witness:
+            return self
+        operators = {name: user for name, user in self.topology.users.items() if user.is_operator}
+        users = {name: user.model_copy(update={"vhosts": None}) for name, user in operators.items()}
+        return self.model_copy(
+            update={
+                "topology": self.topology.model_copy(update={"vhosts": {}, "users": users}),
+                "links": [link for link in self.links if region in (link.from_, link.to)],
+                "external": {},
+                "migration": None,
+            }
+        )
 
     @property
     def login_secrets(self) -> dict[str, str]:

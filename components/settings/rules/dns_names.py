@@ -61,7 +61,7 @@ def validate_health_checks(settings: Settings) -> Iterator[Finding]:
             "https works only with dr.fence, since regions do not know their role without it; write "
             "tcp, or dr.fence: true with dr.shape: active-passive",
         )
-    for name in fenced:
+    for name in settings.dr.candidates if fenced else ():
         advertise = settings.regions[name].advertise
         if advertise is not None and advertise.primary_port != naming.health_check.port:
             yield (

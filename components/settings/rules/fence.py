@@ -28,7 +28,7 @@ def is_fenced_by_default(
     return dr.shape == "active-passive" and not any(
         (
             *_find_missing_heartbeat_links(dr.candidates, links),
-            *_find_unsupported_regions(dr.candidates, regions),
+            *_find_unsupported_regions(dr.voters, regions),
         )
     )
 
@@ -52,13 +52,12 @@ def validate_fence(settings: Settings) -> Iterator[Finding]:
         )
     else:
         yield from _find_missing_heartbeat_links(dr.candidates, settings.links)
-    yield from _find_unsupported_regions(dr.candidates, regions)
-    for name in dr.candidates:
-        broker = regions[name].broker
-        yield from prefix_findings(("regions", name, "broker"), validate_fenced_protocols(broker))
-        if broker.authentication is not None:
-            place = ("regions", name, "broker", "authentication")
-            yield from prefix_findings(place, broker.authentication.find_fencing_errors())
+    yield from _find_unsupported_regions(dr.voters, regions)
+    for name in dr.voters:
+        broker, place = regions[name].broker, ("regions", name, "broker")
+        yield from prefix_findings(place, _find_overridden_gates(broker))
+        if not dr.replicates_queues:
+            yield from prefix_findings(place, _find_unfenced_clients(broker))
     for name, user in users.items():
         writes = user.role == "producer" or any(
             permission.write != NOTHING for permission in user.permissions.values()
@@ -104,21 +103,28 @@ def _find_missing_heartbeat_links(
             )
 
 
-def validate_fenced_protocols(broker: Broker) -> Iterator[Finding]:
-    """Reports why fencing does not work with the protocols of these brokers.
-
-    A broker that starts refuses connections until its agent has applied the region's role, by RabbitMQ's
-    limit of connections to one node.
-    """
+def _find_unfenced_clients(broker: Broker) -> Iterator[Finding]:
+    """Reports protocols and logins that only the plugin of the replication can fence."""
+    remedy = "Write dr.replicate: queues, whose plugin fences all clients, or dr.fence: false"
     for protocol in enabled_protocols(broker):
         if protocol.connection_limit_key is None:
             listed = protocol.plugin in broker.plugins
             yield (
                 ("plugins", broker.plugins.index(protocol.plugin)) if listed else "plugins",
-                f"{protocol.plugin} does not work with fencing: RabbitMQ has no limit of STOMP connections "
-                "to a broker, so one that restarts in a region that was replaced could accept messages. "
-                "Remove the plugin, or write dr.fence: false",
+                f"{protocol.plugin} does not work with fencing alone: RabbitMQ has no limit of STOMP "
+                "connections to a broker, so one that restarts in a region that was replaced could accept "
+                f"messages. {remedy}",
             )
+    if broker.authentication is not None:
+        yield (
+            ("authentication", "backends"),
+            "does not work with fencing alone: a closed region refuses users by their limits, which RabbitMQ "
+            f"has for its own users only, so others could go on publishing there. {remedy}",
+        )
+
+
+def _find_overridden_gates(broker: Broker) -> Iterator[Finding]:
+    """Reports the limits of connections by which a broker that starts refuses a plugin's clients."""
     gates = {protocol.connection_limit_key for protocol in enabled_protocols(broker)}
     for key in broker.configuration.additional:
         if key in gates:

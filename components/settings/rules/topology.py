@@ -142,7 +142,7 @@ def find_users_named_like_certificates(settings: Settings) -> Iterator[Finding]:
 def find_patterns_matching_link_queues(settings: Settings) -> Iterator[Finding]:
     """Reports users and operator policies that match links' own queues."""
     # The replication of queues has a vhost of its own.
-    if all(isinstance(link, ReplicationLink) for link in settings.links):
+    if all(isinstance(link, ReplicationLink) for link in settings.message_links):
         return
     for name, vhost in settings.topology.vhosts.items():
         for key, policy in vhost.operator_policies.items():

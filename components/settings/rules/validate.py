@@ -23,6 +23,11 @@ from warren.components.settings.rules import (
     standby_copies,
     topology,
 )
+from warren.components.settings.rules.automatic import (
+    make_witness_links,
+    validate_automatic_failover,
+    validate_witness,
+)
 from warren.components.settings.rules.backup import validate_backup, validate_storage
 from warren.components.settings.rules.certificates import (
     find_late_certificate_alert,
@@ -55,7 +60,7 @@ def validate_settings(values: Mapping[str, Any]) -> tuple[Settings, list[Finding
     """Returns the settings, and what is wrong with them. If anything is, they are incomplete."""
     if (with_replication := add_default_replication(values)) is not None:
         settings, errors = _validate_as_given(with_replication)
-        if not errors or "exclude" in values["dr"]:
+        if not errors or {"exclude", "automatic"} & values["dr"].keys():
             return settings, errors
     return _validate_as_given(values)
 
@@ -85,7 +90,7 @@ def _add_derived_settings(settings: Settings) -> Settings:
     Raises:
         InvalidValueError: regions' roles or links have errors, so it is not known who is linked with whom.
     """
-    if any(regions.validate_roles(settings)):
+    if any(regions.validate_roles(settings)) or any(validate_witness(settings)):
         raise InvalidValueError("dr")
     for number, link in enumerate(settings.links):
         if any(links.validate_link(settings, number, link)):
@@ -94,6 +99,7 @@ def _add_derived_settings(settings: Settings) -> Settings:
         *settings.links,
         *standby_copies.make_copy_links(settings),
         *make_replication_links(settings.dr, settings.backup),
+        *make_witness_links(settings.dr),
     ]
     dr, naming = settings.dr, settings.naming
     if dr.fence is None:
@@ -122,6 +128,8 @@ def _validate_lab_monitoring_image(settings: Settings) -> Iterator[Finding]:
 _RULES: tuple[Rule, ...] = (
     regions.validate_namespace,
     regions.validate_roles,
+    validate_witness,
+    validate_automatic_failover,
     regions.find_shared_clusters,
     standby_copies.validate_copies,
     standby_copies.find_uncopyable_exchanges,

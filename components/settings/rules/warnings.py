@@ -9,6 +9,7 @@ from warren.components.settings.models.stack import Settings
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.models.topology.vhost import Vhost
 from warren.components.settings.rabbitmq.arguments import QUEUE_ARGUMENTS
+from warren.components.settings.rules.automatic import list_automatic_failover_warnings
 from warren.components.settings.rules.backup import list_identity_warnings
 from warren.components.settings.rules.protection import list_protection_warnings
 from warren.components.settings.validation.model import format_key_path, prefix_findings
@@ -20,6 +21,7 @@ def list_warnings(settings: Settings) -> list[str]:
     messages = [
         *list_shared_name_warnings(settings.links, settings.topology),
         *list_protection_warnings(settings.dr, settings.links, settings.topology),
+        *list_automatic_failover_warnings(settings),
         *_list_broker_warnings(settings),
         *list_unknown_argument_warnings(settings.topology.vhosts),
         *_list_backup_warnings(settings),

@@ -137,6 +137,11 @@ stacks:
     topology: *shop
     dr: { standby: [west], shape: active-passive, replicate: queues, exclude: [{ vhost: shop, queues: ^jobs$ }] }
 
+  voted:
+    regions: { west: { cloud: existing, context: west }, north: { cloud: existing, context: north } }
+    topology: { vhosts: { shop: {} } }
+    dr: { standby: [west], shape: active-passive, replicate: queues, automatic: { witness: north } }
+
   linked:
     regions: *two
     topology: *shop
@@ -264,6 +269,7 @@ changes:
   ExistingRegion.cloud: *aws
   Dr.primary: { primary: west, standby: [east] }
   Dr.standby: { standby: [], shape: none, fence: REMOVED, without_quorum: REMOVED, copies: [], STACK: { tls: REMOVED } }
+  AutomaticFailover.witness: { witness: REMOVED, STACK: { dr: { standby: [west, north] } } }
   Dr.replicate: { replicate: exchanges, exclude: REMOVED }
   Broker.version: { version: "4.2", image: "rabbitmq:4.2-management" }
   OwnCertificate.issuer: { issuer: REMOVED, secret_name: own }

@@ -26,8 +26,13 @@ TARGET = NewStackOptions(
 )
 QUEUE = {"name": "work"}
 ROUTED = {"queues": [QUEUE], "bindings": [{"source": "amq.topic", "destination": "work"}]}
-UNFENCED = "auth_backends.1 = http\nauth_http.user_path = https://192.0.2.1/user"
-"""A stack with this backend can't be fenced, and so gets copies."""
+HTTP_LOGIN = "auth_backends.1 = http\nauth_http.user_path = https://192.0.2.1/user"
+
+
+@pytest.fixture
+def copies(monkeypatch):
+    """The stack's queues can't be replicated, as when its shovels would fill a standby."""
+    monkeypatch.setattr(standby, "can_replicate", lambda *_: False)
 
 
 def converted(conf="", **document):
@@ -90,12 +95,13 @@ def test_unusual_but_valid_definitions_are_imported():
     assert [link.kind for link in settings.links] == ["replication"] * 2
 
 
-def test_an_exchange_that_a_stack_with_copies_cannot_copy_is_reported():
+def test_an_exchange_that_a_stack_with_copies_cannot_copy_is_reported(copies):
     exchanges = [{"name": "any", "type": "x-random"}]
     bindings = [*ROUTED["bindings"], {"source": "any", "destination": "work"}]
-    settings, report = converted(UNFENCED, queues=[QUEUE], exchanges=exchanges, bindings=bindings)
+    settings, report = converted(HTTP_LOGIN, queues=[QUEUE], exchanges=exchanges, bindings=bindings)
     assert [link.kind for link in settings.links] == ["copy"] * 2
     assert "'any' is an exchange of type x-random" in report
+    assert "dr.fence: off" in report
 
 
 def test_no_default_replaces_what_is_refused_and_all_is_reported():
@@ -136,14 +142,15 @@ def test_rabbitmq_conf_keys_are_converted_to_their_settings():
     assert conf.additional["mqtt.max_session_expiry_interval_seconds"] == 60
     assert (logins.backends, logins.servers, logins.ports) == (["http"], ["192.0.2.1/32"], [443])
     assert settings.topology.users["app"].permissions["/"].read == "^a"
-    assert all(key in report for key in ("dr.fence: off", "heartbeat", "cacertfile", "2.authn"))
+    assert all(key in report for key in ("heartbeat", "cacertfile", "2.authn"))
+    assert (settings.dr.fence, settings.dr.replicate) == (True, "queues")
 
 
 @pytest.mark.parametrize(("limit", "shape"), [(20_000, "active-passive"), (1000, "none")])
-def test_copies_are_off_only_if_they_do_not_fit_when_packed(limit, shape, monkeypatch):
+def test_copies_are_off_only_if_they_do_not_fit_when_packed(limit, shape, monkeypatch, copies):
     for module in (standby, document_size, packing):
         monkeypatch.setattr(module, "MAX_OBJECT_BYTES", limit)
-    settings, _ = converted(UNFENCED, **generate_definitions(40))
+    settings, _ = converted(HTTP_LOGIN, **generate_definitions(40))
     assert settings.dr.shape == shape
     assert document_size.find_oversized_agent_configuration(CONTEXT, settings) is None
 

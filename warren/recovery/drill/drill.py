@@ -54,6 +54,7 @@ class DrillOptions:
         stay: Do not switch back.
         max_pause: Seconds for which publishing may be interrupted.
         max_lost: Messages that may be lost.
+        lose: The primary is cut off and replaced automatically, instead of the first switchover.
     """
 
     to: str
@@ -63,6 +64,7 @@ class DrillOptions:
     stay: bool
     max_pause: float
     max_lost: int = 0
+    lose: bool = False
 
 
 @dataclass
@@ -221,7 +223,12 @@ class Drill:
         places = [client_settings] if self._outputs.names else regions
         prefix = time.strftime("drill%Y%m%dT%H%M%SZ", time.gmtime())
         probe = Probe(
-            options.place, {**client_settings, "places": places}, options.rate, prefix, began
+            options.place,
+            {**client_settings, "places": places},
+            options.rate,
+            prefix,
+            began,
+            impatient=options.lose,
         )
         outcome = DrillOutcome(
             preflight.source, options, format_utc_now(), preflight.source, probe.ledger
@@ -229,11 +236,10 @@ class Drill:
         probe.start()
         try:
             self._wait_for_first_message(probe)
-            progress(
-                f"the probe is running; {options.seconds:g} s of traffic before the switchover"
-            )
+            change = "cut" if options.lose else "switchover"
+            progress(f"the probe is running; {options.seconds:g} s of traffic before the {change}")
             time.sleep(options.seconds)
-            self._switch_over(self._switchover, preflight, outcome, began, progress)
+            self._replace_primary(preflight, outcome, began, progress)
             time.sleep(options.seconds)
             if not options.stay:
                 back, again = self._wait_until_switch_back_is_possible(preflight.source, progress)
@@ -251,6 +257,15 @@ class Drill:
         probe.stop()
         outcome.journal_errors = self._write_journals(outcome)
         return outcome
+
+    def _replace_primary(
+        self,
+        preflight: SwitchoverPreflight,
+        outcome: DrillOutcome,
+        began: float,
+        progress: Progress,
+    ) -> None:
+        self._switch_over(self._switchover, preflight, outcome, began, progress)
 
     def _record_early_stop(self, probe: Probe, outcome: DrillOutcome, reason: str) -> None:
         """Notes why the drill stopped. If nothing was changed, it raises the caller's exception again."""

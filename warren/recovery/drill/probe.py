@@ -20,6 +20,7 @@ from warren.recovery.drill.measurements import ProbeLog
 SENDER_RATE = 25.0
 """Messages a second of one sender: each waits for the confirm of the one before."""
 CONNECT_SECONDS = 3.0
+IMPATIENT_SECONDS = 2
 RETRY_SECONDS = 0.1
 MAX_CONCURRENT_CONNECTS = 4
 """Publishers that connect at the same time: more TLS handshakes would slow down a region that has just
@@ -47,6 +48,8 @@ class Probe:
         rate: Messages a second.
         prefix: Begins its messages' names, to tell them from those of other drills.
         began: Start of the drill, by `time.monotonic`.
+        impatient: Gives up a region that does not answer after `IMPATIENT_SECONDS`, instead of by the
+            stack's heartbeat. A region that is cut off closes no connection.
 
     Attributes:
         ledger: What it has published and consumed so far.
@@ -59,7 +62,10 @@ class Probe:
         rate: float,
         prefix: str,
         began: float,
+        *,
+        impatient: bool = False,
     ) -> None:
+        self._impatient = impatient
         self._route, self._client_settings, self._prefix, self._began = (
             route,
             client_settings,
@@ -172,6 +178,10 @@ class Probe:
             stack_timeout=CONNECT_SECONDS,
             blocked_connection_timeout=2 * CONNECT_SECONDS,
         )
+        if self._impatient:
+            parameters.heartbeat = 2 * IMPATIENT_SECONDS
+            parameters.socket_timeout = IMPATIENT_SECONDS / 2
+            parameters.tcp_options = {"TCP_USER_TIMEOUT": IMPATIENT_SECONDS * 1000}
         channel = pika.BlockingConnection(parameters).channel()
         if confirms:
             channel.confirm_delivery()

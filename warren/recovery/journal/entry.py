@@ -82,6 +82,7 @@ class Entry:
         lacking: Why the agents' replay may have missed messages.
         replayed: The number of messages that were delivered in `to` from its copies.
         recovered: The number of unreplicated messages that a failback delivered before it raised the epoch.
+        votes: The regions that elected `to`; empty if a person promoted it.
     """
 
     identity: str
@@ -104,6 +105,7 @@ class Entry:
     lacking: Sequence[str] = ()
     replayed: int = 0
     recovered: int = 0
+    votes: Sequence[str] = ()
 
     @property
     def is_second_hand(self) -> bool:
@@ -221,6 +223,7 @@ def _parse_entry(item: object) -> Entry | None:
     try:
         values["steps"] = tuple(StepRecord(**step) for step in stored.get("steps") or ())
         values["lacking"] = tuple(stored.get("lacking") or ())
+        values["votes"] = tuple(stored.get("votes") or ())
         if "replayed" not in values:
             values |= _read_legacy_counts(values["steps"])
         return Entry(**values)

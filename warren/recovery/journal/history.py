@@ -88,8 +88,11 @@ def format_history(entries: Sequence[Entry]) -> str:
 def _format_entry(entry: Entry) -> list[str]:
     running = "running" if entry.agent else "running, or its command was stopped"
     end = f"{entry.outcome} ({entry.ended})" if entry.ended else running
+    what = (
+        f"automatic failover from {entry.lost} to {entry.to}" if entry.votes else entry.command_line
+    )
     return [
-        f"{entry.began}  epoch {entry.epoch}  {entry.command_line}  by {entry.by}",
+        f"{entry.began}  epoch {entry.epoch}  {what}  by {entry.by}",
         *(
             f"    {step.seconds:6.1f} s  {step_title(step.name)}: {step.said}"
             for step in entry.steps

@@ -52,12 +52,17 @@ def create_entry(to: str, lost: str, epoch: int, kind: PromotionKind = "failover
         to=to,
         lost=lost,
         epoch=epoch,
-        by=f"{_user_name()}@{socket.gethostname()}",
+        by=describe_user(),
         process=os.getpid(),
         holder=uuid.uuid4().hex,
         beat=0,
         began=format_utc_now(),
     )
+
+
+def describe_user() -> str:
+    """Returns who runs this process, as user@host."""
+    return f"{_user_name()}@{socket.gethostname()}"
 
 
 def _user_name() -> str:

@@ -59,6 +59,7 @@ def _convert_record(region: str, record: _Record) -> Entry:
         agent=region,
         replayed=record["delivered"] if has_replayed else 0,
         lacking=tuple(record.get("lacking", ())),
+        votes=tuple(record.get("votes", ())),
     )
 
 
@@ -66,6 +67,13 @@ def _list_steps(record: _Record) -> Iterator[StepRecord]:
     def count_seconds(key: str) -> float:
         return round((record[key] - record["began"]) / 1000, 1)
 
+    if "votes" in record:
+        yield StepRecord(
+            "elected",
+            0.0,
+            f"by the votes of {', '.join(record['votes'])}; the replica was {record['lag_ms'] / 1000:.1f} s "
+            f"behind the last renewal of the lease of {record['from']}",
+        )
     yield StepRecord(
         "epoch", 0.0, f"{record['to']} replaces {record['from']} at epoch {record['epoch']}"
     )

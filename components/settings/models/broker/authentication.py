@@ -71,12 +71,3 @@ class Authentication(Model):
             given = getattr(self, key)
             if len(set(given)) != len(given):
                 yield key, "one is listed twice; remove it"
-
-    def find_fencing_errors(self) -> Iterator[Finding]:
-        """Reports why fencing does not work with these logins."""
-        yield (
-            "backends",
-            "does not work with fencing: a closed region refuses users by their limits, which RabbitMQ has "
-            "for its own users only, so others could go on publishing there. Remove authentication, or "
-            "write dr.fence: false",
-        )

@@ -18,6 +18,7 @@ from warren.components.settings.models.links.queue_federation import QueueFedera
 from warren.components.settings.models.links.replication import ReplicationLink
 from warren.components.settings.models.links.shovel import ShovelLink
 from warren.components.settings.models.links.transports import SHOVEL, UPSTREAM, LinkTransport
+from warren.components.settings.models.links.witness import WitnessLink
 from warren.components.settings.validation.one_of import OneOf
 
 
@@ -125,6 +126,9 @@ _REPLICATION = LinkKind(
 )
 """Not among `kinds`, since it can't be declared."""
 
+_WITNESS = LinkKind("witness", WitnessLink, "warren.components.links.witness")
+"""Likewise."""
+
 
 def register_link_kind(kind: LinkKind) -> None:
     """Adds a kind.
@@ -187,6 +191,8 @@ def find_link_kind(key: str) -> LinkKind:
 
 
 def kind_of_link(link: LinkBase) -> LinkKind:
+    if isinstance(link, WitnessLink):
+        return _WITNESS
     return _REPLICATION if isinstance(link, ReplicationLink) else _kinds[link.kind]
 
 

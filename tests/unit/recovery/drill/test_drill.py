@@ -50,7 +50,9 @@ class Probe:
     works = True
     hosts: ClassVar[list[list[str]]] = []
 
-    def __init__(self, _place: object, told: Any, _rate: float, prefix: str, _began: float) -> None:
+    def __init__(
+        self, _place: object, told: Any, _rate: float, prefix: str, _began: float, **_: bool
+    ) -> None:
         self.hosts.append([place["host"] for place in told["places"]])
         assert told["password"] == "secret"
         self.ledger = ProbeLog()

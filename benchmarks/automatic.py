@@ -1,0 +1,87 @@
+"""`make bench-automatic`: how long an automatic failover takes, and whether a bad network causes one."""
+
+from __future__ import annotations
+
+import argparse
+import contextlib
+import itertools
+import json
+import os
+import subprocess
+import sys
+import time
+from typing import Any
+
+import yaml
+
+from benchmarks.drills import add_drill_topology
+from benchmarks.generated_stacks import ROOT
+from benchmarks.testbed import REGIONS, Testbed, describe_machine, empty_testbed
+
+VOTERS = (*REGIONS, "witness")
+ROUND_TRIP_MS, BAD_ROUND_TRIP_MS, BAD_LOSS = 60, 300, 0.05
+HOLD_DOWN_SECONDS = 10
+
+
+def make_stack() -> dict[str, Any]:
+    """Returns `dev` with a witness and the default lease, and without monitoring."""
+    content = yaml.safe_load((ROOT / "Pulumi.dev.yaml").read_text("utf-8"))
+    config = content["config"]
+    del config["warren:monitoring"], config["warren:lab"]["monitoring"]
+    config["warren:lab"] |= {"regions": list(VOTERS), "round_trip": f"{ROUND_TRIP_MS}ms"}
+    regions = config["warren:regions"]
+    regions["witness"] = {**regions["west"], "context": "lab-witness"}
+    config["warren:dr"]["automatic"] = {"witness": "witness", "hold_down": f"{HOLD_DOWN_SECONDS}s"}
+    add_drill_topology(config["warren:topology"])
+    return content
+
+
+def measure_failover(bed: Testbed) -> None:
+    """Prints the time from the last confirm before a cut to the first one by the global name."""
+    time.sleep(HOLD_DOWN_SECONDS)
+    report = json.loads(
+        bed.run_warren("drill", "--lose", "--max-pause", "10m", "--rate", "25", "--yes", "--json")
+    )
+    print(
+        f"no confirm for {report['figures']['changes'][0]['pause']:.1f} s; {report['rpo_messages']} lost"
+    )
+
+
+def count_false_promotions(bed: Testbed, minutes: float) -> None:
+    """Prints how many promotions a slow and lossy network causes, with a busy loop on each processor."""
+    before = len(json.loads(bed.run_warren("history", "--json"))["promotions"])
+    for pair in itertools.combinations(VOTERS, 2):
+        bed.lab.delay(*pair, BAD_ROUND_TRIP_MS)
+    with contextlib.ExitStack() as cleanup:
+        # Each packet between two regions crosses the cables of both.
+        for name in VOTERS:
+            bed.lab.lose(name, BAD_LOSS / 2)
+            cleanup.callback(bed.lab.lose, name, 0)
+        for _ in range(os.cpu_count() or 1):
+            loop = cleanup.enter_context(
+                subprocess.Popen([sys.executable, "-c", "while True: pass"])
+            )
+            cleanup.callback(loop.kill)
+        time.sleep(60 * minutes)
+    after = len(json.loads(bed.run_warren("history", "--json"))["promotions"])
+    print(
+        f"{after - before} promotions in {minutes:g} minutes of {BAD_LOSS:.0%} loss, {BAD_ROUND_TRIP_MS} ms"
+    )
+
+
+def main() -> None:
+    """Prints all figures of one run."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--runs", type=int, default=5, help="failovers")
+    parser.add_argument("--minutes", type=float, default=60, help="of a bad network")
+    arguments = parser.parse_args()
+    print(f"machine: {describe_machine()}")
+    with empty_testbed(lambda text: print(f"[{text}]", file=sys.stderr, flush=True)) as bed:
+        bed.deploy(make_stack())
+        for _ in range(arguments.runs):
+            measure_failover(bed)
+        count_false_promotions(bed, arguments.minutes)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,82 @@
+"""Rules of `dr.automatic`: its voters, the links of a witness, and what it can't work with."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from warren.components.settings.models.dr import Dr
+from warren.components.settings.models.links.witness import WitnessLink
+from warren.components.settings.models.stack import Settings
+from warren.components.settings.validation.model import Finding
+from warren.components.settings.validation.suggestions import describe_undeclared
+
+MIN_VOTERS = 3
+MIN_BROKERS = 3
+"""Brokers with which a region goes on while one of them restarts."""
+
+
+def make_witness_links(dr: Dr) -> list[WitnessLink]:
+    """Returns a link each way between the witness and each region that can become primary."""
+    if dr.witness is None:
+        return []
+    return [
+        WitnessLink.from_regions(*ends)
+        for region in dr.candidates
+        for ends in ((region, dr.witness), (dr.witness, region))
+    ]
+
+
+def validate_witness(settings: Settings) -> Iterator[Finding]:
+    """Reports a witness that is undeclared, or that would hold applications' data."""
+    witness, key = settings.dr.witness, ("dr", "automatic", "witness")
+    if witness is None:
+        return
+    if witness not in settings.regions:
+        yield key, describe_undeclared("region", witness, settings.regions)
+    elif witness in settings.dr.candidates:
+        yield key, f"'{witness}' can become primary, and so votes already; name another region"
+    else:
+        holds_nothing = f"'{witness}' is the witness, which holds no messages"
+        for number, link in enumerate(settings.links):
+            if witness in (link.from_, link.to):
+                yield ("links", number), f"{holds_nothing}; remove the link"
+        for name, vhost in settings.topology.vhosts.items():
+            for loc, item in vhost.list_objects():
+                if witness in (item.regions or ()):
+                    yield (
+                        ("topology", "vhosts", name, *loc, "regions"),
+                        f"{holds_nothing}; remove it",
+                    )
+
+
+def validate_automatic_failover(settings: Settings) -> Iterator[Finding]:
+    """Reports what the automatic failover needs, and the stack lacks."""
+    dr, key = settings.dr, ("dr", "automatic")
+    if dr.automatic is None:
+        return
+    if dr.shape != "active-passive":
+        yield (
+            key,
+            "replaces the one primary of a stack; write dr.shape: active-passive, or remove it",
+        )
+    elif not dr.replicates_queues:
+        yield key, "promotes the most complete replica; write dr.replicate: queues, or remove it"
+    elif len(dr.voters) < MIN_VOTERS:
+        yield (
+            key,
+            f"needs three voters, and has {' and '.join(dr.voters)}: of two regions that can't reach each "
+            "other, neither can know whether the other is lost. Declare a third region, and name it as "
+            "dr.automatic.witness or in dr.standby",
+        )
+
+
+def list_automatic_failover_warnings(settings: Settings) -> Iterator[str]:
+    """Yields a warning for each region whose maintenance would look like its loss."""
+    if settings.dr.automatic is None:
+        return
+    for name in sorted(settings.dr.candidates):
+        if settings.regions[name].broker.replicas < MIN_BROKERS:
+            yield (
+                f"dr.automatic: '{name}' has fewer than {MIN_BROKERS} brokers, so a restart of one is the "
+                f"loss of the region, and may cause a failover; write broker.replicas: {MIN_BROKERS}"
+            )

@@ -1,0 +1,1 @@
+"""The automatic failover and the fence inside the brokers, on three regions."""

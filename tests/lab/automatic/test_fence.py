@@ -1,0 +1,90 @@
+"""The fence inside the brokers holds for STOMP and OAuth 2, and without the agents."""
+
+from __future__ import annotations
+
+import contextlib
+import queue
+import uuid
+
+import pika
+import pytest
+import stomp
+
+from tests.lab.automatic.estate import WITNESS, Voters
+from tests.lab.messaging import EXCHANGE, VHOST, Lost
+from tests.lab.replication.estate import USER
+from tests.lab.waiting import poll_until
+from tests.support.patience import PATIENCE
+from warren.components.settings.models.links.replication import VHOST as OWN_VHOST
+
+pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
+
+
+class StompClient(stomp.ConnectionListener):
+    def __init__(self, estate: Voters, region: str) -> None:
+        where = estate.describe_client(region, "stomps")
+        address, self._answers = (where["host"], where["port"]), queue.Queue()
+        ca = estate.directory / "ca.crt"
+        ca.write_text(estate.outputs.ca)
+        self._connection = stomp.Connection12([address], vhost=VHOST, reconnect_attempts_max=1)
+        self._connection.set_ssl([address], ca_certs=str(ca))
+        self._connection.set_listener("answers", self)
+        self._connection.connect(USER, estate.outputs.users[USER])
+        self.is_admitted = self._answers.get(timeout=PATIENCE)
+
+    def on_connected(self, frame) -> None:
+        self._answers.put(True)
+
+    def on_receipt(self, frame) -> None:
+        self._answers.put(True)
+
+    def on_error(self, frame) -> None:
+        self._answers.put(False)
+
+    def on_disconnected(self) -> None:
+        self._answers.put(False)
+
+    def is_confirmed(self) -> bool:
+        with contextlib.suppress(stomp.exception.NotConnectedException, OSError):
+            self._connection.send(f"/exchange/{EXCHANGE}/a.b", "stomp", receipt=uuid.uuid4().hex)
+            return self._answers.get(timeout=PATIENCE)
+        return False
+
+
+def is_confirmed(channel) -> bool:
+    with contextlib.suppress(*Lost):
+        channel.basic_publish(
+            EXCHANGE, "a.b", b"token", pika.BasicProperties(delivery_mode=2), True
+        )
+        return True
+    return False
+
+
+def test_the_witness_has_nothing_of_applications(voters):
+    assert [item["name"] for item in voters.get(WITNESS, "vhosts")] == [OWN_VHOST]
+    assert USER not in {item["name"] for item in voters.get(WITNESS, "users")}
+    assert voters.status_now()["regions"][WITNESS]["role"] == "witness"
+    assert (
+        voters.attempt("failover", "--to", WITNESS, "--lost", voters.sides()[0], "--yes").returncode
+        == 2
+    )
+
+
+def test_a_primary_with_frozen_agents_stops_confirming_to_stomp_and_oauth_clients(voters):
+    primary, standby = voters.sides()
+    token = voters.issue_token()
+    assert not voters.accepts(standby, "anybody", token)
+    assert not StompClient(voters, standby).is_admitted
+    by_stomp = StompClient(voters, primary)
+    with voters.channel(primary, "anybody", token) as by_token:
+        assert by_stomp.is_confirmed()
+        assert is_confirmed(by_token)
+
+        voters.faults.freeze_agents(primary)
+        poll_until(lambda: not is_confirmed(by_token) or voters.accepts(standby))
+        assert not is_confirmed(by_token)
+    poll_until(lambda: voters.accepts(standby, "anybody", token))
+    assert not by_stomp.is_confirmed()
+    assert not voters.accepts(primary, "anybody", token)
+    assert not StompClient(voters, primary).is_admitted
+    assert StompClient(voters, standby).is_confirmed()

@@ -1,0 +1,49 @@
+"""What `warren status` says of the automatic failover, from the agents' reports."""
+
+from __future__ import annotations
+
+from warren.recovery.detection.voters import list_voter_problems, parse_voters, summarize_voters
+
+
+def make_voters(**changed):
+    automatic = {
+        "armed": True,
+        "pause": {"serial": 0, "paused": False, "by": ""},
+        "obstacle": None,
+        "elected": None,
+        "settings": {"lease_ms": 10_000, "max_lag_ms": 30_000, "hold_down_ms": 600_000},
+        "voters": {"east": True, "north": True, "west": True},
+        "lag_seconds": {"west": 1.0},
+    }
+    return parse_voters({"west": {"now": 500_000, "automatic": automatic | changed}, "east": None})
+
+
+def list_problems(**changed):
+    return list(list_voter_problems(make_voters(**changed)["west"], "east"))
+
+
+def test_an_agent_without_automatic_failover_is_no_voter():
+    assert parse_voters({"east": {"now": 1}, "west": None}) == {}
+
+
+def test_voters_that_hear_each_other_have_no_problem():
+    assert list_problems() == []
+    assert summarize_voters(make_voters()) == "on; lease 10 s; voters east, north, west"
+
+
+def test_a_failover_that_is_not_in_force_names_the_silent_voter():
+    (problem,) = list_problems(armed=False, voters={"east": True, "north": False, "west": True})
+    assert problem.endswith("not in force yet: it does not hear north vote")
+
+
+def test_a_blocked_election_names_its_setting():
+    (problem,) = list_problems(obstacle="lag")
+    assert "within 30 s of it (dr.automatic.max_lag)" in problem
+
+
+def test_a_pause_and_a_hold_down_are_shown():
+    paused = make_voters(pause={"serial": 1, "paused": True, "by": "ada@desk"})
+    assert summarize_voters(paused).startswith("PAUSED by ada@desk")
+    assert summarize_voters(make_voters(elected={"at": 0})).startswith(
+        "held down for another 100 s"
+    )

@@ -1,0 +1,97 @@
+"""The automatic failover, as the regions' agents report it. Pure functions."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from typing import Any
+
+from warren.recovery.detection.agent_reports import States
+from warren.runtime.suggestions import suggest_command
+
+
+@dataclass(frozen=True)
+class Voter:
+    """What one region reports as a voter (`warden_voting.erl`).
+
+    Attributes:
+        armed: whether a lost primary would be replaced; not before all voters have answered once.
+        paused_by: who has paused it, as user@host; None unless it is paused.
+        pause_serial: the number of the last pause or resume.
+        hears: all voters, and whether this one hears them take part.
+        obstacle: why nobody replaces a primary that seems lost from here: paused, hold_down, no_majority, lag
+            or undecided; None otherwise.
+        lease_seconds: `dr.automatic.lease`.
+        max_lag_seconds: `dr.automatic.max_lag`.
+        held_down_seconds: how much of the hold-down after the last automatic promotion is left.
+        lag_seconds: by standby, how far its replica is behind the primary's last renewal of the lease. One
+            that has never been complete is missing.
+    """
+
+    armed: bool
+    paused_by: str | None
+    pause_serial: int
+    hears: Mapping[str, bool]
+    obstacle: str | None
+    lease_seconds: float
+    max_lag_seconds: float
+    held_down_seconds: float
+    lag_seconds: Mapping[str, float]
+
+
+def parse_voter(state: Mapping[str, Any] | None) -> Voter | None:
+    """Returns the voter in an agent's report; None without dr.automatic or a report."""
+    if state is None or not state.get("automatic"):
+        return None
+    told = state["automatic"]
+    settings, pause, elected = told["settings"], told["pause"], told["elected"]
+    held_ms = elected["at"] + settings["hold_down_ms"] - state["now"] if elected else 0
+    return Voter(
+        armed=told["armed"],
+        paused_by=pause["by"] if pause["paused"] else None,
+        pause_serial=pause["serial"],
+        hears=told["voters"],
+        obstacle=told["obstacle"],
+        lease_seconds=settings["lease_ms"] / 1000,
+        max_lag_seconds=settings["max_lag_ms"] / 1000,
+        held_down_seconds=max(0, held_ms) / 1000,
+        lag_seconds=told["lag_seconds"],
+    )
+
+
+def parse_voters(states: States) -> dict[str, Voter]:
+    """Returns the regions that report as voters."""
+    return {name: voter for name, state in states.items() if (voter := parse_voter(state))}
+
+
+def list_voter_problems(voter: Voter, primary: str) -> Iterator[str]:
+    """Yields what keeps a region from its part in the automatic failover."""
+    silent = ", ".join(name for name, is_heard in sorted(voter.hears.items()) if not is_heard)
+    if not voter.armed:
+        waits = f"it does not hear {silent} vote" if silent else f"it waits for {primary}"
+        yield f"the automatic failover is not in force yet: {waits}"
+    elif voter.obstacle is not None:
+        yield f"{primary} seems lost from here, and {_describe_obstacle(voter, voter.obstacle, silent)}"
+    elif silent:
+        yield f"it does not hear {silent} vote"
+
+
+def _describe_obstacle(voter: Voter, obstacle: str, silent: str) -> str:
+    return {
+        "paused": f"the automatic failover is paused by {voter.paused_by}",
+        "hold_down": "the last automatic promotion is too recent for another (dr.automatic.hold_down)",
+        "no_majority": f"there is no majority without {silent}. If they are lost, see "
+        'docs/automatic-failover.md, "Without a majority"',
+        "lag": f"no standby's replica is within {voter.max_lag_seconds:g} s of it (dr.automatic.max_lag)",
+    }.get(obstacle, "the election is not decided yet")
+
+
+def summarize_voters(voters: Mapping[str, Voter]) -> str:
+    """Returns the state of the automatic failover in one line; `voters` must not be empty."""
+    latest = max(voters.values(), key=lambda voter: voter.pause_serial)
+    if latest.paused_by is not None:
+        return f"PAUSED by {latest.paused_by}. To resume it: {suggest_command('warren resume')}"
+    state = "on" if all(voter.armed for voter in voters.values()) else "not in force yet"
+    if held := max(voter.held_down_seconds for voter in voters.values()):
+        state = f"held down for another {held:.0f} s"
+    return f"{state}; lease {latest.lease_seconds:g} s; voters {', '.join(sorted(latest.hears))}"
