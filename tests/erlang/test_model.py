@@ -10,6 +10,8 @@ import pytest
 
 from tests.erlang.code import AGENT
 from warren.lab import prerequisites
+from warren.lab.locks import hold_lock
+from warren.lab.parts import cache_root
 
 MODEL = AGENT.folder / "model" / "automatic_failover.pml"
 TWO_OPEN, TWO_WINNERS = "assertion violated 0", "assertion violated ((primary["
@@ -17,9 +19,11 @@ TWO_OPEN, TWO_WINNERS = "assertion violated 0", "assertion violated ((primary["
 
 @pytest.fixture(scope="module", autouse=True)
 def _spin(erlang, tmp_path_factory):
-    """It is installed like the toolchain's programs, and skipped where that is."""
-    if missing := [name for name in ("spin", "gcc") if shutil.which(name) is None]:
-        prerequisites.install_packages(missing, tmp_path_factory.mktemp("spin"), print)
+    """Installs Spin and its C compiler. The fixture `erlang` skips where that is not possible."""
+    with hold_lock(cache_root() / "apt.lock", print, "another process that installs packages"):
+        if shutil.which("spin") is None or shutil.which("gcc") is None:
+            packages = ["spin", "gcc", "libc6-dev"]
+            prerequisites.install_packages(packages, tmp_path_factory.mktemp("spin"), print)
 
 
 def check_model(directory: Path, *definitions: str) -> str:
