@@ -12,7 +12,8 @@ from warren.operations.brokers import Brokers
 from warren.operations.checkpoints import RESTART
 from warren.operations.cluster_state import broker_names
 from warren.operations.refusal import refuse_if_any
-from warren.running.region import ADMIN, read_secret
+from warren.recovery.promotion.actions import fetch_role
+from warren.running.region import ADMIN, LiveRegion, read_secret
 from warren.runtime.procedure import Procedure
 from warren.runtime.stack_edit import Edits, Key
 from warren.runtime.suggestions import suggest_command
@@ -53,15 +54,53 @@ def plan_password_rotation(stack: MaintainedStack, users: Sequence[str]) -> Proc
 
 
 def plan_certificate_rotation(stack: MaintainedStack, regions: Sequence[str]) -> Procedure:
-    """Plans new keys and certificates for the servers, nodes and links of regions; by default of all."""
-    settings, names = stack.read_settings(), stack.select_regions(regions)
+    """Plans new keys and certificates for the servers, nodes and links of regions; by default of all.
+
+    A region hears no other one until its brokers have mounted the new keys of its links. So the voters of an
+    automatic failover take turns.
+
+    Raises:
+        WarrenError: One of the regions is a primary that needs a lease.
+    """
+    names, procedure = stack.select_regions(regions), Procedure()
+    if stack.read_settings().dr.automatic is None:
+        _add_certificate_steps(stack, procedure, names)
+    else:
+        _refuse_lease_holder(stack, names)
+        for name in names:
+            if procedure.steps:
+                procedure.add("wait until all links run", stack.deployment.wait_until_healthy)
+            _add_certificate_steps(stack, procedure, [name])
+    procedure.notes += [
+        "Links reconnect, and their messages wait meanwhile. Their old certificates are refused.",
+        "The CAs stay: clients need no change, and trust old server certificates until those expire.",
+    ]
+    return procedure
+
+
+def _refuse_lease_holder(stack: MaintainedStack, names: Sequence[str]) -> None:
+    # After an automatic promotion the stack file is behind.
+    role = fetch_role(LiveRegion(stack.outputs, names[0], stack.directory))
+    primary = stack.outputs.primary if role is None else role.primary
+    if primary in names:
+        raise WarrenError(
+            f"Cannot rotate the certificates of {primary}: it is primary, and would lose its lease while "
+            "its links reconnect (dr.automatic).",
+            f"Name the other regions by --region. For {primary}, first run "
+            f"`{suggest_command('warren switchover --to REGION')}`. Nothing was changed.",
+        )
+
+
+def _add_certificate_steps(
+    stack: MaintainedStack, procedure: Procedure, names: Sequence[str]
+) -> None:
+    settings = stack.read_settings()
     edits: dict[Key, int] = {}
     for name in names:
         edits["tls", "server_generations", name] = settings.tls.server_generations.get(name, 1) + 1
         if any(link.to == name for link in settings.links):
             edits["tls", "link_generations", name] = settings.tls.link_generations.get(name, 1) + 1
     stack.read_settings(edits)
-    procedure = Procedure()
     procedure.add(
         f"deploy new keys and certificates of {', '.join(names)}",
         partial(stack.edit_and_deploy, edits),
@@ -71,11 +110,6 @@ def plan_certificate_rotation(stack: MaintainedStack, regions: Sequence[str]) ->
             f"{name}: load them into the running brokers",
             partial(_reload_certificates, stack.connect_brokers(name)),
         )
-    procedure.notes += [
-        "Links reconnect, and their messages wait meanwhile. Their old certificates are refused.",
-        "The CAs stay: clients need no change, and trust old server certificates until those expire.",
-    ]
-    return procedure
 
 
 def _reload_certificates(brokers: Brokers) -> None:
