@@ -33,12 +33,13 @@ def test_voters_that_hear_each_other_have_no_problem():
 
 def test_a_failover_that_is_not_in_force_names_the_silent_voter():
     (problem,) = list_problems(armed=False, voters={"east": True, "north": False, "west": True})
-    assert problem.endswith("not in force yet: it does not hear north vote")
+    assert "not in force yet: it does not hear north vote" in problem
 
 
-def test_a_blocked_election_names_its_setting():
+def test_a_blocked_election_names_its_setting_and_the_command():
     (problem,) = list_problems(obstacle="lag")
     assert "within 30 s of it (dr.automatic.max_lag)" in problem
+    assert "warren failover --to REGION --lost east --dry-run" in problem
 
 
 def test_a_pause_and_a_hold_down_are_shown():

@@ -67,23 +67,33 @@ def parse_voters(states: States) -> dict[str, Voter]:
 def list_voter_problems(voter: Voter, primary: str) -> Iterator[str]:
     """Yields what keeps a region from its part in the automatic failover."""
     silent = ", ".join(name for name, is_heard in sorted(voter.hears.items()) if not is_heard)
+    unheard = (
+        f"it does not hear {silent} vote; check the network between them, and the agents' logs"
+    )
     if not voter.armed:
-        waits = f"it does not hear {silent} vote" if silent else f"it waits for {primary}"
+        waits = (
+            unheard if silent else f"it waits until all brokers of {primary} have restarted with it"
+        )
         yield f"the automatic failover is not in force yet: {waits}"
     elif voter.obstacle is not None:
-        yield f"{primary} seems lost from here, and {_describe_obstacle(voter, voter.obstacle, silent)}"
+        yield f"{primary} seems lost from here, and {_describe_obstacle(voter, primary, silent)}"
     elif silent:
-        yield f"it does not hear {silent} vote"
+        yield unheard
 
 
-def _describe_obstacle(voter: Voter, obstacle: str, silent: str) -> str:
+def _describe_obstacle(voter: Voter, primary: str, silent: str) -> str:
+    failover = suggest_command(f"warren failover --to REGION --lost {primary} --dry-run")
+    by_hand = f"To see what a promotion by hand would lose: {failover}"
     return {
-        "paused": f"the automatic failover is paused by {voter.paused_by}",
-        "hold_down": "the last automatic promotion is too recent for another (dr.automatic.hold_down)",
+        "paused": f"the automatic failover is paused by {voter.paused_by}. To resume it: "
+        f"{suggest_command('warren resume')}",
+        "hold_down": "the last automatic promotion is too recent for another (dr.automatic.hold_down). "
+        f"{by_hand}",
         "no_majority": f"there is no majority without {silent}. If they are lost, see "
         'docs/automatic-failover.md, "Without a majority"',
-        "lag": f"no standby's replica is within {voter.max_lag_seconds:g} s of it (dr.automatic.max_lag)",
-    }.get(obstacle, "the election is not decided yet")
+        "lag": f"no standby's replica is within {voter.max_lag_seconds:g} s of it (dr.automatic.max_lag). "
+        f"{by_hand}",
+    }.get(voter.obstacle or "", "the election is not decided yet")
 
 
 def summarize_voters(voters: Mapping[str, Voter]) -> str:

@@ -96,7 +96,7 @@ class DrillFigures:
     def list_failures(self, max_pause: float, max_lost: int) -> list[str]:
         """Reasons why the drill failed; empty if it passed."""
         reasons = [
-            f"publishing was interrupted for {one.pause:.1f} s by the switchover to {one.to}; the limit is "
+            f"publishing was interrupted for {one.pause:.1f} s by the change to {one.to}; the limit is "
             f"{max_pause:g} s"
             for one in self.changes
             if one.pause > max_pause

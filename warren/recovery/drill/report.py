@@ -100,9 +100,9 @@ pause of {outcome.options.max_pause:g} s, {outcome.options.max_lost} lost. \
 {"".join(f'<p class="failed">{escape(text)}</p>' for text in outcome.reasons)}
 <dl>{"".join(f"<div><dt>{name}</dt><dd>{value}</dd></div>" for name, value in cards)}</dl>
 <h2>Time line</h2>
-<p class="note">Messages per {BIN_SECONDS * 1000:.0f} ms. Shaded: a switchover. Lines: its steps.</p>
+<p class="note">Messages per {BIN_SECONDS * 1000:.0f} ms. Shaded: a change of primary. Lines: its steps.</p>
 {_render_charts(outcome)}
-<h2>Switchovers</h2><table><tr><th>at</th><th>to</th><th>took</th><th>pause</th></tr>{changes}</table>
+<h2>Changes of primary</h2><table><tr><th>at</th><th>to</th><th>took</th><th>pause</th></tr>{changes}</table>
 <h2>Steps</h2><table><tr><th>at</th><th>to</th><th>step</th></tr>{steps}</table>
 </body></html>
 """
