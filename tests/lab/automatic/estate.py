@@ -1,4 +1,4 @@
-"""Three voters, whose brokers also speak STOMP and accept OAuth 2 tokens."""
+"""Three voters, whose brokers also speak STOMP, MQTT and the stream protocol, and accept OAuth 2 tokens."""
 
 from __future__ import annotations
 
@@ -25,6 +25,7 @@ MEMBERS = ("east", "west")
 WITNESS = "witness"
 VOTERS = (*MEMBERS, WITNESS)
 AUDIENCE = "rabbitmq"
+STREAM = "readings"
 
 
 class Voters(Replicated):
@@ -45,7 +46,7 @@ class Voters(Replicated):
             "automatic": {"witness": WITNESS, "hold_down": "10s"},
         }
         broker = config["warren:broker"]
-        broker["plugins"] = ["rabbitmq_stomp"]
+        broker["plugins"] = ["rabbitmq_stomp", "rabbitmq_mqtt", "rabbitmq_stream"]
         # The issuer's certificate reaches the brokers as that of the authentication server.
         broker["authentication"] = {
             "backends": ["oauth2"],
@@ -59,6 +60,7 @@ class Voters(Replicated):
         }
         topology = config["warren:topology"]
         topology["users"] = {USER: {"role": "application", "permissions": {VHOST: EVERYTHING}}}
+        topology["vhosts"][VHOST]["queues"][STREAM] = {"type": "stream"}
         add_drill_topology(topology)
 
     def issue_token(self) -> str:

@@ -1,7 +1,8 @@
-"""The fence inside the brokers holds for STOMP and OAuth 2, and without the agents."""
+"""The fence inside the brokers holds for every protocol and for OAuth 2, and without the agents."""
 
 from __future__ import annotations
 
+import asyncio
 import contextlib
 import queue
 import uuid
@@ -9,9 +10,11 @@ import uuid
 import pika
 import pytest
 import stomp
+from rstream.exceptions import ServerError
 
-from tests.lab.automatic.estate import WITNESS, Voters
+from tests.lab.automatic.estate import STREAM, WITNESS, Voters
 from tests.lab.messaging import EXCHANGE, VHOST, Lost
+from tests.lab.protocols import connecting_device, make_stream_producer
 from tests.lab.replication.estate import USER
 from tests.lab.waiting import poll_until
 from tests.support.patience import PATIENCE
@@ -88,3 +91,46 @@ def test_a_primary_with_frozen_agents_stops_confirming_to_stomp_and_oauth_client
     assert not voters.accepts(primary, "anybody", token)
     assert not StompClient(voters, primary).is_admitted
     assert StompClient(voters, standby).is_confirmed()
+
+
+def publish_to_stream(voters: Voters, region: str, then=None) -> None:
+    """Waits for one confirm; with `then`, calls that, and waits until the region ends the connection."""
+
+    async def publish() -> None:
+        ended = asyncio.Event()
+        where = voters.describe_client(region, "streams")
+        producer = make_stream_producer(
+            where, voters.outputs.ca, on_close_handler=lambda _: ended.set()
+        )
+        await producer.start()
+        await producer.send_wait(STREAM, b"21.5", timeout=int(PATIENCE))
+        if then is None:
+            await producer.close()
+        else:
+            await asyncio.to_thread(then)
+            await ended.wait()
+
+    asyncio.run(asyncio.wait_for(publish(), 2 * PATIENCE))
+
+
+def test_a_primary_with_frozen_agents_ends_and_refuses_mqtt_and_stream_clients(voters):
+    primary, standby = voters.sides()
+
+    def connect_device(region: str):
+        return connecting_device(voters.describe_client(region, "mqtts"), voters.outputs.ca)
+
+    def freeze_until_replaced() -> None:
+        voters.faults.freeze_agents(primary)
+        poll_until(lambda: voters.accepts(standby))
+
+    with connect_device(primary) as (device, answer):
+        assert answer == "Success"
+        publish_to_stream(voters, primary, then=freeze_until_replaced)
+        poll_until(lambda: not device.is_connected())
+    with connect_device(primary) as (_, answer):
+        assert answer == "Bad user name or password"
+    with pytest.raises(ServerError):
+        publish_to_stream(voters, primary)
+    with connect_device(standby) as (_, answer):
+        assert answer == "Success"
+    publish_to_stream(voters, standby)

@@ -11,18 +11,15 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import json
-import queue
 import socket
 import ssl
-from collections.abc import Generator, Iterator
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 import pika
 import pytest
-from paho.mqtt import client as mqtt
 from pika.credentials import ExternalCredentials
-from rstream import Producer
 from rstream.exceptions import ServerError
 
 from benchmarks.drills import add_drill_topology
@@ -34,6 +31,7 @@ from tests.lab.fenced import ARGUMENTS, Roles, running_stack
 from tests.lab.kube import delete_pod, messages_in, region_cluster, run_in_broker
 from tests.lab.messaging import QUEUE, VHOST
 from tests.lab.platform import clusters
+from tests.lab.protocols import connecting_device, make_stream_producer
 from tests.lab.waiting import poll_until
 from tests.support.patience import PATIENCE
 from warren.clients.kubernetes import Cluster
@@ -116,39 +114,15 @@ class Devices(Roles):
             found: Any = secured.getpeercert()
         return dict(part[0] for part in found["subject"])["commonName"]
 
-    @contextlib.contextmanager
-    def device(self, region: str) -> Generator[tuple[mqtt.Client, str]]:
-        """An MQTT client, and what the region answered to it."""
-        where, answers = self.told(region, "mqtts"), queue.Queue[str]()
-        client = mqtt.Client(
-            mqtt.CallbackAPIVersion.VERSION2, protocol=mqtt.MQTTv5, reconnect_on_failure=False
-        )
-        client.tls_set_context(ssl.create_default_context(cadata=self.outputs.ca))
-        client.username_pw_set(where["username"], where["password"])
-        client.on_connect = lambda _client, _data, _flags, reason, _more: answers.put(str(reason))
-        client.connect(where["host"], where["port"])
-        client.loop_start()
-        try:
-            yield client, answers.get(timeout=PATIENCE)
-        finally:
-            client.disconnect()
-            client.loop_stop()
+    def device(self, region: str):
+        return connecting_device(self.told(region, "mqtts"), self.outputs.ca)
 
     def stream(self, region: str) -> None:
         """Publishes to the stream, and waits for the confirm."""
         where = self.told(region, "streams")
 
         async def publish() -> None:
-            async with Producer(
-                where["host"],
-                where["port"],
-                ssl_context=ssl.create_default_context(cadata=self.outputs.ca),
-                vhost=VHOST,
-                username=where["username"],
-                password=where["password"],
-                # The brokers' own addresses are known inside their cluster only.
-                load_balancer_mode=True,
-            ) as producer:
+            async with make_stream_producer(where, self.outputs.ca) as producer:
                 await producer.send_wait(STREAM, b"21.5", timeout=int(PATIENCE))
 
         asyncio.run(asyncio.wait_for(publish(), 2 * PATIENCE))

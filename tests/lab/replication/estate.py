@@ -72,7 +72,11 @@ class Replicated(Roles):
         found = build_client_document(
             outputs.client, USER, outputs.users[USER], outputs.ca, region=region
         )
-        return {"host": found["host"], **found["protocols"][protocol]}
+        return {
+            "host": found["host"],
+            "password": found["password"],
+            **found["protocols"][protocol],
+        }
 
     def ctl(self, region: str, *arguments: str) -> str:
         return run_in_broker(self, region, "rabbitmqctl", "-q", *arguments)

@@ -1,4 +1,4 @@
-"""One stack goes from copies to replicas, loses two primaries in a row, and then opens all regions."""
+"""One stack goes from copies to replicas, loses primaries by hand and by election, and opens all regions."""
 
 from __future__ import annotations
 
@@ -7,10 +7,12 @@ from typing import Any
 
 import pytest
 
+from tests.lab.automatic.faults import Faults
 from tests.lab.fenced import running_stack
 from tests.lab.messaging import QUEUE, VHOST
 from tests.lab.replication.estate import QUORUM, STREAM, USER, Replicated, consume_all
 from tests.lab.waiting import poll_until
+from warren.recovery.detection.voters import parse_voter
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
 
@@ -87,9 +89,39 @@ def test_a_backlog_from_before_the_replication_comes_once_after_two_lost_primari
     three.wait_for_stream("north", "log", first + second)
 
 
+def test_the_more_complete_of_two_standbys_is_elected(three):
+    three.wait_until_all_are_heard()
+    epoch = three.fence("north")["epoch"] + 1
+    three.up("north", epoch, replicate="both", automatic={})
+    poll_until(
+        lambda: all(
+            (voter := parse_voter(three.report(name)))
+            and voter.armed
+            and len(voter.lag_seconds) == 2
+            for name in REGIONS
+        )
+    )
+    faults = Faults(three.lab)
+    try:
+        # With equal replicas east would win, by its name.
+        faults.block("east", "north")
+        poll_until(lambda: parse_voter(three.report("west")).lag_seconds["east"] > 3)
+        bodies = three.publish_tasks("north", "north", "log.elected")
+        three.wait_until_replicated("west", "north")
+        faults.cut("north")
+        poll_until(lambda: three.fence("east")["epoch"] > epoch)
+        assert three.fence("east")["primary"] == "west"
+        poll_until(lambda: three.count_messages("west").get("tasks") == COUNT)
+        assert three.take_bodies("west") == bodies
+    finally:
+        faults.end_all()
+    three.wait_until_empty("north")
+
+
 def test_an_open_region_takes_over_the_queues_of_another_beside_its_own(three):
     three.wait_until_all_are_heard()
-    three.up("north", three.fence("north")["epoch"] + 1, shape="active-active", replicate="queues")
+    three.run("pause")
+    three.up("west", three.fence("west")["epoch"] + 1, shape="active-active", replicate="queues")
     bodies = {region: three.publish_tasks(region, region, "log.own") for region in REGIONS}
     # An open region keeps another one's stream in the replica too.
     assert three.wait_until_replicated("west", "east")["messages"] == 2 * COUNT

@@ -150,6 +150,22 @@ def test_failback_moves_the_messages_of_west_to_east(tutorial: Tutorial) -> None
     tutorial.run_next_block("warren history")
 
 
+def test_west_replaces_east_without_a_command_once_there_is_a_witness(tutorial: Tutorial) -> None:
+    tutorial.run_next_block("witness: north", seconds=UP_SECONDS)
+    tutorial.outputs = parse_stack_outputs(tutorial.read_json("outputs", "--show-secrets"))
+    poll_until(
+        lambda: tutorial.read_json("status").get("verdict") == "healthy",
+        lambda: tutorial.read_json("status"),
+    )
+    assert "automatic failover: on" in tutorial.run_next_block("examples.client publish")
+    tutorial.wait_until_replicated("west", "east")
+    assert consumed_numbers(tutorial.run_next_block("lab cut east")) == [1, 2, 3]
+    assert (tutorial.fence("east")["open"], tutorial.fence("west")["open"]) == (False, True)
+    tutorial.run_next_block("lab heal east")
+    tutorial.wait_for_depth("east", 0)
+    assert "automatic failover from east to west" in tutorial.run_next_block("warren history")
+
+
 def test_down_is_the_last_block_and_deletes_the_lab(
     tutorial: Tutorial, request: pytest.FixtureRequest
 ) -> None:

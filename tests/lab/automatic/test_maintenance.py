@@ -1,0 +1,99 @@
+"""Maintenance neither closes the primary nor replaces it.
+
+The tests build on one another, in their order, and are the last of the area: they change the stack file.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import subprocess
+from collections.abc import Generator
+
+import pytest
+import yaml
+
+from tests.lab.automatic.estate import VOTERS, WITNESS, Voters
+from tests.lab.automatic.ledger import check_ledger, publishing_everywhere
+from tests.lab.kube import region_cluster
+from tests.lab.waiting import poll_until
+from warren.lab import image_store
+from warren.running.region import list_ready_pods
+
+pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
+
+BUILT, NEW = (f"lab.local/rabbitmq:{tag}" for tag in ("4.3", "4.3-next"))
+
+
+@pytest.fixture(scope="module", autouse=True)
+def declare_east_primary(regions: Voters) -> None:
+    regions.settle()
+    regions.up("east", regions.role(WITNESS)["epoch"] + 1)
+
+
+def list_ended_leases(voters: Voters) -> set[str]:
+    """Returns the lines by which the running brokers of east have logged the end of a lease."""
+    api, namespace = region_cluster(voters, "east"), voters.outputs.namespace
+    return {
+        line
+        for pod in list_ready_pods(api, namespace)
+        for line in api.request_text(
+            "GET", f"/api/v1/namespaces/{namespace}/pods/{pod}/log?container=rabbitmq"
+        ).splitlines()
+        if "since the lease has ended" in line
+    }
+
+
+@contextlib.contextmanager
+def keeping_east_open(voters: Voters) -> Generator[None]:
+    epoch, ended = voters.role(WITNESS)["epoch"], list_ended_leases(voters)
+    with publishing_everywhere(voters) as ledger:
+        ledger.wait_for_confirms("east")
+        yield
+        ledger.wait_for_confirms("east")
+    assert list_ended_leases(voters) - ended == set()
+    assert (voters.role(WITNESS)["epoch"], ledger.count("west")) == (epoch, 0)
+    check_ledger(voters, ledger)
+
+
+def test_new_secrets_leave_the_primary_open(voters):
+    refused = voters.attempt("rotate", "certificates", "--yes")
+    assert "Cannot rotate the certificates of east" in refused.stderr
+    with keeping_east_open(voters):
+        voters.run("rotate", "certificates", "--region", "west", "--region", WITNESS, "--yes")
+        voters.run("rotate", "cookie", "--yes")
+        voters.run("rotate", "passwords", "--user", "monitoring", "--yes")
+
+
+def test_an_upgrade_of_all_voters_leaves_the_primary_open(voters):
+    for region in VOTERS:
+        socket = voters.lab.region(region).paths.containerd_socket
+        subprocess.run(
+            image_store.ctr_command(socket, "images", "tag", "--force", BUILT, NEW), check=True
+        )
+    with keeping_east_open(voters):
+        voters.run("upgrade", "--image", NEW, "--yes")
+
+
+@pytest.mark.parametrize("count", ["5", "3"])
+def test_scaling_the_primary_leaves_it_open(voters, count):
+    with keeping_east_open(voters):
+        voters.run("scale", "east", count, "--yes")
+
+
+def test_a_primary_needs_no_lease_once_it_is_turned_off(voters):
+    file = voters.directory / "Pulumi.roles.yaml"
+    content = yaml.safe_load(file.read_text())
+    del content["config"]["warren:dr"]["automatic"], content["config"]["warren:regions"][WITNESS]
+    voters.run("pause")
+    file.write_text(yaml.safe_dump(content))
+    with publishing_everywhere(voters) as ledger:
+        voters.run("up", "--yes")
+        ledger.wait_for_confirms("east")
+    check_ledger(voters, ledger)
+    voters.faults.cut("east")
+    try:
+        poll_until(lambda: not voters.hears("east", "west"))
+        assert "limited => false" in voters.ctl("east", "eval", "warren_watchdog:describe().")
+        assert voters.accepts("east")
+    finally:
+        voters.faults.end_all()

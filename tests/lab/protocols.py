@@ -1,0 +1,48 @@
+"""Clients of MQTT and of the stream protocol. `where` is a protocol's part of `warren client`."""
+
+from __future__ import annotations
+
+import contextlib
+import queue
+import ssl
+from collections.abc import Generator
+from typing import Any
+
+from paho.mqtt import client as mqtt
+from rstream import Producer
+
+from tests.lab.messaging import VHOST
+from tests.support.patience import PATIENCE
+
+
+@contextlib.contextmanager
+def connecting_device(where: dict[str, Any], ca: str) -> Generator[tuple[mqtt.Client, str]]:
+    """Yields an MQTT client, and what the region answered to it."""
+    answers = queue.Queue[str]()
+    client = mqtt.Client(
+        mqtt.CallbackAPIVersion.VERSION2, protocol=mqtt.MQTTv5, reconnect_on_failure=False
+    )
+    client.tls_set_context(ssl.create_default_context(cadata=ca))
+    client.username_pw_set(where["username"], where["password"])
+    client.on_connect = lambda _client, _data, _flags, reason, _more: answers.put(str(reason))
+    client.connect(where["host"], where["port"])
+    client.loop_start()
+    try:
+        yield client, answers.get(timeout=PATIENCE)
+    finally:
+        client.disconnect()
+        client.loop_stop()
+
+
+def make_stream_producer(where: dict[str, Any], ca: str, **options: Any) -> Producer:
+    return Producer(
+        where["host"],
+        where["port"],
+        ssl_context=ssl.create_default_context(cadata=ca),
+        vhost=VHOST,
+        username=where["username"],
+        password=where["password"],
+        # The brokers' own addresses are known inside their cluster only.
+        load_balancer_mode=True,
+        **options,
+    )
