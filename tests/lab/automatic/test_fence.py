@@ -10,6 +10,7 @@ import uuid
 import pika
 import pytest
 import stomp
+from rstream import AMQPMessage
 from rstream.exceptions import ServerError
 
 from tests.lab.automatic.estate import STREAM, WITNESS, Voters
@@ -103,7 +104,7 @@ def publish_to_stream(voters: Voters, region: str, then=None) -> None:
             where, voters.outputs.ca, on_close_handler=lambda _: ended.set()
         )
         await producer.start()
-        await producer.send_wait(STREAM, b"21.5", timeout=int(PATIENCE))
+        await producer.send_wait(STREAM, AMQPMessage(body=b"21.5"), timeout=int(PATIENCE))
         if then is None:
             await producer.close()
         else:
