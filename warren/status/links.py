@@ -177,7 +177,8 @@ def assess_link_of_lost_region(
 
 def _assess_replication(spec: LinkOutputs, states: agent_reports.States) -> LinkStatus:
     replica = read_replica(states.get(spec.to), spec.from_)
-    passing, lasting = list(replica.list_gaps(spec.from_)), list(replica.list_failures(spec.from_))
+    lasting = [*replica.list_lasting_gaps(spec.from_), *replica.list_failures(spec.from_)]
+    passing = [gap for gap in replica.list_gaps(spec.from_) if gap not in lasting]
     state = "incomplete" if passing or lasting else "running"
     if replica.failure:
         state = "unknown"

@@ -60,13 +60,17 @@ class Replica:
             yield f"the replica of {source} is {self.behind_seconds:.0f} s behind{waiting}"
         if self.paused:
             yield f"a memory or disk alarm keeps the replica of {source} from growing"
+        yield from self.list_lasting_gaps(source)
+        for queue in self.unreadable:
+            yield f"queue {queue} of {source} has no leader, and can't be read"
+
+    def list_lasting_gaps(self, source: str) -> Iterator[str]:
+        """Yields those of its gaps that waiting does not close."""
         if "streams" in self.errors:
             yield (
                 f"streams of {source} have entries that can't be replicated: {self.errors['streams']}. "
                 "List them in dr.exclude, or see docs/replication.md#streams"
             )
-        for queue in self.unreadable:
-            yield f"queue {queue} of {source} has no leader, and can't be read"
 
     def list_failures(self, source: str) -> Iterator[str]:
         """Yields what goes wrong with it that waiting does not solve."""

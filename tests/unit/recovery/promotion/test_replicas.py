@@ -162,3 +162,11 @@ def test_standby_is_ready_only_with_a_complete_replica(changed, state, said):
     )
     assert (ready.ready, link.state) == (said is None, state)
     assert said is None or (said in ready.reasons[0] and said in link.problems[0])
+
+
+def test_up_does_not_wait_for_stream_entries_that_are_never_replicated(places):
+    places["west"].replica["errors"] = {"streams": "shop/readings"}
+    status = assess_link(LINKS[0], {}, {}, states={"west": places["west"].state})
+    (problem,) = status.problems
+    assert "can't be replicated: shop/readings" in problem
+    assert status.lasting == [problem]
