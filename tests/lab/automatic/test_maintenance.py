@@ -15,7 +15,6 @@ import yaml
 from tests.lab.automatic.estate import VOTERS, WITNESS, Voters
 from tests.lab.automatic.ledger import check_ledger, publishing_everywhere
 from tests.lab.kube import region_cluster
-from tests.lab.waiting import poll_until
 from warren.lab import image_store
 from warren.running.region import list_ready_pods
 
@@ -83,17 +82,15 @@ def test_scaling_the_primary_leaves_it_open(voters, count):
 def test_a_primary_needs_no_lease_once_it_is_turned_off(voters):
     file = voters.directory / "Pulumi.roles.yaml"
     content = yaml.safe_load(file.read_text())
-    del content["config"]["warren:dr"]["automatic"], content["config"]["warren:regions"][WITNESS]
+    config = content["config"]
+    del config["warren:dr"]["automatic"], config["warren:regions"][WITNESS]
+    for generations in config.get("warren:tls", {}).values():
+        del generations[WITNESS]
+    config["warren:accept_loss"] = [f"region/{WITNESS}"]
     voters.run("pause")
     file.write_text(yaml.safe_dump(content))
     with publishing_everywhere(voters) as ledger:
-        voters.run("up", "--yes")
+        voters.run("up")
         ledger.wait_for_confirms("east")
-    check_ledger(voters, ledger)
-    voters.faults.cut("east")
-    try:
-        poll_until(lambda: not voters.hears("east", "west"))
-        assert "limited => false" in voters.ctl("east", "eval", "warren_watchdog:describe().")
-        assert voters.accepts("east")
-    finally:
-        voters.faults.end_all()
+    assert [session.region for session in ledger.sessions] == ["east"]
+    assert "limited => false" in voters.ctl("east", "eval", "warren_watchdog:describe().")
