@@ -160,9 +160,9 @@ def test_west_replaces_east_without_a_command_once_there_is_a_witness(tutorial: 
     assert "automatic failover: on" in tutorial.run_next_block("examples.client publish")
     tutorial.wait_until_replicated("west", "east")
     assert consumed_numbers(tutorial.run_next_block("lab cut east")) == [1, 2, 3]
-    assert (tutorial.fence("east")["open"], tutorial.fence("west")["open"]) == (False, True)
     tutorial.run_next_block("lab heal east")
     tutorial.wait_for_depth("east", 0)
+    assert (tutorial.fence("east")["open"], tutorial.fence("west")["open"]) == (False, True)
     assert "automatic failover from east to west" in tutorial.run_next_block("warren history")
 
 
