@@ -29,13 +29,13 @@ MAX_REGIONS = 3 * len(CLOUD_REGIONS["aws"])
 
 
 def build_stack_config(regions: int) -> dict[str, Any]:
-    """Returns the `build_stack_config` of a stack with `regions` regions: groups of three, one on each cloud.
+    """Returns the config of a stack with `regions` regions: groups of three, one on each cloud.
 
     The regions of a group are linked with each other, and the first of each further group with the
     primary. So the number of links grows linearly, and each region has few peers.
 
     Args:
-        regions: a multiple of three, up to `MOST`.
+        regions: a multiple of three, up to `MAX_REGIONS`.
     """
     if regions % 3 or not 3 <= regions <= MAX_REGIONS:
         raise ValueError(f"{regions} is no multiple of three from 3 to {MAX_REGIONS}")
@@ -43,7 +43,7 @@ def build_stack_config(regions: int) -> dict[str, Any]:
     result = cast("dict[str, Any]", yaml.safe_load(text)["config"])
     given: dict[str, Any] = result["warren:regions"]
     # A shape would join every region to every other.
-    del result["warren:dr"]["shape"]
+    del result["warren:dr"]["shape"], result["warren:dr"]["replicate"]
     (vhost,) = result["warren:topology"]["vhosts"]
     terms = {"kind": "copy", "vhost": vhost, "exchanges": "^orders$"}
     patterns = [{**terms, "from": a, "to": b} for a, b in permutations(given, 2)]
