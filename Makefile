@@ -48,7 +48,7 @@ test-walk: venv
 AREAS := $(sort $(patsubst tests/lab/%/__init__.py,%,$(wildcard tests/lab/*/__init__.py)))
 OWN_LABS = $(foreach area,$(AREAS),$(if $(shell grep -l own_lab tests/lab/$(area)/*.py),test-lab-own-$(area)))
 # Their 1,000 messages a second keep two cores busy.
-UNDER_LOAD := maintenance scaling upgrade
+UNDER_LOAD := automatic maintenance scaling upgrade
 PULUMI = $(shell command -v pulumi)
 
 test-lab: venv ## all other tests on real brokers (JOBS=2: two labs at a time), or one part: AREA=pulumi, or a folder of tests/lab
