@@ -47,7 +47,7 @@ test-walk: venv
 
 AREAS := $(sort $(patsubst tests/lab/%/__init__.py,%,$(wildcard tests/lab/*/__init__.py)))
 OWN_LABS = $(foreach area,$(AREAS),$(if $(shell grep -l own_lab tests/lab/$(area)/*.py),test-lab-own-$(area)))
-# Their 1,000 messages a second keep two cores busy.
+# Seven brokers, or 1,000 messages a second, keep two cores busy.
 UNDER_LOAD := automatic maintenance scaling upgrade
 PULUMI = $(shell command -v pulumi)
 
