@@ -94,6 +94,20 @@ def test_a_primary_with_frozen_agents_stops_confirming_to_stomp_and_oauth_client
     assert StompClient(voters, standby).is_confirmed()
 
 
+def test_a_connection_that_hangs_is_killed_and_no_longer_counted(voters):
+    primary, standby = voters.sides()
+    own = f'rabbit_connection_tracking:list_of_user(<<"{USER}">>)'
+    with voters.channel(primary) as channel:
+        assert is_confirmed(channel)
+        suspend = f"[sys:suspend(element(6, Connection)) || Connection <- {own}]."
+        poll_until(lambda: "[ok" in voters.ctl(primary, "eval", suspend))
+        voters.faults.freeze_agents(primary)
+        poll_until(lambda: voters.accepts(standby))
+        assert not is_confirmed(channel)
+    voters.settle()
+    poll_until(lambda: voters.role(primary).get("connections") == 0, lambda: voters.role(primary))
+
+
 def publish_to_stream(voters: Voters, region: str, then=None) -> None:
     """Waits for one confirm; with `then`, calls that, and waits until the region ends the connection."""
 

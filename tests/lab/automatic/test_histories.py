@@ -29,6 +29,13 @@ def begin_fault(voters: Voters, kind: str, region: str) -> None:
     }[kind](region)
 
 
+def list_problems(voters: Voters) -> list[str]:
+    """Returns what `status` reports, except that the stack file is behind."""
+    status = voters.status_now()
+    parts = [status, *status["regions"].values(), *status["links"]]
+    return [text for part in parts for text in part["problems"] if "is outdated" not in text]
+
+
 @pytest.mark.parametrize("seed", SEEDS)
 def test_two_regions_never_confirm_at_once_and_nothing_confirmed_is_missing(voters, seed):
     chance = random.Random(seed)  # noqa: S311
@@ -50,3 +57,4 @@ def test_two_regions_never_confirm_at_once_and_nothing_confirmed_is_missing(vote
         ledger.wait_for_confirms(voters.sides()[0])
     check_ledger(voters, ledger)
     poll_until(lambda: sum(map(voters.accepts, MEMBERS)) == 1)
+    poll_until(lambda: not list_problems(voters), lambda: list_problems(voters))

@@ -13,6 +13,7 @@
 -define(NEVER, -(1 bsl 58)).
 -define(FOREVER, 1 bsl 58).
 %% Positions in #tracked_connection{}.
+-define(ID, 2).
 -define(PID, 6).
 -define(USERNAME, 11).
 
@@ -79,6 +80,8 @@ close_connection(Connection, false) ->
     element(?PID, Connection);
 close_connection(Connection, true) ->
     true = exit(element(?PID, Connection), kill),
+    %% A killed connection sends no event, and RabbitMQ would count it for ever, also against limits.
+    _ = spawn(rabbit_connection_tracking, unregister_tracked, [element(?ID, Connection)]),
     element(?PID, Connection).
 
 -spec is_exempt(term()) -> boolean().
