@@ -16,7 +16,9 @@ import yaml
 
 from benchmarks.drills import add_drill_topology
 from benchmarks.generated_stacks import ROOT
+from benchmarks.leases import watching_leases
 from benchmarks.testbed import REGIONS, Testbed, describe_machine, empty_testbed
+from warren.running.region import LiveRegion
 
 VOTERS = (*REGIONS, "witness")
 ROUND_TRIP_MS, BAD_ROUND_TRIP_MS, BAD_LOSS = 60, 300, 0.05
@@ -47,12 +49,22 @@ def measure_failover(bed: Testbed) -> None:
     )
 
 
+def require_elections(bed: Testbed) -> None:
+    """Exits unless each voter reports that a lost primary would be replaced."""
+    voters = bed.status()["voters"]
+    if sorted(name for name, voter in voters.items() if voter["armed"]) != sorted(VOTERS):
+        sys.exit(f"the automatic failover is not in force: {voters}")
+
+
 def count_false_promotions(bed: Testbed, minutes: float) -> None:
-    """Prints how many promotions a slow and lossy network causes, with a busy loop on each processor."""
+    """Prints the promotions and closings that a bad network causes, with a busy loop on each processor."""
+    require_elections(bed)
+    primary = LiveRegion(bed.client.outputs, REGIONS[0], bed.directory)
     before = len(json.loads(bed.run_warren("history", "--json"))["promotions"])
     for pair in itertools.combinations(VOTERS, 2):
         bed.lab.delay(*pair, BAD_ROUND_TRIP_MS)
     with contextlib.ExitStack() as cleanup:
+        ended = cleanup.enter_context(watching_leases(primary.cluster, primary.namespace))
         # Each packet between two regions crosses the cables of both.
         for name in VOTERS:
             bed.lab.lose(name, BAD_LOSS / 2)
@@ -67,6 +79,8 @@ def count_false_promotions(bed: Testbed, minutes: float) -> None:
     print(
         f"{after - before} promotions in {minutes:g} minutes of {BAD_LOSS:.0%} loss, {BAD_ROUND_TRIP_MS} ms"
     )
+    print(f"{len(ended)} times a broker of the primary closed because its lease had ended")
+    require_elections(bed)
 
 
 def main() -> None:

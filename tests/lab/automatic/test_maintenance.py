@@ -6,21 +6,18 @@ The tests build on one another, in their order, and are the last of the area: th
 from __future__ import annotations
 
 import contextlib
-import subprocess
 from collections.abc import Generator
 
 import pytest
 import yaml
 
-from tests.lab.automatic.estate import VOTERS, WITNESS, Voters
+from benchmarks.leases import watching_leases
+from tests.lab.automatic.estate import WITNESS, Voters
 from tests.lab.automatic.ledger import check_ledger, publishing_everywhere
+from tests.lab.images import NEW, tag_next_image
 from tests.lab.kube import region_cluster
-from warren.lab import image_store
-from warren.running.region import list_ready_pods
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
-
-BUILT, NEW = (f"lab.local/rabbitmq:{tag}" for tag in ("4.3", "4.3-next"))
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -29,27 +26,17 @@ def declare_east_primary(regions: Voters) -> None:
     regions.up("east", regions.role(WITNESS)["epoch"] + 1)
 
 
-def list_ended_leases(voters: Voters) -> set[str]:
-    """Returns the lines by which the running brokers of east have logged the end of a lease."""
-    api, namespace = region_cluster(voters, "east"), voters.outputs.namespace
-    return {
-        line
-        for pod in list_ready_pods(api, namespace)
-        for line in api.request_text(
-            "GET", f"/api/v1/namespaces/{namespace}/pods/{pod}/log?container=rabbitmq"
-        ).splitlines()
-        if "since the lease has ended" in line
-    }
-
-
 @contextlib.contextmanager
 def keeping_east_open(voters: Voters) -> Generator[None]:
-    epoch, ended = voters.role(WITNESS)["epoch"], list_ended_leases(voters)
-    with publishing_everywhere(voters) as ledger:
+    epoch, api = voters.role(WITNESS)["epoch"], region_cluster(voters, "east")
+    with (
+        publishing_everywhere(voters) as ledger,
+        watching_leases(api, voters.outputs.namespace) as ended,
+    ):
         ledger.wait_for_confirms("east")
         yield
         ledger.wait_for_confirms("east")
-    assert list_ended_leases(voters) - ended == set()
+    assert ended == set()
     assert (voters.role(WITNESS)["epoch"], ledger.count("west")) == (epoch, 0)
     check_ledger(voters, ledger)
 
@@ -64,13 +51,14 @@ def test_new_secrets_leave_the_primary_open(voters):
 
 
 def test_an_upgrade_of_all_voters_leaves_the_primary_open(voters):
-    for region in VOTERS:
-        socket = voters.lab.region(region).paths.containerd_socket
-        subprocess.run(
-            image_store.ctr_command(socket, "images", "tag", "--force", BUILT, NEW), check=True
-        )
+    tag_next_image(voters.lab)
     with keeping_east_open(voters):
         voters.run("upgrade", "--image", NEW, "--yes")
+
+
+def test_draining_and_restarting_the_primary_leaves_it_open(voters):
+    with keeping_east_open(voters):
+        voters.run("restart", "--region", "east", "--yes")
 
 
 @pytest.mark.parametrize("count", ["5", "3"])

@@ -2,16 +2,15 @@
 
 from __future__ import annotations
 
-import subprocess
-
 import pytest
 
+from tests.lab.images import BUILT, NEW, tag_next_image
 from tests.lab.maintenance.conftest import STACK
 from tests.lab.maintenance.site import THREE, Site
 from tests.lab.maintenance.traffic import lossless_traffic
 from tests.lab.waiting import poll_until
 from warren.clients.objects import ObjectRef
-from warren.lab import conda_forge, image_store
+from warren.lab import conda_forge
 from warren.lab.api import Lab
 
 pytestmark = [pytest.mark.own_lab, pytest.mark.usefixtures("refusals_are_expected")]
@@ -19,7 +18,7 @@ pytestmark = [pytest.mark.own_lab, pytest.mark.usefixtures("refusals_are_expecte
 SERIES = conda_forge.PREVIOUS_SERIES.tag if conda_forge.has_micromamba() else "4.3"
 """To upgrade from. Without micromamba, the two images are one release under two tags; the figures say so."""
 
-OLD, BUILT, NEW = (f"lab.local/rabbitmq:{tag}" for tag in (SERIES, "4.3", "4.3-next"))
+OLD = f"lab.local/rabbitmq:{SERIES}"
 
 
 @pytest.fixture(scope="module")
@@ -32,11 +31,7 @@ def stack_text() -> str:
 def test_an_upgrade_is_refused_with_an_alarm_and_then_goes_standby_first(
     site: Site, figures: list[str]
 ) -> None:
-    for region in ("east", "west"):
-        socket = Lab(site.directory / ".lab").region(region).paths.containerd_socket
-        subprocess.run(
-            image_store.ctr_command(socket, "images", "tag", "--force", BUILT, NEW), check=True
-        )
+    tag_next_image(Lab(site.directory / ".lab"))
     east, text = site.east, site.file.read_text()
     east.run_command("rabbitmq-1", "rabbitmqctl", "set_disk_free_limit", "1000000GB")
     try:
