@@ -3,10 +3,9 @@
 import copy
 import json
 import threading
-from http.server import ThreadingHTTPServer
 from urllib.parse import parse_qs, urlsplit
 
-from tests.support.loopback import JsonHandler
+from tests.support.loopback import BurstServer, JsonHandler
 
 
 class ApiServer:
@@ -36,7 +35,7 @@ class ApiServer:
                 status, value = owner.handle(self.command, asked.path, body)
                 return status, json.dumps(value).encode()
 
-        self.server = ThreadingHTTPServer(("127.0.0.1", 0), Handler)
+        self.server = BurstServer(("127.0.0.1", 0), Handler)
         threading.Thread(target=self.server.serve_forever, daemon=True).start()
 
     @property

@@ -1,9 +1,17 @@
 """HTTP servers of a test's own."""
 
 import json
+import socket
 import threading
 from contextlib import contextmanager
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+
+
+class BurstServer(ThreadingHTTPServer):
+    """Takes as many connections at once as a real server does."""
+
+    # With the default of 5, Linux resets some of the connections that an engine's threads open together.
+    request_queue_size = socket.SOMAXCONN
 
 
 class JsonHandler(BaseHTTPRequestHandler):
@@ -27,7 +35,7 @@ class JsonHandler(BaseHTTPRequestHandler):
 def serving_on_loopback(handler):
     """A server on loopback that says nothing on the terminal, by its URL."""
     quiet = type("Quiet", (handler,), {"log_message": lambda *_: None})
-    server = ThreadingHTTPServer(("127.0.0.1", 0), quiet)
+    server = BurstServer(("127.0.0.1", 0), quiet)
     thread = threading.Thread(target=server.serve_forever, daemon=True)
     thread.start()
     try:

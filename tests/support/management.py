@@ -4,14 +4,13 @@ import base64
 import http.client
 import json
 import threading
-from http.server import ThreadingHTTPServer
 from urllib.parse import urlsplit
 
-from tests.support.loopback import JsonHandler
+from tests.support.loopback import BurstServer, JsonHandler
 from warren.clients.rabbitmq import Management
 
 
-class _Server(ThreadingHTTPServer):
+class _Server(BurstServer):
     daemon_threads = True
 
     def handle_error(self, request: object, client_address: object) -> None:
