@@ -9,12 +9,14 @@ from pathlib import Path
 from typing import Any
 
 import jwt
+import pika
 
 from benchmarks.drills import add_drill_topology
 from tests.lab.automatic.faults import Faults
+from tests.lab.automatic.login_servers import LoginServer
 from tests.lab.conftest import warren
 from tests.lab.fenced import ARGUMENTS
-from tests.lab.messaging import VHOST, Lost
+from tests.lab.messaging import EXCHANGE, VHOST, Lost
 from tests.lab.replication.estate import EVERYTHING, USER, Replicated
 from tests.lab.waiting import poll_until
 from warren.components.broker.names import CONFIG_DIRECTORY
@@ -28,6 +30,15 @@ AUDIENCE = "rabbitmq"
 STREAM = "readings"
 
 
+def is_confirmed(channel) -> bool:
+    with contextlib.suppress(*Lost):
+        channel.basic_publish(
+            EXCHANGE, "a.b", b"token", pika.BasicProperties(delivery_mode=2), True
+        )
+        return True
+    return False
+
+
 class Voters(Replicated):
     """Three brokers in east, one in west, and the witness."""
 
@@ -35,6 +46,7 @@ class Voters(Replicated):
         super().__init__(directory)
         self.issuer = CertificateAuthority(directory / "issuer", "issuer")
         self.faults = Faults(self.lab)
+        self.login_servers: list[LoginServer] = []
 
     def adapt(self, config: dict[str, Any]) -> None:
         regions = config["warren:regions"]
@@ -49,15 +61,17 @@ class Voters(Replicated):
         broker["plugins"] = ["rabbitmq_stomp", "rabbitmq_mqtt", "rabbitmq_stream"]
         # The issuer's certificate reaches the brokers as that of the authentication server.
         broker["authentication"] = {
-            "backends": ["oauth2"],
+            "backends": ["oauth2", *(server.backend for server in self.login_servers)],
             "servers": ["10.200.0.0/16"],
-            "ports": [443],
+            "ports": [443, *(server.port for server in self.login_servers)],
             "ca": self.issuer.certificate_file.read_text(),
         }
         broker["configuration"]["additional"] = {
             "auth_oauth2.resource_server_id": AUDIENCE,
             "auth_oauth2.signing_keys.issuer": f"{CONFIG_DIRECTORY}/authentication-ca.crt",
         }
+        for server in self.login_servers:
+            broker["configuration"]["additional"] |= server.conf_keys
         topology = config["warren:topology"]
         topology["users"] = {USER: {"role": "application", "permissions": {VHOST: EVERYTHING}}}
         topology["vhosts"][VHOST]["queues"][STREAM] = {"type": "stream"}

@@ -7,14 +7,13 @@ import contextlib
 import queue
 import uuid
 
-import pika
 import pytest
 import stomp
 from rstream import AMQPMessage
 from rstream.exceptions import ServerError
 
-from tests.lab.automatic.estate import STREAM, WITNESS, Voters
-from tests.lab.messaging import EXCHANGE, VHOST, Lost
+from tests.lab.automatic.estate import STREAM, WITNESS, Voters, is_confirmed
+from tests.lab.messaging import EXCHANGE, VHOST
 from tests.lab.protocols import connecting_device, make_stream_producer
 from tests.lab.replication.estate import USER
 from tests.lab.waiting import poll_until
@@ -53,15 +52,6 @@ class StompClient(stomp.ConnectionListener):
             self._connection.send(f"/exchange/{EXCHANGE}/a.b", "stomp", receipt=uuid.uuid4().hex)
             return self._answers.get(timeout=PATIENCE)
         return False
-
-
-def is_confirmed(channel) -> bool:
-    with contextlib.suppress(*Lost):
-        channel.basic_publish(
-            EXCHANGE, "a.b", b"token", pika.BasicProperties(delivery_mode=2), True
-        )
-        return True
-    return False
 
 
 def test_the_witness_has_nothing_of_applications(voters):

@@ -1,0 +1,47 @@
+"""The fence inside the brokers holds for users of LDAP and of an HTTP backend."""
+
+from __future__ import annotations
+
+import contextlib
+import ipaddress
+import shutil
+
+import pytest
+
+from tests.lab.automatic.estate import WITNESS, is_confirmed
+from tests.lab.automatic.login_servers import serving_http_logins, serving_ldap_logins
+from tests.lab.waiting import poll_until
+
+pytestmark = [
+    pytest.mark.lab,
+    pytest.mark.own_lab,
+    pytest.mark.skipif(not shutil.which("apt-get"), reason="skipped: OpenLDAP comes from apt-get"),
+]
+
+
+@pytest.fixture
+def servers(voters, tmp_path):
+    host = str(next(ipaddress.ip_network(voters.lab.state().wan).hosts()))
+    with serving_http_logins(host) as http, serving_ldap_logins(host, tmp_path) as ldap:
+        voters.login_servers = [http, ldap]
+        voters.up("east", voters.role(WITNESS)["epoch"] + 1)
+        voters.settle()
+        yield voters.login_servers
+
+
+def test_a_primary_with_frozen_agents_stops_confirming_to_ldap_and_http_users(voters, servers):
+    primary, standby = voters.sides()
+    logins = [(server.user, server.password) for server in servers]
+    with contextlib.ExitStack() as stack:
+        channels = [stack.enter_context(voters.channel(primary, *login)) for login in logins]
+        assert all(map(is_confirmed, channels))
+        assert not any(voters.accepts(primary, user, "wrong") for user, _ in logins)
+        assert not any(voters.accepts(standby, *login) for login in logins)
+
+        voters.faults.freeze_agents(primary)
+        poll_until(lambda: voters.accepts(standby))
+        assert not any(map(is_confirmed, channels))
+    for login in logins:
+        assert not voters.accepts(primary, *login)
+        with voters.channel(standby, *login) as channel:
+            assert is_confirmed(channel)
