@@ -2,12 +2,19 @@
 
 from __future__ import annotations
 
+import contextlib
+import http.client
+import ssl
 from typing import Any
 
 from tests.lab.kube import region_cluster
 from tests.lab.messaging import Estate
+from tests.lab.waiting import poll_until
 from warren.clients import agent
+from warren.clients.objects import ObjectRef
 from warren.clients.rabbitmq import Login
+from warren.clients.streams import forward_port
+from warren.running.region import list_ready_pods
 
 PODS = [f"rabbitmq-{number}" for number in range(3)]
 
@@ -22,3 +29,44 @@ def read_agent_state(estate: Estate, region: str) -> dict[str, Any] | None:
         region_cluster(estate, region), namespace, PODS, agent_login(estate, region)
     )
     return dict(found) if found else None
+
+
+def fetch_agent_page(estate: Estate, region: str, pod: str, path: str) -> str:
+    context = ssl.create_default_context(cadata=estate.outputs.ca)
+    name = agent_login(estate, region).server_name
+    namespace = estate.outputs.namespace
+    with forward_port(region_cluster(estate, region), namespace, pod, agent.PORT) as raw:
+        connection = http.client.HTTPConnection(name, agent.PORT, timeout=10)
+        connection.sock = context.wrap_socket(raw, server_hostname=name)
+        with contextlib.closing(connection):
+            connection.request("GET", path)
+            answer = connection.getresponse()
+            return answer.read().decode() if answer.status == 200 else ""
+
+
+def update_agent_code_and_back(estate: Estate, regions: list[str]) -> None:
+    """Gives the agents other code and then their own, and waits each time until all of them run it."""
+    namespace, module = estate.outputs.namespace, "warden_metrics.erl"
+    config = ObjectRef("v1", "ConfigMap", namespace, "rabbitmq-warden")
+    apis = {region: region_cluster(estate, region) for region in regions}
+    agents = [
+        (region, pod) for region in regions for pod in list_ready_pods(apis[region], namespace)
+    ]
+    source = apis[regions[0]].request("GET", config.path())["data"][module]
+    own, other = "Heartbeats sent.", "Heartbeats sent so far."
+    assert own in source
+    assert agents
+
+    def deploy(help_text: str) -> None:
+        patch = {"data": {module: source.replace(own, help_text)}}
+        for api in apis.values():
+            api.request("PATCH", config.path(), patch, "application/strategic-merge-patch+json")
+        # The kubelet looks at a mounted ConfigMap about once a minute.
+        poll_until(
+            lambda: all(help_text in fetch_agent_page(estate, *one, "/metrics") for one in agents)
+        )
+
+    try:
+        deploy(other)
+    finally:
+        deploy(own)

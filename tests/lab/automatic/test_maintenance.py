@@ -12,6 +12,7 @@ import pytest
 import yaml
 
 from benchmarks.leases import watching_leases
+from tests.lab.agents import update_agent_code_and_back
 from tests.lab.automatic.estate import WITNESS, Voters
 from tests.lab.automatic.ledger import check_ledger, publishing_everywhere
 from tests.lab.images import NEW, tag_next_image
@@ -48,6 +49,12 @@ def test_new_secrets_leave_the_primary_open(voters):
         voters.run("rotate", "certificates", "--region", "west", "--region", WITNESS, "--yes")
         voters.run("rotate", "cookie", "--yes")
         voters.run("rotate", "passwords", "--user", "monitoring", "--yes")
+
+
+def test_new_code_for_the_agents_leaves_the_primary_open(voters):
+    """West is left out: its only agent would restart together with the witness's, and leave no majority."""
+    with keeping_east_open(voters):
+        update_agent_code_and_back(voters, ["east", WITNESS])
 
 
 def test_an_upgrade_of_all_voters_leaves_the_primary_open(voters):

@@ -4,23 +4,18 @@ reaches it without a restart of a broker.
 
 from __future__ import annotations
 
-import contextlib
-import http.client
 import json
-import ssl
 import time
 
 import pytest
 
 from tests.erlang.toolchain import toolchain
-from tests.lab.agents import PODS, agent_login, read_agent_state
+from tests.lab.agents import PODS, fetch_agent_page, read_agent_state, update_agent_code_and_back
 from tests.lab.conftest import warren
 from tests.lab.kube import kill_agent_in_pod, region_cluster, run_in_broker
 from tests.lab.messaging import Estate
 from tests.lab.waiting import poll_until
-from warren.clients import agent
 from warren.clients.objects import ObjectRef
-from warren.clients.streams import forward_port
 
 pytestmark = pytest.mark.lab
 
@@ -53,19 +48,6 @@ def test_lag_grows_on_a_running_link_that_carries_nothing(clean: Estate) -> None
     poll_until(lambda: 0 <= _lag(clean) < 2)
 
 
-def _page(estate: Estate, region: str, pod: str, path: str) -> str:
-    context = ssl.create_default_context(cadata=estate.outputs.ca)
-    name = agent_login(estate, region).server_name
-    namespace = estate.outputs.namespace
-    with forward_port(region_cluster(estate, region), namespace, pod, agent.PORT) as raw:
-        connection = http.client.HTTPConnection(name, agent.PORT, timeout=10)
-        connection.sock = context.wrap_socket(raw, server_hostname=name)
-        with contextlib.closing(connection):
-            connection.request("GET", path)
-            answer = connection.getresponse()
-            return answer.read().decode() if answer.status == 200 else ""
-
-
 def _started(estate: Estate, region: str) -> dict[str, tuple[str, int]]:
     """Of each container of the region's brokers, who and how often it was restarted."""
     api = region_cluster(estate, region)
@@ -79,37 +61,13 @@ def _started(estate: Estate, region: str) -> dict[str, tuple[str, int]]:
 
 
 def test_agent_reloads_changed_code_without_a_restart(clean: Estate) -> None:
-    api, namespace = region_cluster(clean, "west"), clean.outputs.namespace
-    config = ObjectRef("v1", "ConfigMap", namespace, "rabbitmq-warden")
-    before, live = _started(clean, "west"), api.get(config)
-    assert live is not None
-    metrics = live["data"]["warden_metrics.erl"]
-    other = metrics.replace('<<"Heartbeats sent.">>', '<<"Heartbeats sent so far.">>')
-    assert other != metrics
-
-    def change(text: str) -> None:
-        api.request(
-            "PATCH", config.path(), {"data": {"warden_metrics.erl": text}},
-            "application/strategic-merge-patch+json",
-        )  # fmt: skip
-
-    def says(text: str) -> bool:
-        with contextlib.suppress(OSError, http.client.HTTPException):
-            return text in _page(clean, "west", "rabbitmq-1", "/metrics")
-        return False
-
-    change(other)
-    try:
-        # The kubelet looks at a mounted ConfigMap about once a minute.
-        poll_until(lambda: says("Heartbeats sent so far."))
-    finally:
-        change(metrics)
+    before = _started(clean, "west")
+    update_agent_code_and_back(clean, ["west"])
     assert _started(clean, "west") == before
-    poll_until(lambda: says("Heartbeats sent."))
 
 
 def test_agent_metrics_pass_promtool(clean: Estate) -> None:
-    page = _page(clean, "east", "rabbitmq-0", "/metrics")
+    page = fetch_agent_page(clean, "east", "rabbitmq-0", "/metrics")
     for name in ("warren_warden_active", "warren_queue_oldest_message_age_seconds"):
         assert f"# HELP {name} " in page
     with toolchain().workspace({"page": page}) as space:
