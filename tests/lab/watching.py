@@ -5,7 +5,6 @@ from __future__ import annotations
 import contextlib
 import http.client
 import http.server
-import ipaddress
 import json
 import ssl
 import threading
@@ -44,7 +43,7 @@ class Hook:
             def log_message(self, format: str, *args: object) -> None:
                 """Nothing on the terminal."""
 
-        host = str(next(ipaddress.ip_network(lab.state().wan).hosts()))
+        host = lab.state().place("east").gateway
         self.server = http.server.ThreadingHTTPServer((host, 0), Handler)
         self.url = f"http://{host}:{self.server.server_address[1]}/"
         threading.Thread(target=self.server.serve_forever, daemon=True).start()

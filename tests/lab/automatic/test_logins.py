@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import contextlib
-import ipaddress
 import shutil
 
 import pytest
@@ -21,7 +20,7 @@ pytestmark = [
 
 @pytest.fixture
 def servers(voters, tmp_path):
-    host = str(next(ipaddress.ip_network(voters.lab.state().wan).hosts()))
+    host = voters.lab.state().place(WITNESS).gateway
     with serving_http_logins(host) as http, serving_ldap_logins(host, tmp_path) as ldap:
         voters.login_servers = [http, ldap]
         voters.up("east", voters.role(WITNESS)["epoch"] + 1)

@@ -1,7 +1,6 @@
 """A real S3-compatible server, versitygw, on the lab's WAN. Its objects are files, which tests can damage."""
 
 import contextlib
-import ipaddress
 import secrets
 import socket
 import subprocess
@@ -29,7 +28,7 @@ def _build_versitygw():
 @contextlib.contextmanager
 def s3_server(lab, directory):
     """Gives the settings for `backup.to.s3`, and the content of the Secret that they name."""
-    host = str(ipaddress.ip_network(lab.state().wan)[1])
+    host = lab.state().place("east").gateway
     authority = CertificateAuthority(directory / "pki", "s3")
     certificate, key = authority.issue("tls", "s3", addresses=[host])
     (directory / "data" / BUCKET).mkdir(parents=True, exist_ok=True)
