@@ -1,0 +1,7 @@
+name: orders
+description: An application that brings its brokers along
+runtime:
+  name: python
+  options:
+    virtualenv: venv
+main: .
