@@ -3,4 +3,5 @@ description: Rules for RabbitMQ clusters, their Kubernetes clusters and their cl
 runtime:
   name: python
   options:
+    toolchain: pip # or Pulumi would find uv.lock, and need uv on PATH
     virtualenv: ../.venv

@@ -1,2 +1,5 @@
 # The estate as a component for programs in any Pulumi language: docs/component-provider.md.
-runtime: python
+runtime:
+  name: python
+  options:
+    toolchain: pip # or Pulumi would find uv.lock, and need uv on PATH

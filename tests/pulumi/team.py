@@ -20,6 +20,7 @@ from warren.lab.api import Lab
 
 STACK = "walk"
 WORKFLOW = ROOT / ".github" / "workflows" / "pulumi.yaml"
+_PYTHON_VARIABLES = ("VIRTUAL_ENV", "PYTHONPATH", "PYTHONDONTWRITEBYTECODE")
 
 
 def read_workflow_script(command: str) -> str:
@@ -33,26 +34,44 @@ def read_workflow_script(command: str) -> str:
     return script
 
 
+def clone_work_tree(directory: Path) -> None:
+    """Clones the repository, with the uncommitted changes of the files that git tracks."""
+    subprocess.run(["git", "clone", "--quiet", ROOT, directory], check=True)
+    if changes := subprocess.check_output(["git", "diff-index", "--binary", "HEAD"], cwd=ROOT):
+        subprocess.run(["git", "apply"], input=changes, cwd=directory, check=True)
+
+
+def build_runner_path(directory: Path) -> str:
+    """Returns a PATH like the workflow's: Python and this machine's programs, but no uv and no venv."""
+    directory.mkdir()
+    (directory / "python3").symlink_to(Path(sys.executable).resolve())
+    for folder in map(Path, os.get_exec_path()):
+        if (folder.parent / "pyvenv.cfg").exists():
+            continue
+        for program in folder.absolute().glob("*"):
+            if program.name != "uv" and not (directory / program.name).is_symlink():
+                (directory / program.name).symlink_to(program)
+    return str(directory)
+
+
 class Team(Roles):
-    """A checkout with a stack of two regions, three brokers in east and one in west, and a state in files."""
+    """A fresh clone with a stack of three brokers in east and one in west, and a state in files."""
 
     def __init__(self, base: Path, lab: Lab) -> None:
         super().__init__(base / "project")
         self.lab = lab
-        for name in ("components", "lab", "policies", "warren"):
-            shutil.copytree(ROOT / name, self.directory / name, symlinks=True)
-        for name in ("__main__.py", "Pulumi.yaml"):
-            shutil.copy(ROOT / name, self.directory)
-        (self.directory / ".venv").symlink_to(sys.prefix)
+        clone_work_tree(self.directory)
         (base / "state").mkdir()
         self.environment = {
-            **os.environ,
+            **{name: value for name, value in os.environ.items() if name not in _PYTHON_VARIABLES},
+            "PATH": build_runner_path(base / "bin"),
             "STACK": STACK,
             "PULUMI_BACKEND_URL": f"file://{base / 'state'}",
             "PULUMI_CONFIG_PASSPHRASE": "of the test",
             "PULUMI_SKIP_UPDATE_CHECK": "true",
             "GITHUB_STEP_SUMMARY": str(base / "summary.md"),
         }
+        self.run("make venv")
         config = config_without_monitoring()
         del config["warren:lab"]
         config["warren:namespace"] = "warren-walk"

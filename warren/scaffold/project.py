@@ -13,7 +13,10 @@ from warren.runtime.shipped import locate_shipped_folder
 _PROJECT = """\
 name: {name}
 description: RabbitMQ across clouds and regions
-runtime: python
+runtime:
+  name: python
+  options:
+    toolchain: pip
 """
 
 _PROGRAM = '''\
