@@ -15,7 +15,23 @@ changed_code_changes_the_digest_test() ->
 
 voters_agents_restart_one_at_a_time_test() ->
     Restarting = fun(Fence, Now) -> [Node || Node <- [a, b, c],
-                                             warden_code:can_restart(Fence, Node, [a, b, c], Now)] end,
+                                             warden_code:can_restart(Fence, Node, [a, b, c], [], Now)] end,
     ?assertEqual([[a], [], [b], [c]],
                  [Restarting(#{automatic => #{}}, Now) || Now <- [0, 20_000, 40_000, 85_000]]),
     ?assertEqual([a, b, c], Restarting(#{}, 20_000)).
+
+single_agents_of_different_regions_restart_one_at_a_time_test() ->
+    Voters = [<<"west">>, <<"east">>, <<"north">>],
+    ?assertEqual([[<<"east">>], [], [<<"north">>], [<<"west">>]],
+                 [[Region || Region <- Voters, can_restart_single(Region, Voters -- [Region], Now)]
+                  || Now <- [0, 20_000, 40_000, 85_000]]).
+
+single_agent_stays_while_the_majority_needs_its_vote_test() ->
+    ?assertNot(can_restart_single(<<"north">>, [<<"east">>], 40_000)).
+
+single_agent_that_hears_nobody_takes_new_code_test() ->
+    ?assert(can_restart_single(<<"north">>, [], 40_000)).
+
+can_restart_single(Region, Heard, Now) ->
+    Fence = #{region => Region, automatic => #{voters => [<<"west">>, <<"east">>, <<"north">>]}},
+    warden_code:can_restart(Fence, a, [a], Heard, Now).
