@@ -7,5 +7,12 @@ READ_STATE = "pulumi:pulumi:readStackResourceOutputs"
 SKIPS_LOST = "skipsLostRegions"
 """A further key of that answer: true if the engine leaves lost regions alone by itself."""
 
+UNCHANGED = "unchangedResources"
+"""A further key of that answer: the URNs of the resources that this update does not change, if the engine
+knows them."""
+
+LIVE_ROLE = "command:live_role"
+"""The config key with the `epoch` and the `primary` that `warren up` has found in the running stack."""
+
 CHECKED_LOSSES = "command:checked_losses"
 """The config key with the losses that `warren up` accepts for one run, named as in `warren:accept_loss`."""

@@ -17,6 +17,7 @@ from warren.components.settings.running import (
     given_receivers,
     load,
     read_checked_losses,
+    read_live_role,
 )
 
 
@@ -40,7 +41,7 @@ def build(settings: Settings | None = None) -> Estate:
         external_passwords=given_external(settings),
         backup_password=given_backup(settings),
     )
-    with guard_update(args.context, settings, read_checked_losses()) as guarded:
+    with guard_update(args.context, settings, read_checked_losses(), read_live_role()) as guarded:
         estate = Estate("estate", args, guarded)
     for key, value in estate.exports().items():
         pulumi.export(key, value)

@@ -34,13 +34,24 @@ def find_removed_vhosts(documents: _Documents, settings: Settings) -> Iterator[L
 
 def read_deployed_role(documents: _Documents) -> tuple[int, str] | None:
     """Returns the highest deployed epoch and its primary; None without fencing, or with active-active."""
-    roles = [
-        (int(item["value"]["epoch"]), str(item["value"]["primary"]))
+    fences = [one for one in _list_fences(documents) if "primary" in one]
+    return max(((int(one["epoch"]), str(one["primary"])) for one in fences), default=None)
+
+
+def read_deployed_epoch(documents: _Documents) -> int | None:
+    """Returns the highest deployed epoch, with active-active too; None without fencing."""
+    return max(
+        (int(one["epoch"]) for one in _list_fences(documents) if "epoch" in one), default=None
+    )
+
+
+def _list_fences(documents: _Documents) -> list[Mapping[str, Any]]:
+    return [
+        item["value"]
         for document in documents
         for item in document.get("global_parameters", ())
-        if item["name"] == FENCE_PARAMETER and "primary" in item["value"]
+        if item["name"] == FENCE_PARAMETER
     ]
-    return max(roles, default=None)
 
 
 def validate_epoch(deployed: tuple[int, str], dr: Dr) -> Iterator[str]:

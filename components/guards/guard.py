@@ -13,6 +13,7 @@ import pulumi
 from warren.components.context import Context
 from warren.components.guards import definitions
 from warren.components.guards.access_entries import ACCESS_TYPES, correct_aliases
+from warren.components.guards.lease import find_lease_losses, list_rekeyed_regions
 from warren.components.guards.losses import Loss, find_losses
 from warren.components.guards.lost_regions import LostRegions, is_postponed
 from warren.components.guards.resources import (
@@ -22,6 +23,7 @@ from warren.components.guards.resources import (
     ResourceKey,
     read_property,
 )
+from warren.components.guards.rollout import Rollout, order_restarts
 from warren.components.guards.state import DeployedState, read_deployed_definitions, read_state
 from warren.components.kubernetes.workload import INSTANCE
 from warren.components.settings import Settings, SettingsError
@@ -34,14 +36,18 @@ class RefusedError(SettingsError, pulumi.RunError):
 
 @contextlib.contextmanager
 def guard_update(
-    context: Context, settings: Settings, accepted: Collection[str] = ()
+    context: Context,
+    settings: Settings,
+    accepted: Collection[str] = (),
+    live_role: tuple[int, str] | None = None,
 ) -> Generator[pulumi.ResourceOptions]:
     """Checks the resources of a block against the stack's state, before the engine gets any of them.
 
-    It also keeps Pulumi out of the regions in `dr.lost`.
+    It also restarts one region after another, and keeps Pulumi out of the regions in `dr.lost`.
 
     Args:
         accepted: losses that the caller accepts, besides those of `settings.accept_loss`.
+        live_role: the epoch and its primary in the running stack, if the caller has asked it.
 
     Yields:
         Options for warren's outermost components. Create them and all their children inside the block.
@@ -56,7 +62,7 @@ def guard_update(
     guard = _Guard(context, settings, state)
     try:
         yield pulumi.ResourceOptions(transformations=[guard.record_and_hold_resource])
-        guard.check(accepted)
+        guard.check(accepted, live_role)
     except Exception as error:
         # The SDK reports the error of the waiting resources, without the place where it was raised.
         is_explained = isinstance(error, SettingsError | pulumi.RunError)
@@ -78,6 +84,7 @@ class _Guard:
         self._roots: set[str] = set()
         self._deployed: DeployedResources = {}
         self.passed: asyncio.Future[Sequence[pulumi.Resource]] = asyncio.Future()
+        self._rollout = Rollout(settings, self.passed)
 
     def record_and_hold_resource(
         self, args: pulumi.ResourceTransformationArgs
@@ -94,7 +101,8 @@ class _Guard:
         if args.type_ in ACCESS_TYPES:
             return correct_aliases(args, key, self._deployed)
         if parent is not None:
-            return self._lost.transform(args, exists=key in self._deployed)
+            skipped = self._lost.transform(args, exists=key in self._deployed)
+            return skipped or self._rollout.hold_resource(args, key, parent)
         self._roots.add(args.type_)
         below = self._state.select_below(self._roots).items()
         self._deployed = {one: outputs for one, outputs in below if not is_postponed(outputs)}
@@ -103,8 +111,8 @@ class _Guard:
             args.props, pulumi.ResourceOptions.merge(args.opts, waiting)
         )
 
-    def check(self, accepted: Collection[str]) -> None:
-        """Refuses the update, or warns of what it does."""
+    def check(self, accepted: Collection[str], live_role: tuple[int, str] | None) -> None:
+        """Refuses the update, or warns of what it does and orders its restarts."""
         settings = self._settings
         documents = list(read_deployed_definitions(self._deployed))
         has_primary = fenced_regions(settings.dr) and settings.dr.shape != "active-active"
@@ -116,7 +124,12 @@ class _Guard:
         if errors:
             raise RefusedError("\n".join([*errors, "Nothing was changed."]))
         reachable = self._select_reachable()
+        rekeyed = list_rekeyed_regions(self._deployed, settings)
+        primary = self._choose_primary(live_role or role)
         losses = [
+            *find_lease_losses(
+                settings.dr, rekeyed, primary if live_role else None, self._context.stack
+            ),
             *find_losses(reachable, self._planned, self._context.stack),
             *definitions.find_removed_vhosts(list(read_deployed_definitions(reachable)), settings),
         ]
@@ -135,6 +148,21 @@ class _Guard:
             pulumi.log.warn(text)
         instances = {region: self._context.cluster_name(region) for region in settings.dr.lost}
         self._lost.keep_removed(self._deployed, self._planned, instances)
+        epoch = live_role[0] if live_role else definitions.read_deployed_epoch(documents)
+        promotes = epoch is not None and settings.dr.epoch > epoch
+        self._rollout.schedule(
+            order_restarts(
+                settings.dr, settings.regions, primary, promotes=promotes, rekeyed=rekeyed
+            ),
+            self._deployed,
+            self._planned,
+            self._state.select_unchanged().select_below(self._roots),
+        )
+
+    def _choose_primary(self, role: tuple[int, str] | None) -> str:
+        """Returns the primary after this update: the declared one only if its epoch is the highest."""
+        dr = self._settings.dr
+        return role[1] if role and role[0] >= dr.epoch else dr.primary
 
     def _validate_lost(self) -> Iterator[str]:
         """Yields an error for a lost region that was never deployed: other regions need its addresses,

@@ -25,7 +25,7 @@ _CLASS = "kubernetes:storage.k8s.io/v1:StorageClass"
 _AUTOSCALER = "kubernetes:autoscaling/v2:HorizontalPodAutoscaler"
 _PASSWORD = "random:index/randomPassword:RandomPassword"  # noqa: S105
 _AUTHORITY = "warren:certificates:CertificateAuthority"
-_LINK_CERTIFICATE = ("warren:links:LinkCertificates", "warren:certificates:Certificate")
+LINK_CERTIFICATE = ("warren:links:LinkCertificates", "warren:certificates:Certificate")
 _REGION = "warren:region:Region"
 
 _NAMES = ("metadata.name", "metadata.namespace")
@@ -73,7 +73,7 @@ def find_losses(deployed: DeployedResources, planned: _Plan, stack: str) -> Iter
             yield from _find_password_loss(key, outputs, new)
         elif key.types[-2:-1] == (_AUTHORITY,):
             yield from _find_authority_loss(key, outputs, new)
-        elif key.types[-2:] == _LINK_CERTIFICATE and new is None:
+        elif key.types[-2:] == LINK_CERTIFICATE and new is None:
             yield from _find_link_certificate_loss(key, planned)
         if new is not None and _is_broker(key, outputs):
             yield from _find_broker_losses(key, deployed, planned, stack)

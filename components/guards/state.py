@@ -17,7 +17,7 @@ import pulumi
 from pulumi.runtime.proto.resource_pb2_grpc import ResourceMonitorStub
 from pulumi.runtime.settings import get_monitor
 
-from warren.components.engine_protocol import READ_STATE, SKIPS_LOST
+from warren.components.engine_protocol import READ_STATE, SKIPS_LOST, UNCHANGED
 from warren.components.guards.resources import DeployedResources, ResourceKey, read_property
 from warren.components.packing import unpacked
 
@@ -34,10 +34,16 @@ class DeployedState:
     Attributes:
         outputs: the outputs of each resource, by its URN.
         skips_lost: whether the engine leaves lost regions alone by itself, as the embedded one does.
+        unchanged: the URNs of the resources that this update is known not to change.
     """
 
     outputs: Mapping[str, Mapping[str, Any]]
     skips_lost: bool = False
+    unchanged: Collection[str] = ()
+
+    def select_unchanged(self) -> DeployedState:
+        """Returns the part of the state that this update is known not to change."""
+        return DeployedState({urn: self.outputs[urn] for urn in self.unchanged})
 
     def select_below(self, types: Collection[str]) -> DeployedResources:
         """Returns the resources of these types and their descendants, by keys that begin with such a type."""
@@ -66,7 +72,9 @@ def read_state() -> DeployedState | None:
         # Only Pulumi's engine is reached by gRPC; mocks and warren's own monitor run in this process.
         return export_state(stack) if isinstance(get_monitor(), ResourceMonitorStub) else None
     outputs = {urn: item.get("outputs") or {} for urn, item in resources.items()}
-    return DeployedState(outputs, bool(read_property(answer, SKIPS_LOST)))
+    return DeployedState(
+        outputs, bool(read_property(answer, SKIPS_LOST)), read_property(answer, UNCHANGED) or ()
+    )
 
 
 def export_state(stack: str) -> DeployedState:

@@ -10,7 +10,7 @@ from typing import Any
 import pulumi
 from pulumi.runtime import config as runtime_config
 
-from warren.components.engine_protocol import CHECKED_LOSSES
+from warren.components.engine_protocol import CHECKED_LOSSES, LIVE_ROLE
 from warren.components.settings.errors import build_settings_error, format_findings
 from warren.components.settings.load import (
     PREFIX,
@@ -77,6 +77,13 @@ def read_checked_losses() -> list[str]:
     to delete."""
     namespace, _, key = CHECKED_LOSSES.partition(":")
     return pulumi.Config(namespace).get_object(key) or []
+
+
+def read_live_role() -> tuple[int, str] | None:
+    """Returns the epoch and its primary that `warren up` has found in the running stack, if any."""
+    namespace, _, key = LIVE_ROLE.partition(":")
+    role = pulumi.Config(namespace).get_object(key)
+    return (int(role["epoch"]), str(role["primary"])) if role else None
 
 
 def log_warnings(settings: Settings) -> None:

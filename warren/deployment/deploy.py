@@ -10,6 +10,7 @@ from pathlib import Path
 
 from warren.components.outputs import StackOutputs
 from warren.components.settings import Settings
+from warren.deployment.live_role import fetch_live_role
 from warren.deployment.losses import check_losses
 from warren.engines import select
 from warren.engines.base import Engine, EngineOptions, EngineResult
@@ -84,7 +85,9 @@ class Deployment:
             lab_changed = labs.ensure_lab(project, self.progress)
         # A lab that was just started may be a new one under the old name, and is ours to fill.
         options = EngineOptions(rebuilt=rebuilt or lab_changed)
-        engine = select.select_engine(project.accept_losses(losses), self.engine, options)
+        role = fetch_live_role(before, declared, self.directory)
+        checked = project.accept_losses(losses).add_live_role(role)
+        engine = select.select_engine(checked, self.engine, options)
         with watch.measure_part("resources"):
             result = self._update_resources(engine, project, before, declared)
         notes = read_job_notes(result.changed, result.outputs, project.directory)
@@ -107,7 +110,9 @@ class Deployment:
         losses = check_losses(before, project, declared, ())
         if self.allows_downgrade and before is not None:
             losses += [f"series/{region}" for region in before.regions]
-        engine = select.select_engine(project.accept_losses(losses), self.engine)
+        role = fetch_live_role(before, declared, self.directory)
+        checked = project.accept_losses(losses).add_live_role(role)
+        engine = select.select_engine(checked, self.engine)
         result = self._update_resources(engine, project, before, declared)
         if promotion := self._report_promotion(result, declared):
             self.progress(promotion)

@@ -58,13 +58,16 @@ class PlanHandler:
     def invoke(self, token: str, arguments: Properties) -> Properties:
         """Provider functions are not called: their results are unknown."""
         del arguments
-        if token != READ_STATE or not self._guarded:
-            return {}
-        resources = {
-            urn: {"type": entry.type, "outputs": entry.outputs or entry.inputs}
-            for urn, entry in self._entries.items()
-        }
-        return {"outputs": resources, SKIPS_LOST: True}
+        return describe_state(self._entries) if token == READ_STATE and self._guarded else {}
+
+
+def describe_state(entries: Mapping[str, StateEntry]) -> Properties:
+    """Returns the state as the program's guards read it."""
+    resources = {
+        urn: {"type": entry.type, "outputs": entry.outputs or entry.inputs}
+        for urn, entry in entries.items()
+    }
+    return {"outputs": resources, SKIPS_LOST: True}
 
 
 def last_known_outputs(registration: Registration, entry: StateEntry | None) -> RegistrationResult:

@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, cast
 
-from warren.components.engine_protocol import CHECKED_LOSSES
+from warren.components.engine_protocol import CHECKED_LOSSES, LIVE_ROLE
 from warren.errors import WarrenError
 from warren.runtime import keys, yaml_file
 from warren.runtime.suggestions import suggest_command
@@ -62,6 +62,15 @@ class Project:
         """Returns the project with losses that the program's guards accept in this run alone."""
         config = {**self.config, CHECKED_LOSSES: list(losses)}
         return replace(self, config=config) if losses else self
+
+    def add_live_role(self, role: tuple[int, str] | None) -> Project:
+        """Returns the project with the running stack's epoch and primary, for the program's guards."""
+        if role is None:
+            return self
+        epoch, primary = role
+        return replace(
+            self, config={**self.config, LIVE_ROLE: {"epoch": epoch, "primary": primary}}
+        )
 
     def runtime_config(self) -> dict[str, str]:
         """Returns the config as the Pulumi engine hands it to a program: structures as JSON text."""

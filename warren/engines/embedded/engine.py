@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from warren.clients.kubernetes import Cluster
 from warren.clients.objects import ObjectRef
-from warren.components.engine_protocol import READ_STATE
+from warren.components.engine_protocol import READ_STATE, UNCHANGED
 from warren.engines.base import EngineOptions, EngineResult
 from warren.engines.embedded import certificates, objects, passwords, preflight
 from warren.engines.embedded.clusters import Clusters, stored_identity
@@ -79,7 +79,7 @@ class EmbeddedEngine:
             plan, result = self._plan(state, progress)
             lost = LostRegions.from_project(self.project)
             clusters = Clusters(self.project, stop, rebuilt=self.options.rebuilt)
-            handler = _ApplyHandler(clusters, state, progress, stop, lost)
+            handler = _ApplyHandler(clusters, state, progress, stop, lost, plan)
             providers = [item for item in result.registrations if item.type == KUBERNETES_PROVIDER]
             reached = [item for item in providers if lost.region_of(item) is None]
             clusters.connect_all(reached, state.entries, progress)
@@ -160,11 +160,16 @@ class _ApplyHandler:
         progress: Progress,
         stop: Stop,
         lost: LostRegions,
+        plan: Plan,
     ) -> None:
         self.noted: dict[str, str] = {}
         self.changed: list[str] = []
         self.kept: list[StateEntry] = []
         self.as_it_was = True
+        # This engine waits for unchanged workloads too, so the guards must not let other regions wait behind
+        # one that lacks a broker.
+        unchanged = [step.urn for step in plan.steps if step.op == "same"]
+        self._deployed: Properties = {**offline.describe_state(state.entries), UNCHANGED: unchanged}
         self._lost = lost
         self._clusters = clusters
         self._state = state
@@ -199,10 +204,10 @@ class _ApplyHandler:
         return stays
 
     def invoke(self, token: str, arguments: Properties) -> Properties:
-        """Refuses provider functions, which this engine does not have."""
+        """Gives the guards the state. Refuses provider functions, which this engine does not have."""
         del arguments
         if token == READ_STATE:
-            return {}  # the guards have passed the plan, under the same lock
+            return self._deployed
         raise WarrenError(
             f"The embedded engine does not support the function {token}, which the program calls.",
             "Install the pulumi CLI and use --engine pulumi.",

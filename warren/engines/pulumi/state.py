@@ -22,7 +22,7 @@ from typing import Any, cast
 
 import yaml
 
-from warren.components.engine_protocol import CHECKED_LOSSES
+from warren.components.engine_protocol import CHECKED_LOSSES, LIVE_ROLE
 from warren.runtime.project import Project
 from warren.runtime.suggestions import suggest_command
 
@@ -134,9 +134,9 @@ def write_settings_copy(project: Project, base: Path | None = None) -> Path:
         given |= {
             key: value for key, value in _read_yaml_mapping(copy).items() if key in _SECRETS_KEYS
         }
-    if CHECKED_LOSSES in project.config:
-        checked = {CHECKED_LOSSES: project.config[CHECKED_LOSSES]}
-        given["config"] = {**(given.get("config") or {}), **checked}
+    for key in (CHECKED_LOSSES, LIVE_ROLE):
+        if key in project.config:
+            given["config"] = {**(given.get("config") or {}), key: project.config[key]}
     copy.write_text(yaml.safe_dump(given, sort_keys=False))
     return copy
 

@@ -1,0 +1,143 @@
+"""Makes an update restart one region after another.
+
+A region's resources are registered only when the brokers of the region before it are ready. That is no
+dependency in the state: with one, `destroy --target-dependents` of a standby would take the primary along.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Awaitable, Collection, Mapping, Sequence
+from typing import TYPE_CHECKING, cast
+
+import pulumi
+
+from warren.components.guards.resources import (
+    STATEFUL_SET,
+    DeployedResources,
+    PlannedResource,
+    ResourceKey,
+    read_property,
+)
+from warren.components.settings import Settings
+from warren.components.settings.models.dr import Dr
+from warren.components.settings.rules.automatic import MIN_BROKERS
+
+if TYPE_CHECKING:
+    from pulumi_kubernetes.apps.v1 import StatefulSet
+
+RECONNECT_SECONDS = 60
+"""The time for a load balancer to find a restarted broker, and for other regions' links to connect to it."""
+
+_BROKER = "warren:broker:Broker"
+_TOPOLOGY = "warren:topology:Topology"
+_CONFIG_MAP = "kubernetes:core/v1:ConfigMap"
+
+_RESTARTING = {
+    (_BROKER, STATEFUL_SET): ("",),
+    (_BROKER, _CONFIG_MAP): ("-config", "-plugin"),
+    (_BROKER, "kubernetes:core/v1:Secret"): ("-boot",),
+    ("warren:warden:Warden", _CONFIG_MAP): ("-warden",),
+}
+"""What restarts brokers or agents, or is read at their start: the ends of names, by parent and type. The
+agents' configuration is not among them, since all voters should have the same."""
+
+
+def order_restarts(
+    dr: Dr, regions: Collection[str], primary: str, *, promotes: bool, rekeyed: Collection[str]
+) -> list[str]:
+    """Returns the regions in the order of their restarts.
+
+    Args:
+        primary: the primary after this update.
+        promotes: whether this update makes it primary, which must wait for no other region.
+        rekeyed: the regions with new link keys. From their turn until the primary's they can't vote.
+    """
+    others = sorted(
+        (name for name in regions if name != primary),
+        # The witness's agent takes new code at its own time, so the standbys have to be back by then.
+        key=lambda name: (name in rekeyed, name == dr.witness, name),
+    )
+    order = [primary, *others] if promotes else [*others, primary]
+    return [name for name in order if name in regions and name not in dr.lost]
+
+
+class Rollout:
+    """Holds each region's resources back until it is the region's turn.
+
+    Args:
+        scheduled: completes when `schedule` has been called.
+    """
+
+    def __init__(self, settings: Settings, scheduled: Awaitable[object]) -> None:
+        self._settings, self._scheduled = settings, scheduled
+        self._restarting: dict[ResourceKey, str] = {}
+        self._turns: dict[str, asyncio.Future[Sequence[pulumi.Resource]]] = {}
+        self._previous: dict[str, str] = {}
+        self._brokers: dict[str, StatefulSet] = {}
+        self._revisions: dict[str, str | None] = {}
+
+    def hold_resource(
+        self, args: pulumi.ResourceTransformationArgs, key: ResourceKey, parent: ResourceKey
+    ) -> pulumi.ResourceTransformationResult | None:
+        """Returns options that make a resource wait for its region's turn; None if it need not wait."""
+        region = parent.name
+        if pulumi.runtime.is_dry_run() or region not in self._settings.regions:
+            return None
+        if key.name.removeprefix(region) in _RESTARTING.get((parent.type, key.type), ()):
+            self._restarting[key] = region
+        # The topology waits too, or applications would get a password long before their brokers know it.
+        elif parent.type != _TOPOLOGY:
+            return None
+        if region not in self._turns:
+            self._turns[region] = asyncio.ensure_future(self._wait_for_turn(region))
+        waiting = pulumi.ResourceOptions(depends_on=pulumi.Output.from_input(self._turns[region]))
+        return pulumi.ResourceTransformationResult(args.props, args.opts.merge(waiting))
+
+    def schedule(
+        self,
+        order: Sequence[str],
+        deployed: DeployedResources,
+        planned: Mapping[ResourceKey, PlannedResource],
+        unchanged: Collection[ResourceKey],
+    ) -> None:
+        """Gives the regions their turns. New ones need none, nor those that are known not to restart."""
+        changing = {region for key, region in self._restarting.items() if key not in unchanged}
+        for key, region in self._restarting.items():
+            if key.type == STATEFUL_SET and key in deployed and region in changing:
+                self._brokers[region] = cast("StatefulSet", planned[key].resource)
+                self._revisions[region] = read_property(deployed[key], "status", "currentRevision")
+        running = [region for region in order if region in self._brokers]
+        self._previous = dict(zip(running[1:], running, strict=False))
+
+    async def _wait_for_turn(self, region: str) -> Sequence[pulumi.Resource]:
+        await self._scheduled
+        previous = self._previous.get(region)
+        if previous is None:
+            return []
+        status = self._brokers[previous].status
+        # The outputs of a failed resource are unknown, and the program goes on.
+        if not await status.is_known():
+            raise pulumi.RunError(
+                f"The brokers of {previous} did not become ready, so the regions after it were not "
+                f"restarted. Undo the change or repair {previous}; to go on without it, add it to "
+                "warren:dr.lost."
+            )
+        revision = read_property(await status.future(), "currentRevision")
+        if revision != self._revisions[previous] and self._are_small_voters(previous, region):
+            await _wait_for_links(previous)
+        return []
+
+    def _are_small_voters(self, *regions: str) -> bool:
+        """Returns whether each of these regions loses its vote while one of its brokers restarts."""
+        dr = self._settings.dr
+        return dr.automatic is not None and all(
+            name in dr.voters and self._settings.regions[name].broker.replicas < MIN_BROKERS
+            for name in regions
+        )
+
+
+async def _wait_for_links(region: str) -> None:
+    """Waits for a fixed time: a program sees that pods are ready, but not that their region votes."""
+    pulumi.log.info(f"{region} has restarted, and gets {RECONNECT_SECONDS} s to vote again")
+    await asyncio.sleep(RECONNECT_SECONDS)

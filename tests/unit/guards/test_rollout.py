@@ -1,0 +1,173 @@
+"""An update restarts one region after another, and leaves the primary its lease."""
+
+import json
+import shutil
+import threading
+
+import pytest
+
+from tests.support.dev import FILE, config_without_monitoring
+from tests.support.patience import PATIENCE
+from tests.support.projects import ignore_progress
+from tests.unit.guards.deployed import ReadyServer, Stack
+from warren.components.agent import agent
+from warren.components.guards import RefusedError, rollout
+from warren.engines.embedded import objects
+from warren.engines.embedded.engine import EmbeddedEngine
+from warren.errors import WarrenError
+
+RESTART = {"broker.configuration.heartbeat": 20}
+NEW_USER = {"topology.users": {"late": {"role": "consumer"}}}
+PROMOTION = {"dr.primary": "west", "dr.standby": ["east"], "dr.epoch": 2}
+
+
+class RevisingServer(ReadyServer):
+    """Another pod template is another revision."""
+
+    def status(self, body):
+        revision = str(hash(json.dumps(body.get("spec", {}).get("template"), sort_keys=True)))
+        return {**super().status(body), "currentRevision": revision}
+
+
+class Voters(Stack):
+    """The primary east, the standby west, and the witness north.
+
+    Attributes:
+        events: the restarts of the last update, as they began and ended.
+        wait: is called with a region while the engine waits for its brokers.
+    """
+
+    def __init__(self, directory):
+        for name in ("__main__.py", "Pulumi.yaml"):
+            shutil.copy(FILE.with_name(name), directory)
+        config = config_without_monitoring()
+        del config["warren:lab"], config["warren:naming"]
+        config["warren:dr"]["automatic"] = {"witness": "north"}
+        super().__init__(directory, config, {})
+        for name in ("east", "west", "north"):
+            self.servers[name] = RevisingServer()
+            self.servers[name].identity = name
+            (directory / name).write_text(self.servers[name].kubeconfig())
+            region = {"cloud": "existing", "context": "test", "kubeconfig": name}
+            config["warren:regions"][name] = region
+        self.events = []
+        self.wait = lambda _region: None
+
+    def up(self, changes, live_role=None):
+        self.events.clear()
+        project = self.engine(changes).project.add_live_role(live_role)
+        EmbeddedEngine(project).up(ignore_progress)
+
+    def wait_until_ready(self, _cluster, ref, body, *_):
+        if ref.kind == "StatefulSet":
+            region = body["metadata"]["labels"]["app.kubernetes.io/instance"].rpartition("-")[2]
+            self.events.append(f"{region} begins")
+            self.wait(region)
+            self.events.append(f"{region} ends")
+        return body
+
+    def fail_in(self, broken):
+        def wait(region):
+            if region == broken:
+                raise WarrenError(f"{region} is not ready.", "")
+
+        self.wait = wait
+
+    def wait_for_all(self):
+        """No region becomes ready before all have begun."""
+        barrier = threading.Barrier(len(self.servers), timeout=PATIENCE)
+        self.wait = lambda _region: barrier.wait()
+
+
+def in_turn(*regions):
+    return [f"{region} {event}" for region in regions for event in ("begins", "ends")]
+
+
+@pytest.fixture
+def undeployed(tmp_path, monkeypatch):
+    stack = Voters(tmp_path)
+    monkeypatch.setattr(objects, "wait_until_ready", stack.wait_until_ready)
+    yield stack
+    for server in stack.servers.values():
+        server.close()
+
+
+@pytest.fixture
+def voters(undeployed):
+    undeployed.up({})
+    return undeployed
+
+
+def test_a_first_deployment_and_an_update_without_restarts_take_all_regions_at_once(undeployed):
+    undeployed.wait_for_all()
+    undeployed.up({})
+    undeployed.up(NEW_USER)
+    assert len(undeployed.events) == 6
+
+
+@pytest.mark.parametrize(
+    ("changes", "live_role", "order"),
+    [
+        pytest.param({}, None, "west north east", id="primary last"),
+        pytest.param({"dr.lost": ["west"]}, None, "north east", id="lost region"),
+        pytest.param(PROMOTION, None, "west east north", id="promotion"),
+        pytest.param({}, (2, "west"), "east north west", id="file behind an election"),
+        pytest.param(PROMOTION, (2, "west"), "east north west", id="file catches up"),
+        pytest.param(
+            {"tls.link_generations.west": 2}, (1, "east"), "north west east", id="new link keys"
+        ),
+    ],
+)
+def test_regions_restart_in_turn(voters, changes, live_role, order):
+    voters.up(RESTART | changes, live_role)
+    assert voters.events == in_turn(*order.split())
+
+
+def test_an_update_and_its_retry_stop_at_the_region_that_is_not_ready(voters, monkeypatch):
+    def read_primary():
+        found = voters.servers["east"].objects.items()
+        return {path: one for path, one in found if not path.endswith(("-orders", "-estate"))}
+
+    code = {**agent.read_erlang_program("warren_agent"), "warden_new.erl": ""}
+    monkeypatch.setattr(agent, "read_erlang_program", lambda _name: code)
+    before = read_primary()
+    voters.fail_in("west")
+    for _ in range(2):
+        with pytest.raises(WarrenError, match="west is not ready"):
+            voters.up(RESTART | NEW_USER)
+        assert voters.events == ["west begins"]
+    assert read_primary() == before
+
+
+def test_a_single_broker_gets_time_to_vote_before_the_witness_restarts(undeployed, monkeypatch):
+    async def pause(region):
+        undeployed.events.append(f"{region} reconnects")
+
+    monkeypatch.setattr(rollout, "_wait_for_links", pause)
+    small = {"regions.west.broker.replicas": 1}
+    undeployed.up(small)
+    undeployed.up(small | RESTART)
+    assert undeployed.events == [*in_turn("west"), "west reconnects", *in_turn("north", "east")]
+
+
+def test_new_link_keys_that_may_close_the_primary_are_refused(voters):
+    def list_refused(regions, live_role=None, more=None):
+        changes = {"tls.link_generations": dict.fromkeys(regions, 2), **(more or {})}
+        project = voters.engine(changes).project.add_live_role(live_role)
+        try:
+            EmbeddedEngine(project).preview(ignore_progress)
+        except RefusedError as error:
+            return json.loads(str(error).rpartition("accept_loss: ")[2])
+        return []
+
+    assert list_refused(["east"]) == ["lease/east"]
+    assert list_refused(["east"], more={"accept_loss": ["lease/east"]}) == []
+    assert list_refused(["north"]) == []
+    # Only the regions know whether a standby has been elected.
+    assert list_refused(["west"]) == ["lease/west"]
+    assert list_refused(["west"], (2, "west")) == ["lease/west"]
+    assert list_refused(["east"], (2, "west")) == []
+    # The primary needs one of the two others.
+    assert list_refused(["west", "north"], (1, "east")) == ["lease/east"]
+    assert list_refused(["north"], more={"dr.lost": ["west"]}) == ["lease/east"]
+    assert list_refused(["west"], more={"dr.lost": ["west"]}) == []
