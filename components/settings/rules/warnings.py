@@ -11,6 +11,7 @@ from warren.components.settings.models.topology.vhost import Vhost
 from warren.components.settings.rabbitmq.arguments import QUEUE_ARGUMENTS
 from warren.components.settings.rules.automatic import list_automatic_failover_warnings
 from warren.components.settings.rules.backup import list_identity_warnings
+from warren.components.settings.rules.maintenance_windows import list_window_warnings
 from warren.components.settings.rules.protection import list_protection_warnings
 from warren.components.settings.validation.model import format_key_path, prefix_findings
 from warren.components.settings.validation.suggestions import suggest_similar
@@ -25,6 +26,7 @@ def list_warnings(settings: Settings) -> list[str]:
         *_list_broker_warnings(settings),
         *list_unknown_argument_warnings(settings.topology.vhosts),
         *_list_backup_warnings(settings),
+        *list_window_warnings(settings),
         *(
             f"external.{name}.uri: the password and all messages cross the network unencrypted; write "
             "amqps:// if that cluster has TLS"
