@@ -5,8 +5,9 @@
 # Accounts, subscriptions, projects, groups and address ranges stand for yours; 203.0.113.0/26 are the
 # operators' and runners' addresses, 198.51.100.0/24 the clients'. docs/clouds.md leads from empty
 # accounts to the first `pulumi up`.
-# Encrypts the state's secrets (the CA's key, passwords); docs/security.md has how it is made.
-secretsprovider: awskms://alias/warren-prod-state?region=us-east-1
+# Encrypts the state's secrets (the CA's key, passwords); docs/security.md has how it is made. Like the
+# state's bucket it is in none of the stack's regions: a failover by this file needs both.
+secretsprovider: awskms://alias/warren-prod-state?region=us-west-2
 config:
   # A resource that forgot its region's own provider fails, instead of using whatever is logged in.
   pulumi:disable-default-providers: [aws, azure-native, gcp, kubernetes]
@@ -75,6 +76,7 @@ config:
     epoch: 1
     shape: active-passive # each keeps replicas of the two others' queues
     replicate: queues
+    automatic: {} # the three regions elect a new primary by themselves: docs/automatic-failover.md
   warren:naming:
     cloud: aws
     account: "123456789012"

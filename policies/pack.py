@@ -49,6 +49,7 @@ def build_policies() -> list[Policy]:
         *(_build_resource_policy(rule, inputs_by_urn) for rule in RULES),
         *(_build_stack_policy(rule, inputs_by_urn) for rule in STACK_RULES),
         _build_secrets_policy(),
+        _build_key_location_policy(),
     ]
 
 
@@ -72,6 +73,23 @@ def _build_secrets_policy() -> Policy:
         name=secrets.NAME,
         description="In production a cloud KMS encrypts the stack's secrets.",
         enforcement_level=EnforcementLevel.MANDATORY,
+        validate=validate,
+    )
+
+
+def _build_key_location_policy() -> Policy:
+    def validate(args: StackValidationArgs, report: Callable[..., None]) -> None:
+        del args
+        stack, config = pulumi.get_stack(), pulumi.Config("warren")
+        provider = secrets.read_secrets_provider(PROJECT, stack) or ""
+        regions, dr = config.get_object("regions"), config.get_object("dr")
+        for violation in secrets.check_key_location(provider, stack, regions, dr):
+            report(f"{violation.urn}: {violation.message} {violation.remedy}")
+
+    return StackValidationPolicy(
+        name=secrets.LOCATION_NAME,
+        description="The key of the stack's secrets is not in the primary's region.",
+        enforcement_level=EnforcementLevel.ADVISORY,
         validate=validate,
     )
 

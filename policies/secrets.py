@@ -1,16 +1,23 @@
-"""In production a KMS encrypts the stack's secrets, not a passphrase."""
+"""In production a KMS encrypts the stack's secrets, not a passphrase; and its key outlives the primary."""
 
 from __future__ import annotations
 
 import re
 from pathlib import Path
+from typing import Any
 
 from warren.policies.model import Violation
 
 NAME = "secrets-provider"
+LOCATION_NAME = "secrets-provider-location"
 
 KMS_SCHEMES = ("awskms://", "azurekeyvault://", "gcpkms://", "hashivault://")
 """Schemes of Pulumi's secrets providers with a KMS (Pulumi, "Secrets: Configuring secrets encryption")."""
+
+_KEY_REGION = re.compile(
+    r"(?:awskms://.*?(?:[?&]region=|:kms:)|gcpkms://.*?/locations/)([a-z0-9-]+)"
+)
+"""The addresses of Key Vault and Vault name no region."""
 
 
 def check_secrets_provider(provider: str, stack: str, *, production: bool) -> list[Violation]:
@@ -34,6 +41,35 @@ def check_secrets_provider(provider: str, stack: str, *, production: bool) -> li
             f"secretsprovider is {named}.",
             "Use a KMS key: `pulumi stack init --secrets-provider awskms://alias/...`, or for an "
             "existing stack `pulumi stack change-secrets-provider awskms://...`.",
+        )
+    ]
+
+
+def check_key_location(provider: str, stack: str, regions: Any, dr: Any) -> list[Violation]:
+    """Checks that the key of the stack's secrets is not in the cloud region of a primary with standbys.
+
+    Args:
+        provider: `secretsprovider` of the stack file; empty if not set.
+        regions: `warren:regions` as the stack file has it.
+        dr: `warren:dr` as the stack file has it.
+    """
+    try:
+        primary, standbys = dr["primary"], dr["standby"]
+        location = regions[primary]["region"]
+    except (KeyError, TypeError):
+        return []  # there is no standby, or the file names no cloud region
+    key = _KEY_REGION.match(provider)
+    if not standbys or key is None or key[1] != location:
+        return []
+    return [
+        Violation(
+            LOCATION_NAME,
+            "advisory",
+            f"Pulumi.{stack}.yaml",
+            f"secretsprovider is a key in {location}, like the primary {primary}. If that region is lost, "
+            "Pulumi can't read the state, and so can't fail over.",
+            "Use a key in another region: `pulumi stack change-secrets-provider awskms://...`. Keep the "
+            "state's bucket and the pipeline's sign-in elsewhere too.",
         )
     ]
 

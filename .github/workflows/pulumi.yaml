@@ -1,10 +1,11 @@
 # One stack, one command, signed in to the clouds by OIDC: no lasting key is kept anywhere.
 #
 # A GitHub environment holds, as variables (they are names, not secrets):
-#   PULUMI_BACKEND_URL           where the state is, such as s3://state-of-warren?region=us-east-1
-#   AWS_ROLE, AWS_REGION         role that trusts this repository's environment
+#   PULUMI_BACKEND_URL           where the state is, such as s3://state-of-warren?region=us-west-2
+#   AWS_ROLE, AWS_REGION         role that trusts this repository's environment, and where to sign in
 #   AZURE_CLIENT, AZURE_TENANT, AZURE_SUBSCRIPTION
 #   GCP_PROVIDER, GCP_ACCOUNT    workload identity provider, and the service account that it may be
+# Keep the state, AWS_REGION and the runner out of the primary's region, or they are lost with it.
 # What a stack does not use is left empty. docs/clouds.md lists the permissions that each needs. The repository
 # itself holds the variable RUNNER, the label of a runner whose addresses the clusters let in. A stack
 # such as prod has three:

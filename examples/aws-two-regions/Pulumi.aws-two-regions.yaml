@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../schema/warren.schema.json
 # One cloud, two regions: Virginia is primary, Ireland stands by. A third region would be one more block.
 # Encrypts the state's secrets (the CA's key, passwords); docs/security.md has how it is made.
-secretsprovider: awskms://alias/warren-state?region=us-east-1
+secretsprovider: awskms://alias/warren-state?region=us-west-2
 config:
   pulumi:disable-default-providers: [aws, kubernetes]
   warren:domain: mq.example.com

@@ -2,7 +2,7 @@
 # Payments that may be away for less than an hour a year: three regions of one cloud, five brokers each, a fence, and
 # two standbys, so that a second loss is survived as the first one is. README.md has the numbers.
 # Encrypts the state's secrets (the CA's key, passwords); docs/security.md has how it is made.
-secretsprovider: awskms://alias/warren-state?region=eu-central-1
+secretsprovider: awskms://alias/warren-state?region=eu-west-3
 config:
   pulumi:disable-default-providers: [aws, kubernetes]
   warren:domain: mq.bank.example.com

@@ -77,6 +77,9 @@ def check_plan(plan: Plan, project: Project) -> PolicyReport:
     secrets_violations = secrets.check_secrets_provider(
         project.secrets_provider, project.stack, production=project.is_production
     )
+    secrets_violations += secrets.check_key_location(
+        project.secrets_provider, project.stack, project.section("regions"), project.section("dr")
+    )
     return PolicyReport(
         [*map(_to_violation, secrets_violations), *report.violations], report.resources
     )

@@ -74,7 +74,9 @@ def test_pack_runs_the_stack_rules(analyzer, monkeypatch):
 
 def test_the_pack_holds_every_rule() -> None:
     names = [item.name for item in build_policies()]
-    assert sorted(names) == sorted({rule.name for rule in (*RULES, *STACK_RULES)} | {secrets.NAME})
+    assert sorted(names) == sorted(
+        {rule.name for rule in (*RULES, *STACK_RULES)} | {secrets.NAME, secrets.LOCATION_NAME}
+    )
     assert len(names) >= 20
 
 
@@ -99,3 +101,18 @@ def test_secrets_provider_is_read_from_the_stack_file(
         (tmp_path / "Pulumi.t.yaml").write_text(text, "utf-8")
     pulumi.runtime.set_all_config({"warren:production": json.dumps(production)})
     assert (secrets.NAME in whole(analyzer, [])) is broken_by
+
+
+def test_the_pack_warns_of_a_key_in_the_primarys_region(analyzer, monkeypatch, tmp_path):
+    monkeypatch.setattr(pack, "PROJECT", tmp_path)
+    monkeypatch.setattr(pulumi, "get_stack", lambda: "t")
+    (tmp_path / "Pulumi.t.yaml").write_text("secretsprovider: awskms://x?region=us-east-1\n")
+    config = {
+        "warren:regions": json.dumps({"east": {"region": "us-east-1"}}),
+        "warren:dr": json.dumps({"primary": "east", "standby": ["west"]}),
+    }
+    pulumi.runtime.set_all_config(config)
+    try:
+        assert secrets.LOCATION_NAME in whole(analyzer, [])
+    finally:
+        pulumi.runtime.set_all_config({})

@@ -1,5 +1,6 @@
 """Production's secrets are encrypted by a key that somebody guards."""
 
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -9,6 +10,8 @@ from tests.unit.clouds.stacks import FILES, ROOT, VARIANTS
 from tests.unit.settings.test_settings import dev
 from warren.components.settings import SettingsError
 from warren.components.settings.running import load
+from warren.plan.model import Plan
+from warren.plan.policies import check_plan
 from warren.policies import secrets
 from warren.runtime.project import read_project
 
@@ -34,6 +37,28 @@ def test_repository_stacks_have_a_valid_secrets_provider(name: str) -> None:
         assert read_project(ROOT, name).secrets_provider == provider
     production = bool(written["config"].get("warren:production"))
     assert secrets.check_secrets_provider(provider, name, production=production) == []
+    regions, dr = (written["config"].get(f"warren:{key}") for key in ("regions", "dr"))
+    assert secrets.check_key_location(provider, name, regions, dr) == []
+
+
+@pytest.mark.parametrize(
+    ("provider", "primary", "is_warned"),
+    [
+        ("awskms://alias/x?region=us-east-1", "use1", True),
+        ("awskms://alias/x?awssdk=v2&region=us-east-1", "use1", True),
+        ("awskms:///arn:aws:kms:us-east-1:123456789012:key/0a1b", "use1", True),
+        ("gcpkms://projects/p/locations/asia-northeast1/keyRings/r/cryptoKeys/k", "ane1", True),
+        ("gcpkms://projects/p/locations/asia/keyRings/r/cryptoKeys/k", "ane1", False),
+        ("awskms://alias/x?region=us-east-1", "ane1", False),
+        ("azurekeyvault://x.vault.azure.net/keys/k", "weu", False),
+    ],
+)
+def test_a_key_in_the_primarys_region_gets_a_warning(provider, primary, is_warned) -> None:
+    project = read_project(ROOT, "prod")
+    project.section("dr")["primary"] = primary
+    report = check_plan(Plan("prod", [], {}), replace(project, secrets_provider=provider))
+    found = [(item.rule, item.level) for item in report.violations]
+    assert found == ([(secrets.LOCATION_NAME, "advisory")] if is_warned else [])
 
 
 def test_an_empty_passphrase_stops_the_program(monkeypatch: pytest.MonkeyPatch) -> None:
