@@ -74,7 +74,7 @@ class FailoverResult:
 
 
 class RegionPair:
-    """Two fenced regions with standby copies, in a lab of their own."""
+    """Two fenced regions that replicate queues, in a lab of their own."""
 
     def __init__(self, directory: Path, replicas: int) -> None:
         self.directory = directory
@@ -86,7 +86,6 @@ class RegionPair:
         # Monitoring would use CPU time and distort the results.
         del content["config"]["warren:monitoring"], content["config"]["warren:lab"]["monitoring"]
         content["config"]["warren:broker"]["replicas"] = replicas
-        content["config"]["warren:dr"] |= {"fence": True, "replicate": "exchanges"}
         add_drill_topology(content["config"]["warren:topology"])
         (directory / "Pulumi.dev.yaml").write_text(yaml.safe_dump(content), "utf-8")
         self.lab.up(REGIONS)
@@ -113,7 +112,7 @@ class RegionPair:
         """Runs `warren failover`, and returns when each step was done, by `time.monotonic`.
 
         Args:
-            move_leader: whether the queue gets another leader while messages are replayed into it.
+            move_leader: whether the queue gets another leader while messages are restored into it.
         """
         arguments = ("failover", "--to", to, "--lost", lost, "--yes", "--json", *self._common)
         steps: dict[str, float] = {}
@@ -142,17 +141,10 @@ class RegionPair:
         status = json.loads(self.run_warren("status", "--json", allowed_code=1))
         return status["regions"][region]["fence"] or {}
 
-    def outbound_backlog(self, region: str, other: str) -> int:
-        """Returns the number of messages in a region's outbound queue for `other`."""
+    def is_queue_empty(self, region: str) -> bool:
+        """Returns whether the applications' queue in a region holds no message."""
         listed = self._run_rabbitmqctl(region, "list_queues", "-p", VHOST, "name", "messages")
-        name = f"warren.tee.{other}.orders"
-        return sum(
-            int(line.split("\t")[1]) for line in listed.splitlines() if line.startswith(f"{name}\t")
-        )
-
-    def purge_queue(self, region: str) -> None:
-        """Purges a returned region's queue, whose messages were delivered in the other region."""
-        self._run_rabbitmqctl(region, "purge_queue", "-p", VHOST, QUEUE)
+        return f"{QUEUE}\t0" in listed.splitlines()
 
     def _run_rabbitmqctl(self, region: str, *command: str) -> str:
         spec = self.outputs.regions[region]
@@ -210,13 +202,9 @@ def measure_failover(
     confirmed, settled = set(publisher.confirmed), set(consumer.settled)
     missing = confirmed - settled - set(delivered)
     _wait_until(60, lambda: pair.role(lost).get("reachable") is False, f"{lost} did not close")
-    _wait_until(
-        120, lambda: pair.outbound_backlog(lost, to) == 0, f"the tail of {lost} did not come"
-    )
-    time.sleep(2)
-    pair.run_warren("replay", "--of", lost, "--in", to, "--yes", "--json")
+    # A returned region deletes its messages once the primary has restored them.
+    _wait_until(120, lambda: pair.is_queue_empty(lost), f"the tail of {lost} did not come")
     tail = drain_queue(outputs, to)
-    pair.purge_queue(lost)
     every: Counter[str] = delivered + tail
     mine = {name: count for name, count in every.items() if name.startswith(f"run{number}-")}
     return FailoverResult(
@@ -324,7 +312,7 @@ def main() -> None:
                     f"name {run.name:.2f}, client {run.client:.2f}); "
                     f"{run.confirmed} confirmed, {run.settled} settled; "
                     f"{run.missing} missing until it came back, {run.lost} lost; {run.twice} twice "
-                    f"({run.twice / options.rate:.1f} s of traffic; federated queues: {run.settled})"
+                    f"({run.twice / options.rate:.2f} s of traffic; federated queues: {run.settled})"
                 )
                 lost, to = to, lost
             print(measure_drill(pair, to, options.rate))

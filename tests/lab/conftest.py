@@ -1,7 +1,7 @@
 """Real brokers: the checkout's own `dev` stack on its own lab, brought up once for all lab tests.
 
-With two differences: west gets east's messages by federation, so that they are consumed there too, and
-nothing watches the regions. What the stack itself has is tried in `test_copies.py` and `test_monitoring.py`.
+It is fenced and replicates queues, with two differences: west gets the vhost `shop` by federation, and lets
+consumers read it there, and nothing watches the regions. `fenced.py` has regions that replicate `shop` too.
 What was up before the tests stays up after them; what was not is taken away.
 """
 
@@ -26,7 +26,7 @@ import yaml
 from tests.lab import logs
 from tests.lab.kube import region_cluster
 from tests.lab.messaging import Estate
-from tests.support.dev import config_with_copies
+from tests.support.dev import config_without_monitoring
 from warren.clients.kubernetes import Cluster
 from warren.clients.objects import ObjectRef, make_reference
 from warren.components.outputs import parse_stack_outputs
@@ -43,20 +43,23 @@ UNDONE = [
 """What tests add or rotate, and take back by an `up` of the tests' stack."""
 
 
-def replace_copies_with_federation(config: dict[str, Any]) -> None:
-    """Makes the stack's copies a link of federation."""
-    del config["warren:dr"]["shape"]
+def federate_orders(config: dict[str, Any]) -> None:
+    """Adds a link of federation from east to west."""
     ends = {"from": "east", "to": "west", "vhost": "shop"}
     config["warren:links"] = [{"kind": "federation", **ends, "exchanges": "^orders$"}]
 
 
-@functools.cache
-def shared_project_directory(*, as_shaped: bool = False) -> Path:
-    """The checkout, state and lab included, with the stack that the tests use.
+def unfence_consumers(config: dict[str, Any]) -> None:
+    """Lets consumers into the standby, where they read what links have carried."""
+    usual: dict[str, Any] = {name: {"role": name} for name in ("producer", "consumer")}
+    for user in config["warren:topology"].setdefault("users", usual).values():
+        if user["role"] == "consumer":
+            user["fenced"] = False
 
-    Args:
-        as_shaped: with standby copies, and not the link of federation.
-    """
+
+@functools.cache
+def shared_project_directory() -> Path:
+    """The checkout, state and lab included, with the stack that the tests use."""
     directory = Path(tempfile.mkdtemp(prefix="warren-tests-"))
     atexit.register(shutil.rmtree, directory, ignore_errors=True)
     for name in (".lab", ".warren"):
@@ -64,11 +67,10 @@ def shared_project_directory(*, as_shaped: bool = False) -> Path:
     for item in ROOT.iterdir():
         if item.name not in ("Pulumi.dev.yaml", ".git"):
             (directory / item.name).symlink_to(item)
-    config = {**config_with_copies(), "warren:accept_loss": UNDONE}
-    if as_shaped:
-        config["warren:dr"]["fence"] = False  # applications use both regions
-    else:
-        replace_copies_with_federation(config)
+    config = {**config_without_monitoring(), "warren:accept_loss": UNDONE}
+    config["warren:dr"]["exclude"] = [{"vhost": "shop"}]
+    federate_orders(config)
+    unfence_consumers(config)
     (directory / "Pulumi.dev.yaml").write_text(yaml.safe_dump({"config": config}), "utf-8")
     return directory
 

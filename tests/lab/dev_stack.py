@@ -8,7 +8,7 @@ from typing import Any
 
 import yaml
 
-from tests.lab.conftest import ROOT, shared_project_directory, warren
+from tests.lab.conftest import ROOT, shared_project_directory, unfence_consumers, warren
 
 EMBEDDED = ("--engine", "embedded")
 
@@ -24,6 +24,13 @@ def write_changed_project(tmp_path: Path, change: Any) -> Path:
         (tmp_path / name).symlink_to(ROOT / name)
     content = yaml.safe_load((shared_project_directory() / "Pulumi.dev.yaml").read_text())
     change(content["config"])
+    unfence_consumers(content["config"])
     del content["config"]["warren:lab"]
     (tmp_path / "Pulumi.dev.yaml").write_text(yaml.safe_dump(content))
     return tmp_path
+
+
+def find_federation_link(status: dict[str, Any]) -> dict[str, Any]:
+    """Returns the stack's one link of federation, from what `status` says."""
+    (link,) = (link for link in status["links"] if link["kind"] == "federation")
+    return link

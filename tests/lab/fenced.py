@@ -1,11 +1,10 @@
-"""An estate of two fenced regions on a lab of its own, and what changes and asks their roles."""
+"""An estate of two fenced regions that replicate queues, on a lab of its own."""
 
 from __future__ import annotations
 
 import contextlib
 import http.client
 import json
-import re
 import socket
 import ssl
 import threading
@@ -22,11 +21,13 @@ from tests.lab.conftest import ROOT, warren
 from tests.lab.kube import messages_in, region_cluster, run_in_broker
 from tests.lab.messaging import EXCHANGE, QUEUE, VHOST, Estate, Lost
 from tests.lab.waiting import poll_until
-from tests.support.dev import config_with_copies
+from tests.support.dev import config_without_monitoring
 from warren.clients import agent
 from warren.clients.streams import forward_port
 from warren.components.outputs import parse_stack_outputs
+from warren.errors import WarrenError
 from warren.lab.api import Lab
+from warren.running.region import LiveRegion
 
 PRIMARY_PORT = 15682
 ARGUMENTS = ("--stack", "roles", "--engine", "embedded")
@@ -41,7 +42,7 @@ class Roles(Estate):
         self.lab = Lab(directory / ".lab")
 
     def up(self, primary: str, epoch: int, **dr: Any) -> dict[str, Any]:
-        config = config_with_copies()
+        config = config_without_monitoring()
         config["warren:broker"]["replicas"] = 1
         standby = [name for name in ("east", "west") if name != primary]
         roles = {"primary": primary, "standby": standby, "epoch": epoch, "fence": True}
@@ -75,21 +76,8 @@ class Roles(Estate):
         poll_until(lambda: self.hears("east", "west") and self.hears("west", "east"))
         self.drilled = False
         self.up("east", int(self.fence("east")["epoch"]) + 1, **dr)
-        self.deliver_tails()
         self.purge()
-        for region in self.outputs.regions:
-            self._done("leftovers", "--in", region, "--discard")
         poll_until(lambda: self.status_now()["verdict"] == "healthy", self.status_now)
-
-    def deliver_tails(self) -> None:
-        """What a region had not told when a failover took its place is delivered when it is asked for."""
-        wanted = re.findall(r"replay --of (\w+) --region (\w+)", json.dumps(self.status_now()))
-        for source, target in set(wanted):
-            self._done("replay", "--of", source, "--in", target)
-
-    def _done(self, *command: str) -> None:
-        done = warren(*command, "--yes", *ARGUMENTS, cwd=self.directory)
-        assert done.returncode == 0, done.stderr
 
     def sides(self) -> tuple[str, str]:
         """The region that is open to applications, and the other one."""
@@ -181,8 +169,11 @@ class Roles(Estate):
         return True
 
     def purge(self) -> None:
-        """Empties the queue in both regions; in a closed one no application can."""
-        for region in self.outputs.regions:
+        """Empties the queue in open regions, once the closed ones have handed their messages over."""
+        serving = [region for region in self.outputs.regions if self.fence(region)["open"]]
+        for region in self.outputs.regions.keys() - serving:
+            poll_until(lambda closed=region: messages_in(self, closed, QUEUE) == 0)
+        for region in serving:
             run_in_broker(self, region, "rabbitmqctl", "-q", "purge_queue", "-p", VHOST, QUEUE)
 
     def publish_to(self, region: str, count: int, prefix: str = "") -> None:
@@ -193,22 +184,39 @@ class Roles(Estate):
             for number in range(count):
                 channel.basic_publish(EXCHANGE, "a.b", f"{prefix or region}-{number}".encode())
 
-    def copied(self, region: str, source: str) -> int:
-        """Messages in the region's copy of another's exchange."""
-        return messages_in(self, region, f"warren.copy.{source}.{EXCHANGE}")
+    def report(self, region: str) -> dict[str, Any]:
+        """The report of the region's active agent."""
+        with contextlib.suppress(WarrenError):
+            return dict(LiveRegion(self.outputs, region, self.directory).fetch_agent_state() or {})
+        return {}
 
-    def uncopied(self, region: str, to: str) -> int:
-        """Messages of the region's exchange that another one has still to fetch for its copy."""
-        return messages_in(self, region, f"warren.tee.{to}.{EXCHANGE}")
+    def replica(self, region: str, source: str) -> dict[str, Any]:
+        return self.report(region).get("replication", {}).get("replicas", {}).get(source, {})
+
+    def wait_until_replicated(self, region: str, source: str) -> dict[str, Any]:
+        """Until the replica has the messages and the acknowledgements of this moment."""
+        since = poll_until(lambda: self.report(region).get("now"))
+
+        def is_current() -> bool:
+            report = self.report(region)
+            found = report.get("replication", {}).get("replicas", {}).get(source, {})
+            repeat = found.get("repeat_seconds")
+            return (
+                repeat is not None
+                and found["silent_seconds"] == 0
+                and not found["unreadable"]
+                and report["now"] - repeat * 1000 >= since
+            )
+
+        poll_until(is_current, lambda: self.replica(region, source))
+        return self.replica(region, source)
 
     def ready_to_lose(self, lost: str, to: str, count: int) -> int:
-        """Leaves messages in the primary's queue that are in the other's copy too; the epoch then."""
-        self.purge()
+        """Leaves messages in the primary's queue and in the other's replica, and returns the epoch."""
         poll_until(lambda: self.hears(to, lost) and self.fence(lost)["open"])
-        before = self.copied(to, lost)
+        self.purge()
         self.publish_to(lost, count)
-        poll_until(lambda: self.copied(to, lost) >= before + count)
-        time.sleep(2)  # a mark of after that is told
+        assert self.wait_until_replicated(to, lost)["messages"] == count
         return int(self.fence(to)["epoch"])
 
 

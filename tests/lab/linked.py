@@ -18,7 +18,7 @@ import yaml
 from tests.lab.conftest import warren
 from tests.lab.kube import delete_pod
 from tests.lab.messaging import EXCHANGE, QUEUE, VHOST, Estate, Lost
-from tests.support.dev import config_with_copies
+from tests.support.dev import config_without_monitoring
 from tests.support.patience import PATIENCE
 from warren.components.outputs import parse_stack_outputs
 
@@ -50,7 +50,7 @@ class Links(Estate):
         self.result: dict[str, Any] = {}
 
     def up(self, links: list[dict[str, Any]]) -> None:
-        config = config_with_copies()
+        config = config_without_monitoring()
         config["warren:lab"]["regions"] = list(REGIONS)
         config["warren:broker"]["replicas"] = 1
         config["warren:regions"]["north"] = {
@@ -58,7 +58,10 @@ class Links(Estate):
             "context": "lab-north",
         }
         config["warren:links"] = links
-        del config["warren:dr"]["shape"]  # these links, and no others
+        del (
+            config["warren:dr"]["shape"],
+            config["warren:dr"]["replicate"],
+        )  # these links, and no others
         shop = config["warren:topology"]["vhosts"][VHOST]
         # Links take from it.
         shop["queues"][QUEUE]["delivery_limit"] = -1

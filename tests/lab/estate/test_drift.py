@@ -63,7 +63,7 @@ def test_status_names_drift_of_every_kind_and_up_repairs_it(
     vhost = ("--vhost", VHOST)
     ctl("clear_policy", *vhost, policy)
     ctl("set_policy", *vhost, f"warren.queue.{QUEUE}", "^x$", '{"max-length":5}', "--priority", "1")
-    upstream = json.dumps({"uri": "amqps://me:hidden@10.0.0.1"})
+    upstream = json.dumps({"uri": "amqps://me:hidden@127.0.0.1:1"})
     ctl("set_parameter", *vhost, "federation-upstream", "east", upstream)
     ctl("clear_parameter", *vhost, "federation-upstream-set", "east")
     ctl("set_permissions", *vhost, "producer", ".*", ".*", ".*")

@@ -17,7 +17,7 @@ import pytest
 import yaml
 
 from tests.lab.conftest import ROOT, warren
-from tests.lab.dev_stack import EMBEDDED, read_status, write_changed_project
+from tests.lab.dev_stack import EMBEDDED, find_federation_link, read_status, write_changed_project
 from tests.lab.kube import region_cluster, run_in_broker, stateful_set_ref
 from tests.lab.messaging import EXCHANGE, VHOST, Estate
 from tests.lab.waiting import poll_until
@@ -61,7 +61,7 @@ def test_status_json_has_regions_roles_and_links(estate: Estate) -> None:
         assert region["version"].startswith("4.3.")
         assert region["amqps"].startswith("amqps://")
         assert region["management"].startswith("https://")
-    link = found["links"][0]
+    link = find_federation_link(found)
     assert (link["name"], link["kind"], link["from"], link["to"]) == (
         "east.west:shop",
         "federation",
@@ -174,7 +174,8 @@ def test_up_applies_added_objects_and_deletes_removed_ones(clean: Estate, tmp_pa
         assert _get(clean, "west", "/api/parameters/federation-upstream/shop") == []
         # The link's own process ends a moment after its upstream is gone.
         poll_until(lambda: _get(clean, "west", "/api/federation-links/shop") == [])
-        assert _get(clean, "east", "/api/users/link:east.west:1") is None
+        # The link's user stays for the replication.
+        assert _get(clean, "east", "/api/permissions/shop/link:east.west:1") is None
         for region in ("east", "west"):
             assert _get(clean, region, "/api/exchanges/shop/audit") is None
             assert _get(clean, region, "/api/queues/shop/audit") is None, "empty, so removed"
@@ -282,7 +283,7 @@ def test_killed_region_degrades_status_and_recovers_with_its_disks(clean: Estate
         assert code == 1, "the primary works, so the estate is degraded and not down"
         assert found["regions"]["west"]["reachable"] is False
         assert found["regions"]["east"]["nodes_ready"] == 3
-        assert found["links"][0]["state"] == "unknown"
+        assert find_federation_link(found)["state"] == "unknown"
         after = clean.publish("while-dead", 500)
     finally:
         lab.start("west")

@@ -8,7 +8,6 @@ import sys
 import threading
 import time
 from pathlib import Path
-from typing import Any
 
 import dns.exception
 import dns.query
@@ -16,11 +15,10 @@ import dns.rcode
 import pytest
 
 from tests.lab.conftest import ROOT, warren
-from tests.lab.dev_stack import EMBEDDED, write_changed_project
+from tests.lab.dev_stack import EMBEDDED
 from tests.lab.kube import region_cluster
 from tests.lab.messaging import Estate
 from tests.lab.names import Ask, name_server_addresses, query_dns
-from tests.lab.waiting import poll_until
 from warren.clients.objects import ObjectRef
 from warren.lab.api import Lab
 
@@ -127,38 +125,3 @@ def test_the_client_comes_back_after_a_cut_and_nothing_is_lost(
     assert "200 confirmed" in done[0].stdout, done[0].stderr
     assert "a confirm is late" in done[0].stderr
     assert done[0].stderr.count("connected to") >= 2
-
-
-def test_another_primary_moves_the_name_and_restarts_no_server(
-    clean: Estate, tmp_path: Path
-) -> None:
-    known = name_server_addresses(clean)
-    name = f"amqp.{clean.outputs.domain}"
-    west = clean.outputs.regions["west"].host
-
-    def pods() -> set[str]:
-        path = f"/api/v1/namespaces/{clean.outputs.namespace}/pods"
-        return {
-            item["metadata"]["uid"]
-            for region in known
-            for item in region_cluster(clean, region).request("GET", path)["items"]
-            if item["metadata"]["labels"].get("app.kubernetes.io/name") == "coredns"
-        }
-
-    def other(config: dict[str, Any]) -> None:
-        config["warren:dr"] = {"primary": "west", "standby": ["east"], "epoch": 2}
-
-    before = pods()
-    try:
-        done = warren("up", *EMBEDDED, cwd=write_changed_project(tmp_path, other))
-        assert done.returncode == 0, done.stderr[-2000:]
-        # The kubelet brings a ConfigMap within its sync period, and the server looks every two seconds.
-        poll_until(
-            lambda: all(
-                query_dns(item, name, dns.query.udp)[1] == {west: 5} for item in known.values()
-            )
-        )
-        assert pods() == before
-    finally:
-        done = warren("up", *EMBEDDED)
-        assert done.returncode == 0, done.stderr[-2000:]

@@ -10,10 +10,10 @@ from typing import Any
 import pytest
 import yaml
 
-from tests.lab.conftest import ROOT, replace_copies_with_federation, warren
+from tests.lab.conftest import ROOT, federate_orders, warren
 from tests.lab.definitions import Broker, assert_broker_accepts_all
 from tests.lab.messaging import Estate
-from tests.support.dev import config_with_copies
+from tests.support.dev import config_without_monitoring
 from tests.support.random_settings import random_topologies
 from warren.components.outputs import parse_stack_outputs
 from warren.lab.api import Lab
@@ -29,7 +29,9 @@ def _mixed(config: dict[str, Any]) -> dict[str, Any]:
     """The stack dev with its downstream on the older series, one node each, in a namespace of its
     own."""
     del config["warren:lab"]
-    replace_copies_with_federation(config)
+    # The older series can neither be fenced nor replicate queues.
+    del config["warren:dr"]["shape"], config["warren:dr"]["replicate"]
+    federate_orders(config)
     config["warren:namespace"] = "mixed"
     config["warren:domain"] = "mixed.lab"
     config["warren:broker"]["replicas"] = 1
@@ -53,7 +55,7 @@ def mixed(estate: Estate, lab: Lab, tmp_path_factory: pytest.TempPathFactory) ->
     directory = tmp_path_factory.mktemp("mixed")
     for name in ("components", "lab", "warren", "__main__.py", "Pulumi.yaml", ".lab"):
         (directory / name).symlink_to(ROOT / name)
-    stack = {"config": _mixed(config_with_copies())}
+    stack = {"config": _mixed(config_without_monitoring())}
     (directory / "Pulumi.mixed.yaml").write_text(yaml.safe_dump(stack))
     done = warren("up", *ARGUMENTS, "--json", cwd=directory)
     try:

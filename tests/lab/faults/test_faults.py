@@ -5,9 +5,7 @@ that are lost.
 from __future__ import annotations
 
 import contextlib
-import json
 import os
-import re
 import signal
 import subprocess
 import sys
@@ -25,16 +23,11 @@ from tests.lab.fenced import ARGUMENTS, Roles, attempting_publishes
 from tests.lab.kube import (
     delete_pod,
     kill_agent_in_pod,
-    region_cluster,
-    run_in_broker,
-    stateful_set_ref,
-    wait_for_ready_brokers,
 )
-from tests.lab.messaging import EXCHANGE, VHOST, Lost
+from tests.lab.messaging import Lost
 from tests.lab.waiting import poll_until
 from warren.clients.kubernetes import ApiError
 from warren.clients.reasons import UnansweredError
-from warren.recovery.decision.readiness import MARGIN_SECONDS
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
 UNSETTLED = 50
@@ -80,7 +73,7 @@ def test_two_simultaneous_failovers_promote_once(two: Roles) -> None:
     poll_until(lambda: not two.fence("east")["reachable"])
 
 
-@pytest.mark.parametrize("step", ["epoch", pytest.param("replay ordered", marks=pytest.mark.soak)])
+@pytest.mark.parametrize("step", ["epoch", pytest.param("open", marks=pytest.mark.soak)])
 def test_failover_survives_the_death_of_the_new_primarys_broker(two: Roles, step: str) -> None:
     """Its only one: nobody answers in the region until it is back."""
     lost, to = two.sides()
@@ -107,7 +100,7 @@ def test_failover_survives_the_death_of_the_new_primarys_broker(two: Roles, step
     poll_until(lambda: not two.fence(lost)["reachable"])
 
 
-STEPS = ("epoch", "replay ordered", "open", "serves", "replayed")
+STEPS = ("epoch", "open", "serves", "restored")
 
 
 @contextlib.contextmanager
@@ -228,102 +221,3 @@ def test_failover_succeeds_with_a_slow_kubernetes_api(two: Roles) -> None:
     assert two.fence(to)["epoch"] == epoch + 1, "raised once"
     assert len(drain_deliveries(two, to)) >= UNSETTLED
     poll_until(lambda: not two.fence(lost)["reachable"])
-
-
-AHEAD = 5
-"""Seconds by which the lost region's clock is wrong."""
-
-
-def _clock(two: Roles, region: str, ahead: int) -> None:
-    """Puts the clock of a region's broker and its warden some seconds ahead; 0 gives the machine's back."""
-    values = {
-        "LD_PRELOAD": "/usr/$LIB/faketime/libfaketime.so.1",
-        "FAKETIME": f"+{ahead}s",
-        "FAKETIME_DONT_FAKE_MONOTONIC": "1",
-        "FAKETIME_DISABLE_SHM": "1",
-    }
-    wanted = [
-        {"name": name, "value": value} if ahead else {"name": name, "$patch": "delete"}
-        for name, value in values.items()
-    ]
-    containers = [{"name": name, "env": wanted} for name in ("rabbitmq", "warden")]
-    api = region_cluster(two, region)
-    api.request(
-        "PATCH",
-        stateful_set_ref(two).path(),
-        {"spec": {"template": {"spec": {"containers": containers}}}},
-        "application/strategic-merge-patch+json",
-    )
-    wait_for_ready_brokers(api, two)
-
-
-def test_replay_starts_earlier_when_the_lost_regions_clock_is_ahead(two: Roles) -> None:
-    """What is told of the queues there is told by that clock, and nobody can set it right any more."""
-    lost, to = two.sides()
-    _clock(two, lost, AHEAD)
-    try:
-        two.ready_to_lose(lost, to, UNSETTLED)
-        two.lab.cut(lost)
-        try:
-            arguments = ("failover", "--to", to, "--lost", lost, *ARGUMENTS)
-            looked = warren(*arguments, "--dry-run", cwd=two.directory)
-            assert looked.returncode == 0, looked.stderr
-            said = re.search(
-                rf"the clock of {lost} is ([0-9.]+) s ahead of that of {to}", looked.stdout
-            )
-            assert said, looked.stdout
-            assert AHEAD - 1 < float(said[1]) <= AHEAD
-            done = warren(*_arguments(to, lost), cwd=two.directory)
-            assert done.returncode == 0, done.stderr
-            kept = run_in_broker(two, to, "rabbitmqctl", "-q", "list_global_parameters")
-            order = re.search(rf"warren_replay_{lost}\t.*?margin_ms\W+(\d+)", kept)
-            assert order, kept
-            assert int(order[1]) > 1000 * (MARGIN_SECONDS + AHEAD - 1)
-        finally:
-            two.lab.heal(lost)
-        assert len(drain_deliveries(two, to)) >= UNSETTLED
-    finally:
-        _clock(two, lost, 0)
-    poll_until(lambda: two.fence(lost).get("reachable") is False)
-
-
-def _beats(two: Roles, region: str, source: str) -> bool:
-    """Whether heartbeats come out of the region's copy of another one, and marks with them."""
-    links = json.loads(two.page(region, "/state")[1])["links"]
-    return all(link["lag_seconds"] < 5 for link in links if link["from"] == source)
-
-
-LARGE, BOUND = 30, "10M"
-"""Messages of a megabyte, and what the standby keeps of them."""
-
-
-def test_failover_reports_a_copy_that_starts_after_the_watermark(two: Roles) -> None:
-    """A message waits for longer than the standby keeps what came after it."""
-    began = time.monotonic()
-    lost, to = two.sides()
-    two.ready_to_lose(lost, to, UNSETTLED)  # what waits
-    epoch, bound = two.fence(lost)["epoch"], [{"vhost": VHOST, "max_bytes": BOUND}]
-    two.up(lost, epoch, copies=bound)
-    # A stream keeps the size of its segments, and forgets whole ones: `up` makes it anew.
-    stream = f"warren.copy.{lost}.{EXCHANGE}"
-    run_in_broker(two, to, "rabbitmqctl", "-q", "delete_queue", stream, "--vhost", VHOST)
-    two.up(lost, epoch, copies=bound)
-    poll_until(lambda: _beats(two, to, lost))
-    two.publish_to(lost, LARGE, "large" * 200_000)
-    poll_until(lambda: two.uncopied(lost, to) == 0)
-    time.sleep(2)  # a mark of after that is told
-    two.lab.cut(lost)
-    try:
-        wanted = [item for item in _arguments(to, lost) if item != "--json"]
-        done = warren(*wanted, cwd=two.directory)
-        took = time.monotonic() - began
-        print(done.stdout, done.stderr)
-        assert done.returncode == 0, done.stderr
-        told = re.search(r"INCOMPLETE: shop/orders.work lacks ([0-9.]+) s", done.stdout)
-        assert told, done.stdout
-        assert 0 < float(told[1]) < took
-        assert drain_deliveries(two, to), "what there is comes all the same"
-    finally:
-        two.lab.heal(lost)
-    poll_until(lambda: not two.fence(lost)["reachable"])
-    two.up(to, epoch + 1)

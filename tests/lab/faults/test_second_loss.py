@@ -11,9 +11,8 @@ from typing import Any
 
 import pytest
 
-from tests.lab.conftest import warren
 from tests.lab.consuming import drain_deliveries
-from tests.lab.fenced import ARGUMENTS, Roles, attempting_publishes, running_stack
+from tests.lab.fenced import Roles, attempting_publishes, running_stack
 from tests.lab.inside import call_in_region
 from tests.lab.waiting import poll_until, seconds_until
 
@@ -41,26 +40,24 @@ def three(tmp_path_factory: pytest.TempPathFactory, refusals_are_expected: None)
         yield estate
 
 
-def _copied(three: Three, source: str, count: int, to: Sequence[str]) -> None:
-    """Publishes to a region that nobody consumes in, until other regions have a copy of it."""
-    before = {name: three.copied(name, source) for name in to}
+def _publish_and_replicate(three: Three, source: str, count: int, to: Sequence[str]) -> None:
+    """Publishes to a region that nobody consumes in, and waits until other regions' replicas have it."""
     three.publish_to(source, count)
     for name in to:
-        poll_until(lambda name=name: three.copied(name, source) >= before[name] + count)
-    time.sleep(2)  # a mark of after that is told
+        three.wait_until_replicated(name, source)
 
 
 def test_a_second_loss_right_after_the_first(three: Three) -> None:
     """The first primary has no power any more, the second is cut off from all others."""
     assert three.status_now()["verdict"] == "healthy"
     three.purge()
-    _copied(three, "east", FIRST, ("west", "north"))
+    _publish_and_replicate(three, "east", FIRST, ("west", "north"))
     three.lab.kill("east")
     assert three.failover("west", "east")["epoch"] == 2
     took = seconds_until(lambda: three.fence("north")["epoch"] == 2)
     print(f"north follows west {took:.1f} s after the command")
     assert three.fence("north")["why"].startswith("west is primary at epoch 2")
-    _copied(three, "west", SECOND, ("north",))
+    _publish_and_replicate(three, "west", SECOND, ("north",))
     three.lab.cut("west")
     # Its own applications go on meanwhile.
     call_in_region(three.lab, "west", lambda: three.publish_to("west", TAIL, "tail"))
@@ -92,25 +89,17 @@ def test_both_lost_regions_return_closed_as_standbys(three: Three) -> None:
     poll_until(lambda: three.fence("west").get("epoch") == 3)
     assert not three.takes("west")
     assert three.takes("north")
-    # What it took when nobody else heard of it comes by its copy, and is delivered once.
+    # What it took when nobody else heard of it comes by itself, and is delivered once.
     tail = {f"tail-{number}" for number in range(TAIL)}
     found: dict[str, int] = {}
 
-    def replayed(source: str) -> None:
-        again = ("replay", "--of", source, "--in", "north", "--yes", "--json", *ARGUMENTS)
-        done = warren(*again, cwd=three.directory)
-        assert done.returncode == 0, done.stderr
-
     def complete() -> bool:
-        replayed("west")
         for name, times in drain_deliveries(three, "north").items():
             found[name] = found.get(name, 0) + len(times)
         return tail <= set(found)
 
     poll_until(complete, lambda: f"{len(tail & set(found))} of {TAIL} have come")
     assert {found[name] for name in tail} == {1}
-    # Of east nothing is left to come, and somebody has to ask before that is known.
-    replayed("east")
     # The next `up` says what the file says.
     three.up("north", 3)
     poll_until(lambda: three.status_now()["verdict"] == "healthy", three.status_now)

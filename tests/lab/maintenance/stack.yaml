@@ -22,6 +22,7 @@ config:
           local: { type: topic }
         queues:
           orders.work: { type: quorum, max_length: 1000000, overflow: reject-publish }
+          orders.log: { type: stream }
         bindings:
           - { exchange: orders, queue: orders.work, routing_key: "#" }
           - { exchange: local, queue: orders.work, routing_key: "#" }
@@ -30,4 +31,4 @@ config:
     standby: [west]
     epoch: 1
     shape: active-passive
-    copies: [{ vhost: shop, exchanges: ^orders$ }]
+    replicate: queues

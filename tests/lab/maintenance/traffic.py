@@ -26,7 +26,7 @@ RATE = 1000
 """Messages a second of all publishers."""
 
 EXCHANGES = (EXCHANGE, "local", "local", "local")
-"""Of each publisher. Only the first has a standby copy: two cores can't copy `RATE` beside five brokers."""
+"""Of each publisher. A stack with standby copies has one of the first only: two cores can't copy `RATE`."""
 
 CLIENTS = len(EXCHANGES)
 """Publishers, and consumers. One publisher's window would limit the rate once confirms take 0.25 s."""

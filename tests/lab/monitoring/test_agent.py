@@ -12,6 +12,7 @@ import pytest
 from tests.erlang.toolchain import toolchain
 from tests.lab.agents import PODS, fetch_agent_page, read_agent_state, update_agent_code_and_back
 from tests.lab.conftest import warren
+from tests.lab.dev_stack import find_federation_link
 from tests.lab.kube import kill_agent_in_pod, region_cluster, run_in_broker
 from tests.lab.messaging import Estate
 from tests.lab.waiting import poll_until
@@ -41,7 +42,7 @@ def test_lag_grows_on_a_running_link_that_carries_nothing(clean: Estate) -> None
         time.sleep(5)
         assert _lag(clean) > first + 3
         status = json.loads(warren("status", "--json", "--engine", "embedded").stdout)
-        assert status["links"][0]["lag_seconds"] > 5
+        assert find_federation_link(status)["lag_seconds"] > 5
     finally:
         done = warren("up", "--stack", "dev", "--engine", "embedded")
     assert done.returncode == 0, done.stderr[-2000:]

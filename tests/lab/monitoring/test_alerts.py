@@ -1,8 +1,9 @@
 """Alerts that fire for real: what goes wrong is told to a webhook, with its severity, and so is its end.
 
-A stack of its own on a lab of its own: two fenced regions of one broker that keep copies of each other, and a
-link of federation beside them. The tests build on one another, in their order. Faults overlap, so that all
-waits are one; the region is cut off last, since that makes what follows from it quiet.
+A stack of its own on a lab of its own: two fenced regions of one broker that replicate queues. Standby copies
+and a link of federation run beside that, since the rules and dashboards read their series too. The tests
+build on one another, in their order. Faults overlap, so that all waits are one; the region is cut off last,
+since that makes what follows from it quiet.
 """
 
 from __future__ import annotations
@@ -44,7 +45,7 @@ pytestmark = [pytest.mark.lab, pytest.mark.own_lab, pytest.mark.soak]
 
 TEE, HOLES = "warren.tee.west.orders", "warren.holes.west.orders"
 COPY = "warren.copy.east.orders"
-INTRUDER = "made-by-hand"
+INTRUDER = "reader"
 MESSAGES = 150
 
 FIRED = {
@@ -95,7 +96,11 @@ class Watched(Roles):
             "queues": {"readers": {}},
             "bindings": [{"exchange": "posts", "queue": "readers", "routing_key": "#"}],
         }
-        config["warren:dr"]["copies"] = [{"vhost": VHOST}]
+        config["warren:dr"] |= {
+            "replicate": "both",
+            "copies": [{"vhost": VHOST}],
+            "exclude": [{"vhost": "tidings"}],
+        }
         ends = {"from": "east", "to": "west", "vhost": "tidings"}
         config["warren:links"] = [{"kind": "federation", **ends, "exchanges": "^posts$"}]
 
@@ -163,15 +168,14 @@ def _certificate_ends(two: Watched, region: str) -> None:
 
 
 def _gets_past_the_fence(two: Watched, region: str) -> None:
-    """A user that somebody made by hand, whom the fence does not know."""
-    two.writes(region, f"users/{INTRUDER}", {"password": INTRUDER, "tags": ""})
+    """Somebody lets a user publish whom the stack file exempts from the fence, as a reader."""
     rights = {"configure": "^$", "write": ".*", "read": "^$"}
     two.writes(region, f"permissions/{VHOST}/{INTRUDER}", rights)
-    with contextlib.closing(two.connect(region, INTRUDER, INTRUDER)) as connection:
+    with contextlib.closing(two.connect(region, INTRUDER)) as connection:
         channel = connection.channel()
         channel.confirm_delivery()
         for _ in range(5):
-            channel.basic_publish(EXCHANGE, "a.b", b"nobody delivers this")
+            channel.basic_publish(EXCHANGE, "a.b", b"past the fence")
             time.sleep(1)
 
 
@@ -234,7 +238,6 @@ def test_each_fault_fires_its_alert_with_the_right_severity(two: Watched) -> Non
 
 def test_each_alert_resolves_after_the_repair(two: Watched) -> None:
     mended = time.monotonic()
-    two.deletes("west", f"users/{INTRUDER}")
     for region, queue in (("east", QUEUE), ("west", QUEUE), ("east", HOLES)):
         two.deletes(region, f"queues/{VHOST}/{queue}/contents")
     # That a closed region is written to is told for five minutes after: that one's end is awaited last.

@@ -13,23 +13,23 @@ from pathlib import Path
 from tests.lab.conftest import ROOT
 from tests.lab.fenced import ARGUMENTS, Roles
 
-PAGES = (ROOT / "docs" / "disaster-recovery.md", ROOT / "docs" / "replay.md")
+RUNBOOK, REPLAY = ROOT / "docs" / "disaster-recovery.md", ROOT / "docs" / "replay.md"
 GLASS = "CONTEXT-OF-WEST"
 RAN: set[str] = set()
 ANSWERS = {"status": (0, 1), "drill": (0, 4)}
 """Exit codes that are answers too: a degraded estate, and a pause that was longer than three seconds, which
-it may be on a machine that is busy. What a drill has to come to is held by `test_promotions.py`."""
+it may be on a machine that is busy. What a drill has to come to is held in `replication`."""
 
 
-def runbook_commands() -> list[str]:
+def runbook_commands(page: Path = RUNBOOK) -> list[str]:
     """The commands that stand on lines of their own, without what is said of them."""
-    text = "".join(page.read_text("utf-8") for page in PAGES)
+    text = page.read_text("utf-8")
     lines = re.findall(r"^    ((?:warren|python) .+)$", text, re.MULTILINE)
     return [line.partition(" #")[0].strip() for line in lines]
 
 
 def run_runbook_command(
-    two: Roles, line: str, typed: str = "", *, where: Path | None = None
+    two: Roles, line: str, typed: str = "", *, where: Path | None = None, page: Path = RUNBOOK
 ) -> str:
     """Runs a command of the page; what it said.
 
@@ -38,8 +38,9 @@ def run_runbook_command(
         line: as it stands there.
         typed: the region's name, where it is asked for.
         where: the working directory, if it is not the project's.
+        page: the page that has the command.
     """
-    assert line in runbook_commands(), f"no page says: {line}"
+    assert line in runbook_commands(page), f"{page.name} does not say: {line}"
     RAN.add(line)
     words = shlex.split(line)
     module, rest = ("warren", words[1:]) if words[0] == "warren" else (words[2], words[3:])

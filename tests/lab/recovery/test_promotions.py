@@ -1,4 +1,4 @@
-"""Another primary by command: failover, switchover, failback and drill, and what becomes of messages.
+"""Another primary by command: failover and switchover, and what becomes of messages.
 
 The tests build on one another, in their order.
 """
@@ -7,8 +7,6 @@ from __future__ import annotations
 
 import json
 import os
-import re
-import shutil
 import subprocess
 import sys
 import time
@@ -20,13 +18,11 @@ import pytest
 from tests.lab.conftest import ROOT, warren
 from tests.lab.consuming import drain_deliveries, publish_and_settle_part
 from tests.lab.fenced import ARGUMENTS, Roles, attempting_publishes
-from tests.lab.kube import delete_pod
-from tests.lab.messaging import QUEUE, VHOST
+from tests.lab.kube import delete_pod, messages_in
+from tests.lab.messaging import QUEUE
 from tests.lab.waiting import poll_until, seconds_until
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
-BEFORE, AFTER = 200, 150
-"""Messages that a region takes before it is lost, and those that the other one takes then."""
 
 
 def test_a_lost_primary_is_replaced_by_one_command(two: Roles) -> None:
@@ -34,18 +30,25 @@ def test_a_lost_primary_is_replaced_by_one_command(two: Roles) -> None:
     epoch = two.fence(to)["epoch"] + 1
     two.purge()
     unsettled, settled = publish_and_settle_part(two, lost, 10)
-    poll_until(lambda: two.uncopied(lost, to) == 0)
+    held = two.wait_until_replicated(to, lost)["messages"]
     two.lab.cut(lost)
     try:
         arguments = ("--to", to, "--lost", lost, *ARGUMENTS)
         looked = warren("failover", *arguments, "--dry-run", cwd=two.directory)
         assert looked.returncode == 0, looked.stderr[-2000:]
         assert f"{to} becomes primary at epoch {epoch} instead of {lost}" in looked.stdout
-        assert re.search(r"shop/orders.work: the last \d+", looked.stdout), looked.stdout
+        assert f"{held} unacknowledged messages of {lost}" in looked.stdout, looked.stdout
         asked = warren("failover", *arguments, cwd=two.directory)
         assert asked.returncode == 2, "it asks, and nobody answers"
         assert two.fence(to)["epoch"] == epoch - 1
         poll_until(lambda: not two.hears(to, lost))
+
+        def trouble() -> dict[str, Any]:
+            return dict(two.status_now()["regions"][lost]["trouble"] or {})
+
+        # The cut takes the way to that region's API as well; its links' beats are missed some seconds later.
+        poll_until(lambda: trouble().get("kind") == "lost", trouble)
+        assert trouble()["seen_from"] == ["here", to]
         with attempting_publishes(two, to) as clients:
             poll_until(lambda: clients.refused)
             began = time.monotonic()
@@ -59,9 +62,7 @@ def test_a_lost_primary_is_replaced_by_one_command(two: Roles) -> None:
         assert (again["done"], again["epoch"]) == (True, epoch)
         assert "replayed" not in again, "nothing was to be done"
         entry = two.promotions("--without", lost)[-1]
-        assert [step["name"] for step in entry["steps"]] == [
-            *("epoch", "replay ordered", "open", "serves", "replayed")
-        ]
+        assert [step["name"] for step in entry["steps"]] == ["epoch", "open", "serves", "restored"]
         assert entry["ended"]
     finally:
         two.lab.heal(lost)
@@ -76,13 +77,11 @@ def test_a_lost_primary_is_replaced_by_one_command(two: Roles) -> None:
     assert two.fence(lost)["epoch"] == epoch
     found = drain_deliveries(two, to)
     assert not unsettled - set(found), f"{len(unsettled - set(found))} lost"
-    twice = set(found) & settled
-    print(f"{len(found)} delivered, {len(twice)} of them were settled before")
-    assert len(twice) < len(settled), "it is not replayed from its beginning"
+    assert not set(found) & settled, "acknowledged messages came again"
 
 
-@pytest.mark.parametrize(("step", "project"), [("epoch", True), ("replay ordered", False)])
-def test_killed_failover_resumes(two: Roles, tmp_path: Path, step: str, project: bool) -> None:
+@pytest.mark.parametrize("project", [True, False])
+def test_killed_failover_resumes(two: Roles, tmp_path: Path, project: bool) -> None:
     """With the project at hand; and with nothing but a kubeconfig, all brokers just restarted."""
     lost, to = two.sides()
     epoch = two.ready_to_lose(lost, to, 50) + 1
@@ -104,7 +103,7 @@ def test_killed_failover_resumes(two: Roles, tmp_path: Path, step: str, project:
             text=True,
         ) as command:
             for line in command.stderr or ():
-                if f". {step}: " in line:
+                if ". epoch: " in line:
                     command.kill()
         done = warren(*arguments, "--json", cwd=where[1])
         assert done.returncode == 0, done.stderr[-3000:]
@@ -145,90 +144,6 @@ def test_switchover_loses_nothing_and_leaves_no_leftovers(two: Roles) -> None:
     assert two.declared()[:3] == (new, [old], epoch + 1)
     found = drain_deliveries(two, new)
     assert not unsettled - set(found), f"{len(unsettled - set(found))} lost"
-    twice = set(found) & settled
-    print(f"{len(found)} delivered, {len(twice)} of them were settled before")
-    assert len(twice) < len(settled), "it is not replayed from its beginning"
-    assert result["aside"][f"{VHOST}/{QUEUE}"] >= len(unsettled)
-    left = warren("leftovers", "--in", old, "--json", *ARGUMENTS, cwd=two.directory)
-    (queue,) = json.loads(left.stdout)["queues"]
-    assert queue["messages"] == 0
-
-
-def test_failback_makes_a_returned_region_primary(two: Roles) -> None:
-    """Once what was replayed is settled: no copy has that, so that it would be delivered nowhere."""
-    lost, to = two.sides()
-    change = ("failback", "--to", lost)
-
-    def reasons() -> list[str]:
-        return two.in_the_way(*change)
-
-    poll_until(lambda: two.hears(to, lost))
-    two.purge()
-    two.publish_to(lost, BEFORE)
-    # What comes after the failover is for consumers to settle first, of which there are none here.
-    poll_until(lambda: two.uncopied(lost, to) == 0)
-    two.lab.cut(lost)
-    try:
-        poll_until(lambda: not two.hears(to, lost))
-
-        def trouble() -> dict[str, Any]:
-            return dict(two.status_now()["regions"][lost]["trouble"] or {})
-
-        # The cut takes the way to that region's API as well; its links' beats are missed some seconds later.
-        poll_until(lambda: trouble().get("kind") == "lost", trouble)
-        assert trouble()["seen_from"] == ["here", to]
-        epoch = two.failover(to, lost)["epoch"]
-    finally:
-        two.lab.heal(lost)
-    poll_until(
-        lambda: len(found := reasons()) == 1 and "were replayed into it" in found[0], reasons
-    )
-    first = set(drain_deliveries(two, to))
-    two.publish_to(to, AFTER)
-    poll_until(lambda: not reasons(), reasons)
-    done = warren(*change, "--yes", "--json", *ARGUMENTS, cwd=two.directory)
-    assert done.returncode == 0, done.stderr[-3000:]
-    print(done.stderr)
-    result = json.loads(done.stdout)
-    assert (result["from"], result["epoch"]) == (to, epoch + 1)
-    assert two.declared() == (lost, [to], epoch + 1, [])
-    found = drain_deliveries(two, lost)
-    first |= set(found)
-    assert not {f"{lost}-{number}" for number in range(BEFORE)} - first
-    assert not {f"{to}-{number}" for number in range(AFTER)} - first
-    assert [name for name, times in found.items() if len(times) > 1] == []
-    last = two.promotions()[-1]
-    assert (last["kind"], last["steps"][1]["name"]) == ("failback", "tail replayed")
-
-
-def test_a_drill_there_and_back_loses_nothing(two: Roles) -> None:
-    old, new = two.sides()
-    epoch = max(two.fence(old)["epoch"], 1)
-    two.purge()
-    two.drilled = True
-    two.up(old, epoch)
-    change = ("drill", "--to", new, "--seconds", "4")
-    arguments = (*change, *ARGUMENTS)
-    refused = warren(*arguments, "--queue", QUEUE, "--dry-run", cwd=two.directory)
-    assert refused.returncode == 2
-    assert "the probe could not detect lost messages" in refused.stderr
-    poll_until(lambda: not two.in_the_way(*change), lambda: two.in_the_way(*change))
-    report = two.directory / "drill.html"
-    limits = ("--max-pause", "600s", "--report", str(report))
-    done = warren(*arguments, *limits, "--yes", "--json", cwd=two.directory)
-    print(done.stderr)
-    assert done.returncode == 0, done.stderr[-3000:] + done.stdout[-500:]
-    result = json.loads(done.stdout)
-    print(result["verdict"], result["figures"])
-    figures = result["figures"]
-    assert (result["verdict"], result["primary"], figures["lost"]) == ("passed", old, 0)
-    assert [one["to"] for one in figures["changes"]] == [new, old]
-    assert all(one["pause"] > 0 for one in figures["changes"])
-    assert figures["confirmed"] == figures["consumed"] > 800
-    assert sum(result["timeline"]["confirmed"]) == figures["confirmed"]
-    assert two.declared()[:3] == (old, [new], epoch + 2)
-    assert "passed" in report.read_text("utf-8")
-    if kept := os.environ.get("WARREN_DRILL_REPORT"):
-        shutil.copy(report, kept)
-    last = [entry["kind"] for entry in two.promotions()[-3:]]
-    assert last == ["switchover", "switchover", "drill"]
+    assert not set(found) & settled, "acknowledged messages came again"
+    assert result["summary"].startswith("0 messages lost")
+    assert messages_in(two, old, QUEUE) == 0

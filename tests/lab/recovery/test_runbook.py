@@ -39,12 +39,6 @@ def test_failback_commands_reopen_the_returned_region(two: Roles) -> None:
     back = ("failback", "--to", "east")
     poll_until(lambda: not two.in_the_way(*back), lambda: two.in_the_way(*back))
     run_runbook_command(two, "warren failback --to east --dry-run")
-    run_runbook_command(two, "warren replay --of east --region west --dry-run")
-    run_runbook_command(two, "warren replay --of east --region west", "west")
-    run_runbook_command(two, "warren leftovers --region east")
-    run_runbook_command(two, "warren leftovers --region east --set-aside", "east")
-    drain_deliveries(two, "west")
-    poll_until(lambda: not two.in_the_way(*back), lambda: two.in_the_way(*back))
     run_runbook_command(two, "warren failback --to east", "east")
     assert two.takes("east")
 
@@ -59,7 +53,7 @@ def test_failover_commands_replace_the_lost_region(two: Roles, tmp_path: Path) -
         run_runbook_command(two, "warren failover --to west --lost east --dry-run")
         assert not two.fence("west")["open"], "nothing was done"
         said = run_runbook_command(two, "warren failover --to west --lost east", "west")
-        assert "4. serves: a broker of west confirms messages" in said
+        assert "3. serves: a broker of west confirms messages" in said
         assert two.takes("west")
         run_runbook_command(
             two,
@@ -106,4 +100,4 @@ def test_drill_commands_run_and_are_journaled(two: Roles) -> None:
 
 def test_every_command_of_the_page_was_run() -> None:
     assert len(RAN) > 15
-    assert set(runbook_commands()) == RAN
+    assert set(runbook_commands()) <= RAN

@@ -14,7 +14,6 @@ from tests.lab.kube import run_in_broker
 from tests.lab.messaging import VHOST
 from tests.lab.waiting import poll_until
 from warren.components.client import build_client_document
-from warren.errors import WarrenError
 from warren.running.region import LiveRegion, api_path, list_queues
 
 USER = "app"
@@ -39,10 +38,7 @@ class Replicated(Roles):
             "image": "lab.local/restic:1",
             "image_pull_policy": "Never",
         }
-        config["warren:dr"] |= {
-            "replicate": "queues",
-            "exclude": [{"vhost": VHOST, "queues": "^local[.]"}],
-        }
+        config["warren:dr"]["exclude"] = [{"vhost": VHOST, "queues": "^local[.]"}]
         config["warren:topology"] = {
             "vhosts": {VHOST: {}},
             "users": {USER: {"role": "application", "permissions": {VHOST: EVERYTHING}}},
@@ -130,33 +126,6 @@ class Replicated(Roles):
     def hears(self, region: str, other: str) -> bool:
         peers = (self.report(region).get("role") or {}).get("peers", {})
         return bool(peers.get(other, {}).get("heard"))
-
-    def report(self, region: str) -> dict[str, Any]:
-        """The report of the region's active agent."""
-        with contextlib.suppress(WarrenError):
-            return dict(LiveRegion(self.outputs, region, self.directory).fetch_agent_state() or {})
-        return {}
-
-    def replica(self, region: str, source: str) -> dict[str, Any]:
-        return self.report(region).get("replication", {}).get("replicas", {}).get(source, {})
-
-    def wait_until_replicated(self, region: str, source: str) -> dict[str, Any]:
-        """Until the replica has the messages and the acknowledgements of this moment."""
-        since = poll_until(lambda: self.report(region).get("now"))
-
-        def is_current() -> bool:
-            report = self.report(region)
-            found = report.get("replication", {}).get("replicas", {}).get(source, {})
-            repeat = found.get("repeat_seconds")
-            return (
-                repeat is not None
-                and found["silent_seconds"] == 0
-                and not found["unreadable"]
-                and report["now"] - repeat * 1000 >= since
-            )
-
-        poll_until(is_current, lambda: self.replica(region, source))
-        return self.replica(region, source)
 
     def switch_over(self, to: str, command: str = "switchover") -> dict[str, Any]:
         """Makes a region primary as soon as nothing is in the way."""

@@ -63,7 +63,7 @@ class Three(Replicated):
 
 @pytest.fixture(scope="module")
 def three(tmp_path_factory: pytest.TempPathFactory, refusals_are_expected: None) -> Iterator[Three]:
-    with running_stack(tmp_path_factory.mktemp("shapes"), Three) as estate:
+    with running_stack(tmp_path_factory.mktemp("shapes"), Three, replicate="exchanges") as estate:
         yield estate
 
 

@@ -23,6 +23,8 @@ from warren.clients.objects import ObjectRef
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
 ALONE_AFTER = 30
 """Seconds that a region waits for others before it opens alone."""
+EXCLUDED = [{"vhost": VHOST, "queues": "^local[.]"}]
+"""A change that makes the topology Job run."""
 
 
 def test_up_opens_the_primary_and_closes_the_standby(two: Roles) -> None:
@@ -36,11 +38,11 @@ def test_up_opens_the_primary_and_closes_the_standby(two: Roles) -> None:
     assert two.takes("east")
     with pytest.raises((exceptions.AMQPConnectionError, exceptions.ConnectionClosedByBroker)):
         two.connect("west", "producer")
-    # Who reads in a standby by config gets in, and the copy goes on.
+    # Who reads in a standby by config gets in, and the replication goes on.
     two.connect("west", "reader").close()
-    before = two.copied("west", "east")
+    before = two.wait_until_replicated("west", "east")["messages"]
     assert two.takes("east")
-    poll_until(lambda: two.copied("west", "east") > before)
+    assert two.wait_until_replicated("west", "east")["messages"] == before + 1
     assert two.page("east", "/primary")[0] == 200
     assert two.page("west", "/primary") == (503, f"closed: east is primary at epoch {epoch}\n")
     # From outside too, and nothing else.
@@ -111,7 +113,7 @@ def test_primary_opens_without_quorum_when_configured(two: Roles) -> None:
     # The topology job sets no limits of users, or an `up` would let applications in for a moment.
     epoch = two.fence("west")["epoch"]
     with attempting_publishes(two, "east") as east, attempting_publishes(two, "west") as west:
-        two.up("west", epoch, alone="open", copies=[{"vhost": VHOST, "max_age": "25h"}])
+        two.up("west", epoch, alone="open", exclude=EXCLUDED)
     assert (east.confirmed, west.refused) == ([], [])
     assert east.refused
     assert west.confirmed
@@ -151,7 +153,7 @@ def test_a_higher_epoch_at_a_peer_closes_at_once(two: Roles) -> None:
     assert [should in text for text in status["problems"]] == [True], status["problems"]
     # The stack file follows, and finds nothing to change in roles.
     with attempting_publishes(two, "east") as east:
-        two.up("east", epoch, copies=[{"vhost": VHOST, "max_age": "25h"}], alone="open")
+        two.up("east", epoch, exclude=EXCLUDED, alone="open")
     assert east.refused == []
     assert two.status_now()["verdict"] == "healthy"
 

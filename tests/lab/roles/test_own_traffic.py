@@ -32,7 +32,7 @@ def test_active_active_failover_and_failback_move_a_regions_traffic(both: Roles)
     both.purge()
     both.publish_to("west", RATE)
     unsettled, settled = publish_and_settle_part(both, "east", 8)
-    poll_until(lambda: both.uncopied("east", "west") == 0)
+    both.wait_until_replicated("west", "east")
     with attempting_publishes(both, "west") as west:
         both.lab.cut("east")
         try:
@@ -50,16 +50,14 @@ def test_active_active_failover_and_failback_move_a_regions_traffic(both: Roles)
     assert not unsettled - set(found), f"{len(unsettled - set(found))} lost"
     assert {f"west-{number}" for number in range(RATE)} <= set(found), "its own is there still"
     assert not [name for name, times in found.items() if len(times) > 1 and name != "roles"]
-    twice = set(found) & settled
-    print(f"{len(found)} delivered, {len(twice)} of them were settled before")
-    assert len(twice) < len(settled), "it is not replayed from its beginning"
+    assert not set(found) & settled, "acknowledged messages came again"
 
     back = ("failback", "--to", "east")
     poll_until(lambda: not both.in_the_way(*back), lambda: both.in_the_way(*back))
     with attempting_publishes(both, "west") as west:
         said = run_runbook_command(both, "warren failback --to east", "east")
         poll_until(lambda: both.fence("west")["epoch"] == epoch + 2)
-    assert "3. quarantined: " in said
+    assert "1. handed over: " in said
     assert west.refused == []
     assert both.declared()[2:] == (epoch + 2, [])
     assert drain_deliveries(both, "east") == {}, "what west has delivered comes no second time"

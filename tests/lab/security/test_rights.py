@@ -142,12 +142,12 @@ def test_link_user_has_a_connection_limit(clean: Estate, identities: dict[str, I
     with contextlib.ExitStack() as stack:
         opened = 0
         with pytest.raises(exceptions.AMQPError, match="connection limit"):
-            for _ in range(20):
+            for _ in range(40):
                 stack.enter_context(contextlib.closing(connect(clean, identities["link"])))
                 opened += 1
-        # Four for each of the two exchanges that it carries, heartbeats' being one. The link has two of them,
-        # but for the moments in which it connects anew.
-        assert 1 <= opened <= 8
+        # Four for each that it needs: two federated exchanges, two for the replication, and one for roles.
+        # The links have some of them, but for the moments in which they connect anew.
+        assert 1 <= opened <= 20
 
 
 def _connected(estate: Estate, user: str) -> pika.BlockingConnection:

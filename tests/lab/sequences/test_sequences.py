@@ -67,7 +67,8 @@ def _do(two: Roles, what: str) -> None:
         assert done.returncode == 0, done.stderr[-3000:]
     else:
         command, _, broken = what.partition(" ! ")
-        _type(two, command, broken)
+        # The rows name the steps of standby copies; a replica has one step before the epoch.
+        _type(two, command, broken.replace("recovered", "handed over"))
 
 
 @pytest.mark.parametrize("name", SEQUENCES)

@@ -51,11 +51,7 @@ ROUNDS = "x-rounds"
 
 
 def declared(config: dict[str, Any]) -> None:
-    """Adds the example's vhost, users and copies.
-
-    The copies lead from east to west alone, as the tests' own link does: its certificate is there, and that
-    of the other way would get into east's pods only after some time.
-    """
+    """Adds the example's vhost, users, and copies from east to west."""
     topology, wanted = config["warren:topology"], EXAMPLE["warren:topology"]
     shop = {"vhosts": list(topology["vhosts"])}
     topology["vhosts"] |= wanted["vhosts"]
@@ -65,6 +61,7 @@ def declared(config: dict[str, Any]) -> None:
         DESK: {"role": "consumer", "vhosts": [VHOST]},
         **wanted["users"],
     }
+    config["warren:dr"]["exclude"].append({"vhost": VHOST})
     config["warren:links"] += [
         {"kind": "copy", "from": "east", "to": "west", **copy}
         for copy in EXAMPLE["warren:dr"]["copies"]

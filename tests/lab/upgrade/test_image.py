@@ -23,7 +23,9 @@ OLD = f"lab.local/rabbitmq:{SERIES}"
 
 @pytest.fixture(scope="module")
 def stack_text() -> str:
-    return STACK.replace(BUILT, f'{OLD}\n    version: "{SERIES}"').replace(
+    # The older series can't replicate queues.
+    copied = STACK.replace("replicate: queues", "copies: [{ vhost: shop, exchanges: ^orders$ }]")
+    return copied.replace(BUILT, f'{OLD}\n    version: "{SERIES}"').replace(
         "[east, west] }", f"[east, west], rabbitmq: ['{SERIES}', '4.3'] }}"
     )
 

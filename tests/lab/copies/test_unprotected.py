@@ -10,7 +10,8 @@ import pytest
 
 from tests.lab.conftest import warren
 from tests.lab.consuming import drain_deliveries
-from tests.lab.fenced import ARGUMENTS, Roles
+from tests.lab.copies.estate import Copied
+from tests.lab.fenced import ARGUMENTS
 from tests.lab.kube import run_in_broker
 from tests.lab.messaging import QUEUE, VHOST
 from tests.lab.waiting import poll_until
@@ -38,7 +39,7 @@ def run(two, *arguments):
 
 
 @pytest.fixture
-def tutorial(two: Roles):
+def tutorial(two: Copied):
     """A user of east that may declare queues, as the tutorial's does."""
     run_in_broker(two, "east", "rabbitmqctl", "add_user", "tutorial", "tutorial")
     rights = ("set_permissions", "-p", VHOST, "tutorial", ".*", ".*", ".*")

@@ -11,7 +11,8 @@ import pika
 import pytest
 
 from tests.lab.conftest import warren
-from tests.lab.fenced import ARGUMENTS, Roles
+from tests.lab.copies.estate import Copied
+from tests.lab.fenced import ARGUMENTS
 from tests.lab.kube import run_in_broker
 from tests.lab.messaging import EXCHANGE, QUEUE, VHOST
 from tests.lab.waiting import poll_until
@@ -21,7 +22,7 @@ LEFT, DONE = 200, 150
 """Messages that the old primary has left over, and those that somebody settles after all."""
 
 
-def test_leftovers_are_quarantined_brought_back_and_discarded(two: Roles) -> None:
+def test_leftovers_are_quarantined_brought_back_and_discarded(two: Copied) -> None:
     def leftovers(*more: str) -> dict[str, Any]:
         arguments = ("leftovers", "--in", "east", "--json", *more, *ARGUMENTS)
         done = warren(*arguments, cwd=two.directory)
@@ -47,7 +48,6 @@ def test_leftovers_are_quarantined_brought_back_and_discarded(two: Roles) -> Non
     assert "east is open to applications" in refused.stderr
     two.up("west", two.fence("east")["epoch"] + 1)
     poll_until(lambda: not two.fence("east")["reachable"])
-    two.deliver_tails()  # of another file's failovers
     poll_until(lambda: held() == (LEFT, 0), held)
 
     began = time.monotonic()

@@ -11,14 +11,13 @@ import functools
 import json
 import threading
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from typing import Any
 
 import pytest
 from pika.adapters.blocking_connection import BlockingChannel
 
-from tests.lab.conftest import shared_project_directory, warren
-from tests.lab.dev_stack import EMBEDDED
+from tests.lab.copies.estate import Unfenced
 from tests.lab.kube import (
     delete_pod,
     region_cluster,
@@ -35,38 +34,13 @@ from tests.lab.operations import (
     publish_operation,
 )
 from tests.lab.waiting import poll_until
-from warren.components.outputs import parse_stack_outputs
 from warren.lab.api import Lab
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
 
 STREAM, TEE, HOLES = "warren.copy.east.orders", "warren.tee.west.orders", "warren.holes.west.orders"
 KEPT = {"west": STREAM, "east": "warren.copy.west.orders"}
 READER = "copies-reader"
-
-
-@pytest.fixture(scope="module")
-def copied(estate: Estate) -> Iterator[Estate]:
-    """The stack with its own copies."""
-    try:
-        done = warren("up", *EMBEDDED, cwd=shared_project_directory(as_shaped=True))
-        assert done.returncode == 0, done.stderr[-3000:]
-        shown = warren(
-            "outputs",
-            "--json",
-            "--show-secrets",
-            *EMBEDDED,
-            cwd=shared_project_directory(as_shaped=True),
-        )
-        found = Estate(parse_stack_outputs(json.loads(shown.stdout)))
-        found.drain()
-        yield found
-    finally:
-        for region, stream in KEPT.items():
-            _ctl(estate, region, "delete_user", READER)
-            _ctl(estate, region, "delete_queue", stream, "--vhost", VHOST)
-        done = warren("up", *EMBEDDED)
-        assert done.returncode == 0, done.stderr[-3000:]
 
 
 def _ctl(estate: Estate, region: str, *command: str) -> str:
@@ -196,13 +170,13 @@ def _assert_complete(estate: Estate, prefix: str, ledgers: list[Ledger]) -> int:
     ],
 )
 def test_copy_stays_complete_and_ordered_through_faults(
-    copied: Estate, lab: Lab, phases: dict[str, Callable[[Estate, Lab], None]], messages: int
+    copied: Unfenced, phases: dict[str, Callable[[Estate, Lab], None]], messages: int
 ) -> None:
     prefix = f"copy{int(time.time())}"
     with running_publishers(copied, prefix) as ledgers:
         for name, disturb in phases.items():
             began = time.monotonic()
-            disturb(copied, lab)
+            disturb(copied, copied.lab)
             time.sleep(3)
             print(f"{name}: {time.monotonic() - began:.0f} s", flush=True)
     missing = messages - sum(len(ledger.confirmed) for ledger in ledgers)
@@ -231,7 +205,7 @@ THEFTS: dict[str, Callable[[BlockingChannel], Any]] = {
 
 
 def test_stolen_copy_certificate_reads_only_its_outbound_queue(
-    copied: Estate,
+    copied: Unfenced,
 ) -> None:
     """In east, with what lies in west's Secret. That the operations of `AMQP` work otherwise is shown in
     `test_rights.py`."""
@@ -242,22 +216,19 @@ def test_stolen_copy_certificate_reads_only_its_outbound_queue(
     assert found == {"wait for it behind the link"}
 
 
-def _copy_status(estate: Estate) -> dict[str, Any]:
-    del estate
-    told = json.loads(
-        warren("status", "--json", *EMBEDDED, cwd=shared_project_directory(as_shaped=True)).stdout
-    )
+def _copy_status(estate: Unfenced) -> dict[str, Any]:
+    told = estate.status_now()
     (link,) = [item for item in told["links"] if item["name"] == "east.west:shop:copy"]
     return {**link, "verdict": told["verdict"]}
 
 
-def test_copy_gap_keeps_status_degraded_after_the_cause_is_gone(copied: Estate, lab: Lab) -> None:
+def test_copy_gap_keeps_status_degraded_after_the_cause_is_gone(copied: Unfenced) -> None:
     def whole() -> bool:
         return _copy_status(copied)["copies"][0]["complete"] is True
 
     poll_until(whole)
     bound = json.dumps({"max-length-bytes": 2000, "overflow": "drop-head"})
-    lab.cut("west")
+    copied.lab.cut("west")
     try:
         _ctl(
             copied,
@@ -272,7 +243,7 @@ def test_copy_gap_keeps_status_degraded_after_the_cause_is_gone(copied: Estate, 
         poll_until(lambda: _copy_status(copied)["copies"][0]["complete"] is False)
     finally:
         _ctl(copied, "east", "clear_policy", "-p", VHOST, "test")
-        lab.heal("west")
+        copied.lab.heal("west")
     try:
         poll_until(lambda: _depth(copied, "east", TEE) == 0)
         poll_until(lambda: _copy_status(copied)["state"] == "incomplete")
@@ -284,7 +255,7 @@ def test_copy_gap_keeps_status_degraded_after_the_cause_is_gone(copied: Estate, 
         _ctl(copied, "east", "purge_queue", "-p", VHOST, HOLES)
 
 
-def test_applications_cannot_access_a_copy_or_its_outbound_queue(copied: Estate) -> None:
+def test_applications_cannot_access_a_copy_or_its_outbound_queue(copied: Unfenced) -> None:
     for region, names in (("east", (TEE, HOLES)), ("west", (STREAM,))):
         for user in ("consumer", "producer"):
             for name in names:
@@ -296,11 +267,10 @@ def test_applications_cannot_access_a_copy_or_its_outbound_queue(copied: Estate)
                     channel.basic_publish("", name, b"forged")
 
 
-def test_removed_copy_leaves_only_its_stream(copied: Estate) -> None:
+def test_removed_copy_leaves_only_its_stream(copied: Unfenced) -> None:
     copied.publish(f"left{int(time.time())}", 50)
     poll_until(lambda: _depth(copied, "west", STREAM) > 0)
-    done = warren("up", *EMBEDDED)  # the tests' stack, which has no copies
-    assert done.returncode == 0, done.stderr[-2000:]
+    copied.up("east", 1, shape="none")
     for region in ("east", "west"):
         for what in ("list_exchanges", "list_queues", "list_policies"):
             names = [

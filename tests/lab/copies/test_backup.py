@@ -3,10 +3,12 @@
 import contextlib
 import json
 import time
+from datetime import UTC, datetime
 
 import pytest
 
-from tests.lab.backup.conftest import UNACKNOWLEDGED, URGENT, build_message
+from tests.lab.copies.backups import BY_HAND, UNACKNOWLEDGED, URGENT, BackedUp, build_message
+from tests.lab.fenced import running_stack
 from tests.lab.kube import delete_pod, region_cluster
 from tests.lab.messaging import QUEUE, VHOST
 from tests.lab.waiting import poll_until
@@ -17,6 +19,38 @@ from warren.components.backup_names import BACKUP_OBJECT_NAME, RESTIC_PATH
 from warren.running.region import api_path
 
 pytestmark = pytest.mark.own_lab
+
+
+@pytest.fixture(scope="module")
+def two(tmp_path_factory):
+    with contextlib.ExitStack() as cleanup:
+        cleanup.enter_context(pytest.MonkeyPatch.context()).setenv(
+            "WARREN_BACKUP_PASSWORD", "a é $b"
+        )
+        directory = tmp_path_factory.mktemp("backup")
+        two = cleanup.enter_context(running_stack(directory, lambda at: BackedUp(at, cleanup)))
+        for region in two.outputs.regions:
+            two.apply(region, "Secret", "s3", stringData=two.keys)
+        with two.management() as management:
+            management.post("/api/definitions", BY_HAND)
+        two.copied_until(time.time())
+        two.send(range(2000))
+        two.take(QUEUE, 2000)
+        two.copied_until(time.time())
+        two.copied_until(time.time() + 5)
+        two.send(range(2000, 6000))
+        two.copied_until(time.time())
+        two.answer("backup")
+        two.send(range(6000, 10_000))
+        two.take(QUEUE, 2000, lambda number: number not in UNACKNOWLEDGED)
+        poll_until(lambda: two.held()[QUEUE] == len(UNACKNOWLEDGED), two.held)
+        two.copied_until(time.time() + 3)
+        two.moment, two.definitions = datetime.now(UTC).isoformat(), two.exported()
+        two.copied_until(time.time())
+        two.send(range(10_000, 10_100))
+        two.copied_until(time.time())
+        two.answer("backup", "--region", "west")
+        yield two
 
 
 def counts(answer):

@@ -1,18 +1,13 @@
 """Two regions with backups on an S3 server, and a history of messages in them."""
 
-import contextlib
 import json
-import time
-from datetime import UTC, datetime
 
 import pika
-import pytest
 
-from tests.lab.backup.s3_server import BUCKET, s3_server
-from tests.lab.conftest import warren
-from tests.lab.fenced import ARGUMENTS, Roles, running_stack
+from tests.lab.copies.estate import Copied
+from tests.lab.copies.s3_server import BUCKET, s3_server
 from tests.lab.kube import region_cluster
-from tests.lab.messaging import EXCHANGE, QUEUE, VHOST
+from tests.lab.messaging import EXCHANGE, VHOST
 from tests.lab.waiting import poll_until
 from warren.clients.objects import make_reference
 from warren.lab.images import DEFAULT_RABBITMQ
@@ -73,7 +68,7 @@ def build_message(number):
     return f"order.{number % 3}", properties, b"confidential\xff\0%d" % number
 
 
-class BackedUp(Roles):
+class BackedUp(Copied):
     """`moment` is the time to restore to, and `definitions` those of east then."""
 
     def __init__(self, directory, cleanup):
@@ -105,9 +100,6 @@ class BackedUp(Roles):
         metadata = {"name": name, "namespace": self.outputs.namespace}
         body = {"apiVersion": "v1", "kind": kind, "metadata": metadata, **content}
         region_cluster(self, region).apply(make_reference(body), body)
-
-    def run(self, *command):
-        return warren(*command, *ARGUMENTS, cwd=self.directory)
 
     def answer(self, *command):
         done = self.run(*command, "--json")
@@ -170,35 +162,3 @@ class BackedUp(Roles):
             return min(times, default=0)
 
         poll_until(lambda: sent() > moment)
-
-
-@pytest.fixture(scope="package")
-def two(tmp_path_factory):
-    with contextlib.ExitStack() as cleanup:
-        cleanup.enter_context(pytest.MonkeyPatch.context()).setenv(
-            "WARREN_BACKUP_PASSWORD", "a é $b"
-        )
-        directory = tmp_path_factory.mktemp("backup")
-        two = cleanup.enter_context(running_stack(directory, lambda at: BackedUp(at, cleanup)))
-        for region in two.outputs.regions:
-            two.apply(region, "Secret", "s3", stringData=two.keys)
-        with two.management() as management:
-            management.post("/api/definitions", BY_HAND)
-        two.copied_until(time.time())
-        two.send(range(2000))
-        two.take(QUEUE, 2000)
-        two.copied_until(time.time())
-        two.copied_until(time.time() + 5)
-        two.send(range(2000, 6000))
-        two.copied_until(time.time())
-        two.answer("backup")
-        two.send(range(6000, 10_000))
-        two.take(QUEUE, 2000, lambda number: number not in UNACKNOWLEDGED)
-        poll_until(lambda: two.held()[QUEUE] == len(UNACKNOWLEDGED), two.held)
-        two.copied_until(time.time() + 3)
-        two.moment, two.definitions = datetime.now(UTC).isoformat(), two.exported()
-        two.copied_until(time.time())
-        two.send(range(10_000, 10_100))
-        two.copied_until(time.time())
-        two.answer("backup", "--region", "west")
-        yield two

@@ -8,65 +8,33 @@ import subprocess
 import threading
 import time
 from collections import Counter
-from collections.abc import Iterator
 
 import pytest
 
 from tests.lab.agents import read_agent_state
-from tests.lab.conftest import shared_project_directory, warren
 from tests.lab.consuming import Consumer, drain_deliveries
-from tests.lab.dev_stack import EMBEDDED
+from tests.lab.copies.estate import Unfenced
 from tests.lab.kube import kill_agent_in_pod, messages_in
 from tests.lab.messaging import EXCHANGE, QUEUE, Estate, Lost, Stream
 from tests.lab.waiting import poll_until
-from warren.components.outputs import parse_stack_outputs
-from warren.lab.api import Lab
 from warren.recovery.replay.request import progress_parameter_name
 from warren.running.region import LiveRegion, read_parameter
 
-pytestmark = pytest.mark.lab
+pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
 
 RATE = 200
 """Messages a second."""
 
 
-@pytest.fixture(scope="module")
-def kept(estate: Estate) -> Iterator[Estate]:
-    """The stack as the checkout has it, whose west keeps copies of east."""
-    try:
-        done = warren("up", *EMBEDDED, cwd=shared_project_directory(as_shaped=True))
-        assert done.returncode == 0, done.stderr[-3000:]
-        shown = warren(
-            "outputs",
-            "--json",
-            "--show-secrets",
-            *EMBEDDED,
-            cwd=shared_project_directory(as_shaped=True),
-        )
-        yield Estate(parse_stack_outputs(json.loads(shown.stdout)))
-    finally:
-        done = warren("up", *EMBEDDED)
-        assert done.returncode == 0, done.stderr[-3000:]
+def _replay(copied: Unfenced, *more: str) -> subprocess.CompletedProcess[str]:
+    return copied.run("replay", "--of", "east", "--in", "west", *more)
 
 
-def _replay(*more: str) -> subprocess.CompletedProcess[str]:
-    return warren(
-        "replay",
-        "--of",
-        "east",
-        "--in",
-        "west",
-        *more,
-        *EMBEDDED,
-        cwd=shared_project_directory(as_shaped=True),
-    )
-
-
-def test_replay_delivers_the_lost_regions_unacknowledged_messages(kept: Estate, lab: Lab) -> None:
-    kept.drain()
-    load = Stream(kept, f"replay{int(time.time())}", RATE)
+def test_replay_delivers_the_lost_regions_unacknowledged_messages(copied: Unfenced) -> None:
+    copied.drain()
+    load = Stream(copied, f"replay{int(time.time())}", RATE)
     thread = threading.Thread(target=load.run)
-    with Consumer(kept) as consumer:
+    with Consumer(copied) as consumer:
         thread.start()
         time.sleep(15)
         poll_until(lambda: len(consumer.settled) >= 10 * RATE)  # a busy machine takes longer
@@ -77,23 +45,23 @@ def test_replay_delivers_the_lost_regions_unacknowledged_messages(kept: Estate, 
     assert not load.failures
     unsettled = load.confirmed - consumer.settled
     assert len(unsettled) >= RATE
-    poll_until(lambda: messages_in(kept, "east", f"warren.tee.west.{EXCHANGE}") == 0)
-    lab.cut("east")
+    poll_until(lambda: messages_in(copied, "east", f"warren.tee.west.{EXCHANGE}") == 0)
+    copied.lab.cut("east")
     try:
-        looked = _replay("--dry-run")
+        looked = _replay(copied, "--dry-run")
         assert looked.returncode == 0, looked.stderr[-2000:]
         assert f"shop/{QUEUE} " in looked.stdout
-        assert json.loads(_replay("--dry-run", "--json").stdout)["queues"][0]["mark"] > 0
-        assert _replay().returncode == 2, "it asks, and nobody answers"
+        assert json.loads(_replay(copied, "--dry-run", "--json").stdout)["queues"][0]["mark"] > 0
+        assert _replay(copied).returncode == 2, "it asks, and nobody answers"
         began = time.monotonic()
-        done = _replay("--yes", "--json")
+        done = _replay(copied, "--yes", "--json")
         took = time.monotonic() - began
         assert done.returncode == 0, done.stderr[-3000:]
         result = json.loads(done.stdout)
-        again = json.loads(_replay("--yes", "--json").stdout)
+        again = json.loads(_replay(copied, "--yes", "--json").stdout)
     finally:
-        lab.heal("east")
-    found = drain_deliveries(kept, "west")
+        copied.lab.heal("east")
+    found = drain_deliveries(copied, "west")
     assert not unsettled - set(found), f"{len(unsettled - set(found))} lost"
     repeated = {name: len(seen) for name, seen in found.items() if len(seen) > 1}
     assert not repeated, (repeated, result, done.stderr[-1000:])
@@ -107,9 +75,9 @@ def test_replay_delivers_the_lost_regions_unacknowledged_messages(kept: Estate, 
     assert again["delivered"] == 0, "what was delivered is not delivered again"
 
 
-def test_replay_loses_nothing_when_its_agent_is_killed(kept: Estate) -> None:
-    kept.drain()
-    load = Stream(kept, f"killed{int(time.time())}", 2000)
+def test_replay_loses_nothing_when_its_agent_is_killed(copied: Unfenced) -> None:
+    copied.drain()
+    load = Stream(copied, f"killed{int(time.time())}", 2000)
     thread = threading.Thread(target=load.run)
     thread.start()
     # Three seconds of a replay: a warden tells how far it is once a second, and what came since comes twice.
@@ -119,26 +87,24 @@ def test_replay_loses_nothing_when_its_agent_is_killed(kept: Estate) -> None:
     assert not load.failures
     time.sleep(3)
     results: list[subprocess.CompletedProcess[str]] = []
-    command = threading.Thread(target=lambda: results.append(_replay("--yes", "--json")))
-    active = str(poll_until(lambda: (read_agent_state(kept, "west") or {}).get("measuring")))
+    command = threading.Thread(target=lambda: results.append(_replay(copied, "--yes", "--json")))
+    active = str(poll_until(lambda: (read_agent_state(copied, "west") or {}).get("measuring")))
     command.start()
     # In the middle: something has come, and not all of it.
-    poll_until(lambda: 0 < _depth(kept) < len(load.confirmed) * 0.8)
-    kill_agent_in_pod(kept, "west", active.partition("@")[2].partition(".")[0])
-    poll_until(lambda: results, lambda: _progress(kept))
+    poll_until(lambda: 0 < _depth(copied) < len(load.confirmed) * 0.8)
+    kill_agent_in_pod(copied, "west", active.partition("@")[2].partition(".")[0])
+    poll_until(lambda: results, lambda: _progress(copied))
     assert results[0].returncode == 0, results[0].stderr[-3000:]
-    found = Counter({name: len(seen) for name, seen in drain_deliveries(kept, "west").items()})
+    found = Counter({name: len(seen) for name, seen in drain_deliveries(copied, "west").items()})
     assert not load.confirmed - set(found), f"{len(load.confirmed - set(found))} lost"
     repeats = sum(count - 1 for count in found.values())
     print(f"{len(load.confirmed)} replayed with one warden killed: {repeats} came twice")
     assert repeats < len(load.confirmed) / 2
-    kept.drain()
+    copied.drain()
 
 
 def _progress(estate: Estate) -> object:
-    with LiveRegion(
-        estate.outputs, "west", shared_project_directory(as_shaped=True)
-    ).management() as management:
+    with LiveRegion(estate.outputs, "west", estate.directory).management() as management:
         return read_parameter(management, progress_parameter_name("east"))
 
 

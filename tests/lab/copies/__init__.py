@@ -1,0 +1,1 @@
+"""Standby copies keep working for the stacks that have them."""
