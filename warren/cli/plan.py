@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import asdict
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Literal
 
@@ -91,8 +92,10 @@ def plan(
     import gc
 
     from warren.plan import offline
+    from warren.plan.client_failover import describe_client_failover, read_client_failover
     from warren.plan.nodes_ca import cluster_split_error
     from warren.plan.state import StackState
+    from warren.plan.text import format_plan_tree
 
     # The clouds' SDKs make millions of small objects that all live to the end of this short process:
     # looking for garbage among them takes as long as everything else.
@@ -115,11 +118,15 @@ def plan(
         print_progress(f"`up` would refuse this: {refused}")
     result = offline.make_plan(project, state, print_progress)
     judgement = _check_policies(result, project) if policies else None
+    times = read_client_failover(project)
     if as_json:
         judged = {} if judgement is None else {"policies": judgement.to_json()}
-        print_json(result.to_json() | judged)
+        print_json(
+            result.to_json() | {"client_failover": asdict(times) if times else None} | judged
+        )
     else:
-        _print_plan(result, False, unchanged)
+        notes = list(describe_client_failover(times)) if times else []
+        print_result(format_plan_tree(result, unchanged=unchanged, notes=notes))
     if judgement is not None:
         for line in judgement.lines:
             print_progress(line)

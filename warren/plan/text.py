@@ -11,9 +11,9 @@ from warren.plan.model import Plan, Step
 _SYMBOLS = {"create": "+", "update": "~", "replace": "±", "delete": "-", "same": " ", "kept": "="}
 
 
-def format_plan_tree(plan: Plan, *, unchanged: bool = False) -> str:
+def format_plan_tree(plan: Plan, *, unchanged: bool = False, notes: Sequence[str] = ()) -> str:
     """Formats the plan as a tree of what would be created (+), changed (~), replaced (±), deleted (-), or
-    skipped because its region is lost (=)."""
+    skipped because its region is lost (=). The lines of `notes` come before the summary."""
     children: dict[str, list[Step]] = defaultdict(list)
     urns = {step.urn for step in plan.steps}
     for step in plan.steps:
@@ -47,7 +47,7 @@ def format_plan_tree(plan: Plan, *, unchanged: bool = False) -> str:
         *quotas.describe_quotas(plan.steps),
         *monitoring.describe_series_limits(plan.steps),
     ]
-    return "\n".join([*lines, *remarks, summary])
+    return "\n".join([*lines, *remarks, *notes, summary])
 
 
 def _format_reasons(step: Step) -> str:

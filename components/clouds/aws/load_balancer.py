@@ -46,6 +46,8 @@ def service_annotations(
     return {
         f"{_PREFIX}-type": "nlb",
         f"{_PREFIX}-cross-zone-load-balancing-enabled": "true",
+        # The controller can't set the check's timeout (6 s for HTTP, 10 s for TCP), and for another interval
+        # it replaces the target groups of a running load balancer (`ensureLoadBalancerv2`).
         f"{_PREFIX}-healthcheck-interval": "10",
         f"{_PREFIX}-healthcheck-healthy-threshold": "2",
         f"{_PREFIX}-healthcheck-unhealthy-threshold": "2",

@@ -18,8 +18,6 @@ from warren.components.settings.models.clouds.azure import AzureNaming
 from warren.components.settings.models.clouds.azure.facts import azure_environment
 
 EXTERNAL = "Microsoft.Network/trafficManagerProfiles/externalEndpoints"
-PROBE_TIMEOUT = 5
-"""The shortest probe timeout, in seconds, that Traffic Manager accepts at both intervals."""
 
 
 class AzureNames(pulumi.ComponentResource):
@@ -144,7 +142,7 @@ class AzureNames(pulumi.ComponentResource):
                 port=check.port,
                 path=check.path if https else None,
                 interval_in_seconds=check.interval,
-                timeout_in_seconds=PROBE_TIMEOUT,
+                timeout_in_seconds=settings.CHECK_TIMEOUT,
                 # An endpoint becomes unhealthy at the first failure after the tolerated ones.
                 tolerated_number_of_failures=check.failures - 1,
             ),

@@ -15,8 +15,6 @@ from warren.components.naming.contract import NamingArgs
 from warren.components.settings.models.clouds.gcp import GcpNaming
 from warren.components.settings.models.clouds.gcp.facts import REGIONS
 
-CHECK_TIMEOUT = 10
-
 
 class GcpNames(pulumi.ComponentResource):
     """The zone, a record for each region, and the global name; implements `Naming`."""
@@ -138,7 +136,7 @@ class GcpNames(pulumi.ComponentResource):
             name,
             source_regions=list(self._settings.source_regions),
             check_interval_sec=check.interval,
-            timeout_sec=CHECK_TIMEOUT,
+            timeout_sec=self._settings.CHECK_TIMEOUT,
             healthy_threshold=1,
             unhealthy_threshold=check.failures,
             tcp_health_check=(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import ipaddress
 from collections.abc import Collection, Iterator, Sequence
-from typing import Annotated, Literal, Self
+from typing import Annotated, ClassVar, Literal, Self
 
 from pydantic import Field
 
@@ -31,6 +31,11 @@ Path = Annotated[
     ),
 ]
 
+FAST_TTL = 5
+FAST_FAILURES = 2
+"""The lowest threshold that outlasts one silent broker of three. Until the load balancer drops it, a third of
+the checks fail: a checker sees two in a row one time in nine, and each service asks several checkers."""
+
 
 class HealthCheck(Model):
     """The DNS service's health check of each region, which decides where the global name points.
@@ -52,7 +57,9 @@ class HealthCheck(Model):
     interval: Literal[10, 30] = Field(default=10, description="Interval in seconds.")
     # Route 53 takes up to 10; Azure's Traffic Manager tolerates up to 9.
     failures: Annotated[int, Field(ge=1, le=9)] = Field(
-        default=3, description="Failed checks in a row after which the global name leaves a region."
+        default=3,
+        description="Failed checks in a row after which the global name leaves a region; with https and "
+        "dr.automatic the default is 2. With 1, a single silent broker can move the name.",
     )
 
     def with_defaults(self, fenced: bool) -> HealthCheck:
@@ -65,12 +72,15 @@ class HealthCheck(Model):
 class NamingBase(Model):
     """Settings of the zone on every cloud."""
 
+    CHECK_TIMEOUT: ClassVar[int] = 5
+    """Seconds that a health check waits for an answer. Traffic Manager accepts no less."""
+
     cloud: str = Field(description="Where the zone is served; the other keys depend on it.")
     record: Label = Field(default="amqp", description="The global name is <record>.<domain>.")
     ttl: Ttl = Field(
         default=30,
         description="TTL of the records in seconds: clients may find a new primary that much later. A "
-        "shorter TTL causes more queries, which clouds charge for.",
+        "shorter TTL causes more queries, which clouds charge for. With dr.automatic the default is 5.",
     )
     health_check: HealthCheck = Field(
         default_factory=HealthCheck,
@@ -85,6 +95,22 @@ class NamingBase(Model):
     def with_defaults(self, fenced: bool) -> Self:
         """Fills in the default health check."""
         return self.model_copy(update={"health_check": self.health_check.with_defaults(fenced)})
+
+    def with_fast_defaults(self) -> Self:
+        """Fills in the defaults of `dr.automatic`, where DNS would be most of an outage."""
+        update: dict[str, object] = {} if "ttl" in self.model_fields_set else {"ttl": FAST_TTL}
+        check = self.health_check
+        if check.kind == "https" and "failures" not in check.model_fields_set:
+            update["health_check"] = check.model_copy(update={"failures": FAST_FAILURES})
+        return self.model_copy(update=update)
+
+    def compute_seconds_to_fail(self) -> int:
+        """Returns the longest time until the service finds a silent region unhealthy."""
+        return self.health_check.failures * self.health_check.interval + self.CHECK_TIMEOUT
+
+    def compute_seconds_to_pass(self) -> int:
+        """Returns the longest time until the service finds a region healthy that has just opened."""
+        return self.health_check.interval
 
     def fixed_checker_ranges(self) -> Sequence[str]:
         """Returns the address ranges of this cloud's health checks, if they are fixed."""

@@ -14,6 +14,11 @@ MIN_VOTERS = 3
 MIN_BROKERS = 3
 """Brokers with which a region goes on while one of them restarts."""
 
+TCP_CHECK_WARNING = (
+    "naming.health_check.kind: tcp is dangerous with dr.automatic: a replaced primary is closed but still "
+    "passes the check, so the global name points to a region that refuses all clients; write https"
+)
+
 
 def make_witness_links(dr: Dr) -> list[WitnessLink]:
     """Returns a link each way between the witness and each region that can become primary."""
@@ -71,9 +76,11 @@ def validate_automatic_failover(settings: Settings) -> Iterator[Finding]:
 
 
 def list_automatic_failover_warnings(settings: Settings) -> Iterator[str]:
-    """Yields a warning for each region whose maintenance would look like its loss."""
+    """Yields warnings of a global name that ignores elections, and of regions that a restart takes down."""
     if settings.dr.automatic is None:
         return
+    if settings.naming is not None and settings.naming.health_check.kind == "tcp":
+        yield TCP_CHECK_WARNING
     for name in sorted(settings.dr.candidates):
         if settings.regions[name].broker.replicas < MIN_BROKERS:
             yield (

@@ -107,6 +107,8 @@ def _add_derived_settings(settings: Settings) -> Settings:
         dr = dr.model_copy(update={"fence": fence})
     with suppress(InvalidValueError):
         naming = naming and naming.with_defaults(fenced=bool(dr.fence))
+        if naming is not None and dr.automatic is not None:
+            naming = naming.with_fast_defaults()
     return settings.model_copy(update={"links": all_links, "dr": dr, "naming": naming})
 
 

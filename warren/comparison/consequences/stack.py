@@ -10,6 +10,7 @@ from warren.comparison.consequences.model import Consequence
 from warren.comparison.consequences.protection import compare_protection
 from warren.components.link_monitoring import REPLICATION
 from warren.components.settings.models.links.registry import find_link_kind
+from warren.components.settings.rules.automatic import TCP_CHECK_WARNING
 from warren.runtime.suggestions import suggest_command
 
 Spec = Mapping[str, Any]
@@ -27,6 +28,16 @@ def describe_stack_changes(before: Spec, after: Spec) -> Iterator[Consequence]:
     yield from _describe_link_changes(before["links"], after)
     yield from compare_protection(before.get("protection"), after.get("protection"))
     yield from describe_disk_groups(before.get("resources", ()), after.get("resources", ()))
+    if _has_tcp_check_warning(after) and not _has_tcp_check_warning(before):
+        yield Consequence(
+            "The global name does not follow an automatic failover, and its clients can't connect until the "
+            "next `up`. Set naming.health_check.kind to https.",
+            is_dangerous=True,
+        )
+
+
+def _has_tcp_check_warning(description: Spec) -> bool:
+    return any(TCP_CHECK_WARNING in text for text in description.get("warnings", ()))
 
 
 def _describe_promotion(before: Spec, after: Spec) -> Iterator[Consequence]:

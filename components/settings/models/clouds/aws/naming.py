@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Annotated, Literal
+from typing import Annotated, ClassVar, Literal
 
 from pydantic import Field
 
@@ -45,6 +45,9 @@ EVERYWHERE_CHECKERS = "15.177.0.0/18"
 class AwsNaming(NamingBase):
     """A zone on Route 53. The global name consists of failover records with health checks."""
 
+    CHECK_TIMEOUT: ClassVar[int] = 6
+    """Route 53 waits four seconds for the connection, and two for the status."""
+
     cloud: Literal["aws"]  # pyright: ignore[reportIncompatibleVariableOverride] - frozen
     account: AwsAccount = Field(description="AWS account of the zone.")
     zone_id: (
@@ -67,6 +70,10 @@ class AwsNaming(NamingBase):
     def find_errors(self) -> Iterator[Finding]:
         yield from super().find_errors()
         yield from TAGS.validate_tags(self.tags)
+
+    def compute_seconds_to_pass(self) -> int:
+        """Counts the threshold, which Route 53 applies in both directions."""
+        return self.health_check.failures * self.health_check.interval
 
     def fixed_checker_ranges(self) -> Sequence[str]:
         chosen = dict.fromkeys(self.source_regions)

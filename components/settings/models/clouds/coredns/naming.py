@@ -12,6 +12,9 @@ from warren.components.settings.rabbitmq.images import Image
 from warren.components.settings.validation.model import Finding, Model
 from warren.components.settings.values import Bytes, Cidr, Cores, ObjectRef
 
+_FOLLOW_SECONDS = 4
+"""A follower asks once a second, and waits up to 2 s for silent regions. CoreDNS reloads twice a second."""
+
 
 class NameServerResources(Model):
     """CPU and memory of one name server (Kubernetes quantities)."""
@@ -83,6 +86,13 @@ class CorednsNaming(NamingBase):
     def with_defaults(self, fenced: bool) -> Self:
         del fenced  # there are no health checks
         return self
+
+    def compute_seconds_to_fail(self) -> int:
+        """Returns 0, since the highest epoch wins whatever the old primary answers."""
+        return 0
+
+    def compute_seconds_to_pass(self) -> int:
+        return _FOLLOW_SECONDS
 
     def name_server_labels(self, regions: Collection[str]) -> tuple[str, ...]:
         return tuple(name_server_label(region) for region in regions)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Annotated, Literal
+from typing import Annotated, ClassVar, Literal
 
 from pydantic import Field
 
@@ -18,6 +18,8 @@ from warren.components.settings.values import StringFormat
 
 class GcpNaming(NamingBase):
     """A zone on Cloud DNS. The global name is a failover routing policy."""
+
+    CHECK_TIMEOUT: ClassVar[int] = 10
 
     cloud: Literal["gcp"]  # pyright: ignore[reportIncompatibleVariableOverride] - frozen
     project: GcpProject = Field(description="ID of the zone's project.")
