@@ -164,15 +164,16 @@ def _connected(estate: Estate, user: str) -> pika.BlockingConnection:
 
 def test_application_connection_limit_is_enforced(estate: Estate) -> None:
     """The limits are the brokers' own; what they are is in the definitions, and here that they hold."""
+    # The consumer is not fenced: the agent would give a fenced user its declared limit back.
     limit = '{"max-connections": 2, "max-channels": 3}'
-    run_in_broker(estate, "east", "rabbitmqctl", "set_user_limits", "producer", limit)
+    run_in_broker(estate, "east", "rabbitmqctl", "set_user_limits", "consumer", limit)
     try:
         with contextlib.ExitStack() as stack:
             for _ in range(2):
-                stack.enter_context(contextlib.closing(_connected(estate, "producer")))
+                stack.enter_context(contextlib.closing(_connected(estate, "consumer")))
             time.sleep(1)
             with pytest.raises(exceptions.AMQPError, match="limit"):
-                stack.enter_context(contextlib.closing(estate.connect("east", "producer")))
+                stack.enter_context(contextlib.closing(estate.connect("east", "consumer")))
     finally:
         limit = '{"max-connections": 1000, "max-channels": 10000}'
-        run_in_broker(estate, "east", "rabbitmqctl", "set_user_limits", "producer", limit)
+        run_in_broker(estate, "east", "rabbitmqctl", "set_user_limits", "consumer", limit)
