@@ -81,4 +81,4 @@ config:
     cloud: aws
     account: "123456789012"
     record: amqp
-    health_check: { interval: 10, failures: 3 } # of /primary, which the primary alone answers
+    health_check: { interval: 10, failures: 2 } # of /primary, which the primary alone answers
