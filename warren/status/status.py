@@ -82,9 +82,11 @@ def fetch_status(
     if declared is not None:
         # Only if its API answers: otherwise `up` would wait for it.
         for name in {one for one in back if regions[one].reachable} - left:
+            was_primary = any(entry.lost == name for journal in journals for entry in journal[-1:])
+            failback = f"; or, to fail back: {suggest_command(f'warren failback --to {name}')}"
             regions[name].add_lasting_problem(
                 f"it is back, but still in dr.lost: remove {name} from it in {declared.file}, then run "
-                f"{suggest_command('warren up')}"
+                f"{suggest_command('warren up')}{failback if was_primary else ''}"
             )
     looks = {
         name: collect_signals(
