@@ -12,7 +12,7 @@ from collections.abc import Generator, Sequence
 from pathlib import Path
 from typing import Any
 
-from warren.lab import COMMAND, cgroups, image_store, network, parts, prerequisites
+from warren.lab import COMMAND, cgroups, image_store, network, parts, pods, prerequisites
 from warren.lab.conda_forge import PREVIOUS_SERIES
 from warren.lab.configuration import VOLUMES_SUFFIX, RegionPaths, merge_kubeconfigs
 from warren.lab.errors import LabError
@@ -304,10 +304,20 @@ class Lab:
             state.cut = sorted({*state.cut, region})
 
     def heal(self, region: str) -> None:
-        """Ends a cut."""
+        """Ends the cut of a region, and those of its pods."""
         with self._edit_and_apply_wan() as state:
-            state.place(region)
+            cgroup = state.place(region).namespace_name
             state.cut = [item for item in state.cut if item != region]
+        for pod in pods.list_cut_pods(cgroup):
+            pods.heal_pod(cgroup, pod)
+
+    def cut_pod(self, region: str, pod: str) -> None:
+        """Makes all packets of one pod vanish. No socket is closed."""
+        pods.cut_pod(self.state().place(region).namespace_name, pod)
+
+    def heal_pod(self, region: str, pod: str) -> None:
+        """Ends the cut of one pod."""
+        pods.heal_pod(self.state().place(region).namespace_name, pod)
 
     @contextlib.contextmanager
     def _edit_and_apply_wan(self) -> Generator[LabState]:
@@ -359,6 +369,7 @@ class Lab:
         return {
             "healthy": region.is_healthy(),
             "cut": name in state.cut,
+            "cut_pods": pods.list_cut_pods(place.namespace_name),
             "context": f"lab-{name}",
             "address": place.node_ip,
             "pool": place.pool,

@@ -29,6 +29,7 @@ Directory = Annotated[
     Path, typer.Option("--state-dir", help="Where the lab is kept; one lab a directory.")
 ]
 Json = Annotated[bool, typer.Option("--json", help="Print the result as JSON.")]
+Broker = Annotated[int | None, typer.Option(min=0, help="Only this broker: 1 for rabbitmq-1.")]
 
 _STARTED = time.monotonic()
 
@@ -92,6 +93,11 @@ def status(state_dir: Directory = DEFAULT_DIRECTORY, as_json: Json = False) -> N
         for name, item in report["regions"].items()
     ]
     lines += [
+        f"{name}: {pod} is CUT OFF"
+        for name, item in report["regions"].items()
+        for pod in item["cut_pods"]
+    ]
+    lines += [
         f"round trip {pair.replace('|', ' - ')}: {milliseconds:g} ms"
         for pair, milliseconds in report.get("round_trips_ms", {}).items()
     ]
@@ -121,6 +127,30 @@ def loss(region: str, share: float, state_dir: Directory = DEFAULT_DIRECTORY) ->
     typer.echo(f"{region} loses {share:.1%} of its packets.")
 
 
+@app.command()
+def cut(region: str, broker: Broker = None, state_dir: Directory = DEFAULT_DIRECTORY) -> None:
+    """Make all packets of a region vanish, or those of one broker. Nothing is refused or closed."""
+    if broker is None:
+        Lab(state_dir).cut(region)
+    else:
+        Lab(state_dir).cut_pod(region, f"rabbitmq-{broker}")
+    typer.echo(f"{_describe_target(region, broker)} is cut off: its packets vanish.")
+
+
+@app.command()
+def heal(region: str, broker: Broker = None, state_dir: Directory = DEFAULT_DIRECTORY) -> None:
+    """End the cuts of a region and of its brokers, or that of one broker."""
+    if broker is None:
+        Lab(state_dir).heal(region)
+    else:
+        Lab(state_dir).heal_pod(region, f"rabbitmq-{broker}")
+    typer.echo(f"{_describe_target(region, broker)} is reachable again.")
+
+
+def _describe_target(region: str, broker: int | None) -> str:
+    return region if broker is None else f"rabbitmq-{broker} of {region}"
+
+
 def _add_region_command(name: str, text: str, action: Callable[[Lab, str], None]) -> None:
     def command(region: str, state_dir: Directory = DEFAULT_DIRECTORY) -> None:
         action(Lab(state_dir, _print_progress), region)
@@ -130,8 +160,6 @@ def _add_region_command(name: str, text: str, action: Callable[[Lab, str], None]
     app.command(name)(command)
 
 
-_add_region_command("cut", "{} is cut off: its packets vanish.", Lab.cut)
-_add_region_command("heal", "{} is reachable again.", Lab.heal)
 _add_region_command("kill", "{} is dead; its disks stay.", Lab.kill)
 _add_region_command("start", "{} is back.", Lab.start)
 
