@@ -49,6 +49,14 @@ _LOGIN_CA = "authentication-ca.crt"
 _OLDER_NAMES = {"max_channels_per_connection": "channel_max"}
 """Maps a key's new name to its old one, which warren sets since all releases accept it."""
 
+FAILURE_DETECTION = {"net_ticktime": "5", "raft.adaptive_failure_detector.poll_interval": "2000"}
+"""How soon brokers give up a silent one, unless `additional` has the key.
+
+Until `net_ticktime` (seconds; RabbitMQ's is 60) ends its connections, all that asks every node waits for it:
+limits of connections and channels, declarations, the management API. Raft elects other leaders after one to
+two poll intervals (milliseconds; RabbitMQ's is 5000). Not before 4.3, where the metadata may be in Mnesia,
+which takes a short pause for a partition."""
+
 
 def render_rabbitmq_conf(
     broker: Broker,
@@ -130,6 +138,10 @@ def _build_conf_keys(
         "log.console.level": settings.log_level,
         "log.file": "false",
     }
+    if broker.is_at_least(4, 3):
+        keys |= {
+            key: value for key, value in FAILURE_DETECTION.items() if key not in settings.additional
+        }
     if settings.log_format == "json":
         keys["log.console.formatter"] = "json"
     if broker.autoscaling is not None:

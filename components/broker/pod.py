@@ -44,16 +44,15 @@ from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.broker.certificates import ClientCa, OwnCertificate
 from warren.components.settings.values import duration_seconds
 
-SETUP_SECONDS = 30
-"""Timeout for the TLS handshake with another node, or with rabbitmqctl and other CLI tools. Erlang's 7 s
-(kernel, `net_setuptime`) are too short if the CPU is busy: a CLI tool would then report a healthy node as
-unreachable, and a broker would stop without its drain. A longer timeout does not delay the detection of lost
-nodes, since RabbitMQ only asks connected ones (`rabbit_nodes:filter_reachable/1`)."""
-
 _DISTRIBUTION_FLAGS = (
-    f"-proto_dist inet_tls -ssl_dist_optfile {CONFIG_DIRECTORY}/inter_node_tls.config "
-    f"-kernel net_setuptime {SETUP_SECONDS}"
+    f"-proto_dist inet_tls -ssl_dist_optfile {CONFIG_DIRECTORY}/inter_node_tls.config"
 )
+
+_CLI_FLAGS = "-kernel net_setuptime 30 -kernel net_tickintensity 60"
+"""A CLI tool gets 30 s to connect, since Erlang's 7 s are too short for it on a busy node. Brokers keep the
+7 s: the declaration of a quorum queue waits that long for a lost one.
+
+It ticks once a second, or a broker with a short `net_ticktime` would drop it while it waits for an answer."""
 
 UNBOUND_SCHEDULERS = {"RABBITMQ_SCHEDULER_BIND_TYPE": "u"}
 """Unbinds the schedulers of a broker with a CPU limit, unless `broker.pods.env` sets the variable. Erlang
@@ -102,7 +101,7 @@ def build_broker_environment(broker: Broker, names: BrokerNames) -> list[core.v1
             [_DISTRIBUTION_FLAGS, *wal_erl_arguments(broker)]
         ),
         # A CLI command then uses a quarter less CPU, and half the time on a busy node.
-        "RABBITMQ_CTL_ERL_ARGS": f"{_DISTRIBUTION_FLAGS} {LOW_CPU_FLAGS}",
+        "RABBITMQ_CTL_ERL_ARGS": f"{_DISTRIBUTION_FLAGS} {_CLI_FLAGS} {LOW_CPU_FLAGS}",
     }
     if broker.resources.cpu_limit is not None:
         values |= {

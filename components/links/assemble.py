@@ -13,6 +13,7 @@ from warren.components.links.contract import (
     import_link_module,
 )
 from warren.components.settings.models.links import LinkBase, kind_of_link
+from warren.components.settings.models.topology.limits import UNLIMITED
 from warren.components.topology.definitions import Item, LinkDefinitions
 
 
@@ -102,8 +103,10 @@ def _define_link_user(name: str, links: Sequence[LinkBase], stack: LinkContext) 
 
 
 def _compute_user_limits(links: Sequence[LinkBase], stack: LinkContext) -> dict[str, int]:
-    """Returns the limits of a links' user: twice what its links need."""
+    """Returns the limits of a links' user: a multiple of what its links need, if the stack asks for it."""
     limits = stack.topology.limits.links
+    if limits is None:
+        return {"max-connections": UNLIMITED, "max-channels": UNLIMITED}
     needed_connections = sum(
         link.count_connections(link.find_vhost(stack.topology.vhosts)) for link in links
     )

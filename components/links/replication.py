@@ -17,11 +17,14 @@ from warren.components.link_monitoring import LinkMonitoring
 from warren.components.links.contract import DefinitionAdditions, LinkContext, LinkPermission
 from warren.components.links.copy import SEGMENT_BYTES
 from warren.components.links.outbound_queues import define_queue_binding
-from warren.components.links.roles import HEARTBEAT, define_latest_only_queue
+from warren.components.links.roles import define_latest_only_queue
 from warren.components.settings.models.links.replication import VHOST, ReplicationLink
 from warren.components.topology.definitions import OWN_PRIORITY, Item
 
 PARAMETER = "warren_replication"
+
+HEARTBEAT = 2
+"""Heartbeat timeout in seconds. A connection to a lost broker is given up after two to three times this."""
 
 
 def request_exchange(target: str) -> str:

@@ -5,7 +5,8 @@
 
 They do not use the links' queues, where a heartbeat could wait behind hours of messages, although regions
 need to know the primary within a second. Both queues keep only the latest message. The shovel uses the user,
-certificate and vhost of one of the links between the two regions.
+certificate and vhost of one of the links between the two regions. While it brings nothing, the agent reads
+its definition and fetches them itself (`warden_role_fallback.erl`).
 """
 
 from __future__ import annotations
@@ -27,7 +28,7 @@ PROBE_QUEUE = "warren.primary"
 open."""
 
 HEARTBEAT = 5
-"""Heartbeat timeout in seconds; a broken connection is detected after up to twice this time."""
+"""Heartbeat timeout in seconds; a broken connection is detected after two to three times this."""
 RECONNECT_DELAY = 1
 """Seconds before a shovel reconnects."""
 

@@ -175,7 +175,7 @@ RULES = (
     StackRule(
         "limits",
         "mandatory",
-        "In production all users and vhosts have limits.",
+        "In production all users and vhosts state their limits, or -1 for none.",
         "Set limits of connections, channels and queues.",
         _check_limits,
     ),

@@ -70,7 +70,8 @@ def test_modules_stay_small() -> None:
 
 
 CALLS = re.compile(
-    r"\b(call|cast|call_on|call_each|call_each_on|multicall|external_fun|nest_call)\("
+    r"\b(call|call_within|cast|call_on|call_each|call_each_on|multicall|collect_answers|external_fun"
+    r"|nest_call)\("
 )
 OF_RABBITMQ = re.compile(r"(rabbit|ra|khepri|osiris|amqp)[a-z_]*|amqqueue|mc")
 QUERIES = re.compile(r"local_query, \[\w+, \{(\w+), (\w+), \[\]\}")

@@ -46,6 +46,7 @@ PLT_MODULES = (
         "persistent_term",
         "proc_lib",
         "public_key",
+        "rand",
         "re",
         "ssl",
     ),

@@ -69,6 +69,7 @@ def shared_project_directory() -> Path:
             (directory / item.name).symlink_to(item)
     config = {**config_without_monitoring(), "warren:accept_loss": UNDONE}
     config["warren:dr"]["exclude"] = [{"vhost": "shop"}]
+    config["warren:topology"]["limits"] = {"links": {}}
     federate_orders(config)
     unfence_consumers(config)
     (directory / "Pulumi.dev.yaml").write_text(yaml.safe_dump({"config": config}), "utf-8")

@@ -13,6 +13,7 @@ from warren.components.settings import parse
 CONTEXT = Context("warren", "test", "mq.example.com", "rabbitmq")
 
 TOPOLOGY = {
+    "limits": {"vhosts": {"max_connections": 5000}},
     "vhosts": {
         "shop": {
             "exchanges": {"orders": {}, "dead": {"type": "fanout"}},
@@ -32,7 +33,7 @@ TOPOLOGY = {
             "queues": {"readers": {}},
             "bindings": [{"exchange": "posts", "queue": "readers", "routing_key": "#"}],
         },
-    }
+    },
 }
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 import http.client
 import json
 from collections.abc import Mapping, Sequence
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING, Any, Literal, cast
 
 from warren.clients.kubernetes import ApiError, Cluster
 from warren.clients.reasons import UnansweredError
@@ -22,6 +22,8 @@ SECONDS = 3.0
 """Timeout of each step. An agent answers from memory."""
 MAX_BYTES = 8 * 1024 * 1024
 """Bytes of an answer that are read."""
+MAX_ASKED = 3
+"""Agents that are asked at most: a lost one, one that names the active one, and that one."""
 
 AgentState = Mapping[str, Any]
 
@@ -35,26 +37,38 @@ def fetch_state(
 ) -> AgentState | None:
     """Returns the state that a region's active agent reports; None if none answers.
 
+    The agent of a broker that is cut off takes itself for the active one. Its state is returned only if no
+    agent reaches a majority of the brokers.
+
     Args:
         pods: ready brokers. An agent that is not active names the one that is.
         login: the CA and the name in the certificate; there is no authentication.
         seconds: timeout of each step.
     """
-    asked: list[str] = []
-    waiting = list(pods[:1])
-    while waiting and len(asked) < 2:
-        pod = waiting.pop()
-        asked.append(pod)
-        answer = _fetch_pod_state(cluster, namespace, pod, login, seconds)
+    waiting, of_minority = list(pods), None
+    for _ in range(min(len(waiting), MAX_ASKED)):
+        answer = _fetch_pod_state(cluster, namespace, waiting.pop(0), login, seconds)
         if answer is None:
-            # Try the agent of the next broker, which also knows the active one.
-            waiting = [item for item in pods[1:2] if item not in asked]
             continue
-        if answer.get("active") is True:
+        absent = list_brokers(answer, "absent")
+        if answer.get("active") is not True:
+            waiting.sort(key=parse_pod_name(str(answer.get("measuring", ""))).__ne__)
+        elif not absent or len(list_brokers(answer, "running")) > len(absent):
             return answer
-        measuring = str(answer.get("measuring", "")).partition("@")[2].partition(".")[0]
-        waiting = [item for item in pods if item == measuring and item not in asked]
-    return None
+        else:
+            of_minority = of_minority or answer
+    return of_minority
+
+
+def list_brokers(state: AgentState | None, which: Literal["running", "absent"]) -> list[str]:
+    """Returns the pods of the brokers that an agent finds running, or absent; earlier releases name none."""
+    brokers = cast("Mapping[str, list[str]]", (state or {}).get("brokers") or {})
+    return [parse_pod_name(node) for node in brokers.get(which, [])]
+
+
+def parse_pod_name(node: str) -> str:
+    """Returns the pod of a broker's or an agent's Erlang node."""
+    return node.partition("@")[2].partition(".")[0]
 
 
 def _fetch_pod_state(

@@ -121,7 +121,7 @@ def convert_topology(
         )
     notes.add_change(
         ("topology", "limits"),
-        "default limits of connections, channels and queues are off; remove the key to use them",
+        "the default limit of queues is off; remove the key to use it",
     )
     unlimited = {
         "users": convert_limits({}, ("max-connections", "max-channels")),

@@ -168,6 +168,11 @@ class RegionBrokers:
             self._pods = list_ready_pods(self.cluster, self.namespace)
         return self._pods
 
+    def ask_absent_brokers_last(self, state: agent.AgentState | None) -> None:
+        """Reorders `pods` by an agent's state. The pod of a lost machine stays ready for about a minute."""
+        absent = agent.list_brokers(state, "absent")
+        self._pods = sorted(self.pods, key=lambda pod: pod in absent)
+
     @property
     def declared(self) -> DeclaredDefinitions:
         """The declared definitions and the administrator's password."""
@@ -223,7 +228,11 @@ class LiveRegion(RegionBrokers):
 
     def fetch_agent_state(self) -> agent.AgentState | None:
         """Returns the state that its active agent reports; None if no agent answers."""
-        return agent.fetch_state(self.cluster, self.namespace, self.pods, self.login, AGENT_SECONDS)
+        state = agent.fetch_state(
+            self.cluster, self.namespace, self.pods, self.login, AGENT_SECONDS
+        )
+        self.ask_absent_brokers_last(state)
+        return state
 
     def require_agent_state(self) -> agent.AgentState:
         """Returns the state that its active agent reports.

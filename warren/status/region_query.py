@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import concurrent.futures
 import contextlib
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -175,7 +174,7 @@ def _list_autoscaler_problems(
 
 
 def _query_pods(brokers: RegionBrokers, answers: RegionAnswers) -> None:
-    """Queries brokers and agents in parallel."""
+    """Queries the agents, and then a broker that they find running."""
     name, outputs, cluster, pods = brokers.name, brokers.outputs, brokers.cluster, brokers.pods
     try:
         if name in outputs.operators or _USER in outputs.users:
@@ -186,19 +185,33 @@ def _query_pods(brokers: RegionBrokers, answers: RegionAnswers) -> None:
         answers.region.problems.append(f"cannot query its brokers: {error}")
         return
     login = brokers.make_login(_USER, password)
-    with concurrent.futures.ThreadPoolExecutor(1) as pool:
-        agent_state = pool.submit(agent.fetch_state, cluster, outputs.namespace, pods, login)
-        _query_broker(brokers, login, answers)
-        answers.measured = agent_state.result()
+    answers.measured = agent.fetch_state(cluster, outputs.namespace, pods, login)
+    brokers.ask_absent_brokers_last(answers.measured)
+    _query_broker(brokers, login, answers)
     if answers.region.separated:
         # Such a broker's agent is active too, and knows no role.
         others = [pod for pod in pods if pod not in answers.region.separated]
         answers.measured = (
             agent.fetch_state(cluster, outputs.namespace, others, login) if others else None
         )
+    _add_silent_brokers(brokers, answers)
     answers.region.warden = agent_reports.parse_agent_report(answers.measured)
     answers.region.fence = roles.parse_role(answers.measured)
     answers.region.fenced |= answers.region.fence is not None
+
+
+def _add_silent_brokers(brokers: RegionBrokers, answers: RegionAnswers) -> None:
+    """Names the brokers that do not answer the others, whether or not Kubernetes has noticed it."""
+    region = answers.region
+    wanted = {f"rabbitmq-{number}" for number in range(region.nodes_wanted)} - {*region.separated}
+    region.silent = [pod for pod in agent.list_brokers(answers.measured, "absent") if pod in wanted]
+    if region.silent:
+        region.nodes_ready = min(region.nodes_ready, len(wanted) - len(region.silent))
+    region.problems += [
+        f"{pod} does not answer the other brokers. Unless it is restarting, check its pod and its "
+        f"machine: {suggest_kubectl(brokers.cluster, brokers.namespace, f'describe pod {pod}')}"
+        for pod in region.silent
+    ]
 
 
 def _query_broker(brokers: RegionBrokers, login: Login, answers: RegionAnswers) -> None:

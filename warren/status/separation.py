@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
+from warren.clients.agent import parse_pod_name
 from warren.clients.rabbitmq import Management
 from warren.running.region import api_path
 from warren.runtime.suggestions import suggest_command
@@ -25,7 +26,7 @@ def is_separated(administrator: Management, ready: Collection[str], wanted: int)
         wanted: the number of its brokers.
     """
     nodes = administrator.get("/api/nodes?columns=name") or ()
-    members = {node["name"].partition("@")[2].partition(".")[0] for node in nodes}
+    members = {parse_pod_name(node["name"]) for node in nodes}
     if not members or len(members) * 2 > wanted:
         return False
     return not members.issuperset(ready) or not administrator.get(

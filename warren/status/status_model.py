@@ -46,6 +46,7 @@ class RegionStatus:
         notes: information that is no problem.
         removable: undeclared queues and vhosts that were kept, and that the topology job would delete now.
         separated: ready brokers that have formed a cluster of their own; they are not in `nodes_ready`.
+        silent: brokers that do not answer the others; nor are these.
     """
 
     reachable: bool
@@ -69,6 +70,7 @@ class RegionStatus:
     notes: list[str] = field(default_factory=list[str])
     removable: list[str] = field(default_factory=list[str])
     separated: list[str] = field(default_factory=list[str])
+    silent: list[str] = field(default_factory=list[str])
 
     def add_lasting_problem(self, text: str) -> None:
         """Adds a problem that waiting does not solve."""

@@ -9,6 +9,9 @@ from pydantic import Field
 from warren.components.settings.validation.model import Finding, Model
 from warren.components.settings.values import Duration, Label, duration_ms
 
+DEFAULT_LEASE = "15s"
+"""It outlasts the loss of one broker: an election in the region, and new connections to the other voters."""
+
 _RANGES = {"lease": ("5s", "5m"), "max_lag": ("5s", "10m"), "hold_down": ("10s", "7d")}
 """The shortest and the longest of each duration. Leases are renewed, and lags measured, once a second."""
 
@@ -22,10 +25,10 @@ class AutomaticFailover(Model):
         "own `broker.replicas` says otherwise, gets none of the topology, and is never primary.",
     )
     lease: Duration = Field(
-        default="10s",
+        default=DEFAULT_LEASE,
         description="For how long a majority promises the primary to open no other region. The primary "
         "closes a tenth of it earlier, at least 1s. An outage lasts about this long and a few seconds more; "
-        "a shorter one makes a false alarm more likely. 5s to 5m.",
+        "a shorter one may not outlast the loss of one broker. 5s to 5m.",
     )
     max_lag: Duration = Field(
         default="30s",

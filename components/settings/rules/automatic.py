@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from warren.components.settings.models.automatic import DEFAULT_LEASE
 from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.links.witness import WitnessLink
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.validation.model import Finding
 from warren.components.settings.validation.suggestions import describe_undeclared
+from warren.components.settings.values import duration_ms
 
 MIN_VOTERS = 3
 MIN_BROKERS = 3
@@ -76,11 +78,17 @@ def validate_automatic_failover(settings: Settings) -> Iterator[Finding]:
 
 
 def list_automatic_failover_warnings(settings: Settings) -> Iterator[str]:
-    """Yields warnings of a global name that ignores elections, and of regions that a restart takes down."""
+    """Yields warnings of a global name that ignores elections, and of regions that one broker takes down."""
     if settings.dr.automatic is None:
         return
     if settings.naming is not None and settings.naming.health_check.kind == "tcp":
         yield TCP_CHECK_WARNING
+    lease = settings.dr.automatic.lease
+    if duration_ms(lease) < duration_ms(DEFAULT_LEASE):
+        yield (
+            f"dr.automatic.lease: {lease} may end while a region gets over the loss of one broker, and so "
+            f"cause a failover; write {DEFAULT_LEASE} or more"
+        )
     for name in sorted(settings.dr.candidates):
         if settings.regions[name].broker.replicas < MIN_BROKERS:
             yield (

@@ -175,5 +175,5 @@ def test_application_connection_limit_is_enforced(estate: Estate) -> None:
             with pytest.raises(exceptions.AMQPError, match="limit"):
                 stack.enter_context(contextlib.closing(estate.connect("east", "consumer")))
     finally:
-        limit = '{"max-connections": 1000, "max-channels": 10000}'
+        limit = '{"max-connections": -1, "max-channels": -1}'
         run_in_broker(estate, "east", "rabbitmqctl", "set_user_limits", "consumer", limit)

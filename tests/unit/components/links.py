@@ -17,7 +17,7 @@ def estate(shop=None, **more):
     """Three regions whose clusters are `warren-dev-east` and so on."""
     vhost = shop or {"exchanges": {"orders": {}}}
     return LinkContext(
-        Topology.model_validate({"vhosts": {"shop": vhost}}),
+        Topology.model_validate({"vhosts": {"shop": vhost}, "limits": {"links": {}}}),
         {name: Upstream(("10.0.0.1",), 5671, f"{name}.rabbit.lab") for name in REGIONS},
         {name: f"warren-dev-{name}" for name in REGIONS},
         dict.fromkeys(REGIONS, 1000),

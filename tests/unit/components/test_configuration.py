@@ -3,11 +3,13 @@
 import pytest
 
 from warren.components.broker.configuration import (
+    FAILURE_DETECTION,
     memory_for_rabbitmq,
     render_inter_node_tls,
     render_rabbitmq_conf,
 )
 from warren.components.broker.names import BrokerNames
+from warren.components.broker.pod import build_broker_environment
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.rabbitmq.releases import load_releases
 from warren.components.settings.values import parse_major_minor
@@ -19,6 +21,18 @@ def conf(**settings):
     broker = Broker.model_validate({"image": image, **settings})
     text = render_rabbitmq_conf(broker, BrokerNames("rabbitmq"), "c")
     return dict(line.split(" = ", 1) for line in text.splitlines())
+
+
+def test_a_silent_broker_is_given_up_soon_unless_the_stack_says_otherwise_or_may_have_mnesia():
+    assert conf()["net_ticktime"] == "5"
+    assert conf(configuration={"additional": {"net_ticktime": 30}})["net_ticktime"] == "30"
+    assert not FAILURE_DETECTION.keys() & conf(version="4.2").keys()
+
+
+def test_only_cli_tools_wait_longer_than_erlang_does_for_a_lost_broker():
+    variables = build_broker_environment(Broker(), BrokerNames("rabbitmq"))
+    patient = [item.name for item in variables if "net_setuptime" in (item.value or "")]
+    assert patient == ["RABBITMQ_CTL_ERL_ARGS"]
 
 
 def test_clients_and_nodes_use_only_verified_tls() -> None:
@@ -83,7 +97,11 @@ def test_rabbitmq_counts_on_less_than_the_pod_has() -> None:
         ("management.disable_basic_auth", True, "remove the key"),
         ("prometheus.authentication.enabled", True, "remove the key"),
         # And every key that is rendered.
-        *((key, "x", "warren sets|for each vhost") for key in {**conf(), **conf(version="4.0")}),
+        *(
+            (key, "x", "warren sets|for each vhost")
+            for key in {**conf(), **conf(version="4.0")}
+            if key not in FAILURE_DETECTION
+        ),
     ],
 )
 def test_additional_keys_cannot_override_managed_ones(key, value, said):

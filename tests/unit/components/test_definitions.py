@@ -167,20 +167,20 @@ def test_mirroring_and_federation_policy_keys_are_refused(bad: str) -> None:
         Policy(pattern=".*", definition={bad: "all"})
 
 
-def test_operators_get_zero_connections_and_applications_a_limit() -> None:
+def test_operators_get_zero_connections_and_applications_only_written_limits() -> None:
     roles = {name: {"role": name} for name in ("administrator", "monitoring", "producer")}
     roles["few"] = {"role": "consumer", "limits": {"max_connections": 7}}
     found = document(roles, limits={"max_queues": 9})
     limits = {user["name"]: user["limits"] for user in found["users"]}
     none = {"max-connections": 0, "max-channels": 0}
     assert limits["administrator"] == limits["monitoring"] == none
-    assert limits["producer"] == {"max-connections": 1000, "max-channels": 10_000}
+    assert limits["producer"] == {"max-connections": -1, "max-channels": -1}
     assert limits["few"]["max-connections"] == 7
     boot = json.loads(render_boot_definitions("admin", "x"))["users"]
     assert [user["limits"]["max-connections"] for user in boot] == [0], "from the first moment"
     (vhost,) = found["parameters"]
     assert (vhost["vhost"], vhost["component"], vhost["name"]) == ("shop", "vhost-limits", "limits")
-    assert vhost["value"] == {"max-connections": 5000, "max-queues": 9}
+    assert vhost["value"] == {"max-connections": -1, "max-queues": 9}
 
 
 def test_unlimited_connections_stay_minus_one() -> None:
@@ -190,7 +190,7 @@ def test_unlimited_connections_stay_minus_one() -> None:
     assert found["users"][0]["limits"] == {"max-connections": -1, "max-channels": -1}
     assert found["parameters"][0]["value"] == {"max-connections": -1, "max-queues": -1}
     assert total_connection_limit(shop(**free).topology) == 0
-    assert total_connection_limit(shop().topology) == 5000
+    assert total_connection_limit(shop(limits={"max_connections": 5000}).topology) == 5000
 
 
 def test_vhost_metadata_and_user_tags_are_rendered() -> None:

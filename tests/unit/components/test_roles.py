@@ -31,6 +31,7 @@ def recorded(fence):
     values = stack(fence=fence)
     reader = {"role": "consumer", "fenced": False}
     values["topology"]["users"] = {"producer": {"role": "producer"}, "reader": reader}
+    values["topology"]["limits"] = {"users": {"max_connections": 1000}, "links": {}}
     settings = parse(values, "dev")
     return record(lambda: build(settings))
 
@@ -57,6 +58,14 @@ def test_role_queue_keeps_the_newest_message_and_is_shovelled_to_the_peer() -> N
     assert "/shop?" in value["src-uri"]
     assert (value["src-queue"], value["dest-queue"]) == ("warren.role.to.west", fetching["name"])
     assert (value["src-prefetch-count"], value["reconnect-delay"]) == (1, 1)
+
+
+def test_no_default_limit_makes_a_new_connection_ask_all_brokers():
+    east = record(lambda: build(parse(stack(replicate="queues"), "dev"))).definitions("east")
+    limits = [user["limits"] for user in east["users"]]
+    limits += [item["value"] for item in east["parameters"] if item["component"] == "vhost-limits"]
+    keys = ("max-connections", "max-channels")
+    assert {item.get(key, -1) for item in limits for key in keys} == {-1, 0}
 
 
 def test_fencing_adds_the_role_queue_to_the_links_rights_and_limits() -> None:
@@ -119,7 +128,7 @@ def test_node_port_service_exposes_the_primary_port() -> None:
 
 
 def test_fence_parameter_has_the_epoch_primary_and_fenced_users() -> None:
-    limits = {"max-connections": 1000, "max-channels": 10_000}
+    limits = {"max-connections": 1000, "max-channels": -1}
     value = {"primary": "east", "epoch": 1, "users": {"producer": limits}}
     for region in REGIONS:
         found = recorded(True).definitions(region)

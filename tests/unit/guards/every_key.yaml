@@ -15,7 +15,7 @@ stacks:
     broker:
       replicas: 3
       resources: { cpu_request: "2" }
-    topology: { limits: {} }
+    topology: { limits: { links: {} } }
 
   pods:
     regions:

@@ -72,3 +72,9 @@ def test_a_region_of_one_broker_is_warned_of():
     warnings = [text for text in list_warnings(parse(values)) if text.startswith("dr.automatic")]
     assert len(warnings) == 1
     assert "'west' has fewer than 3 brokers" in warnings[0]
+
+
+def test_a_lease_that_one_lost_broker_can_end_is_warned_of():
+    warnings = list_warnings(parse(make_values({"witness": "north", "lease": "10s"})))
+    (warning,) = (text for text in warnings if text.startswith("dr.automatic.lease: 10s"))
+    assert warning.endswith("write 15s or more")

@@ -58,6 +58,24 @@ def test_other_problems_are_still_awaited_beside_a_lost_region(estate: Estate) -
     assert status_after_up(lost(estate, "west")).verdict == "down"
 
 
+def test_silent_broker_is_named_and_not_asked_though_its_pod_is_ready(estate, monkeypatch):
+    # The fourth one is left over from a larger cluster.
+    nodes = [f"rabbit@rabbitmq-{number}.rabbitmq-nodes" for number in range(4)]
+    state = {"active": True, "brokers": {"running": nodes[1:3], "absent": nodes[::3]}}
+    monkeypatch.setattr(region_query.agent, "fetch_state", lambda *_: state)
+    connect, asked = region_query.RegionBrokers.connect, []
+    monkeypatch.setattr(
+        region_query.RegionBrokers,
+        "connect",
+        lambda brokers, pod, login: asked.append(pod) or connect(brokers, pod, login),
+    )
+    east = status_after_up(lost(estate, "west")).regions["east"]
+    assert (east.silent, east.nodes_ready, asked) == (["rabbitmq-0"], 2, ["rabbitmq-1"])
+    (problem,) = east.problems
+    assert problem.startswith("rabbitmq-0 does not answer the other brokers")
+    assert problem.endswith("describe pod rabbitmq-0")
+
+
 def test_administrator_is_not_restored_in_a_lost_region(estate: Estate) -> None:
     """Not by the outputs of before it was named either."""
     told = lost(estate, "west")

@@ -1,6 +1,8 @@
 """Limits of users and vhosts, so that none of them can exhaust the brokers.
 
-RabbitMQ sets none of these by default ("Per-user Resource Limits", "Virtual Hosts: Limits").
+RabbitMQ sets none of these by default ("Per-user Resource Limits", "Virtual Hosts: Limits"). Nor does warren
+limit connections or channels by default: to check such a limit a broker asks all others, and waits for one
+that is silent (`rabbit_tracking:count_on_all_nodes/4`).
 """
 
 from __future__ import annotations
@@ -30,10 +32,11 @@ class UserLimits(Model):
     """Limits of an application's user, per region."""
 
     max_connections: Count = Field(
-        default=1000, description="Maximum number of connections of this user; -1 for no limit."
+        default=UNLIMITED,
+        description="Maximum number of connections of this user; -1 for no limit.",
     )
     max_channels: Count = Field(
-        default=10_000, description="Maximum number of channels of this user; -1 for no limit."
+        default=UNLIMITED, description="Maximum number of channels of this user; -1 for no limit."
     )
 
 
@@ -41,7 +44,7 @@ class VhostLimits(Model):
     """Limits of a vhost, per region."""
 
     max_connections: Count = Field(
-        default=5000,
+        default=UNLIMITED,
         description="Maximum number of connections; -1 for no limit. Links' connections count too, and are "
         "refused at the limit, so leave room for them.",
     )
@@ -72,4 +75,6 @@ class Limits(Model):
         default_factory=UserLimits, description="Limits of each application's user."
     )
     vhosts: VhostLimits = Field(default_factory=VhostLimits, description="Limits of each vhost.")
-    links: LinkLimits = Field(default_factory=LinkLimits, description="Limits of each link's user.")
+    links: LinkLimits | None = Field(
+        default=None, description="Limits of each link's user; none by default."
+    )

@@ -179,8 +179,17 @@ def test_active_agent_is_queried(monkeypatch: pytest.MonkeyPatch) -> None:
     assert (found, seen) == (state("east"), ["rabbitmq-0", "rabbitmq-1"])
     # Two that point at each other, or at nobody, end the search.
     pointing = {"rabbitmq-0": other, "rabbitmq-2": {**other, "measuring": "none"}}
-    assert asked(monkeypatch, pointing, pods) == (None, ["rabbitmq-0", "rabbitmq-2"])
-    assert asked(monkeypatch, {}, pods) == (None, ["rabbitmq-0", "rabbitmq-1"])
+    assert asked(monkeypatch, pointing, pods) == (None, ["rabbitmq-0", "rabbitmq-2", "rabbitmq-1"])
+    assert asked(monkeypatch, {}, [*pods, "rabbitmq-3"]) == (None, pods)
+
+
+def test_agent_of_a_broker_that_is_cut_off_is_believed_last(monkeypatch):
+    pods = ["rabbitmq-0", "rabbitmq-1", "rabbitmq-2"]
+    one, *two = (f"rabbit@{pod}.rabbitmq-nodes" for pod in pods)
+    alone = state("east", brokers={"running": [one], "absent": two})
+    majority = state("east", brokers={"running": two, "absent": [one]})
+    assert asked(monkeypatch, {pods[0]: alone, pods[1]: majority}, pods) == (majority, pods[:2])
+    assert asked(monkeypatch, {pods[0]: alone}, pods) == (alone, pods)
 
 
 @pytest.mark.parametrize(

@@ -61,4 +61,5 @@ workers() ->
      {warden_copy_sizes, 30_000}, {warden_link_bindings, 30_000}, {warden_drills, 30_000},
      {warden_role_sync, 1000}, {warden_fence, 1000}, {warden_publish_counter, 1000}, {warden_probe, 1000},
      {warden_primary_endpoint, 1000}, {warden_backups, 30_000}, {warden_promotion, 500},
-     {warden_inventory, 2000}, {warden_replication, 250}, {warden_voter, 250}].
+     {warden_inventory, 2000}, {warden_replication, 250}, {warden_voter, 250},
+     {warden_role_fallback, 250}, {warden_tick_time, 2000}].

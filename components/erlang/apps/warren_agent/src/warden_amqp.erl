@@ -4,8 +4,8 @@
 %% A connection is linked to the process that opens it, and ends with it.
 -module(warden_amqp).
 
--export([connect/2, open_channel/2, close/2, call/3, publish/4, publish/5, build_message/3, subscribe/5,
-         consume/5, offset_arguments/1, ack/3, enable_confirms/2, subscribe_to_confirms/2,
+-export([connect/2, connect_by_uri/2, open_channel/2, close/2, call/3, publish/4, publish/5, build_message/3,
+         subscribe/5, consume/5, offset_arguments/1, ack/3, enable_confirms/2, subscribe_to_confirms/2,
          publish_and_confirm/4, message_type/1, stream_offset/1, remove_offset/1]).
 
 -export_type([start_position/0]).
@@ -32,6 +32,19 @@ connect(Broker, Vhost) ->
             expect_process(warden_broker:call(Broker, amqp_connection, start, [Direct, <<"warden">>])),
         true = link(Connection),
         {ok, Connection}
+    end.
+
+%% Connects from the broker to another cluster, within the time limit that the URI has.
+-spec connect_by_uri(warden_broker:broker(), binary()) -> warden_broker:answer(pid()).
+connect_by_uri(Broker, Uri) ->
+    maybe
+        {ok, {ok, Parameters}} ?= warden_broker:call(Broker, amqp_uri, parse, [binary_to_list(Uri)]),
+        {ok, {ok, Connection}} ?=
+            warden_broker:call_within(infinity, Broker, amqp_connection, start, [Parameters, <<"warden">>]),
+        true = link(Connection),
+        {ok, Connection}
+    else
+        {_, Reason} -> {error, Reason}
     end.
 
 -spec open_channel(warden_broker:broker(), pid()) -> warden_broker:answer(pid()).

@@ -4,8 +4,8 @@
 %% broker's own lists:map/2 does it in one request.
 -module(warden_broker).
 
--export([call/4, cast/4, call_on/5, multicall/5, call_each/3, call_each_on/4, external_fun/2,
-         find_raft_servers/2]).
+-export([call/4, call_within/5, cast/4, call_on/5, multicall/5, collect_answers/5, call_each/3,
+         call_each_on/4, external_fun/2, find_raft_servers/2]).
 -export([nest_call/3, run_nested/3, expect/2, run_parallel/1, exit_with_result/1]).
 
 -export_type([broker/0, answer/1, nested/0]).
@@ -23,18 +23,18 @@
 -define(PARALLEL_TIMEOUT, 2000).
 
 -spec call(broker(), module(), atom(), [term()]) -> answer(term()).
-call(Broker, Module, Function, Arguments) ->
+call(Broker, Module, Function, Arguments) -> call_within(?TIMEOUT, Broker, Module, Function, Arguments).
+
+-spec call_within(timeout(), broker(), module(), atom(), [term()]) -> answer(term()).
+call_within(Timeout, Broker, Module, Function, Arguments) ->
     try
-        {ok, call_or_raise(Broker, Module, Function, Arguments)}
+        case is_atom(Broker) of
+            true -> {ok, erpc:call(Broker, Module, Function, Arguments, Timeout)};
+            false -> {ok, Broker(Module, Function, Arguments)}
+        end
     catch
         Class:Reason -> {error, {Class, Reason}}
     end.
-
--spec call_or_raise(broker(), module(), atom(), [term()]) -> term().
-call_or_raise(Broker, Module, Function, Arguments) when is_atom(Broker) ->
-    erpc:call(Broker, Module, Function, Arguments, ?TIMEOUT);
-call_or_raise(Broker, Module, Function, Arguments) ->
-    Broker(Module, Function, Arguments).
 
 %% Does not wait for the result.
 -spec cast(broker(), module(), atom(), [term()]) -> ok.
@@ -63,6 +63,15 @@ multicall(Broker, Nodes, Module, Function, Arguments) ->
             end;
         {ok, Other} -> {error, Other};
         Error -> Error
+    end.
+
+%% Like multicall/5, and leaves out the brokers that do not answer.
+-spec collect_answers(broker(), [node()], module(), atom(), [term()]) -> answer(#{node() => term()}).
+collect_answers(Broker, Nodes, Module, Function, Arguments) ->
+    Request = [Nodes, Module, Function, Arguments, ?REMOTE_TIMEOUT],
+    maybe
+        {ok, Answers} ?= request_list(Nodes, fun() -> call(Broker, erpc, multicall, Request) end),
+        {ok, #{Node => Value || {Node, {ok, Value}} <- lists:zip(Nodes, Answers)}}
     end.
 
 %% Calls a function for each item, in one request.

@@ -35,8 +35,8 @@ find_untracked(Broker, Running, Users) ->
         {ok, Open} ?= warden_broker:multicall(Broker, Running, rabbit_networking, local_connections, []),
         {ok, Others} ?= warden_broker:multicall(Broker, Running, rabbit_networking,
                                                 local_non_amqp_connections, []),
-        {ok, Tracked} ?= warden_broker:call(Broker, rabbit_connection_tracking, list, []),
-        TrackedPids = [Part || One <- Tracked, Part <- tuple_to_list(One), is_pid(Part)],
+        {ok, Tracked} ?= warden_broker:call_each(Broker, {rabbit_connection_tracking, list_on_node}, Running),
+        TrackedPids = [Part || One <- lists:append(Tracked), Part <- tuple_to_list(One), is_pid(Part)],
         Missed = (lists:append(Open) -- TrackedPids)
             ++ [{other, One} || One <- lists:append(Others) -- TrackedPids],
         Owners = #{One => connection_user(Broker, One) || One <- Missed},

@@ -20,8 +20,8 @@
 %% The users that were fenced at the last turn.
 -type state() :: warden_broker_store:limits().
 
-%% Milliseconds after which a status is out of date.
--define(STALE, 5000).
+%% Milliseconds after which a status is out of date. It outlasts an election in the metadata store.
+-define(STALE, 10_000).
 %% Turns between two checks of the gates without fencing: one can be shut only while fencing is switched.
 -define(GATE_CHECK_TURNS, 5).
 %% Milliseconds after which a connection that was told to close publishes nothing more, even if its client
@@ -85,9 +85,9 @@ lift_fence(State, #{broker := Broker, clock := Clock}) ->
 enforce_fence(#{region := Region} = Fence, State, #{broker := Broker, clock := Clock}) ->
     Now = Clock(),
     maybe
+        {ok, Nodes} ?= name_step("reach a majority of the brokers", warden_node:list_majority()),
         {ok, Brokers} ?= name_step("ask the brokers what they remember",
-                                   warden_broker_store:read_brokers(Broker,
-                                                                    maps:get(running, warden_node:status()))),
+                                   warden_broker_store:read_brokers(Broker, Nodes)),
         {ok, Stored} ?= name_step("read the region's role", warden_broker_store:read_role(Broker)),
         {ok, #{ordered := Declared, users := Fenced}} ?=
             name_step("read what the stack declares", warden_broker_store:read_declared(Broker)),
@@ -105,7 +105,6 @@ enforce_fence(#{region := Region} = Fence, State, #{broker := Broker, clock := C
                                  ordered => Declared, kept => Stored, now => Now,
                                  memory => Memory#{settled := Serves orelse maps:get(settled, Memory)},
                                  vouched => Vouched, peers => Peers}),
-        Nodes = [Node || #{node := Node} <- Brokers],
         Watchdogs = warden_watchdog:describe(Broker, Nodes),
         Leased = warden_watchdog:require_lease(Verdict, Fence, Watchdogs, Nodes),
         {ok, #{open := Open, why := Why}} ?=
@@ -142,10 +141,10 @@ enforce_fence(#{region := Region} = Fence, State, #{broker := Broker, clock := C
         Open orelse (Closing andalso Now > Since) orelse
             warden_connection_closer:close_connections(Broker, maps:keys(Connected), Untracked, Now),
         warden_cache:put(fence_failure, none),
+        Reachable = Open orelse (may_have_clients(Count) andalso Now - Since < ?CLOSED_AFTER),
         publish_status(#{region => Region, role => Role, open => Open, why => Why, at => Now, peers => Peers,
-                         reachable => Open orelse (Count > 0 andalso Now - Since < ?CLOSED_AFTER),
-                         boot => maps:get(boot, Memory), settled => Settled, since => Since,
-                         connections => Count, declared => Declared}),
+                         reachable => Reachable, boot => maps:get(boot, Memory), settled => Settled,
+                         since => Since, connections => Count, declared => Declared}),
         Fenced
     else
         {error, Reason} -> record_failure(Reason, State)
@@ -166,6 +165,14 @@ is_already_serving(_, _, _, _) -> {ok, false}.
           warden_broker:answer(none | warden_role:vouched()).
 read_vouched_boot(_, #{settled := true}) -> {ok, none};
 read_vouched_boot(Broker, _) -> warden_broker_store:read_vouched_boot(Broker).
+
+%% The connections of a broker that is only slow are not in the count, and have not been closed.
+-spec may_have_clients(non_neg_integer()) -> boolean().
+may_have_clients(Count) ->
+    case {status(), warden_node:status()} of
+        {#{reachable := true}, #{unresponsive := [_ | _]}} -> true;
+        _ -> Count > 0
+    end.
 
 -spec opened_epoch(boolean(), none | warden_role:role()) -> none | non_neg_integer().
 opened_epoch(true, {Epoch, _}) -> Epoch;

@@ -3,20 +3,26 @@
 %% Only the active agent measures and sends heartbeats: the one beside the running broker with the lowest
 %% name. All agents see the same brokers, so they need no lock. If a broker or its agent is gone, the next
 %% turn finds another one. Two active agents for a moment do no harm: heartbeats are sent twice.
+%%
+%% A broker runs if it says so within a second. RabbitMQ's own list waits ten seconds for a silent one.
 -module(warden_node).
 
 -behaviour(warden_worker).
 
--export([is_active/0, status/0, elect_active/1, agent_node/1]).
+-export([is_active/0, status/0, list_majority/0, elect_active/1, agent_node/1]).
 -export([start/1, tick/2]).
 
 -export_type([status/0]).
 
-%% connected: to the broker beside this agent; active_node: the active agent; running: the region's brokers.
+%% connected: to the broker beside this agent; active_node: the active agent; running, absent: the region's
+%% brokers; unresponsive: those of the absent that are still connected, and so may only be slow.
 -type status() :: #{connected := boolean(), active := boolean(), active_node := node() | none,
-                    running := [node()]}.
+                    running := [node()], absent := [node()], unresponsive := [node()]}.
 
--define(UNKNOWN, #{connected => false, active => false, active_node => none, running => []}).
+-define(UNKNOWN, #{connected => false, active => false, active_node => none, running => [], absent => [],
+                   unresponsive => []}).
+%% Turns for which the status stays while the broker beside this agent is too busy to answer.
+-define(PATIENCE, 2).
 
 -spec is_active() -> boolean().
 is_active() -> maps:get(active, status()).
@@ -24,41 +30,47 @@ is_active() -> maps:get(active, status()).
 -spec status() -> status().
 status() -> warden_cache:get(node, ?UNKNOWN).
 
--spec start(warden_worker:context()) -> status().
-start(_) -> status().
+%% Returns the running brokers if they are a majority. What fewer remember says nothing of the region: one
+%% that was cut off has lost its lease, and one that has restarted its memory.
+-spec list_majority() -> warden_broker:answer([node()]).
+list_majority() ->
+    case status() of
+        #{running := Running, absent := Absent} when length(Running) > length(Absent) -> {ok, Running};
+        #{absent := Absent} -> {error, {silent, Absent}}
+    end.
 
--spec tick(status(), warden_worker:context()) -> status().
-tick(Last, #{broker := Broker, name := Name}) ->
-    Status = case ensure_connected(Broker) of
-                 true -> read_status(Broker, Name);
-                 false -> ?UNKNOWN
-             end,
-    log_change(Last, Status),
+%% The state is the number of turns that have failed in a row.
+-spec start(warden_worker:context()) -> non_neg_integer().
+start(_) -> ?PATIENCE.
+
+-spec tick(non_neg_integer(), warden_worker:context()) -> non_neg_integer().
+tick(Failures, #{broker := Broker, name := Name}) ->
+    {Status, Next} = case ensure_connected(Broker) andalso read_status(Broker, Name) of
+                         {ok, Read} -> {Read, 0};
+                         {error, _} when Failures < ?PATIENCE -> {status(), Failures + 1};
+                         {error, _} -> {maps:put(connected, true, ?UNKNOWN), Failures};
+                         false -> {?UNKNOWN, ?PATIENCE}
+                     end,
+    log_change(status(), Status),
     warden_cache:put(node, Status),
-    Status.
+    Next.
 
 -spec ensure_connected(warden_broker:broker()) -> boolean().
 ensure_connected(Broker) when is_atom(Broker) ->
     lists:member(Broker, nodes(hidden)) orelse net_kernel:connect_node(Broker) =:= true;
 ensure_connected(_) -> true.
 
--spec read_status(warden_broker:broker(), node()) -> status().
+-spec read_status(warden_broker:broker(), node()) -> warden_broker:answer(status()).
 read_status(Broker, Name) ->
-    Running = case warden_broker:call(Broker, rabbit_nodes, list_running, []) of
-                  {ok, Nodes} when is_list(Nodes) -> lists:sort(Nodes);
-                  _ -> []
-              end,
-    Active = elect_active(list_hidden_nodes(Broker, Running)),
-    #{connected => true, running => Running, active_node => Active, active => Active =:= Name}.
-
-%% Running brokers, with the hidden nodes that are connected to each.
--spec list_hidden_nodes(warden_broker:broker(), [node()]) -> [{node(), [node()]}].
-list_hidden_nodes(_, []) -> [];
-list_hidden_nodes(Broker, Running) ->
-    case warden_broker:call(Broker, erpc, multicall, [Running, erlang, nodes, [hidden], 1000]) of
-        {ok, Answers} when is_list(Answers) ->
-            [{Node, Hidden} || {Node, {ok, Hidden}} <- lists:zip(Running, Answers)];
-        _ -> []
+    maybe
+        {ok, Members} ?= warden_broker:call(Broker, rabbit_nodes, list_members, []),
+        {ok, Connected} ?= warden_broker:call(Broker, rabbit_nodes, list_reachable, []),
+        {ok, Answers} ?= warden_broker:collect_answers(Broker, Connected, rabbit, is_running, []),
+        Running = lists:sort([Node || Node := true <- Answers]),
+        {ok, Hidden} ?= warden_broker:collect_answers(Broker, Running, erlang, nodes, [hidden]),
+        Active = elect_active(lists:sort(maps:to_list(Hidden))),
+        {ok, #{connected => true, active_node => Active, active => Active =:= Name, running => Running,
+               absent => lists:sort(Members -- Running), unresponsive => Connected -- maps:keys(Answers)}}
     end.
 
 %% Returns the agent of the first broker that has one connected.

@@ -6,8 +6,9 @@
 
 -export([start/1, tick/2, handle_message/3, stop/2, last_result/0, primary_response/3]).
 
-%% Milliseconds after which a result is out of date.
--define(STALE, 5000).
+%% Milliseconds for which a confirm counts. It outlasts an election in the probe's queue, which is no reason
+%% to lead clients elsewhere.
+-define(STALE, 10_000).
 
 -spec start(warden_worker:context()) -> warden_channels:channels().
 start(_) -> warden_channels:new(?MODULE).
@@ -19,14 +20,21 @@ tick(Channels, #{broker := Broker, clock := Clock}) ->
             %% The probe's own client gets past a watchdog whose lease has ended.
             {Result, Open} = case warden_watchdog:is_refusing(Broker) of
                                  true -> {{error, closed}, Channels};
-                                 false -> publish_probe(Probe, Broker, Channels)
+                                 false -> publish_probe(Probe, Broker,
+                                                        warden_channels:clear_backoff(Probe, Channels))
                              end,
-            warden_cache:put(probe, #{result => Result, at => Clock()}),
+            warden_cache:put(probe, record_result(Result, last_result(), Clock())),
             Open;
         _ ->
             warden_cache:put(probe, none),
             warden_channels:close_all(Broker, Channels)
     end.
+
+%% confirmed: when the broker last confirmed a message, unless it has closed since.
+-spec record_result(ok | {error, term()}, none | map(), integer()) -> map().
+record_result(ok, _, Now) -> #{result => ok, confirmed => Now};
+record_result({error, Reason} = Result, #{} = Last, _) when Reason =/= closed -> Last#{result := Result};
+record_result(Result, _, _) -> #{result => Result}.
 
 -spec publish_probe(warden_config:queue(), warden_broker:broker(), warden_channels:channels()) ->
           {ok | {error, term()}, warden_channels:channels()}.
@@ -54,7 +62,7 @@ last_result() -> warden_cache:get(probe, none).
 
 %% Returns the HTTP status and the text of the page /primary. Pure.
 -spec primary_response(warden_fence:status(), none | map(), integer()) -> {200 | 503, iodata()}.
-primary_response(#{open := true, why := Why}, #{result := ok, at := At}, Now) when Now - At < ?STALE ->
+primary_response(#{open := true, why := Why}, #{confirmed := At}, Now) when Now - At < ?STALE ->
     {200, Why};
 primary_response(#{open := true}, #{result := {error, _}}, _) ->
     {503, "open, and its broker confirms no message"};

@@ -92,15 +92,16 @@ watermark_rows(Config, Cached, Now) ->
 %% The page /state: JSON. Durations are in seconds, times in milliseconds since 1970. `warren status` ignores
 %% `warden`, `connected`, `sizes` and `feeds`, which are for people.
 -spec render_state(report()) -> iodata().
-render_state(#{node := #{active := Active, active_node := Measuring, connected := Connected}, name := Name,
-               links := Links, queues := Queues, marks := Watermarks, copies := Copies, last_clocks := Clocks,
-               fence := Fence, fence_failure := Failure, inventory := Inventory} = Report) ->
+render_state(#{node := Node, name := Name, links := Links, queues := Queues, marks := Watermarks,
+               copies := Copies, last_clocks := Clocks, fence := Fence, fence_failure := Failure,
+               inventory := Inventory} = Report) ->
+    #{active := Active, active_node := Measuring, connected := Connected} = Node,
     Keys = [region, now, peers, sizes, feeds, told, promotions, replication, inventories
             | [automatic || #{automatic := #{}} <- [Report]]],
     json:encode(
       (maps:with(Keys, Report))
           #{schema => <<"warren.warden/1">>, warden => Name, active => Active, measuring => Measuring,
-            connected => Connected,
+            connected => Connected, brokers => maps:with([running, absent], Node),
             links => [(maps:remove(milliseconds, Link))#{lag_seconds => Lag / 1000}
                       || #{milliseconds := Lag} = Link <- Links],
             queues => [convert_age(Queue) || Queue <- Queues],

@@ -1,7 +1,7 @@
 %% The message by which regions tell each other their roles, once a second. Only the latest counts. Pure.
 -module(warden_role_message).
 
--export([encode/1, decode/1, message_type/0]).
+-export([encode/1, decode/1, is_outdated/2, message_type/0]).
 
 -export_type([message/0]).
 
@@ -11,11 +11,13 @@
 %% replayed: the epoch of the sender's last promotion, and when its replay ended.
 %% inventory: by standby, what a failover to it would not carry.
 %% voter: with dr.automatic, the sender's part in it.
+%% sequence: names one run of the sending agent, and a number that grows with each of its messages.
 -type message() :: #{source := binary(), time := integer(), role := warden_role:role(),
                      open := boolean(), boot := binary(), heard := #{binary() => binary()},
                      replayed => #{epoch := non_neg_integer(), clock := integer()},
                      inventory => #{binary() => warden_inventory_summary:summary()},
-                     voter => warden_ballot:statement()}.
+                     voter => warden_ballot:statement(),
+                     sequence => #{sender := binary(), number := integer()}}.
 
 -spec message_type() -> binary().
 message_type() -> <<"warren.role">>.
@@ -28,6 +30,15 @@ encode(#{role := Role} = Message) ->
 %% error: a message of another version.
 -spec decode(binary()) -> {ok, message()} | error.
 decode(Body) -> try {ok, from_json(json:decode(Body))} catch _:_ -> error end.
+
+%% Says whether a message is known to be older than another one of its region. No clock decides that, since
+%% one that is set back would silence the region. A late message of an agent that was active before counts
+%% until the next one arrives; leases and votes allow for that.
+-spec is_outdated(map(), Other :: map()) -> boolean().
+is_outdated(#{sequence := #{sender := Sender, number := Number}},
+            #{sequence := #{sender := Sender, number := Other}}) ->
+    Number =< Other;
+is_outdated(_, _) -> false.
 
 -spec from_json(term()) -> message().
 from_json(#{<<"v">> := 1, <<"source">> := Source, <<"time">> := Time, <<"open">> := Open, <<"boot">> := Boot,
@@ -42,6 +53,9 @@ from_json(#{<<"v">> := 1, <<"source">> := Source, <<"time">> := Time, <<"open">>
                                     {ok, Summary} <- [warden_inventory_summary:decode(Sent)]}
                   || #{<<"inventory">> := #{} = All} <- [Json]},
     Voter = #{voter => warden_ballot:parse_statement(Told) || #{<<"voter">> := #{} = Told} <- [Json]},
-    Optional = maps:merge(maps:merge(Replayed, Inventory), Voter),
+    Sequence = #{sequence => #{sender => Sender, number => Number}
+                 || #{<<"sequence">> := #{<<"sender">> := Sender, <<"number">> := Number}} <- [Json],
+                    is_binary(Sender), is_integer(Number)},
+    Optional = lists:foldl(fun maps:merge/2, Sequence, [Replayed, Inventory, Voter]),
     Optional#{source => Source, time => Time, role => Role, open => Open, boot => Boot,
               heard => #{Region => PeerBoot || Region := PeerBoot <- Heard, is_binary(PeerBoot)}}.

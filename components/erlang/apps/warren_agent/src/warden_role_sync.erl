@@ -1,13 +1,13 @@
 %% Sends this region's role to the other regions, and receives theirs.
 %%
 %% Each direction has a queue that keeps only the newest message, and a shovel of the receiving region empties
-%% it.
-%% So after a long cut the present role arrives at once.
+%% it. So after a long cut the present role arrives at once. warden_role_fallback stands in for the shovel.
 -module(warden_role_sync).
 
 -behaviour(warden_worker).
 
--export([start/1, tick/2, handle_message/3, stop/2, last_messages/0, peers/3, statements/2]).
+-export([start/1, tick/2, handle_message/3, stop/2]).
+-export([deliver_message/1, last_messages/0, peers/3, statements/2]).
 
 %% Milliseconds after which a region counts as silent.
 -define(SILENCE, 5000).
@@ -15,7 +15,9 @@
 -define(MAX_NAMED, 20).
 
 -spec start(warden_worker:context()) -> warden_channels:channels().
-start(_) -> warden_channels:new(?MODULE).
+start(_) ->
+    warden_cache:put(role_sender, binary:encode_hex(crypto:strong_rand_bytes(8), lowercase)),
+    warden_channels:new(?MODULE).
 
 -spec tick(warden_channels:channels(), warden_worker:context()) -> warden_channels:channels().
 tick(Channels, #{broker := Broker, clock := Clock}) ->
@@ -34,8 +36,11 @@ tick(Channels, #{broker := Broker, clock := Clock}) ->
 build_message(#{role := {_, _} = Role, reachable := Open, boot := Boot, region := Region}, Now) ->
     Inventory = #{inventory => All || All <- [warden_inventory:summaries(?MAX_NAMED)], All =/= #{}},
     Voter = #{voter => Statement || #{} = Statement <- [warden_voter:statement()]},
+    Sequence = #{sender => warden_cache:get(role_sender, <<>>),
+                 number => erlang:unique_integer([monotonic, positive])},
     warden_role_message:encode((maps:merge(maps:merge(warden_promotion:last_replay(), Inventory), Voter))
                                    #{source => Region, time => Now, role => Role, open => Open, boot => Boot,
+                                     sequence => Sequence,
                                      heard => #{Source => PeerBoot
                                                 || Source := #{boot := PeerBoot} <- last_messages()}});
 build_message(_, _) -> none.
@@ -63,21 +68,36 @@ send_or_consume({out, Vhost, Queue} = RoleQueue, Message, Broker, Channels) ->
           warden_channels:channels().
 handle_message({{'basic.deliver', Consumer, Tag, _, _, _}, {amqp_msg, _, Body}}, Channels,
                #{broker := Broker, clock := Clock}) ->
-    case warden_role_message:decode(Body) of
-        {ok, Received} -> record_message(Received#{arrived => Clock()});
-        error -> warden_cache:increment({failures, ?MODULE})
-    end,
+    receive_message(Body, shovel, Clock()),
     _ = [warden_amqp:ack(Broker, Channel, Tag)
          || {ok, _, Channel} <- [warden_channels:find_consumer(Consumer, Channels)]],
+    Channels;
+handle_message({fetched, Fetcher, Body}, Channels, #{clock := Clock}) ->
+    receive_message(Body, Fetcher, Clock()),
     Channels;
 handle_message(Message, Channels, #{broker := Broker}) ->
     warden_channels:handle_closure(Message, Broker, Channels).
 
+%% Hands over a message that the calling process has fetched.
+-spec deliver_message(binary()) -> ok.
+deliver_message(Body) ->
+    ?MODULE ! {fetched, self(), Body},
+    ok.
+
+-spec receive_message(binary(), shovel | pid(), integer()) -> ok.
+receive_message(Body, Via, Now) ->
+    case warden_role_message:decode(Body) of
+        {ok, Received} ->
+            record_message(Received#{arrived => Now, via => Via, offset => erlang:time_offset(millisecond)});
+        error -> warden_cache:increment({failures, ?MODULE})
+    end.
+
 -spec record_message(map()) -> ok.
-record_message(#{source := Source, time := Time} = Received) ->
-    case warden_cache:get({told, Source}, #{time => 0}) of
-        #{time := Last} when Last > Time -> ok;
-        Before ->
+record_message(#{source := Source} = Received) ->
+    Before = warden_cache:get({told, Source}, #{}),
+    case warden_role_message:is_outdated(Received, Before) of
+        true -> ok;
+        false ->
             warden_cache:put({told, Source}, Received),
             stable_fields(Before) =:= stable_fields(Received) orelse warden_worker:wake(warden_fence),
             maps:find(voter, Before) =:= maps:find(voter, Received) orelse warden_worker:wake(warden_voter),
@@ -86,10 +106,16 @@ record_message(#{source := Source, time := Time} = Received) ->
 
 %% What stays the same from message to message while no role changes.
 -spec stable_fields(map()) -> map().
-stable_fields(Received) -> maps:without([time, arrived, inventory, voter], Received).
+stable_fields(Received) -> maps:without([time, sequence, arrived, offset, via, inventory, voter], Received).
 
+%% `arrived` moves with each step of this machine's clock, so that a message's age does not.
 -spec last_messages() -> #{binary() => map()}.
-last_messages() -> #{Source => Received || {told, Source} := Received <- warden_cache:entries_of_kind(told)}.
+last_messages() ->
+    Offset = erlang:time_offset(millisecond),
+    #{Source => case Received of
+                    #{arrived := Arrived, offset := Then} -> Received#{arrived := Arrived + Offset - Then};
+                    _ -> Received
+                end || {told, Source} := Received <- warden_cache:entries_of_kind(told)}.
 
 %% The other regions that can be primary, and a witness. Boot: of this region's brokers.
 -spec peers(warden_config:fence(), binary(), integer()) -> #{binary() => warden_role:peer()}.

@@ -13,8 +13,6 @@
 -type watchdogs() :: #{node() => map()}.
 
 -define(WATCHDOG, warren_watchdog).
-%% Milliseconds for a call that goes through the local broker to the others.
--define(TIMEOUT, 1000).
 
 %% Returns the watchdogs of those brokers that have one, and answer.
 -spec describe(broker(), [node()]) -> watchdogs().
@@ -24,12 +22,10 @@ describe(Broker, Nodes) ->
     call_each(Broker, [Node || Node := Process <- Found, is_pid(Process)], {?WATCHDOG, describe, []}).
 
 -spec call_each(broker(), [node()], {module(), atom(), [term()]}) -> #{node() => term()}.
-call_each(_, [], _) -> #{};
 call_each(Broker, Nodes, {Module, Function, Arguments}) ->
-    case warden_broker:call(Broker, erpc, multicall, [Nodes, Module, Function, Arguments, ?TIMEOUT]) of
-        {ok, Answers} when is_list(Answers) ->
-            #{Node => Value || {Node, {ok, Value}} <- lists:zip(Nodes, Answers)};
-        _ -> #{}
+    case warden_broker:collect_answers(Broker, Nodes, Module, Function, Arguments) of
+        {ok, Answers} -> Answers;
+        {error, _} -> #{}
     end.
 
 %% Returns what a renewal needs to know (warden_voting:view()). Members: all brokers, running or not. Pure.

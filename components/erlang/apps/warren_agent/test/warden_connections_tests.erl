@@ -24,8 +24,8 @@ untracked(Open, Others, Tracked, Info, Users) ->
                                          ([[a, b], rabbit_networking, local_non_amqp_connections, [], _]) ->
                                               [{ok, []}, {ok, Others}] end,
                  {gen_server, call} => fun([One, {info, [user]}]) -> Info(One) end,
-                 {rabbit_connection_tracking, list} => [{tracked_connection, {a, <<"name">>}, One}
-                                                        || One <- Tracked],
+                 {rabbit_connection_tracking, list_on_node} => [{tracked_connection, {a, <<"name">>}, One}
+                                                                || One <- Tracked],
                  {rabbit_networking, connection_info} => fun([One, [user]]) -> Test ! {asked, One},
                  Info(One) end}),
     warden_connections:find_untracked(Broker, [a, b], Users).

@@ -98,7 +98,7 @@ agent(Region, Changed) ->
 
 active(Active) ->
     warden_cache:put(node, #{connected => true, active => Active, active_node => 'warden@a',
-                             running => ['rabbit@a']}).
+                             running => ['rabbit@a'], absent => [], unresponsive => []}).
 
 config(Region) ->
     {ok, Config} = warden_config:decode(document("configuration-" ++ atom_to_list(Region))),

@@ -39,7 +39,7 @@ broker(Table) ->
         {rabbit_auth_backend_internal, set_user_limits} => fun([_, Limits, _]) -> put(Table, limits,
                                                                                       Limits) end,
         {rabbit_connection_tracking, list_of_user} => fun(_) -> held(Table, connections) end,
-        {rabbit_connection_tracking, list} => [],
+        {rabbit_connection_tracking, list_on_node} => [],
         {rabbit_networking, connection_info} => [{user, <<"app">>}],
         {rabbit_networking, close_connection} =>
             fun([One, _]) -> put(Table, untracked, held(Table, untracked) -- [One]) end,
@@ -164,6 +164,31 @@ a_connection_that_is_not_tracked_ends_too_test() ->
     _ = Tick(#{}),
     ?assertMatch(#{reachable := false, connections := 0}, warden_fence:status()).
 
+open_region() ->
+    {_, _, Tick} = Begun = begun(#{}),
+    _ = Tick(#{}),
+    answered(#{}),
+    _ = Tick(#{}),
+    Begun.
+
+minority_of_the_brokers_does_not_close_the_region_test() ->
+    {Table, _, Tick} = open_region(),
+    restarted(Table),
+    warden_cache:put(node, (warden_node:status())#{absent := ['rabbit@b', 'rabbit@c']}),
+    _ = Tick(#{}),
+    ?assertEqual(?LIMITS, held(Table, limits)),
+    ?assertMatch(<<"could not reach a majority", _/binary>>, warden_fence:last_failure()).
+
+closing_region_is_reachable_until_a_slow_broker_answers_test() ->
+    {_, _, Tick} = open_region(),
+    answered(#{role => {2, <<"west">>}}),
+    Reachable = fun(Slow) ->
+                        warden_cache:put(node, (warden_node:status())#{unresponsive := Slow}),
+                        _ = Tick(#{}),
+                        map_get(reachable, warden_fence:status())
+                end,
+    ?assertEqual([true, false, false], lists:map(Reachable, [['rabbit@b'], [], ['rabbit@b']])).
+
 failed_read_changes_nothing_test() ->
     {Table, #{broker := Broker} = Context, Tick} = begun(#{}),
     Broken = Context#{broker := fun(rabbit_khepri, get, _) -> {error, timeout}; (M, F, A) -> Broker(M, F,
@@ -173,7 +198,7 @@ failed_read_changes_nothing_test() ->
     ?assertEqual(unknown, warden_fence:status()),
     %% What was found is not known for long.
     _ = Tick(#{}),
-    _ = warden_fence:tick(#{}, Broken#{clock := fun() -> 105_001 end}),
+    _ = warden_fence:tick(#{}, Broken#{clock := fun() -> 110_001 end}),
     ?assertEqual(unknown, warden_fence:status()).
 
 unfenced_user_gets_its_limits_back_test() ->

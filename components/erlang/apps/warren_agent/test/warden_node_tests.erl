@@ -11,28 +11,42 @@ agent_of_the_first_broker_is_elected_test_() ->
              {'warden@b', [{'rabbit@a', ['warden@b']}, {'rabbit@b', ['warden@b']}]},
              {none, [{'rabbit@a', []}]}, {none, []}]].
 
-tick(Broker) ->
+%% Of three brokers these are connected, and those answer. RabbitMQ's own list of running ones is not offered.
+broker(Connected, Answering) ->
+    Answer = fun(_, is_running) -> true; (Node, nodes) -> [warden_node:agent_node(Node)] end,
+    warden_fake:broker(
+      #{{rabbit_nodes, list_members} => ['rabbit@c', 'rabbit@b', 'rabbit@a'],
+        {rabbit_nodes, list_reachable} => Connected,
+        {erpc, multicall} => fun([Nodes, _, Function, _, _]) ->
+                                     [] = Nodes -- Connected,
+                                     [case lists:member(Node, Answering) of
+                                          true -> {ok, Answer(Node, Function)};
+                                          false -> {error, {erpc, timeout}}
+                                      end || Node <- Nodes]
+                             end}).
+
+take_turns(Brokers) ->
     warden_fake:reset(),
-    Context = warden_fake:context(Broker),
-    {warden_node:tick(warden_node:start(Context), Context), warden_node:is_active()}.
+    lists:foldl(fun(Broker, State) -> warden_node:tick(State, warden_fake:context(Broker)) end,
+                warden_node:start(warden_fake:context(none)), Brokers),
+    warden_node:status().
 
-tick(Running, Agents) ->
-    Hidden = fun([Nodes, erlang, nodes, [hidden], _]) ->
-                     [case Agents of
-                          #{Node := Beside} -> {ok, Beside};
-                          _ -> {error, {erpc, noconnection}}
-                      end || Node <- Nodes]
-             end,
-    tick(warden_fake:broker(#{{rabbit_nodes, list_running} => Running, {erpc, multicall} => Hidden})).
+-define(ALL, ['rabbit@a', 'rabbit@b', 'rabbit@c']).
 
-tick_determines_the_active_agent_test_() ->
-    Both = #{'rabbit@a' => ['warden@a'], 'rabbit@b' => ['warden@b']},
-    [?_assertMatch({#{active := true, active_node := 'warden@a', connected := true}, true},
-                   tick(['rabbit@b', 'rabbit@a'], Both)),
-     ?_assertMatch({#{active := false, active_node := 'warden@b'}, false}, tick(['rabbit@b'], Both)),
-     %% A broker that does not answer in time is passed over.
-     ?_assertMatch({#{active_node := 'warden@b'}, false},
-                   tick(['rabbit@a', 'rabbit@b'], maps:remove('rabbit@a', Both))),
-     ?_assertMatch({#{connected := true, active_node := none, running := []}, false},
-                   tick(warden_fake:broker(#{}))),
-     ?_assertMatch({#{connected := false}, false}, tick('rabbit@nowhere'))].
+silent_broker_leaves_the_active_agent_active_test() ->
+    ?assertMatch(#{active := true, absent := ['rabbit@b'], unresponsive := ['rabbit@b']},
+                 take_turns([broker(?ALL, ?ALL -- ['rabbit@b'])])),
+    ?assertEqual({ok, ['rabbit@a', 'rabbit@c']}, warden_node:list_majority()).
+
+next_agent_takes_over_from_that_of_a_silent_broker_test() ->
+    ?assertMatch(#{active := false, active_node := 'warden@b'}, take_turns([broker(?ALL, tl(?ALL))])).
+
+broker_that_is_cut_off_has_no_majority_test() ->
+    ?assertMatch(#{unresponsive := []}, take_turns([broker(['rabbit@a'], ['rabbit@a'])])),
+    ?assertEqual({error, {silent, tl(?ALL)}}, warden_node:list_majority()).
+
+agent_stays_active_while_its_broker_is_busy_for_a_moment_test() ->
+    {Well, Busy} = {broker(?ALL, ?ALL), warden_fake:broker(#{})},
+    ?assertMatch(#{active := true}, take_turns([Well, Busy, Busy])),
+    ?assertMatch(#{active := false, connected := true, running := []}, take_turns([Well, Busy, Busy, Busy])),
+    ?assertMatch(#{active := false, connected := false}, take_turns([Well, 'rabbit@nowhere'])).

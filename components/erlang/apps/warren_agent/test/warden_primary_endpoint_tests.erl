@@ -12,7 +12,7 @@ only_the_primary_page_is_served_test() ->
                      {Code, iolist_to_binary(Text)}
              end,
     warden_cache:put(fence, #{open => true, why => <<"primary at epoch 2">>}),
-    warden_cache:put(probe, #{result => ok, at => 99_999}),
+    warden_cache:put(probe, #{result => ok, confirmed => 99_999}),
     ?assertEqual({200, <<"primary at epoch 2\n">>}, Answer('GET', <<"/primary?from=checker">>)),
     warden_cache:put(fence, #{open => false, why => <<"west is primary at epoch 3">>}),
     ?assertEqual({503, <<"closed: west is primary at epoch 3\n">>}, Answer('GET', <<"/primary">>)),

@@ -17,7 +17,8 @@ west(Active) ->
               {mark, {<<"shop">>, <<"orders.work">>}} =>
                   #{time => 93_000, oldest => 93_000, empty => false, at => 94_500},
               {mark, {<<"shop">>, <<"new">>}} => #{time => none, empty => true, at => 94_500}},
-    Node = #{connected => true, active => Active, active_node => 'warden@a', running => []},
+    Node = #{connected => true, active => Active, active_node => 'warden@a', running => ['rabbit@a'],
+             absent => []},
     Orders = #{vhost => <<"shop">>, exchange => <<"orders">>},
     Size = Orders#{link => <<"east.west:shop:copy">>, source => <<"east">>, bytes => 570, most => 5500},
     Feed = Orders#{link => <<"west.east:shop:copy">>, kind => <<"copy">>, from => <<"west">>,

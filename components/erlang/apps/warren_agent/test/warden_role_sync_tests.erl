@@ -31,8 +31,8 @@ sends_and_receives_roles_test() ->
                               boot => <<"mine">>}),
     Again = warden_role_sync:tick(Open, Context),
     {{_, _, <<>>, <<"warren.role.to.west">>, _, _}, {_, _, Body}} = got(published),
-    ?assertEqual({ok, #{source => <<"east">>, time => 100_000, role => {1, <<"east">>}, open => true,
-                        boot => <<"mine">>, heard => #{<<"west">> => <<"theirs">>}}},
+    ?assertMatch({ok, #{source := <<"east">>, time := 100_000, role := {1, <<"east">>}, open := true,
+                        boot := <<"mine">>, heard := #{<<"west">> := <<"theirs">>}, sequence := _}},
                  warden_role_message:decode(Body)),
     ?assertEqual(none, got(consumes)),
     %% Another agent goes on from here; and without a fence nothing is told.
@@ -42,14 +42,26 @@ sends_and_receives_roles_test() ->
     warden_fake:agent(east, #{fence => off}),
     ?assertEqual(warden_role_sync:start(Context), warden_role_sync:tick(Again, Context)).
 
-older_message_is_ignored_test() ->
+numbered(Sender, Number, Time, Epoch) ->
+    #{sequence => #{sender => Sender, number => Number}, time => Time, role => {Epoch, <<"west">>}}.
+
+step_of_the_own_clock_does_not_age_a_message_test() ->
+    #{fence := Fence} = warden_fake:config(east),
+    warden_fake:reset(),
+    Before = erlang:time_offset(millisecond) - 9000,
+    warden_cache:put({told, <<"west">>}, (told(#{}))#{arrived => 1000, offset => Before}),
+    ?assertMatch(#{<<"west">> := #{heard := true}}, warden_role_sync:statements(Fence, 10_500)).
+
+messages_are_ordered_by_their_numbers_whatever_the_clock_says_test() ->
     {Channels, Context} = Begun = begun(),
     Consume = got(consumes),
     [begin
          _ = hear(Told, Consume, Begun),
          ?assertMatch(#{<<"west">> := #{role := {Epoch, _}}}, warden_role_sync:last_messages())
-     end || {Epoch, Told} <- [{2, #{}}, {2, #{time => 98_000, role => {1, <<"east">>}}},
-                              {3, #{time => 99_001, role => {3, <<"west">>}}}]],
+     end || {Epoch, Told} <- [{2, numbered(<<"a">>, 7, 99_000, 2)}, {2, numbered(<<"a">>, 6, 99_500, 1)},
+                              %% The clock is set back; another agent takes over; one of an earlier release does.
+                              {3, numbered(<<"a">>, 8, 90_000, 3)}, {4, numbered(<<"b">>, 1, 80_000, 4)},
+                              {5, #{time => 70_000, role => {5, <<"west">>}}}]],
     _ = warden_role_sync:handle_message(warden_fake:delivery(Consume, 8, none, <<"what">>), Channels,
                                         Context),
     ?assertEqual(1, warden_cache:get({failures, warden_role_sync}, 0)).

@@ -18,24 +18,29 @@
 
 %% Connects inside the broker, without a user.
 -spec connect_locally(binary()) -> channel().
-connect_locally(Vhost) -> open({amqp_params_direct, none, none, Vhost, node(), none, []}).
+connect_locally(Vhost) ->
+    open_channel(start_connection({amqp_params_direct, none, none, Vhost, node(), none, []})).
 
--spec connect(binary()) -> channel().
-connect(Uri) ->
-    {ok, Parameters} = amqp_uri:parse(binary_to_list(Uri)),
-    open(Parameters).
+%% Connects to any of these URIs.
+-spec connect([binary(), ...]) -> channel().
+connect(Uris) ->
+    Connect = fun(Uri) ->
+                      {ok, Parameters} = amqp_uri:parse(binary_to_list(Uri)),
+                      start_connection(Parameters)
+              end,
+    open_channel(warren_replication_dialer:connect_first(Uris, Connect, fun close_connection/1)).
 
--spec open(tuple()) -> channel().
-open(Parameters) ->
-    case amqp_connection:start(Parameters, ?NAME) of
-        {ok, Connection} ->
-            true = link(Connection),
-            close_after(self(), Connection),
-            {ok, Channel} = amqp_connection:open_channel(Connection),
-            true = link(Channel),
-            {Connection, Channel};
-        {error, Reason} -> exit({cannot_connect, Reason})
-    end.
+-spec start_connection(tuple()) -> {ok, pid()} | {error, term()}.
+start_connection(Parameters) -> amqp_connection:start(Parameters, ?NAME).
+
+-spec open_channel({ok, pid()} | {error, term()}) -> channel().
+open_channel({ok, Connection}) ->
+    true = link(Connection),
+    close_after(self(), Connection),
+    {ok, Channel} = amqp_connection:open_channel(Connection),
+    true = link(Channel),
+    {Connection, Channel};
+open_channel({error, Reason}) -> exit({cannot_connect, Reason}).
 
 %% The client traps exits, and would outlive a process that ends normally.
 -spec close_after(pid(), pid()) -> ok.

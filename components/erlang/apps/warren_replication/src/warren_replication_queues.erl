@@ -99,7 +99,9 @@ mark_opaque(#{vhost := Vhost, name := Name}) ->
 poll(Wanted) ->
     Asked = [{Id, find_leader(Queue), Seen, Sent} || {#{id := Id} = Queue, Seen, Sent} <- Wanted],
     Requests = [erpc:send_request(Node, ?MODULE, poll_here, [Items])
-                || Node := Items <- maps:groups_from_list(fun({_, {_, Node}, _, _}) -> Node end, Asked)],
+                || Node := Items <- maps:groups_from_list(fun({_, {_, Node}, _, _}) -> Node end, Asked),
+                   %% Connecting to a lost broker would take all of the time limit, in each round.
+                   lists:member(Node, nodes([this, visible]))],
     Until = {abs, erlang:monotonic_time(millisecond) + 2 * ?TIMEOUT},
     Answers = maps:from_list(lists:append([try erpc:receive_response(Request, Until) catch _:_ -> [] end
                                            || Request <- Requests])),

@@ -8,6 +8,8 @@
 -define(BUDGET, 8_388_608).
 %% Milliseconds without a part of a reply. Heartbeats detect a broken connection earlier.
 -define(TIMEOUT, 30_000).
+%% Milliseconds without one after which the sender is probed.
+-define(PROBE_AFTER, 2000).
 %% Milliseconds between two writes to the store while the other region's queues do not change.
 -define(IDLE_WRITES, 5000).
 -define(REPLY_TO, <<"amq.rabbitmq.reply-to">>).
@@ -19,8 +21,7 @@
 
 -spec run(binary(), warren_replication_config:config()) -> no_return().
 run(Source, #{peers := Peers} = Config) ->
-    Uris = maps:get(Source, Peers),
-    Channel = warren_replication_amqp:connect(lists:nth(rand:uniform(length(Uris)), Uris)),
+    Channel = warren_replication_amqp:connect(maps:get(Source, Peers)),
     _ = warren_replication_amqp:consume(Channel, ?REPLY_TO, no_ack),
     open_session(#{source => Source, config => Config, channel => Channel}).
 
@@ -33,35 +34,48 @@ open_session(#{source := Source, config := Config} = Session) ->
           Session#{id => Id, commands => 0, written => 0}).
 
 -spec fetch(map(), session()) -> no_return().
-fetch(#{number := Number} = Request,
-      #{id := Id, config := #{region := Region}, channel := Channel} = Session) ->
+fetch(#{number := Number} = Request, #{id := Id} = Session) ->
     Correlation = <<Id/binary, "-", (integer_to_binary(Number))/binary>>,
     Budget = case rabbit_alarm:get_alarms() of [] -> ?BUDGET; _ -> 0 end,
     Asked = os:system_time(millisecond),
     Body = warren_replication_wire:encode(Request#{session => Id, budget => Budget}),
-    warren_replication_amqp:publish(Channel, {<<"warren.requests.", Region/binary>>, <<>>},
-                                    #{correlation_id => Correlation, reply_to => ?REPLY_TO}, Body),
-    case warren_replication_wire:decode_reply(receive_reply(Correlation, [], 0)) of
+    send_request(Correlation, Body, Session),
+    case receive_reply(Correlation, {[], 0}, ?TIMEOUT, Session) of
         reset ->
             timer:sleep(100),
             open_session(Session);
         Reply -> fetch(#{number => Number + 1}, store(Reply, {Asked, Budget}, Session))
     end.
 
--spec receive_reply(binary(), [binary()], non_neg_integer()) -> binary().
-receive_reply(Correlation, Parts, Size) ->
+-spec send_request(binary(), binary(), session()) -> ok.
+send_request(Correlation, Body, #{config := #{region := Region}, channel := Channel}) ->
+    warren_replication_amqp:publish(Channel, {<<"warren.requests.", Region/binary>>, <<>>},
+                                    #{correlation_id => Correlation, reply_to => ?REPLY_TO}, Body).
+
+%% A request is lost with the broker whose sender has taken it. A probe tells that from a slow sender: it is
+%% an empty request, which changes no session, and a sender answers in order. So if the probe is answered
+%% first, the request never will be.
+-spec receive_reply(binary(), {Parts :: [binary()], Size :: non_neg_integer()}, integer(), session()) ->
+          warren_replication_wire:reply().
+receive_reply(_, _, Patience, _) when Patience =< 0 -> exit(no_reply);
+receive_reply(Correlation, {Parts, Size} = Received, Patience, Session) ->
     Largest = warren_replication_wire:largest_reply(),
+    Probe = <<Correlation/binary, "-probe">>,
     receive
         {{'basic.deliver', _, _, _, _, _}, {amqp_msg, Properties, Body}} ->
             case {warren_replication_amqp:correlation_id(Properties), Body} of
                 {Correlation, <<Left:64, Part/binary>>} when Size + byte_size(Part) + Left > Largest ->
                     error({invalid, size});
-                {Correlation, <<0:64, Part/binary>>} -> iolist_to_binary(lists:reverse(Parts, [Part]));
+                {Correlation, <<0:64, Part/binary>>} ->
+                    warren_replication_wire:decode_reply(iolist_to_binary(lists:reverse(Parts, [Part])));
                 {Correlation, <<_:64, Part/binary>>} ->
-                    receive_reply(Correlation, [Part | Parts], Size + byte_size(Part));
-                _ -> receive_reply(Correlation, Parts, Size)
+                    receive_reply(Correlation, {[Part | Parts], Size + byte_size(Part)}, ?TIMEOUT, Session);
+                {Probe, _} -> reset;
+                _ -> receive_reply(Correlation, Received, Patience, Session)
             end
-    after ?TIMEOUT -> exit(no_reply)
+    after ?PROBE_AFTER ->
+            send_request(Probe, <<>>, Session),
+            receive_reply(Correlation, Received, Patience - ?PROBE_AFTER, Session)
     end.
 
 -spec store(map(), {integer(), non_neg_integer()}, session()) -> session().
