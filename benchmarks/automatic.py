@@ -6,14 +6,13 @@ import argparse
 import contextlib
 import itertools
 import json
-import os
-import subprocess
 import sys
 import time
 from typing import Any
 
 import yaml
 
+from benchmarks.cpu_usage import keeping_processors_busy
 from benchmarks.drills import add_drill_topology
 from benchmarks.generated_stacks import ROOT
 from benchmarks.leases import watching_leases
@@ -69,11 +68,7 @@ def count_false_promotions(bed: Testbed, minutes: float) -> None:
         for name in VOTERS:
             bed.lab.lose(name, BAD_LOSS / 2)
             cleanup.callback(bed.lab.lose, name, 0)
-        for _ in range(os.cpu_count() or 1):
-            loop = cleanup.enter_context(
-                subprocess.Popen([sys.executable, "-c", "while True: pass"])
-            )
-            cleanup.callback(loop.kill)
+        cleanup.enter_context(keeping_processors_busy())
         time.sleep(60 * minutes)
     after = len(json.loads(bed.run_warren("history", "--json"))["promotions"])
     print(

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import os
+import subprocess
+import sys
 import time
 from collections.abc import Generator, Mapping
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -102,3 +104,14 @@ def _read_machine_counters() -> str:
 def cores_per_region() -> float:
     """Returns the CPU limit for each of two regions, which leaves a fifth of the machine to the client."""
     return round(0.4 * (os.cpu_count() or 2), 1)
+
+
+@contextmanager
+def keeping_processors_busy() -> Generator[None]:
+    """Runs a busy loop for each processor until the block ends."""
+    with ExitStack() as cleanup:
+        for _ in range(os.cpu_count() or 1):
+            loop = subprocess.Popen([sys.executable, "-c", "while True: pass"])
+            cleanup.enter_context(loop)
+            cleanup.callback(loop.kill)
+        yield

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import contextlib
+import re
 import threading
-from collections.abc import Generator
+from collections.abc import Generator, Iterable
 from concurrent.futures import ThreadPoolExecutor
 
 from warren.clients.kubernetes import ApiError, Cluster
@@ -14,17 +15,28 @@ from warren.running.region import list_ready_pods
 INTERVAL_SECONDS = 5
 """Less than a broker takes to restart. All brokers log an end, so one that is not restarting still has it."""
 
+CLOSED = "warren_watchdog: closed"
+"""What a broker logs when it closes, for whatever reason."""
+
+
+def list_log_lines(
+    cluster: Cluster, namespace: str, pods: Iterable[str], pattern: str, container: str = "rabbitmq"
+) -> set[str]:
+    """Returns the lines of these pods' logs in which a regular expression is found."""
+    return {
+        line
+        for pod in pods
+        for line in cluster.request_text(
+            "GET", f"/api/v1/namespaces/{namespace}/pods/{pod}/log?container={container}"
+        ).splitlines()
+        if re.search(pattern, line)
+    }
+
 
 def list_ended_leases(cluster: Cluster, namespace: str) -> set[str]:
     """Returns the lines by which a region's ready brokers have logged the end of a lease."""
-    return {
-        line
-        for pod in list_ready_pods(cluster, namespace)
-        for line in cluster.request_text(
-            "GET", f"/api/v1/namespaces/{namespace}/pods/{pod}/log?container=rabbitmq"
-        ).splitlines()
-        if "since the lease has ended" in line
-    }
+    pods = list_ready_pods(cluster, namespace)
+    return list_log_lines(cluster, namespace, pods, "since the lease has ended")
 
 
 @contextlib.contextmanager

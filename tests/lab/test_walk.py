@@ -16,10 +16,12 @@ from typing import Any
 import pika
 import pytest
 
+from tests.lab.automatic.ledger import check_ledger, publishing_everywhere
 from tests.lab.conftest import ROOT, warren
 from tests.lab.consuming import drain_deliveries
 from tests.lab.fenced import ARGUMENTS, running_stack
 from tests.lab.kube import run_in_broker
+from tests.lab.lost_broker.checks import check_service_without, expecting_no_event
 from tests.lab.messaging import QUEUE, VHOST
 from tests.lab.replication.estate import EVERYTHING, QUORUM, USER, Replicated, consume_all
 from tests.lab.waiting import poll_until
@@ -121,6 +123,23 @@ def test_status_reports_drift_and_up_repairs_it(walk: Walk) -> None:
     assert drift == [(f"policy {POLICY} in vhost {VHOST}", "missing")]
     assert POLICY in walk.warren("up")
     walk.wait_until_healthy()
+
+
+def test_a_lost_broker_changes_no_role_and_loses_nothing(walk: Walk) -> None:
+    """It is the active agent's, and the leader of the metadata, of the queue and of the replica's store."""
+
+    def run_lab(*arguments: str) -> str:
+        command = [sys.executable, "-m", "lab", *arguments, "--state-dir", str(walk.lab.directory)]
+        return subprocess.run(command, cwd=ROOT, check=True, capture_output=True, text=True).stdout
+
+    with publishing_everywhere(walk) as ledger, expecting_no_event(walk, "east", "rabbitmq-0"):
+        ledger.wait_for_confirms("east")
+        run_lab("cut", "east", "--broker", "0")
+        check_service_without(walk, "east", "rabbitmq-0")
+        assert "east: rabbitmq-0 is CUT OFF" in run_lab("status")
+        run_lab("heal", "east")
+        walk.wait_until_healthy()
+    check_ledger(walk, ledger)
 
 
 def test_a_region_that_is_cut_off_is_replaced_and_nothing_confirmed_is_lost(walk: Walk) -> None:

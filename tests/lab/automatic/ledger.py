@@ -12,9 +12,9 @@ from dataclasses import dataclass, field
 
 import pika
 
-from tests.lab.automatic.estate import MEMBERS, Voters
+from tests.lab.automatic.estate import MEMBERS
 from tests.lab.messaging import EXCHANGE, QUEUE, Lost
-from tests.lab.replication.estate import USER, consume_all
+from tests.lab.replication.estate import USER, Replicated, consume_all
 from tests.lab.waiting import poll_until
 
 
@@ -52,7 +52,7 @@ class Ledger:
 
 
 @contextlib.contextmanager
-def publishing_everywhere(estate: Voters) -> Generator[Ledger]:
+def publishing_everywhere(estate: Replicated) -> Generator[Ledger]:
     """Tries to publish to both regions all the time, each message once."""
     ledger, over = Ledger(), threading.Event()
 
@@ -85,7 +85,7 @@ def publishing_everywhere(estate: Voters) -> Generator[Ledger]:
             thread.join(60)
 
 
-def check_ledger(estate: Voters, ledger: Ledger) -> None:
+def check_ledger(estate: Replicated, ledger: Ledger) -> None:
     """Fails if two regions confirmed at once, or if the primary does not deliver all that was confirmed."""
     assert ledger.list_overlaps() == []
     missing = {name for _, name in ledger.confirmed}

@@ -7,6 +7,7 @@ import time
 
 import pytest
 
+from tests.lab.agents import PODS
 from tests.lab.automatic.estate import MEMBERS, VOTERS, Voters
 from tests.lab.automatic.ledger import check_ledger, publishing_everywhere
 from tests.lab.waiting import poll_until
@@ -43,6 +44,10 @@ def test_two_regions_never_confirm_at_once_and_nothing_confirmed_is_missing(vote
         # The first fault lasts until the primary is replaced.
         primary, standby = voters.sides()
         ledger.wait_for_confirms(primary)
+        if seed % 3:
+            # East has lost a broker when it is replaced, or elected.
+            voters.faults.cut_broker("east", chance.choice(PODS))
+            time.sleep(chance.uniform(0, 20))
         begin_fault(voters, KINDS[seed % len(KINDS)], primary)
         ledger.wait_for_confirms(standby)
         voters.faults.end_all()

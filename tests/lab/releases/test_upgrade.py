@@ -15,8 +15,10 @@ from pathlib import Path
 import pytest
 import yaml
 
+from benchmarks.automatic import make_stack
+from benchmarks.leases import watching_leases
 from tests.lab.conftest import ROOT
-from tests.lab.kube import messages_in, region_cluster, stateful_set_ref
+from tests.lab.kube import messages_in, region_cluster, run_in_broker, stateful_set_ref
 from tests.lab.messaging import EXCHANGE, QUEUE, Estate, Stream
 from tests.lab.waiting import poll_until
 from tests.support.dev import config_without_monitoring
@@ -49,6 +51,11 @@ def warren(code: Path, project: Path, *arguments: str) -> str:
     print(done.stderr)
     assert done.returncode == 0, done.stderr[-3000:]
     return done.stdout
+
+
+def read_outputs(code: Path, project: Path) -> StackOutputs[str]:
+    shown = warren(code, project, "outputs", "--json", "--show-secrets")
+    return parse_stack_outputs(json.loads(shown))
 
 
 class Application:
@@ -143,21 +150,16 @@ def test_upgrade_from_a_release_to_replication_loses_no_confirmed_message(
     lab = Lab(tmp_path / ".lab")
     lab.up(REGIONS)
 
-    def outputs(code: Path) -> StackOutputs[str]:
-        return parse_stack_outputs(
-            json.loads(warren(code, tmp_path, "outputs", "--json", "--show-secrets"))
-        )
-
     try:
         with checkout(ROOT, release) as old:
             warren(old, tmp_path, "up")
-            before = outputs(old)
+            before = read_outputs(old, tmp_path)
         estate = Estate(before, tmp_path)
         application = Application(estate)
         poll_until(lambda: application._stream and application._stream.confirmed)
         with fewest_ready(estate) as ready:
             warren(ROOT, tmp_path, "up")
-        after = outputs(ROOT)
+        after = read_outputs(ROOT, tmp_path)
         assert kept(after) == kept(before)
         assert before.users.items() <= after.users.items()
         # One after the other restarts, in each region.
@@ -180,3 +182,31 @@ def test_upgrade_from_a_release_to_replication_loses_no_confirmed_message(
         assert application.confirmed - set(read_) == set()
     finally:
         lab.down()
+
+
+def test_upgrade_with_the_automatic_failover_leaves_the_primary_open(tmp_path: Path) -> None:
+    stack = make_stack()
+    stack["config"]["warren:regions"]["west"]["broker"] = {"replicas": 1}
+    (tmp_path / "Pulumi.dev.yaml").write_text(yaml.safe_dump(stack), "utf-8")
+    try:
+        with checkout(ROOT, "47a6f509") as old:
+            warren(old, tmp_path, "up")
+            estate = Estate(read_outputs(old, tmp_path), tmp_path)
+        east = LiveRegion(estate.outputs, "east", tmp_path)
+        poll_until(lambda: east.require_agent_state().get("automatic", {}).get("armed"))
+        application = Application(estate)
+        with watching_leases(east.cluster, east.namespace) as ended:
+            warren(ROOT, tmp_path, "up")
+        application.end()
+        assert (ended, east.require_agent_state()["role"]["epoch"]) == (set(), 1)
+        assert application.confirmed
+        assert application.confirmed <= set(estate.read("east", application.confirmed))
+
+        # Brokers adopt it from those that have not restarted yet.
+        ask = ("rabbitmqctl", "eval", "rpc:multicall(net_kernel, get_net_ticktime, []).")
+        poll_until(lambda: "[5,5,5]" in run_in_broker(estate, "east", *ask))
+        with east.management() as management:
+            limits = management.get("/api/users/producer")["limits"]
+        assert limits == {"max-connections": -1, "max-channels": -1}
+    finally:
+        Lab(tmp_path / ".lab").down()

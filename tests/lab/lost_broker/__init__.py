@@ -1,0 +1,1 @@
+"""The loss of one broker of three, in a stack with the automatic failover."""

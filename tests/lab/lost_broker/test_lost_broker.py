@@ -1,0 +1,112 @@
+"""One broker that is silent, frozen or evicted changes no role, closes no other, and loses nothing."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+
+import pytest
+
+from benchmarks.leases import list_log_lines
+from tests.lab.agents import PODS
+from tests.lab.automatic.estate import WITNESS, Voters
+from tests.lab.automatic.ledger import check_ledger, publishing_everywhere
+from tests.lab.fenced import running_stack
+from tests.lab.kube import delete_pod, region_cluster, wait_for_ready_brokers
+from tests.lab.lost_broker.checks import check_service_without, expecting_no_event
+from tests.lab.waiting import poll_until
+from warren.running.region import LiveRegion, read_parameter
+
+pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
+
+
+class ThreeBrokersEach(Voters):
+    """With limits, for which each new connection and channel asks all brokers."""
+
+    def adapt(self, config):
+        super().adapt(config)
+        config["warren:regions"]["west"]["broker"] = {"replicas": 3}
+        config["warren:topology"]["limits"] = {
+            "users": {"max_connections": 100, "max_channels": 100},
+            "vhosts": {"max_connections": 100},
+            "links": {},
+        }
+
+
+@pytest.fixture(scope="module")
+def regions(tmp_path_factory):
+    with running_stack(tmp_path_factory.mktemp("lost-broker"), ThreeBrokersEach) as estate:
+        yield estate
+
+
+@pytest.fixture
+def voters(regions, refusals_are_expected):
+    regions.settle()
+    return regions
+
+
+def read_grant_of_west(voters):
+    west = LiveRegion(voters.outputs, "west", voters.directory)
+    west.fetch_agent_state()
+    with west.management() as management:
+        return json.loads(read_parameter(management, "warren_ballot"))["grant"]
+
+
+@contextlib.contextmanager
+def surviving_a_fault(voters, region, pod):
+    """Keeps the block's fault until west has granted renewals for a whole lease, and then ends it."""
+    with publishing_everywhere(voters) as ledger, expecting_no_event(voters, region, pod):
+        ledger.wait_for_confirms("east")
+        grant = read_grant_of_west(voters)
+        yield
+        poll_until(lambda: read_grant_of_west(voters)["clock"] > grant["clock"] + grant["ms"])
+        ledger.wait_for_confirms("east")
+        voters.settle()
+        wait_for_ready_brokers(region_cluster(voters, region), voters)
+        poll_until(lambda: voters.status_now()["verdict"] == "healthy", voters.status_now)
+    assert ledger.count("west") == 0
+    check_ledger(voters, ledger)
+
+
+@pytest.mark.parametrize("pod", PODS)
+def test_a_silent_broker_of_the_primary_closes_alone(voters, pod):
+    def list_ends():
+        cluster = region_cluster(voters, "east")
+        return list_log_lines(cluster, voters.outputs.namespace, [pod], "the lease has ended")
+
+    before = list_ends()
+    with surviving_a_fault(voters, "east", pod):
+        voters.faults.cut_broker("east", pod)
+        check_service_without(voters, "east", pod)
+        poll_until(lambda: list_ends() - before)
+
+
+def test_a_silent_broker_of_the_standby_stops_no_replication(voters):
+    with surviving_a_fault(voters, "west", PODS[0]):
+        voters.faults.cut_broker("west", PODS[0])
+        check_service_without(voters, "west", PODS[0])
+
+
+@pytest.mark.parametrize("region", ["east", "west"])
+def test_a_frozen_broker_costs_no_lease(voters, region):
+    with surviving_a_fault(voters, region, PODS[0]):
+        voters.faults.freeze_brokers(region, PODS[0])
+        check_service_without(voters, region, PODS[0])
+
+
+def test_an_evicted_broker_costs_no_lease(voters):
+    with surviving_a_fault(voters, "east", PODS[0]):
+        delete_pod(voters, "east", PODS[0], grace=180)
+
+
+@pytest.mark.parametrize("region", ["east", "west"])
+def test_a_silent_broker_costs_no_lease_while_the_witness_is_away(voters, region):
+    with surviving_a_fault(voters, region, PODS[0]):
+        voters.faults.cut(WITNESS)
+        voters.faults.cut_broker(region, PODS[0])
+        poll_until(lambda: voters.report(region).get("brokers", {}).get("absent"))
+
+
+def test_a_gateway_that_forgets_all_connections_costs_no_lease(voters):
+    with surviving_a_fault(voters, "west", PODS[1]):
+        voters.faults.forget_connections("east")
