@@ -106,7 +106,7 @@ class Rollout:
         for key, region in self._restarting.items():
             if key.type == STATEFUL_SET and key in deployed and region in changing:
                 self._brokers[region] = cast("StatefulSet", planned[key].resource)
-                self._revisions[region] = read_property(deployed[key], "status", "currentRevision")
+                self._revisions[region] = read_property(deployed[key], "status", "updateRevision")
         running = [region for region in order if region in self._brokers]
         self._previous = dict(zip(running[1:], running, strict=False))
 
@@ -123,7 +123,7 @@ class Rollout:
                 f"restarted. Undo the change or repair {previous}; to go on without it, add it to "
                 "warren:dr.lost."
             )
-        revision = read_property(await status.future(), "currentRevision")
+        revision = await status.apply(lambda one: one.update_revision if one else None).future()
         if revision != self._revisions[previous] and self._are_small_voters(previous, region):
             await _wait_for_links(previous)
         return []

@@ -26,7 +26,7 @@ class RevisingServer(ReadyServer):
 
     def status(self, body):
         revision = str(hash(json.dumps(body.get("spec", {}).get("template"), sort_keys=True)))
-        return {**super().status(body), "currentRevision": revision}
+        return {**super().status(body), "currentRevision": revision, "updateRevision": revision}
 
 
 class Voters(Stack):
