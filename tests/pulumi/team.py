@@ -2,17 +2,21 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import shutil
 import subprocess
 import sys
+from collections.abc import Generator
 from pathlib import Path
 from typing import Any
 
 import yaml
 
+from tests.lab.consuming import drain_deliveries
 from tests.lab.fenced import Roles
+from tests.lab.waiting import poll_until
 from tests.pulumi.conftest import ROOT
 from tests.support.dev import config_without_monitoring
 from warren.components.outputs import parse_stack_outputs
@@ -108,6 +112,32 @@ class Team(Roles):
     def set_config(self, values: dict[str, object]) -> None:
         for path, value in values.items():
             self.run(f"pulumi config set --path 'warren:{path}' '{value}'")
+
+    def add_witness(self, name: str) -> None:
+        region = {"cloud": "existing", "context": f"lab-{name}", "kubeconfig": self.lab.kubeconfig}
+        self.set_config({f"regions.{name}.{key}": value for key, value in region.items()})
+        self.set_config({"dr.automatic.witness": name})
+
+    @contextlib.contextmanager
+    def change_config(self, values: dict[str, object]) -> Generator[None]:
+        before = self.file.read_text()
+        self.set_config(values)
+        try:
+            yield
+        finally:
+            self.file.write_text(before)
+
+    def consume(self, region: str, names: set[str]) -> None:
+        """Consumes in a region until all these messages have come."""
+        missing = set(names)
+
+        def has_all() -> bool:
+            missing.difference_update(drain_deliveries(self, region))
+            return not missing
+
+        poll_until(
+            has_all, lambda: f"{len(missing)} of {len(names)} messages are missing in {region}"
+        )
 
     def read_json(self, script: str) -> Any:
         """Returns what a command prints on standard output, whatever its exit code."""

@@ -30,15 +30,8 @@ def team(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Team]:
 
 def test_an_up_from_a_stack_file_that_is_behind_does_not_undo_a_promotion(team: Team) -> None:
     team.run(f"pulumi stack init {STACK}")
-    team.set_config(
-        {
-            "regions.north.cloud": "existing",
-            "regions.north.context": "lab-north",
-            "regions.north.kubeconfig": team.lab.kubeconfig,
-            "regions.east.broker.replicas": 1,
-            "dr.automatic.witness": "north",
-        }
-    )
+    team.add_witness("north")
+    team.set_config({"regions.east.broker.replicas": 1})
     team.run(UP)
     team.read_outputs()
     poll_until(lambda: team.status_now()["verdict"] == "healthy", team.status_now)

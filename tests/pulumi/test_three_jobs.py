@@ -5,14 +5,12 @@ The tests build on one another, in their order. `warren` only looks, and changes
 
 from __future__ import annotations
 
-import contextlib
 import logging
-from collections.abc import Generator, Iterator
+from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 
-from tests.lab.consuming import drain_deliveries
 from tests.lab.kube import messages_in, region_cluster
 from tests.lab.messaging import QUEUE
 from tests.lab.waiting import poll_until
@@ -38,27 +36,6 @@ def team(tmp_path_factory: pytest.TempPathFactory, clusters: Path) -> Iterator[T
         found.lab.heal(region)
 
 
-@contextlib.contextmanager
-def change_config(team: Team, values: dict[str, object]) -> Generator[None]:
-    before = team.file.read_text()
-    team.set_config(values)
-    try:
-        yield
-    finally:
-        team.file.write_text(before)
-
-
-def consume(team: Team, region: str, names: set[str]) -> None:
-    """Consumes in a region until all these messages have come."""
-    missing = set(names)
-
-    def has_all() -> bool:
-        missing.difference_update(drain_deliveries(team, region))
-        return not missing
-
-    poll_until(has_all, lambda: f"{len(missing)} of {len(names)} messages are missing in {region}")
-
-
 def has_secret(team: Team, region: str, user: str) -> bool:
     secret = ObjectRef("v1", "Secret", team.outputs.namespace, f"rabbitmq-user-{user}")
     return region_cluster(team, region).get(secret) is not None
@@ -79,7 +56,7 @@ def test_the_workflow_deploys_a_healthy_stack_without_drift(team: Team) -> None:
 
 def test_the_workflow_previews_a_change_of_a_deployed_stack(team: Team) -> None:
     changes = {"topology.vhosts.shop.queues.more.type": "quorum", "broker.storage": "2Gi"}
-    with change_config(team, changes):
+    with team.change_config(changes):
         said = team.run_workflow("preview")
     assert "east-definitions" in said
     assert "east: the brokers' volumes have size 1Gi, not 2Gi" in said
@@ -87,14 +64,14 @@ def test_the_workflow_previews_a_change_of_a_deployed_stack(team: Team) -> None:
 
 def test_an_update_that_would_lose_messages_changes_nothing(team: Team) -> None:
     before = team.list_resources()
-    with change_config(team, {"namespace": "other"}):
+    with team.change_config({"namespace": "other"}):
         said = team.run(f"{UP} --skip-preview", code=None)
         assert 'warren:accept_loss: ["region/east", "region/west"]' in said
         assert "Traceback" not in said
         assert team.list_resources() == before
         team.set_config({"accept_loss[0]": "region/east", "accept_loss[1]": "region/west"})
         assert "east: namespace warren-walk would be replaced" in team.run("pulumi preview")
-    with change_config(team, {"broker.replicas": 1}):
+    with team.change_config({"broker.replicas": 1}):
         assert "east: 3 brokers would become 1" in team.run_workflow("preview", code=None)
 
 
@@ -118,7 +95,7 @@ def test_a_failover_by_the_stack_file_delivers_every_confirmed_message(team: Tea
         {"dr.primary": "west", "dr.standby[0]": "east", "dr.epoch": 2, "dr.lost[0]": "east"}
     )
     team.run(UP)
-    consume(team, "west", {f"east-{number}" for number in range(COUNT)})
+    team.consume("west", {f"east-{number}" for number in range(COUNT)})
     poll_until(lambda: team.promotions("--without east")[-1]["ended"])
     (promotion,) = team.promotions("--without east")
     assert [promotion[key] for key in ("kind", "to", "lost", "epoch")] == [
@@ -154,7 +131,7 @@ def test_a_failback_by_the_stack_file_loses_nothing_and_applies_what_was_skipped
     team.set_config({"dr.primary": "east", "dr.standby[0]": "west", "dr.epoch": 3})
     team.run("pulumi config rm --path warren:dr.lost")
     team.run_workflow("up")
-    consume(team, "east", {f"west-{number}" for number in range(COUNT)})
+    team.consume("east", {f"west-{number}" for number in range(COUNT)})
     assert (team.takes("east"), team.takes("west")) == (True, False)
     team.connect("east", "late").close()
     assert (has_secret(team, "east", "late"), has_secret(team, "east", "leaver")) == (True, False)
@@ -167,7 +144,7 @@ def test_a_failback_by_the_stack_file_loses_nothing_and_applies_what_was_skipped
 
 
 def test_destroy_deletes_nothing_of_a_protected_stack(team: Team) -> None:
-    with change_config(team, {"regions.east.protect": "true"}):
+    with team.change_config({"regions.east.protect": "true"}):
         team.run(f"{UP} --skip-preview")
         before = team.list_resources()
         assert "protect" in team.run("pulumi destroy --yes --skip-preview", code=None)
