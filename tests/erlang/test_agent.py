@@ -118,3 +118,11 @@ def test_image_check_lists_every_called_rabbitmq_function() -> None:
     }
     assert {(module, function, int(arity)) for module, function, arity in named} == found
     assert len(found) > 30
+
+
+def test_no_round_renewal_or_probe_calls_what_waits_for_every_broker() -> None:
+    waiting = re.compile(
+        r"list_running|(rabbit_amqqueue|rabbit_connection_tracking)(:list\(\)|, list,)"
+    )
+    files = AGENT.files() | REPLICATION.files() | WATCHDOG.files()
+    assert [name for name, text in files.items() if waiting.search(text)] == []
