@@ -26,6 +26,7 @@ class ThreeBrokersEach(Voters):
     def adapt(self, config):
         super().adapt(config)
         config["warren:regions"]["west"]["broker"] = {"replicas": 3}
+        config["warren:topology"]["users"]["producer"] = {"role": "producer"}
         config["warren:topology"]["limits"] = {
             "users": {"max_connections": 100, "max_channels": 100},
             "vhosts": {"max_connections": 100},
