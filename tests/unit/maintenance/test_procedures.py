@@ -299,9 +299,9 @@ def test_an_upgrade_of_all_regions_changes_only_the_common_image(stack: Maintain
 
 @pytest.mark.parametrize(("series", "fence"), [("4.2", False), ("4.3", True)])
 def test_an_upgrade_leaves_fencing_as_it_is(stack, east, series, fence):
-    stack.file.write_text(
-        stack.read_text().replace(OLD, f"rabbitmq:{series}.0\n    version: '{series}'")
-    )
+    text = stack.read_text().replace(OLD, f"rabbitmq:{series}.0\n    version: '{series}'")
+    # The replication of queues needs 4.3.
+    stack.file.write_text(text.replace("replicate: queues", "replicate: exchanges"))
     deployed = []
     east.deploy.side_effect = lambda: deployed.append(stack.read_settings().dr.fence)
     procedure = upgrade.plan_upgrade(stack, [], NEW)
