@@ -52,9 +52,8 @@ def test_new_secrets_leave_the_primary_open(voters):
 
 
 def test_new_code_for_the_agents_leaves_the_primary_open(voters):
-    """West is left out: its only agent would restart together with the witness's, and leave no majority."""
     with keeping_east_open(voters):
-        update_agent_code_and_back(voters, ["east", WITNESS])
+        update_agent_code_and_back(voters, ["east", "west", WITNESS])
 
 
 def test_an_upgrade_of_all_voters_leaves_the_primary_open(voters):
