@@ -40,7 +40,7 @@ test: venv ## lint, the tests without a lab, and one walk through the product on
 	@$(VENV)/bin/python -m scripts.stages lint test-unit test-walk
 
 test-unit: venv ## the tests without a lab
-	@$(PYTEST) --ignore tests/lab --ignore tests/clouds -m "not soak and not engine" --numprocesses auto
+	@$(PYTEST) --ignore tests/lab --ignore tests/brokers --ignore tests/clouds -m "not soak and not engine" --numprocesses auto
 
 test-walk: venv
 	@$(PYTEST) tests/lab/test_walk.py
@@ -80,7 +80,7 @@ test-clouds: venv ## the clouds' resources through the real providers, without a
 soak: venv ## what takes longer: tests of tests, linters that are compiled, random stack files (SEED=... for the same again); on the lab marks in 50 random runs, every alert fired, more faults
 	@echo "seed $(SEED)"
 	@WARREN_SOAK=$(or $(EXAMPLES),5000) $(PYTEST) -q -s --hypothesis-seed=$(SEED) tests/unit/settings/test_fuzz.py
-	@$(PYTEST) --ignore tests/lab --ignore tests/clouds --ignore tests/unit/settings/test_fuzz.py -m soak --numprocesses auto
+	@$(PYTEST) --ignore tests/lab --ignore tests/brokers --ignore tests/clouds --ignore tests/unit/settings/test_fuzz.py -m soak --numprocesses auto
 	@WARREN_MARKS=$(or $(MARKS),50) $(PYTEST) -q tests/lab/monitoring/test_marks.py
 	@$(PYTEST) tests/lab -m soak
 

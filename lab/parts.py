@@ -79,7 +79,7 @@ def build_parts(
         binaries = pool.submit(_build_binaries, cache, progress)
         packaged = {
             f"lab.local/rabbitmq:{version}": pool.submit(
-                _build_rabbitmq_image, cache, RABBITMQ[version], progress
+                build_rabbitmq_image, cache, RABBITMQ[version], progress
             )
             for version in versions
             if version in RABBITMQ
@@ -159,7 +159,7 @@ def image_key(distribution: Distribution, hook: str, recipe: Path = RECIPE) -> s
     return hashlib.sha256(inputs.encode()).hexdigest()[:16]
 
 
-def _build_rabbitmq_image(cache: Path, distribution: Distribution, progress: Progress) -> Path:
+def build_rabbitmq_image(cache: Path, distribution: Distribution, progress: Progress) -> Path:
     name = f"lab.local/rabbitmq:{distribution.tag}"
 
     def make(target: Path, log: Path) -> None:

@@ -1,0 +1,144 @@
+"""One RabbitMQ node on loopback."""
+
+from __future__ import annotations
+
+import json
+import os
+import random
+import shutil
+import signal
+import socket
+import subprocess
+from pathlib import Path
+from typing import Any
+
+from tests.brokers.image import build_command, compile_plugin, unpack_image
+from tests.brokers.waiting import SECONDS, wait_until
+
+HOST = "127.0.0.1"
+LISTENERS = {
+    "amqp": "listeners.tcp.1",
+    "mqtt": "mqtt.listeners.tcp.1",
+    "stomp": "stomp.listeners.tcp.1",
+    "stream": "stream.listeners.tcp.1",
+}
+PLUGINS = ("management", "mqtt", "stomp", "stream", "consistent_hash_exchange")
+
+# Below the ports that the kernel gives to outgoing connections, so that a restart finds its own free.
+_PORTS = iter(random.SystemRandom().sample(range(10_000, 30_000), 20_000))
+
+
+class ErlangError(Exception):
+    """An expression has raised in the broker."""
+
+
+def find_free_port() -> int:
+    while True:
+        with socket.socket() as probe:
+            try:
+                probe.bind((HOST, port := next(_PORTS)))
+            except OSError:
+                continue
+            return port
+
+
+def to_erlang(value: Any) -> str:
+    """Returns an expression for what JSON can hold; texts become binaries."""
+    return f'json:decode(binary:decode_hex(<<"{json.dumps(value).encode().hex()}">>))'
+
+
+class Broker:
+    """`release` is the commit whose plugin it runs from its next start on; None for the working tree's."""
+
+    def __init__(self, name: str, directory: Path, epmd: int, *, plain: bool, release: str | None):
+        self.node, self.directory, self.release = f"{name}@localhost", directory, release
+        self.ports = {kind: find_free_port() for kind in (*LISTENERS, "http", "distribution")}
+        self.plugins = [f"rabbitmq_{name}" for name in PLUGINS] + ["warren_replication"] * (
+            not plain
+        )
+        self.settings = {key: f"{HOST}:{self.ports[kind]}" for kind, key in LISTENERS.items()} | {
+            "management.tcp.ip": HOST,
+            "management.tcp.port": str(self.ports["http"]),
+            "distribution.listener.interface": HOST,
+            "stream.advertised_host": HOST,
+            "mqtt.durable_queue_type": "quorum",
+            "raft.wal_max_size_bytes": str(32 * 2**20),
+        }
+        self._epmd, self._process = epmd, None
+
+    @property
+    def is_running(self) -> bool:
+        return self._process is not None and self._process.poll() is None
+
+    def start(self) -> None:
+        shutil.rmtree(self.directory / "plugins", ignore_errors=True)
+        shutil.copytree(compile_plugin(self.release), self.directory, dirs_exist_ok=True)
+        self.directory.chmod(0o700)
+        settings = "".join(f"{key} = {value}\n" for key, value in self.settings.items())
+        (self.directory / "rabbitmq.conf").write_text(settings)
+        (self.directory / "enabled_plugins").write_text(f"[{','.join(self.plugins)}].")
+        cookie = self.directory / ".erlang.cookie"
+        shutil.copy(self.directory.parent / "cookie", cookie)
+        cookie.chmod(0o600)
+        stock = next(unpack_image().glob("usr/lib/rabbitmq/lib/*/plugins")).relative_to(
+            unpack_image()
+        )
+        variables = {
+            "NODENAME": self.node,
+            "DIST_PORT": self.ports["distribution"],
+            "CONFIG_FILE": "/mnt/rabbitmq.conf",
+            "ENABLED_PLUGINS_FILE": "/mnt/enabled_plugins",
+            "PLUGINS_DIR": f"/{stock}:/mnt/plugins",
+            "MNESIA_BASE": "/mnt/data",
+            "LOGS": "-",
+            "SERVER_ADDITIONAL_ERL_ARGS": "+S 2:2 +Q 65536 -pa /mnt -s warren_bed "
+            "-rabbit quorum_tick_interval 500",
+        }
+        environment = [f"RABBITMQ_{name}={value}" for name, value in variables.items()]
+        command = build_command(
+            self.directory, *environment, f"ERL_EPMD_PORT={self._epmd}", "rabbitmq-server"
+        )
+        with (self.directory / "log").open("a") as log:
+            self._process = subprocess.Popen(
+                command, stdin=subprocess.DEVNULL, stdout=log, stderr=log
+            )
+
+    def wait_until_started(self) -> None:
+        def is_started() -> bool:
+            assert self.is_running, self.read_log()[-3000:]
+            try:
+                return self.evaluate("rabbit:is_running() andalso rabbit:is_booted()")
+            except OSError:
+                return False
+
+        wait_until(is_started, self.read_log)
+
+    def kill(self) -> None:
+        """Ends it without a shutdown, and returns when all its processes are gone."""
+        if self._process is not None and self.is_running:
+            pid = self._process.pid
+            # The first process of a namespace is the last to end.
+            children = Path(f"/proc/{pid}/task/{pid}/children").read_text().split()
+            os.kill(int(children[0]) if children else pid, signal.SIGKILL)
+            self._process.wait()
+
+    def read_log(self) -> str:
+        return (self.directory / "log").read_text(errors="replace")
+
+    def evaluate(self, expressions: str, **variables: Any) -> Any:
+        """Returns the last expression's value as JSON has it, with lists for tuples."""
+        bound = "".join(f"{name} = {to_erlang(value)}, " for name, value in variables.items())
+        request = (bound + expressions).encode()
+        # A socket's path has 107 bytes at most.
+        directory = os.open(self.directory, os.O_PATH)
+        with socket.socket(socket.AF_UNIX) as connection, connection.makefile("rb") as reply:
+            try:
+                connection.connect(f"/proc/self/fd/{directory}/eval")
+            finally:
+                os.close(directory)
+            connection.settimeout(SECONDS)
+            connection.sendall(len(request).to_bytes(4) + request)
+            answer = json.loads(reply.read()[4:])
+        if "error" in answer:
+            raise ErlangError(answer["error"])
+        return answer["value"]

@@ -1,0 +1,74 @@
+"""The lab's image of RabbitMQ as a directory, and the plugin as that image compiles it."""
+
+from __future__ import annotations
+
+import functools
+import hashlib
+import shutil
+import subprocess
+import tarfile
+from pathlib import Path
+
+from warren.comparison.versions import checkout
+from warren.lab import prerequisites
+from warren.lab.images import DEFAULT_RABBITMQ, PATH, RABBITMQ
+from warren.lab.parts import build_cached, build_rabbitmq_image, cache_root
+
+ROOT = Path(__file__).parents[2]
+
+
+@functools.cache
+def unpack_image() -> Path:
+    cache = cache_root()
+    cache.mkdir(parents=True, exist_ok=True)
+    if shutil.which("mmdebstrap") is None:
+        prerequisites.install_packages(["mmdebstrap"], cache, print)
+    image = build_rabbitmq_image(cache, RABBITMQ[DEFAULT_RABBITMQ], print)
+
+    def unpack(target: Path, _log: Path) -> None:
+        with tarfile.open(image) as archive:
+            layer = max(archive, key=lambda entry: entry.size).name
+        script = 'tar -xOf "$0" "$1" | tar -C "$2" -x'
+        subprocess.run(["sh", "-ec", script, image, layer, target], check=True)
+        (target / "etc/hosts").write_text("127.0.0.1 localhost\n")
+
+    return build_cached(
+        cache, f"unpacked-{image.parent.name}", unpack, print, "the test bed's root"
+    )
+
+
+def build_command(directory: Path, *command: str) -> list[str]:
+    """Returns a command that runs in the image with a directory as /mnt. All its processes end with it."""
+    enter = 'mount --bind "$1" "$0/mnt"; mount -t proc proc "$0/proc"; shift; exec chroot "$0" "$@"'
+    return [
+        *("unshare", "--mount", "--pid", "--kill-child", "sh", "-ec", enter),
+        *(str(unpack_image()), str(directory), "/usr/bin/env", "-i", "--chdir=/mnt"),
+        *("HOME=/mnt", "LANG=C.UTF-8", f"PATH={PATH}", *command),
+    ]
+
+
+@functools.cache
+def compile_plugin(release: str | None = None) -> Path:
+    """Returns a directory with `plugins` and the bed's own module; of a release, or of the working tree."""
+    if release is None:
+        files = _read_sources(ROOT)
+    else:
+        with checkout(ROOT, release) as directory:
+            files = _read_sources(directory)
+    files["warren_bed.erl"] = (Path(__file__).parent / "warren_bed.erl").read_text()
+
+    def make(target: Path, _log: Path) -> None:
+        (target / "src").mkdir()
+        for name, text in files.items():
+            (target / name).write_text(text)
+        script = "escript src/compile_plugin.escript plugins; erlc warren_bed.erl; rm -r src *.erl"
+        subprocess.run(build_command(target, "sh", "-ec", script), check=True)
+
+    key = hashlib.sha256(repr((unpack_image(), sorted(files.items()))).encode()).hexdigest()[:16]
+    return build_cached(cache_root(), f"plugin-{key}", make, print, "the plugin")
+
+
+def _read_sources(root: Path) -> dict[str, str]:
+    folder = root / "components/erlang/apps/warren_replication"
+    files = [*folder.glob("src/*.erl"), folder / "priv/compile_plugin.escript"]
+    return {f"src/{file.name}": file.read_text() for file in files}

@@ -1,0 +1,208 @@
+"""Clusters that replicate one another, with the test in the place of their agents."""
+
+from __future__ import annotations
+
+import contextlib
+import itertools
+import json
+import os
+import shutil
+import time
+from collections.abc import Generator
+from pathlib import Path
+from typing import Any
+
+from tests.brokers.broker import HOST
+from tests.brokers.cluster import Cluster
+from tests.brokers.link import Link
+from tests.brokers.waiting import wait_until
+from warren.components.links.replication import HEARTBEAT, request_exchange, request_queue
+from warren.components.links.roles import define_latest_only_queue
+from warren.components.settings.models.links.replication import VHOST
+
+RELEASE = os.environ.get("WARREN_PLUGIN_OF")
+"""A commit whose plugin the brokers run, to see that a test finds a fault that it had."""
+
+_DIRECT = """
+warren_bed:direct(#{binary_to_atom(Key) => case Value of null -> none; _ -> Value end
+                    || Key := Value <- Directive})
+"""
+
+
+def now_ms() -> int:
+    return int(time.time() * 1000)
+
+
+class Region(Cluster):
+    directive: dict[str, Any]
+
+    def direct(self, **changes: Any) -> dict[str, Any]:
+        """Changes what the agent says, and returns the plugin's report."""
+        self.directive |= changes
+        for broker in self.brokers:
+            if broker.is_running and changes:
+                broker.evaluate(_DIRECT, Directive=self.directive)
+        return wait_until(lambda: self.evaluate(_DIRECT, Directive=self.directive))
+
+    def replica(self, source: Cluster) -> dict[str, Any]:
+        return {"messages": 0} | self.direct()["replicas"][source.name]
+
+    def wait_for_replica(self, source: Cluster, condition) -> None:
+        wait_until(lambda: condition(self.replica(source)), lambda: self.replica(source))
+
+    def catch_up(self, source: Cluster) -> None:
+        """Waits until it has all that the other region has confirmed, acknowledged and declared."""
+        since = now_ms()
+        self.wait_for_replica(
+            source,
+            lambda replica: (
+                replica.get("acknowledged_until", 0) > since and not replica["unreadable"]
+            ),
+        )
+
+    def set_parameter(self, name: str, value: Any) -> None:
+        self.put("global-parameters", name, value=value)
+
+
+class Regions:
+    """The directives are those of `warden_handover:build_directive/3`. `links` are by source and target."""
+
+    def __init__(self, regions: list[Region], links: dict[tuple[Region, Region], Link]) -> None:
+        self.all, self.links, self.primary, self.epoch = regions, links, regions[0], 1
+
+    @property
+    def standby(self) -> Region:
+        return self.list_others(self.primary)[0]
+
+    def list_others(self, region: Region) -> list[Region]:
+        return [other for other in self.all if other is not region]
+
+    def configure(self, region: Region, **more: Any) -> None:
+        """Does what the topology job does. Queues named `local.*` are left out, `ordered.*` keep order."""
+        region.put("vhosts", VHOST)
+        peers = {}
+        with region.channel(VHOST) as channel:
+            for other in self.list_others(region):
+                exchange, queue = request_exchange(other.name), request_queue(other.name)
+                arguments = define_latest_only_queue(VHOST, queue)["arguments"]
+                channel.exchange_declare(exchange, "fanout", durable=True)
+                channel.queue_declare(queue, durable=True, arguments=arguments)
+                channel.queue_bind(queue, exchange)
+                port = self.links[other, region].port
+                peers[other.name] = [f"amqp://{HOST}:{port}/{VHOST}?heartbeat={HEARTBEAT}"]
+        declared = {
+            "vhosts": ["/api/vhosts/%2F"],
+            "users": ["/api/users/guest"],
+            "permissions": ["/api/permissions/%2F/guest"],
+        }
+        region.set_parameter("warren_declared", declared)
+        configuration = {"v": 1, "region": region.name, "vhost": VHOST, "peers": peers}
+        configuration |= {"excluded": {"/": ["^local[.]"]}, "ordered": {"/": ["^ordered[.]"]}}
+        region.set_parameter("warren_replication", json.dumps(configuration | more))
+
+    def tell_role(self, region: Region, **directive: Any) -> None:
+        serves = region is self.primary
+        region.set_parameter("warren_role", {"epoch": self.epoch, "primary": self.primary.name})
+        region.directive = {
+            "restore": [other.name for other in self.list_others(region) if serves],
+            "adopt": {},
+            "promoting": [],
+            "follow": None if serves else self.primary.name,
+            "release": not serves,
+            "open": serves,
+        }
+        region.direct(epoch=self.epoch, **directive)
+        region.evaluate(f"warren_replication:fence_users({'open' if serves else 'closed'})")
+
+    def cut(self, region: Region) -> None:
+        for ends, link in self.links.items():
+            if region in ends:
+                link.cut()
+
+    def heal(self) -> None:
+        """Connects all regions, and tells those their role that have missed a promotion."""
+        for region in self.all:
+            if region.directive["epoch"] != self.epoch:
+                self.tell_role(region)
+        for link in self.links.values():
+            link.heal()
+
+    def restart(self, region: Region) -> None:
+        """Starts those of its brokers that do not run."""
+        region.start()
+        region.wait_until_started()
+        self.tell_role(region)
+
+    def begin_promotion(self, to: Region, *, planned: bool) -> Region:
+        """Opens a standby, whose restore has yet to begin. Returns the old primary."""
+        old, self.primary, self.epoch = self.primary, to, self.epoch + 1
+        if not planned:
+            self.cut(old)
+        for region in self.list_others(to):
+            if planned or region is not old:
+                self.tell_role(region)
+        self.tell_role(to, restore=[], promoting=[old.name])
+        if planned:
+            to.catch_up(old)
+        return old
+
+    def finish_promotion(self, old: Region) -> None:
+        token = f"epoch-{self.epoch}"
+        self.primary.direct(restore=[old.name], adopt={old.name: token})
+        self.primary.wait_for_replica(
+            old,
+            lambda replica: (
+                replica.get("adopted") == token and replica["messages"] <= replica.get("blocked", 0)
+            ),
+        )
+        self.tell_role(self.primary)
+
+    def fail_over(self, to: Region | None = None) -> None:
+        """Cuts the primary off, and promotes a standby with what it has."""
+        self.finish_promotion(self.begin_promotion(to or self.standby, planned=False))
+
+    def switch_over(self, to: Region | None = None) -> None:
+        old = self.begin_promotion(to or self.standby, planned=True)
+        self.finish_promotion(old)
+        self.wait_until_handed_over(old)
+
+    def wait_until_handed_over(self, closed: Region) -> None:
+        """Waits until the primary has restored what a closed region holds, and that has deleted it."""
+        self.primary.catch_up(closed)
+        self.primary.wait_for_replica(
+            closed, lambda replica: replica["messages"] <= replica.get("blocked", 0)
+        )
+        closed.catch_up(self.primary)
+        since = now_ms()
+
+        def is_released() -> bool:
+            unreleased = closed.direct()["unreleased"]
+            return unreleased.get("counted", 0) > since and unreleased["messages"] == 0
+
+        wait_until(is_released, closed.direct)
+
+
+@contextlib.contextmanager
+def run_regions(directory: Path, release: str | None = RELEASE, **sizes: int) -> Generator[Regions]:
+    """Runs regions with so many brokers each. The first is primary."""
+    with contextlib.ExitStack() as stack:
+        stack.callback(lambda: [shutil.rmtree(data) for data in directory.glob("*/*/data*")])
+
+        def close_later(thing):
+            return stack.enter_context(contextlib.closing(thing))
+
+        clusters = [
+            close_later(Region(name, directory, size, release=release))
+            for name, size in sizes.items()
+        ]
+        links = {
+            (source, target): close_later(Link(lambda source=source: source.broker.ports["amqp"]))
+            for source, target in itertools.permutations(clusters, 2)
+        }
+        regions = Regions(clusters, links)
+        for step in (Region.start, Region.wait_until_started, regions.configure, regions.tell_role):
+            for region in clusters:
+                step(region)
+        for source, target in links:
+            target.catch_up(source)
+        yield regions

@@ -1,0 +1,68 @@
+%% Runs in each broker of the test bed: evaluates the tests' expressions, and repeats the agent's directive.
+-module(warren_bed).
+
+-export([start/0, direct/1, watch_memory/0, read_peak_memory/0]).
+
+start() ->
+    spawn(fun() ->
+                  _ = file:delete("/mnt/eval"),
+                  {ok, Listener} = gen_tcp:listen(0, [binary, {packet, 4}, {active, false},
+                                                      {ifaddr, {local, "/mnt/eval"}}]),
+                  accept(Listener)
+          end),
+    register(warren_bed_agent, spawn(fun() -> repeat(none) end)).
+
+accept(Listener) ->
+    {ok, Socket} = gen_tcp:accept(Listener),
+    spawn(fun() ->
+                  {ok, Text} = gen_tcp:recv(Socket, 0),
+                  gen_tcp:send(Socket, json:encode(evaluate(Text), fun encode/2)),
+                  gen_tcp:close(Socket)
+          end),
+    accept(Listener).
+
+evaluate(Text) ->
+    try
+        {ok, Tokens, _} = erl_scan:string(unicode:characters_to_list(Text) ++ "."),
+        {ok, Expressions} = erl_parse:parse_exprs(Tokens),
+        {value, Value, _} = erl_eval:exprs(Expressions, []),
+        #{value => Value}
+    catch
+        Class:Reason:Stack -> #{error => format({Class, Reason, Stack})}
+    end.
+
+encode(Term, Encode) when is_tuple(Term) -> encode(tuple_to_list(Term), Encode);
+encode(Term, Encode) -> try json:encode_value(Term, Encode) catch _:_ -> json:encode(format(Term)) end.
+
+format(Term) -> unicode:characters_to_binary(io_lib:format("~0tp", [Term], [{chars_limit, 4000}])).
+
+direct(Directive) ->
+    warren_bed_agent ! {self(), Directive},
+    receive {warren_bed_agent, Report} -> Report end.
+
+repeat(Directive) ->
+    receive
+        {Caller, Next} ->
+            Caller ! {warren_bed_agent, try_direct(Next)},
+            repeat(Next)
+    after 250 ->
+            Directive =:= none orelse try_direct(Directive),
+            repeat(Directive)
+    end.
+
+try_direct(Directive) -> try warren_replication:direct(Directive) catch _:_ -> null end.
+
+watch_memory() ->
+    [garbage_collect(Process) || Process <- processes()],
+    Before = erlang:memory(total),
+    register(warren_bed_memory, spawn_opt(fun() -> sample_memory(Before, 0) end, [{priority, high}])).
+
+sample_memory(Before, Peak) ->
+    receive Caller -> unregister(warren_bed_memory), Caller ! {peak, Peak}
+    after 10 -> sample_memory(Before, max(Peak, erlang:memory(total) - Before))
+    end.
+
+%% Returns the most bytes by which the broker has grown since watch_memory/0.
+read_peak_memory() ->
+    warren_bed_memory ! self(),
+    receive {peak, Peak} -> Peak end.
