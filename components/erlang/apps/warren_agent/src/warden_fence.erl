@@ -30,7 +30,6 @@
 %% Milliseconds for which connections that were told to close are counted again at once: most are gone by
 %% then, and another region waits for it.
 -define(CLOSING, 1000).
--define(MAX_ERROR_LENGTH, 300).
 
 -spec status() -> status().
 status() -> warden_cache:get(fence, unknown).
@@ -197,8 +196,7 @@ record_failure(Reason, State) ->
 -spec format_failure(term()) -> binary().
 format_failure({Step, Reason}) when is_list(Step) ->
     unicode:characters_to_binary(["could not ", Step, ": ", format_failure(Reason)]);
-format_failure(Reason) ->
-    unicode:characters_to_binary(io_lib:format("~0tp", [Reason], [{chars_limit, ?MAX_ERROR_LENGTH}])).
+format_failure(Reason) -> warden_broker:format_error(Reason).
 
 %% The step that failed at the last turn, in words.
 -spec last_failure() -> none | binary().

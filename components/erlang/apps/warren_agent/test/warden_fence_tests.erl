@@ -177,7 +177,8 @@ minority_of_the_brokers_does_not_close_the_region_test() ->
     warden_cache:put(node, (warden_node:status())#{absent := ['rabbit@b', 'rabbit@c']}),
     _ = Tick(#{}),
     ?assertEqual(?LIMITS, held(Table, limits)),
-    ?assertMatch(<<"could not reach a majority", _/binary>>, warden_fence:last_failure()).
+    ?assertEqual(<<"could not reach a majority of the brokers: rabbit@b, rabbit@c do not answer">>,
+                 warden_fence:last_failure()).
 
 closing_region_is_reachable_until_a_slow_broker_answers_test() ->
     {_, _, Tick} = open_region(),
