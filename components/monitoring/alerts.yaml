@@ -321,8 +321,28 @@
   summary: The replica of {{ $labels.source }} needs attention
   description: >-
     A queue of that region can't be read, one of its definitions can't be created here, its messages can't be
-    restored, or it lost messages with its disks that this region still has.
+    restored, or messages that only this replica has are not handed over.
   remedy: "`warren status` names the queue or the definition, and the reason."
+
+- alert: RegionRewound
+  expr: min by (source) (warren:replica_notice_age_seconds{kind="rewound"}) < 3600
+  for: 0s
+  severity: warning
+  summary: Region {{ $labels.source }} went back in time
+  description: >-
+    That region lacks data that it had before, as after a start from a snapshot, lost disks or a power loss. This
+    region's replica has kept the data, and hands the messages to the serving region.
+  remedy: "`warren status` counts the messages and definitions. A switchover to this region brings the definitions back."
+
+- alert: RestoreDroppedMessages
+  expr: min by (source) (warren:replica_notice_age_seconds{kind="dropped"}) < 3600
+  for: 0s
+  severity: warning
+  summary: Old messages of {{ $labels.source }} did not fit into their queue
+  description: >-
+    Messages from that region's replica were dropped or dead-lettered, since their queue's length limit had room only
+    for newer ones.
+  remedy: "`warren status` counts them, and names the last queue. Look for them in its dead-letter queue, if it has one."
 
 - alert: MessagesUnprotected
   expr: >-

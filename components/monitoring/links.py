@@ -34,6 +34,7 @@ _AHEAD = "warren:peer_clock_ahead_seconds"
 _GROWTH = "warren:copies_may_grow_bytes"
 _UNPROTECTED = "warren:unprotected_messages"
 _FAILING = "warren:replica_failing"
+_NOTICE_AGE = "warren:replica_notice_age_seconds"
 _FED = "warren:link_fed"
 
 _MAX_BACKLOG_SECONDS = 15
@@ -183,12 +184,16 @@ def _build_copy_rules(scope: RegionScope) -> Iterator[Rule]:
 
 
 def _build_replica_rules(scope: RegionScope) -> Iterator[Rule]:
-    """Yields the alert for a failing replica. One that only falls behind is covered by the alerts on lag."""
+    """Yields the alerts on replicas. One that only falls behind is covered by the alerts on lag."""
     if any(link.kind == REPLICATION for link in scope.incoming_links()):
         yield RecordingRule(
             _FAILING, f"max by (source) ({_agent_metric('warren_replica_failing')})"
         )
         yield build_alert("ReplicaFailing")
+        age = _agent_metric("warren_replica_notice_age_seconds")
+        yield RecordingRule(_NOTICE_AGE, f"min by (source, kind) ({age})")
+        yield build_alert("RegionRewound")
+        yield build_alert("RestoreDroppedMessages")
 
 
 def _build_coverage_rules() -> Iterator[Rule]:

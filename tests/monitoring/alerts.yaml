@@ -10,6 +10,9 @@ names:
   copy out: warren_link_lag_seconds link=west.east:shop:copy,kind=copy,from=west,to=east,by=backlog
   replica in: warren_link_lag_seconds link=east.west:*:replication,kind=replication,from=east,to=west,by=heartbeat
   replica failing: warren_replica_failing source=east
+  rewound ago: warren_replica_notice_age_seconds source=east,kind=rewound
+  dropped ago: warren_replica_notice_age_seconds source=east,kind=dropped
+  forwarded ago: warren_replica_notice_age_seconds source=east,kind=forwarded
   news in: warren_link_lag_seconds link=east.west:news,kind=federation,from=east,to=west,by=heartbeat
   fed: warren_link_fed link=west.east:shop:copy,kind=copy,from=west,to=east,exchange=orders
   complete: warren_copy_complete link=east.west:shop:copy,source=east,exchange=orders
@@ -256,6 +259,14 @@ alerts:
       quiet: { replica failing: 0x4 1x8 0x400 } # an election
       says: { The replica of east needs attention: source=east }
       when: [4m]
+  RegionRewound:
+    - fires: { rewound ago: _x4 0+15x400 }
+      quiet: { rewound ago: 3600+15x400, forwarded ago: 0+15x400 }
+      says: { Region east went back in time: source=east }
+  RestoreDroppedMessages:
+    - fires: { dropped ago: _x4 0+15x400 }
+      quiet: { dropped ago: 3600+15x400, forwarded ago: 0+15x400 }
+      says: { Old messages of east did not fit into their queue: source=east }
   LinkLagging:
     - fires: { copy in: 75, copy out: 0.2 }
       quiet: { copy in: 60 }

@@ -34,7 +34,7 @@ ALERTS = (
     *("QueueUnacknowledged", "QueueWithoutMajority", "RegionUnreachable", "StandbyNotReady"),
     *("BackupGap", "BackupOld", "MessagesUnprotected", "ReplicaFailing", "WardenDown"),
     *("AutomaticFailoverPaused", "AutomaticFailoverUnarmed", "FailoverNeedsPerson"),
-    *("PrimaryReplaced", "VoterSilent"),
+    *("PrimaryReplaced", "VoterSilent", "RegionRewound", "RestoreDroppedMessages"),
 )
 """The alerts that a stack may change: all of docs/alerts.md but the Watchdog, which has no condition."""
 

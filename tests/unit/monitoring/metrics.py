@@ -62,6 +62,7 @@ SOURCES = {
     "warren_region_published_while_closed_total": WARDEN,
     "warren_unprotected_messages": WARDEN,
     "warren_replica_failing": WARDEN,
+    "warren_replica_notice_age_seconds": WARDEN,
     "warren_warden_active": WARDEN,
 }
 

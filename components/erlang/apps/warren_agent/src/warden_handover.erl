@@ -12,6 +12,7 @@
 -type promotion() :: warden_journal:promotion().
 %% By region, the replicas that a promotion uses; unknown while the plugin does not answer.
 -type replicas() :: #{binary() => unknown | map()}.
+-type counts() :: #{binary() => non_neg_integer()}.
 
 %% Milliseconds without a sign of life after which a region counts as silent.
 -define(SILENT, 2500).
@@ -29,7 +30,7 @@ has_been_complete(#{complete_until := Time}) -> is_integer(Time);
 has_been_complete(_) -> false.
 
 %% Returns the plugin's directive (warren_replication_status). A new role counts once the journal has it, so
-%% that no restore starts before its promotion.
+%% that no restore starts before its promotion. Until then `open` and `promoting` are left out, as unknown.
 -spec build_directive(warden_fence:status(), none | warden_journal:journal(), replicas()) -> map().
 build_directive(#{role := {Epoch, Whose} = Role, region := Region, open := Open, reachable := Reachable,
                   peers := Peers}, #{role := Role, promotions := Promotions}, Replicas) ->
@@ -38,7 +39,9 @@ build_directive(#{role := {Epoch, Whose} = Role, region := Region, open := Open,
     Waits = lists:any(fun(#{state := State}) -> State =:= <<"waiting">> end, Running),
     Closed = [Source || (Open orelse map_size(Restoring) > 0) andalso not Waits, Source := _ <- Replicas,
                         is_taken_by(Region, Source, Whose), not is_heard_open(Source, Peers)],
+    Awaited = [From || #{state := <<"waiting">>, from := From} <- Running, is_map_key(From, Replicas)],
     #{epoch => Epoch, restore => lists:usort(maps:keys(Restoring) ++ Closed), adopt => Restoring,
+      open => Open orelse Reachable, promoting => lists:usort(maps:keys(Restoring) ++ Awaited),
       follow => if is_binary(Whose), Whose =/= Region, not Reachable -> Whose; true -> none end,
       release => not (Reachable orelse warden_role:is_serving(Region, Role))};
 build_directive(_, _, _) -> #{epoch => 0, restore => [], adopt => #{}, follow => none, release => false}.
@@ -64,26 +67,50 @@ begin_restore(#{from := From} = Promotion, Replicas, Now) ->
     Replica = maps:get(From, Replicas),
     Lacking = [<<"the replica of ", From/binary, " has never been complete">>
                || not has_been_complete(Replica)]
-        ++ [<<"queue ", Queue/binary, " of ", From/binary, " had no leader">>
+        ++ [<<"queue ", Queue/binary, " of ", From/binary, " had no leader, or could not be read">>
             || Queue <- maps:get(unreadable, Replica, [])],
     Promotion#{state := <<"replaying">>, method => <<"replica">>, ordered => Now, marks => #{From => #{}},
-               lacking => Lacking, restored_before => count_restored(Replicas)}.
+               lacking => Lacking, restored_before => count_restored(Replicas),
+               dropped => count_dropped(Replicas)}.
 
+%% Blocked messages do not hold a promotion up: they may wait for consumers that a closed region keeps out.
 -spec finish_restore(promotion(), replicas(), integer()) -> promotion().
 finish_restore(#{id := Id, from := From, restored_before := Before, lacking := Lacking} = Promotion, Replicas,
                Now) ->
     case Replicas of
-        #{From := #{adopted := Id, errors := Errors} = Replica} ->
-            case maps:get(messages, Replica, 0) of
-                0 -> Promotion#{state := <<"done">>, ended => Now, clock => Now,
-                                delivered => max(0, count_restored(Replicas) - Before),
-                                lacking := Lacking ++ [<<"a definition was not created: ", Text/binary>>
-                                                       || #{definitions := Text} <- [Errors]]};
-                _ -> Promotion
+        #{From := #{adopted := Id} = Replica} ->
+            case maps:get(messages, Replica, 0) =< maps:get(blocked, Replica, 0) of
+                true ->
+                    Dropped = count_dropped(Replicas),
+                    Promotion#{state := <<"done">>, ended => Now, clock => Now, dropped => Dropped,
+                               delivered => max(0, count_restored(Replicas) - Before),
+                               lacking := Lacking ++ describe_unrestored(From, Replica)
+                                   ++ describe_drops(maps:get(dropped, Promotion, #{}), Dropped)};
+                false -> Promotion
             end;
         #{From := _} -> Promotion;
         _ -> Promotion#{state := <<"cancelled">>, ended => Now}
     end.
+
+-spec describe_unrestored(binary(), map()) -> [binary()].
+describe_unrestored(From, #{errors := Errors} = Replica) ->
+    Why = [[": ", Text] || #{restore := Text} <- [Errors]],
+    Sentences = [[integer_to_binary(Count), " messages of ", From, " wait in the replica", Why]
+                 || #{messages := Count} <- [Replica], Count > 0]
+        ++ [Text || #{messages := Text} <- [Errors]]
+        ++ [["a definition was not created: ", Text] || #{definitions := Text} <- [Errors]],
+    %% They become clauses of a summary.
+    [re:replace(Sentence, "[.]$", "", [{return, binary}]) || Sentence <- Sentences].
+
+-spec describe_drops(counts(), counts()) -> [binary()].
+describe_drops(Before, After) ->
+    [<<(integer_to_binary(Count))/binary, " old messages of ", Source/binary,
+       " were dropped or dead-lettered at their queues' length limits">>
+     || Source := Total <- maps:iterator(After, ordered), Count <- [Total - maps:get(Source, Before, 0)],
+        Count > 0].
+
+-spec count_dropped(replicas()) -> counts().
+count_dropped(Replicas) -> #{Source => Count || Source := #{dropped := Count} <- Replicas}.
 
 -spec count_restored(replicas()) -> non_neg_integer().
 count_restored(Replicas) -> lists:sum([Count || _ := #{restored := Count} <- Replicas]).
@@ -111,7 +138,7 @@ describe_replica(Replica, Heard, Now) ->
                      end
              end,
     Defaults = #{messages => 0, orphaned => 0, restored => 0, waiting => null, unreadable => [],
-                 errors => #{}, paused => false},
+                 errors => #{}, paused => false, blocked => 0, dropped => 0, notices => []},
     (maps:merge(Defaults, maps:with(maps:keys(Defaults), Replica)))
         #{complete_until => case has_been_complete(Replica) of
                                 true -> maps:get(complete_until, Replica);

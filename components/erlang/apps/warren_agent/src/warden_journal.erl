@@ -15,6 +15,7 @@
 %% boot: of the brokers when it began; closed: when `from` reported that it was closed, by its own clock.
 %% noticed: when that report arrived. method: `replica` if it restores a replica instead of replaying copies;
 %% restored_before: the plugin's count of restored messages when it began.
+%% dropped: by region, the plugin's count of dropped messages when it began; once it is done, at its end.
 %% marks: by replayed region, the watermarks that the replay started from.
 %% clock: the end of the replay, by the clock of `to`; lacking: why messages may be missing.
 %% votes: the voters that elected `to`, if no person did; lag_ms: of its replica then.
@@ -27,7 +28,7 @@
                      lag_ms => non_neg_integer()}.
 
 -define(KEYS, [id, epoch, from, to, kind, asked, state, began, boot, closed, margin_ms, marks, ordered,
-               delivered, lacking, clock, ended, noticed, method, restored_before, votes, lag_ms]).
+               delivered, lacking, clock, ended, noticed, method, restored_before, dropped, votes, lag_ms]).
 %% Promotions that are kept, and how many of the newest keep their watermarks.
 -define(MAX_PROMOTIONS, 30).
 -define(WITH_WATERMARKS, 4).

@@ -72,7 +72,7 @@ measurement_families(#{links := Links, queues := Queues, marks := Watermarks, co
       [{[{peer, Peer}], Ahead / 1000} || Peer := Ahead <- maps:iterator(Clocks, ordered)]}].
 
 -spec replica_families(warden_report:report()) -> [family()].
-replica_families(#{replication := #{replicas := Replicas}}) ->
+replica_families(#{replication := #{replicas := Replicas}, now := Now}) ->
     Sorted = lists:sort(maps:to_list(Replicas)),
     [{<<"warren_replica_messages">>, gauge, <<"Messages in the replica of another region's queues.">>,
       [{[{source, Source}], Count} || {Source, #{messages := Count}} <- Sorted]},
@@ -80,7 +80,11 @@ replica_families(#{replication := #{replicas := Replicas}}) ->
       <<"Whether a replica lacks a queue or a definition, can't be restored, or has orphaned messages.">>,
       [{[{source, Source}],
         to_number(Unreadable =/= [] orelse Orphaned > 0 orelse map_size(maps:remove(receiver, Errors)) > 0)}
-       || {Source, #{unreadable := Unreadable, orphaned := Orphaned, errors := Errors}} <- Sorted]}];
+       || {Source, #{unreadable := Unreadable, orphaned := Orphaned, errors := Errors}} <- Sorted]},
+     {<<"warren_replica_notice_age_seconds">>, gauge,
+      <<"Time since a replica's region went back in time, or its messages were dropped or forwarded.">>,
+      [{[{source, Source}, {kind, Kind}], max(0, Now - Time) / 1000}
+       || {Source, #{notices := Notices}} <- Sorted, #{kind := Kind, time := Time} <- Notices]}];
 replica_families(_) -> [].
 
 %% Only the active agent reports these: the others know less about the fence.

@@ -12,7 +12,7 @@
 
 %% Milliseconds for which a report counts when no new one can be had, as during an election.
 -define(STALE, 3000).
--define(TIMES, [complete_until, acknowledged_until, answered, counted]).
+-define(TIMES, [complete_until, acknowledged_until, answered, counted, time]).
 -define(MAX_ERROR_LENGTH, 200).
 
 %% The state is the time of the last report.
@@ -57,7 +57,9 @@ keep_report({_, Reason}, Last, _) ->
 %% The plugin may run on a node with another clock.
 -spec shift_times(map(), integer()) -> map().
 shift_times(Fields, Offset) ->
-    maps:merge(Fields, #{Key => Time + Offset || Key := Time <- maps:with(?TIMES, Fields), is_integer(Time)}).
+    Times = #{Key => Time + Offset || Key := Time <- maps:with(?TIMES, Fields), is_integer(Time)},
+    Notices = #{notices => [shift_times(Notice, Offset) || Notice <- All] || #{notices := All} <- [Fields]},
+    maps:merge(Fields, maps:merge(Times, Notices)).
 
 %% Sets the limits of the users that follow from region to region, and returns their names. There are none
 %% without the plugin, which a broker gets only at its restart.

@@ -32,7 +32,8 @@ copies_serve_until_the_replica_has_been_complete_test() ->
     ?assertEqual(#{}, warden_handover:select_replicas(warden_fake:config(west), #{?E => replica(#{})})).
 
 a_standby_follows_and_releases_and_restores_nothing_test() ->
-    ?assertEqual(#{epoch => 1, restore => [], adopt => #{}, follow => ?E, release => true},
+    ?assertEqual(#{epoch => 1, restore => [], adopt => #{}, follow => ?E, release => true, open => false,
+                   promoting => []},
                  direct(finding({1, ?E}, false, #{}), [])).
 
 a_primary_restores_from_every_region_that_is_not_heard_to_be_open_test() ->
@@ -79,6 +80,42 @@ a_restore_ends_with_its_last_message_and_the_definitions_test() ->
      || Replica <- [unknown, replica(#{}), replica(#{adopted => <<"id">>, messages => 1})]],
     ?assertMatch(#{state := <<"done">>, delivered := 7, lacking := []},
                  Finish(replica(#{adopted => <<"id">>, restored => 12}))).
+
+a_closing_region_is_open_while_it_is_reachable_test() ->
+    ?assertMatch(#{open := true}, direct((finding({2, ?E}, false, #{}))#{reachable := true}, [])).
+
+only_running_promotions_from_replicas_are_named_test() ->
+    Waiting = fun(From) -> #{from => From, state => <<"waiting">>} end,
+    [?assertMatch(#{open := true, promoting := Sources}, direct(finding({2, ?W}, true, #{}), Promotions))
+     || {Sources, Promotions} <- [{[?E, ?N], [restoring(), Waiting(?N)]}, {[], [Waiting(<<"copied">>)]},
+                                  {[], [maps:remove(method, restoring())]},
+                                  {[], [(restoring())#{state := <<"done">>}]}]].
+
+a_role_that_is_not_journaled_leaves_open_and_promoting_unknown_test() ->
+    Directive = warden_handover:build_directive(finding({2, ?W}, true, #{}), none, #{}),
+    ?assertEqual(#{}, maps:with([open, promoting], Directive)).
+
+%% Another agent finishes it, from the journal.
+restore(Before, After) ->
+    Begun = warden_handover:begin_restore(restoring(), #{?E => replica(Before)}, 1),
+    {ok, #{promotions := [Read]}} =
+        warden_journal:decode(warden_journal:encode(#{role => {2, ?W}, promotions => [Begun]})),
+    warden_handover:finish_restore(Read, #{?E => replica(After#{adopted => <<"id">>})}, 2).
+
+blocked_messages_do_not_hold_a_promotion_up_test() ->
+    Blocked = #{blocked => 3, errors => #{restore => <<"v/q is classic. Delete it.">>}},
+    ?assertMatch(#{state := <<"replaying">>}, restore(#{}, Blocked#{messages => 4})),
+    ?assertMatch(#{state := <<"done">>,
+                   lacking := [<<"3 messages of east wait in the replica: v/q is classic. Delete it">>]},
+                 restore(#{}, Blocked#{messages => 3})).
+
+undecodable_messages_are_journaled_as_lacking_test() ->
+    ?assertMatch(#{lacking := [<<"why">>]}, restore(#{}, #{errors => #{messages => <<"why">>}})).
+
+only_messages_dropped_during_a_promotion_are_journaled_as_lacking_test() ->
+    ?assertMatch(#{lacking := []}, restore(#{dropped => 5}, #{dropped => 5})),
+    ?assertMatch(#{lacking := [<<"10 old messages of east were dropped", _/binary>>], dropped := #{?E := 15}},
+                 restore(#{dropped => 5}, #{dropped => 15})).
 
 a_replica_that_was_never_complete_is_journaled_as_lacking_test() ->
     ?assertMatch(#{lacking := [_]}, warden_handover:begin_restore(restoring(), #{?E => #{}}, 1)).

@@ -59,3 +59,12 @@ unassessed_copies_are_not_reported_test() ->
     #{copies := [Copy]} = Report = warden_report_tests:west(true),
     ?assertNot(lists:member(<<"warren_copy_complete">>,
                             names(lines(Report#{copies := [Copy#{complete := unknown}]})))).
+
+a_replicas_notice_is_on_both_pages_test() ->
+    #{now := Now} = Fenced = warden_report_tests:fenced(),
+    Replica = warden_handover_tests:replica(#{notices => [#{kind => rewound, time => Now - 2000}]}),
+    Report = warden_report:add_replicas(Fenced, warden_handover_tests:config(),
+                                        #{replicas => #{<<"east">> => Replica}}, #{}),
+    ?assert(lists:member(<<"warren_replica_notice_age_seconds{source=\"east\",kind=\"rewound\"} 2.0">>,
+                         lines(Report))),
+    ?assertMatch({match, _}, re:run(warden_report:render_state(Report), "\"kind\":\"rewound\"")).

@@ -17,6 +17,13 @@ the_plugins_times_are_converted_to_the_agents_clock_test() ->
     ?assertEqual(#{replicas => #{?E => #{complete_until => 99_000}}, unreleased => #{counted => 99_500}},
                  warden_replication:last_report()).
 
+a_notices_time_is_converted_to_the_agents_clock_test() ->
+    begin_agent(),
+    Replicas = #{?E => #{notices => [#{kind => dropped, time => 30_000}]}},
+    tick(0, #{{warren_replication, direct} => (report())#{replicas := Replicas}}),
+    ?assertMatch(#{replicas := #{?E := #{notices := [#{kind := dropped, time := 90_000}]}}},
+                 warden_replication:last_report()).
+
 a_report_outlasts_an_election_and_no_more_test() ->
     begin_agent(),
     tick(0, #{{warren_replication, direct} => report()}),
