@@ -27,7 +27,13 @@ Without = Annotated[
         help="A lost region, not to be contacted; can be repeated. Those in dr.lost never are.",
     ),
 ]
-Force = Annotated[bool, typer.Option("--force", help="Continue although something blocks it.")]
+Force = Annotated[
+    bool,
+    typer.Option(
+        "--force",
+        help="Continue although something blocks it, or consumers would get messages again.",
+    ),
+]
 
 
 @dataclass(frozen=True)
@@ -62,7 +68,7 @@ def run_planned_promotion(switchover: Switchover, options: PromotionOptions) -> 
         WarrenError: something blocks the change, or a step failed.
     """
     to, preflight = options.to, retry_while_silent(switchover.run_preflight, print_progress)
-    procedure = switchover.plan(preflight, round(options.margin * 1000))
+    procedure = switchover.plan(preflight, round(options.margin * 1000), force=options.force)
     document = {"schema": f"warren.{procedure.kind}/1", "to": to, **procedure.to_json()}
     write_file = partial(write_roles, options.file, to, "", preflight.epoch)
     is_active_active = preflight.taken is not None

@@ -13,7 +13,7 @@ from warren.recovery.decision import unfinished
 from warren.recovery.decision.readiness import assess_readiness
 from warren.recovery.decision.stack_file import compare_declared_roles
 from warren.recovery.detection import roles
-from warren.recovery.detection.replicas import select_replica
+from warren.recovery.detection.replicas import describe_notices, select_replica
 from warren.recovery.detection.trouble import collect_signals, diagnose_regions
 from warren.recovery.detection.voters import list_voter_problems, parse_voters
 from warren.recovery.failback import unreplicated
@@ -124,6 +124,7 @@ def fetch_status(
         notes=[
             *([differs.text] if differs is not None and not differs.wrong else []),
             *(text for journal in journals for text in unfinished.describe_gaps(journal, epoch)),
+            *describe_notices(outputs.links, states),
             *copies.describe_unlinked_standbys(
                 (name for name, spec in outputs.regions.items() if spec.role == "standby"),
                 outputs.links,

@@ -8,7 +8,7 @@ from typing import Any, cast
 
 from warren.components.link_monitoring import REPLICATION
 from warren.components.outputs import LinkOutputs
-from warren.recovery.detection.agent_reports import Item, list_copies
+from warren.recovery.detection.agent_reports import Item, format_clock_time, list_copies
 
 BEHIND_SECONDS = 10.0
 """Lag above which a replica is a problem."""
@@ -27,12 +27,16 @@ class Replica:
         repeat_seconds: the same for acknowledgements. Messages acknowledged since then would come again.
         silent_seconds: since that sign of life; 0 while they arrive, and None if there was none.
         waiting: messages that the other region has yet to send; None if unknown.
-        unreadable: queues without a leader there.
+        unreadable: queues that have no leader there, or can't be read.
         errors: the last errors of the plugin's workers `receiver`, `restore` and `definitions`;
-            under `streams`, those with entries that can't be replicated.
+            under `streams`, those with entries that can't be replicated; under `messages`, a sentence
+            about messages that this region can't decode.
         paused: whether an alarm of this region keeps it from fetching messages.
-        orphaned: messages that the other region no longer has, since it came back without its disks.
+        orphaned: messages that only this replica has, which its region hands over by itself.
         restored: all messages that this region has ever restored from it.
+        blocked: those of its messages that can't be restored for now; `errors["restore"]` says why.
+        dropped: all messages that were ever dropped from it at their queues' length limits.
+        notices: the last event of each kind within a day: `rewound`, `dropped` or `forwarded`.
     """
 
     failure: str = ""
@@ -47,6 +51,9 @@ class Replica:
     paused: bool = False
     orphaned: int = 0
     restored: int = 0
+    blocked: int = 0
+    dropped: int = 0
+    notices: Sequence[Item] = ()
 
     def list_gaps(self, source: str) -> Iterator[str]:
         """Yields why it lacks more than the last moment of a region's messages."""
@@ -62,7 +69,7 @@ class Replica:
             yield f"a memory or disk alarm keeps the replica of {source} from growing"
         yield from self.list_lasting_gaps(source)
         for queue in self.unreadable:
-            yield f"queue {queue} of {source} has no leader, and can't be read"
+            yield f"queue {queue} of {source} has no leader, or can't be read"
 
     def list_lasting_gaps(self, source: str) -> Iterator[str]:
         """Yields those of its gaps that waiting does not close."""
@@ -71,18 +78,62 @@ class Replica:
                 f"streams of {source} have entries that can't be replicated: {self.errors['streams']}. "
                 "List them in dr.exclude, or see docs/replication.md#streams"
             )
+        if "messages" in self.errors:
+            yield self.errors["messages"]
 
     def list_failures(self, source: str) -> Iterator[str]:
         """Yields what goes wrong with it that waiting does not solve."""
         if "restore" in self.errors:
-            yield f"{self.messages} messages of {source} are not restored yet: {self.errors['restore']}"
+            count = self.blocked or self.messages
+            yield f"{count} messages of {source} are not restored yet: {self.errors['restore']}"
         if "definitions" in self.errors:
             yield f"a definition of {source} does not follow: {self.errors['definitions']}"
         if self.orphaned:
             yield (
-                f"the replica has {self.orphaned} messages that {source} lost with its disks; a switchover "
-                "to this region restores them"
+                f"{self.orphaned} messages of {source} are only in this replica; they are handed to the "
+                "serving region without a command"
             )
+
+
+def describe_notices(
+    links: Iterable[LinkOutputs], states: Mapping[str, Item | None]
+) -> Iterator[str]:
+    """Yields sentences about what has happened to the stack's replicas within a day."""
+    for link in links:
+        if link.kind == REPLICATION:
+            for notice in read_replica(states.get(link.to), link.from_).notices:
+                yield from _describe_notice(notice, link.from_, link.to)
+
+
+def _describe_notice(notice: Item, source: str, region: str) -> Iterator[str]:
+    """Yields nothing for a kind that a later release has added."""
+    count, when = notice.get("count", 0), format_clock_time(notice["time"])
+    queue = f" (last queue: {notice['queue']})" if notice.get("queue") else ""
+    if notice["kind"] == "rewound":
+        parts = [
+            f"{source} went back in time, as after a start from a snapshot, lost disks or a power loss; "
+            f"{region} reported it at {when}{queue}"
+        ]
+        if count:
+            parts.append(
+                f"{count} messages of queues were only in the replica in {region}, and have been handed to "
+                "the serving region"
+            )
+        if definitions := notice.get("definitions"):
+            parts.append(
+                f"{definitions} definitions are now only in {region}; a switchover to it brings them back"
+            )
+        yield ". ".join(parts)
+    elif notice["kind"] == "dropped":
+        yield (
+            f"{region} dropped or dead-lettered {count} old messages of {source} by {when}, since their "
+            f"queue's length limit had room only for newer ones{queue}"
+        )
+    elif notice["kind"] == "forwarded":
+        yield (
+            f"{region} had {count} messages of {source} that the promoted region lacked, and handed them "
+            f"over by {when}{queue}"
+        )
 
 
 def is_replicated(links: Iterable[LinkOutputs], source: str, target: str) -> bool:

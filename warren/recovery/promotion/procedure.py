@@ -154,11 +154,12 @@ class Promotion(Procedure, ABC, Generic[Result]):
         return output
 
     def _wait_until_restored(self) -> str:
-        self._restored, self._restore_gaps = self._run.retry(
+        self._restored, gaps = self._run.retry(
             lambda: handover.wait_until_restored(
                 self._new_primary, self.source, self._epoch, self._progress
             )
         )
+        self._restore_gaps += gaps
         return f"{self._restored} messages restored"
 
     def _count_replayed(self, *replays: ReplayProgress) -> str:

@@ -194,8 +194,13 @@ class Switchover:
             self._open_journals(), create_entry(self._to, preflight.source, 0, self._procedure.kind)
         )
 
-    def plan(self, preflight: SwitchoverPreflight, margin_ms: int) -> SwitchoverProcedure:
-        """Returns the steps; `margin_ms` is how long before each watermark the replay starts."""
+    def plan(
+        self, preflight: SwitchoverPreflight, margin_ms: int, *, force: bool = False
+    ) -> SwitchoverProcedure:
+        """Returns the steps; `margin_ms` is how long before each watermark the replay starts.
+
+        With `force`, the new primary opens even if it still holds messages that the old one has restored.
+        """
         return self._procedure(
             self._outputs,
             self._directory,
@@ -204,6 +209,7 @@ class Switchover:
             preflight,
             margin_ms,
             keep_leftovers=self._keeps_leftovers,
+            force=force,
         )
 
     def _open_copies(self, source: str) -> ReplayTarget:

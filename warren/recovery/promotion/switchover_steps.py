@@ -70,12 +70,15 @@ class SwitchoverProcedure(Promotion[SwitchoverResult]):
         margin_ms: int,
         *,
         keep_leftovers: bool,
+        force: bool = False,
     ) -> None:
         super().__init__(to, preflight.source, regions, open_journals(regions))
         self.preflight = preflight
         self._recovery_steps: Sequence[str] = ()
         self._outputs, self._directory = outputs, directory
         self._margin_ms, self._keeps_leftovers = margin_ms, keep_leftovers
+        self._is_forced = force
+        self._repeats: list[str] = []
         self._closed_at = 0.0
         self._replayed = ReplayProgress()
         self._quarantined: dict[str, int] = {}
@@ -169,8 +172,22 @@ class SwitchoverProcedure(Promotion[SwitchoverResult]):
         return create_entry(self.to, self.source, self.preflight.epoch, self.kind)
 
     def _wait_until_handed_over(self) -> str:
-        remaining = self._wait_for_handover(self._new_primary, self._old_primary)
-        return handover.describe_handover(self.to, remaining)
+        result = self._wait_for_handover(self._new_primary, self._old_primary)
+        if result.stall:
+            count = "an unknown number of" if result.left is None else result.left
+            if not self._is_forced:
+                forced = suggest_command(f"warren {self.kind} --to {self.to} --force")
+                raise WarrenError(
+                    f"{result.stall} If {self.to} opened now, consumers would get {count} messages again.",
+                    "Nothing has changed for applications, and the regions go on by themselves. Check "
+                    f"{suggest_command('warren status')}, and run the command again. To accept the "
+                    f"duplicates: {forced}.",
+                )
+            self._repeats.append(
+                f"{count} messages that {self.to} still held may be delivered again, since the change was "
+                "forced"
+            )
+        return handover.describe_handover(self.to, result)
 
     def _raise_epoch(self) -> str:
         self._run.refuse_if_taken_over()
@@ -187,15 +204,26 @@ class SwitchoverProcedure(Promotion[SwitchoverResult]):
         return self._wait_until_open()
 
     def _wait_until_released(self) -> str:
-        remaining = self._wait_for_handover(self._old_primary, self._new_primary)
-        if remaining is None:
+        """Does not fail on a stall: the roles have changed, and the old primary stays closed."""
+        if self.preflight.done:  # The interrupted run has waited for the other handover.
+            state = self._run.retry(self._old_primary.require_agent_state)
+            dropped = handover.count_late_drops(state, self.to)
+            self._restore_gaps += handover.describe_drops(self.to, dropped)
+        result = self._wait_for_handover(self._old_primary, self._new_primary)
+        if result.stall:
+            self._progress(result.stall)
+        if result.left is None:
             self._restore_gaps.append(f"what is left in {self.source} could not be counted")
-        return handover.describe_handover(self.source, remaining)
+        elif result.left:
+            self._repeats.append(f"{self.source} has yet to delete {result.left} restored messages")
+        return handover.describe_handover(self.source, result)
 
-    def _wait_for_handover(self, closed: LiveRegion, serving: LiveRegion) -> int | None:
-        return self._run.retry(
+    def _wait_for_handover(self, closed: LiveRegion, serving: LiveRegion) -> handover.Handover:
+        result = self._run.retry(
             lambda: handover.wait_until_handed_over(closed, serving, self._progress)
         )
+        self._restore_gaps += handover.describe_drops(closed.name, result.dropped)
+        return result
 
     def _wait_until_drained(self, closed: LiveRegion, receiver: str) -> str:
         return self._run.retry(
@@ -241,7 +269,9 @@ class SwitchoverProcedure(Promotion[SwitchoverResult]):
             return self._finish_incident(role, stranded)
         # A replica that was behind has caught up by now, so nothing that was forced is lost.
         loss = describe_planned_loss(self.source, stranded, forced=False)
-        summary = summarize_restore(loss, self._restored, self._restore_gaps, role)
+        summary = summarize_restore(
+            loss, self._restored, self._restore_gaps, "; ".join([*self._repeats, role])
+        )
         result = self._close_journals(summary, None)
         return SwitchoverResult(**vars(result), quarantined={}, stranded=stranded)
 
@@ -263,6 +293,6 @@ class SwitchoverProcedure(Promotion[SwitchoverResult]):
         )
         if preflight.replica is not None:
             # No region has closed, and no replay has counted duplicates.
-            summary = f"{role}."
+            summary = "; ".join([role, *self._restore_gaps, *self._repeats]) + "."
         result = self._close_journals(summary, self._replayed)
         return SwitchoverResult(**vars(result), quarantined=self._quarantined, stranded=stranded)

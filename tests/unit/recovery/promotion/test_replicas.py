@@ -12,6 +12,7 @@ from warren.components.link_monitoring import LinkMonitoring
 from warren.components.outputs import LinkOutputs
 from warren.errors import WarrenError
 from warren.recovery.decision.readiness import assess_readiness
+from warren.recovery.detection.replicas import describe_notices
 from warren.recovery.promotion import handover
 from warren.recovery.promotion.failover import Failover
 from warren.recovery.promotion.switchover import Switchover
@@ -52,7 +53,7 @@ class Replicating(Place):
 
 @pytest.fixture
 def places(monkeypatch):
-    for name in ("POLL_SECONDS", "STALLED_SECONDS", "RELEASE_SECONDS"):
+    for name in ("POLL_SECONDS", "STALLED_SECONDS", "UNCOUNTED_SECONDS"):
         monkeypatch.setattr(handover, name, 0)
     return answering(monkeypatch, "east", "west", make=Replicating)
 
@@ -62,9 +63,9 @@ def fail_over(say=quiet, known=REPLICATED, *, order=False):
     return where.plan(where.run_preflight(), 1500, order=order).run(say, quiet)
 
 
-def switch_over():
+def switch_over(say=quiet, *, force=False):
     where = Switchover(REPLICATED, "west", Path())
-    return where.plan(where.run_preflight(), 100).run(quiet, quiet)
+    return where.plan(where.run_preflight(), 100, force=force).run(say, quiet)
 
 
 def test_a_failover_raises_the_epoch_and_orders_no_replay(places):
@@ -137,7 +138,7 @@ def test_a_resumed_switchover_plans_only_the_steps_that_it_runs(places, monkeypa
 
 
 def test_a_switchover_does_not_say_0_lost_if_the_old_primary_cannot_be_counted(places):
-    places["east"].replica["unreadable"] = ["shop/work"]
+    places["east"].unreleased = None
     assert switch_over().summary.startswith("Messages may be missing, since what is left in east")
 
 
@@ -147,6 +148,8 @@ def test_a_switchover_does_not_say_0_lost_if_the_old_primary_cannot_be_counted(p
         ({}, "running", None),
         ({"complete_until": None, "waiting": 9}, "incomplete", "not complete yet, 9 messages"),
         ({"behind_seconds": 60.0}, "incomplete", "is 60 s behind"),
+        ({"errors": {"messages": "2 are unreadable"}}, "incomplete", "2 are unreadable"),
+        ({"notices": [{"kind": "rewound", "time": 0}], "dropped": 3}, "running", None),
         ({"paused": True}, "incomplete", "alarm"),
         ({"unreadable": ["shop/work"]}, "incomplete", "shop/work of east has no leader"),
         ({"errors": {"definitions": "exchanges/a/b: unknown"}}, "incomplete", "exchanges/a/b"),
@@ -170,3 +173,63 @@ def test_up_does_not_wait_for_stream_entries_that_are_never_replicated(places):
     (problem,) = status.problems
     assert "can't be replicated: shop/readings" in problem
     assert status.lasting == [problem]
+
+
+@pytest.mark.parametrize(("left", "count"), [(657, "657"), (None, "an unknown number of")])
+def test_a_region_that_would_repeat_messages_opens_only_by_force(places, left, count):
+    places["west"].unreleased = left
+    with pytest.raises(WarrenError, match=f"consumers would get {count} messages again") as refusal:
+        switch_over()
+    assert "switchover --to west --force" in refusal.value.remedy
+    assert places["east"].puts == places["west"].puts == []
+
+
+def test_a_forced_switchover_says_what_may_come_again(places):
+    places["west"].unreleased = 657
+    assert "657 messages that west still held may be delivered" in switch_over(force=True).summary
+
+
+def test_a_switchover_says_what_the_old_primary_has_not_deleted(places):
+    places["east"].unreleased = 4
+    assert "east has yet to delete 4 restored messages" in switch_over().summary
+
+
+def test_blocked_messages_are_named_and_do_not_stall_a_switchover(places):
+    places["east"].replica |= {"messages": 3, "blocked": 3, "errors": {"restore": "v/q is classic"}}
+    printed = []
+    switch_over(printed.append)
+    assert "3 messages can't be restored for now, and stay in west: v/q is classic" in printed[0]
+
+
+@pytest.mark.parametrize("is_resumed", [False, True])
+def test_a_handover_that_dropped_messages_does_not_say_0_lost(places, monkeypatch, is_resumed):
+    places["east"].replica["dropped"] = 10
+    if is_resumed:
+        killed(monkeypatch, "open", switch_over)
+    assert switch_over().summary.startswith(
+        "Messages may be missing, since 10 old messages of west were dropped or dead-lettered at their "
+        "queues' length limits; 7 unacknowledged"
+    )
+
+
+def test_drops_from_before_a_promotion_are_not_counted_again(places):
+    places["west"].replica["dropped"] = 10
+    places["west"].record["dropped"] = {"east": 10}
+    assert switch_over().summary.startswith("0 messages lost")
+
+
+@pytest.mark.parametrize(
+    ("notice", "said"),
+    [
+        ({"kind": "rewound"}, "west reported it at 00:00:01 UTC (last queue: v/q)"),
+        ({"kind": "rewound", "count": 9}, "and have been handed to the serving region"),
+        ({"kind": "rewound", "definitions": 2}, "a switchover to it brings them back"),
+        ({"kind": "dropped", "count": 9}, "room only for newer ones (last queue: v/q)"),
+        ({"kind": "forwarded", "count": 9, "queue": ""}, "handed them over by 00:00:01 UTC"),
+    ],
+)
+def test_a_notice_says_only_what_was_counted(notice, said):
+    west, empty = Replicating("west"), {"count": 0, "definitions": 0, "queue": "v/q", "time": 1000}
+    west.replica["notices"] = [empty | notice, empty | {"kind": "of a later release"}]
+    (sentence,) = describe_notices(LINKS, {"west": west.state})
+    assert sentence.endswith(said)
