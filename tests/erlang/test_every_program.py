@@ -143,7 +143,7 @@ def test_every_module_has_tests(program: Application) -> None:
 
 @every_program
 def test_dialyzer_passes(erlang: Erlang, program: Application) -> None:
-    # The toolchain has no RabbitMQ. The image check asks for each function that the plugin calls.
+    # The toolchain has no RabbitMQ. test_broker_calls.py checks the calls to it.
     done = run_script(
         erlang, program.files(), DIALYZER + " -Wno_unknown" * (program in (REPLICATION, WATCHDOG))
     )

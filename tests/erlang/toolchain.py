@@ -13,7 +13,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
-from collections.abc import Generator, Mapping
+from collections.abc import Generator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
@@ -54,6 +54,9 @@ PLT_MODULES = (
 )
 """Modules whose types dialyzer knows: those that the code calls. It says when one is missing here.
 All modules of their applications would take it two minutes instead of one."""
+
+OLDEST_OTP, OLDEST_SUITE = "27", "trixie"
+"""The OTP release of RabbitMQ's official images, and the suite of Debian that has it."""
 
 HOOK = "#!/bin/sh\n"
 
@@ -101,7 +104,12 @@ class Workspace:
     root: Path
     directory: str
 
-    def run(self, script: str, *arguments: str) -> Finished:
+    @property
+    def path(self) -> Path:
+        """The directory as this machine sees it."""
+        return self.root / self.directory.lstrip("/")
+
+    def run(self, script: str, *arguments: str, timeout: float = 300) -> Finished:
         """Runs a shell script there."""
         done = subprocess.run(
             [
@@ -114,7 +122,7 @@ class Workspace:
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
             text=True,
-            timeout=300,
+            timeout=timeout,
             check=False,
         )
         return Finished(done.returncode, done.stdout)
@@ -130,18 +138,28 @@ def unavailable_reason() -> str:
 def toolchain() -> Erlang:
     """The toolchain, made when it is missing (about a minute)."""
     wanted = Distribution("erlang", RABBITMQ[DEFAULT_RABBITMQ].suite, oldest="", packages=PACKAGES)
-    key = hashlib.sha256(repr((wanted, PLT_MODULES)).encode()).hexdigest()[:16]
+    return _ensure_toolchain(wanted, PLT_MODULES)
+
+
+def oldest_toolchain() -> Erlang:
+    """Returns the compiler and EUnit of the oldest supported OTP release."""
+    packages = ("erlang-dev", "erlang-eunit", "erlang-inets", "erlang-public-key", "erlang-ssl")
+    return _ensure_toolchain(Distribution("erlang", OLDEST_SUITE, oldest="", packages=packages), ())
+
+
+def _ensure_toolchain(wanted: Distribution, plt_modules: Sequence[str]) -> Erlang:
+    key = hashlib.sha256(repr((wanted, plt_modules)).encode()).hexdigest()[:16]
     cache = cache_root()
     cache.mkdir(parents=True, exist_ok=True)
     final = cache / f"erlang-{key}"
     with (cache / f"erlang-{key}.lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not final.is_dir():
-            _build_toolchain(wanted, final)
+            _build_toolchain(wanted, plt_modules, final)
     return Erlang(final)
 
 
-def _build_toolchain(wanted: Distribution, final: Path) -> None:
+def _build_toolchain(wanted: Distribution, plt_modules: Sequence[str], final: Path) -> None:
     from warren.lab import prerequisites
 
     if shutil.which("mmdebstrap") is None:
@@ -154,10 +172,13 @@ def _build_toolchain(wanted: Distribution, final: Path) -> None:
         build_root_file_system(wanted, hook, archive, final.parent / f"{final.name}.log", print)
         root.mkdir()
         subprocess.run(["tar", "-C", root, "-xf", archive], check=True)
-        with Erlang(root).workspace({}) as space:
-            modules = " ".join(f"/usr/lib/erlang/lib/*/ebin/{name}.beam" for name in PLT_MODULES)
-            made = space.run(
-                f"dialyzer --build_plt --output_plt {PLT} $(ls -d {modules} 2>/dev/null)"
-            )
-        assert (root / PLT.lstrip("/")).exists(), made.output[-2000:]
+        if plt_modules:
+            _build_plt(root, plt_modules)
         root.rename(final)
+
+
+def _build_plt(root: Path, names: Sequence[str]) -> None:
+    with Erlang(root).workspace({}) as space:
+        modules = " ".join(f"/usr/lib/erlang/lib/*/ebin/{name}.beam" for name in names)
+        made = space.run(f"dialyzer --build_plt --output_plt {PLT} $(ls -d {modules} 2>/dev/null)")
+    assert (root / PLT.lstrip("/")).exists(), made.output[-2000:]
