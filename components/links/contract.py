@@ -58,6 +58,7 @@ class LinkContext:
         generations: generations of links' certificates, by downstream region; 1 by default.
         fence: how regions exchange heartbeats about their roles; None without fencing.
         exclusions: what the replication of queues leaves out (`warren.components.settings.models.dr`).
+        ordered: the queues that keep their order through a promotion, in the same form.
     """
 
     topology: Topology
@@ -68,6 +69,7 @@ class LinkContext:
     max_stream_bytes: Mapping[str, int] = field(default_factory=dict)
     fence: Fence | None = None
     exclusions: Mapping[str, Sequence[str] | None] = field(default_factory=dict)
+    ordered: Mapping[str, Sequence[str] | None] = field(default_factory=dict)
 
     def link_user(self, link: LinkBase) -> str:
         """Returns the user of a link in its upstream region, and its certificate's common name."""

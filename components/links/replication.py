@@ -60,6 +60,8 @@ def build_additions(
         "peers": {link.from_: stack.upstream_uris(link, HEARTBEAT) for link in incoming},
         "excluded": stack.exclusions,
     }
+    if stack.ordered:
+        configuration["ordered"] = stack.ordered
     histories = [history_stream_name(link.from_) for link in incoming if link.backed_up is not None]
     if histories:
         configuration["backed_up"] = incoming[0].backed_up

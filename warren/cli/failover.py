@@ -55,7 +55,8 @@ def failover(
         bool,
         typer.Option(
             "--order",
-            help="Finish the replay before the region opens, so that old messages come before new ones.",
+            help="Keep the whole region closed until the old messages are in their queues, so that they come "
+            "before new ones. Queues in dr.ordered keep their order without it.",
         ),
     ] = False,
     force: Annotated[

@@ -116,22 +116,25 @@ def describe_project(
     find_violations = _load_policy_checker() if check_policies else None
     result = run_program(project, PlaceholderHandler(addresses), dry_run=True)
     violations = find_violations(result.registrations, project) if find_violations else None
-    protection = _describe_protection(project)
-    return {**describe_run(result, salt), "violations": violations, "protection": protection}
+    return {**describe_run(result, salt), "violations": violations, **_describe_failover(project)}
 
 
-def _describe_protection(project: Project) -> dict[str, Any] | None:
-    """Returns what a failover protects; None if the version's program can't tell."""
+def _describe_failover(project: Project) -> dict[str, Any]:
+    """Returns what a failover protects, and keeps in order; None if the version's program can't tell."""
+    unknown = {"protection": None, "ordered": None}
     module = import_settings_module("rules.protection")
     if module is None:
-        return None
+        return unknown
     try:
         settings = parse_settings(project)
     except WarrenError:  # A program of one's own needs no settings of warren's.
-        return None
+        return unknown
     if settings is None:
-        return None
-    return module.judge_protection(settings.dr, settings.links, settings.topology).to_json()
+        return unknown
+    protection = module.judge_protection(settings.dr, settings.links, settings.topology)
+    # An earlier release's settings have no such key.
+    ordered = [[item.vhost, item.queues or ""] for item in getattr(settings.dr, "ordered", ())]
+    return {"protection": protection.to_json(), "ordered": ordered}
 
 
 def describe_run(result: ProgramRun, salt: str) -> dict[str, Any]:

@@ -45,6 +45,16 @@ class Exclusion(Model):
     )
 
 
+class OrderedQueues(Model):
+    """Quorum queues that keep their order through a promotion."""
+
+    vhost: VhostName = Field(default="/", description="Their vhost. The stack need not declare it.")
+    queues: Regex | None = Field(
+        default=None,
+        description="Regular expression on queue names. By default all quorum queues of the vhost.",
+    )
+
+
 class Dr(Model):
     """Roles of the regions, and what is replicated between them."""
 
@@ -84,6 +94,13 @@ class Dr(Model):
     )
     exclude: list[Exclusion] = Field(
         default_factory=list[Exclusion], description="Queues and streams that are not replicated."
+    )
+    ordered: list[OrderedQueues] = Field(
+        default_factory=list[OrderedQueues],
+        description="Quorum queues that keep their order through every promotion: their publishers wait "
+        "until the queue's old messages are restored. Queues with a single active consumer or a length "
+        "limit do so without being listed; other queues don't wait. The last messages of a lost region "
+        "still come late, when it is back. It needs the replication of queues.",
     )
     copies: list[DrCopies] = Field(
         default_factory=list[DrCopies],
@@ -170,3 +187,12 @@ def list_exclusions(dr: Dr, topology: Topology) -> dict[str, list[str] | None]:
         name: None if name in whole else vhost_patterns
         for name, vhost_patterns in sorted(patterns.items())
     }
+
+
+def list_ordered_queues(dr: Dr) -> dict[str, list[str] | None]:
+    """Returns by vhost the patterns of `dr.ordered`, or None for all queues of the vhost."""
+    patterns: dict[str, list[str]] = {}
+    for item in dr.ordered:
+        patterns.setdefault(item.vhost, []).extend([] if item.queues is None else [item.queues])
+    whole = {item.vhost for item in dr.ordered if item.queues is None}
+    return {name: None if name in whole else patterns[name] for name in sorted(patterns)}

@@ -53,12 +53,14 @@ def make_replication_links(dr: Dr, backup: Backup | None) -> list[ReplicationLin
 def validate_replication(settings: Settings) -> Iterator[Finding]:
     """Finds keys that have no effect with `dr.replicate`, or that contradict it."""
     dr = settings.dr
+    selections = {"exclude": dr.exclude, "ordered": dr.ordered}
     if not dr.replicates_queues:
-        if dr.exclude:
-            yield (
-                ("dr", "exclude"),
-                "has no effect without dr.replicate: queues; add that, or remove it",
-            )
+        for key, items in selections.items():
+            if items:
+                yield (
+                    ("dr", key),
+                    "has no effect without dr.replicate: queues; add that, or remove it",
+                )
         return
     if dr.shape == "none":
         yield (
@@ -71,13 +73,23 @@ def validate_replication(settings: Settings) -> Iterator[Finding]:
             "has no effect with dr.replicate: queues, which replicates all vhosts; name what has to "
             "stay out in dr.exclude, and remove dr.copies",
         )
-    for number, item in enumerate(dr.exclude):
-        vhost = settings.topology.vhosts.get(item.vhost)
-        names = ("orders.work", *(vhost.queues if vhost else ()))
-        yield from validate_match_time(
-            ("dr", "exclude", number, "queues"), item.queues or "", names
-        )
+    for key, items in selections.items():
+        for number, item in enumerate(items):
+            vhost = settings.topology.vhosts.get(item.vhost)
+            names = ("orders.work", *(vhost.queues if vhost else ()))
+            yield from validate_match_time(("dr", key, number, "queues"), item.queues or "", names)
+    yield from _find_ordered_exclusions(dr)
     yield from _find_fed_standbys(settings)
+
+
+def _find_ordered_exclusions(dr: Dr) -> Iterator[Finding]:
+    for number, item in enumerate(dr.ordered):
+        if any(one.vhost == item.vhost and one.queues in (None, item.queues) for one in dr.exclude):
+            yield (
+                ("dr", "ordered", number),
+                "has no effect, since dr.exclude leaves these queues out of the replication; remove them "
+                "from one of the two",
+            )
 
 
 def _find_fed_standbys(settings: Settings) -> Iterator[Finding]:

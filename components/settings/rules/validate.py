@@ -60,7 +60,7 @@ def validate_settings(values: Mapping[str, Any]) -> tuple[Settings, list[Finding
     """Returns the settings, and what is wrong with them. If anything is, they are incomplete."""
     if (with_replication := add_default_replication(values)) is not None:
         settings, errors = _validate_as_given(with_replication)
-        if not errors or {"exclude", "automatic"} & values["dr"].keys():
+        if not errors or {"exclude", "ordered", "automatic"} & values["dr"].keys():
             return settings, errors
     return _validate_as_given(values)
 

@@ -59,3 +59,14 @@ def test_a_downgrade_is_never_a_rolling_restart():
     older = {"image": "rabbitmq:4.2-management", "version": "4.2"}
     found = planned("shop", {"warren:broker": older})
     assert "restart one by one" not in comparison.render_text(found)
+
+
+def test_a_change_of_ordered_queues_is_explained_and_restarts_nothing():
+    dr = {"shape": "active-passive", "replicate": "queues", "ordered": [{"vhost": "audit"}]}
+    change = {"warren:dr": {"ordered": [{"vhost": "shop", "queues": "^orders"}]}}
+    found = planned("shop", change, {"warren:dr": dr, "warren:links": []})
+    text = comparison.render_text(found)
+    assert "now names the quorum queues of vhost 'shop' that match '^orders'" in text
+    assert "no longer names all quorum queues of vhost 'audit'" in text
+    assert "restart" not in text
+    assert sentences(found) == []

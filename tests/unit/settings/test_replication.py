@@ -1,8 +1,12 @@
-"""`dr.replicate` and `dr.exclude`: the links that they make, and what they refuse."""
+"""`dr.replicate`, `dr.exclude` and `dr.ordered`: the links that they make, and what they refuse."""
+
+import json
 
 import pytest
 
+from tests.support.recorder import record
 from tests.unit.settings.stacks import FEDERATION, collect_errors, stack_with_shape
+from warren.components.program import build
 from warren.components.settings import parse
 from warren.components.settings.models.dr import list_exclusions
 from warren.components.settings.rules.protection import judge_protection, list_copy_caveats
@@ -103,6 +107,10 @@ def test_an_upstream_that_would_feed_the_standby_too_is_refused():
         ({"shape": "active-active"}, "dr.replicate: needs fencing"),
         ({"copies": [{"vhost": "shop"}]}, "name what has to stay out in dr.exclude"),
         ({"replicate": "exchanges", "exclude": [{}]}, "dr.exclude: has no effect without"),
+        ({"replicate": "exchanges", "ordered": [{}]}, "dr.ordered: has no effect without"),
+        ({"replicate": None, "fence": False, "ordered": [{}]}, "dr.replicate: needs fencing"),
+        ({"ordered": [{"queues": "("}]}, "dr.ordered[0].queues"),
+        ({"ordered": [{"queues": "^a"}], "exclude": [{}]}, "dr.ordered[0]: has no effect, since"),
     ],
 )
 def test_settings_that_conflict_with_replication_are_refused(dr, said):
@@ -149,3 +157,17 @@ def test_every_quorum_queue_is_protected_and_the_others_are_named():
     assert len(list_warnings(settings)) == 2
     found = list_exclusions(settings.dr, settings.topology)
     assert (found["private"], len(found["shop"] or ())) == (None, 2)
+
+
+def read_plugin_configuration(**dr):
+    stack = record(lambda: build(parse(replicated(**dr), "dev")))
+    secret = stack.one("kubernetes:core/v1:Secret", "west-definitions").inputs["stringData"]
+    parameters = json.loads(secret["definitions.json"])["global_parameters"]
+    return json.loads({one["name"]: one["value"] for one in parameters}["warren_replication"])
+
+
+def test_ordered_queues_reach_the_plugin_only_if_there_are_any():
+    shop = [{"vhost": "shop", "queues": pattern} for pattern in ("^a", "^b")]
+    configuration = read_plugin_configuration(ordered=[*shop, {"queues": "^c"}, {}])
+    assert configuration["ordered"] == {"/": None, "shop": ["^a", "^b"]}
+    assert "ordered" not in read_plugin_configuration()

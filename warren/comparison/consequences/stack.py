@@ -27,6 +27,7 @@ def describe_stack_changes(before: Spec, after: Spec) -> Iterator[Consequence]:
     yield from _describe_lost_standbys(before["regions"], after["regions"])
     yield from _describe_link_changes(before["links"], after)
     yield from compare_protection(before.get("protection"), after.get("protection"))
+    yield from _describe_order_changes(before.get("ordered") or (), after.get("ordered") or ())
     yield from describe_disk_groups(before.get("resources", ()), after.get("resources", ()))
     if _has_tcp_check_warning(after) and not _has_tcp_check_warning(before):
         yield Consequence(
@@ -63,6 +64,30 @@ def _describe_promotion(before: Spec, after: Spec) -> Iterator[Consequence]:
         )
     elif now > was:
         yield Consequence(f"dr.epoch is raised, {was} -> {now}, and {new} stays primary.")
+
+
+def _describe_order_changes(
+    before: Sequence[Sequence[str]], after: Sequence[Sequence[str]]
+) -> Iterator[Consequence]:
+    for queues in _list_uncovered_queues(after, before):
+        yield Consequence(
+            f"dr.ordered now names {queues}: after a promotion their publishers wait until the queue's old "
+            "messages are restored."
+        )
+    for queues in _list_uncovered_queues(before, after):
+        yield Consequence(
+            f"dr.ordered no longer names {queues}: after a promotion new messages may overtake old ones."
+        )
+
+
+def _list_uncovered_queues(
+    entries: Sequence[Sequence[str]], others: Sequence[Sequence[str]]
+) -> Iterator[str]:
+    """Names the entries that the others do not cover. Each is a vhost with a pattern, or with "" for all."""
+    for vhost, pattern in entries:
+        if not any(name == vhost and other in ("", pattern) for name, other in others):
+            queues = f"quorum queues of vhost '{vhost}'"
+            yield f"the {queues} that match '{pattern}'" if pattern else f"all {queues}"
 
 
 def _describe_lost_regions(before: set[str], after: set[str]) -> Iterator[Consequence]:
