@@ -7,6 +7,7 @@ import contextlib
 import http.client
 import json
 import secrets
+import shutil
 import subprocess
 from pathlib import Path
 from typing import Any
@@ -32,6 +33,10 @@ case rabbit_amqqueue:lookup(rabbit_misc:r(Vhost, queue, Name)) of
     _ -> null
 end
 """
+
+
+def make_bodies(prefix: str, count: int, size=0) -> list[bytes]:
+    return [f"{prefix}-{number:07}".encode().ljust(size) for number in range(count)]
 
 
 class Cluster:
@@ -76,6 +81,13 @@ class Cluster:
     def kill(self) -> None:
         for broker in self.brokers:
             broker.kill()
+
+    def copy_disks(self, source: str, target: str) -> None:
+        """Kills the brokers, and copies a folder of each over another. They run on the one named `data`."""
+        self.kill()
+        for broker in self.brokers:
+            shutil.rmtree(broker.directory / target, ignore_errors=True)
+            shutil.copytree(broker.directory / source, broker.directory / target)
 
     def close(self) -> None:
         self.kill()

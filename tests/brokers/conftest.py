@@ -10,6 +10,10 @@ from tests.brokers.cluster import Cluster
 from tests.brokers.regions import run_regions
 from tests.erlang.toolchain import unavailable_reason
 
+_DELETE_QUEUES = """
+[catch rabbit_amqqueue:delete(Queue, false, false, <<"test">>) || Queue <- rabbit_amqqueue:list(<<"/">>)], ok
+"""
+
 
 @pytest.fixture(scope="session", autouse=True)
 def _require_root():
@@ -31,9 +35,7 @@ def pair(shared_pair):
         shared_pair.restart(region)
     shared_pair.heal()
     for region in (shared_pair.primary, shared_pair.standby):
-        region.evaluate(
-            '[catch rabbit_amqqueue:delete(Q, false, false, <<"test">>) || Q <- rabbit_amqqueue:list(<<"/">>)], ok'
-        )
+        region.evaluate(_DELETE_QUEUES)
 
 
 @pytest.fixture(scope="session")

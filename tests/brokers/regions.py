@@ -60,6 +60,12 @@ class Region(Cluster):
             ),
         )
 
+    def read_notice(self, source: Cluster, kind: str) -> dict[str, Any]:
+        found = [
+            notice for notice in self.replica(source).get("notices", []) if notice["kind"] == kind
+        ]
+        return found[0] if found else {"count": 0, "definitions": 0}
+
     def set_parameter(self, name: str, value: Any) -> None:
         self.put("global-parameters", name, value=value)
 

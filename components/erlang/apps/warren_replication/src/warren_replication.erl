@@ -1,6 +1,6 @@
 %% A RabbitMQ plugin that replicates quorum queues and streams between regions, and what the agent calls.
 %%
-%% Each region fetches the messages of every other region's queues (warren_replication_receiver, _sender), and
+%% Each region gets the messages of every other region's queues (warren_replication_receiver, _sender), and
 %% keeps them in a Raft log of its own (_store). A region that takes over another one's traffic puts them into
 %% its queues (_restore), and the other region then deletes its own (_release). The agent decides when.
 -module(warren_replication).
@@ -16,13 +16,17 @@
 -spec start(application:start_type(), term()) -> {ok, pid()} | {error, term()}.
 start(_, _) ->
     ok = warren_replication_members:start_system(),
+    warren_replication_messages:load_atoms(),
+    warren_replication_order:install(),
     case supervisor:start_link({local, ?MODULE}, ?MODULE, []) of
         {ok, Supervisor} -> {ok, Supervisor};
         Other -> {error, Other}
     end.
 
 -spec stop(term()) -> ok.
-stop(_) -> warren_replication_members:stop_system().
+stop(_) ->
+    warren_replication_order:uninstall(),
+    warren_replication_members:stop_system().
 
 -spec init([]) -> {ok, {supervisor:sup_flags(), [supervisor:child_spec()]}}.
 init([]) ->

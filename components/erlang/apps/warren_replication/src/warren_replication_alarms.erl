@@ -1,7 +1,7 @@
 %% Lets other regions' requests through while this region has a memory or disk alarm.
 %%
 %% RabbitMQ then stops reading from every connection that publishes. A primary with a full disk could not hand
-%% its messages over, just when that is needed. Each receiver has one small request in flight.
+%% its messages over, just when that is needed. Receivers only send small requests.
 -module(warren_replication_alarms).
 
 -export([run/1]).

@@ -2,8 +2,7 @@
 %% Its records are written as tuples, since not every image has RabbitMQ's header files.
 -module(warren_replication_amqp).
 
--export([connect_locally/1, connect/1, close/1, consume/3, publish/4, reply_to/1, correlation_id/1,
-         acknowledge/2, requeue_all/2, max_message_size/0]).
+-export([connect_locally/1, connect/1, consume/3, publish/4, reply/3, correlation_id/1, acknowledge/2]).
 
 -export_type([channel/0]).
 
@@ -15,6 +14,7 @@
 -define(REPLY_TO, 8).
 %% Milliseconds.
 -define(TIMEOUT, 5000).
+-define(CHUNK, 262_144).
 
 %% Connects inside the broker, without a user.
 -spec connect_locally(binary()) -> channel().
@@ -54,11 +54,6 @@ close_after(Owner, Connection) ->
               end),
     ok.
 
--spec close(channel()) -> ok.
-close({Connection, Channel}) ->
-    _ = [unlink(Process) || Process <- [Connection, Channel]],
-    close_connection(Connection).
-
 -spec close_connection(pid()) -> ok.
 close_connection(Connection) ->
     _ = try amqp_connection:close(Connection, ?TIMEOUT) catch exit:_ -> ok end,
@@ -82,8 +77,19 @@ publish({_, Channel}, {Exchange, Key}, #{correlation_id := Correlation} = Fields
     amqp_channel:cast(Channel, {'basic.publish', 0, Exchange, Key, false, false},
                       {amqp_msg, Properties, Body}).
 
--spec reply_to(tuple()) -> binary() | undefined.
-reply_to(Properties) -> element(?REPLY_TO, Properties).
+%% Answers the request with these properties. A reply may be larger than a message may, so it is sent in chunks.
+%% Each starts with the bytes that follow it.
+-spec reply(channel(), tuple(), binary()) -> ok.
+reply(Channel, Properties, Reply) ->
+    case {element(?REPLY_TO, Properties), correlation_id(Properties)} of
+        {<<"amq.rabbitmq.reply-to.", _/binary>> = Address, <<Correlation/binary>>} when Reply =/= <<>> ->
+            Size = lists:min([byte_size(Reply), ?CHUNK, application:get_env(rabbit, max_message_size, ?CHUNK) - 8]),
+            <<Chunk:Size/binary, Rest/binary>> = Reply,
+            publish(Channel, {<<>>, Address}, #{correlation_id => Correlation},
+                    <<(byte_size(Rest)):64, Chunk/binary>>),
+            reply(Channel, Properties, Rest);
+        _ -> ok
+    end.
 
 -spec correlation_id(tuple()) -> binary() | undefined.
 correlation_id(Properties) -> element(?CORRELATION_ID, Properties).
@@ -91,13 +97,3 @@ correlation_id(Properties) -> element(?CORRELATION_ID, Properties).
 %% Acknowledges all deliveries up to one.
 -spec acknowledge(channel(), pos_integer()) -> ok.
 acknowledge({_, Channel}, Tag) -> amqp_channel:cast(Channel, {'basic.ack', Tag, true}).
-
-%% Cancels a consumer and returns its messages. Unlike the end of a channel, that counts as no failed
-%% delivery.
--spec requeue_all(channel(), binary()) -> ok.
-requeue_all({_, Channel}, Consumer) ->
-    {'basic.cancel_ok', Consumer} = amqp_channel:call(Channel, {'basic.cancel', Consumer, false}),
-    amqp_channel:call(Channel, {'basic.nack', 0, true, true}).
-
--spec max_message_size() -> pos_integer().
-max_message_size() -> application:get_env(rabbit, max_message_size, 16_777_216).

@@ -3,19 +3,24 @@
 %% Each change returns the queue, and the bytes of the log that it has freed.
 -module(warren_replication_batches).
 
--export([new/1, append/3, drop/2, take/2, skip/2, rewrite/3, list/3]).
+-export([new/1, append/3, drop/2, take/2, skip/2, mark/2, rewrite/3, list/3, list_entries/1, is_past/2]).
 
 -export_type([queue/0, batch/0]).
 
 -type index() :: warren_replication_ranges:index().
 -type ranges() :: warren_replication_ranges:ranges().
-%% entry: its index in the store's log. size and bytes: of all its messages, live or not.
--type batch() :: #{entry := index(), live := ranges(), size := pos_integer(), bytes := non_neg_integer()}.
+%% entry: its index in the store's log. pieces: the entries before that one, if it takes several. size and
+%% bytes: of all its messages, live or not.
+-type batch() :: #{entry := index(), live := ranges(), size := pos_integer(), bytes := non_neg_integer(),
+                   pieces => [index()]}.
 %% batches: by their last index. last: the last index that was stored, or that another region has restored.
-%% taken: the index up to which this region has restored the queue.
+%% taken: the index up to which this region has restored the queue. marks: the dead letters by their reason,
+%% and the messages that could not be decoded. aside: such a reason for all its messages. orphaned: when its
+%% region was found to have gone back in time; lost_after: the index after which that lacks the stream.
 -type queue() :: #{vhost := binary(), name := binary(), arguments := list(), cluster := binary(),
                    batches := gb_trees:tree(index(), batch()), count := non_neg_integer(), last := index(),
-                   taken := index()}.
+                   taken := index(), stamp => warren_replication_cursor:stamp(), marks => #{atom() => ranges()},
+                   aside => atom(), orphaned => integer(), lost_after => index()}.
 
 %% Returns an empty queue, named as in its first batch.
 -spec new(map()) -> queue().
@@ -25,17 +30,38 @@ new(#{vhost := Vhost, name := Name, arguments := Arguments, cluster := Cluster})
 
 %% Adds the batch in an entry of the log, without the messages that the queue is already past.
 -spec append(index(), map(), queue()) -> {queue(), non_neg_integer()}.
-append(Entry, #{indexes := Indexes, payload := Payload},
+append(Entry, #{indexes := Indexes, payload := Payload} = Sent,
        #{batches := Batches, count := Count, last := Before} = Queue) ->
+    {Pieces, Sizes} = lists:unzip(lists:reverse(maps:get(pieces, Sent, []))),
+    Bytes = byte_size(Payload) + lists:sum(Sizes),
     case warren_replication_ranges:split(Before, Indexes) of
-        {_, []} -> {Queue, byte_size(Payload)};
+        {_, []} -> {Queue, Bytes};
         {_, Live} ->
             Last = warren_replication_ranges:last(Live),
-            Batch = #{entry => Entry, live => Live, size => warren_replication_ranges:count(Indexes),
-                      bytes => byte_size(Payload)},
-            {Queue#{batches := gb_trees:insert(Last, Batch, Batches), last := Last,
-                    count := Count + warren_replication_ranges:count(Live)}, 0}
+            Batch = #{entry => Entry, live => Live, size => warren_replication_ranges:count(Indexes), bytes => Bytes},
+            Longer = Queue#{batches := gb_trees:insert(Last, maps:merge(Batch, #{pieces => Pieces || Pieces =/= []}), Batches),
+                            last := Last, count := Count + warren_replication_ranges:count(Live)},
+            Stamp = #{stamp => Stamp || #{stamp := {_, _} = Stamp} <- [Sent]},
+            {mark(maps:get(marks, Sent, #{}), maps:merge(Longer, Stamp)), 0}
     end.
+
+-spec mark(#{atom() => ranges()}, queue()) -> queue().
+mark(Marks, Queue) when map_size(Marks) =:= 0 -> Queue;
+mark(Marks, Queue) ->
+    Unite = fun(_, Old, New) -> warren_replication_ranges:union(Old, New) end,
+    Queue#{marks => maps:merge_with(Unite, maps:get(marks, Queue, #{}), Marks)}.
+
+%% Says whether it neither has nor takes a message up to an index.
+-spec is_past(index(), queue()) -> boolean().
+is_past(Index, #{last := Last} = Queue) ->
+    case list(0, 1, Queue) of
+        [{_, #{live := [{First, _} | _]}}] -> First > Index;
+        [] -> Last >= Index
+    end.
+
+%% Returns the entries of the log with a batch's messages, in order.
+-spec list_entries(batch()) -> [index()].
+list_entries(#{entry := Entry} = Batch) -> maps:get(pieces, Batch, []) ++ [Entry].
 
 %% Drops what another region has restored, also if it has not arrived here yet.
 -spec skip(index(), queue()) -> {queue(), non_neg_integer()}.
@@ -49,6 +75,10 @@ take(all, Queue) -> {Queue, 0};
 take(Index, #{taken := Taken} = Queue) -> drop([{0, Index}], Queue#{taken := max(Taken, Index)}).
 
 -spec drop(ranges(), queue()) -> {queue(), non_neg_integer()}.
+drop(Indexes, #{marks := Marks} = Queue) ->
+    Left = #{Reason => Rest || Reason := Marked <- Marks,
+                               [_ | _] = Rest <- [warren_replication_ranges:subtract(Marked, Indexes)]},
+    drop(Indexes, Queue#{marks := Left}, 0);
 drop(Indexes, Queue) -> drop(Indexes, Queue, 0).
 
 -spec drop(ranges(), queue(), non_neg_integer()) -> {queue(), non_neg_integer()}.

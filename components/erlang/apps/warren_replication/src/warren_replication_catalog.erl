@@ -1,46 +1,89 @@
-%% A sender's copy of the region's queues and definitions, read again only when the metadata store changes.
-%% Reading them for every round would cost a region with thousands of idle queues much of a core.
+%% A sender's copy of the region's queues and definitions, read again only when they change.
 -module(warren_replication_catalog).
 
--export([new/0, refresh/2, queues/1, export/1]).
+-export([new/2, refresh/1, list_queues/1, list_opaque/1, has_unnamed/1, describe_region/1, take_export/1,
+         exported_until/1, format_name/1]).
 
 -export_type([catalog/0]).
 
-%% changes: of the metadata store; changed, listed, exported: when it last had one, and when each part was
-%% read.
--opaque catalog() :: #{changes := term(), changed := integer(), listed := integer(), exported := integer(),
-                       queues := [warren_replication_queues:queue()],
-                       export := none | warren_replication_definitions:export()}.
+-type queue() :: warren_replication_queues:queue().
+-type time() :: warren_replication_progress:time().
 
-%% Milliseconds after a change for which the store is still read: it counts a change before it shows it.
--define(SETTLING, 1000).
-%% Milliseconds between two exports at least, and after which all is read in any case.
--define(EXPORTS, 1000).
--define(STALE, 30_000).
+%% unnamed: whether a queue has no id yet. exported: when the export was last known to be true.
+-record(catalog, {peer :: binary(), config :: warren_replication_config:config(),
+                  position :: warren_replication_metadata:position(), queues = #{} :: map(),
+                  unnamed = false :: boolean(), opaque = [] :: [binary()], region = #{} :: map(),
+                  export = none :: none | warren_replication_definitions:export(), is_exported = false :: boolean(),
+                  exported :: time(), next_export :: time()}).
+-opaque catalog() :: #catalog{}.
 
--spec new() -> catalog().
-new() ->
-    Long = erlang:monotonic_time(millisecond) - ?STALE - 1,
-    #{changes => unknown, changed => Long, listed => Long, exported => Long, queues => [], export => none}.
+%% The pause after an export, as a multiple of the time that it took, and in milliseconds at most.
+-define(PAUSE, 20).
+-define(LONGEST_PAUSE, 2000).
+%% Milliseconds.
+-define(TIMEOUT, 10_000).
 
--spec refresh(catalog(), warren_replication_config:config()) -> catalog().
-refresh(#{changes := Before, changed := Earlier, listed := Listed, exported := Exported} = Catalog, Config) ->
-    Now = erlang:monotonic_time(millisecond),
-    Changes = warren_replication_queues:count_changes(),
-    Changed = if Changes =:= Before -> Earlier; true -> Now end,
-    IsDue = fun(Read) -> Read < Changed + ?SETTLING orelse Now - Read > ?STALE end,
-    Queues = case IsDue(Listed) of
-                 true -> #{listed => Now, queues => warren_replication_queues:list(Config)};
-                 false -> #{}
-             end,
-    Export = case IsDue(Exported) andalso Now - Exported >= ?EXPORTS of
-                 true -> #{exported => Now, export => warren_replication_definitions:export(Config)};
-                 false -> #{}
-             end,
-    maps:merge(Catalog#{changes := Changes, changed := Changed}, maps:merge(Queues, Export)).
+-spec new(binary(), warren_replication_config:config()) -> catalog().
+new(Peer, Config) ->
+    %% A broker that is behind the others would take their new queues for deleted ones.
+    ok = rabbit_khepri:fence(?TIMEOUT),
+    #catalog{peer = Peer, config = Config, position = warren_replication_metadata:new(),
+             exported = warren_replication_progress:long_ago(), next_export = now_ms()}.
 
--spec queues(catalog()) -> [warren_replication_queues:queue()].
-queues(#{queues := Queues}) -> Queues.
+%% Returns whether the queues were read again.
+-spec refresh(catalog()) -> {boolean(), catalog()}.
+refresh(#catalog{position = Before, unnamed = Unnamed} = Catalog) ->
+    Began = now_ms(),
+    case warren_replication_metadata:detect_change(Before) of
+        {false, Position} when not Unnamed -> {false, export(Began, Catalog#catalog{position = Position})};
+        {_, Position} -> {true, export(Began, read_queues(Catalog#catalog{position = Position}))}
+    end.
 
--spec export(catalog()) -> none | warren_replication_definitions:export().
-export(#{export := Export}) -> Export.
+-spec read_queues(catalog()) -> catalog().
+read_queues(#catalog{peer = Peer, config = Config} = Catalog) ->
+    All = warren_replication_queues:list(Config),
+    Named = [Queue || #{id := <<_/binary>>} = Queue <- All],
+    Views = [Stream#{id := <<Id/binary, "-", Lost/binary>>, return => Return}
+             || #{id := Id, returns := Returns} = Stream <- Named, {To, Lost, _, _} = Return <- Returns,
+                To =:= Peer],
+    %% The primary gets each region's messages from that region alone. Its streams have so many producers that
+    %% they may have forgotten which messages they have.
+    Relay = not lists:member(warren_replication_role:read_primary(), [none, Peer]),
+    Catalog#catalog{queues = #{Id => Queue || #{id := Id} = Queue <- Named ++ Views}, is_exported = false,
+                    unnamed = length(Named) < length(All),
+                    opaque = [format_name(Stream) || #{opaque := true} = Stream <- Named],
+                    region = #{cluster => rabbit_nodes:persistent_cluster_id(), relay => Relay}}.
+
+-spec export(time(), catalog()) -> catalog().
+export(Began, #catalog{is_exported = true} = Catalog) -> Catalog#catalog{exported = Began};
+export(Began, #catalog{next_export = Due, config = Config} = Catalog) when Began >= Due ->
+    {Took, Export} = timer:tc(fun() -> warren_replication_definitions:export(Config) end, millisecond),
+    Catalog#catalog{export = Export, is_exported = true, exported = Began,
+                    next_export = now_ms() + min(?LONGEST_PAUSE, ?PAUSE * Took)};
+export(_, Catalog) -> Catalog.
+
+-spec list_queues(catalog()) -> #{warren_replication_wire:id() => queue()}.
+list_queues(#catalog{queues = Queues}) -> Queues.
+
+-spec list_opaque(catalog()) -> [binary()].
+list_opaque(#catalog{opaque = Names}) -> Names.
+
+-spec has_unnamed(catalog()) -> boolean().
+has_unnamed(#catalog{unnamed = Unnamed}) -> Unnamed.
+
+%% relay: whether the peer gets third regions' messages from this one's streams.
+-spec describe_region(catalog()) -> #{cluster := binary(), relay := boolean()}.
+describe_region(#catalog{region = Region}) -> Region.
+
+%% Returns the definitions if they were read since the last call.
+-spec take_export(catalog()) -> {none | warren_replication_definitions:export(), catalog()}.
+take_export(#catalog{export = Export} = Catalog) -> {Export, Catalog#catalog{export = none}}.
+
+-spec exported_until(catalog()) -> time().
+exported_until(#catalog{exported = Time}) -> Time.
+
+-spec format_name(#{vhost := binary(), name := binary(), _ => _}) -> binary().
+format_name(#{vhost := Vhost, name := Name}) -> <<Vhost/binary, "/", Name/binary>>.
+
+-spec now_ms() -> time().
+now_ms() -> erlang:monotonic_time(millisecond).

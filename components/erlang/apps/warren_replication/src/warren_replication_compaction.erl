@@ -27,14 +27,15 @@ run(#{peers := Peers} = Config) ->
     _ = maps:keys(warren_replication_store:query(summarize, [])) -- Sources =:= []
         orelse warren_replication_store:command({retain, Sources}),
     _ = [compact_queue({Source, Id}, 0)
-         || Source <- Sources -- maps:get(restore, warren_replication_status:read_directive()),
+         || warren_replication_store:is_upgraded(),
+            Source <- Sources -- maps:get(restore, warren_replication_status:read_directive()),
             Id := #{count := Count} <- warren_replication_store:query(list_queues, [Source]), Count > 0],
     true = garbage_collect(),
     run(Config).
 
 -spec compact_queue(warren_replication_machine:key(), warren_replication_ranges:index()) -> ok.
 compact_queue(Key, From) ->
-    Batches = warren_replication_store:query(list_batches, [Key, From, ?PAGE]),
+    Batches = warren_replication_store:inspect(list_batches, [Key, From, ?PAGE]),
     lists:foreach(fun(Run) -> rewrite(Key, Run) end, plan_rewrites(Batches)),
     if length(Batches) < ?PAGE -> ok; true -> compact_queue(Key, element(1, lists:last(Batches)) + 1) end.
 
@@ -45,7 +46,7 @@ rewrite(Key, Run) ->
             warren_replication_store:command({rewrite, Key,
                                               [{Last, Entry} || {Last, #{entry := Entry}} <- Run],
                                               length(Messages),
-                                              warren_replication_wire:encode_messages(Messages)})
+                                              warren_replication_payload:join(Messages)})
     catch
         exit:batch_was_compacted -> ok
     end.

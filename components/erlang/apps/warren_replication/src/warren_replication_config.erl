@@ -2,14 +2,17 @@
 %% components/links/replication.py writes.
 -module(warren_replication_config).
 
--export([read/0, decode/1, is_vhost_included/2, is_queue_included/3, is_backed_up/2, is_reserved/1]).
+-export([read/0, decode/1, is_vhost_included/2, is_queue_included/3, is_ordered/2, is_backed_up/2,
+         is_reserved/1]).
 
 -export_type([config/0]).
 
 %% vhost: warren's own. peers: the URIs of each other region. excluded: by vhost, the patterns of the queues
-%% that are left out, or all. backed_up: the pattern of the queues whose messages this region backs up.
+%% that are left out, or all; ordered: of those that keep their order. backed_up: the pattern of the queues
+%% whose messages this region backs up.
 -type config() :: #{region := binary(), vhost := binary(), peers := #{binary() => [binary()]},
-                    excluded := #{binary() => all | [binary()]}, backed_up := none | binary()}.
+                    excluded := selection(), ordered := selection(), backed_up := none | binary()}.
+-type selection() :: #{binary() => all | [binary()]}.
 
 -spec read() -> none | config().
 read() -> decode(rabbit_runtime_parameters:value_global(warren_replication)).
@@ -20,8 +23,10 @@ decode(Text) ->
     #{<<"v">> := 1, <<"region">> := Region, <<"vhost">> := Vhost, <<"peers">> := Peers,
       <<"excluded">> := Excluded} = Json = json:decode(Text),
     #{region => Region, vhost => Vhost, peers => Peers, backed_up => maps:get(<<"backed_up">>, Json, none),
-      excluded => #{Name => if Patterns =:= null -> all; true -> Patterns end
-                    || Name := Patterns <- Excluded}}.
+      excluded => decode_selection(Excluded), ordered => decode_selection(maps:get(<<"ordered">>, Json, #{}))}.
+
+-spec decode_selection(map()) -> selection().
+decode_selection(Json) -> #{Vhost => case Patterns of null -> all; _ -> Patterns end || Vhost := Patterns <- Json}.
 
 %% warren's own vhosts are not: that of the replication, and the temporary ones of its commands.
 -spec is_vhost_included(binary(), config()) -> boolean().
@@ -31,9 +36,19 @@ is_vhost_included(Vhost, #{excluded := Excluded}) -> maps:get(Vhost, Excluded, [
 
 -spec is_queue_included(binary(), binary(), config()) -> boolean().
 is_queue_included(Vhost, Name, #{excluded := Excluded} = Config) ->
-    is_vhost_included(Vhost, Config) andalso not is_reserved(Name) andalso
-        lists:all(fun(Pattern) -> re:run(Name, Pattern, [{capture, none}]) =:= nomatch end,
-                  maps:get(Vhost, Excluded, [])).
+    is_vhost_included(Vhost, Config) andalso not is_reserved(Name) andalso not is_selected(Vhost, Name, Excluded).
+
+-spec is_ordered(#{vhost := binary(), name := binary(), arguments := list(), _ => _}, config()) -> boolean().
+is_ordered(#{vhost := Vhost, name := Name, arguments := Arguments}, #{ordered := Ordered} = Config) ->
+    (lists:member({<<"x-single-active-consumer">>, bool, true}, Arguments) orelse is_selected(Vhost, Name, Ordered))
+        andalso is_queue_included(Vhost, Name, Config).
+
+-spec is_selected(binary(), binary(), selection()) -> boolean().
+is_selected(Vhost, Name, Selection) ->
+    case maps:get(Vhost, Selection, []) of
+        all -> true;
+        Patterns -> lists:any(fun(Pattern) -> re:run(Name, Pattern, [{capture, none}]) =:= match end, Patterns)
+    end.
 
 -spec is_backed_up(#{id := binary(), name := binary(), _ => _}, config()) -> boolean().
 is_backed_up(#{id := Id, name := Name}, #{backed_up := Pattern}) ->

@@ -1,5 +1,5 @@
-%% Runs the plugin's workers: on every broker the one that keeps the store's members, and all others on the
-%% broker of the store's leader. A worker that fails is started again, and never takes the broker with it.
+%% Runs the plugin's workers: some on every broker, and all others on the broker of the store's leader.
+%% A worker that fails is started again, and never takes the broker with it.
 -module(warren_replication_coordinator).
 
 -behaviour(gen_server).
@@ -33,12 +33,15 @@ init([]) ->
 %% Returns what has to run. Another configuration makes other jobs, and so restarts the workers. Pure.
 -spec list_workers(none | warren_replication_config:config(), IsLeader :: boolean()) -> [job()].
 list_workers(none, _) -> [];
-list_workers(_, false) -> [{{members, none}, {warren_replication_members, run, []}}];
+list_workers(Config, false) ->
+    [{{members, none}, {warren_replication_members, run, []}}, {{order, none}, {warren_replication_order, run, [Config]}},
+     {{parameters, none}, {warren_replication_parameters, run, []}}];
 list_workers(#{peers := Peers} = Config, true) ->
     list_workers(Config, false)
         ++ [{{Kind, none}, {Module, run, [Config]}}
             || {Kind, Module} <- [{release, warren_replication_release}, {alarms, warren_replication_alarms},
-                                  {compaction, warren_replication_compaction}]]
+                                  {compaction, warren_replication_compaction},
+                                  {expiry, warren_replication_expiry}]]
         ++ [{{Kind, Peer}, {Module, run, [Peer, Config]}}
             || Peer := _ <- Peers,
                {Kind, Module} <- [{sender, warren_replication_sender},
@@ -75,13 +78,13 @@ work({Module, Function, Arguments}) ->
 
 -spec record_failure(job(), term(), state()) -> state().
 record_failure({{Kind, Peer} = Worker, _} = Job, Reason, #{running := Running, failed := Failed}) ->
-    Text = warren_replication_status:record_error(Worker, Reason),
+    warren_replication_status:record_error(Worker, Reason),
     Now = erlang:monotonic_time(millisecond),
     Logged = case Failed of
                  #{Worker := {_, Last}} when Now - Last < ?LOG_EVERY -> Last;
                  _ ->
                      logger:warning("warren_replication: ~ts (region: ~ts) starts again after: ~ts",
-                                    [Kind, Peer, Text]),
+                                    [Kind, Peer, warren_replication_reasons:format_term(Reason)]),
                      Now
              end,
     #{running => maps:remove(Job, Running), failed => Failed#{Worker => {Now, Logged}}}.

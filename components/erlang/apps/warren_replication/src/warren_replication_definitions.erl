@@ -4,7 +4,7 @@
 %% each region gets them from the stack alone.
 -module(warren_replication_definitions).
 
--export([export/1, list_objects/1, read_declared/1, read_epoch/0, read_primary/0, is_followed/2]).
+-export([export/1, list_objects/1, read_declared/1, is_followed/2, normalize/2]).
 
 -export_type([export/0, key/0, objects/0, declared/0]).
 
@@ -30,38 +30,26 @@ export(#{region := Region} = Config) ->
 
 -spec find_serving_epoch(binary()) -> none | non_neg_integer().
 find_serving_epoch(Region) ->
-    case read_parameter(warren_role) of
+    case warren_replication_role:read_parameter(warren_role) of
         #{<<"epoch">> := Epoch, <<"primary">> := Region} -> Epoch;
         _ -> none
     end.
 
-%% Returns the highest epoch that this region knows.
--spec read_epoch() -> non_neg_integer().
-read_epoch() ->
-    case read_parameter(warren_role) of
-        #{<<"epoch">> := Epoch} -> Epoch;
-        _ -> 0
-    end.
+%% Returns a value without the atoms that users and plugins make, which another region may lack. Pure.
+-spec normalize(key(), term()) -> term().
+normalize([<<"vhosts">> | _], {Description, Tags, QueueType}) when length(Tags) >= 0 ->
+    {case Description of undefined -> <<>>; _ -> Description end, lists:map(fun to_text/1, Tags), QueueType};
+normalize([<<"exchanges">> | _], #{type := Type} = Exchange) -> Exchange#{type := to_text(Type)};
+normalize(_, Value) -> Value.
 
-%% Returns none with active-active.
--spec read_primary() -> none | binary().
-read_primary() ->
-    case read_parameter(warren_role) of
-        #{<<"primary">> := Primary} when is_binary(Primary) -> Primary;
-        _ -> none
-    end.
-
--spec read_parameter(atom()) -> none | map().
-read_parameter(Name) ->
-    case rabbit_runtime_parameters:value_global(Name) of
-        not_found -> none;
-        Value -> rabbit_data_coercion:to_map(Value)
-    end.
+-spec to_text(term()) -> term().
+to_text(Name) when is_atom(Name) -> atom_to_binary(Name);
+to_text(Other) -> Other.
 
 %% Returns the objects of some kinds that the stack declares, as its topology job has recorded them.
 -spec read_declared([binary()]) -> none | declared().
 read_declared(Kinds) ->
-    case read_parameter(warren_declared) of
+    case warren_replication_role:read_parameter(warren_declared) of
         none -> none;
         Paths -> #{to_key(Kind, Path) => declared || Kind <- Kinds, Path <- maps:get(Kind, Paths, [])}
     end.
@@ -87,7 +75,10 @@ list_objects(Config) ->
 
 %% Says whether an object is neither warren's own nor in a vhost that is left out. Pure.
 -spec is_followed(key(), config()) -> boolean().
+is_followed([<<"users">>, <<"link:", _/binary>>], _) -> false;
 is_followed([<<"users">>, Name], _) -> not warren_replication_config:is_reserved(Name);
+is_followed([Kind, _, <<"link:", _/binary>> | _], _) when Kind =:= <<"permissions">>; Kind =:= <<"topic-permissions">> ->
+    false;
 is_followed([<<"parameters">>, Component, Vhost, Name], Config) ->
     lists:member(Component, ?COMPONENTS) andalso is_followed([<<"policies">>, Vhost, Name], Config);
 is_followed([<<"bindings">>, Vhost, Source, Destination | _], Config) ->
@@ -101,9 +92,12 @@ is_followed([_, Vhost, Name | _], Config) ->
 
 -spec list_vhosts() -> [{key(), term()}].
 list_vhosts() ->
+    Vhosts = rabbit_vhost:all(),
     [{[<<"vhosts">>, vhost:get_name(Vhost)],
-      {vhost:get_description(Vhost), vhost:get_tags(Vhost), vhost:get_default_queue_type(Vhost)}}
-     || Vhost <- rabbit_vhost:all()].
+      {vhost:get_description(Vhost), lists:map(fun to_text/1, vhost:get_tags(Vhost)),
+       vhost:get_default_queue_type(Vhost)}} || Vhost <- Vhosts]
+        ++ [{[<<"deletion-protection">>, vhost:get_name(Vhost)], []}
+            || Vhost <- Vhosts, vhost:is_protected_from_deletion(Vhost)].
 
 -spec list_permissions(map(), declared()) -> [{key(), term()}].
 list_permissions(Users, Declared) ->

@@ -8,67 +8,87 @@
 
 -type key() :: warren_replication_definitions:key().
 -type objects() :: warren_replication_definitions:objects().
+-type config() :: warren_replication_config:config().
+-type task() :: none | {follow | adopt, objects(), Deleted :: [key()]}.
 -type change() :: {delete, key()} | {put | replace, key(), term()}.
 
 %% Milliseconds.
--define(INTERVAL, 250).
-%% Milliseconds after which all is compared again: a queue with x-expires goes by itself in a standby.
--define(RECHECK, 10_000).
+-define(INTERVAL, 100).
+%% Milliseconds after which a change that has failed is tried again.
+-define(RETRY_AFTER, 2000).
+%% The pause after a comparison, as a multiple of the time that it took, and in milliseconds at most.
+-define(PAUSE, 10).
+-define(LONGEST_PAUSE, 1000).
 %% What an object needs comes before it.
--define(ORDER, [<<"vhosts">>, <<"users">>, <<"permissions">>, <<"topic-permissions">>, <<"policies">>,
-                <<"parameters">>, <<"exchanges">>, <<"queues">>, <<"bindings">>]).
+-define(ORDER, [<<"vhosts">>, <<"deletion-protection">>, <<"users">>, <<"permissions">>, <<"topic-permissions">>,
+                <<"policies">>, <<"parameters">>, <<"exchanges">>, <<"queues">>, <<"bindings">>]).
 
--spec run(binary(), warren_replication_config:config()) -> no_return().
-run(Source, Config) -> run(Source, Config, {none, erlang:monotonic_time(millisecond)}).
+-spec run(binary(), config()) -> no_return().
+run(Source, Config) -> run(Source, Config, {none, warren_replication_metadata:new(), infinity}).
 
-%% Last: the directive and the arrival of definitions that were last acted on, and when. The store is asked
-%% only when one of them changes, since its answer has every definition.
--spec run(binary(), warren_replication_config:config(), {term(), integer()}) -> no_return().
-run(Source, Config, {Cause, Time} = Last) ->
-    Now = erlang:monotonic_time(millisecond),
-    Next = case {warren_replication_status:read_directive(),
-                 warren_replication_status:read_fields({definitions, Source})} of
-               Cause when Now - Time < ?RECHECK -> Last;
-               {Directive, _} = Changed ->
-                   Task = find_task(Source, Directive),
-                   _ = Task =:= none orelse carry_out(Source, Task, Config),
-                   {Changed, Now}
-           end,
+%% The definitions are compared only when the directive or either region's definitions have changed, or a retry
+%% is due.
+-spec run(binary(), config(), {Cause :: term(), warren_replication_metadata:position(), integer() | infinity}) ->
+          no_return().
+run(Source, Config, {Last, Before, Retry}) ->
+    Directive = warren_replication_status:read_directive(),
+    Cause = {Directive, warren_replication_status:read_field({definitions, Source}, arrival)},
+    {Changed, Position} = warren_replication_metadata:detect_change(Before),
+    Due = case Cause =/= Last orelse Changed orelse now_ms() >= Retry of
+              true -> carry_out(Source, find_task(Source, Directive), Config);
+              false -> Retry
+          end,
+    warren_replication_status:update({replica, Source}, #{adopted => Token || #{adopt := #{Source := Token}} <- [Directive]}),
     timer:sleep(?INTERVAL),
-    run(Source, Config, Next).
+    run(Source, Config, {Cause, Position, Due}).
 
--spec find_task(binary(), warren_replication_status:directive()) ->
-          none | {follow, objects(), [key()]} | {adopt, objects(), binary()}.
+%% A promoted standby goes on following until it opens. It adopts once: what applications delete stays deleted.
+-spec find_task(binary(), warren_replication_status:directive()) -> task().
 find_task(Source, #{follow := Source, epoch := Epoch}) ->
     case warren_replication_store:query(get_definitions, [Source]) of
         {#{serving := Epoch, objects := Objects}, Deleted} -> {follow, Objects, Deleted};
         _ -> none
     end;
-find_task(Source, #{adopt := Adopted}) when is_map_key(Source, Adopted) ->
-    {#{objects := Objects}, _} = warren_replication_store:query(get_definitions, [Source]),
-    {adopt, Objects, maps:get(Source, Adopted)};
-find_task(_, _) -> none.
+find_task(Source, #{adopt := Tokens, epoch := Epoch} = Directive) ->
+    IsAdopted = maps:find(Source, Tokens) =:= {ok, warren_replication_status:read_field({replica, Source}, adopted)},
+    IsPromoting = lists:member(Source, maps:keys(Tokens) ++ maps:get(promoting, Directive, [])),
+    case IsPromoting andalso not IsAdopted andalso warren_replication_store:query(get_definitions, [Source]) of
+        false -> none;
+        {#{served := Served, objects := Objects}, Deleted} when Served =:= Epoch - 1, not map_get(open, Directive) ->
+            {follow, Objects, Deleted};
+        {#{objects := Objects}, _} -> {adopt, Objects, []}
+    end.
 
--spec carry_out(binary(), {follow, objects(), [key()]} | {adopt, objects(), binary()},
-                warren_replication_config:config()) -> ok.
-carry_out(Source, {Mode, Objects, Detail}, Config) ->
+%% Returns when to try again.
+-spec carry_out(binary(), task(), config()) -> integer() | infinity.
+carry_out(_, none, _) -> infinity;
+carry_out(Source, {Mode, Objects, Deleted}, Config) ->
+    Began = now_ms(),
     #{} = Own = warren_replication_definitions:list_objects(Config),
-    Wanted = #{Key => Value
-               || Key := Value <- Objects, warren_replication_definitions:is_followed(Key, Config)},
-    Deleted = if Mode =:= follow -> Detail; true -> [] end,
+    Changes = plan_changes(Mode, select_objects(Objects, Config), Deleted, select_objects(Own, Config)),
+    Took = now_ms() - Began,
     Failures = [{element(2, Change), Reason}
-                || Change <- plan_changes(Mode, Wanted, Deleted, Own),
-                   {error, Reason} <- [warren_replication_objects:change(Change)]],
+                || Change <- Changes, {error, Reason} <- [warren_replication_objects:change(Change)]],
     Gone = Deleted -- [Key || {Key, _} <- Failures],
     _ = Gone =:= [] orelse warren_replication_store:command({forget_deleted, Source, Gone}),
-    _ = case [Failure || {_, Reason} = Failure <- Failures, Reason =/= holds_messages] of
-            [] -> warren_replication_status:clear_error({definitions, Source});
-            [{Key, Reason} | _] ->
-                Text = [lists:join("/", [Part || Part <- Key, is_binary(Part)]), ": ",
-                        warren_replication_status:format_reason(Reason)],
-                warren_replication_status:record_error({definitions, Source}, {text, iolist_to_binary(Text)})
-        end,
-    warren_replication_status:update({replica, Source}, #{adopted => Detail || Mode =:= adopt}).
+    report_failures(Source, [Failure || {_, Reason} = Failure <- Failures, Reason =/= holds_messages]),
+    _ = Mode =:= follow andalso timer:sleep(min(?LONGEST_PAUSE, ?PAUSE * Took)),
+    case Failures of [] -> infinity; _ -> now_ms() + ?RETRY_AFTER end.
+
+-spec select_objects(objects(), config()) -> objects().
+select_objects(Objects, Config) ->
+    #{Key => warren_replication_definitions:normalize(Key, Value)
+      || Key := Value <- Objects, warren_replication_definitions:is_followed(Key, Config)}.
+
+-spec report_failures(binary(), [{key(), term()}]) -> ok.
+report_failures(Source, []) -> warren_replication_status:clear_error({definitions, Source});
+report_failures(Source, [{Key, Reason} | Others]) ->
+    Text = [warren_replication_reasons:describe_object(Key), ": ", warren_replication_reasons:describe(Reason),
+            [[" (and ", integer_to_binary(length(Others)), " more)"] || Others =/= []]],
+    warren_replication_status:record_error({definitions, Source}, {text, Text}).
+
+-spec now_ms() -> integer().
+now_ms() -> erlang:monotonic_time(millisecond).
 
 %% Returns the changes in the order in which they can be made. Pure.
 -spec plan_changes(follow | adopt, objects(), [key()], objects()) -> [change()].

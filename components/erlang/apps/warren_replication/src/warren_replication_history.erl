@@ -1,10 +1,10 @@
-%% Keeps what a replica has stored and dropped, for backups: a stream with one entry for each round.
+%% Keeps what a replica has stored and dropped, for backups: a stream with one entry for each write.
 %%
-%% A round is written here before it is stored. So whatever the store has, the history has, unless it says
+%% A part is written here before it is stored. So whatever the store has, the history has, unless it says
 %% that it has a gap: backups never stop the replication for long.
 -module(warren_replication_history).
 
--export([record_session/3, record_round/3, describe/2, read_page/3]).
+-export([record_session/3, record_parts/3, describe/2, read_page/3]).
 
 -type config() :: warren_replication_config:config().
 
@@ -20,23 +20,21 @@ record_session(Source, LastIndexes, Config) ->
     _ = write(Source, fun() -> warren_replication_records:encode_event(#{stored => LastIndexes}) end, Config),
     ok.
 
--spec record_round(binary(), map(), config()) -> ok.
-record_round(_, _, #{backed_up := none}) -> ok;
-record_round(Source, #{batches := Batches, removed := Removed, now := Time, complete := Complete,
-                       unreadable := Unreadable}, Config) ->
-    Round = #{round => Time, complete => Complete, unreadable => Unreadable,
-              removed => #{Id => if Gone =:= all -> null; true -> [[First, Last] || {First, Last} <- Gone] end
-                           || Id := Gone <- Removed, not warren_replication_streams:is_stream(Id)}},
-    Encode = fun() ->
-                     [[[warren_replication_records:encode_queue(Batch)
-                        | [warren_replication_records:encode_message(Message)
-                           || Message <- warren_replication_wire:decode_messages(Payload)]]
-                       || #{payload := Payload} = Batch <- Batches,
-                          warren_replication_config:is_backed_up(Batch, Config)],
-                      warren_replication_records:encode_event(Round)]
-             end,
-    Written = write(Source, Encode, Config),
-    warren_replication_status:update({history, Source}, #{time => Time || Written, Complete}).
+-spec record_parts(binary(), [map()], config()) -> ok.
+record_parts(_, _, #{backed_up := none}) -> ok;
+record_parts(Source, Parts, Config) ->
+    Written = write(Source, fun() -> [encode_part(Part, Config) || Part <- Parts] end, Config),
+    warren_replication_status:update({history, Source}, #{time => Time || Written, #{complete := true, now := Time} <- Parts}).
+
+%% The backups' format calls a part a round.
+-spec encode_part(map(), config()) -> iodata().
+encode_part(#{batches := Batches, removed := Removed, now := Time} = Part, Config) ->
+    Gone = #{Id => case Indexes of all -> null; _ -> [[First, Last] || {First, Last} <- Indexes] end
+             || Id := Indexes <- Removed, not warren_replication_streams:is_stream(Id)},
+    Round = (maps:with([complete, unreadable], Part))#{round => Time, removed => Gone},
+    [[[warren_replication_records:encode_queue(Batch) | warren_replication_records:encode_messages(warren_replication_payload:split(Payload))]
+      || #{payload := Payload} = Batch <- Batches, warren_replication_config:is_backed_up(Batch, Config)],
+     warren_replication_records:encode_event(Round)].
 
 -spec write(binary(), fun(() -> iodata()), config()) -> boolean().
 write(Source, Encode, Config) ->
@@ -51,7 +49,7 @@ write(Source, Encode, Config) ->
     catch
         _:Reason ->
             logger:warning("warren_replication: the backups' history of ~ts gets a gap: ~ts",
-                           [Source, warren_replication_status:format_reason(Reason)]),
+                           [Source, warren_replication_reasons:format_term(Reason)]),
             warren_replication_status:update({history, Source}, #{failed => Now}),
             false
     end.
@@ -92,7 +90,7 @@ read_page(Source, {Series, Offset}, Config) ->
     #{id := Id, member := {Writer, Node}} = find_stream(Source, Config),
     {First, Until} = warren_replication_osiris:read_bounds(Writer),
     From = if Id =:= Series -> max(First, Offset); true -> First end,
-    {Entries, Next} = erpc:call(Node, warren_replication_osiris, read, [Writer, {From, Until}, ?PAGE_BYTES]),
+    {Entries, Next, _} = erpc:call(Node, warren_replication_osiris, read, [Writer, {From, Until}, ?PAGE_BYTES]),
     Gap = iolist_to_binary(encode_gap()),
     {#{series => Id, from => lists:min([Next | [At || {At, _} <- Entries]]), next => Next,
        gap => lists:any(fun({_, Data}) -> binary:longest_common_prefix([Gap, Data]) =:= byte_size(Gap) end,
@@ -103,6 +101,6 @@ read_page(Source, {Series, Offset}, Config) ->
 find_stream(Source, #{vhost := Vhost}) ->
     case warren_replication_queues:find(Vhost, name_stream(Source)) of
         none -> exit({text, <<"the history of ", Source/binary, " is not declared">>});
-        #{id := none} = New -> #{id := <<_/binary>>} = warren_replication_queues:renew_id(New);
+        #{id := none} = New -> #{id := <<_/binary>>} = warren_replication_queues:renew_id(New, 0);
         Stream -> Stream
     end.

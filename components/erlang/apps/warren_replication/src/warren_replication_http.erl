@@ -13,7 +13,7 @@
 -compile(nowarn_undefined_behaviour).
 -dialyzer([no_behaviours, no_undefined_callbacks]).
 
--export([dispatcher/0, web_ui/0, init/2]).
+-export([dispatcher/0, web_ui/0, init/2, require_administrator/2]).
 %% Called on the broker of the store's leader.
 -export([answer/3]).
 
@@ -32,15 +32,19 @@ dispatcher() ->
 -spec web_ui() -> [].
 web_ui() -> [].
 
-%% Whoever may export the definitions is an administrator.
 -spec init(map(), atom()) -> {ok, map(), atom()}.
 init(Request, Resource) ->
+    {ok, require_administrator(Request, fun(Authorized) -> reply(Resource, Authorized) end), Resource}.
+
+%% Answers a request by a function, or refuses it. Whoever may export the definitions is an administrator.
+-spec require_administrator(map(), fun((map()) -> map())) -> map().
+require_administrator(Request, Answer) ->
     {cowboy_rest, Prepared, Context} = rabbit_mgmt_wm_definitions:init(Request, []),
-    {ok, case rabbit_mgmt_wm_definitions:is_authorized(Prepared, Context) of
-             {true, Authorized, _} -> reply(Resource, Authorized);
-             {stop, Refused, _} -> Refused;
-             {_, Anonymous, _} -> cowboy_req:reply(401, Anonymous)
-         end, Resource}.
+    case rabbit_mgmt_wm_definitions:is_authorized(Prepared, Context) of
+        {true, Authorized, _} -> Answer(Authorized);
+        {stop, Refused, _} -> Refused;
+        {_, Anonymous, _} -> cowboy_req:reply(401, Anonymous)
+    end.
 
 -spec reply(atom(), map()) -> map().
 reply(Resource, Request) ->
@@ -48,9 +52,7 @@ reply(Resource, Request) ->
         {Status, Body, Read} ->
             cowboy_req:reply(Status, #{<<"content-type">> => <<"application/octet-stream">>}, Body, Read)
     catch
-        _:Reason ->
-            Cause = case Reason of {exception, Inner} -> Inner; _ -> Reason end,
-            cowboy_req:reply(503, #{}, warren_replication_status:format_reason(Cause), Request)
+        _:Reason -> cowboy_req:reply(503, #{}, warren_replication_reasons:describe(Reason), Request)
     end.
 
 -spec handle(binary(), atom(), map()) -> {pos_integer(), iodata(), map()}.
@@ -58,7 +60,7 @@ handle(<<"POST">>, restored, Request) ->
     {Body, Read} = read_body(Request, []),
     Queue = rabbit_misc:r(cowboy_req:binding(vhost, Request), queue, cowboy_req:binding(queue, Request)),
     {ok, Record} = rabbit_amqqueue:lookup(Queue),
-    Confirmed = warren_replication_restore:publish(Record, warren_replication_records:decode_messages(Body)),
+    Confirmed = warren_replication_enqueue:publish(Record, warren_replication_records:decode_messages(Body)),
     {200, json:encode(#{confirmed => Confirmed}), Read};
 handle(<<"GET">>, Resource, Request) when Resource =/= restored ->
     {_, Node} = warren_replication_store:leader(),
@@ -102,9 +104,8 @@ read_messages(Source, [{Id, From, Queue} | Rest], {Count, Bytes, Records} = Page
     case warren_replication_restore:select_step(Batches) of
         [] -> read_messages(Source, Rest, Page);
         Step ->
-            Messages = warren_replication_store:read_messages(Step),
-            More = [warren_replication_records:encode_queue(Queue)
-                    | lists:map(fun warren_replication_records:encode_message/1, Messages)],
+            Messages = warren_replication_records:encode_messages(warren_replication_store:read_messages(Step)),
+            More = [warren_replication_records:encode_queue(Queue) | Messages],
             {Last, _} = lists:nth(length(Step), Batches),
             read_messages(Source, [{Id, Last + 1, Queue} | Rest],
                           {Count + length(Messages), Bytes + iolist_size(More), [Records, More]})

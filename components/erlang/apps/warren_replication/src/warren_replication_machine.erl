@@ -1,11 +1,14 @@
-%% The state machine of the store, format 1: which messages of other regions' queues this region holds. Pure.
+%% The state machine of the store: which messages of other regions' queues this region holds. Pure.
 %%
-%% The messages stay in the Raft log, a batch in each entry. The state only says which of them are live, and
-%% Ra deletes the entries that hold none.
+%% The messages stay in the Raft log. The state only says which of them are live, and Ra deletes the entries
+%% that hold none. Format 2 adds keys and commands to format 1. It is version 1 to Ra, which changes over when
+%% all members have it.
 -module(warren_replication_machine).
 
--export([init/1, apply/3, live_indexes/1, overview/1]).
+-export([init/1, apply/3, live_indexes/1, overview/1, version/0, which_module/1]).
 -export([summarize/1, list_queues/2, list_batches/4, get_definitions/2, list_taken/1]).
+-export([is_upgraded/1, get_checkpoint/2, describe_cursors/2, list_detached/2, list_work/3, list_claims/1,
+         list_unskipped/3, count_messages/3]).
 
 -export_type([state/0, command/0, key/0]).
 
@@ -14,25 +17,24 @@
 -type id() :: warren_replication_wire:id().
 -type index() :: warren_replication_ranges:index().
 -type ranges() :: warren_replication_ranges:ranges().
+-type last_indexes() :: warren_replication_wire:last_indexes().
+-type replica() :: warren_replication_replica:replica().
+-type checkpoint() :: warren_replication_checkpoint:checkpoint().
 %% A region and one of its queues.
 -type key() :: {binary(), id()}.
--type queue() :: warren_replication_batches:queue().
-%% session: the receiver that may write, and its last command. deleted: definitions that the region has
-%% deleted and this one has not yet. restored: the number of all messages that this region has restored.
--type replica() :: #{session := none | {binary(), non_neg_integer()}, queues := #{id() => queue()},
-                     cluster := none | binary(), complete_until := none | integer(),
-                     clock_offset := integer(),
-                     definitions := warren_replication_definitions:export(),
-                     deleted := #{warren_replication_definitions:key() => []},
-                     taken := warren_replication_wire:last_indexes(), restored := non_neg_integer()}.
-%% garbage: bytes of the log that a snapshot would free.
--opaque state() :: #{replicas := #{binary() => replica()}, garbage := non_neg_integer()}.
+%% garbage: bytes of the log that a snapshot would free. checkpoints: this region's own, by receiver; only
+%% format 2 has them.
+-opaque state() :: #{replicas := #{binary() => replica()}, garbage := non_neg_integer(),
+                     checkpoints => #{binary() => checkpoint()}}.
 -type command() :: {open, Source :: binary(), Session :: binary()} |
-                   {session, Source :: binary(), {binary(), pos_integer()}, {append | commit, map()}} |
+                   {session, Source :: binary(), {binary(), pos_integer()}, {piece | append | commit, term()}} |
                    {take, key(), index() | all, Count :: non_neg_integer()} |
                    {rewrite, key(), Entries :: [{index(), index()}], pos_integer(), Payload :: binary()} |
                    {forget_deleted, Source :: binary(), [warren_replication_definitions:key()]} |
-                   {retain, Sources :: [binary()]}.
+                   {retain, Sources :: [binary()]} |
+                   {checkpoint, Receiver :: binary(), checkpoint()} | {skip, Source :: binary(), last_indexes()} |
+                   {set_aside, key(), {Reason :: atom(), ranges()}} | {drop, key(), ranges()} | {returned, key()} |
+                   {notice, Source :: binary(), warren_replication_replica:notice()}.
 
 -define(SNAPSHOT_AFTER, 16_777_216).
 %% Bytes that an entry without messages counts as.
@@ -41,9 +43,15 @@
 -spec init(map()) -> state().
 init(_) -> #{replicas => #{}, garbage => 0}.
 
+-spec version() -> 1.
+version() -> 1.
+
+-spec which_module(0 | 1) -> module().
+which_module(_) -> ?MODULE.
+
 -spec apply(#{index := index(), _ => _}, command() | tuple(), state()) -> {state(), term(), [tuple()]}.
-apply(#{index := Index}, Command, State) ->
-    case execute(Index, Command, add_garbage(?ENTRY, State)) of
+apply(#{index := Index}, Command, #{garbage := Before} = State) ->
+    case execute(Index, Command, State#{garbage := Before + ?ENTRY}) of
         {#{garbage := Garbage} = Next, Reply} when Garbage > ?SNAPSHOT_AFTER ->
             Released = Next#{garbage := 0},
             {Released, Reply, [{release_cursor, Index, Released, #{condition => [{written, Index}]}}]};
@@ -53,155 +61,164 @@ apply(#{index := Index}, Command, State) ->
 -spec execute(index(), command() | tuple(), state()) -> {state(), term()}.
 execute(_, {open, Source, Session}, State) ->
     #{queues := Queues} = Replica = find_replica(Source, State),
-    {put_replica(Source, Replica#{session := {Session, 0}}, State),
+    {put_replica(Source, {maps:remove(pieces, Replica#{session := {Session, 0}}), 0}, State),
      #{Id => Last || Id := #{last := Last} <- Queues}};
 %% A change of the leader can lose commands in flight. None after such a gap may count.
 execute(Entry, {session, Source, {Session, Number}, Command}, State) ->
     case find_replica(Source, State) of
         #{session := {Session, Last}} = Replica when Number =:= Last + 1 ->
-            {receive_command(Entry, Source, Command,
-                             put_replica(Source, Replica#{session := {Session, Number}}, State)), ok};
+            Changed = warren_replication_replica:receive_command(Entry, Command, Replica#{session := {Session, Number}}),
+            {believe_claims(Command, put_replica(Source, Changed, State)), ok};
         _ -> {State, {error, stale_session}}
     end;
 execute(_, {take, {Source, _} = Key, Index, Count}, State) ->
     #{restored := Restored} = Replica = find_replica(Source, State),
-    Counted = put_replica(Source, Replica#{restored := Restored + Count}, State),
+    Counted = put_replica(Source, {Replica#{restored := Restored + Count}, 0}, State),
     {update_queue(Key, fun(Queue) -> warren_replication_batches:take(Index, Queue) end, Counted), ok};
 execute(Entry, {rewrite, Key, Old, Size, Payload}, State) ->
     New = #{entry => Entry, live => [], size => Size, bytes => byte_size(Payload)},
     {update_queue(Key, fun(Queue) -> warren_replication_batches:rewrite(Old, New, Queue) end, State), ok};
 execute(_, {forget_deleted, Source, Keys}, State) ->
     #{deleted := Deleted} = Replica = find_replica(Source, State),
-    {put_replica(Source, Replica#{deleted := maps:without(Keys, Deleted)}, State), ok};
+    {put_replica(Source, {Replica#{deleted := maps:without(Keys, Deleted)}, 0}, State), ok};
 %% The replica of a region that left the stack may be the last copy of its messages, and stays with them.
 execute(_, {retain, Sources}, #{replicas := Replicas} = State) ->
     {State#{replicas := #{Source => Replica
                           || Source := #{queues := Queues} = Replica <- Replicas,
-                             lists:member(Source, Sources) orelse count_messages(Queues) > 0}}, ok};
-execute(_, _, State) -> {State, ok}.
+                             lists:member(Source, Sources) orelse sum_counts(maps:values(Queues)) > 0}}, ok};
+execute(_, {machine_version, _, 1}, State) -> {maps:merge(#{checkpoints => #{}}, State), ok};
+execute(Entry, Command, #{checkpoints := _} = State) -> {execute_format_2(Entry, Command, State), ok};
+execute(_, _, State) -> {State, {error, not_upgraded}}.
 
--spec receive_command(index(), binary(), {append | commit, map()}, state()) -> state().
-receive_command(Entry, Source, {append, #{id := Id} = Batch}, State) ->
-    #{queues := Queues} = Replica = find_replica(Source, State),
-    Extended = Replica#{queues := maps:merge(#{Id => warren_replication_batches:new(Batch)}, Queues)},
-    update_queue({Source, Id}, fun(Queue) -> warren_replication_batches:append(Entry, Batch, Queue) end,
-                 put_replica(Source, Extended, State));
-receive_command(_, Source, {commit, #{removed := Removed, cluster := Cluster} = Round}, State) ->
-    Replica = record_definitions(Round, find_replica(Source, State)),
-    Updated = maps:merge(Replica, maps:with([cluster, complete_until, clock_offset, taken], Round)),
-    Remaining = maps:fold(fun(Id, Indexes, Before) -> remove({Source, Id}, Indexes, Cluster, Before) end,
-                          put_replica(Source, Updated, State), Removed),
-    drop_taken(maps:get(taken, Round, #{}), Remaining).
+-spec execute_format_2(index(), command() | tuple(), state()) -> state().
+execute_format_2(_, {checkpoint, Peer, Checkpoint}, #{checkpoints := Checkpoints} = State) ->
+    State#{checkpoints := Checkpoints#{Peer => Checkpoint}};
+execute_format_2(_, {skip, Source, LastIndexes}, State) -> skip_claimed(Source, LastIndexes, State);
+execute_format_2(Entry, {set_aside, {Source, Id}, Messages}, State) ->
+    put_replica(Source, warren_replication_replica:set_aside(Entry, Id, Messages, find_replica(Source, State)), State);
+execute_format_2(_, {drop, Key, Indexes}, State) ->
+    update_queue(Key, fun(Queue) -> warren_replication_batches:drop(Indexes, Queue) end, State);
+execute_format_2(_, {returned, Key}, State) ->
+    update_queue(Key, fun(Queue) -> {maps:remove(lost_after, Queue), 0} end, State);
+execute_format_2(_, {notice, Source, Notice}, State) ->
+    put_replica(Source, {warren_replication_replica:add_notice(Notice, find_replica(Source, State)), 0}, State);
+execute_format_2(_, _, State) -> State.
 
-%% Only a region that serves applications has deletions that count, and only within the life of its data.
--spec record_definitions(map(), replica()) -> replica().
-record_definitions(#{definitions := #{serving := Epoch, objects := New} = Export, cluster := Cluster},
-                   #{definitions := #{objects := Old}, deleted := Deleted, cluster := Cluster} = Replica)
-  when Epoch =/= none ->
-    Gone = maps:merge(Deleted, #{Key => [] || Key := Value <- Old, Value =/= declared}),
-    Replica#{definitions := Export, deleted := #{Key => [] || Key := _ <- Gone, not is_map_key(Key, New)}};
-record_definitions(#{definitions := Export}, Replica) -> Replica#{definitions := Export, deleted := #{}};
-record_definitions(_, Replica) -> Replica.
+%% Format 1 believes any region's claims, and its log has to be applied as it was.
+-spec believe_claims(tuple(), state()) -> state().
+believe_claims({commit, #{taken := Taken}}, #{replicas := Replicas} = State) when not is_map_key(checkpoints, State) ->
+    lists:foldl(fun(Source, Before) -> skip_claimed(Source, Taken, Before) end, State, maps:keys(Replicas));
+believe_claims(_, State) -> State.
 
-%% A region that comes back without its disks has deleted nothing: its replica is the last copy.
--spec remove(key(), all | ranges(), binary(), state()) -> state().
-remove({Source, Id} = Key, all, Cluster, State) ->
-    case find_replica(Source, State) of
-        #{queues := #{Id := #{cluster := Of, count := Count, last := Last}}}
-          when Of =:= Cluster; Count =:= 0 ->
-            Emptied = remove(Key, [{0, Last}], Cluster, State),
-            #{queues := Queues} = Replica = find_replica(Source, Emptied),
-            put_replica(Source, Replica#{queues := maps:remove(Id, Queues)}, Emptied);
-        _ -> State
-    end;
-remove(Key, Indexes, _, State) ->
-    update_queue(Key, fun(Queue) -> warren_replication_batches:drop(Indexes, Queue) end, State).
+-spec skip_claimed(binary(), last_indexes(), state()) -> state().
+skip_claimed(Source, LastIndexes, State) ->
+    put_replica(Source, warren_replication_replica:skip_claimed(LastIndexes, find_replica(Source, State)), State).
 
-%% What another region has restored comes here as messages of its own queues.
--spec drop_taken(warren_replication_wire:last_indexes(), state()) -> state().
-drop_taken(LastIndexes, State) when map_size(LastIndexes) =:= 0 -> State;
-drop_taken(LastIndexes, #{replicas := Replicas} = State) ->
-    lists:foldl(fun({Key, Index}, Before) ->
-                        update_queue(Key, fun(Queue) -> warren_replication_batches:skip(Index, Queue) end,
-                                     Before)
-                end, State,
-                lists:sort([{{Source, Id}, Index} || Source := #{queues := Queues} <- Replicas,
-                                                     Id := Index <- LastIndexes, is_map_key(Id, Queues)])).
-
--spec update_queue(key(), fun((queue()) -> {queue(), non_neg_integer()}), state()) -> state().
+-spec update_queue(key(), fun((map()) -> {map(), non_neg_integer()}), state()) -> state().
 update_queue({Source, Id}, Update, State) ->
-    case find_replica(Source, State) of
-        #{queues := #{Id := Queue} = Queues} = Replica ->
-            {Updated, Freed} = Update(Queue),
-            add_garbage(Freed, put_replica(Source, Replica#{queues := Queues#{Id := Updated}}, State));
-        _ -> State
-    end.
+    put_replica(Source, warren_replication_replica:update_queue(Id, Update, find_replica(Source, State)), State).
 
 -spec find_replica(binary(), state()) -> replica().
-find_replica(Source, #{replicas := Replicas}) ->
-    maps:get(Source, Replicas, #{session => none, queues => #{}, cluster => none, complete_until => none,
-                                 clock_offset => 0, definitions => #{serving => none, objects => #{}},
-                                 deleted => #{}, taken => #{}, restored => 0}).
+find_replica(Source, #{replicas := Replicas}) -> maps:get(Source, Replicas, warren_replication_replica:new()).
 
--spec put_replica(binary(), replica(), state()) -> state().
-put_replica(Source, Replica, #{replicas := Replicas} = State) ->
-    State#{replicas := Replicas#{Source => Replica}}.
+-spec put_replica(binary(), {replica(), Freed :: non_neg_integer()}, state()) -> state().
+put_replica(Source, {Replica, Freed}, #{replicas := Replicas, garbage := Garbage} = State) ->
+    State#{replicas := Replicas#{Source => Replica}, garbage := Garbage + Freed}.
 
--spec add_garbage(non_neg_integer(), state()) -> state().
-add_garbage(Bytes, #{garbage := Garbage} = State) -> State#{garbage := Garbage + Bytes}.
-
--spec count_messages(#{id() => queue()}) -> non_neg_integer().
-count_messages(Queues) -> lists:sum([Count || _ := #{count := Count} <- Queues]).
-
-%% Returns the entries that Ra has to keep.
 -spec live_indexes(state()) -> [index()].
 live_indexes(#{replicas := Replicas}) ->
-    lists:sort([Entry || _ := #{queues := Queues} <- Replicas, _ := #{batches := Batches} <- Queues,
-                         #{entry := Entry} <- gb_trees:values(Batches)]).
+    lists:usort([Entry || _ := #{pieces := Pieces} <- Replicas, {Entry, _} <- Pieces]
+                ++ [Entry || _ := #{queues := Queues} <- Replicas, _ := #{batches := Batches} <- Queues,
+                             Batch <- gb_trees:values(Batches), Entry <- warren_replication_batches:list_entries(Batch)]).
 
 %% Ra logs this in place of the state, which has password hashes.
 -spec overview(state()) -> map().
 overview(State) -> #{replicas => summarize(State)}.
 
-%% Returns each replica's figures. orphaned: messages that their region no longer has, since it lost its
-%% disks.
+%% Returns each replica's figures. undecodable: the queues with such messages.
 -spec summarize(state()) -> #{binary() => map()}.
 summarize(#{replicas := Replicas}) ->
-    #{Source => (maps:with([complete_until, clock_offset, restored], Replica))
-                    #{messages => count_messages(Queues),
-                      orphaned => count_messages(#{Id => Queue || Id := #{cluster := Of} = Queue <- Queues,
-                                                                  Of =/= Cluster})}
-      || Source := #{queues := Queues, cluster := Cluster} = Replica <- Replicas}.
+    #{Source => (maps:with([complete_until, clock_offset, restored, dropped], Replica))
+                    #{messages => sum_counts(Holding), notices => maps:values(maps:get(notices, Replica, #{})),
+                      orphaned => sum_counts([Queue || Queue <- Holding, not is_map_key(aside, Queue),
+                                                       warren_replication_replica:is_detached(Queue, Replica)]),
+                      undecodable => [warren_replication_catalog:format_name(Queue)
+                                      || #{marks := #{undecodable := _}} = Queue <- Holding]}
+      || Source := #{queues := Queues} = Replica <- Replicas,
+         Holding <- [[Queue || _ := #{count := Count} = Queue <- Queues, Count > 0]]}.
+
+-spec count_messages(binary(), [id()], state()) -> non_neg_integer().
+count_messages(Source, Ids, State) ->
+    sum_counts(maps:values(maps:with(Ids, maps:get(queues, find_replica(Source, State))))).
+
+-spec sum_counts([map()]) -> non_neg_integer().
+sum_counts(Queues) -> lists:sum([Count || #{count := Count} <- Queues]).
 
 %% Returns a replica's queues, without their batches.
 -spec list_queues(binary(), state()) -> #{id() => map()}.
 list_queues(Source, State) ->
-    #{queues := Queues} = find_replica(Source, State),
-    #{Id => maps:remove(batches, Queue) || Id := Queue <- Queues}.
+    #{Id => maps:remove(batches, Queue) || Id := Queue <- maps:get(queues, find_replica(Source, State))}.
+
+%% Returns the quorum queues that only this region has.
+-spec list_detached(binary(), state()) -> #{id() => map()}.
+list_detached(Source, State) ->
+    #{queues := Queues} = Replica = find_replica(Source, State),
+    #{Id => maps:remove(batches, Queue) || Id := Queue <- Queues, warren_replication_replica:is_detached(Queue, Replica),
+                                           not warren_replication_streams:is_stream(Id)}.
+
+%% Returns the queues with something to restore or to claim. A standby's are its streams and what only it has.
+-spec list_work(binary(), all | standby, state()) -> #{id() => map()}.
+list_work(Source, Scope, State) ->
+    #{queues := Queues, clock_offset := Offset} = Replica = find_replica(Source, State),
+    #{Id => maps:remove(batches, Queue#{detached => IsDetached, clock_offset => Offset})
+      || Id := #{count := Count, last := Last, taken := Taken} = Queue <- Queues,
+         IsDetached <- [warren_replication_replica:is_detached(Queue, Replica)],
+         case IsDetached orelse warren_replication_streams:is_stream(Id) of
+             true -> Count > 0 orelse is_map_key(lost_after, Queue);
+             false -> Scope =:= all andalso Last > Taken
+         end}.
+
+%% Returns what the first request of a session says of the store.
+-spec describe_cursors(binary(), state()) -> map().
+describe_cursors(Source, State) ->
+    #{queues := Queues} = Replica = find_replica(Source, State),
+    Known = maps:without(maps:keys(list_detached(Source, State)), Queues),
+    #{cursors => #{Id => Last || Id := #{last := Last} <- Known}, checkpoint => maps:get(checkpoint, Replica, none),
+      stamps => #{Id => Stamp || Id := #{stamp := Stamp} <- Known}}.
 
 %% Returns at most so many of a queue's batches from an index on, each with its last index.
--spec list_batches(key(), index(), pos_integer(), state()) ->
-          [{index(), warren_replication_batches:batch()}].
+-spec list_batches(key(), index(), pos_integer(), state()) -> [{index(), warren_replication_batches:batch()}].
 list_batches({Source, Id}, From, Count, State) ->
     case find_replica(Source, State) of
         #{queues := #{Id := Queue}} -> warren_replication_batches:list(From, Count, Queue);
         _ -> []
     end.
 
-%% Returns a region's definitions, and the keys of those that it has deleted.
--spec get_definitions(binary(), state()) ->
-          {warren_replication_definitions:export(), [warren_replication_definitions:key()]}.
+%% Returns a region's definitions with `served`, and the keys of those that it has deleted.
+-spec get_definitions(binary(), state()) -> {map(), [warren_replication_definitions:key()]}.
 get_definitions(Source, State) ->
-    #{definitions := Export, deleted := Deleted} = find_replica(Source, State),
-    {Export, maps:keys(Deleted)}.
+    #{definitions := #{serving := Epoch} = Export, deleted := Deleted} = Replica = find_replica(Source, State),
+    {Export#{served => maps:get(served, Replica, Epoch)}, maps:keys(Deleted)}.
 
-%% Returns up to which index queues were restored: by this region, and by others.
--spec list_taken(state()) -> #{here := warren_replication_wire:last_indexes(),
-                               elsewhere := warren_replication_wire:last_indexes()}.
+%% Returns up to which index this region has restored other regions' queues.
+-spec list_taken(state()) -> #{here := last_indexes()}.
 list_taken(#{replicas := Replicas}) ->
-    #{here => #{Id => Taken || _ := #{queues := Queues} <- Replicas, Id := #{taken := Taken} <- Queues,
-                               Taken > 0},
-      elsewhere => lists:foldl(fun(#{taken := LastIndexes}, All) ->
-                                       maps:merge_with(fun(_, One, Other) -> max(One, Other) end, LastIndexes,
-                                                       All)
-                               end, #{}, maps:values(Replicas))}.
+    #{here => #{Id => Taken || _ := #{queues := Queues} <- Replicas, Id := #{taken := Taken} <- Queues, Taken > 0,
+                               not warren_replication_streams:is_stream(Id)}}.
+
+%% Returns the same as other regions have said it, by region.
+-spec list_claims(state()) -> #{binary() => last_indexes()}.
+list_claims(#{replicas := Replicas}) -> #{Source => Taken || Source := #{taken := Taken} <- Replicas}.
+
+%% Returns those of a region's claims that would change the replica of another one.
+-spec list_unskipped(binary(), binary(), state()) -> last_indexes().
+list_unskipped(Source, Claimant, State) ->
+    #{queues := Queues} = find_replica(Source, State),
+    #{Id => Index || Id := Index <- maps:get(taken, find_replica(Claimant, State)), #{Id := Queue} <- [Queues],
+                     not warren_replication_batches:is_past(Index, Queue)}.
+
+-spec is_upgraded(state()) -> boolean().
+is_upgraded(State) -> is_map_key(checkpoints, State).
+
+-spec get_checkpoint(binary(), state()) -> none | checkpoint().
+get_checkpoint(Peer, State) -> maps:get(Peer, maps:get(checkpoints, State, #{}), none).

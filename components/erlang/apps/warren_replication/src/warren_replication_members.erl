@@ -25,7 +25,7 @@ start_system() ->
                                            wal_max_size_bytes => ?WAL_BYTES,
                                            segment_max_size_bytes => ?WAL_BYTES,
                                            default_max_append_entries_rpc_batch_size => 16,
-                                           default_max_pipeline_count => 256,
+                                           default_max_pipeline_count => 128,
                                            server_recovery_strategy => registered},
     case ra_system:start(Config) of
         {ok, _} -> ok;
@@ -40,7 +40,9 @@ stop_system() ->
 -spec run() -> no_return().
 run() ->
     _ = case {has_member(), warren_replication_store:is_leader()} of
-            {true, true} -> change(plan_change(list_members(), ask_brokers()));
+            {true, true} ->
+                warren_replication_upgrade:yield_to_old_broker(),
+                warren_replication_store:is_leader() andalso change(plan_change(list_members(), ask_brokers()));
             {true, false} -> restart_member();
             {false, _} -> change(plan_change([], ask_brokers()))
         end,

@@ -4,9 +4,14 @@
 
 -export([change/1, ensure_queue/2]).
 
+%% The contract of put_vhost/6 lacks `undefined`, with which it leaves the tracing as it is.
+-dialyzer({no_fail_call, create/2}).
+
 -type key() :: warren_replication_definitions:key().
 
 -define(ACTOR, <<"warren">>).
+%% The most tags of a vhost or a user.
+-define(TAGS, 100).
 -define(HASHES,
         [rabbit_password_hashing_sha256, rabbit_password_hashing_sha512, rabbit_password_hashing_md5]).
 
@@ -31,6 +36,7 @@ apply_change({delete, [<<"queues">>, Vhost, Name] = Key}) ->
         _ -> delete(Key)
     end;
 apply_change({delete, Key}) -> delete(Key);
+apply_change({_, _, undecodable}) -> {error, undecodable};
 %% Their arguments can't change. Their bindings come back at the next comparison.
 apply_change({replace, [Kind | _] = Key, Value}) when Kind =:= <<"queues">>; Kind =:= <<"exchanges">> ->
     case delete(Key) of
@@ -46,8 +52,11 @@ apply_change({_, Key, Value}) -> create(Key, Value).
 
 -spec create(key(), term()) -> term().
 create([<<"vhosts">>, Name], {Description, Tags, QueueType}) ->
+    check_tags(Tags),
     rabbit_vhost:put_vhost(Name, Description, Tags, QueueType, undefined, ?ACTOR);
+create([<<"deletion-protection">>, Vhost], _) -> rabbit_vhost:enable_protection_from_deletion(Vhost);
 create([<<"users">>, Name], #{tags := Tags, hashing_algorithm := Algorithm} = User) ->
+    check_tags(Tags),
     case lists:all(fun(Tag) -> is_binary(Tag) andalso binary:match(Tag, <<"administrator">>) =:= nomatch end,
                    Tags) andalso lists:member(Algorithm, ?HASHES) of
         %% In an open region the agent lets the user in within a second.
@@ -63,16 +72,24 @@ create([<<"parameters">>, Component, Vhost, Name], Value) ->
     rabbit_runtime_parameters:set_any(Vhost, Component, Name, Value, ?ACTOR);
 create([<<"exchanges">>, Vhost, Name], #{type := Type, durable := Durable, auto_delete := AutoDelete,
                                          internal := Internal, arguments := Arguments}) ->
-    true = rabbit_vhost:exists(Vhost),
-    rabbit_exchange:declare(rabbit_misc:r(Vhost, exchange, Name),
-                            rabbit_exchange:check_type(atom_to_binary(Type)), Durable, AutoDelete, Internal,
+    rabbit_vhost:exists(Vhost) orelse exit(no_such_vhost),
+    Known = try rabbit_exchange:check_type(Type) catch exit:_ -> exit({unknown_exchange_type, Type}) end,
+    rabbit_exchange:declare(rabbit_misc:r(Vhost, exchange, Name), Known, Durable, AutoDelete, Internal,
                             Arguments, ?ACTOR);
 create([<<"queues">>, Vhost, Name], Arguments) ->
-    true = rabbit_vhost:exists(Vhost),
+    rabbit_vhost:exists(Vhost) orelse exit(no_such_vhost),
     rabbit_amqqueue:declare(rabbit_misc:r(Vhost, queue, Name), true, false, Arguments, none, ?ACTOR);
 create([<<"bindings">> | _] = Key, _) -> rabbit_binding:add(to_binding(Key), ?ACTOR).
 
+%% RabbitMQ makes an atom of each tag, and a broker ends when it has too many.
+-spec check_tags(list()) -> true.
+check_tags(Tags) ->
+    length(Tags) =< ?TAGS andalso lists:all(fun is_binary/1, Tags)
+        andalso (Tags =:= [] orelse erlang:system_info(atom_count) < erlang:system_info(atom_limit) div 2)
+        orelse exit({text, "this region takes no more tags from another one. Use fewer tags"}).
+
 -spec delete(key()) -> term().
+delete([<<"deletion-protection">>, Vhost]) -> rabbit_vhost:disable_protection_from_deletion(Vhost);
 delete([<<"vhosts">>, Name]) ->
     case lists:all(fun is_empty/1, rabbit_amqqueue:list(Name)) of
         true -> rabbit_vhost:delete(Name, ?ACTOR);
@@ -110,7 +127,8 @@ to_binding([_, Vhost, Source, Destination, Type, Key, Arguments]) ->
     {binding, rabbit_misc:r(Vhost, exchange, Source), Key, rabbit_misc:r(Vhost, Kind, Destination),
      Arguments}.
 
-%% Returns the record of a queue whose messages are restored. Its definition may not have come over in time.
+%% Returns the record of a queue whose messages are restored. Its definition may not have come over in time,
+%% or it may have expired here with the bindings that the stack declares.
 -spec ensure_queue(#{vhost := binary(), name := binary(), arguments := list(), _ => _}, Type :: binary()) ->
           tuple().
 ensure_queue(#{vhost := Vhost, name := Name, arguments := Arguments}, Type) ->
@@ -118,6 +136,8 @@ ensure_queue(#{vhost := Vhost, name := Name, arguments := Arguments}, Type) ->
     Typed = lists:keystore(<<"x-queue-type">>, 1, Arguments, {<<"x-queue-type">>, longstr, Type}),
     Changes = [{put, [<<"vhosts">>, Vhost], {<<>>, [], undefined}} || not rabbit_vhost:exists(Vhost)]
         ++ [{put, [<<"queues">>, Vhost, Name], Typed} || not rabbit_amqqueue:exists(Resource)],
-    _ = [exit({cannot_declare, Name, Reason}) || Change <- Changes, {error, Reason} <- [change(Change)]],
+    _ = [exit({cannot_declare, Reason}) || Change <- Changes, {error, Reason} <- [change(Change)]],
+    _ = [change({put, Key, []}) || Changes =/= [], #{} = Declared <- [warren_replication_definitions:read_declared([<<"bindings">>])],
+                                   [_, In, _, To, <<"queue">> | _] = Key := _ <- Declared, {In, To} =:= {Vhost, Name}],
     {ok, Record} = rabbit_amqqueue:lookup(Resource),
     Record.

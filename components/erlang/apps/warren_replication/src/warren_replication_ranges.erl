@@ -1,8 +1,8 @@
 %% Sets of Raft indexes, as ascending ranges that neither overlap nor touch. Pure.
 -module(warren_replication_ranges).
 
--export([from_sequence/1, from_list/1, to_list/1, is_valid/1, count/1, last/1, take/2, split/2, subtract/2,
-         union/2]).
+-export([from_sequence/1, from_list/1, to_list/1, is_valid/1, count/1, last/1, split/2, subtract/2,
+         intersect/2, union/2]).
 
 -export_type([ranges/0, index/0]).
 
@@ -43,12 +43,6 @@ count(Ranges) -> lists:foldl(fun({First, Last}, Sum) -> Sum + Last - First + 1 e
 last([]) -> 0;
 last(Ranges) -> element(2, lists:last(Ranges)).
 
-%% Returns the lowest indexes, at most so many.
--spec take(non_neg_integer(), ranges()) -> ranges().
-take(Count, Ranges) when Count =:= 0; Ranges =:= [] -> [];
-take(Count, [{First, Last} | _]) when Last - First + 1 >= Count -> [{First, First + Count - 1}];
-take(Count, [{First, Last} = Range | Rest]) -> [Range | take(Count - (Last - First + 1), Rest)].
-
 %% Returns the indexes up to one, and those above it.
 -spec split(index(), ranges()) -> {ranges(), ranges()}.
 split(Index, Ranges) ->
@@ -65,6 +59,9 @@ subtract([{_, Last} = Range | Rest], [{From, _} | _] = Others) when Last < From 
 subtract([{First, _} | _] = Ranges, [{_, To} | Others]) when To < First -> subtract(Ranges, Others);
 subtract([{First, Last} | Rest], [{From, To} | _] = Others) ->
     [{First, From - 1} || First < From] ++ subtract([{To + 1, Last} || To < Last] ++ Rest, Others).
+
+-spec intersect(ranges(), ranges()) -> ranges().
+intersect(Ranges, Others) -> subtract(Ranges, subtract(Ranges, Others)).
 
 -spec union(ranges(), ranges()) -> ranges().
 union(Ranges, Others) -> lists:foldr(fun prepend/2, [], lists:merge(Ranges, Others)).

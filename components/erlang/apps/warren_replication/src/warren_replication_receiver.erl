@@ -1,116 +1,142 @@
-%% Fetches what is new in one other region's queues, over a link's AMQPS connection, and stores it. It asks
-%% for more only when the last reply is stored.
+%% Receives what is new in one other region's queues, over a link's AMQPS connection, and has it stored.
+%%
+%% It gives credit for what it has taken in, so a slow store slows the sender down. A sender of version 1 is
+%% asked for each part.
 -module(warren_replication_receiver).
 
 -export([run/2]).
 
-%% Bytes of messages in a reply. A backlog comes over at so much for each round trip.
+%% version: none before the first part. upgraded: whether the store can take parts of version 2. number: that of
+%% the next part. chunks: what has come of it, and how many bytes are missing. parts: those that are not stored
+%% yet, the newest first, with their bytes. asked: the time of the last request, by the wall clock.
+-record(receiver, {source :: binary(), config :: warren_replication_config:config(),
+                   channel :: warren_replication_amqp:channel(), session :: binary(),
+                   intake :: warren_replication_intake:intake(), version = none :: none | 1 | 2,
+                   upgraded :: boolean(), number = 1 :: pos_integer(),
+                   credit :: warren_replication_credit:credit(), heard :: integer(), asked = 0 :: integer(),
+                   chunks = {[], 0} :: {[binary()], non_neg_integer()},
+                   parts = {[], 0} :: {[map()], non_neg_integer()}}).
+
+%% Bytes of messages that a part may have, and of parts that are stored together.
 -define(BUDGET, 8_388_608).
-%% Milliseconds without a part of a reply. Heartbeats detect a broken connection earlier.
+-define(STORED, 2_097_152).
+%% Milliseconds without a chunk. Heartbeats detect a broken connection earlier.
 -define(TIMEOUT, 30_000).
 %% Milliseconds without one after which the sender is probed.
--define(PROBE_AFTER, 2000).
-%% Milliseconds between two writes to the store while the other region's queues do not change.
--define(IDLE_WRITES, 5000).
+-define(PROBE_AFTER, 1000).
 -define(REPLY_TO, <<"amq.rabbitmq.reply-to">>).
-
-%% commands: the number of those that the store has of this session. written: when it got the last one.
--type session() :: #{source := binary(), config := warren_replication_config:config(),
-                     channel := warren_replication_amqp:channel(), id := binary(),
-                     commands := non_neg_integer(), written := integer()}.
 
 -spec run(binary(), warren_replication_config:config()) -> no_return().
 run(Source, #{peers := Peers} = Config) ->
     Channel = warren_replication_amqp:connect(maps:get(Source, Peers)),
     _ = warren_replication_amqp:consume(Channel, ?REPLY_TO, no_ack),
-    open_session(#{source => Source, config => Config, channel => Channel}).
+    receive_chunks(open_session(Source, Config, Channel)).
 
--spec open_session(map()) -> no_return().
-open_session(#{source := Source, config := Config} = Session) ->
-    Id = binary:encode_hex(crypto:strong_rand_bytes(8), lowercase),
-    Cursors = warren_replication_store:command({open, Source, Id}),
-    warren_replication_history:record_session(Source, Cursors, Config),
-    fetch(#{number => 1, cursors => Cursors, cluster => rabbit_nodes:persistent_cluster_id()},
-          Session#{id => Id, commands => 0, written => 0}).
+-spec open_session(binary(), warren_replication_config:config(), warren_replication_amqp:channel()) -> #receiver{}.
+open_session(Source, Config, Channel) ->
+    Session = binary:encode_hex(crypto:strong_rand_bytes(8), lowercase),
+    Upgraded = warren_replication_store:is_upgraded(),
+    {Stored, Intake} = warren_replication_intake:open(Source, Session, Config),
+    send_request(Stored#{cluster => rabbit_nodes:persistent_cluster_id()},
+                 #receiver{source = Source, config = Config, channel = Channel, session = Session, intake = Intake,
+                           upgraded = Upgraded, credit = warren_replication_credit:new(now_ms()), heard = now_ms()}).
 
--spec fetch(map(), session()) -> no_return().
-fetch(#{number := Number} = Request, #{id := Id} = Session) ->
-    Correlation = <<Id/binary, "-", (integer_to_binary(Number))/binary>>,
-    Budget = case rabbit_alarm:get_alarms() of [] -> ?BUDGET; _ -> 0 end,
-    Asked = os:system_time(millisecond),
-    Body = warren_replication_wire:encode(Request#{session => Id, budget => Budget}),
-    send_request(Correlation, Body, Session),
-    case receive_reply(Correlation, {[], 0}, ?TIMEOUT, Session) of
-        reset ->
-            timer:sleep(100),
-            open_session(Session);
-        Reply -> fetch(#{number => Number + 1}, store(Reply, {Asked, Budget}, Session))
+-spec reopen_session(#receiver{}) -> #receiver{}.
+reopen_session(#receiver{source = Source, config = Config, channel = Channel}) ->
+    timer:sleep(100),
+    open_session(Source, Config, Channel).
+
+-spec receive_chunks(#receiver{}) -> no_return().
+receive_chunks(#receiver{parts = {_, Bytes}} = Receiver) when Bytes >= ?STORED ->
+    Stored = store_parts(Receiver),
+    true = garbage_collect(),
+    receive_chunks(Stored);
+receive_chunks(#receiver{parts = {Parts, _}} = Receiver) ->
+    receive
+        {{'basic.deliver', _, _, _, _, _}, {amqp_msg, Properties, Body}} ->
+            receive_chunks(give_credit(handle_chunk(warren_replication_amqp:correlation_id(Properties), Body, Receiver)))
+    after case Parts of [] -> ?PROBE_AFTER; _ -> 0 end ->
+            receive_chunks(case Parts of [] -> probe_sender(Receiver); _ -> store_parts(Receiver) end)
     end.
-
--spec send_request(binary(), binary(), session()) -> ok.
-send_request(Correlation, Body, #{config := #{region := Region}, channel := Channel}) ->
-    warren_replication_amqp:publish(Channel, {<<"warren.requests.", Region/binary>>, <<>>},
-                                    #{correlation_id => Correlation, reply_to => ?REPLY_TO}, Body).
 
 %% A request is lost with the broker whose sender has taken it. A probe tells that from a slow sender: it is
 %% an empty request, which changes no session, and a sender answers in order. So if the probe is answered
 %% first, the request never will be.
--spec receive_reply(binary(), {Parts :: [binary()], Size :: non_neg_integer()}, integer(), session()) ->
-          warren_replication_wire:reply().
-receive_reply(_, _, Patience, _) when Patience =< 0 -> exit(no_reply);
-receive_reply(Correlation, {Parts, Size} = Received, Patience, Session) ->
-    Largest = warren_replication_wire:largest_reply(),
-    Probe = <<Correlation/binary, "-probe">>,
-    receive
-        {{'basic.deliver', _, _, _, _, _}, {amqp_msg, Properties, Body}} ->
-            case {warren_replication_amqp:correlation_id(Properties), Body} of
-                {Correlation, <<Left:64, Part/binary>>} when Size + byte_size(Part) + Left > Largest ->
-                    error({invalid, size});
-                {Correlation, <<0:64, Part/binary>>} ->
-                    warren_replication_wire:decode_reply(iolist_to_binary(lists:reverse(Parts, [Part])));
-                {Correlation, <<_:64, Part/binary>>} ->
-                    receive_reply(Correlation, {[Part | Parts], Size + byte_size(Part)}, ?TIMEOUT, Session);
-                {Probe, _} -> reset;
-                _ -> receive_reply(Correlation, Received, Patience, Session)
-            end
-    after ?PROBE_AFTER ->
-            send_request(Probe, <<>>, Session),
-            receive_reply(Correlation, Received, Patience - ?PROBE_AFTER, Session)
+-spec probe_sender(#receiver{}) -> #receiver{}.
+probe_sender(#receiver{heard = Heard, version = Version} = Receiver) ->
+    now_ms() - Heard < ?TIMEOUT orelse exit(no_reply),
+    _ = Version =:= 2 orelse publish(<<(name_request(Receiver))/binary, "-probe">>, <<>>, Receiver),
+    give_credit(Receiver).
+
+-spec handle_chunk(undefined | binary(), binary(), #receiver{}) -> #receiver{}.
+handle_chunk(Correlation, Body, #receiver{version = Version} = Receiver) ->
+    Name = name_request(Receiver),
+    case Correlation of
+        Name -> add_chunk(Body, Receiver#receiver{heard = now_ms()});
+        <<Name:(byte_size(Name))/binary, "-probe">> when Version =/= 2 -> reopen_session(Receiver);
+        _ -> Receiver
     end.
 
--spec store(map(), {integer(), non_neg_integer()}, session()) -> session().
-store(#{batches := Batches, removed := Removed, cluster := Cluster, now := There, held := Held,
-        complete := Complete, epoch := Epoch, interval := Interval} = Reply,
-      {Asked, Budget},
-      #{source := Source, config := Config, id := Id, commands := Count, written := Written} = Session) ->
-    Now = os:system_time(millisecond),
-    %% Before the messages, which a region with a lower epoch must not restore.
-    warren_replication_status:update({replica, Source}, #{epoch => Epoch}),
-    %% The round began no earlier than this, by this region's clock.
-    Until = #{complete_until => min(Now, Asked + Held) || Complete},
-    Changes = maps:with([taken, definitions], Reply),
-    Next = case Batches =/= [] orelse map_size(Removed) > 0 orelse map_size(Changes) > 0
-               orelse abs(Now - Written) > ?IDLE_WRITES of
-               true ->
-                   warren_replication_history:record_round(Source, Reply, Config),
-                   Round = maps:merge(Changes, Until#{removed => Removed, cluster => Cluster,
-                                                      clock_offset => Now - There}),
-                   Commands = [{append, Batch#{cluster => Cluster}} || Batch <- Batches] ++ [{commit, Round}],
-                   ok = warren_replication_store:commands(
-                          [{session, Source, {Id, Count + Number}, Command}
-                           || {Number, Command} <- lists:enumerate(Commands)]),
-                   Session#{commands := Count + length(Commands), written := Now};
-               false -> Session
-           end,
-    warren_replication_status:update({definitions, Source},
-                                     #{arrival => make_ref() || is_map_key(definitions, Reply)}),
-    Acknowledged = #{acknowledged_until => Time - Interval || _ := Time <- Until},
-    warren_replication_status:update({replica, Source},
-                                     maps:merge(maps:merge(Until, Acknowledged),
-                                                (maps:with([waiting, unreadable], Reply))
-                                                    #{answered => Now, paused => Budget =:= 0})),
-    _ = [warren_replication_status:record_error({streams, Source},
-                                                {text, iolist_to_binary(lists:join(", ", Names))})
-         || #{opaque := Names} <- [Reply]],
-    warren_replication_status:clear_error({receiver, Source}),
-    Next.
+%% A chunk starts with the bytes that follow it. One can get lost between two brokers of the other region.
+-spec add_chunk(binary(), #receiver{}) -> #receiver{}.
+add_chunk(<<Left:64, Chunk/binary>>, #receiver{chunks = {Chunks, Missing}, credit = Credit} = Receiver)
+  when Chunks =:= []; Missing =:= Left + byte_size(Chunk) ->
+    Left =< warren_replication_wire:largest_part() orelse error({invalid, size}),
+    Next = Receiver#receiver{credit = warren_replication_credit:record_bytes(byte_size(Chunk), now_ms(), Credit)},
+    case Left of
+        0 -> add_part(iolist_to_binary(lists:reverse(Chunks, [Chunk])), Next#receiver{chunks = {[], 0}});
+        _ -> Next#receiver{chunks = {[Chunk | Chunks], Left}}
+    end;
+add_chunk(_, Receiver) -> reopen_session(Receiver).
+
+-spec add_part(binary(), #receiver{}) -> #receiver{}.
+add_part(Binary, #receiver{number = Number, parts = {Parts, Bytes}, upgraded = Upgraded} = Receiver) ->
+    Size = byte_size(Binary),
+    case warren_replication_wire:decode_part(Binary) of
+        #{version := 2, number := Number} = Part when Upgraded ->
+            Receiver#receiver{version = 2, number = Number + 1, parts = {[Part | Parts], Bytes + Size}};
+        #{version := 1} = Part when Receiver#receiver.version =/= 2 ->
+            Stored = store_parts(Receiver#receiver{version = 1, number = Number + 1,
+                                                   parts = {[Part#{clock => Receiver#receiver.asked}], Size}}),
+            case warren_replication_store:is_upgraded() of
+                Upgraded -> send_request(#{}, Stored);
+                _ -> reopen_session(Stored)
+            end;
+        _ -> reopen_session(Receiver)
+    end.
+
+-spec store_parts(#receiver{}) -> #receiver{}.
+store_parts(#receiver{parts = {Parts, _}, intake = Intake} = Receiver) ->
+    Receiver#receiver{intake = warren_replication_intake:store(lists:reverse(Parts), Intake), parts = {[], 0}}.
+
+-spec give_credit(#receiver{}) -> #receiver{}.
+give_credit(#receiver{version = Version, credit = Credit} = Receiver) ->
+    case Version =:= 2 andalso warren_replication_credit:is_due(now_ms(), Credit) of
+        true -> send_request(#{}, Receiver);
+        false -> Receiver
+    end.
+
+-spec send_request(map(), #receiver{}) -> #receiver{}.
+send_request(Fields, #receiver{source = Source, session = Session, number = Number} = Receiver) ->
+    Budget = case rabbit_alarm:get_alarms() of [] -> ?BUDGET; _ -> 0 end,
+    warren_replication_status:update({replica, Source}, #{paused => Budget =:= 0}),
+    {Granted, Credit} = warren_replication_credit:grant(now_ms(), Receiver#receiver.credit),
+    Clock = os:system_time(millisecond),
+    Request = maps:merge(Fields#{session => Session, number => Number, budget => Budget, clock => Clock},
+                         #{credit => Granted || Receiver#receiver.upgraded}),
+    publish(name_request(Receiver), warren_replication_wire:encode_request(Request), Receiver),
+    Receiver#receiver{credit = Credit, asked = Clock}.
+
+%% Returns the correlation id. In version 2 all parts answer the first request.
+-spec name_request(#receiver{}) -> binary().
+name_request(#receiver{session = Session, version = 1, number = Number}) ->
+    <<Session/binary, "-", (integer_to_binary(Number))/binary>>;
+name_request(#receiver{session = Session}) -> Session.
+
+-spec publish(binary(), binary(), #receiver{}) -> ok.
+publish(Correlation, Body, #receiver{config = #{region := Region}, channel = Channel}) ->
+    warren_replication_amqp:publish(Channel, {<<"warren.requests.", Region/binary>>, <<>>},
+                                    #{correlation_id => Correlation, reply_to => ?REPLY_TO}, Body).
+
+-spec now_ms() -> integer().
+now_ms() -> erlang:monotonic_time(millisecond).

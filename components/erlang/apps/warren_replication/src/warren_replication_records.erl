@@ -2,7 +2,7 @@
 %% AMQP 1.0, which no release of RabbitMQ changes.
 -module(warren_replication_records).
 
--export([encode_event/1, encode_offset/1, encode_queue/1, encode_message/1, decode_messages/1]).
+-export([encode_event/1, encode_offset/1, encode_queue/1, encode_messages/1, decode_messages/1]).
 
 -define(BASIC_CLASS, 60).
 
@@ -20,7 +20,11 @@ encode_queue(#{id := Id, vhost := Vhost, name := Name, arguments := Arguments}) 
     encode_event(#{queue => Id, vhost => Vhost, name => Name,
                    arguments => rabbit_misc:amqp_table(Arguments)}).
 
--spec encode_message(warren_replication_wire:message()) -> iodata().
+%% Returns a record for each message that this region can decode. The replica's report names the others' queues.
+-spec encode_messages([warren_replication_payload:encoded()]) -> [iodata()].
+encode_messages(Encoded) -> lists:map(fun encode_message/1, element(1, warren_replication_messages:decode(Encoded))).
+
+-spec encode_message(warren_replication_payload:message()) -> iodata().
 encode_message({Index, Time, {mc, Protocol, _, _} = Content}) ->
     Address = [case mc:exchange(Content) of undefined -> <<>>; Exchange -> Exchange end,
                hd(mc:routing_keys(Content) ++ [<<>>])],

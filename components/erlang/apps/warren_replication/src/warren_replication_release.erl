@@ -1,28 +1,36 @@
 %% Deletes the messages of this region's queues that another region has restored, so that consumers do not get
 %% them again when this region reopens.
 %%
-%% The other region says up to which index it has restored a queue, and says it only once this region's
-%% replica has those messages back. A delivery does not tell its index, and a purge could take a message that
-%% has just arrived. So messages are consumed, and acknowledged only if the queue then holds none beyond that
-%% index.
+%% The other region claims up to which index it has restored a queue, and does so only once this region's
+%% replica has those messages back. A purge could take a message that has just arrived. So messages are checked
+%% out, and only those up to that index are settled.
 -module(warren_replication_release).
 
 -export([run/1]).
+%% Called on the broker of a queue's leader.
+-export([discard_deliveries/1]).
+
+-type index() :: warren_replication_ranges:index().
+-type last_indexes() :: warren_replication_wire:last_indexes().
+-type queue() :: warren_replication_queues:queue().
+-type counts() :: #{warren_replication_wire:id() => unknown | non_neg_integer()}.
 
 %% Milliseconds.
 -define(INTERVAL, 250).
--define(QUIET, 200).
+-define(TIMEOUT, 5000).
 %% Milliseconds after which a queue lets the others have their turn, and the count is reported.
--define(TURN, 5000).
-%% The most messages in flight, and about the most bytes.
--define(PREFETCH, 2000).
--define(PREFETCH_BYTES, 16_777_216).
+-define(TURN, 2000).
+%% Queues at a time, and messages of each.
+-define(AT_ONCE, 32).
+-define(STEP, 2000).
+%% It takes over as the single active consumer.
+-define(PRIORITY, 1 bsl 40).
 
 -spec run(warren_replication_config:config()) -> no_return().
 run(Config) -> run(#{}, Config).
 
 %% Done: the queues that hold nothing up to an index. They never will again.
--spec run(warren_replication_wire:last_indexes(), warren_replication_config:config()) -> no_return().
+-spec run(last_indexes(), warren_replication_config:config()) -> no_return().
 run(Done, Config) ->
     timer:sleep(?INTERVAL),
     run(case is_closed() of true -> release_queues(Done, Config); false -> Done end, Config).
@@ -31,73 +39,127 @@ run(Done, Config) ->
 -spec is_closed() -> boolean().
 is_closed() -> maps:get(release, warren_replication_status:read_directive()).
 
--spec release_queues(warren_replication_wire:last_indexes(), warren_replication_config:config()) ->
-          warren_replication_wire:last_indexes().
+-spec release_queues(last_indexes(), warren_replication_config:config()) -> last_indexes().
 release_queues(Done, Config) ->
     Began = os:system_time(millisecond),
-    #{elsewhere := LastIndexes} = warren_replication_store:query(list_taken, []),
-    Open = #{Id => Index || Id := Index <- LastIndexes, maps:get(Id, Done, none) =/= Index},
-    Queues = [Queue || map_size(Open) > 0, #{id := Id} = Queue <- warren_replication_queues:list(Config),
+    Claims = warren_replication_store:inspect(list_claims, []),
+    Claimed = merge_claims(maps:values(Claims)),
+    Open = #{Id => Index || Claimed =/= Done, Id := Index <- Claimed, maps:get(Id, Done, none) =/= Index},
+    Queues = [Queue || map_size(Open) > 0, #{id := Id, type := quorum} = Queue <- warren_replication_queues:list(Config),
                        is_map_key(Id, Open)],
-    Left = #{Id => release_queue(Queue, maps:get(Id, Open)) || #{id := Id} = Queue <- Queues},
-    Total = case lists:member(unknown, maps:values(Left)) of
+    Count = fun(#{id := Id} = Queue) -> count_up_to(maps:get(Id, Open), Queue) end,
+    Counted = run_turns(Count, Queues, #{Id => unknown || #{id := Id} <- Queues}, Began),
+    Proven = merge_claims([select_verified(Peer, Taken) || Queues =/= [], Peer := Taken <- Claims]),
+    Release = fun(#{id := Id} = Queue) ->
+                      Deadline = erlang:monotonic_time(millisecond) + ?TURN,
+                      release_queue(Queue, {maps:get(Id, Proven), maps:get(Id, Counted)}, Deadline),
+                      Count(Queue)
+              end,
+    Holding = [Queue || #{id := Id} = Queue <- Queues, is_map_key(Id, Proven),
+                        not lists:member(maps:get(Id, Counted), [0, unknown])],
+    maps:without([Id || Id := Left <- run_turns(Release, Holding, Counted, Began), Left =/= 0], Claimed).
+
+-spec merge_claims([last_indexes()]) -> last_indexes().
+merge_claims(Claims) ->
+    lists:foldl(fun(Some, All) -> maps:merge_with(fun(_, One, Other) -> max(One, Other) end, Some, All) end, #{},
+                Claims).
+
+%% In a queue that has gone back in time, those indexes may be of other messages.
+-spec select_verified(binary(), last_indexes()) -> last_indexes().
+select_verified(Peer, Taken) ->
+    case warren_replication_status:read_field({sender, Peer}, unverified) of
+        none -> #{};
+        Unverified -> maps:without(Unverified, Taken)
+    end.
+
+%% Runs a function that returns a queue's count on each queue, and reports the sum as it goes.
+-spec run_turns(fun((queue()) -> non_neg_integer()), [queue()], counts(), integer()) -> counts().
+run_turns(Function, Queues, Before, Began) ->
+    {Now, Later} = lists:split(min(?AT_ONCE, length(Queues)), Queues),
+    Results = lists:zip(Now, warren_replication_parallel:map(Function, Now, unknown)),
+    Counts = maps:merge(Before, #{Id => Count || {#{id := Id}, Count} <- Results}),
+    Total = case lists:member(unknown, maps:values(Counts)) of
                 true -> null;
-                false -> lists:sum(maps:values(Left))
+                false -> lists:sum(maps:values(Counts))
             end,
-    warren_replication_status:update(unreleased, #{messages => Total, counted => Began}),
-    #{Id => Index || Id := Index <- LastIndexes, maps:get(Id, Left, 0) =:= 0}.
-
-%% Returns the number of restored messages that the queue still holds.
--spec release_queue(warren_replication_queues:queue(), non_neg_integer()) -> unknown | non_neg_integer().
-release_queue(#{id := Id, vhost := Vhost, name := Name} = Queue, Index) ->
-    case {split_live(Queue, Index), warren_replication_queues:poll([{Queue, none, 0}])} of
-        {{Count, 0}, #{Id := #{bytes := Bytes}}} when Count > 0 ->
-            Prefetch = max(1, min(?PREFETCH, ?PREFETCH_BYTES div max(1, Bytes div Count))),
-            Channel = warren_replication_amqp:connect_locally(Vhost),
-            Consumer = warren_replication_amqp:consume(Channel, Name, {prefetch, Prefetch}),
-            drain(Queue, Index, {Channel, Consumer}, {Prefetch, Count},
-                  erlang:monotonic_time(millisecond) + ?TURN),
-            warren_replication_amqp:requeue_all(Channel, Consumer),
-            warren_replication_amqp:close(Channel),
-            flush(),
-            element(1, split_live(Queue, Index));
-        {{Count, _}, _} -> Count
+    _ = Total =:= null andalso Later =/= []
+        orelse warren_replication_status:update(unreleased, #{messages => Total, counted => Began}),
+    case Later of
+        [] -> Counts;
+        _ -> run_turns(Function, Later, Counts, Began)
     end.
 
-%% Returns how many messages a queue holds up to an index, and how many beyond it.
--spec split_live(warren_replication_queues:queue(), non_neg_integer()) ->
-          {unknown, unknown} | {non_neg_integer(), non_neg_integer()}.
-split_live(Queue, Index) ->
-    case warren_replication_queues:read_live(Queue) of
-        {ok, Live} ->
-            {Restored, Newer} = warren_replication_ranges:split(Index, Live),
-            {warren_replication_ranges:count(Restored), warren_replication_ranges:count(Newer)};
-        error -> {unknown, unknown}
+-spec count_up_to(index(), queue()) -> non_neg_integer().
+count_up_to(Index, Queue) ->
+    {ok, Live} = warren_replication_queues:read_live(Queue),
+    warren_replication_ranges:count(element(1, warren_replication_ranges:split(Index, Live))).
+
+-spec release_queue(queue(), {index(), Left :: integer()}, Deadline :: integer()) -> ok.
+release_queue(Queue, {Index, Left}, Deadline) ->
+    Leader = warren_replication_queues:find_leader(Queue),
+    case Left > 0 andalso erlang:monotonic_time(millisecond) < Deadline andalso
+        settle_ready(Queue, Leader, {Index, min(?STEP, Left)}) + settle_dead_letters(Queue, Leader, Index) of
+        false -> ok;
+        0 ->
+            %% The rest may be waiting for a retry.
+            _ = is_closed() andalso send_command(Leader, rabbit_fifo:make_delayed({retry, all})),
+            ok;
+        Settled -> release_queue(Queue, {Index, Left - Settled}, Deadline)
     end.
 
--spec drain(warren_replication_queues:queue(), non_neg_integer(),
-            {warren_replication_amqp:channel(), binary()},
-            {Prefetch :: pos_integer(), Left :: integer()}, Deadline :: integer()) -> ok.
-drain(Queue, Index, {Channel, Consumer} = Subscription, {Prefetch, Left}, Deadline) ->
+%% A consumer on the leader's broker is only told where its messages are, so their bodies are never read.
+-spec settle_ready(queue(), {atom(), node()}, {index(), pos_integer()}) -> non_neg_integer().
+settle_ready(Queue, {_, Node} = Leader, {Index, Count}) ->
+    Consumer = {<<"warren.release">>, spawn(Node, ?MODULE, discard_deliveries, [self()])},
+    Meta = #{ack => true, prefetch => Count, args => [], username => <<"warren">>, priority => ?PRIORITY},
+    Checkout = rabbit_fifo:make_checkout(Consumer, {once, {simple_prefetch, Count}}, Meta),
+    {ok, #{key := Key}} = send_command(Leader, Checkout),
+    {_, Delivered} = warren_replication_fifo:query(Leader, list_checked_out, [Key, Count], ?TIMEOUT),
+    Ids = select_restored(Delivered, Index, Queue),
+    _ = send_command(Leader, rabbit_fifo:make_settle(Key, Ids)),
+    _ = send_command(Leader, rabbit_fifo:make_checkout(Consumer, remove, #{})),
+    length(Ids).
+
+%% Their worker is replaced, since it would forward the copies that it has.
+-spec settle_dead_letters(queue(), {atom(), node()}, index()) -> non_neg_integer().
+settle_dead_letters(Queue, Leader, Index) ->
     maybe
-        true ?= Left > 0 andalso erlang:monotonic_time(millisecond) < Deadline,
-        {ok, Tag} ?= collect(Consumer, min(Prefetch, Left), none),
-        {_, 0} ?= split_live(Queue, Index),
-        true ?= is_closed(),
-        warren_replication_amqp:acknowledge(Channel, Tag),
-        drain(Queue, Index, Subscription, {Prefetch, Left - Prefetch}, Deadline)
+        {_, {Worker, Letters}} ?= warren_replication_fifo:query(Leader, list_dead_letters, [], ?TIMEOUT),
+        [_ | _] = Ids ?= select_restored(Letters, Index, Queue),
+        _ = supervisor:terminate_child({rabbit_fifo_dlx_sup, node(Worker)}, Worker),
+        _ = try send_command(Leader, rabbit_fifo_dlx:make_settle(Ids))
+            after ra:cast_aux_command(Leader, {dlx, setup})
+            end,
+        await_worker(Leader, Worker, ?TIMEOUT),
+        length(Ids)
     else
+        _ -> 0
+    end.
+
+%% A new worker counts its messages anew.
+-spec await_worker({atom(), node()}, pid(), Patience :: integer()) -> ok.
+await_worker(Leader, Old, Patience) ->
+    case warren_replication_fifo:query(Leader, list_dead_letters, [], ?TIMEOUT) of
+        {_, {Old, _}} when Patience =< 0 -> exit(no_leader);
+        {_, {Old, _}} ->
+            timer:sleep(10),
+            await_worker(Leader, Old, Patience - 10);
         _ -> ok
     end.
 
-%% Returns the tag of the last delivery.
--spec collect(binary(), non_neg_integer(), none | {ok, pos_integer()}) -> none | {ok, pos_integer()}.
-collect(_, 0, Last) -> Last;
-collect(Consumer, Count, Last) ->
-    receive
-        {{'basic.deliver', Consumer, Tag, _, _, _}, _} -> collect(Consumer, Count - 1, {ok, Tag})
-    after if Last =:= none -> 5 * ?QUIET; true -> ?QUIET end -> Last
-    end.
+-spec select_restored([{Id, index()}], index(), queue()) -> [Id].
+select_restored(Messages, Index, Queue) ->
+    [Id || is_closed(), warren_replication_queues:is_current(Queue), {Id, At} <- Messages, At =< Index].
 
--spec flush() -> ok.
-flush() -> receive _ -> flush() after 0 -> ok end.
+-spec send_command({atom(), node()}, term()) -> term().
+send_command(Leader, Command) ->
+    {ok, Reply, _} = ra:process_command(Leader, Command, ?TIMEOUT),
+    Reply.
+
+-spec discard_deliveries(pid() | reference()) -> ok.
+discard_deliveries(Owner) when is_pid(Owner) -> discard_deliveries(monitor(process, Owner));
+discard_deliveries(Monitor) ->
+    receive
+        {'DOWN', Monitor, _, _, _} -> ok;
+        _ -> discard_deliveries(Monitor)
+    end.

@@ -1,180 +1,126 @@
-%% Puts another region's messages into this region's queues and streams, for as long as the agent says so.
+%% Decides which of another region's messages go into this region's queues and streams, and runs the steps.
 %%
-%% They go straight into their queue, as they were in the other one. The store drops them once the queue has
-%% confirmed them, so that a restore that is interrupted goes on where it was.
+%% A region restores all of a replica while the agent says so. A standby appends to its streams, and restores
+%% what no other region has: the primary takes whatever a standby's queues hold. Queues take turns, side by
+%% side within a bound of bytes, and one that fails holds up no other.
 -module(warren_replication_restore).
 
--export([run/2, publish/2, select_step/1, find_remaining_ttl/3]).
+-export([run/2, select_step/1]).
 
--type key() :: warren_replication_machine:key().
+-type id() :: warren_replication_wire:id().
+-type index() :: warren_replication_ranges:index().
+-type batch() :: warren_replication_batches:batch().
+
+%% blocked: from when on its messages count as blocked. from: the index at which the next attempt starts.
+-record(failure, {text :: binary(), blocked :: integer(), retry :: integer(), from = 0 :: index()}).
+%% waiting: the queues whose turn is to come. running: the bytes of each step.
+-record(restore, {source :: binary(), config :: warren_replication_config:config(),
+                  waiting = [] :: [{id(), map()}], running = #{} :: #{id() => non_neg_integer()},
+                  failed = #{} :: #{id() => #failure{}}}).
 
 %% Milliseconds.
--define(INTERVAL, 100).
+-define(INTERVAL, 200).
 -define(RETRY_AFTER, 1000).
--define(CONFIRM_TIMEOUT, 60_000).
-%% Queues that are restored at a time.
--define(AT_ONCE, 8).
+%% Milliseconds for which a fault that may pass, such as an election, keeps a promotion from ending.
+-define(PATIENCE, 30_000).
+%% No step starts while so many steps or bytes are on their way.
+-define(AT_ONCE, 32).
+-define(BYTES, 8_388_608).
 %% A step ends with the batch that reaches so many messages or bytes. They come twice if it is interrupted.
 -define(STEP, 1000).
 -define(STEP_BYTES, 2_097_152).
-%% Steps after which a queue lets the others have their turn.
--define(TURN, 20).
 
 -spec run(binary(), warren_replication_config:config()) -> no_return().
-run(Source, Config) ->
-    Results = case warren_replication_status:can_append(Source) of
-                  true -> restore_replica(Source, Config);
-                  false -> []
-              end,
-    _ = case [Reason || {error, Reason} <- Results] of
+run(Source, Config) -> serve(#restore{source = Source, config = Config}).
+
+-spec serve(#restore{}) -> no_return().
+serve(Before) ->
+    Restore = start_steps(list_waiting(Before)),
+    receive {ended, Id, Result} -> serve(end_step(Id, Result, Restore))
+    after ?INTERVAL -> serve(Restore)
+    end.
+
+-spec list_waiting(#restore{}) -> #restore{}.
+list_waiting(#restore{waiting = [], source = Source, config = Config, running = Running} = Restore) ->
+    Forwards = warren_replication_claims:can_forward(Source, Config),
+    warren_replication_claims:skip_claimed(Source, Config),
+    Scope = case Forwards orelse warren_replication_status:can_restore(Source) of true -> all; false -> standby end,
+    Work = warren_replication_store:inspect(list_work, [Source, Scope]),
+    warren_replication_claims:record_drained(Source, Scope =:= all andalso [Id || Id := #{detached := false} <- Work] =:= []),
+    Failed = maps:with(maps:keys(Work), Restore#restore.failed),
+    report_failures(Source, Failed),
+    Resting = [Id || Id := #failure{retry = Time} <- Failed, Time > now_ms()],
+    Restore#restore{failed = Failed,
+                    waiting = [{Id, Queue#{forwarded => Forwards}}
+                               || Id := Queue <- maps:without(Resting ++ maps:keys(Running), Work)]};
+list_waiting(Restore) -> Restore.
+
+-spec report_failures(binary(), #{id() => #failure{}}) -> ok.
+report_failures(Source, Failed) ->
+    _ = case lists:sort([Text || _ := #failure{text = Text} <- Failed]) of
             [] -> warren_replication_status:clear_error({restore, Source});
-            [Reason | _] -> warren_replication_status:record_error({restore, Source}, Reason)
+            [Text | _] -> warren_replication_status:record_error({restore, Source}, {text, Text})
         end,
-    timer:sleep(case {lists:member(ok, Results), Results} of
-                    {true, _} -> 0;
-                    {false, []} -> ?INTERVAL;
-                    _ -> ?RETRY_AFTER
-                end),
-    run(Source, Config).
+    Blocked = [Id || Id := #failure{blocked = Time} <- Failed, Time =< now_ms()],
+    warren_replication_status:update({restore, Source}, #{blocked => Blocked}).
 
--spec restore_replica(binary(), warren_replication_config:config()) -> [ok | {error, term()}].
-restore_replica(Source, Config) ->
-    Queues = #{Id => Queue || Id := Queue <- warren_replication_store:query(list_queues, [Source]),
-                              can_deliver({Source, Id})},
-    _ = [warren_replication_store:command({take, {Source, Id}, all, 0})
-         || Id := #{count := 0, last := Last, taken := Taken} <- Queues, Last > Taken,
-            not warren_replication_streams:is_stream(Id)],
-    case lists:sort([{Count, Id, Queue} || Id := #{count := Count} = Queue <- Queues, Count > 0]) of
-        [] -> [];
-        Waiting ->
-            #{Source := #{clock_offset := Offset}} = warren_replication_store:query(summarize, []),
-            run_jobs([fun() -> restore_queue({Source, Id}, Queue, Offset, Config) end
-                      || {_, Id, Queue} <- Waiting], 0, [])
-    end.
+-spec start_steps(#restore{}) -> #restore{}.
+start_steps(#restore{waiting = [{Id, Queue} | Rest], running = Running, source = Source} = Restore) ->
+    case {map_size(Running) < ?AT_ONCE andalso lists:sum(maps:values(Running)) < ?BYTES,
+          can_deliver({Source, Id}, Queue)} of
+        {false, _} -> Restore;
+        {true, false} -> start_steps(Restore#restore{waiting = Rest});
+        {true, true} ->
+            start_steps(Restore#restore{waiting = Rest, running = Running#{Id => start_step(Id, Queue, Restore)}})
+    end;
+start_steps(Restore) -> Restore.
 
--spec can_deliver(key()) -> boolean().
-can_deliver({Source, Id}) ->
-    case warren_replication_streams:is_stream(Id) of
-        true -> warren_replication_status:can_append(Source);
-        false -> warren_replication_status:can_restore(Source)
-    end.
+-spec can_deliver(warren_replication_machine:key(), map()) -> boolean().
+can_deliver(_, #{aside := _}) -> true;
+can_deliver({Source, <<"stream-", _/binary>>}, _) -> warren_replication_status:can_append(Source);
+can_deliver(_, #{forwarded := true}) -> true;
+%% Only a region that has sent all that it still has has shown what it has lost.
+can_deliver({Source, _}, #{orphaned := Time}) ->
+    Until = warren_replication_status:read_field({replica, Source}, complete_until),
+    warren_replication_status:can_restore(Source) orelse is_integer(Until) andalso Until > Time;
+can_deliver({Source, _}, _) -> warren_replication_status:can_restore(Source).
 
-%% Each job has a process of its own, since a queue sends its confirms to the process that publishes.
--spec run_jobs([fun(() -> term())], non_neg_integer(), [Result]) -> [Result].
-run_jobs([], 0, Results) -> Results;
-run_jobs([Job | Jobs], Running, Results) when Running < ?AT_ONCE ->
+%% Returns the step's bytes.
+-spec start_step(id(), map(), #restore{}) -> non_neg_integer().
+start_step(Id, Queue, #restore{source = Source, config = Config, failed = Failed}) ->
+    From = lists:sum([Index || #{Id := #failure{from = Index}} <- [Failed]]),
+    Batches = select_step(warren_replication_store:inspect(list_batches, [{Source, Id}, From, ?STEP])),
     Parent = self(),
-    _ = spawn_link(fun() -> Parent ! {restored, try Job() catch _:Reason -> {error, Reason} end} end),
-    run_jobs(Jobs, Running + 1, Results);
-run_jobs(Jobs, Running, Results) ->
-    receive {restored, Result} -> run_jobs(Jobs, Running - 1, [Result | Results]) end.
+    Step = fun() -> warren_replication_delivery:run_step({Source, Id}, Queue, Batches, Config) end,
+    _ = spawn_link(fun() -> Parent ! {ended, Id, try Step() catch _:Reason -> to_failure(Reason, Queue) end} end),
+    lists:sum([Bytes || #{bytes := Bytes} <- Batches]).
 
--spec restore_queue(key(), map(), integer(), warren_replication_config:config()) -> ok | {error, term()}.
-restore_queue({_, Id} = Key, #{vhost := Vhost, name := Name} = Queue, Offset, Config) ->
-    Refuse = fun(Why) -> {error, {text, <<"queue ", Vhost/binary, "/", Name/binary, " ", Why/binary>>}} end,
-    maybe
-        true ?= warren_replication_config:is_vhost_included(Vhost, Config)
-            andalso not warren_replication_config:is_reserved(Name),
-        {Type, Module} = case warren_replication_streams:is_stream(Id) of
-                             true -> {<<"stream">>, rabbit_stream_queue};
-                             false -> {<<"quorum">>, rabbit_quorum_queue}
-                         end,
-        Record = warren_replication_objects:ensure_queue(Queue, Type),
-        Module ?= amqqueue:get_type(Record),
-        Ttl = rabbit_queue_type_util:args_policy_lookup(<<"message-ttl">>, fun min/2, Record),
-        ok ?= restore_steps(?TURN, Key, #{record => Record, ttl => Ttl, offset => Offset},
-                            rabbit_queue_type:init())
-    else
-        false -> Refuse(<<"is left out of the replication">>);
-        refused -> Refuse(<<"is full or has no leader">>);
-        _ -> Refuse(<<"is of another type here">>)
-    end.
+-spec to_failure(term(), map()) -> #failure{}.
+to_failure({blocked, Reason, From, Pause}, Queue) ->
+    (to_failure(Reason, Queue))#failure{blocked = now_ms(), from = From, retry = now_ms() + Pause};
+to_failure({blocked, Reason}, Queue) -> to_failure({blocked, Reason, 0, ?RETRY_AFTER}, Queue);
+to_failure(Reason, Queue) ->
+    Text = ["queue ", warren_replication_catalog:format_name(Queue), ": ", warren_replication_reasons:describe(Reason)],
+    #failure{text = iolist_to_binary(Text), blocked = now_ms() + ?PATIENCE, retry = now_ms() + ?RETRY_AFTER}.
 
--spec restore_steps(non_neg_integer(), key(), map(), term()) -> ok | refused.
-restore_steps(Steps, Key, Target, Client) ->
-    Batches = warren_replication_store:query(list_batches, [Key, 0, ?STEP]),
-    case Steps > 0 andalso Batches =/= [] andalso can_deliver(Key) of
-        true ->
-            Messages = warren_replication_store:read_messages(select_step(Batches)),
-            {Accepted, Confirmed} = deliver_step(Key, Messages, Target, Client),
-            case length(Accepted) =:= length(Messages) of
-                true -> restore_steps(Steps - 1, Key, Target, Confirmed);
-                false -> refused
-            end;
-        false -> ok
-    end.
-
-%% Returns the indexes that were confirmed, and that the store has dropped. Those of streams count as no
-%% restored messages.
--spec deliver_step(key(), [warren_replication_wire:message()], map(), term()) ->
-          {[non_neg_integer()], term()}.
-deliver_step({_, Id} = Key, Messages, #{record := Record} = Target, Client) ->
-    {Accepted, Count, Next} =
-        case warren_replication_streams:is_stream(Id) of
-            true ->
-                warren_replication_streams:append(amqqueue:get_pid(Record), Messages),
-                {[Index || {Index, _, _} <- Messages], 0, Client};
-            false ->
-                {Sent, Sending} = deliver([age_message(Message, Target) || Message <- Messages], Record,
-                                          Client),
-                {Sent, length(Sent), await_confirms(maps:from_keys(Sent, []), Sending)}
-        end,
-    _ = Accepted =:= [] orelse warren_replication_store:command({take, Key, lists:last(Accepted), Count}),
-    {Accepted, Next}.
-
-%% Puts messages of a backup into a queue, with their whole time to live. Returns how many it has confirmed.
--spec publish(tuple(), [tuple()]) -> non_neg_integer().
-publish(Record, Contents) ->
-    {Sent, Sending} = deliver(lists:enumerate(Contents), Record, rabbit_queue_type:init()),
-    _ = await_confirms(maps:from_keys(Sent, []), Sending),
-    length(Sent).
+-spec end_step(id(), ok | #failure{}, #restore{}) -> #restore{}.
+end_step(Id, Result, #restore{running = Running, failed = Failed} = Restore) ->
+    Restore#restore{running = maps:remove(Id, Running),
+                    failed = case {Result, maps:get(Id, Failed, Result)} of
+                                 {ok, _} -> maps:remove(Id, Failed);
+                                 {#failure{blocked = Time}, #failure{blocked = Earlier}} ->
+                                     Failed#{Id => Result#failure{blocked = min(Time, Earlier)}}
+                             end}.
 
 %% Returns the first batches, as many as are read at a time. Pure.
--spec select_step([{_, warren_replication_batches:batch()}]) -> [warren_replication_batches:batch()].
+-spec select_step([{_, batch()}]) -> [batch()].
 select_step(Batches) -> select_step(Batches, 0, 0).
 
--spec select_step([{_, warren_replication_batches:batch()}], non_neg_integer(), non_neg_integer()) ->
-          [warren_replication_batches:batch()].
+-spec select_step([{_, batch()}], non_neg_integer(), non_neg_integer()) -> [batch()].
 select_step([{_, #{size := Size, bytes := More} = Batch} | Rest], Count, Bytes)
   when Count < ?STEP, Bytes < ?STEP_BYTES ->
     [Batch | select_step(Rest, Count + Size, Bytes + More)];
 select_step(_, _, _) -> [].
 
--spec age_message(warren_replication_wire:message(), map()) -> {non_neg_integer(), tuple()}.
-age_message({Index, Time, Content}, #{ttl := Ttl, offset := Offset}) ->
-    case find_remaining_ttl(Ttl, mc:ttl(Content), os:system_time(millisecond) - Offset - Time) of
-        undefined -> {Index, Content};
-        Remaining -> {Index, mc:set_ttl(Remaining, Content)}
-    end.
-
-%% Returns the indexes that were sent. To keep the order, it stops at the first one that is refused.
--spec deliver([{non_neg_integer(), tuple()}], tuple(), term()) -> {[non_neg_integer()], term()}.
-deliver([], _, Client) -> {[], Client};
-deliver([{Index, Message} | Rest], Record, Client) ->
-    {ok, Next, Actions} = rabbit_queue_type:deliver([Record], Message, #{correlation => Index}, Client),
-    case lists:keymember(rejected, 1, Actions) of
-        true -> {[], Next};
-        false ->
-            {Accepted, Last} = deliver(Rest, Record, Next),
-            {[Index | Accepted], Last}
-    end.
-
-%% Returns what is left of the shorter time to live, the queue's or the message's, in milliseconds. Pure.
--spec find_remaining_ttl(undefined | integer(), undefined | integer(), Age :: integer()) ->
-          undefined | non_neg_integer().
-find_remaining_ttl(undefined, undefined, _) -> undefined;
-find_remaining_ttl(Queue, Message, Age) -> max(0, min(Queue, Message) - max(0, Age)).
-
--spec await_confirms(#{non_neg_integer() => []}, term()) -> term().
-await_confirms(Waiting, Client) when map_size(Waiting) =:= 0 -> Client;
-await_confirms(Waiting, Client) ->
-    receive
-        {'$gen_cast', {queue_event, Queue, Event}} ->
-            case rabbit_queue_type:handle_event(Queue, Event, Client) of
-                {ok, Next, Actions} ->
-                    await_confirms(maps:without(lists:append([Indexes || {settled, _, Indexes} <- Actions]),
-                                                Waiting), Next);
-                _ -> exit(queue_deleted)
-            end
-    after ?CONFIRM_TIMEOUT -> exit(no_confirms)
-    end.
+-spec now_ms() -> integer().
+now_ms() -> erlang:monotonic_time(millisecond).

@@ -1,196 +1,148 @@
-%% Answers one other region's requests for what is new in this region's queues.
+%% Sends one other region what is new in this one, for as many bytes as it has given credit.
 %%
-%% The queues themselves are the buffer. Nothing is read or kept for a region that does not ask, so one that
-%% is slow, full or lost costs this region nothing. Replies go by direct reply-to, and pass no queue.
+%% Parts go by direct reply-to, and pass no queue. A receiver of version 1 gets one part for each request.
 -module(warren_replication_sender).
 
 -export([run/2]).
 
--type id() :: warren_replication_wire:id().
--type config() :: warren_replication_config:config().
-%% polled: the last answer of each queue with a backlog. silent: since when queues could not be read.
-%% catalog: the queues and definitions as last read. sent: what a reply only has when it changes.
-%% began: the start of the last round; resume: the earliest start of the next one. cluster: the peer's; none
-%% if it runs a release that knows no streams.
--type session() :: #{id := binary(), number := non_neg_integer(), peer := binary(),
-                     cluster := none | binary(), cursors := warren_replication_cursors:cursors(),
-                     polled := #{id() => warren_replication_queues:polled()},
-                     silent := #{id() => integer()}, catalog := warren_replication_catalog:catalog(),
-                     sent := #{atom() => term()}, began := integer(), resume := integer()}.
+-type time() :: warren_replication_progress:time().
+-type request() :: warren_replication_wire:request().
 
-%% Milliseconds between two rounds at least. A message that is acknowledged in between is never sent.
+%% request: the last one, which came at `asked`. parts, bytes: all that were sent, the last at `sent`.
+%% busy: when there last was news. resume: the start of the next pass.
+-record(stream, {session :: warren_replication_session:session(), version :: 1 | 2, address :: tuple(),
+                 request :: request(), asked :: time(), parts = 0 :: non_neg_integer(),
+                 bytes = 0 :: non_neg_integer(), sent :: time(), busy :: time(), resume :: time()}).
+-record(sender, {peer :: binary(), config :: warren_replication_config:config(),
+                 channel :: warren_replication_amqp:channel(), stream = none :: none | #stream{}}).
+
+%% Milliseconds between two passes, with and without news in the last second. A message that is acknowledged in
+%% between is never sent.
 -define(INTERVAL, 50).
-%% Milliseconds for which a request is held while there is nothing to say.
--define(HOLD, 500).
-%% A pause is so many times as long as the poll before it, which runs in the queues' own processes.
--define(BUSY_PAUSE, 4).
--define(IDLE_PAUSE, 50).
-%% Milliseconds for which a queue without a leader holds back the removals of all others. It confirms no
-%% message meanwhile, so that later removals can't be of messages that moved there.
--define(PATIENCE, 5000).
--define(LARGEST_BUDGET, 16_777_216).
--define(CHUNK, 1_048_576).
-%% Queues without a leader that a reply names.
--define(NAMED, 20).
+-define(IDLE_INTERVAL, 125).
+%% A pass that has walked many items is followed by a millisecond's pause for so many, up to a limit.
+-define(EFFORT, 200).
+-define(LONGEST_PAUSE, 2000).
+%% Milliseconds after which a part is sent without news, and after which a receiver counts as gone.
+-define(KEEPALIVE, 250).
+-define(ABANDONED, 60_000).
+%% Bytes of messages in a part, beyond its last batch.
+-define(PART, 2_097_152).
 
--spec run(binary(), config()) -> no_return().
+-spec run(binary(), warren_replication_config:config()) -> no_return().
 run(Peer, #{vhost := Vhost} = Config) ->
     Channel = warren_replication_amqp:connect_locally(Vhost),
     _ = warren_replication_amqp:consume(Channel, <<"warren.replication.", Peer/binary>>, {prefetch, 1}),
-    serve(Channel, none, {Peer, Config}).
+    serve(#sender{peer = Peer, config = Config, channel = Channel}).
 
--spec serve(warren_replication_amqp:channel(), none | session(), {binary(), config()}) -> no_return().
-serve(Channel, Session, Link) ->
+-spec serve(#sender{}) -> no_return().
+serve(#sender{channel = Channel, stream = Stream} = Sender) ->
     receive
         {{'basic.deliver', _, Tag, _, _, _}, {amqp_msg, Properties, Body}} ->
-            Request = try warren_replication_wire:decode_request(Body)
-                      catch error:{invalid, _} -> invalid
-                      end,
-            {Reply, Next} = answer(Request, Session, Link),
-            send(Channel, Properties, warren_replication_wire:encode(Reply)),
-            %% Only now, so that the next leader gets the request if this one ends before it has answered.
             warren_replication_amqp:acknowledge(Channel, Tag),
-            serve(Channel, Next, Link);
+            Request = try warren_replication_wire:decode_request(Body) catch error:{invalid, _} -> invalid end,
+            serve(handle_request(Request, Properties, Sender));
         {'basic.cancel', _, _} -> exit(request_queue_deleted)
-    after 60_000 ->
-            true = garbage_collect(),
-            serve(Channel, none, Link)
+    after find_pause(Stream) ->
+            serve(case has_credit(Stream) of true -> run_pass(Sender); false -> close_stream(Sender) end)
     end.
 
-%% A reply may be larger than a message may, so it is sent in parts. Each starts with the bytes that follow
-%% it.
--spec send(warren_replication_amqp:channel(), tuple(), binary()) -> ok.
-send(Channel, Properties, Reply) ->
-    case {warren_replication_amqp:reply_to(Properties), warren_replication_amqp:correlation_id(Properties)} of
-        {<<"amq.rabbitmq.reply-to.", _/binary>> = Address, Correlation} when is_binary(Correlation) ->
-            Size = min(byte_size(Reply), min(?CHUNK, warren_replication_amqp:max_message_size() - 8)),
-            <<Part:Size/binary, Rest/binary>> = Reply,
-            warren_replication_amqp:publish(Channel, {<<>>, Address}, #{correlation_id => Correlation},
-                                            <<(byte_size(Rest)):64, Part/binary>>),
-            if Rest =:= <<>> -> ok; true -> send(Channel, Properties, Rest) end;
-        _ -> ok
+-spec find_pause(none | #stream{}) -> non_neg_integer().
+find_pause(Stream) ->
+    case has_credit(Stream) of
+        true -> max(0, Stream#stream.resume - now_ms());
+        false -> ?ABANDONED
     end.
 
--spec answer(invalid | warren_replication_wire:request(), none | session(), {binary(), config()}) ->
-          {warren_replication_wire:reply(), none | session()}.
-answer(#{session := Id, number := 1, cursors := LastIndexes} = Request, _, {Peer, Config}) ->
-    hold(Request, now_ms(),
-         #{id => Id, number => 1, cursors => warren_replication_cursors:new(LastIndexes), polled => #{},
-           silent => #{}, catalog => warren_replication_catalog:new(), sent => #{},
-           began => now_ms() - ?PATIENCE, resume => now_ms(), peer => Peer,
-           cluster => maps:get(cluster, Request, none)},
-         Config);
-answer(#{session := Id, number := Number} = Request, #{id := Id, number := Last} = Session, {_, Config})
-  when Number =:= Last + 1 ->
-    hold(Request, now_ms(), Session#{number := Number}, Config);
-answer(_, Session, _) -> {reset, Session}.
+-spec has_credit(none | #stream{}) -> boolean().
+has_credit(#stream{version = 2, request = #{credit := Credit}, bytes = Bytes, asked = Asked}) ->
+    Bytes < Credit andalso now_ms() - Asked < ?ABANDONED;
+has_credit(_) -> false.
 
-%% Runs rounds until one has something to say, or the request has waited long enough.
--spec hold(warren_replication_wire:request(), integer(), session(), config()) ->
-          {warren_replication_wire:reply(), session()}.
-hold(#{budget := Budget} = Request, Since, #{resume := Resume} = Session, Config) ->
+-spec handle_request(invalid | request(), tuple(), #sender{}) -> #sender{}.
+handle_request(#{number := 1, cursors := _} = Request, Address, Sender) ->
+    case {is_map_key(credit, Request) andalso warren_replication_store:is_upgraded(), Request} of
+        {true, _} -> open_stream(2, Request, Address, close_stream(Sender));
+        %% This region has gone back to before its upgrade, and version 1 could not say so.
+        {false, #{checkpoint := {_, _}}} -> send_reset(Address, Sender);
+        {false, _} -> open_stream(1, Request, Address, close_stream(Sender))
+    end;
+handle_request(#{session := Id, credit := _} = Request, _,
+               #sender{stream = #stream{version = 2, request = #{session := Id}} = Stream} = Sender) ->
+    Sender#sender{stream = Stream#stream{request = Request, asked = now_ms()}};
+handle_request(#{session := Id, number := Number} = Request, Address,
+               #sender{stream = #stream{version = 1, request = #{session := Id}, parts = Parts} = Stream} = Sender)
+  when Number =:= Parts + 1 ->
+    case is_map_key(credit, Request) andalso warren_replication_store:is_upgraded() of
+        true -> send_reset(Address, Sender);
+        false -> answer(Sender#sender{stream = Stream#stream{request = Request, asked = now_ms(), address = Address}})
+    end;
+handle_request(_, Address, Sender) -> send_reset(Address, Sender).
+
+-spec send_reset(tuple(), #sender{}) -> #sender{}.
+send_reset(Address, #sender{channel = Channel} = Sender) ->
+    warren_replication_amqp:reply(Channel, Address, warren_replication_wire:encode_reset()),
+    Sender.
+
+-spec open_stream(1 | 2, request(), tuple(), #sender{}) -> #sender{}.
+open_stream(Version, Request, Address, #sender{peer = Peer, config = Config} = Sender) ->
+    Now = now_ms(),
+    answer(Sender#sender{stream = #stream{session = warren_replication_session:open(Peer, Version, Request, Config),
+                                          version = Version, address = Address, request = Request, asked = Now,
+                                          sent = Now, busy = Now, resume = Now}}).
+
+-spec close_stream(#sender{}) -> #sender{}.
+close_stream(#sender{stream = Stream} = Sender) ->
+    _ = [warren_replication_session:close(Session) || #stream{session = Session} <- [Stream]],
+    true = garbage_collect(),
+    Sender#sender{stream = none}.
+
+%% Sends a part before it takes another request, since a receiver's probe relies on that order.
+-spec answer(#sender{}) -> #sender{}.
+answer(#sender{stream = #stream{parts = Parts, resume = Resume}} = Sender) ->
     timer:sleep(max(0, Resume - now_ms())),
-    Held = now_ms() - Since,
-    {Reply, #{resume := Again} = Next} = run_round(min(Budget, ?LARGEST_BUDGET), Session, Config),
-    case has_news(Reply) orelse Again - Since > ?HOLD of
-        true -> {Reply#{held => Held}, Next};
-        false -> hold(Request, Since, Next, Config)
+    case run_pass(Sender) of
+        #sender{stream = #stream{parts = Parts}} = Next -> answer(Next);
+        Next -> Next
     end.
 
--spec has_news(map()) -> boolean().
-has_news(#{batches := Batches, removed := Removed} = Reply) ->
-    Batches =/= [] orelse map_size(Removed) > 0 orelse is_map_key(taken, Reply)
-        orelse is_map_key(definitions, Reply).
-
--spec run_round(non_neg_integer(), session(), config()) -> {map(), session()}.
-run_round(Budget, #{catalog := Cached, cursors := Before, began := Previous, cluster := Reading} = Session,
-          Config) ->
-    %% Before the queues are read: whoever is told of a restore has to have the restored messages.
-    Taken = warren_replication_store:read_taken(),
-    Catalog = warren_replication_catalog:refresh(Cached, Config),
-    {Identified, Nameless} = lists:partition(fun(#{id := Id}) -> Id =/= none end,
-                                             [Queue || #{type := Type} = Queue
-                                                           <- warren_replication_catalog:queues(Catalog),
-                                                       Type =:= quorum orelse Reading =/= none]),
-    Queues = #{Id => Queue || #{id := Id} = Queue <- Identified},
+-spec run_pass(#sender{}) -> #sender{}.
+run_pass(#sender{channel = Channel, stream = #stream{bytes = Bytes, sent = Sent} = Stream} = Sender) ->
     Began = now_ms(),
-    Answers = warren_replication_queues:poll([{Queue, warren_replication_cursors:last_seen(Id, Before),
-                                               warren_replication_cursors:last_sent(Id, Before)}
-                                              || Id := Queue <- Queues]),
-    Took = now_ms() - Began,
-    _ = [warren_replication_queues:renew_id(maps:get(Id, Queues)) || Id := rewound <- Answers],
-    #{silent := Silent} = Observed = observe(Answers, Session#{catalog := Catalog}),
-    {Batches, #{cursors := Sent} = Read} = read_backlogs(Budget, Queues, Observed),
-    Waiting = lists:sum([warren_replication_ranges:count(Backlog)
-                         || {Id, Backlog} <- warren_replication_cursors:list_backlogs(Sent),
-                            not is_map_key(Id, Silent)]),
-    Complete = Waiting =:= 0 andalso Nameless =:= []
-        andalso lists:all(fun(Time) -> Began - Time > ?PATIENCE end, maps:values(Silent)),
-    %% A receiver without a budget has a full disk, which only removals can free.
-    {Removed, Cursors} = warren_replication_cursors:end_round(Complete orelse Budget =:= 0, Sent),
-    {Changed, Updated} = select_changed([{definitions, warren_replication_catalog:export(Catalog)}
-                                         | [{taken, Taken} || Complete, map_size(Silent) =:= 0]], Read),
-    Opaque = #{opaque => lists:sublist(Names, ?NAMED)
-               || [_ | _] = Names <- [[format_name(Queue) || #{opaque := true} = Queue <- Identified]]},
-    Idle = Batches =:= [] andalso not warren_replication_cursors:has_removals(Cursors),
-    Pause = if Idle -> min(?HOLD, ?IDLE_PAUSE * Took); true -> ?BUSY_PAUSE * min(Took, ?HOLD) end,
-    {(maps:merge(Changed, Opaque))
-         #{cluster => rabbit_nodes:persistent_cluster_id(), now => os:system_time(millisecond),
-           complete => Complete, waiting => Waiting, epoch => warren_replication_definitions:read_epoch(),
-           batches => [maps:remove(passed, Batch) || Batch <- Batches], interval => Began - Previous,
-           removed => lists:foldl(fun warren_replication_cursors:merge_removals/2, Removed,
-                                  [#{Id => [{Index, Index}]} || #{id := Id, passed := [Index]} <- Batches]),
-           unreadable => lists:sublist([format_name(maps:get(Id, Queues)) || Id := _ <- Silent], ?NAMED)},
-     Updated#{cursors := Cursors, began := Began, resume := Began + max(?INTERVAL, Took + Pause)}}.
+    {Part, Session} = warren_replication_session:make_part(find_budget(Stream), Stream#stream.session),
+    HasNews = warren_replication_wire:has_news(Part),
+    Busy = case HasNews of true -> Began; false -> Stream#stream.busy end,
+    Passed = Stream#stream{session = Session, busy = Busy, resume = Began + choose_interval(Part, Began - Busy)},
+    Next = case HasNews orelse Began - Sent >= ?KEEPALIVE of
+               true -> send_part(Part, Channel, Passed#stream{sent = Began});
+               false -> Passed
+           end,
+    _ = Next#stream.bytes - Bytes > ?PART div 2 andalso garbage_collect(),
+    Sender#sender{stream = Next}.
 
--spec observe(#{id() => warren_replication_queues:polled()}, session()) -> session().
-observe(Answers, #{cursors := Cursors, polled := Polled, silent := Silent} = Session) ->
-    Observations = #{Id => case Answer of
-                               #{applied := Applied, live := Live} -> {Applied, Live};
-                               _ -> unchanged
-                           end || Id := Answer <- Answers},
-    Session#{cursors := warren_replication_cursors:observe(Observations, Cursors),
-             polled := maps:merge(Polled, #{Id => Answer || Id := Answer <- Answers, is_map(Answer)}),
-             silent := #{Id => maps:get(Id, Silent, now_ms())
-                         || Id := Answer <- Answers, Answer =:= unreadable orelse Answer =:= rewound}}.
+-spec find_budget(#stream{}) -> non_neg_integer().
+find_budget(#stream{version = 1, request = #{budget := Budget}}) -> min(Budget, 4 * ?PART);
+find_budget(#stream{request = #{budget := Budget, credit := Credit}, bytes = Bytes}) ->
+    lists:min([Budget, ?PART, max(1, Credit - Bytes)]).
 
-%% Each queue gets an equal share of what the shorter backlogs have left, so a long one delays no other.
--spec read_backlogs(non_neg_integer(), #{id() => warren_replication_queues:queue()}, session()) ->
-          {[warren_replication_wire:batch()], session()}.
-read_backlogs(Budget, Queues, #{cursors := Cursors, polled := Polled, silent := Silent} = Session) ->
-    Backlogs = [Item || {Id, _} = Item <- warren_replication_cursors:list_backlogs(Cursors),
-                        not is_map_key(Id, Silent)],
-    Reader = describe_reader(Session),
-    {Batches, {_, _, Sent}} =
-        lists:mapfoldl(
-          fun(_, {Left, Count, Before}) when Left =< 0 -> {[], {Left, Count - 1, Before}};
-             ({Id, Backlog}, {Left, Count, Before}) ->
-                  {Result, Read} = warren_replication_queues:read(maps:get(Id, Queues),
-                                                                  {maps:get(Id, Polled), Backlog},
-                                                                  max(1, Left div Count), Reader),
-                  Indexes = lists:foldr(fun warren_replication_ranges:union/2, [],
-                                        [Part || #{indexes := Part} <- Read]),
-                  {Read, {Left - lists:sum([byte_size(Payload) || #{payload := Payload} <- Read]), Count - 1,
-                          warren_replication_cursors:record_sent(Id, Indexes, Result, Before)}}
-          end, {Budget, length(Backlogs), Cursors}, Backlogs),
-    Unfinished = [Id || {Id, _} <- warren_replication_cursors:list_backlogs(Sent)],
-    {lists:append(Batches), Session#{cursors := Sent, polled := maps:with(Unfinished, Polled)}}.
+-spec choose_interval(map(), Quiet :: integer()) -> non_neg_integer().
+choose_interval(#{more := More, effort := Effort}, Quiet) ->
+    max(min(?LONGEST_PAUSE, Effort div ?EFFORT),
+        case More of
+            true -> 0;
+            false when Quiet < 1000 -> ?INTERVAL;
+            false -> ?IDLE_INTERVAL
+        end).
 
-%% The primary gets each region's messages from that region alone. Its streams have so many producers that
-%% they may have forgotten which messages they have.
--spec describe_reader(session()) -> none | warren_replication_streams:reader().
-describe_reader(#{cluster := none}) -> none;
-describe_reader(#{cluster := Cluster, peer := Peer}) ->
-    #{cluster => Cluster,
-      relay => not lists:member(warren_replication_definitions:read_primary(), [none, Peer])}.
+%% Its times count from the last request, which tells the receiver what they are by its own clock.
+-spec send_part(map(), warren_replication_amqp:channel(), #stream{}) -> #stream{}.
+send_part(Part, Channel, #stream{request = Request, asked = Asked, parts = Parts, bytes = Bytes} = Stream) ->
+    Times = #{Key => Time - Asked || Key := Time <- maps:with([complete_until, acknowledged_until], Part)},
+    Whole = maps:merge(Part, Times#{number => Parts + 1, clock => maps:get(clock, Request, 0),
+                                    now => os:system_time(millisecond), epoch => warren_replication_role:read_epoch()}),
+    Encoded = warren_replication_wire:encode_part(Stream#stream.version, Whole),
+    warren_replication_amqp:reply(Channel, Stream#stream.address, Encoded),
+    Stream#stream{parts = Parts + 1, bytes = Bytes + byte_size(Encoded)}.
 
--spec select_changed([{atom(), term()}], session()) -> {map(), session()}.
-select_changed(Parts, #{sent := Sent} = Session) ->
-    Changed = #{Key => Value || {Key, Value} <- Parts, Value =/= none, maps:get(Key, Sent, none) =/= Value},
-    {Changed, Session#{sent := maps:merge(Sent, maps:from_list(Parts))}}.
-
--spec format_name(warren_replication_queues:queue()) -> binary().
-format_name(#{vhost := Vhost, name := Name}) -> <<Vhost/binary, "/", Name/binary>>.
-
--spec now_ms() -> integer().
+-spec now_ms() -> time().
 now_ms() -> erlang:monotonic_time(millisecond).

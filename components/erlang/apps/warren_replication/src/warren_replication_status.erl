@@ -2,27 +2,33 @@
 -module(warren_replication_status).
 
 -export([new/0, direct/1, read_directive/0, can_restore/1, can_append/1, update/2, read_fields/1,
-         record_error/2, clear_error/1, format_reason/1]).
+         read_field/2, list_blocked/1, record_error/2, clear_error/1]).
 
 -export_type([directive/0, report/0]).
 
 %% restore: the regions whose messages go into this region's queues, unless they know a higher epoch.
 %% adopt: those whose definitions are created where they are missing, each with a token that the report
 %% repeats.
-%% follow: the primary, if this region is a standby. release: whether it is closed to applications.
+%% follow: the primary, if this region is a standby. release: whether it is closed and serves nobody.
+%% open: whether applications can use it. promoting: the regions whose traffic it is taking over. Both are
+%% missing while that is unknown.
 -type directive() :: #{epoch := non_neg_integer(), restore := [binary()], adopt := #{binary() => binary()},
-                       follow := none | binary(), release := boolean()}.
+                       follow := none | binary(), release := boolean(), open => boolean(),
+                       promoting => [binary()]}.
 %% replicas: by region; warren_replication_machine:summarize/1, and what its workers have added.
 %% unreleased: how many messages that another region has restored are still in this one's queues, and when
 %% they were counted.
 -type report() :: #{now := integer(), replicas := #{binary() => map()}, unreleased := map()}.
--type part() :: unreleased | {replica | history | definitions, binary()}.
+-type part() :: unreleased | claims | drained | {replica | history | definitions | restore | sender, binary()}.
 
 %% Milliseconds for which a directive holds. Without an agent nobody knows whether it is still right.
 -define(LEASE, 5000).
 %% Milliseconds after which a worker that has not failed again counts as working.
 -define(ERROR_LASTS, 40_000).
--define(LONGEST_REASON, 300).
+%% Milliseconds for which a notice is reported.
+-define(NOTICE_LASTS, 86_400_000).
+%% Queues that an error names.
+-define(NAMED, 20).
 
 -spec new() -> ok.
 new() ->
@@ -38,8 +44,26 @@ direct(Directive) ->
     Unreleased = read_fields(unreleased),
     Stored = warren_replication_store:query(summarize, []),
     #{now => os:system_time(millisecond), unreleased => Unreleased,
-      replicas => #{Peer => maps:merge_with(fun choose_later/3, maps:get(Peer, Stored, #{}), Reported)
+      replicas => #{Peer => describe_replica(Peer, maps:get(Peer, Stored, #{}), Reported)
                     || Peer := Reported <- Reports}}.
+
+%% blocked: how many of its messages can't be restored for now.
+-spec describe_replica(binary(), map(), map()) -> map().
+describe_replica(Peer, Stored, #{errors := Errors} = Reported) ->
+    Since = os:system_time(millisecond) - ?NOTICE_LASTS,
+    Undecodable = #{messages => describe_undecodable(Names) || #{undecodable := [_ | _] = Names} <- [Stored]},
+    (maps:merge_with(fun choose_later/3, maps:remove(undecodable, Stored), Reported))
+        #{blocked => warren_replication_store:inspect(count_messages, [Peer, list_blocked(Peer)]),
+          errors := maps:merge(Errors, Undecodable),
+          notices => [Notice || #{time := Time} = Notice <- maps:get(notices, Stored, []), Time > Since]}.
+
+-spec describe_undecodable([binary()]) -> binary().
+describe_undecodable(Names) ->
+    warren_replication_reasons:describe({text, ["messages of ", lists:join(", ", lists:sublist(Names, ?NAMED)), ": ",
+                                                warren_replication_reasons:describe(undecodable)]}).
+
+-spec list_blocked(binary()) -> [warren_replication_wire:id()].
+list_blocked(Source) -> ets:lookup_element(?MODULE, {field, {restore, Source}, blocked}, 2, []).
 
 %% The store has the time of the last complete round only when it was written to.
 -spec choose_later(complete_until, none | integer(), integer()) -> integer().
@@ -54,11 +78,13 @@ read_directive() ->
         _ -> #{epoch => 0, restore => [], adopt => #{}, follow => none, release => false}
     end.
 
-%% A region that was cut off may hear from its successor here before its agent does.
+%% A region that was cut off may hear from its successor here before its agent does. A promotion
+%% creates the definitions first, since a restored message may become a dead letter at once.
 -spec can_restore(binary()) -> boolean().
 can_restore(Source) ->
-    #{epoch := Epoch, restore := Sources} = read_directive(),
-    lists:member(Source, Sources) andalso
+    #{epoch := Epoch, restore := Sources, adopt := Tokens} = read_directive(),
+    Adopted = read_field({replica, Source}, adopted),
+    lists:member(Source, Sources) andalso maps:get(Source, Tokens, Adopted) =:= Adopted andalso
         ets:lookup_element(?MODULE, {field, {replica, Source}, epoch}, 2, 0) =< Epoch.
 
 %% A standby's streams get every region's messages at once: nobody consumes them there.
@@ -74,23 +100,19 @@ update(Part, Fields) ->
 -spec read_fields(part()) -> map().
 read_fields(Part) -> #{Key => Value || [Key, Value] <- ets:match(?MODULE, {{field, Part, '$1'}, '$2'})}.
 
-%% Returns the reason as text.
--spec record_error(warren_replication_coordinator:worker(), term()) -> binary().
+-spec read_field(part(), term()) -> none | term().
+read_field(Part, Key) -> ets:lookup_element(?MODULE, {field, Part, Key}, 2, none).
+
+-spec record_error(warren_replication_coordinator:worker(), term()) -> ok.
 record_error(Worker, Reason) ->
-    Text = format_reason(Reason),
+    Text = warren_replication_reasons:describe(Reason),
     true = ets:insert(?MODULE, {{error, Worker}, {erlang:monotonic_time(millisecond), Text}}),
-    Text.
+    ok.
 
 -spec clear_error(warren_replication_coordinator:worker()) -> ok.
 clear_error(Worker) ->
     true = ets:delete(?MODULE, {error, Worker}),
     ok.
-
-%% A term is cut off at a depth that shows what failed, and not the data that it failed on.
--spec format_reason(term()) -> binary().
-format_reason({text, Text}) -> Text;
-format_reason(Reason) ->
-    unicode:characters_to_binary(io_lib:format("~0tP", [Reason, 12], [{chars_limit, ?LONGEST_REASON}])).
 
 -spec list_errors(binary()) -> #{atom() => binary()}.
 list_errors(Peer) ->

@@ -2,7 +2,8 @@
 %% state machine is warren_replication_machine. All functions raise if it does not answer.
 -module(warren_replication_store).
 
--export([member/0, leader/0, is_leader/0, command/1, commands/1, query/2, read_taken/0, read_messages/1]).
+-export([member/0, leader/0, is_leader/0, command/1, commands/1, query/2, inspect/2, is_upgraded/0,
+         read_messages/1]).
 
 %% Milliseconds.
 -define(WRITE_TIMEOUT, 30_000).
@@ -36,33 +37,34 @@ commands([Command | Rest]) ->
 query(Function, Arguments) ->
     unwrap(ra:consistent_query(member(), {warren_replication_machine, Function, Arguments}, ?READ_TIMEOUT)).
 
-%% Returns up to which index this region has restored other regions' queues. It may be a moment old.
--spec read_taken() -> warren_replication_wire:last_indexes().
-read_taken() ->
-    {_, #{here := LastIndexes}} =
-        unwrap(ra:local_query(member(), {warren_replication_machine, list_taken, []}, ?READ_TIMEOUT)),
-    %% What a stream has appended is no other region's to drop.
-    #{Id => Index || Id := Index <- LastIndexes, not warren_replication_streams:is_stream(Id)}.
+%% Calls one without asking the other members. On the leader it sees all writes that have returned.
+-spec inspect(atom(), [term()]) -> term().
+inspect(Function, Arguments) ->
+    element(2, unwrap(ra:local_query(member(), {warren_replication_machine, Function, Arguments}, ?READ_TIMEOUT))).
+
+%% Says whether all members know format 2.
+-spec is_upgraded() -> boolean().
+is_upgraded() -> inspect(is_upgraded, []).
 
 %% Returns the live messages of batches, in order.
--spec read_messages([warren_replication_batches:batch()]) -> [warren_replication_wire:message()].
+-spec read_messages([warren_replication_batches:batch()]) -> [warren_replication_payload:encoded()].
 read_messages(Batches) ->
-    Indexes = lists:sort([Entry || #{entry := Entry} <- Batches]),
-    {ok, {Entries, Files}} = ra_server_proc:read_entries(member(), Indexes, undefined, ?READ_TIMEOUT),
-    _ = Files =:= undefined orelse ra_flru:evict_all(Files),
-    lists:append([select_live(maps:get(Entry, Entries, none), Live)
-                  || #{entry := Entry, live := Live} <- Batches]).
+    Indexes = lists:usort(lists:flatmap(fun warren_replication_batches:list_entries/1, Batches)),
+    Entries = warren_replication_logs:read_entries(member(), Indexes),
+    map_size(Entries) =:= length(Indexes) orelse exit(batch_was_compacted),
+    lists:append([select_live(Batch, Entries) || Batch <- Batches]).
 
--spec select_live(none | tuple(), warren_replication_ranges:ranges()) -> [warren_replication_wire:message()].
-select_live(none, _) -> exit(batch_was_compacted);
-select_live({_, _, {'$usr', _, Command, _}}, Live) ->
-    Payload = case Command of
-                  {session, _, _, {append, #{payload := Appended}}} -> Appended;
-                  {rewrite, _, _, _, Rewritten} -> Rewritten
-              end,
+-spec select_live(warren_replication_batches:batch(), map()) -> [warren_replication_payload:encoded()].
+select_live(#{live := Live} = Batch, Entries) ->
+    Pieces = [find_payload(maps:get(Index, Entries)) || Index <- warren_replication_batches:list_entries(Batch)],
     Wanted = maps:from_keys(warren_replication_ranges:to_list(Live), []),
-    [Message || {Index, _, _} = Message <- warren_replication_wire:decode_messages(Payload),
+    [Message || {Index, _, _} = Message <- warren_replication_payload:split(iolist_to_binary(Pieces)),
                 is_map_key(Index, Wanted)].
+
+-spec find_payload(tuple()) -> binary().
+find_payload({_, _, {'$usr', _, {session, _, _, {piece, Piece}}, _}}) -> Piece;
+find_payload({_, _, {'$usr', _, {session, _, _, {append, #{payload := Payload}}}, _}}) -> Payload;
+find_payload({_, _, {'$usr', _, {rewrite, _, _, _, Payload}, _}}) -> Payload.
 
 -spec unwrap(term()) -> term().
 unwrap({ok, Result, _}) -> Result;

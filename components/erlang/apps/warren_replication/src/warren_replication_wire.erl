@@ -1,148 +1,177 @@
-%% What regions send each other, version 1: Erlang terms. Another region's data is input: it may create no
-%% atom, hold no function, and name no module that RabbitMQ would not call for a message. Pure.
+%% What regions send each other, versions 1 and 2: Erlang terms, which are checked as input. Pure.
+%%
+%% A request of version 2 is one of version 1 with a field that an old sender passes over, so the first part
+%% tells which version a session has. The decoders raise {invalid, Field}, and nothing else.
 -module(warren_replication_wire).
 
--export([encode/1, decode_request/1, decode_reply/1, encode_messages/1, decode_messages/1, largest_reply/0]).
+-export([encode_request/1, decode_request/1, encode_reset/0, encode_part/2, decode_part/1, downgrade_batch/1,
+         has_news/1, largest_part/0]).
 
--export_type([request/0, reply/0, batch/0, message/0, stream_entry/0, id/0, last_indexes/0]).
+-export_type([request/0, part/0, batch/0, definitions/0, id/0, last_indexes/0]).
 
--type index() :: warren_replication_ranges:index().
-%% Identifies a queue from its declaration to its deletion.
+-type ranges() :: warren_replication_ranges:ranges().
+-type stamp() :: warren_replication_cursor:stamp().
+-type checkpoint() :: warren_replication_checkpoint:checkpoint().
+%% Identifies a queue from its declaration until it is deleted or goes back in time.
 -type id() :: binary().
--type last_indexes() :: #{id() => index()}.
-%% time: when it entered its queue, in milliseconds since 1970 by its region's clock. content: RabbitMQ's
-%% `mc`; of a stream an entry, or [] as a placeholder.
--type message() :: {index(), Time :: integer(), Content :: tuple() | []}.
-%% The stream that it was published to and its index there, its filter value if any, and its sections.
--type stream_entry() :: {id(), index(), [binary()], binary()}.
-%% Messages of one queue, in its order, with all that is needed to declare it. passed: only in the sender, the
-%% index of its placeholder.
--type batch() :: #{id := id(), vhost := binary(), name := binary(), arguments := list(),
-                   indexes := warren_replication_ranges:ranges(), payload := binary(),
-                   passed => [index()]}.
-%% A request says that the replies before it are stored. cursors: in the first one of a session, the last
-%% stored index of each queue. budget: bytes of messages that the reply may have, beyond one batch. cluster:
-%% identifies the data of the region that asks, which then gets streams too.
+-type last_indexes() :: #{id() => warren_replication_ranges:index()}.
+%% Messages of one queue, in its order, with all that is needed to declare it.
+-type batch() :: #{id := id(), vhost := binary(), name := binary(), arguments := list(), indexes := ranges(),
+                   payload := binary(), stamp => stamp()}.
+%% budget: bytes of messages that a part may have. credit: bytes that all parts of the session may have; the
+%% last one may go beyond it. clock: the receiver's. The first request says what is stored: cursors, stamps and
+%% checkpoint; its cluster identifies the receiver's data.
 -type request() :: #{session := binary(), number := pos_integer(), budget := non_neg_integer(),
-                     cursors => last_indexes(), cluster => binary()}.
-%% cluster: identifies the sender's data; now: its clock; held: milliseconds from the request to the round.
-%% epoch: the highest that it knows. interval: milliseconds since the round before, whose removals this one
-%% has.
-%% complete: the receiver now has all that the queues held at the round, but for those in `unreadable`.
-%% waiting: messages that did not fit. removed: messages and queues that are gone.
-%% taken: up to which index the sender has restored other regions' queues. It and definitions: if changed.
-%% opaque: streams with entries that can't be replicated.
--type reply() :: reset | #{cluster := binary(), now := integer(), held := non_neg_integer(),
-                           complete := boolean(), unreadable := [binary()], waiting := non_neg_integer(),
-                           epoch := integer(), interval := non_neg_integer(), batches := [batch()],
-                           removed := #{id() => all | warren_replication_ranges:ranges()},
-                           taken => last_indexes(), definitions => warren_replication_definitions:export(),
-                           opaque => [binary()]}.
+                     cursors => last_indexes(), cluster => binary(), credit => non_neg_integer(),
+                     clock => integer(), stamps => #{id() => stamp()}, checkpoint => none | checkpoint()}.
+%% extent: whether these are the changes, or all objects; rewound: all, and what is missing was not deleted.
+%% Version 1 always has all. An object that this region can't decode has the value `undecodable`.
+-type definitions() :: #{serving := none | integer(), objects := map(), extent => changes | whole | rewound,
+                         deleted => [warren_replication_definitions:key()]}.
+%% cluster: identifies the sender's data; now: its clock; epoch: the highest that it knows.
+%% complete_until: the receiver now has all that was confirmed until then, but for the queues in `unreadable`;
+%% acknowledged_until: also the removals and the definitions. Both are milliseconds after the request with
+%% that `clock`. complete: whether no message waits; waiting: how many do.
+%% marks: messages that have become dead letters. orphaned: queues that have gone back in time, each with the
+%% index up to which a stream is still the same. opaque: streams with entries that can't be replicated.
+%% taken, drained: the claims (warren_replication_claims).
+-type part() :: #{version := 1 | 2, number => pos_integer(), clock => integer(), cluster := binary(),
+                  now := integer(), epoch := integer(), complete := boolean(), complete_until := integer(),
+                  acknowledged_until := integer(), waiting := non_neg_integer(), unreadable := [binary()],
+                  opaque := [binary()], batches := [batch()], removed := #{id() => all | ranges()},
+                  marks := #{id() => #{atom() => ranges()}}, orphaned := last_indexes(), taken => last_indexes(),
+                  drained => [binary()], definitions => definitions(), checkpoint => checkpoint()}.
 
--define(VERSION, 1).
--define(PROTOCOLS, [mc_amqp, mc_amqpl, mc_mqtt]).
+-define(SECOND, <<"v2">>).
+-define(REQUEST, [session, number, budget]).
+-define(COMMON, [cluster, now, epoch, complete, waiting, unreadable, batches, removed]).
+-define(PART, [number, clock, complete_until, acknowledged_until, opaque, marks, orphaned | ?COMMON]).
+-define(OPTIONAL, [taken, drained, definitions, checkpoint]).
 
-%% Returns the most bytes that a reply may have: RabbitMQ's largest message, and room for the rest.
--spec largest_reply() -> pos_integer().
-largest_reply() -> 640 * 1024 * 1024.
+%% Returns the most bytes that a part may have: RabbitMQ's largest message, and room for the rest.
+-spec largest_part() -> pos_integer().
+largest_part() -> 640 * 1024 * 1024.
 
--spec encode(request() | reply()) -> binary().
-encode(Term) -> term_to_binary({?VERSION, Term}).
+-spec encode_request(request()) -> binary().
+encode_request(Request) ->
+    First = [cursors, cluster | ?REQUEST],
+    Second = #{?SECOND => term_to_binary(maps:without(First, Request)) || is_map_key(credit, Request)},
+    term_to_binary({1, maps:merge(maps:with(First, Request), Second)}).
 
 -spec decode_request(binary()) -> request().
 decode_request(Binary) ->
     case decode(Binary) of
-        {?VERSION, #{session := Session, number := Number, budget := Budget} = Request}
-          when is_binary(Session), is_integer(Number), is_integer(Budget), Budget >= 0 ->
-            require(is_index_map(maps:get(cursors, Request, #{})), cursors),
-            require(is_binary(maps:get(cluster, Request, <<>>)), cluster),
-            Request;
-        _ -> error({invalid, request})
+        {1, #{?SECOND := Second} = Request} ->
+            maps:merge(select_fields(?REQUEST, [cursors, cluster], Request),
+                       select_fields([credit, clock], [stamps, checkpoint], decode(Second)));
+        {1, Request} -> select_fields(?REQUEST, [cursors, cluster], Request);
+        _ -> error({invalid, version})
     end.
 
--spec decode_reply(binary()) -> reply().
-decode_reply(Binary) ->
+%% A reset tells a receiver to open another session.
+-spec encode_reset() -> binary().
+encode_reset() -> term_to_binary({1, reset}).
+
+-spec encode_part(1 | 2, map()) -> binary().
+encode_part(1, #{complete_until := Until, acknowledged_until := Acknowledged, batches := Batches} = Part) ->
+    Fields = maps:with([opaque || maps:get(opaque, Part) =/= []] ++ [taken, definitions | ?COMMON], Part),
+    term_to_binary({1, Fields#{held => max(0, Until), interval => max(0, Until) - Acknowledged,
+                               batches := lists:map(fun downgrade_batch/1, Batches)}});
+encode_part(2, Part) ->
+    term_to_binary({2, map_objects(fun term_to_binary/1, maps:with(?OPTIONAL ++ ?PART, Part))}).
+
+-spec downgrade_batch(map()) -> map().
+downgrade_batch(#{payload := Payload} = Batch) ->
+    maps:remove(stamp, Batch#{payload := warren_replication_payload:to_format_1(Payload)}).
+
+-spec decode_part(binary()) -> reset | part().
+decode_part(Binary) ->
     case decode(Binary) of
-        {?VERSION, reset} -> reset;
-        {?VERSION, #{cluster := Cluster, now := Now, held := Held, complete := Complete,
-                     unreadable := Unreadable, waiting := Waiting, epoch := Epoch, batches := Batches,
-                     removed := Removed, interval := Interval} = Reply}
-          when is_binary(Cluster), is_integer(Now), is_integer(Held), Held >= 0, is_boolean(Complete),
-               is_integer(Waiting), is_integer(Epoch), length(Batches) >= 0,
-               is_map(Removed), is_integer(Interval), Interval >= 0 ->
-            require(is_binary_list(Unreadable) andalso is_binary_list(maps:get(opaque, Reply, [])), names),
-            require(lists:all(fun is_batch/1, Batches), batch),
-            require(lists:all(fun is_removal/1, maps:to_list(Removed)), removal),
-            require(is_index_map(maps:get(taken, Reply, #{})), taken),
-            require(has_valid_definitions(Reply), definitions),
-            Reply;
-        _ -> error({invalid, reply})
+        {1, reset} -> reset;
+        {1, Reply} -> upgrade_reply(select_fields([held, interval | ?COMMON], [opaque, taken, definitions], Reply));
+        {2, Part} -> map_objects(fun decode_object/1, (select_fields(?PART, ?OPTIONAL, Part))#{version => 2});
+        _ -> error({invalid, version})
     end.
 
--spec encode_messages([message()]) -> binary().
-encode_messages(Messages) -> term_to_binary(Messages).
+-spec upgrade_reply(map()) -> part().
+upgrade_reply(#{complete := Complete, held := Held, interval := Interval} = Reply) ->
+    Until = case Complete of true -> Held; false -> warren_replication_progress:long_ago() end,
+    maps:merge(#{version => 1, opaque => [], marks => #{}, orphaned => #{}, complete_until => Until,
+                 acknowledged_until => Until - Interval}, maps:without([held, interval], Reply)).
 
--spec decode_messages(binary()) -> [message()].
-decode_messages(Payload) ->
-    Messages = decode(Payload),
-    require(is_list(Messages) andalso lists:all(fun is_message/1, Messages), message),
-    Messages.
+-spec map_objects(fun((term()) -> term()), map()) -> map().
+map_objects(Function, #{definitions := #{objects := Objects} = Definitions} = Part) ->
+    Part#{definitions := Definitions#{objects := #{Key => Function(Value) || Key := Value <- Objects}}};
+map_objects(_, Part) -> Part.
 
-%% A compressed term (tag 80) could unpack to any size.
--spec decode(binary()) -> term().
-decode(<<131, Tag, _/binary>> = Binary) when Tag =/= 80 ->
-    Term = try binary_to_term(Binary, [safe]) catch error:badarg -> error({invalid, term}) end,
-    require(is_data(Term), term),
-    Term;
-decode(_) -> error({invalid, term}).
+-spec decode_object(term()) -> term().
+decode_object(Binary) -> try decode(Binary) catch error:{invalid, _} -> undecodable end.
 
--spec is_data(term()) -> boolean().
-is_data([Head | Tail]) -> is_data(Head) andalso is_data(Tail);
-is_data(Term) when is_tuple(Term) -> is_data(tuple_to_list(Term));
-is_data(Term) when is_map(Term) -> is_data(maps:keys(Term)) andalso is_data(maps:values(Term));
-is_data(Term) -> not (is_function(Term) orelse is_pid(Term) orelse is_port(Term)).
+%% Says whether a part changes more in the store than its times.
+-spec has_news(map()) -> boolean().
+has_news(#{batches := Batches, removed := Removed, marks := Marks, orphaned := Orphaned} = Part) ->
+    {Batches, Removed, Marks, Orphaned, maps:with(?OPTIONAL, Part)} =/= {[], #{}, #{}, #{}, #{}}.
 
--spec is_message(term()) -> boolean().
-is_message({Index, Time, {mc, Protocol, _, Annotations}}) ->
-    is_integer(Index) andalso is_integer(Time) andalso is_map(Annotations)
-        andalso lists:member(Protocol, ?PROTOCOLS);
-is_message({Index, 0, {Id, At, Filter, Sections}})
-  when byte_size(Id) < 256, is_integer(At), length(Filter) < 2 ->
-    is_integer(Index) andalso At > 0 andalso At < 1 bsl 59 andalso is_binary_list([Id, Sections | Filter]);
-is_message({Index, 0, []}) -> is_integer(Index);
-is_message(_) -> false.
+-spec decode(term()) -> term().
+decode(Binary) ->
+    case is_binary(Binary) andalso warren_replication_payload:decode_term(Binary) of
+        {ok, Term} -> Term;
+        _ -> error({invalid, term})
+    end.
 
--spec is_binary_list(term()) -> boolean().
-is_binary_list(Terms) when length(Terms) >= 0 -> lists:all(fun is_binary/1, Terms);
-is_binary_list(_) -> false.
+-spec select_fields(Required :: [atom()], Optional :: [atom()], term()) -> map().
+select_fields(Required, Optional, #{} = Term) ->
+    Fields = maps:with(Required ++ Optional, Term),
+    case (Required -- maps:keys(Fields))
+        ++ [Key || Key := Value <- Fields, not try is_valid(Key, Value) catch error:_ -> false end] of
+        [] -> Fields;
+        [Key | _] -> error({invalid, Key})
+    end;
+select_fields(_, _, _) -> error({invalid, term}).
+
+%% It may raise in place of returning false.
+-spec is_valid(atom(), term()) -> boolean().
+is_valid(Key, Value) when Key =:= session; Key =:= cluster -> is_binary(Value);
+is_valid(Key, Value) when Key =:= unreadable; Key =:= opaque; Key =:= drained -> lists:all(fun is_binary/1, Value);
+is_valid(Key, Value) when Key =:= cursors; Key =:= taken; Key =:= orphaned -> is_by_id(fun is_index/1, Value);
+is_valid(Key, Value) when Key =:= complete_until; Key =:= acknowledged_until ->
+    is_integer(Value) andalso is_index(abs(Value));
+is_valid(complete, Value) -> is_boolean(Value);
+is_valid(batches, Value) -> lists:all(fun is_batch/1, Value);
+is_valid(stamps, Value) -> is_by_id(fun is_stamp/1, Value);
+is_valid(removed, Value) -> is_by_id(fun(Gone) -> Gone =:= all orelse warren_replication_ranges:is_valid(Gone) end, Value);
+is_valid(marks, Value) -> is_by_id(fun(Marks) -> lists:all(fun is_mark/1, maps:to_list(Marks)) end, Value);
+is_valid(checkpoint, {Series, Number}) -> is_binary(Series) andalso is_index(Number);
+is_valid(checkpoint, Value) -> Value =:= none;
+is_valid(definitions, Value) ->
+    #{serving := Epoch, objects := Objects} = Value,
+    (Epoch =:= none orelse is_index(Epoch))
+        andalso lists:member(maps:get(extent, Value, whole), [changes, whole, rewound])
+        andalso lists:all(fun is_key/1, maps:keys(Objects) ++ maps:get(deleted, Value, []));
+is_valid(_, Value) -> is_index(Value).
+
+-spec is_by_id(fun((term()) -> boolean()), map()) -> boolean().
+is_by_id(IsValid, Map) -> lists:all(fun({Id, Value}) -> is_binary(Id) andalso IsValid(Value) end, maps:to_list(Map)).
+
+-spec is_index(term()) -> boolean().
+is_index(Value) -> is_integer(Value) andalso Value >= 0 andalso Value < 1 bsl 59.
+
+-spec is_stamp(term()) -> boolean().
+is_stamp({Index, Time}) -> is_index(Index) andalso is_index(Time);
+is_stamp(Stamp) -> Stamp =:= none.
+
+-spec is_mark({term(), term()}) -> boolean().
+is_mark({Reason, Indexes}) ->
+    lists:member(Reason, [expired, rejected, maxlen, delivery_limit]) andalso warren_replication_ranges:is_valid(Indexes).
+
+-spec is_key(term()) -> boolean().
+is_key([Kind, Name | Rest]) -> is_binary(Kind) andalso is_binary(Name) andalso length(Rest) >= 0.
 
 -spec is_batch(term()) -> boolean().
 is_batch(#{id := Id, vhost := Vhost, name := Name, arguments := Arguments, indexes := [_ | _] = Indexes,
-           payload := Payload})
+           payload := Payload} = Batch)
   when is_binary(Id), is_binary(Vhost), is_binary(Name), length(Arguments) >= 0, is_binary(Payload) ->
-    Contained = [Index || {Index, _, _} <- decode_messages(Payload)],
-    warren_replication_ranges:is_valid(Indexes)
+    Contained = [Index || {Index, _, _} <- warren_replication_payload:split(Payload)],
+    is_stamp(maps:get(stamp, Batch, none)) andalso warren_replication_ranges:is_valid(Indexes)
         andalso warren_replication_ranges:count(Indexes) =:= length(Contained)
-        andalso warren_replication_ranges:to_list(Indexes) =:= Contained;
-is_batch(_) -> false.
-
--spec is_removal({term(), term()}) -> boolean().
-is_removal({Id, Indexes}) ->
-    is_binary(Id) andalso (Indexes =:= all orelse warren_replication_ranges:is_valid(Indexes)).
-
--spec is_index_map(term()) -> boolean().
-is_index_map(LastIndexes) ->
-    is_map(LastIndexes) andalso
-        lists:all(fun({Id, Index}) -> is_binary(Id) andalso is_integer(Index) andalso Index >= 0 end,
-                  maps:to_list(LastIndexes)).
-
--spec has_valid_definitions(map()) -> boolean().
-has_valid_definitions(#{definitions := #{serving := Epoch, objects := Objects}})
-  when is_map(Objects), Epoch =:= none orelse is_integer(Epoch) ->
-    lists:all(fun([Kind, Name | _]) -> is_binary(Kind) andalso is_binary(Name); (_) -> false end,
-              maps:keys(Objects));
-has_valid_definitions(Reply) -> not is_map_key(definitions, Reply).
-
--spec require(boolean(), atom()) -> ok.
-require(true, _) -> ok;
-require(false, Part) -> error({invalid, Part}).
+        andalso warren_replication_ranges:to_list(Indexes) =:= Contained.

@@ -1,0 +1,165 @@
+%% What a sender knows of one queue and one receiver: which messages it lacks, and which have gone. Pure.
+%%
+%% A queue is listed a page at a time, and a new session lists it from the start: the receiver only tells its
+%% last index, and may hold anything up to that.
+-module(warren_replication_cursor).
+
+-export([new/2, ask/2, observe/3, plan_read/2, record_sent/2, take_marks/1, find_position/1, needs_page/1,
+         count_waiting/1, has_sent/1]).
+
+-export_type([cursor/0, observation/0, read/0, stamp/0]).
+
+-type index() :: warren_replication_ranges:index().
+-type ranges() :: warren_replication_ranges:ranges().
+-type time() :: warren_replication_progress:time().
+%% An index, and the time at which the log got it. A log that has another time there has gone back.
+-type stamp() :: none | {index(), integer()}.
+%% A stream's has `first`, its first offset; a quorum queue's has an inspection. term: changes with the leader.
+-type observation() :: #{applied := index(), term := term(), _ => _}.
+%% The messages of a quorum queue with their sizes, or the first and the last index of a stream.
+-type read() :: [warren_replication_fifo:entry(), ...] | {index(), index()}.
+%% Messages, and a time at which none of them had been delivered yet.
+-type dated() :: {time(), ranges()}.
+
+%% spans: by bucket, the listed indexes that no other live message has; one range if there is one priority.
+%% trimmed: a stream's first offset. marked: the dead letters that the receiver knows as such.
+-record(cursor, {sent :: index(), stamp :: stamp(), applied :: index(), term = none :: term(),
+                 listed = 0 :: index(), newest = 0 :: index(), unlisted = 0 :: non_neg_integer(),
+                 backlog = [] :: [] | read(), edges = #{} :: map(), trimmed = 0 :: index(),
+                 spans = #{} :: #{warren_replication_fifo:bucket() => queue:queue({index(), index()})},
+                 loose = [] :: [dated()], dead = #{} :: map(), marked = #{} :: map()}).
+-opaque cursor() :: #cursor{}.
+
+%% Bytes that a message takes beyond the size that its queue knows.
+-define(OVERHEAD, 200).
+%% The most dates that are kept for loose messages.
+-define(DATES, 8).
+
+-spec new(index(), stamp()) -> cursor().
+new(Sent, Stamp) -> #cursor{sent = Sent, stamp = Stamp, applied = Sent}.
+
+%% Returns the next question for the queue. It asks for a page only when the last one is sent.
+-spec ask(pos_integer(), cursor()) -> map().
+ask(Limit, #cursor{listed = Listed, edges = Edges, backlog = Backlog} = Cursor) ->
+    #{listed => Listed, edges => Edges, limit => case Backlog of [] -> Limit; _ -> 0 end,
+      applied => Cursor#cursor.applied, term => Cursor#cursor.term, stamp => Cursor#cursor.stamp}.
+
+%% Returns the sent messages that have gone. Since: when the last observation was still true.
+-spec observe(observation(), time(), cursor()) -> {[dated()], cursor()}.
+observe(#{applied := Applied, term := Term} = Observation, Since, #cursor{sent = Sent} = Cursor) ->
+    {Gone, Next} = case Observation of
+                       #{first := First} -> observe_stream({First, Applied}, Since, Cursor);
+                       _ -> observe_queue(Observation, Since, Cursor)
+                   end,
+    {[{Time, Held} || {Time, Ranges} <- Gone, {[_ | _] = Held, _} <- [warren_replication_ranges:split(Sent, Ranges)]],
+     Next#cursor{applied = Applied, term = Term}}.
+
+-spec observe_stream({index(), index()}, time(), cursor()) -> {[dated()], cursor()}.
+observe_stream({First, Last}, Since, #cursor{sent = Sent, trimmed = Trimmed} = Cursor) ->
+    {[{Since, [{0, First}]} || First > Trimmed],
+     Cursor#cursor{trimmed = First, listed = Last, newest = Last,
+                   backlog = drop_sent(Sent, {First + 1, Last})}}.
+
+-spec observe_queue(observation(), time(), cursor()) -> {[dated()], cursor()}.
+observe_queue(#{heads := Heads, loose := Loose, edges := Edges, dead := Dead} = Observation, Since, Cursor) ->
+    Popped = #{Bucket => pop_spans(maps:get(Bucket, Heads, infinity), Spans, [])
+               || Bucket := Spans <- Cursor#cursor.spans},
+    Delivered = Cursor#cursor.loose ++ [{Since, unite([Left || _ := {Left, _} <- Popped])}],
+    Gone = [{Time, warren_replication_ranges:subtract(Ranges, Loose)} || {Time, Ranges} <- Delivered],
+    Pruned = Cursor#cursor{spans = #{Bucket => Rest || Bucket := {_, Rest} <- Popped}, edges = Edges, dead = Dead,
+                           loose = [{Time, warren_replication_ranges:intersect(Ranges, Loose)}
+                                    || {Time, Ranges} <- Delivered],
+                           backlog = drop_gone(unite([Ranges || {_, Ranges} <- Gone]), Cursor#cursor.backlog)},
+    {Missing, Next} = add_page(Observation, Since, Pruned),
+    {[{warren_replication_progress:long_ago(), Missing} | Gone], Next}.
+
+-spec pop_spans(index() | infinity, Spans, ranges()) -> {ranges(), Spans} when Spans :: queue:queue().
+pop_spans(Head, Spans, Left) ->
+    case queue:out(Spans) of
+        {{value, {_, Last} = Span}, Rest} when Last < Head -> pop_spans(Head, Rest, [Span | Left]);
+        {{value, {First, Last}}, Rest} when First < Head ->
+            {lists:reverse(Left, [{First, Head - 1}]), queue:in_r({Head, Last}, Rest)};
+        _ -> {lists:reverse(Left), Spans}
+    end.
+
+%% Returns the indexes that the page passes over.
+-spec add_page(observation(), time(), cursor()) -> {ranges(), cursor()}.
+add_page(#{page := Page, newest := Newest} = Observation, Since, #cursor{listed = Before, sent = Sent} = Cursor) ->
+    {Last, Spans} = lists:foldl(fun add_span/2, {Before, Cursor#cursor.spans}, Page),
+    Listed = case Newest =< Last of true -> max(Last, Sent); false -> Last end,
+    Arrived = case Cursor#cursor.newest =< Before of true -> Since; false -> warren_replication_progress:long_ago() end,
+    Loose = Cursor#cursor.loose ++ [{Arrived, queue:to_list(maps:get(loose, Spans, queue:new()))}],
+    Live = warren_replication_ranges:from_list([Index || {Index, _, _} <- Page, Index =< Sent]),
+    {warren_replication_ranges:subtract([{Before + 1, Listed} || Listed > Before], Live),
+     Cursor#cursor{listed = Listed, newest = Newest, spans = maps:remove(loose, Spans),
+                   loose = merge_dates([Dated || {_, [_ | _]} = Dated <- Loose]),
+                   unlisted = maps:get(unlisted, Observation, Cursor#cursor.unlisted),
+                   backlog = Cursor#cursor.backlog ++ drop_sent(Sent, Page)}}.
+
+%% A span takes in the dead indexes before its message, so that neighbours join.
+-spec add_span(warren_replication_fifo:entry(), {index(), map()}) -> {index(), map()}.
+add_span({Index, _, Place}, {Previous, All}) ->
+    Spans = maps:get(Place, All, queue:new()),
+    {Index, All#{Place => case queue:out_r(Spans) of
+                              {{value, {First, Previous}}, Rest} -> queue:in({First, Index}, Rest);
+                              _ -> queue:in({Previous + 1, Index}, Spans)
+                          end}}.
+
+-spec merge_dates([dated()]) -> [dated()].
+merge_dates([{Time, Ranges}, {Other, More} | Rest] = All) when length(All) > ?DATES ->
+    merge_dates([{min(Time, Other), warren_replication_ranges:union(Ranges, More)} | Rest]);
+merge_dates(All) -> All.
+
+-spec unite([ranges()]) -> ranges().
+unite(Sets) -> lists:foldl(fun warren_replication_ranges:union/2, [], Sets).
+
+-spec drop_gone(ranges(), [] | read()) -> [] | read().
+drop_gone([{_, Last} | Rest], [{Index, _, _} | _] = Backlog) when Last < Index -> drop_gone(Rest, Backlog);
+drop_gone([{First, _} | _] = Gone, [{Index, _, _} = Entry | Rest]) ->
+    [Entry || Index < First] ++ drop_gone(Gone, Rest);
+drop_gone(_, Backlog) -> Backlog.
+
+-spec drop_sent(index(), [] | read()) -> [] | read().
+drop_sent(Sent, {First, Last}) when Last > Sent, Last >= First -> {max(First, Sent + 1), Last};
+drop_sent(_, {_, _}) -> [];
+drop_sent(Sent, Entries) -> lists:dropwhile(fun({Index, _, _}) -> Index =< Sent end, Entries).
+
+%% Returns the next messages, up to the one that reaches so many bytes, and the bytes that they count as.
+-spec plan_read(pos_integer(), cursor()) -> {[] | read(), non_neg_integer()}.
+plan_read(Budget, #cursor{backlog = {First, Last}}) -> {{First, Last}, min(Budget, (Last - First + 1) * 4096)};
+plan_read(Budget, #cursor{backlog = Backlog}) -> take_bytes(Budget, Backlog, [], 0).
+
+-spec take_bytes(pos_integer(), list(), list(), non_neg_integer()) -> {list(), non_neg_integer()}.
+take_bytes(Budget, [{Index, Size, Place} | Rest], Taken, Bytes) when Bytes < Budget ->
+    take_bytes(Budget, Rest, [{Index, Size + ?OVERHEAD, Place} | Taken], Bytes + Size + ?OVERHEAD);
+take_bytes(_, _, Taken, Bytes) -> {lists:reverse(Taken), Bytes}.
+
+-spec record_sent(#{indexes := ranges(), stamp := stamp(), _ => _}, cursor()) -> cursor().
+record_sent(#{indexes := Indexes, stamp := Stamp}, #cursor{backlog = Backlog, stamp = Earlier} = Cursor) ->
+    Sent = warren_replication_ranges:last(Indexes),
+    Cursor#cursor{sent = Sent, backlog = drop_sent(Sent, Backlog),
+                  stamp = case Stamp of none -> Earlier; _ -> Stamp end}.
+
+%% Returns the sent messages that have become dead letters since the last call.
+-spec take_marks(cursor()) -> {#{warren_replication_fifo:reason() => ranges()}, cursor()}.
+take_marks(#cursor{sent = Sent, dead = Dead, marked = Marked} = Cursor) ->
+    Known = #{Reason => element(1, warren_replication_ranges:split(Sent, Ranges)) || Reason := Ranges <- Dead},
+    {#{Reason => New || Reason := Ranges <- Known,
+                        [_ | _] = New <- [warren_replication_ranges:subtract(Ranges, maps:get(Reason, Marked, []))]},
+     Cursor#cursor{marked = Known}}.
+
+%% Returns the index up to which the receiver has the queue, and the queue's newest one.
+-spec find_position(cursor()) -> caught_up | {index(), index()}.
+find_position(#cursor{backlog = [], listed = Listed, newest = Newest}) when Listed >= Newest -> caught_up;
+find_position(#cursor{sent = Sent, listed = Listed, newest = Newest}) -> {min(Sent, Listed), Newest}.
+
+-spec needs_page(cursor()) -> boolean().
+needs_page(#cursor{backlog = Backlog, listed = Listed, newest = Newest}) -> Backlog =:= [] andalso Listed < Newest.
+
+%% Returns how many messages the receiver lacks, as of the last page.
+-spec count_waiting(cursor()) -> non_neg_integer().
+count_waiting(#cursor{backlog = {First, Last}}) -> Last - First + 1;
+count_waiting(#cursor{backlog = Backlog, unlisted = Unlisted}) -> length(Backlog) + Unlisted.
+
+-spec has_sent(cursor()) -> boolean().
+has_sent(#cursor{sent = Sent}) -> Sent > 0.

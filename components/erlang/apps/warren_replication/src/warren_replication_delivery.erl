@@ -1,0 +1,134 @@
+%% One step of a restore: puts some batches of a replica's queue where they belong.
+%%
+%% They go straight into their queue, as they were in the other one. The store drops them once the queue has
+%% confirmed them, so that a restore that is interrupted goes on where it was.
+-module(warren_replication_delivery).
+
+-export([run_step/4, find_remaining_ttl/3]).
+
+-type key() :: warren_replication_machine:key().
+-type index() :: warren_replication_ranges:index().
+-type message() :: warren_replication_payload:message().
+
+%% Milliseconds between two attempts with messages that were set aside.
+-define(DEAD_LETTERS, 1000).
+-define(UNDECODABLE, 30_000).
+%% Milliseconds between two looks at a queue without room.
+-define(FULL, 100).
+
+%% It exits with {blocked, Reason} if waiting will not help, or with {blocked, Reason, Index, Milliseconds} to
+%% say where and when to go on.
+-spec run_step(key(), map(), [warren_replication_batches:batch()], warren_replication_config:config()) -> ok.
+run_step({Source, Id} = Key, #{count := 0, lost_after := Same} = Stream, _, _) ->
+    _ = warren_replication_streams:return_entries(Stream, {Source, Id, Same}) andalso add_notice(Key, rewound, Stream, 0),
+    write({returned, Key});
+run_step(Key, #{count := 0}, _, _) -> take(Key, all, 0);
+run_step(_, _, [], _) -> ok;
+run_step(Key, #{aside := Reason} = Queue, Batches, Config) ->
+    Encoded = warren_replication_store:read_messages(Batches),
+    {Messages, _} = warren_replication_messages:decode(Encoded),
+    {Done, Pause} = case Reason of
+                        _ when Messages =:= [] -> {[], ?UNDECODABLE};
+                        undecodable -> {deliver(Key, Queue, ensure_queue(Key, Queue, Config), Messages), ?UNDECODABLE};
+                        _ -> {warren_replication_dead_letters:forward(Queue, Reason, Messages), ?DEAD_LETTERS}
+                    end,
+    _ = Done =:= [] orelse write({drop, Key, warren_replication_ranges:from_list(Done)}),
+    Why = case Pause of ?UNDECODABLE -> undecodable; ?DEAD_LETTERS -> no_dead_letter_route end,
+    length(Done) =:= length(Encoded) orelse exit({blocked, Why, find_next(Key, Encoded), Pause}),
+    ok;
+run_step(Key, Queue, Batches, Config) ->
+    Record = ensure_queue(Key, Queue, Config),
+    case maps:to_list(maps:remove(undecodable, maps:get(marks, Queue, #{}))) of
+        [DeadLetters | _] -> write({set_aside, Key, DeadLetters});
+        [] ->
+            case warren_replication_messages:decode(warren_replication_store:read_messages(Batches)) of
+                {Messages, []} -> record_restored(Key, Queue, deliver(Key, Queue, Record, Messages));
+                {_, Failed} -> write({set_aside, Key, {undecodable, warren_replication_ranges:from_list(Failed)}})
+            end
+    end.
+
+%% Messages that are stuck keep none behind them from being tried.
+-spec find_next(key(), [warren_replication_payload:encoded()]) -> index().
+find_next(Key, Tried) ->
+    {Last, _, _} = lists:last(Tried),
+    case warren_replication_store:inspect(list_batches, [Key, Last, 2]) of
+        [_, {Next, _}] -> Next;
+        _ -> 0
+    end.
+
+-spec ensure_queue(key(), map(), warren_replication_config:config()) -> tuple().
+ensure_queue({_, Id}, #{vhost := Vhost, name := Name} = Queue, Config) ->
+    warren_replication_config:is_vhost_included(Vhost, Config) andalso not warren_replication_config:is_reserved(Name)
+        orelse exit({blocked, excluded}),
+    {Type, Module} = case warren_replication_streams:is_stream(Id) of
+                         true -> {<<"stream">>, rabbit_stream_queue};
+                         false -> {<<"quorum">>, rabbit_quorum_queue}
+                     end,
+    Record = warren_replication_objects:ensure_queue(Queue, Type),
+    amqqueue:get_type(Record) =:= Module orelse exit({blocked, another_type}),
+    Record.
+
+%% Returns the indexes of the first messages, which the queue has confirmed or had no room for.
+-spec deliver(key(), map(), tuple(), [message()]) -> [index()].
+deliver({_, <<"stream-", _/binary>>}, _, Record, Messages) ->
+    warren_replication_streams:append(amqqueue:get_pid(Record), Messages),
+    list_indexes(Messages);
+deliver(Key, #{count := Count, clock_offset := Offset} = Queue, Record, Messages) ->
+    case warren_replication_limits:fit_messages(Record, Messages, max(0, Count - length(Messages))) of
+        {drop, Dropped} ->
+            _ = warren_replication_dead_letters:forward(Queue, maxlen, Dropped),
+            add_notice(Key, dropped, Queue, length(Dropped)),
+            write({drop, Key, warren_replication_ranges:from_list(list_indexes(Dropped))}),
+            [];
+        {deliver, []} -> exit({blocked, full, 0, ?FULL});
+        {deliver, Fitting} ->
+            Ttl = rabbit_queue_type_util:args_policy_lookup(<<"message-ttl">>, fun min/2, Record),
+            There = os:system_time(millisecond) - Offset,
+            warren_replication_enqueue:force(Record, [age_message(Content, Ttl, There - Time)
+                                                      || {_, Time, Content} <- Fitting]),
+            list_indexes(Fitting)
+    end.
+
+%% Those of streams count as no restored messages, and are no other region's to drop.
+-spec record_restored(key(), map(), [index()]) -> ok.
+record_restored(_, _, []) -> ok;
+record_restored({_, <<"stream-", _/binary>>} = Key, _, Indexes) -> write({take, Key, lists:last(Indexes), 0});
+record_restored(Key, Queue, Indexes) ->
+    take(Key, lists:last(Indexes), length(Indexes)),
+    case Queue of
+        #{orphaned := _} -> add_notice(Key, rewound, Queue, length(Indexes));
+        #{forwarded := true} -> add_notice(Key, forwarded, Queue, length(Indexes));
+        _ -> ok
+    end.
+
+-spec take(key(), index() | all, non_neg_integer()) -> ok.
+take(Key, Index, Count) ->
+    try write({take, Key, Index, Count}) after warren_replication_claims:record_change() end.
+
+-spec add_notice(key(), rewound | dropped | forwarded, map(), non_neg_integer()) -> ok.
+add_notice({Source, _}, Kind, Queue, Count) ->
+    write({notice, Source, #{kind => Kind, count => Count, time => os:system_time(millisecond),
+                             queue => warren_replication_catalog:format_name(Queue)}}).
+
+-spec write(warren_replication_machine:command()) -> ok.
+write(Command) ->
+    case warren_replication_store:command(Command) of
+        ok -> ok;
+        {error, Reason} -> exit(Reason)
+    end.
+
+-spec list_indexes([message()]) -> [index()].
+list_indexes(Messages) -> [Index || {Index, _, _} <- Messages].
+
+-spec age_message(tuple(), undefined | integer(), integer()) -> tuple().
+age_message(Content, Ttl, Age) ->
+    case find_remaining_ttl(Ttl, mc:ttl(Content), Age) of
+        undefined -> Content;
+        Remaining -> mc:set_ttl(Remaining, Content)
+    end.
+
+%% Returns what is left of the shorter time to live, the queue's or the message's, in milliseconds. Pure.
+-spec find_remaining_ttl(undefined | integer(), undefined | integer(), Age :: integer()) ->
+          undefined | non_neg_integer().
+find_remaining_ttl(undefined, undefined, _) -> undefined;
+find_remaining_ttl(Queue, Message, Age) -> max(0, min(Queue, Message) - max(0, Age)).

@@ -1,0 +1,85 @@
+%% Keeps queues from expiring while applications can't use them, so that their time starts when the region opens.
+%%
+%% Each quorum queue with `x-expires`, or that policy, gets a consumer without credit. All belong to one process,
+%% whose end removes them.
+-module(warren_replication_expiry).
+
+-export([run/1, consumer_tag/0]).
+
+-type config() :: warren_replication_config:config().
+
+%% Milliseconds.
+-define(INTERVAL, 250).
+-define(TIMEOUT, 2000).
+%% Any other consumer takes over from it as the single active one.
+-define(PRIORITY, -(1 bsl 40)).
+
+-spec consumer_tag() -> binary().
+consumer_tag() -> <<"warren.expiry">>.
+
+-spec run(config()) -> no_return().
+run(#{region := Region} = Config) ->
+    serve(switch_holder(warren_replication_role:find_server(Region) =/= Region, none, Config), Config).
+
+-spec serve(none | pid(), config()) -> no_return().
+serve(Holder, Config) ->
+    timer:sleep(?INTERVAL),
+    serve(case warren_replication_status:read_directive() of
+              #{open := Open, promoting := Sources} -> switch_holder(not Open orelse Sources =/= [], Holder, Config);
+              _ -> Holder
+          end, Config).
+
+-spec switch_holder(IsWanted :: boolean(), none | pid(), config()) -> none | pid().
+switch_holder(true, none, Config) -> spawn_link(fun() -> hold_queues(#{}, warren_replication_metadata:new(), Config) end);
+switch_holder(false, Holder, _) when is_pid(Holder) ->
+    Holder ! stop,
+    none;
+switch_holder(_, Holder, _) -> Holder.
+
+%% Held: by name, whether a queue has its consumer.
+-spec hold_queues(#{tuple() => boolean()}, warren_replication_metadata:position(), config()) -> ok.
+hold_queues(Before, Position, Config) ->
+    {Changed, Next} = warren_replication_metadata:detect_change(Position),
+    Held = case Changed orelse lists:member(false, maps:values(Before)) of
+               true -> add_consumers(Before, Config);
+               false -> Before
+           end,
+    case await_events(Held, erlang:monotonic_time(millisecond) + ?INTERVAL) of
+        stop -> renew_classic_queues(Config);
+        Remaining -> hold_queues(Remaining, Next, Config)
+    end.
+
+-spec await_events(Held, integer()) -> stop | Held when Held :: #{tuple() => boolean()}.
+await_events(Held, Until) ->
+    receive
+        stop -> stop;
+        {'$gen_cast', {queue_event, Name, {_, {machine, eol}}}} -> await_events(Held#{Name => false}, Until);
+        _ -> await_events(Held, Until)
+    after max(0, Until - erlang:monotonic_time(millisecond)) -> Held
+    end.
+
+-spec add_consumers(#{tuple() => boolean()}, config()) -> #{tuple() => boolean()}.
+add_consumers(Held, Config) ->
+    {Old, New} = lists:partition(fun(Record) -> maps:get(amqqueue:get_name(Record), Held, false) end,
+                                 list_expiring(rabbit_quorum_queue, Config)),
+    Checkout = rabbit_fifo:make_checkout({consumer_tag(), self()}, {auto, {simple_prefetch, 0}},
+                                         #{ack => true, prefetch => 0, args => [], username => <<"warren">>,
+                                           priority => ?PRIORITY}),
+    Add = fun(Record) ->
+                  element(1, ra:process_command(warren_replication_enqueue:find_leader(Record), Checkout, ?TIMEOUT)) =:= ok
+          end,
+    Results = [true || _ <- Old] ++ warren_replication_parallel:map(Add, New, false),
+    #{amqqueue:get_name(Record) => IsHeld || {Record, IsHeld} <- lists:zip(Old ++ New, Results)}.
+
+%% They are empty, and one that expires in a standby is made again.
+-spec renew_classic_queues(config()) -> ok.
+renew_classic_queues(Config) ->
+    _ = [spawn(rabbit_amqqueue, stat, [Record]) || Record <- list_expiring(rabbit_classic_queue, Config)],
+    ok.
+
+-spec list_expiring(module(), config()) -> [tuple()].
+list_expiring(Type, Config) ->
+    [Record || Record <- rabbit_db_queue:get_all(), amqqueue:get_type(Record) =:= Type,
+               rabbit_queue_type_util:args_policy_lookup(<<"expires">>, fun min/2, Record) =/= undefined,
+               {resource, Vhost, _, Name} <- [amqqueue:get_name(Record)],
+               warren_replication_definitions:is_followed([<<"queues">>, Vhost, Name], Config)].

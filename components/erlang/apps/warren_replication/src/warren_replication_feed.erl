@@ -1,0 +1,223 @@
+%% Finds what one receiver lacks of this region's queues, a pass at a time.
+%%
+%% The queues themselves are the buffer. A pass looks at those that have changed, and reads no more bytes than
+%% it is given, so a receiver that is slow, full or lost costs this region nothing.
+-module(warren_replication_feed).
+
+-export([new/4, run_pass/2, list_unverified/1, stop/1]).
+
+-export_type([feed/0, pass/0]).
+
+-type id() :: warren_replication_wire:id().
+-type time() :: warren_replication_progress:time().
+%% The fields of a part (warren_replication_wire), with monotonic times. export: the definitions, if they were
+%% read. more: whether another pass would find more at once. effort: how many items had to be walked.
+-type pass() :: #{export := none | warren_replication_definitions:export(), more := boolean(),
+                  effort := non_neg_integer(), atom() => term()}.
+
+%% changed: the queues to look at, with the time until which they had not changed. behind: those that are not
+%% sent whole, with the time of their last turn. silent: since when queues can't be read. unverified: those
+%% that may have gone back in time. suspect: whether the region has. reader: the receiver's cluster.
+-record(feed, {catalog :: warren_replication_catalog:catalog(), reader :: binary(), suspect :: boolean(),
+               cursors :: #{id() => warren_replication_cursor:cursor()}, unverified :: #{id() => []},
+               watchers :: warren_replication_watcher:watchers(), progress :: warren_replication_progress:progress(),
+               changed :: #{id() => time()}, behind = #{} :: #{id() => time()},
+               silent = #{} :: #{id() => time()}, orphaned = #{} :: map(), effort = 0 :: non_neg_integer()}).
+-opaque feed() :: #feed{}.
+
+%% Milliseconds for which a queue without a leader holds back the removals of all others. It confirms no
+%% message meanwhile, so that later removals can't be of messages that moved there.
+-define(PATIENCE, 5000).
+%% The most queues of a pass.
+-define(QUEUES, 500).
+%% Messages of one page at most and at least, and of all queues' pages together.
+-define(PAGE, 16_384).
+-define(SMALLEST_PAGE, 64).
+-define(PAGES, 65_536).
+%% Bytes that a queue gets at least when it has its turn.
+-define(SHARE, 65_536).
+%% Queues that a part names.
+-define(NAMED, 20).
+
+-spec new(binary(), warren_replication_wire:request(), Suspect :: boolean(), warren_replication_config:config()) ->
+          feed().
+new(Peer, #{cursors := LastIndexes} = Request, Suspect, Config) ->
+    Stamps = maps:get(stamps, Request, #{}),
+    Ids = maps:keys(LastIndexes),
+    #feed{catalog = warren_replication_catalog:new(Peer, Config), reader = maps:get(cluster, Request, <<>>),
+          cursors = #{Id => warren_replication_cursor:new(Last, maps:get(Id, Stamps, none))
+                      || Id := Last <- LastIndexes},
+          suspect = Suspect, unverified = maps:from_keys(Ids, []), watchers = warren_replication_watcher:new(),
+          changed = maps:from_keys(Ids, warren_replication_progress:long_ago()),
+          progress = warren_replication_progress:new()}.
+
+-spec stop(feed()) -> ok.
+stop(#feed{watchers = Watchers}) -> warren_replication_watcher:stop(Watchers).
+
+-spec list_unverified(feed()) -> [id()].
+list_unverified(#feed{unverified = Unverified}) -> maps:keys(Unverified).
+
+%% Reads up to the batch that reaches a budget of bytes. A receiver without one has a full disk, which only
+%% removals can free, so it gets them all.
+-spec run_pass(non_neg_integer(), feed()) -> {pass(), feed()}.
+run_pass(Budget, Feed) ->
+    Began = now_ms(),
+    Observed = observe_queues(find_changed(refresh_queues(Feed#feed{orphaned = #{}, effort = 0}))),
+    {Batches, Read} = read_backlogs(Budget, Observed),
+    {Marks, Marked} = take_marks(Read),
+    #feed{progress = Progress, catalog = Catalog} = Ended = end_pass(Began, Marked),
+    {Removed, Later} = warren_replication_progress:take_removals(case Budget of 0 -> all; _ -> due end, Progress),
+    {Export, Exported} = warren_replication_catalog:take_export(Catalog),
+    Passed = [#{Id => [{Index, Index}]} || #{id := Id, passed := [Index]} <- Batches],
+    Next = Ended#feed{progress = Later, catalog = Exported},
+    {(describe_pass(Next))#{batches => [maps:remove(passed, Batch) || Batch <- Batches], marks => Marks,
+                            removed => lists:foldl(fun warren_replication_progress:merge_removals/2, Removed, Passed),
+                            export => Export, more => Batches =/= [] andalso map_size(Next#feed.behind) > 0},
+     Next}.
+
+-spec refresh_queues(feed()) -> feed().
+refresh_queues(#feed{catalog = Cached, cursors = Cursors, changed = Changed, progress = Progress} = Feed) ->
+    case warren_replication_catalog:refresh(Cached) of
+        {false, Catalog} -> Feed#feed{catalog = Catalog};
+        {true, Catalog} ->
+            Queues = warren_replication_catalog:list_queues(Catalog),
+            New = #{Id => warren_replication_cursor:new(0, none) || Id := _ <- Queues, not is_map_key(Id, Cursors)},
+            Since = #{Id => warren_replication_progress:last_pass(Progress) || Id := _ <- New},
+            Former = #{Id => Same || _ := #{former := Ids} <- Queues, {Id, Same} <- Ids},
+            lists:foldl(fun(Id, Before) -> forget_queue(Id, report_missing(Id, Former, Before)) end,
+                        Feed#feed{catalog = Catalog, cursors = maps:merge(Cursors, New),
+                                  changed = maps:merge(Changed, Since), effort = 20 * map_size(Queues)},
+                        [Id || Id := _ <- Cursors, not is_map_key(Id, Queues)])
+    end.
+
+%% A queue that is missing has been deleted, unless it or the region went back in time.
+-spec report_missing(id(), map(), feed()) -> feed().
+report_missing(Id, Former, #feed{cursors = Cursors, orphaned = Orphaned, progress = Progress} = Feed) ->
+    case {warren_replication_cursor:has_sent(maps:get(Id, Cursors)), is_map_key(Id, Former) orelse is_suspect(Id, Feed)} of
+        {false, _} -> Feed;
+        {true, true} -> Feed#feed{orphaned = Orphaned#{Id => maps:get(Id, Former, 0)}};
+        {true, false} ->
+            add_removals(Id, [{warren_replication_progress:long_ago(), all}],
+                         warren_replication_progress:last_pass(Progress), Feed)
+    end.
+
+-spec is_suspect(id(), feed()) -> boolean().
+is_suspect(Id, #feed{suspect = Suspect, unverified = Unverified}) -> Suspect andalso is_map_key(Id, Unverified).
+
+-spec forget_queue(id(), feed()) -> feed().
+forget_queue(Id, #feed{cursors = Cursors, changed = Changed, behind = Behind, silent = Silent} = Feed) ->
+    Feed#feed{cursors = maps:remove(Id, Cursors), changed = maps:remove(Id, Changed),
+              behind = maps:remove(Id, Behind), silent = maps:remove(Id, Silent),
+              unverified = maps:remove(Id, Feed#feed.unverified)}.
+
+-spec add_removals(id(), [{time(), all | warren_replication_ranges:ranges()}], time(), feed()) -> feed().
+add_removals(Id, Removals, Seen, #feed{progress = Progress} = Feed) ->
+    Add = fun(Removal, Before) -> warren_replication_progress:add_removal(Id, Removal, {Seen, now_ms()}, Before) end,
+    Feed#feed{progress = lists:foldl(Add, Progress, Removals)}.
+
+-spec find_changed(feed()) -> feed().
+find_changed(#feed{watchers = Before, cursors = Cursors, behind = Behind, changed = Changed} = Feed) ->
+    {Reported, Watchers} = warren_replication_watcher:list_changed(Before),
+    Unlisted = [Id || Id := _ <- Behind, warren_replication_cursor:needs_page(maps:get(Id, Cursors))],
+    Since = warren_replication_progress:last_pass(Feed#feed.progress),
+    Feed#feed{watchers = Watchers,
+              changed = maps:merge(#{Id => Since || Id <- Reported ++ Unlisted, is_map_key(Id, Cursors)}, Changed)}.
+
+%% Queues that can't be read take no other's turn.
+-spec observe_queues(feed()) -> feed().
+observe_queues(#feed{changed = Changed, behind = Behind, silent = Silent, cursors = Cursors} = Feed) ->
+    Limit = max(?SMALLEST_PAGE, min(?PAGE, ?PAGES div max(1, map_size(Changed) + map_size(Behind)))),
+    {Retried, Waiting} = lists:partition(fun(Id) -> is_map_key(Id, Silent) end, sort_by_time(Changed)),
+    Questions = [{find_queue(Id, Feed),
+                  (warren_replication_cursor:ask(Limit, maps:get(Id, Cursors)))#{suspect => is_suspect(Id, Feed)}}
+                 || Id <- lists:sublist(Waiting, ?QUEUES) ++ Retried],
+    maps:fold(fun record_answer/3, Feed#feed{effort = Feed#feed.effort + 100 * length(Retried)},
+              warren_replication_logs:observe(Questions)).
+
+-spec record_answer(id(), warren_replication_logs:answer(), feed()) -> feed().
+record_answer(Id, unreadable, Feed) -> record_silence(Id, Feed);
+record_answer(Id, {rewound, Same}, Feed) ->
+    _ = warren_replication_queues:renew_id(find_queue(Id, Feed), Same),
+    record_silence(Id, Feed);
+record_answer(Id, #{member := Member, applied := Applied} = Observation, #feed{cursors = Cursors} = Feed) ->
+    {Seen, Changed} = maps:take(Id, Feed#feed.changed),
+    {Gone, Cursor} = warren_replication_cursor:observe(Observation, Seen, maps:get(Id, Cursors)),
+    Watchers = case Observation of
+                   #{final := true} -> Feed#feed.watchers;
+                   _ -> warren_replication_watcher:watch(Id, Member, Applied, Feed#feed.watchers)
+               end,
+    Effort = Feed#feed.effort + warren_replication_ranges:count(maps:get(loose, Observation, [])),
+    add_removals(Id, Gone, Seen,
+                 Feed#feed{cursors = Cursors#{Id := Cursor}, changed = Changed, watchers = Watchers, effort = Effort,
+                           behind = maps:merge(#{Id => Seen}, Feed#feed.behind),
+                           unverified = maps:remove(Id, Feed#feed.unverified)}).
+
+-spec record_silence(id(), feed()) -> feed().
+record_silence(Id, #feed{silent = Silent, changed = Changed, progress = Progress} = Feed) ->
+    Feed#feed{silent = maps:merge(#{Id => now_ms()}, Silent),
+              changed = maps:merge(#{Id => warren_replication_progress:last_pass(Progress)}, Changed)}.
+
+%% Queues take turns, and each gets an equal share of what those before it have left.
+-spec read_backlogs(non_neg_integer(), feed()) -> {[map()], feed()}.
+read_backlogs(Budget, #feed{behind = Behind, changed = Changed, catalog = Catalog} = Feed) ->
+    Ids = sort_by_time(maps:without(maps:keys(Changed), Behind)),
+    Reader = (warren_replication_catalog:describe_region(Catalog))#{cluster := Feed#feed.reader},
+    Results = warren_replication_logs:read(plan_reads(Ids, length(Ids), Budget, Feed), Budget, Reader),
+    {[maps:merge(maps:with([id, vhost, name, arguments], find_queue(Id, Feed)), Batch)
+      || Id := {_, Batches} <- Results, Batch <- Batches],
+     maps:fold(fun record_read/3, Feed, Results)}.
+
+-spec plan_reads([id()], non_neg_integer(), integer(), feed()) -> list().
+plan_reads([Id | Rest], Count, Budget, #feed{cursors = Cursors} = Feed) when Budget > 0 ->
+    Share = max(?SHARE, Budget div Count),
+    {Wanted, Bytes} = warren_replication_cursor:plan_read(Share, maps:get(Id, Cursors)),
+    [{find_queue(Id, Feed), {Wanted, Share}} || Wanted =/= []] ++ plan_reads(Rest, Count - 1, Budget - Bytes, Feed);
+plan_reads(_, _, _, _) -> [].
+
+-spec record_read(id(), warren_replication_logs:result(), feed()) -> feed().
+record_read(Id, {interrupted, []}, Feed) -> record_silence(Id, Feed);
+record_read(_, {ok, []}, Feed) -> Feed;
+record_read(Id, {_, Batches}, #feed{cursors = Cursors, behind = Behind} = Feed) ->
+    Cursor = lists:foldl(fun warren_replication_cursor:record_sent/2, maps:get(Id, Cursors), Batches),
+    Feed#feed{cursors = Cursors#{Id := Cursor}, behind = Behind#{Id := now_ms()}}.
+
+-spec take_marks(feed()) -> {map(), feed()}.
+take_marks(#feed{cursors = Cursors, behind = Behind} = Feed) ->
+    Taken = #{Id => warren_replication_cursor:take_marks(maps:get(Id, Cursors)) || Id := _ <- Behind},
+    {#{Id => Marks || Id := {Marks, _} <- Taken, map_size(Marks) > 0},
+     Feed#feed{cursors = maps:merge(Cursors, #{Id => Cursor || Id := {_, Cursor} <- Taken})}}.
+
+-spec end_pass(time(), feed()) -> feed().
+end_pass(Began, #feed{cursors = Cursors, behind = Behind, changed = Changed, catalog = Catalog} = Feed) ->
+    Silent = maps:with(maps:keys(Changed), Feed#feed.silent),
+    Known = #{Id => Position
+              || Id := _ <- Behind, {_, _} = Position <- [warren_replication_cursor:find_position(maps:get(Id, Cursors))]},
+    Unknown = maps:keys(Changed) ++ [unnamed || warren_replication_catalog:has_unnamed(Catalog)],
+    Positions = maps:without([Id || Id := Since <- Silent, Began - Since > ?PATIENCE],
+                             maps:merge(Known, maps:from_keys(Unknown, unknown))),
+    Feed#feed{silent = Silent, behind = maps:with(maps:keys(Known), Behind),
+              progress = warren_replication_progress:end_pass(Began, Positions, Feed#feed.progress)}.
+
+-spec describe_pass(feed()) -> map().
+describe_pass(#feed{catalog = Catalog, progress = Progress, cursors = Cursors, silent = Silent} = Feed) ->
+    Until = warren_replication_progress:complete_until(Progress),
+    Began = warren_replication_progress:last_pass(Progress),
+    %% One failure is mostly a message that was acknowledged while it was read.
+    Unreadable = lists:sublist([Id || Id := Since <- Silent, Since < Began], ?NAMED),
+    #{cluster => maps:get(cluster, warren_replication_catalog:describe_region(Catalog)),
+      complete => Until =:= Began, complete_until => Until, orphaned => Feed#feed.orphaned,
+      acknowledged_until => min(warren_replication_progress:acknowledged_until(Progress),
+                                warren_replication_catalog:exported_until(Catalog)),
+      waiting => lists:sum([warren_replication_cursor:count_waiting(maps:get(Id, Cursors))
+                            || Id := _ <- Feed#feed.behind]),
+      unreadable => [warren_replication_catalog:format_name(find_queue(Id, Feed)) || Id <- Unreadable],
+      opaque => lists:sublist(warren_replication_catalog:list_opaque(Catalog), ?NAMED), effort => Feed#feed.effort}.
+
+-spec find_queue(id(), feed()) -> warren_replication_queues:queue().
+find_queue(Id, #feed{catalog = Catalog}) -> maps:get(Id, warren_replication_catalog:list_queues(Catalog)).
+
+-spec sort_by_time(#{id() => time()}) -> [id()].
+sort_by_time(Times) -> [Id || {Id, _} <- lists:keysort(2, maps:to_list(Times))].
+
+-spec now_ms() -> time().
+now_ms() -> erlang:monotonic_time(millisecond).

@@ -1,0 +1,132 @@
+%% Looks at the logs of quorum queues and streams, and reads messages from them, without consuming.
+%%
+%% Each is asked at its leader: a follower may not have applied a message that was confirmed already.
+-module(warren_replication_logs).
+
+-export([observe/1, read/3, read_entries/2, read_batches/3]).
+%% Called in other brokers of the region.
+-export([observe_here/1, read_here/3]).
+
+-export_type([answer/0, result/0]).
+
+%% The contract of read_entries/4 lacks `undefined`, which it returns if it has opened no file.
+-dialyzer({nowarn_function, read_entries/2}).
+
+-type id() :: warren_replication_wire:id().
+-type index() :: warren_replication_ranges:index().
+-type queue() :: warren_replication_queues:queue().
+%% rewound: the log has gone back in time. A stream's is as it was up to that index.
+-type answer() :: unreadable | {rewound, index()} | warren_replication_cursor:observation().
+%% interrupted: a message could not be read, as when it was acknowledged and compacted meanwhile.
+-type result() :: {ok | interrupted, [map()]}.
+-type read() :: {queue(), {warren_replication_cursor:read(), Share :: pos_integer()}}.
+
+%% Milliseconds for one queue, and for all of a broker.
+-define(TIMEOUT, 2000).
+-define(BROKER_TIMEOUT, 20_000).
+%% The most messages and bytes of a batch. A larger message is a batch of its own.
+-define(BATCH, 512).
+-define(BATCH_BYTES, 240_000).
+
+%% A question is a cursor's. With `suspect`, a log counts as rewound unless it is proven not to be.
+-spec observe([{queue(), map()}]) -> #{id() => answer()}.
+observe(Questions) -> call_brokers(observe_here, Questions, [], unreadable).
+
+%% Each broker stops at the batch that reaches the budget of bytes.
+-spec read([read()], integer(), warren_replication_streams:reader()) -> #{id() => result()}.
+read(Reads, Budget, Reader) -> call_brokers(read_here, Reads, [Budget, Reader], {interrupted, []}).
+
+-spec call_brokers(atom(), [{queue(), term()}], [term()], Failed) -> #{id() => Failed | term()}.
+call_brokers(Function, Items, Arguments, Failed) ->
+    ByNode = maps:groups_from_list(fun({#{member := {_, Node}}, _}) -> Node end,
+                                   [{Queue#{member := warren_replication_queues:find_leader(Queue)}, Item}
+                                    || {Queue, Item} <- Items]),
+    %% Connecting to a lost broker would take seconds, each time.
+    Requests = [{Some, erpc:send_request(Node, ?MODULE, Function, [Some | Arguments])}
+                || Node := Some <- maps:with(nodes([this, visible]), ByNode)],
+    Until = {abs, erlang:monotonic_time(millisecond) + ?BROKER_TIMEOUT},
+    Results = [try lists:zip(Some, erpc:receive_response(Request, Until)) catch _:_ -> [] end
+               || {Some, Request} <- Requests],
+    maps:merge(#{Id => Failed || {#{id := Id}, _} <- Items},
+               #{Id => Result || {{#{id := Id} = Queue, _}, Result} <- lists:append(Results),
+                                 warren_replication_queues:is_current(Queue)}).
+
+%% Stamps are checked one after another, since each takes a message into memory.
+-spec observe_here([{queue(), map()}]) -> [answer()].
+observe_here(Questions) ->
+    Answers = warren_replication_parallel:map(fun observe_log/1, Questions, unreadable),
+    [try check_stamp(Question, Answer) catch _:_ -> unreadable end
+     || {{_, Question}, Answer} <- lists:zip(Questions, Answers)].
+
+-spec observe_log({queue(), map()}) -> answer().
+observe_log({#{type := stream} = Stream, Question}) -> warren_replication_streams:observe(Stream, Question);
+observe_log({#{member := Member}, #{applied := Seen} = Question}) ->
+    case ra:key_metrics(Member) of
+        #{state := leader, last_index := Last} when Last < Seen -> {rewound, 0};
+        %% A new leader may not have applied all that the old one had.
+        #{state := leader, last_applied := Reached} when Reached >= Seen ->
+            {{Applied, Term}, Inspection} = warren_replication_fifo:query(Member, inspect, [Question], ?TIMEOUT),
+            Inspection#{member => Member, applied => Applied, term => Term};
+        _ -> unreadable
+    end.
+
+%% A log may have grown past the cursor again. Within one leader's term it can't have gone back.
+-spec check_stamp(map(), answer()) -> answer().
+check_stamp(#{term := Known, stamp := Stamp, suspect := Suspect},
+            #{term := Term, member := Member, page := _} = Answer) when Term =/= Known ->
+    case [{Index, Time} || {Index, _} <- [Stamp], _ := {_, _, Command} <- read_entries(Member, [Index]),
+                           Time <- [maps:get(ts, element(2, Command), none)]] of
+        [Stamp] -> Answer;
+        [] when not Suspect -> Answer;
+        _ -> {rewound, 0}
+    end;
+check_stamp(_, Answer) -> Answer.
+
+-spec read_here([read()], integer(), warren_replication_streams:reader()) -> [result()].
+read_here([], _, _) -> [];
+read_here([{#{member := Member} = Queue, {Wanted, Share}} | Rest], Budget, Reader) ->
+    {_, Batches} = Result =
+        try
+            case Wanted of
+                {_, _} -> warren_replication_streams:read_batches(Queue, Wanted, min(Share, Budget), Reader);
+                _ -> read_batches(Member, Wanted, Budget)
+            end
+        catch _:_ -> {interrupted, []}
+        end,
+    [Result | read_here(Rest, Budget - iolist_size([Payload || #{payload := Payload} <- Batches]), Reader)].
+
+-spec read_batches({atom(), node()}, [warren_replication_fifo:entry()], integer()) -> result().
+read_batches(_, Wanted, Budget) when Wanted =:= []; Budget =< 0 -> {ok, []};
+read_batches(Member, [{First, Size, _} | Others], Budget) ->
+    {Indexes, Later} = fill_batch(Others, {?BATCH - 1, ?BATCH_BYTES - Size}, [First]),
+    case read_entries(Member, Indexes) of
+        Entries when map_size(Entries) < length(Indexes) -> {interrupted, []};
+        Entries ->
+            Messages = [to_message(maps:get(Index, Entries)) || Index <- Indexes],
+            {Last, Time, _} = lists:last(Messages),
+            Payload = warren_replication_payload:encode(Messages),
+            {Result, Rest} = read_batches(Member, Later, Budget - byte_size(Payload)),
+            {Result, [#{indexes => warren_replication_ranges:from_list(Indexes), payload => Payload,
+                        stamp => {Last, Time}} | Rest]}
+    end.
+
+-spec fill_batch(Entries, {non_neg_integer(), integer()}, [index()]) -> {[index()], Entries}.
+fill_batch([{Index, Size, _} | Rest], {Count, Bytes}, Indexes) when Count > 0, Size =< Bytes ->
+    fill_batch(Rest, {Count - 1, Bytes - Size}, [Index | Indexes]);
+fill_batch(Rest, _, Indexes) -> {lists:reverse(Indexes), Rest}.
+
+-spec to_message(tuple()) -> warren_replication_payload:message().
+to_message({Index, _, {'$usr', #{ts := Time}, Command, _}}) ->
+    {Index, Time, rabbit_fifo:get_msg_from_cmd(Command)}.
+
+%% Returns those of the entries that a Ra server of this broker still has.
+-spec read_entries({atom(), node()}, [index()]) -> #{index() => {index(), non_neg_integer(), tuple()}}.
+read_entries(Member, Indexes) ->
+    try ra_server_proc:read_entries(Member, Indexes, undefined, ?TIMEOUT) of
+        {ok, {Entries, Files}} ->
+            _ = Files =:= undefined orelse ra_flru:evict_all(Files),
+            Entries;
+        _ -> exit(no_leader)
+    catch
+        exit:{missing_key, _} -> #{}
+    end.

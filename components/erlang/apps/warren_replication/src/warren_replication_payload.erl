@@ -1,0 +1,91 @@
+%% The messages of a batch, on the wire and in the store. Pure.
+%%
+%% In format 2 each message is a term of its own, so that one which a region can't decode spoils no other.
+%% Format 1 is one term with all of them.
+-module(warren_replication_payload).
+
+-export([encode/1, join/1, split/1, decode/1, decode_term/1, to_format_1/1]).
+
+-export_type([message/0, encoded/0, stream_entry/0]).
+
+-type index() :: warren_replication_ranges:index().
+%% time: when it entered its queue, in milliseconds since 1970 by its region's clock. content: RabbitMQ's
+%% `mc`; of a stream an entry, or [] as a placeholder.
+-type message() :: {index(), Time :: integer(), Content :: tuple() | []}.
+-type encoded() :: {index(), Time :: integer(), binary()}.
+%% The stream that it was published to and its index there, its filter value if any, and its sections.
+-type stream_entry() :: {warren_replication_wire:id(), index(), [binary()], binary()}.
+
+-define(FORMAT, 2).
+-define(PROTOCOLS, [mc_amqp, mc_amqpl, mc_mqtt]).
+
+-spec encode([message()]) -> binary().
+encode(Messages) -> join([{Index, Time, erlang:term_to_iovec(Content)} || {Index, Time, Content} <- Messages]).
+
+-spec join([{index(), integer(), iodata()}]) -> binary().
+join(Messages) ->
+    iolist_to_binary([?FORMAT | [[<<Index:64, Time:64, (iolist_size(Data)):32>>, Data]
+                                 || {Index, Time, Data} <- Messages]]).
+
+%% Raises {invalid, _} for what is no payload.
+-spec split(binary()) -> [encoded()].
+split(<<?FORMAT, Messages/binary>>) -> split_messages(Messages);
+split(Payload) ->
+    case decode_term(Payload) of
+        {ok, Messages} when length(Messages) >= 0 ->
+            [{Index, Time, term_to_binary(Content)} || {Index, Time, Content} <- Messages, is_integer(Time)];
+        _ -> error({invalid, payload})
+    end.
+
+-spec split_messages(binary()) -> [encoded()].
+split_messages(<<>>) -> [];
+split_messages(<<Index:64, Time:64/signed, Size:32, Data:Size/binary, Rest/binary>>) ->
+    [{Index, Time, Data} | split_messages(Rest)];
+split_messages(_) -> error({invalid, payload}).
+
+%% Returns the messages that this region can decode, and the indexes of the others.
+-spec decode([encoded()]) -> {[message()], [index()]}.
+decode(Encoded) ->
+    lists:foldr(fun({Index, Time, Data}, {Messages, Failed}) ->
+                        maybe
+                            {ok, Content} ?= decode_term(Data),
+                            true ?= is_content(Content),
+                            {[{Index, Time, Content} | Messages], Failed}
+                        else
+                            _ -> {Messages, [Index | Failed]}
+                        end
+                end, {[], []}, Encoded).
+
+%% Only for what this region has encoded itself.
+-spec to_format_1(binary()) -> binary().
+to_format_1(Payload) ->
+    term_to_binary([{Index, Time, binary_to_term(Data)} || {Index, Time, Data} <- split(Payload)]).
+
+%% Decodes a term of another region, which may create no atom and hold no function. A compressed one (tag 80)
+%% could unpack to any size.
+-spec decode_term(binary()) -> {ok, term()} | error.
+decode_term(<<131, Tag, _/binary>> = Binary) when Tag =/= 80 ->
+    try
+        Term = binary_to_term(Binary, [safe]),
+        true = is_data(Term),
+        {ok, Term}
+    catch
+        error:_ -> error
+    end;
+decode_term(_) -> error.
+
+-spec is_data(term()) -> boolean().
+is_data([Head | Tail]) -> is_data(Head) andalso is_data(Tail);
+is_data(Term) when is_tuple(Term) -> is_data(tuple_to_list(Term));
+is_data(Term) when is_map(Term) -> is_data(maps:keys(Term)) andalso is_data(maps:values(Term));
+is_data(Term) -> not (is_function(Term) orelse is_pid(Term) orelse is_port(Term)).
+
+%% A queue computes with these annotations in its state machine, where an error would end all its members.
+-spec is_content(term()) -> boolean().
+is_content({mc, Protocol, _, #{} = Annotations}) ->
+    lists:member(Protocol, ?PROTOCOLS) andalso
+        lists:all(fun(Value) -> is_integer(Value) orelse Value =:= undefined end,
+                  maps:values(maps:with([ttl, delivery_count], Annotations)));
+is_content({Id, At, Filter, Sections}) when byte_size(Id) < 256, is_integer(At), length(Filter) < 2 ->
+    At > 0 andalso At < 1 bsl 59 andalso lists:all(fun is_binary/1, [Id, Sections | Filter]);
+is_content(Content) -> Content =:= [].

@@ -1,0 +1,97 @@
+%% Makes the parts of one receiver's session: its feed's messages, with what else has changed in the region.
+-module(warren_replication_session).
+
+-export([open/4, make_part/2, close/1]).
+
+-export_type([session/0]).
+
+-type time() :: warren_replication_progress:time().
+
+%% definitions: as the receiver has them. due: the claims that it is yet to get, each with when it was read;
+%% claims: the version of the last ones.
+%% checked: when the checkpoint last advanced. rewound: whether the receiver is yet to get a checkpoint of the
+%% new series.
+-record(session, {peer :: binary(), version :: 1 | 2, feed :: warren_replication_feed:feed(),
+                  definitions = none :: none | warren_replication_definitions:export(),
+                  claims = unread :: term(), due = [] :: [{time(), map()}],
+                  checkpoint :: none | warren_replication_checkpoint:checkpoint(), checked :: time(),
+                  rewound :: boolean()}).
+-opaque session() :: #session{}.
+
+%% Milliseconds between two checkpoints while only messages are sent. Their stamps cover the time in between.
+-define(CHECKPOINTS, 1000).
+
+-spec open(binary(), 1 | 2, warren_replication_wire:request(), warren_replication_config:config()) -> session().
+open(Peer, Version, Request, Config) ->
+    {Rewound, Checkpoint} = case Version of
+                                1 -> {false, none};
+                                2 -> warren_replication_checkpoint:resume(Peer, maps:get(checkpoint, Request, none))
+                            end,
+    _ = Rewound andalso
+        logger:warning("warren_replication: this region's data is older than what ~ts has of it", [Peer]),
+    #session{peer = Peer, version = Version, feed = warren_replication_feed:new(Peer, Request, Rewound, Config),
+             checkpoint = Checkpoint, checked = warren_replication_progress:long_ago(), rewound = Rewound}.
+
+-spec close(session()) -> ok.
+close(#session{feed = Feed}) -> warren_replication_feed:stop(Feed).
+
+%% Returns a pass of the feed with all fields of a part, but for those that the sender adds.
+-spec make_part(non_neg_integer(), session()) -> {map(), session()}.
+make_part(Budget, #session{peer = Peer, feed = Before} = Session) ->
+    Read = read_claims(Session),
+    {Pass, Feed} = warren_replication_feed:run_pass(Budget, Before),
+    Unverified = warren_replication_feed:list_unverified(Feed),
+    warren_replication_status:update({sender, Peer}, #{unverified => Unverified}),
+    add_checkpoint(Unverified, add_claims(add_definitions({Pass, Read#session{feed = Feed}}))).
+
+-spec read_claims(session()) -> session().
+read_claims(#session{due = Due, claims = Known} = Session) ->
+    case warren_replication_claims:read_version() of
+        Known -> Session;
+        Version ->
+            Claims = warren_replication_claims:read(),
+            Session#session{claims = Version, due = lists:sublist(Due, 1) ++ [{now_ms(), Claims}]}
+    end.
+
+%% Whoever is told of a restore has to have the restored messages.
+-spec add_claims({map(), session()}) -> {map(), session()}.
+add_claims({#{complete_until := Until, unreadable := []} = Part, #session{due = [{Read, Claims} | Later]} = Session})
+  when Until >= Read ->
+    add_claims({maps:merge(Part, Claims), Session#session{due = Later}});
+add_claims(Unchanged) -> Unchanged.
+
+-spec add_definitions({map(), session()}) -> {map(), session()}.
+add_definitions({#{export := Export} = Part, #session{definitions = Told} = Session})
+  when Export =:= none; Export =:= Told ->
+    {Part, Session};
+add_definitions({#{export := Export} = Part, #session{version = 1} = Session}) ->
+    {Part#{definitions => Export}, Session#session{definitions = Export}};
+add_definitions({#{export := #{serving := Epoch, objects := New} = Export} = Part, Session}) ->
+    {Extent, Old} = case Session of
+                        #session{definitions = #{objects := Told}} -> {changes, Told};
+                        #session{rewound = true} -> {rewound, #{}};
+                        _ -> {whole, #{}}
+                    end,
+    Put = #{Key => warren_replication_definitions:normalize(Key, Value)
+            || Key := Value <- New, maps:find(Key, Old) =/= {ok, Value}},
+    {Part#{definitions => #{serving => Epoch, extent => Extent, objects => Put,
+                            deleted => [Key || Key := _ <- Old, not is_map_key(Key, New)]}},
+     Session#session{definitions = Export}}.
+
+%% A receiver keeps its old checkpoint until it has been told of all that this region lacks.
+-spec add_checkpoint([warren_replication_wire:id()], {map(), session()}) -> {map(), session()}.
+add_checkpoint(_, {Part, #session{version = 1} = Session}) -> {Part, Session};
+add_checkpoint(Unverified, {#{batches := Batches} = Part, #session{peer = Peer, checked = Checked} = Session}) ->
+    IsDue = case Session of
+                #session{rewound = true, definitions = Told} -> Unverified =:= [] andalso Told =/= none;
+                _ -> is_map_key(definitions, Part) orelse Batches =/= [] andalso now_ms() - Checked >= ?CHECKPOINTS
+            end,
+    case IsDue of
+        false -> {Part, Session};
+        true ->
+            Next = warren_replication_checkpoint:advance(Peer, Session#session.checkpoint),
+            {Part#{checkpoint => Next}, Session#session{checkpoint = Next, checked = now_ms(), rewound = false}}
+    end.
+
+-spec now_ms() -> time().
+now_ms() -> erlang:monotonic_time(millisecond).

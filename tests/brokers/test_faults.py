@@ -1,0 +1,102 @@
+"""One fault stops one thing, and is named in words."""
+
+from __future__ import annotations
+
+import secrets
+
+from tests.brokers.waiting import wait_for_value, wait_until
+
+# A message with an annotation that only a newer RabbitMQ would know.
+_PUBLISH_UNKNOWN = """
+{ok, Queue} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, <<"mixed">>)),
+Annotations = #{x => <<>>, rk => [<<"mixed">>], binary_to_atom(Word) => 1},
+Message = mc:init(mc_amqp, <<0, 16#53, 16#75, 16#a0, 3, "odd">>, Annotations),
+element(1, rabbit_queue_type:deliver([Queue], Message, #{}, stateless))
+"""
+_ADD_EXCHANGE_TYPE = "rabbit_registry:register(exchange, Type, rabbit_exchange_type_fanout)"
+
+
+def wait_for_error(region, source, kind: str) -> str:
+    return wait_until(
+        lambda: region.replica(source)["errors"].get(kind), lambda: region.replica(source)
+    )
+
+
+def test_vhost_with_a_new_tag_follows(pair):
+    tag = f"team-{secrets.token_hex(4)}"
+    pair.primary.put("vhosts", "billing", tags=tag)
+    try:
+        wait_for_value(lambda: (pair.standby.get("vhosts", "billing") or {}).get("tags"), [tag])
+    finally:
+        pair.primary.request("DELETE", "vhosts", "billing")
+
+
+def test_exchange_of_an_unknown_type_stops_nothing_else(pair):
+    primary, standby, kind = pair.primary, pair.standby, f"x-{secrets.token_hex(4)}"
+    primary.evaluate(_ADD_EXCHANGE_TYPE, Type=kind)
+    primary.put("exchanges", "/", "odd", type=kind)
+    try:
+        primary.declare("beside")
+        primary.publish("beside", [b"m"])
+        assert wait_for_error(standby, primary, "definitions") == (
+            f"exchanges///odd: this region has no exchanges of type {kind}. "
+            "Enable their plugin in broker.plugins"
+        )
+        wait_for_value(
+            lambda: (standby.count("beside"), standby.replica(primary)["messages"]), (0, 1)
+        )
+        standby.evaluate(_ADD_EXCHANGE_TYPE, Type=kind)
+        wait_until(lambda: standby.get("exchanges", "/", "odd"))
+    finally:
+        primary.request("DELETE", "exchanges", "/", "odd")
+    wait_until(lambda: not standby.get("exchanges", "/", "odd"))
+
+
+def test_undecodable_message_waits_alone_until_it_can_be_decoded(pair):
+    old, new, word = pair.primary, pair.standby, f"a{secrets.token_hex(8)}"
+    old.declare("mixed")
+    pair.cut(new)
+    old.publish("mixed", [b"before"])
+    old.evaluate(_PUBLISH_UNKNOWN, Word=word)
+    old.publish("mixed", [b"after"])
+    pair.heal()
+    assert "messages of //mixed: this region can't decode" in wait_for_error(new, old, "messages")
+    pair.switch_over()
+    assert new.consume("mixed") == [b"before", b"after"]
+    assert new.replica(old)["blocked"] == 1
+    new.evaluate(
+        "binary_to_atom(Word), exit(whereis(warren_replication_coordinator), kill)", Word=word
+    )
+    assert new.consume("mixed", 1) == [b"odd"]
+
+
+def test_queue_of_another_type_holds_up_no_promotion(pair):
+    old, new = pair.primary, pair.standby
+    new.declare("clash", queue_type="classic")
+    new.publish("clash", [b"keeps it from being replaced"])
+    old.declare("clash", "beside")
+    for name in ("clash", "beside"):
+        old.publish(name, [b"m"])
+    pair.switch_over()
+    assert new.consume("beside") == [b"m"]
+    assert "queue //clash: it is of another type here. Delete it" in wait_for_error(
+        new, old, "restore"
+    )
+    new.request("DELETE", "queues", "/", "clash")
+    assert new.consume("clash", 1) == [b"m"]
+
+
+def test_queue_without_a_leader_is_named_and_others_go_on(pair):
+    primary, standby = pair.primary, pair.standby
+    primary.declare("stopped", "beside")
+    for name in ("stopped", "beside"):
+        primary.publish(name, [b"m"])
+    standby.catch_up(primary)
+    primary.evaluate("ok = ra:stop_server(quorum_queues, {'%2F_stopped', node()})")
+    primary.consume("beside")
+    standby.wait_for_replica(
+        primary, lambda replica: (replica["unreadable"], replica["messages"]) == (["//stopped"], 1)
+    )
+    primary.evaluate("ok = ra:restart_server(quorum_queues, {'%2F_stopped', node()})")
+    standby.catch_up(primary)
+    assert standby.replica(primary)["messages"] == 1

@@ -1,0 +1,34 @@
+"""Neither another region nor a policymaker gains rights over a region."""
+
+from __future__ import annotations
+
+from tests.brokers.waiting import wait_for_value, wait_until
+
+
+def test_policymaker_cannot_change_warrens_parameters(pair):
+    pair.primary.put("users", "maker", password="maker", tags="policymaker")
+    for region in pair.all:
+        wait_for_value(lambda region=region: region.request("GET", "whoami", user="maker")[0], 200)
+        role = region.get("global-parameters", "warren_role")
+        for method in ("PUT", "DELETE"):
+            assert (
+                region.request(method, "global-parameters", "warren_role", body=role, user="maker")[
+                    0
+                ]
+                == 401
+            )
+        assert (
+            region.request("PUT", "global-parameters", "own", body={"value": 1}, user="maker")[0]
+            == 201
+        )
+        assert region.get("global-parameters", "warren_role") == role
+
+
+def test_permissions_of_a_links_user_do_not_follow(pair):
+    for region in pair.all:
+        region.put("users", "link:east.west:1", password="unused", tags="")
+    pair.primary.put("users", "person", password="unused", tags="")
+    for user in ("link:east.west:1", "person"):
+        pair.primary.put("permissions", "/", user, configure=".*", write=".*", read=".*")
+    wait_until(lambda: pair.standby.get("permissions", "/", "person"))
+    assert pair.standby.get("permissions", "/", "link:east.west:1") is None

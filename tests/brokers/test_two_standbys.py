@@ -1,0 +1,50 @@
+"""What the standbys of one primary tell each other."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.brokers.cluster import make_bodies
+from tests.brokers.regions import run_regions
+from tests.brokers.waiting import wait_for_value
+
+
+@pytest.fixture
+def three(tmp_path):
+    with run_regions(tmp_path, east=1, west=1, north=1) as regions:
+        yield regions
+
+
+def test_what_only_the_other_standby_has_is_delivered_once(three):
+    east, west, north = three.all
+    both, one, neither = (make_bodies(name, 20) for name in ("a", "b", "c"))
+    east.declare("orders")
+    east.publish("orders", both)
+    west.catch_up(east)
+    three.links[east, west].cut()
+    east.declare("young")
+    for name in ("orders", "young"):
+        east.publish(name, one)
+    north.catch_up(east)
+    three.cut(east)
+    east.publish("orders", neither)
+    three.fail_over(west)
+    wait_for_value(lambda: (west.count("orders"), west.count("young")), (40, 20))
+    three.wait_until_handed_over(north)
+    assert north.read_notice(east, "forwarded")["count"] == 40
+    three.heal()
+    three.wait_until_handed_over(east)
+    three.switch_over(north)
+    assert (north.consume("orders"), north.consume("young")) == (both + one + neither, one)
+
+
+def test_standby_that_restores_by_mistake_does_not_empty_the_others_replica(three):
+    east, west, north = three.all
+    east.direct(restore=[])
+    east.declare("orders")
+    east.publish("orders", make_bodies("m", 20))
+    north.direct(restore=["east"])
+    north.wait_for_replica(east, lambda replica: replica["restored"] == 20)
+    for source in (east, north, east):
+        west.catch_up(source)
+    assert west.replica(east)["messages"] == 20
