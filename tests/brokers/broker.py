@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import random
@@ -62,7 +63,7 @@ class Broker:
             "distribution.listener.interface": HOST,
             "stream.advertised_host": HOST,
             "mqtt.durable_queue_type": "quorum",
-            "raft.wal_max_size_bytes": str(32 * 2**20),
+            "quorum_queue.wal_max_size_bytes": str(32 * 2**20),
         }
         self._epmd, self._process = epmd, None
 
@@ -116,6 +117,9 @@ class Broker:
     def kill(self) -> None:
         """Ends it without a shutdown, and returns when all its processes are gone."""
         if self._process is not None and self.is_running:
+            # Ra saves the names of new servers only after half a second.
+            with contextlib.suppress(OSError, ValueError, ErlangError):
+                self.evaluate("[dets:sync(Table) || Table <- dets:all()]")
             pid = self._process.pid
             # The first process of a namespace is the last to end.
             children = Path(f"/proc/{pid}/task/{pid}/children").read_text().split()

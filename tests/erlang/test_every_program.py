@@ -41,13 +41,11 @@ DEFECTS = {
         ("names", "map_size(Latest) =:= map_size", "map_size(Latest) =< map_size"),
     ],
     "replication": [
-        (
-            "warren_replication_cursors",
-            "{Due, Cursors#{found := #{}, due := Found}}",
-            "{Found, Cursors#{found := #{}, due := Due}}",
-        ),
+        ("warren_replication_cursor", "when Last < Head", "when Last =< Head"),
+        ("warren_replication_progress", "Grew < Undelivered", "Grew > Undelivered"),
+        ("warren_replication_wire", "is_binary(Id) andalso IsValid(Value)", "is_binary(Id) orelse IsValid(Value)"),
         ("warren_replication_machine", "Number =:= Last + 1", "Number > Last"),
-        ("warren_replication_machine", "Of =:= Cluster; Count", "Of =/= none; Count"),
+        ("warren_replication_replica", "Of =:= Cluster; Count", "Of =/= none; Count"),
         ("warren_replication_members", "[false] andalso", "[false] orelse"),
     ],
     "topology": [
@@ -95,8 +93,12 @@ IN_A_BROKER = {
     *(f"warren_replication_{name}" for name in ("alarms", "amqp", "catalog", "objects", "queues")),
     *(f"warren_replication_{name}" for name in ("receiver", "release", "sender", "store")),
     *(f"warren_replication_{name}" for name in ("history", "http", "osiris", "records")),
+    *(f"warren_replication_{name}" for name in ("feed", "fifo", "logs", "metadata", "watcher")),
+    *(f"warren_replication_{name}" for name in ("intake", "messages", "orphans", "session")),
+    *(f"warren_replication_{name}" for name in ("claims", "dead_letters", "enqueue", "restore")),
+    *(f"warren_replication_{name}" for name in ("expiry", "order", "parameters", "role", "upgrade")),
 }
-"""Modules that consist of calls to RabbitMQ and Ra; the lab's `replication` and `automatic` run them."""
+"""Modules that consist of calls to RabbitMQ and Ra; `tests/brokers` and the lab run them."""
 
 every_program = pytest.mark.parametrize("program", PROGRAMS.values(), ids=PROGRAMS)
 

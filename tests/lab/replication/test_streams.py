@@ -44,7 +44,8 @@ def wait_for_length(two, region, stream, length):
     question = f"""
         Writer = warren_replication_osiris:find_writer(<<"{VHOST}">>, <<"{stream}">>),
         Bounds = warren_replication_osiris:read_bounds(Writer),
-        {{Entries, _}} = erpc:call(node(Writer), warren_replication_osiris, read, [Writer, Bounds, 1 bsl 30]),
+        {{Entries, _, _}} = erpc:call(node(Writer), warren_replication_osiris, read,
+                                    [Writer, Bounds, 1 bsl 30]),
         length(Entries).
     """
     poll_until(lambda: stream in two.count_messages(region))

@@ -77,13 +77,14 @@ publish({_, Channel}, {Exchange, Key}, #{correlation_id := Correlation} = Fields
     amqp_channel:cast(Channel, {'basic.publish', 0, Exchange, Key, false, false},
                       {amqp_msg, Properties, Body}).
 
-%% Answers the request with these properties. A reply may be larger than a message may, so it is sent in chunks.
-%% Each starts with the bytes that follow it.
+%% Answers the request with these properties. A reply may be larger than a message may, so it is sent in
+%% chunks. Each starts with the bytes that follow it.
 -spec reply(channel(), tuple(), binary()) -> ok.
 reply(Channel, Properties, Reply) ->
     case {element(?REPLY_TO, Properties), correlation_id(Properties)} of
         {<<"amq.rabbitmq.reply-to.", _/binary>> = Address, <<Correlation/binary>>} when Reply =/= <<>> ->
-            Size = lists:min([byte_size(Reply), ?CHUNK, application:get_env(rabbit, max_message_size, ?CHUNK) - 8]),
+            Size = lists:min([byte_size(Reply), ?CHUNK,
+                              application:get_env(rabbit, max_message_size, ?CHUNK) - 8]),
             <<Chunk:Size/binary, Rest/binary>> = Reply,
             publish(Channel, {<<>>, Address}, #{correlation_id => Correlation},
                     <<(byte_size(Rest)):64, Chunk/binary>>),

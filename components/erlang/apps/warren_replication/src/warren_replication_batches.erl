@@ -19,8 +19,9 @@
 %% region was found to have gone back in time; lost_after: the index after which that lacks the stream.
 -type queue() :: #{vhost := binary(), name := binary(), arguments := list(), cluster := binary(),
                    batches := gb_trees:tree(index(), batch()), count := non_neg_integer(), last := index(),
-                   taken := index(), stamp => warren_replication_cursor:stamp(), marks => #{atom() => ranges()},
-                   aside => atom(), orphaned => integer(), lost_after => index()}.
+                   taken := index(), stamp => warren_replication_cursor:stamp(),
+                   marks => #{atom() => ranges()}, aside => atom(), orphaned => integer(),
+                   lost_after => index()}.
 
 %% Returns an empty queue, named as in its first batch.
 -spec new(map()) -> queue().
@@ -38,9 +39,11 @@ append(Entry, #{indexes := Indexes, payload := Payload} = Sent,
         {_, []} -> {Queue, Bytes};
         {_, Live} ->
             Last = warren_replication_ranges:last(Live),
-            Batch = #{entry => Entry, live => Live, size => warren_replication_ranges:count(Indexes), bytes => Bytes},
-            Longer = Queue#{batches := gb_trees:insert(Last, maps:merge(Batch, #{pieces => Pieces || Pieces =/= []}), Batches),
-                            last := Last, count := Count + warren_replication_ranges:count(Live)},
+            Batch = (#{pieces => Pieces || Pieces =/= []})
+                #{entry => Entry, live => Live, size => warren_replication_ranges:count(Indexes),
+                  bytes => Bytes},
+            Longer = Queue#{batches := gb_trees:insert(Last, Batch, Batches), last := Last,
+                            count := Count + warren_replication_ranges:count(Live)},
             Stamp = #{stamp => Stamp || #{stamp := {_, _} = Stamp} <- [Sent]},
             {mark(maps:get(marks, Sent, #{}), maps:merge(Longer, Stamp)), 0}
     end.

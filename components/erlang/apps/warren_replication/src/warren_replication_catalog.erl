@@ -13,8 +13,8 @@
 -record(catalog, {peer :: binary(), config :: warren_replication_config:config(),
                   position :: warren_replication_metadata:position(), queues = #{} :: map(),
                   unnamed = false :: boolean(), opaque = [] :: [binary()], region = #{} :: map(),
-                  export = none :: none | warren_replication_definitions:export(), is_exported = false :: boolean(),
-                  exported :: time(), next_export :: time()}).
+                  export = none :: none | warren_replication_definitions:export(),
+                  is_exported = false :: boolean(), exported :: time(), next_export :: time()}).
 -opaque catalog() :: #catalog{}.
 
 %% The pause after an export, as a multiple of the time that it took, and in milliseconds at most.

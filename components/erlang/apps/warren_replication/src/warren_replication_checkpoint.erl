@@ -1,8 +1,8 @@
 %% Tells whether this region has gone back in time, as after a start from a snapshot of its disks.
 %%
 %% A sender counts up in this region's store before it sends something, and the receiver stores that number
-%% with what it gets. Nothing else counts, so a region that went back stays behind its receiver however much it
-%% has done since.
+%% with what it gets. Nothing else counts, so a region that went back stays behind its receiver however much
+%% it has done since.
 -module(warren_replication_checkpoint).
 
 -export([resume/2, advance/2, is_behind/2]).

@@ -1,8 +1,8 @@
 %% What regions say that they have restored, and whose word counts.
 %%
 %% A claim is the index up to which a region has restored another one's queue: others may then drop those
-%% messages. A region has drained a lost one when it has restored all that it has of it. Whatever a third region
-%% still holds then is nowhere else, and that region hands it over.
+%% messages. A region has drained a lost one when it has restored all that it has of it. Whatever a third
+%% region still holds then is nowhere else, and that region hands it over.
 -module(warren_replication_claims).
 
 -export([read/0, read_version/0, record_change/0, record_drained/2, skip_claimed/2, can_forward/2]).
@@ -40,14 +40,16 @@ record_drained(Source, IsEmpty) ->
             record_change()
     end.
 
-%% Drops from a replica what others have restored. Only the region that has its traffic is believed, and others
-%% once this one has drained it: so no region can empty the replica of a third.
+%% Drops from a replica what others have restored. Only the region that has its traffic is believed, and
+%% others once this one has drained it: so no region can empty the replica of a third.
 -spec skip_claimed(binary(), config()) -> ok.
 skip_claimed(Source, #{peers := Peers}) ->
     _ = [warren_replication_store:command({skip, Source, Claims})
          || Claimant := _ <- Peers, Claimant =/= Source, warren_replication_store:is_upgraded(),
-            Claimant =:= warren_replication_role:find_server(Source) orelse warren_replication_status:read_field(drained, Source) =/= none,
-            Claims <- [warren_replication_store:inspect(list_unskipped, [Source, Claimant])], map_size(Claims) > 0],
+            Claimant =:= warren_replication_role:find_server(Source)
+                orelse warren_replication_status:read_field(drained, Source) =/= none,
+            Claims <- [warren_replication_store:inspect(list_unskipped, [Source, Claimant])],
+            map_size(Claims) > 0],
     ok.
 
 %% Says whether what a replica holds after skip_claimed/2 is for this region to hand over.

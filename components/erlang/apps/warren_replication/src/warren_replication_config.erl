@@ -23,10 +23,12 @@ decode(Text) ->
     #{<<"v">> := 1, <<"region">> := Region, <<"vhost">> := Vhost, <<"peers">> := Peers,
       <<"excluded">> := Excluded} = Json = json:decode(Text),
     #{region => Region, vhost => Vhost, peers => Peers, backed_up => maps:get(<<"backed_up">>, Json, none),
-      excluded => decode_selection(Excluded), ordered => decode_selection(maps:get(<<"ordered">>, Json, #{}))}.
+      excluded => decode_selection(Excluded),
+      ordered => decode_selection(maps:get(<<"ordered">>, Json, #{}))}.
 
 -spec decode_selection(map()) -> selection().
-decode_selection(Json) -> #{Vhost => case Patterns of null -> all; _ -> Patterns end || Vhost := Patterns <- Json}.
+decode_selection(Json) ->
+    #{Vhost => case Patterns of null -> all; _ -> Patterns end || Vhost := Patterns <- Json}.
 
 %% warren's own vhosts are not: that of the replication, and the temporary ones of its commands.
 -spec is_vhost_included(binary(), config()) -> boolean().
@@ -36,18 +38,21 @@ is_vhost_included(Vhost, #{excluded := Excluded}) -> maps:get(Vhost, Excluded, [
 
 -spec is_queue_included(binary(), binary(), config()) -> boolean().
 is_queue_included(Vhost, Name, #{excluded := Excluded} = Config) ->
-    is_vhost_included(Vhost, Config) andalso not is_reserved(Name) andalso not is_selected(Vhost, Name, Excluded).
+    is_vhost_included(Vhost, Config) andalso not is_reserved(Name)
+        andalso not is_selected(Vhost, Name, Excluded).
 
 -spec is_ordered(#{vhost := binary(), name := binary(), arguments := list(), _ => _}, config()) -> boolean().
 is_ordered(#{vhost := Vhost, name := Name, arguments := Arguments}, #{ordered := Ordered} = Config) ->
-    (lists:member({<<"x-single-active-consumer">>, bool, true}, Arguments) orelse is_selected(Vhost, Name, Ordered))
+    (lists:member({<<"x-single-active-consumer">>, bool, true}, Arguments)
+     orelse is_selected(Vhost, Name, Ordered))
         andalso is_queue_included(Vhost, Name, Config).
 
 -spec is_selected(binary(), binary(), selection()) -> boolean().
 is_selected(Vhost, Name, Selection) ->
     case maps:get(Vhost, Selection, []) of
         all -> true;
-        Patterns -> lists:any(fun(Pattern) -> re:run(Name, Pattern, [{capture, none}]) =:= match end, Patterns)
+        Patterns ->
+            lists:any(fun(Pattern) -> re:run(Name, Pattern, [{capture, none}]) =:= match end, Patterns)
     end.
 
 -spec is_backed_up(#{id := binary(), name := binary(), _ => _}, config()) -> boolean().

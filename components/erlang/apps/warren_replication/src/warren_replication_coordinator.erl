@@ -34,7 +34,8 @@ init([]) ->
 -spec list_workers(none | warren_replication_config:config(), IsLeader :: boolean()) -> [job()].
 list_workers(none, _) -> [];
 list_workers(Config, false) ->
-    [{{members, none}, {warren_replication_members, run, []}}, {{order, none}, {warren_replication_order, run, [Config]}},
+    [{{members, none}, {warren_replication_members, run, []}},
+     {{order, none}, {warren_replication_order, run, [Config]}},
      {{parameters, none}, {warren_replication_parameters, run, []}}];
 list_workers(#{peers := Peers} = Config, true) ->
     list_workers(Config, false)

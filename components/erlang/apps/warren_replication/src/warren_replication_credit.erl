@@ -1,7 +1,7 @@
 %% How many bytes a receiver lets its sender have on the way. Pure.
 %%
-%% The window is about what arrived in the last second. That fills a link of any usual round trip, and on a slow
-%% one a new message or a removal does not wait behind a large buffer.
+%% The window is about what arrived in the last second. That fills a link of any usual round trip, and on a
+%% slow one a new message or a removal does not wait behind a large buffer.
 -module(warren_replication_credit).
 
 -export([new/1, record_bytes/3, grant/2, is_due/2]).

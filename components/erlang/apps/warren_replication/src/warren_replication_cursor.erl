@@ -14,7 +14,8 @@
 -type time() :: warren_replication_progress:time().
 %% An index, and the time at which the log got it. A log that has another time there has gone back.
 -type stamp() :: none | {index(), integer()}.
-%% A stream's has `first`, its first offset; a quorum queue's has an inspection. term: changes with the leader.
+%% A stream's has `first`, its first offset; a quorum queue's has an inspection. term: changes with the
+%% leader.
 -type observation() :: #{applied := index(), term := term(), _ => _}.
 %% The messages of a quorum queue with their sizes, or the first and the last index of a stream.
 -type read() :: [warren_replication_fifo:entry(), ...] | {index(), index()}.
@@ -51,7 +52,8 @@ observe(#{applied := Applied, term := Term} = Observation, Since, #cursor{sent =
                        #{first := First} -> observe_stream({First, Applied}, Since, Cursor);
                        _ -> observe_queue(Observation, Since, Cursor)
                    end,
-    {[{Time, Held} || {Time, Ranges} <- Gone, {[_ | _] = Held, _} <- [warren_replication_ranges:split(Sent, Ranges)]],
+    {[{Time, Held}
+      || {Time, Ranges} <- Gone, {[_ | _] = Held, _} <- [warren_replication_ranges:split(Sent, Ranges)]],
      Next#cursor{applied = Applied, term = Term}}.
 
 -spec observe_stream({index(), index()}, time(), cursor()) -> {[dated()], cursor()}.
@@ -66,10 +68,10 @@ observe_queue(#{heads := Heads, loose := Loose, edges := Edges, dead := Dead} = 
                || Bucket := Spans <- Cursor#cursor.spans},
     Delivered = Cursor#cursor.loose ++ [{Since, unite([Left || _ := {Left, _} <- Popped])}],
     Gone = [{Time, warren_replication_ranges:subtract(Ranges, Loose)} || {Time, Ranges} <- Delivered],
-    Pruned = Cursor#cursor{spans = #{Bucket => Rest || Bucket := {_, Rest} <- Popped}, edges = Edges, dead = Dead,
-                           loose = [{Time, warren_replication_ranges:intersect(Ranges, Loose)}
-                                    || {Time, Ranges} <- Delivered],
-                           backlog = drop_gone(unite([Ranges || {_, Ranges} <- Gone]), Cursor#cursor.backlog)},
+    Staying = [{Time, warren_replication_ranges:intersect(Ranges, Loose)} || {Time, Ranges} <- Delivered],
+    Backlog = drop_gone(unite([Ranges || {_, Ranges} <- Gone]), Cursor#cursor.backlog),
+    Pruned = Cursor#cursor{spans = #{Bucket => Rest || Bucket := {_, Rest} <- Popped}, edges = Edges,
+                           dead = Dead, loose = Staying, backlog = Backlog},
     {Missing, Next} = add_page(Observation, Since, Pruned),
     {[{warren_replication_progress:long_ago(), Missing} | Gone], Next}.
 
@@ -84,10 +86,14 @@ pop_spans(Head, Spans, Left) ->
 
 %% Returns the indexes that the page passes over.
 -spec add_page(observation(), time(), cursor()) -> {ranges(), cursor()}.
-add_page(#{page := Page, newest := Newest} = Observation, Since, #cursor{listed = Before, sent = Sent} = Cursor) ->
+add_page(#{page := Page, newest := Newest} = Observation, Since,
+         #cursor{listed = Before, sent = Sent} = Cursor) ->
     {Last, Spans} = lists:foldl(fun add_span/2, {Before, Cursor#cursor.spans}, Page),
     Listed = case Newest =< Last of true -> max(Last, Sent); false -> Last end,
-    Arrived = case Cursor#cursor.newest =< Before of true -> Since; false -> warren_replication_progress:long_ago() end,
+    Arrived = case Cursor#cursor.newest =< Before of
+                  true -> Since;
+                  false -> warren_replication_progress:long_ago()
+              end,
     Loose = Cursor#cursor.loose ++ [{Arrived, queue:to_list(maps:get(loose, Spans, queue:new()))}],
     Live = warren_replication_ranges:from_list([Index || {Index, _, _} <- Page, Index =< Sent]),
     {warren_replication_ranges:subtract([{Before + 1, Listed} || Listed > Before], Live),
@@ -126,7 +132,8 @@ drop_sent(Sent, Entries) -> lists:dropwhile(fun({Index, _, _}) -> Index =< Sent 
 
 %% Returns the next messages, up to the one that reaches so many bytes, and the bytes that they count as.
 -spec plan_read(pos_integer(), cursor()) -> {[] | read(), non_neg_integer()}.
-plan_read(Budget, #cursor{backlog = {First, Last}}) -> {{First, Last}, min(Budget, (Last - First + 1) * 4096)};
+plan_read(Budget, #cursor{backlog = {First, Last}}) ->
+    {{First, Last}, min(Budget, (Last - First + 1) * 4096)};
 plan_read(Budget, #cursor{backlog = Backlog}) -> take_bytes(Budget, Backlog, [], 0).
 
 -spec take_bytes(pos_integer(), list(), list(), non_neg_integer()) -> {list(), non_neg_integer()}.
@@ -143,10 +150,11 @@ record_sent(#{indexes := Indexes, stamp := Stamp}, #cursor{backlog = Backlog, st
 %% Returns the sent messages that have become dead letters since the last call.
 -spec take_marks(cursor()) -> {#{warren_replication_fifo:reason() => ranges()}, cursor()}.
 take_marks(#cursor{sent = Sent, dead = Dead, marked = Marked} = Cursor) ->
-    Known = #{Reason => element(1, warren_replication_ranges:split(Sent, Ranges)) || Reason := Ranges <- Dead},
-    {#{Reason => New || Reason := Ranges <- Known,
-                        [_ | _] = New <- [warren_replication_ranges:subtract(Ranges, maps:get(Reason, Marked, []))]},
-     Cursor#cursor{marked = Known}}.
+    Known = #{Reason => element(1, warren_replication_ranges:split(Sent, Ranges))
+              || Reason := Ranges <- Dead},
+    New = #{Reason => warren_replication_ranges:subtract(Ranges, maps:get(Reason, Marked, []))
+            || Reason := Ranges <- Known},
+    {#{Reason => Ranges || Reason := [_ | _] = Ranges <- New}, Cursor#cursor{marked = Known}}.
 
 %% Returns the index up to which the receiver has the queue, and the queue's newest one.
 -spec find_position(cursor()) -> caught_up | {index(), index()}.
@@ -154,7 +162,8 @@ find_position(#cursor{backlog = [], listed = Listed, newest = Newest}) when List
 find_position(#cursor{sent = Sent, listed = Listed, newest = Newest}) -> {min(Sent, Listed), Newest}.
 
 -spec needs_page(cursor()) -> boolean().
-needs_page(#cursor{backlog = Backlog, listed = Listed, newest = Newest}) -> Backlog =:= [] andalso Listed < Newest.
+needs_page(#cursor{backlog = Backlog, listed = Listed, newest = Newest}) ->
+    Backlog =:= [] andalso Listed < Newest.
 
 %% Returns how many messages the receiver lacks, as of the last page.
 -spec count_waiting(cursor()) -> non_neg_integer().

@@ -11,7 +11,8 @@
 
 %% Returns the indexes of the messages that have a route, once their targets have confirmed them. Those of a
 %% queue that was deleted end with it.
--spec forward(#{vhost := binary(), name := binary(), _ => _}, reason(), [warren_replication_payload:message()]) ->
+-spec forward(#{vhost := binary(), name := binary(), _ => _}, reason(),
+              [warren_replication_payload:message()]) ->
           [index()].
 forward(#{vhost := Vhost, name := Name}, Reason, Messages) ->
     case rabbit_amqqueue:lookup(rabbit_misc:r(Vhost, queue, Name)) of
@@ -19,8 +20,8 @@ forward(#{vhost := Vhost, name := Name}, Reason, Messages) ->
         {ok, Record} ->
             Routed = [{Target, Index, Letter} || {Index, _, Content} <- Messages,
                                                  {Target, Letter} <- route_letter(Record, Reason, Content)],
-            ByTarget = maps:groups_from_list(fun({Target, _, _}) -> Target end, fun({_, _, Letter}) -> Letter end,
-                                             Routed),
+            ByTarget = maps:groups_from_list(fun({Target, _, _}) -> Target end,
+                                             fun({_, _, Letter}) -> Letter end, Routed),
             %% Only other types refuse, and all targets get the letters again then.
             lists:foreach(fun send_letters/1,
                           lists:keysort(1, [{amqqueue:is_quorum(Target), Target, Letters}
@@ -40,14 +41,16 @@ route_letter(Record, Reason, Content) ->
                end,
         Dead = mc:set_ttl(undefined, mc:record_death(Reason, Name, Content)),
         Letter = mc:set_annotation(x, Address, mc:set_annotation(rk, Keys, Dead)),
-        {_, Names} = rabbit_dead_letter:detect_cycles(Reason, Letter, rabbit_exchange:route(Exchange, Letter)),
+        {_, Names} = rabbit_dead_letter:detect_cycles(Reason, Letter,
+                                                      rabbit_exchange:route(Exchange, Letter)),
         [{Target, Letter} || Queue <- Names, {ok, Target} <- [rabbit_amqqueue:lookup(Queue)]]
     else
         _ -> []
     end.
 
 -spec read_setting(binary(), tuple()) -> undefined | binary().
-read_setting(Key, Record) -> rabbit_queue_type_util:args_policy_lookup(Key, fun(_, Argument) -> Argument end, Record).
+read_setting(Key, Record) ->
+    rabbit_queue_type_util:args_policy_lookup(Key, fun(_, Argument) -> Argument end, Record).
 
 -spec send_letters({IsQuorum :: boolean(), tuple(), [tuple()]}) -> term().
 send_letters({true, Target, Letters}) -> warren_replication_enqueue:force(Target, Letters);

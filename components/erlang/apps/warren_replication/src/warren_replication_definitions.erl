@@ -77,7 +77,8 @@ list_objects(Config) ->
 -spec is_followed(key(), config()) -> boolean().
 is_followed([<<"users">>, <<"link:", _/binary>>], _) -> false;
 is_followed([<<"users">>, Name], _) -> not warren_replication_config:is_reserved(Name);
-is_followed([Kind, _, <<"link:", _/binary>> | _], _) when Kind =:= <<"permissions">>; Kind =:= <<"topic-permissions">> ->
+is_followed([Kind, _, <<"link:", _/binary>> | _], _)
+  when Kind =:= <<"permissions">>; Kind =:= <<"topic-permissions">> ->
     false;
 is_followed([<<"parameters">>, Component, Vhost, Name], Config) ->
     lists:member(Component, ?COMPONENTS) andalso is_followed([<<"policies">>, Vhost, Name], Config);

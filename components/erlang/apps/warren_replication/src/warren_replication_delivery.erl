@@ -20,7 +20,8 @@
 %% say where and when to go on.
 -spec run_step(key(), map(), [warren_replication_batches:batch()], warren_replication_config:config()) -> ok.
 run_step({Source, Id} = Key, #{count := 0, lost_after := Same} = Stream, _, _) ->
-    _ = warren_replication_streams:return_entries(Stream, {Source, Id, Same}) andalso add_notice(Key, rewound, Stream, 0),
+    _ = warren_replication_streams:return_entries(Stream, {Source, Id, Same})
+        andalso add_notice(Key, rewound, Stream, 0),
     write({returned, Key});
 run_step(Key, #{count := 0}, _, _) -> take(Key, all, 0);
 run_step(_, _, [], _) -> ok;
@@ -29,7 +30,8 @@ run_step(Key, #{aside := Reason} = Queue, Batches, Config) ->
     {Messages, _} = warren_replication_messages:decode(Encoded),
     {Done, Pause} = case Reason of
                         _ when Messages =:= [] -> {[], ?UNDECODABLE};
-                        undecodable -> {deliver(Key, Queue, ensure_queue(Key, Queue, Config), Messages), ?UNDECODABLE};
+                        undecodable ->
+                            {deliver(Key, Queue, ensure_queue(Key, Queue, Config), Messages), ?UNDECODABLE};
                         _ -> {warren_replication_dead_letters:forward(Queue, Reason, Messages), ?DEAD_LETTERS}
                     end,
     _ = Done =:= [] orelse write({drop, Key, warren_replication_ranges:from_list(Done)}),
@@ -43,7 +45,8 @@ run_step(Key, Queue, Batches, Config) ->
         [] ->
             case warren_replication_messages:decode(warren_replication_store:read_messages(Batches)) of
                 {Messages, []} -> record_restored(Key, Queue, deliver(Key, Queue, Record, Messages));
-                {_, Failed} -> write({set_aside, Key, {undecodable, warren_replication_ranges:from_list(Failed)}})
+                {_, Failed} ->
+                    write({set_aside, Key, {undecodable, warren_replication_ranges:from_list(Failed)}})
             end
     end.
 
@@ -58,7 +61,8 @@ find_next(Key, Tried) ->
 
 -spec ensure_queue(key(), map(), warren_replication_config:config()) -> tuple().
 ensure_queue({_, Id}, #{vhost := Vhost, name := Name} = Queue, Config) ->
-    warren_replication_config:is_vhost_included(Vhost, Config) andalso not warren_replication_config:is_reserved(Name)
+    warren_replication_config:is_vhost_included(Vhost, Config)
+        andalso not warren_replication_config:is_reserved(Name)
         orelse exit({blocked, excluded}),
     {Type, Module} = case warren_replication_streams:is_stream(Id) of
                          true -> {<<"stream">>, rabbit_stream_queue};

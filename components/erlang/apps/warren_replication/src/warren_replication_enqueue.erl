@@ -7,21 +7,23 @@
 -define(RESEND_AFTER, 5000).
 -define(TIMEOUT, 30_000).
 
-%% Puts messages into a quorum queue even if it refuses publishers for its length. They were confirmed once, and
-%% RabbitMQ also goes beyond that limit with messages that consumers return.
+%% Puts messages into a quorum queue even if it refuses publishers for its length. They were confirmed once,
+%% and RabbitMQ also goes beyond that limit with messages that consumers return.
 -spec force(tuple(), [tuple()]) -> ok.
 force(Record, Messages) ->
     run_as_publisher(
       fun() ->
-              send_commands(Record, #{Number => rabbit_fifo:make_enqueue(self(), Number, mc:prepare(store, Message))
-                                      || {Number, Message} <- lists:enumerate(Messages)})
+              send_commands(Record,
+                            #{Number => rabbit_fifo:make_enqueue(self(), Number, mc:prepare(store, Message))
+                              || {Number, Message} <- lists:enumerate(Messages)})
       end).
 
 %% The queue drops a message that comes twice, or before the one with the number before it.
 -spec send_commands(tuple(), #{pos_integer() => term()}) -> ok.
 send_commands(Record, Commands) ->
     Leader = find_leader(Record),
-    _ = [ra:pipeline_command(Leader, Command, Number, low) || Number := Command <- maps:iterator(Commands, ordered)],
+    _ = [ra:pipeline_command(Leader, Command, Number, low)
+         || Number := Command <- maps:iterator(Commands, ordered)],
     await_applied(Record, Commands).
 
 -spec await_applied(tuple(), #{pos_integer() => term()}) -> ok.
@@ -37,12 +39,13 @@ await_applied(Record, Commands) ->
 -spec find_leader(tuple()) -> {atom(), node()}.
 find_leader(Record) -> warren_replication_queues:find_leader(#{member => amqqueue:get_pid(Record)}).
 
-%% Publishes to a queue of any type, and returns how many messages it has confirmed. To keep the order, it stops
-%% at the first one that is refused.
+%% Publishes to a queue of any type, and returns how many messages it has confirmed. To keep the order, it
+%% stops at the first one that is refused.
 -spec publish(tuple(), [tuple()]) -> non_neg_integer().
 publish(Record, Messages) ->
     run_as_publisher(fun() ->
-                             {Sent, Client} = deliver(lists:enumerate(Messages), Record, rabbit_queue_type:init()),
+                             {Sent, Client} = deliver(lists:enumerate(Messages), Record,
+                                                      rabbit_queue_type:init()),
                              await_confirms(maps:from_keys(Sent, []), Client),
                              length(Sent)
                      end).
@@ -64,11 +67,13 @@ await_confirms(Waiting, _) when map_size(Waiting) =:= 0 -> ok;
 await_confirms(Waiting, Client) ->
     case receive
              {actions, AtOnce} -> {ok, Client, AtOnce};
-             {'$gen_cast', {queue_event, Queue, Event}} -> rabbit_queue_type:handle_event(Queue, Event, Client)
+             {'$gen_cast', {queue_event, Queue, Event}} ->
+                 rabbit_queue_type:handle_event(Queue, Event, Client)
          end of
         {ok, Next, Actions} ->
             lists:keymember(rejected, 1, Actions) andalso exit(refused),
-            await_confirms(maps:without(lists:append([Numbers || {settled, _, Numbers} <- Actions]), Waiting), Next);
+            await_confirms(maps:without(lists:append([Numbers || {settled, _, Numbers} <- Actions]), Waiting),
+                           Next);
         _ -> exit(queue_deleted)
     end.
 
@@ -76,7 +81,8 @@ await_confirms(Waiting, Client) ->
 -spec run_as_publisher(fun(() -> Result)) -> Result.
 run_as_publisher(Publish) ->
     Caller = self(),
-    Publisher = spawn_link(fun() -> Caller ! {self(), try {ok, Publish()} catch _:Reason -> {error, Reason} end} end),
+    Publisher =
+        spawn_link(fun() -> Caller ! {self(), try {ok, Publish()} catch _:Reason -> {error, Reason} end} end),
     receive
         {Publisher, {ok, Result}} -> Result;
         {Publisher, {error, Reason}} -> exit(Reason)

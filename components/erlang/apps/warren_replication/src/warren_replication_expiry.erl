@@ -1,7 +1,8 @@
-%% Keeps queues from expiring while applications can't use them, so that their time starts when the region opens.
+%% Keeps queues from expiring while applications can't use them, so that their time starts when the region
+%% opens.
 %%
-%% Each quorum queue with `x-expires`, or that policy, gets a consumer without credit. All belong to one process,
-%% whose end removes them.
+%% Each quorum queue with `x-expires`, or that policy, gets a consumer without credit. All belong to one
+%% process, whose end removes them.
 -module(warren_replication_expiry).
 
 -export([run/1, consumer_tag/0]).
@@ -25,12 +26,14 @@ run(#{region := Region} = Config) ->
 serve(Holder, Config) ->
     timer:sleep(?INTERVAL),
     serve(case warren_replication_status:read_directive() of
-              #{open := Open, promoting := Sources} -> switch_holder(not Open orelse Sources =/= [], Holder, Config);
+              #{open := Open, promoting := Sources} ->
+                  switch_holder(not Open orelse Sources =/= [], Holder, Config);
               _ -> Holder
           end, Config).
 
 -spec switch_holder(IsWanted :: boolean(), none | pid(), config()) -> none | pid().
-switch_holder(true, none, Config) -> spawn_link(fun() -> hold_queues(#{}, warren_replication_metadata:new(), Config) end);
+switch_holder(true, none, Config) ->
+    spawn_link(fun() -> hold_queues(#{}, warren_replication_metadata:new(), Config) end);
 switch_holder(false, Holder, _) when is_pid(Holder) ->
     Holder ! stop,
     none;
@@ -66,7 +69,8 @@ add_consumers(Held, Config) ->
                                          #{ack => true, prefetch => 0, args => [], username => <<"warren">>,
                                            priority => ?PRIORITY}),
     Add = fun(Record) ->
-                  element(1, ra:process_command(warren_replication_enqueue:find_leader(Record), Checkout, ?TIMEOUT)) =:= ok
+                  Leader = warren_replication_enqueue:find_leader(Record),
+                  element(1, ra:process_command(Leader, Checkout, ?TIMEOUT)) =:= ok
           end,
     Results = [true || _ <- Old] ++ warren_replication_parallel:map(Add, New, false),
     #{amqqueue:get_name(Record) => IsHeld || {Record, IsHeld} <- lists:zip(Old ++ New, Results)}.

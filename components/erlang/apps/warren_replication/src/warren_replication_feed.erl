@@ -20,9 +20,10 @@
 %% that may have gone back in time. suspect: whether the region has. reader: the receiver's cluster.
 -record(feed, {catalog :: warren_replication_catalog:catalog(), reader :: binary(), suspect :: boolean(),
                cursors :: #{id() => warren_replication_cursor:cursor()}, unverified :: #{id() => []},
-               watchers :: warren_replication_watcher:watchers(), progress :: warren_replication_progress:progress(),
-               changed :: #{id() => time()}, behind = #{} :: #{id() => time()},
-               silent = #{} :: #{id() => time()}, orphaned = #{} :: map(), effort = 0 :: non_neg_integer()}).
+               watchers :: warren_replication_watcher:watchers(),
+               progress :: warren_replication_progress:progress(), changed :: #{id() => time()},
+               behind = #{} :: #{id() => time()}, silent = #{} :: #{id() => time()}, orphaned = #{} :: map(),
+               effort = 0 :: non_neg_integer()}).
 -opaque feed() :: #feed{}.
 
 %% Milliseconds for which a queue without a leader holds back the removals of all others. It confirms no
@@ -39,7 +40,8 @@
 %% Queues that a part names.
 -define(NAMED, 20).
 
--spec new(binary(), warren_replication_wire:request(), Suspect :: boolean(), warren_replication_config:config()) ->
+-spec new(binary(), warren_replication_wire:request(), Suspect :: boolean(),
+          warren_replication_config:config()) ->
           feed().
 new(Peer, #{cursors := LastIndexes} = Request, Suspect, Config) ->
     Stamps = maps:get(stamps, Request, #{}),
@@ -47,7 +49,8 @@ new(Peer, #{cursors := LastIndexes} = Request, Suspect, Config) ->
     #feed{catalog = warren_replication_catalog:new(Peer, Config), reader = maps:get(cluster, Request, <<>>),
           cursors = #{Id => warren_replication_cursor:new(Last, maps:get(Id, Stamps, none))
                       || Id := Last <- LastIndexes},
-          suspect = Suspect, unverified = maps:from_keys(Ids, []), watchers = warren_replication_watcher:new(),
+          suspect = Suspect, unverified = maps:from_keys(Ids, []),
+          watchers = warren_replication_watcher:new(),
           changed = maps:from_keys(Ids, warren_replication_progress:long_ago()),
           progress = warren_replication_progress:new()}.
 
@@ -66,12 +69,14 @@ run_pass(Budget, Feed) ->
     {Batches, Read} = read_backlogs(Budget, Observed),
     {Marks, Marked} = take_marks(Read),
     #feed{progress = Progress, catalog = Catalog} = Ended = end_pass(Began, Marked),
-    {Removed, Later} = warren_replication_progress:take_removals(case Budget of 0 -> all; _ -> due end, Progress),
+    Which = case Budget of 0 -> all; _ -> due end,
+    {Removed, Later} = warren_replication_progress:take_removals(Which, Progress),
     {Export, Exported} = warren_replication_catalog:take_export(Catalog),
     Passed = [#{Id => [{Index, Index}]} || #{id := Id, passed := [Index]} <- Batches],
     Next = Ended#feed{progress = Later, catalog = Exported},
     {(describe_pass(Next))#{batches => [maps:remove(passed, Batch) || Batch <- Batches], marks => Marks,
-                            removed => lists:foldl(fun warren_replication_progress:merge_removals/2, Removed, Passed),
+                            removed => lists:foldl(fun warren_replication_progress:merge_removals/2, Removed,
+                                                   Passed),
                             export => Export, more => Batches =/= [] andalso map_size(Next#feed.behind) > 0},
      Next}.
 
@@ -81,7 +86,8 @@ refresh_queues(#feed{catalog = Cached, cursors = Cursors, changed = Changed, pro
         {false, Catalog} -> Feed#feed{catalog = Catalog};
         {true, Catalog} ->
             Queues = warren_replication_catalog:list_queues(Catalog),
-            New = #{Id => warren_replication_cursor:new(0, none) || Id := _ <- Queues, not is_map_key(Id, Cursors)},
+            New = #{Id => warren_replication_cursor:new(0, none)
+                    || Id := _ <- Queues, not is_map_key(Id, Cursors)},
             Since = #{Id => warren_replication_progress:last_pass(Progress) || Id := _ <- New},
             Former = #{Id => Same || _ := #{former := Ids} <- Queues, {Id, Same} <- Ids},
             lists:foldl(fun(Id, Before) -> forget_queue(Id, report_missing(Id, Former, Before)) end,
@@ -93,7 +99,8 @@ refresh_queues(#feed{catalog = Cached, cursors = Cursors, changed = Changed, pro
 %% A queue that is missing has been deleted, unless it or the region went back in time.
 -spec report_missing(id(), map(), feed()) -> feed().
 report_missing(Id, Former, #feed{cursors = Cursors, orphaned = Orphaned, progress = Progress} = Feed) ->
-    case {warren_replication_cursor:has_sent(maps:get(Id, Cursors)), is_map_key(Id, Former) orelse is_suspect(Id, Feed)} of
+    case {warren_replication_cursor:has_sent(maps:get(Id, Cursors)),
+          is_map_key(Id, Former) orelse is_suspect(Id, Feed)} of
         {false, _} -> Feed;
         {true, true} -> Feed#feed{orphaned = Orphaned#{Id => maps:get(Id, Former, 0)}};
         {true, false} ->
@@ -102,7 +109,8 @@ report_missing(Id, Former, #feed{cursors = Cursors, orphaned = Orphaned, progres
     end.
 
 -spec is_suspect(id(), feed()) -> boolean().
-is_suspect(Id, #feed{suspect = Suspect, unverified = Unverified}) -> Suspect andalso is_map_key(Id, Unverified).
+is_suspect(Id, #feed{suspect = Suspect, unverified = Unverified}) ->
+    Suspect andalso is_map_key(Id, Unverified).
 
 -spec forget_queue(id(), feed()) -> feed().
 forget_queue(Id, #feed{cursors = Cursors, changed = Changed, behind = Behind, silent = Silent} = Feed) ->
@@ -112,7 +120,8 @@ forget_queue(Id, #feed{cursors = Cursors, changed = Changed, behind = Behind, si
 
 -spec add_removals(id(), [{time(), all | warren_replication_ranges:ranges()}], time(), feed()) -> feed().
 add_removals(Id, Removals, Seen, #feed{progress = Progress} = Feed) ->
-    Add = fun(Removal, Before) -> warren_replication_progress:add_removal(Id, Removal, {Seen, now_ms()}, Before) end,
+    Times = {Seen, now_ms()},
+    Add = fun(Removal, Before) -> warren_replication_progress:add_removal(Id, Removal, Times, Before) end,
     Feed#feed{progress = lists:foldl(Add, Progress, Removals)}.
 
 -spec find_changed(feed()) -> feed().
@@ -121,16 +130,17 @@ find_changed(#feed{watchers = Before, cursors = Cursors, behind = Behind, change
     Unlisted = [Id || Id := _ <- Behind, warren_replication_cursor:needs_page(maps:get(Id, Cursors))],
     Since = warren_replication_progress:last_pass(Feed#feed.progress),
     Feed#feed{watchers = Watchers,
-              changed = maps:merge(#{Id => Since || Id <- Reported ++ Unlisted, is_map_key(Id, Cursors)}, Changed)}.
+              changed = maps:merge(#{Id => Since || Id <- Reported ++ Unlisted, is_map_key(Id, Cursors)},
+                                   Changed)}.
 
 %% Queues that can't be read take no other's turn.
 -spec observe_queues(feed()) -> feed().
 observe_queues(#feed{changed = Changed, behind = Behind, silent = Silent, cursors = Cursors} = Feed) ->
     Limit = max(?SMALLEST_PAGE, min(?PAGE, ?PAGES div max(1, map_size(Changed) + map_size(Behind)))),
     {Retried, Waiting} = lists:partition(fun(Id) -> is_map_key(Id, Silent) end, sort_by_time(Changed)),
-    Questions = [{find_queue(Id, Feed),
-                  (warren_replication_cursor:ask(Limit, maps:get(Id, Cursors)))#{suspect => is_suspect(Id, Feed)}}
-                 || Id <- lists:sublist(Waiting, ?QUEUES) ++ Retried],
+    Questions = [{find_queue(Id, Feed), Question#{suspect => is_suspect(Id, Feed)}}
+                 || Id <- lists:sublist(Waiting, ?QUEUES) ++ Retried,
+                    Question <- [warren_replication_cursor:ask(Limit, maps:get(Id, Cursors))]],
     maps:fold(fun record_answer/3, Feed#feed{effort = Feed#feed.effort + 100 * length(Retried)},
               warren_replication_logs:observe(Questions)).
 
@@ -148,8 +158,8 @@ record_answer(Id, #{member := Member, applied := Applied} = Observation, #feed{c
                end,
     Effort = Feed#feed.effort + warren_replication_ranges:count(maps:get(loose, Observation, [])),
     add_removals(Id, Gone, Seen,
-                 Feed#feed{cursors = Cursors#{Id := Cursor}, changed = Changed, watchers = Watchers, effort = Effort,
-                           behind = maps:merge(#{Id => Seen}, Feed#feed.behind),
+                 Feed#feed{cursors = Cursors#{Id := Cursor}, changed = Changed, watchers = Watchers,
+                           effort = Effort, behind = maps:merge(#{Id => Seen}, Feed#feed.behind),
                            unverified = maps:remove(Id, Feed#feed.unverified)}).
 
 -spec record_silence(id(), feed()) -> feed().
@@ -171,7 +181,8 @@ read_backlogs(Budget, #feed{behind = Behind, changed = Changed, catalog = Catalo
 plan_reads([Id | Rest], Count, Budget, #feed{cursors = Cursors} = Feed) when Budget > 0 ->
     Share = max(?SHARE, Budget div Count),
     {Wanted, Bytes} = warren_replication_cursor:plan_read(Share, maps:get(Id, Cursors)),
-    [{find_queue(Id, Feed), {Wanted, Share}} || Wanted =/= []] ++ plan_reads(Rest, Count - 1, Budget - Bytes, Feed);
+    [{find_queue(Id, Feed), {Wanted, Share}} || Wanted =/= []]
+        ++ plan_reads(Rest, Count - 1, Budget - Bytes, Feed);
 plan_reads(_, _, _, _) -> [].
 
 -spec record_read(id(), warren_replication_logs:result(), feed()) -> feed().
@@ -191,7 +202,8 @@ take_marks(#feed{cursors = Cursors, behind = Behind} = Feed) ->
 end_pass(Began, #feed{cursors = Cursors, behind = Behind, changed = Changed, catalog = Catalog} = Feed) ->
     Silent = maps:with(maps:keys(Changed), Feed#feed.silent),
     Known = #{Id => Position
-              || Id := _ <- Behind, {_, _} = Position <- [warren_replication_cursor:find_position(maps:get(Id, Cursors))]},
+              || Id := _ <- Behind,
+                 {_, _} = Position <- [warren_replication_cursor:find_position(maps:get(Id, Cursors))]},
     Unknown = maps:keys(Changed) ++ [unnamed || warren_replication_catalog:has_unnamed(Catalog)],
     Positions = maps:without([Id || Id := Since <- Silent, Began - Since > ?PATIENCE],
                              maps:merge(Known, maps:from_keys(Unknown, unknown))),
@@ -211,7 +223,8 @@ describe_pass(#feed{catalog = Catalog, progress = Progress, cursors = Cursors, s
       waiting => lists:sum([warren_replication_cursor:count_waiting(maps:get(Id, Cursors))
                             || Id := _ <- Feed#feed.behind]),
       unreadable => [warren_replication_catalog:format_name(find_queue(Id, Feed)) || Id <- Unreadable],
-      opaque => lists:sublist(warren_replication_catalog:list_opaque(Catalog), ?NAMED), effort => Feed#feed.effort}.
+      opaque => lists:sublist(warren_replication_catalog:list_opaque(Catalog), ?NAMED),
+      effort => Feed#feed.effort}.
 
 -spec find_queue(id(), feed()) -> warren_replication_queues:queue().
 find_queue(Id, #feed{catalog = Catalog}) -> maps:get(Id, warren_replication_catalog:list_queues(Catalog)).

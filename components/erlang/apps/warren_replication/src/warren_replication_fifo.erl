@@ -166,4 +166,5 @@ list_dead_letters(_, State) ->
 -spec read_overview(context(), tuple()) -> map().
 read_overview(#{machine_version := Version}, State) ->
     Module = rabbit_fifo:which_module(Version),
-    (Module:overview(State))#{tags => [element(2, Consumer) || _ := Consumer <- Module:query_consumers(State)]}.
+    (Module:overview(State))#{tags => [element(2, Consumer)
+                                       || _ := Consumer <- Module:query_consumers(State)]}.

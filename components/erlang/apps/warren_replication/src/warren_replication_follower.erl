@@ -20,15 +20,17 @@
 -define(PAUSE, 10).
 -define(LONGEST_PAUSE, 1000).
 %% What an object needs comes before it.
--define(ORDER, [<<"vhosts">>, <<"deletion-protection">>, <<"users">>, <<"permissions">>, <<"topic-permissions">>,
-                <<"policies">>, <<"parameters">>, <<"exchanges">>, <<"queues">>, <<"bindings">>]).
+-define(ORDER,
+        [<<"vhosts">>, <<"deletion-protection">>, <<"users">>, <<"permissions">>, <<"topic-permissions">>,
+         <<"policies">>, <<"parameters">>, <<"exchanges">>, <<"queues">>, <<"bindings">>]).
 
 -spec run(binary(), config()) -> no_return().
 run(Source, Config) -> run(Source, Config, {none, warren_replication_metadata:new(), infinity}).
 
-%% The definitions are compared only when the directive or either region's definitions have changed, or a retry
-%% is due.
--spec run(binary(), config(), {Cause :: term(), warren_replication_metadata:position(), integer() | infinity}) ->
+%% The definitions are compared only when the directive or either region's definitions have changed, or a
+%% retry is due.
+-spec run(binary(), config(),
+          {Cause :: term(), warren_replication_metadata:position(), integer() | infinity}) ->
           no_return().
 run(Source, Config, {Last, Before, Retry}) ->
     Directive = warren_replication_status:read_directive(),
@@ -38,11 +40,13 @@ run(Source, Config, {Last, Before, Retry}) ->
               true -> carry_out(Source, find_task(Source, Directive), Config);
               false -> Retry
           end,
-    warren_replication_status:update({replica, Source}, #{adopted => Token || #{adopt := #{Source := Token}} <- [Directive]}),
+    warren_replication_status:update({replica, Source},
+                                     #{adopted => Token || #{adopt := #{Source := Token}} <- [Directive]}),
     timer:sleep(?INTERVAL),
     run(Source, Config, {Cause, Position, Due}).
 
-%% A promoted standby goes on following until it opens. It adopts once: what applications delete stays deleted.
+%% A promoted standby goes on following until it opens. It adopts once: what applications delete stays
+%% deleted.
 -spec find_task(binary(), warren_replication_status:directive()) -> task().
 find_task(Source, #{follow := Source, epoch := Epoch}) ->
     case warren_replication_store:query(get_definitions, [Source]) of
@@ -50,11 +54,14 @@ find_task(Source, #{follow := Source, epoch := Epoch}) ->
         _ -> none
     end;
 find_task(Source, #{adopt := Tokens, epoch := Epoch} = Directive) ->
-    IsAdopted = maps:find(Source, Tokens) =:= {ok, warren_replication_status:read_field({replica, Source}, adopted)},
+    Adopted = warren_replication_status:read_field({replica, Source}, adopted),
+    IsAdopted = maps:find(Source, Tokens) =:= {ok, Adopted},
     IsPromoting = lists:member(Source, maps:keys(Tokens) ++ maps:get(promoting, Directive, [])),
-    case IsPromoting andalso not IsAdopted andalso warren_replication_store:query(get_definitions, [Source]) of
+    case IsPromoting andalso not IsAdopted
+        andalso warren_replication_store:query(get_definitions, [Source]) of
         false -> none;
-        {#{served := Served, objects := Objects}, Deleted} when Served =:= Epoch - 1, not map_get(open, Directive) ->
+        {#{served := Served, objects := Objects}, Deleted}
+          when Served =:= Epoch - 1, not map_get(open, Directive) ->
             {follow, Objects, Deleted};
         {#{objects := Objects}, _} -> {adopt, Objects, []}
     end.
@@ -83,7 +90,8 @@ select_objects(Objects, Config) ->
 -spec report_failures(binary(), [{key(), term()}]) -> ok.
 report_failures(Source, []) -> warren_replication_status:clear_error({definitions, Source});
 report_failures(Source, [{Key, Reason} | Others]) ->
-    Text = [warren_replication_reasons:describe_object(Key), ": ", warren_replication_reasons:describe(Reason),
+    Text = [warren_replication_reasons:describe_object(Key), ": ",
+            warren_replication_reasons:describe(Reason),
             [[" (and ", integer_to_binary(length(Others)), " more)"] || Others =/= []]],
     warren_replication_status:record_error({definitions, Source}, {text, Text}).
 

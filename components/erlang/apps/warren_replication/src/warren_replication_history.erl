@@ -24,7 +24,8 @@ record_session(Source, LastIndexes, Config) ->
 record_parts(_, _, #{backed_up := none}) -> ok;
 record_parts(Source, Parts, Config) ->
     Written = write(Source, fun() -> [encode_part(Part, Config) || Part <- Parts] end, Config),
-    warren_replication_status:update({history, Source}, #{time => Time || Written, #{complete := true, now := Time} <- Parts}).
+    warren_replication_status:update({history, Source},
+                                     #{time => Time || Written, #{complete := true, now := Time} <- Parts}).
 
 %% The backups' format calls a part a round.
 -spec encode_part(map(), config()) -> iodata().
@@ -32,7 +33,8 @@ encode_part(#{batches := Batches, removed := Removed, now := Time} = Part, Confi
     Gone = #{Id => case Indexes of all -> null; _ -> [[First, Last] || {First, Last} <- Indexes] end
              || Id := Indexes <- Removed, not warren_replication_streams:is_stream(Id)},
     Round = (maps:with([complete, unreadable], Part))#{round => Time, removed => Gone},
-    [[[warren_replication_records:encode_queue(Batch) | warren_replication_records:encode_messages(warren_replication_payload:split(Payload))]
+    [[[warren_replication_records:encode_queue(Batch)
+      | warren_replication_records:encode_messages(warren_replication_payload:split(Payload))]
       || #{payload := Payload} = Batch <- Batches, warren_replication_config:is_backed_up(Batch, Config)],
      warren_replication_records:encode_event(Round)].
 
@@ -90,7 +92,8 @@ read_page(Source, {Series, Offset}, Config) ->
     #{id := Id, member := {Writer, Node}} = find_stream(Source, Config),
     {First, Until} = warren_replication_osiris:read_bounds(Writer),
     From = if Id =:= Series -> max(First, Offset); true -> First end,
-    {Entries, Next, _} = erpc:call(Node, warren_replication_osiris, read, [Writer, {From, Until}, ?PAGE_BYTES]),
+    {Entries, Next, _} = erpc:call(Node, warren_replication_osiris, read,
+                                   [Writer, {From, Until}, ?PAGE_BYTES]),
     Gap = iolist_to_binary(encode_gap()),
     {#{series => Id, from => lists:min([Next | [At || {At, _} <- Entries]]), next => Next,
        gap => lists:any(fun({_, Data}) -> binary:longest_common_prefix([Gap, Data]) =:= byte_size(Gap) end,

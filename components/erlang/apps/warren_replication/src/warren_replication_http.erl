@@ -104,7 +104,8 @@ read_messages(Source, [{Id, From, Queue} | Rest], {Count, Bytes, Records} = Page
     case warren_replication_restore:select_step(Batches) of
         [] -> read_messages(Source, Rest, Page);
         Step ->
-            Messages = warren_replication_records:encode_messages(warren_replication_store:read_messages(Step)),
+            Messages =
+                warren_replication_records:encode_messages(warren_replication_store:read_messages(Step)),
             More = [warren_replication_records:encode_queue(Queue) | Messages],
             {Last, _} = lists:nth(length(Step), Batches),
             read_messages(Source, [{Id, Last + 1, Queue} | Rest],

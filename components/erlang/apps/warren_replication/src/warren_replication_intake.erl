@@ -19,9 +19,11 @@
 %% Starts a session, and returns what its first request says of the store.
 -spec open(binary(), binary(), warren_replication_config:config()) -> {map(), intake()}.
 open(Source, Session, Config) ->
-    warren_replication_history:record_session(Source, warren_replication_store:command({open, Source, Session}), Config),
+    Stored = warren_replication_store:command({open, Source, Session}),
+    warren_replication_history:record_session(Source, Stored, Config),
     {warren_replication_store:inspect(describe_cursors, [Source]),
-     #intake{source = Source, session = Session, config = Config, orphans = warren_replication_orphans:list(Source)}}.
+     #intake{source = Source, session = Session, config = Config,
+             orphans = warren_replication_orphans:list(Source)}}.
 
 -spec store([map(), ...], intake()) -> intake().
 store(Received, #intake{source = Source, swept = Swept} = Intake) ->
@@ -30,7 +32,9 @@ store(Received, #intake{source = Source, swept = Swept} = Intake) ->
     %% Before the messages, which a region with a lower epoch must not restore.
     warren_replication_status:update({replica, Source}, maps:with([epoch], lists:last(Parts))),
     Next = case {abs(Now - Swept) > ?IDLE_WRITES, lists:any(fun warren_replication_wire:has_news/1, Parts)} of
-               {true, _} -> write_parts(Parts, Intake#intake{orphans = warren_replication_orphans:list(Source), swept = Now});
+               {true, _} ->
+                   write_parts(Parts,
+                               Intake#intake{orphans = warren_replication_orphans:list(Source), swept = Now});
                {false, true} -> write_parts(Parts, Intake);
                {false, false} -> Intake
            end,
@@ -46,7 +50,8 @@ convert_times(#{clock := Asked, now := There} = Part, Now) ->
 
 -spec write_parts([map()], intake()) -> intake().
 write_parts(Received, #intake{source = Source, session = Session, commands = Count} = Intake) ->
-    {Parts, Orphans} = lists:mapfoldl(fun warren_replication_orphans:prune/2, Intake#intake.orphans, Received),
+    {Parts, Orphans} = lists:mapfoldl(fun warren_replication_orphans:prune/2, Intake#intake.orphans,
+                                      Received),
     warren_replication_history:record_parts(Source, Parts, Intake#intake.config),
     Commands = lists:flatmap(fun list_commands/1, Parts),
     ok = warren_replication_store:commands([{session, Source, {Session, Count + Number}, Command}
@@ -76,7 +81,9 @@ cut_batch(Batch) -> [{append, Batch}].
 -spec report_part(binary(), map()) -> ok.
 report_part(Source, #{opaque := Opaque} = Part) ->
     Fields = [complete_until, acknowledged_until, waiting, unreadable, answered, drained],
-    warren_replication_status:update({definitions, Source}, #{arrival => make_ref() || is_map_key(definitions, Part)}),
+    warren_replication_status:update({definitions, Source},
+                                     #{arrival => make_ref() || is_map_key(definitions, Part)}),
     warren_replication_status:update({replica, Source}, maps:with(Fields, Part)),
-    _ = Opaque =:= [] orelse warren_replication_status:record_error({streams, Source}, {text, lists:join(", ", Opaque)}),
+    _ = Opaque =:= []
+        orelse warren_replication_status:record_error({streams, Source}, {text, lists:join(", ", Opaque)}),
     warren_replication_status:clear_error({receiver, Source}).

@@ -27,8 +27,10 @@ read_room(Record) ->
     maybe
         [_ | _] ?= [Key || Key <- [<<"max-length">>, <<"max-length-bytes">>],
                            rabbit_queue_type_util:args_policy_lookup(Key, fun min/2, Record) =/= undefined],
-        {_, #{config := #{overflow_strategy := drop_head} = Limits, num_ready_messages := Ready} = Overview} ?=
-            warren_replication_fifo:query(warren_replication_enqueue:find_leader(Record), read_overview, [], ?TIMEOUT),
+        {_, #{config := #{overflow_strategy := drop_head} = Limits,
+              num_ready_messages := Ready} = Overview} ?=
+            warren_replication_fifo:query(warren_replication_enqueue:find_leader(Record), read_overview, [],
+                                          ?TIMEOUT),
         #{num_delayed_messages := Delayed, enqueue_message_bytes := Bytes, tags := Tags} = Overview,
         #{messages => min(?UNLIMITED, maps:get(max_length, Limits)) - Ready - Delayed,
           bytes => min(?UNLIMITED, maps:get(max_bytes, Limits)) - Bytes,
@@ -41,8 +43,8 @@ read_room(Record) ->
         _ -> unlimited
     end.
 
-%% Without consumers the oldest are dropped, as the queue would have done. With them the messages wait until the
-%% queue is empty, where they are the first to be pushed out. Pure.
+%% Without consumers the oldest are dropped, as the queue would have done. With them the messages wait until
+%% the queue is empty, where they are the first to be pushed out. Pure.
 -spec choose_messages([non_neg_integer()], non_neg_integer(), room()) -> {deliver | drop, non_neg_integer()}.
 choose_messages(Sizes, Later, #{messages := Messages, bytes := Bytes, consumers := Consumers}) ->
     case {length(Sizes) - count_fitting(lists:reverse(Sizes), Messages - Later, Bytes), Consumers} of

@@ -65,7 +65,8 @@ observe_log({#{member := Member}, #{applied := Seen} = Question}) ->
         #{state := leader, last_index := Last} when Last < Seen -> {rewound, 0};
         %% A new leader may not have applied all that the old one had.
         #{state := leader, last_applied := Reached} when Reached >= Seen ->
-            {{Applied, Term}, Inspection} = warren_replication_fifo:query(Member, inspect, [Question], ?TIMEOUT),
+            {{Applied, Term}, Inspection} =
+                warren_replication_fifo:query(Member, inspect, [Question], ?TIMEOUT),
             Inspection#{member => Member, applied => Applied, term => Term};
         _ -> unreadable
     end.

@@ -27,14 +27,15 @@
 -opaque state() :: #{replicas := #{binary() => replica()}, garbage := non_neg_integer(),
                      checkpoints => #{binary() => checkpoint()}}.
 -type command() :: {open, Source :: binary(), Session :: binary()} |
-                   {session, Source :: binary(), {binary(), pos_integer()}, {piece | append | commit, term()}} |
+                   {session, Source :: binary(), {binary(), pos_integer()},
+                    {piece | append | commit, term()}} |
                    {take, key(), index() | all, Count :: non_neg_integer()} |
                    {rewrite, key(), Entries :: [{index(), index()}], pos_integer(), Payload :: binary()} |
                    {forget_deleted, Source :: binary(), [warren_replication_definitions:key()]} |
                    {retain, Sources :: [binary()]} |
-                   {checkpoint, Receiver :: binary(), checkpoint()} | {skip, Source :: binary(), last_indexes()} |
-                   {set_aside, key(), {Reason :: atom(), ranges()}} | {drop, key(), ranges()} | {returned, key()} |
-                   {notice, Source :: binary(), warren_replication_replica:notice()}.
+                   {checkpoint, Receiver :: binary(), checkpoint()} | {drop, key(), ranges()} |
+                   {skip, Source :: binary(), last_indexes()} | {set_aside, key(), {atom(), ranges()}} |
+                   {returned, key()} | {notice, Source :: binary(), warren_replication_replica:notice()}.
 
 -define(SNAPSHOT_AFTER, 16_777_216).
 %% Bytes that an entry without messages counts as.
@@ -67,7 +68,8 @@ execute(_, {open, Source, Session}, State) ->
 execute(Entry, {session, Source, {Session, Number}, Command}, State) ->
     case find_replica(Source, State) of
         #{session := {Session, Last}} = Replica when Number =:= Last + 1 ->
-            Changed = warren_replication_replica:receive_command(Entry, Command, Replica#{session := {Session, Number}}),
+            Changed = warren_replication_replica:receive_command(Entry, Command,
+                                                                 Replica#{session := {Session, Number}}),
             {believe_claims(Command, put_replica(Source, Changed, State)), ok};
         _ -> {State, {error, stale_session}}
     end;
@@ -95,28 +97,33 @@ execute_format_2(_, {checkpoint, Peer, Checkpoint}, #{checkpoints := Checkpoints
     State#{checkpoints := Checkpoints#{Peer => Checkpoint}};
 execute_format_2(_, {skip, Source, LastIndexes}, State) -> skip_claimed(Source, LastIndexes, State);
 execute_format_2(Entry, {set_aside, {Source, Id}, Messages}, State) ->
-    put_replica(Source, warren_replication_replica:set_aside(Entry, Id, Messages, find_replica(Source, State)), State);
+    Replica = find_replica(Source, State),
+    put_replica(Source, warren_replication_replica:set_aside(Entry, Id, Messages, Replica), State);
 execute_format_2(_, {drop, Key, Indexes}, State) ->
     update_queue(Key, fun(Queue) -> warren_replication_batches:drop(Indexes, Queue) end, State);
 execute_format_2(_, {returned, Key}, State) ->
     update_queue(Key, fun(Queue) -> {maps:remove(lost_after, Queue), 0} end, State);
 execute_format_2(_, {notice, Source, Notice}, State) ->
-    put_replica(Source, {warren_replication_replica:add_notice(Notice, find_replica(Source, State)), 0}, State);
+    put_replica(Source, {warren_replication_replica:add_notice(Notice, find_replica(Source, State)), 0},
+                State);
 execute_format_2(_, _, State) -> State.
 
 %% Format 1 believes any region's claims, and its log has to be applied as it was.
 -spec believe_claims(tuple(), state()) -> state().
-believe_claims({commit, #{taken := Taken}}, #{replicas := Replicas} = State) when not is_map_key(checkpoints, State) ->
+believe_claims({commit, #{taken := Taken}}, #{replicas := Replicas} = State)
+  when not is_map_key(checkpoints, State) ->
     lists:foldl(fun(Source, Before) -> skip_claimed(Source, Taken, Before) end, State, maps:keys(Replicas));
 believe_claims(_, State) -> State.
 
 -spec skip_claimed(binary(), last_indexes(), state()) -> state().
 skip_claimed(Source, LastIndexes, State) ->
-    put_replica(Source, warren_replication_replica:skip_claimed(LastIndexes, find_replica(Source, State)), State).
+    put_replica(Source, warren_replication_replica:skip_claimed(LastIndexes, find_replica(Source, State)),
+                State).
 
 -spec update_queue(key(), fun((map()) -> {map(), non_neg_integer()}), state()) -> state().
 update_queue({Source, Id}, Update, State) ->
-    put_replica(Source, warren_replication_replica:update_queue(Id, Update, find_replica(Source, State)), State).
+    put_replica(Source, warren_replication_replica:update_queue(Id, Update, find_replica(Source, State)),
+                State).
 
 -spec find_replica(binary(), state()) -> replica().
 find_replica(Source, #{replicas := Replicas}) -> maps:get(Source, Replicas, warren_replication_replica:new()).
@@ -129,23 +136,16 @@ put_replica(Source, {Replica, Freed}, #{replicas := Replicas, garbage := Garbage
 live_indexes(#{replicas := Replicas}) ->
     lists:usort([Entry || _ := #{pieces := Pieces} <- Replicas, {Entry, _} <- Pieces]
                 ++ [Entry || _ := #{queues := Queues} <- Replicas, _ := #{batches := Batches} <- Queues,
-                             Batch <- gb_trees:values(Batches), Entry <- warren_replication_batches:list_entries(Batch)]).
+                             Batch <- gb_trees:values(Batches),
+                             Entry <- warren_replication_batches:list_entries(Batch)]).
 
 %% Ra logs this in place of the state, which has password hashes.
 -spec overview(state()) -> map().
 overview(State) -> #{replicas => summarize(State)}.
 
-%% Returns each replica's figures. undecodable: the queues with such messages.
 -spec summarize(state()) -> #{binary() => map()}.
 summarize(#{replicas := Replicas}) ->
-    #{Source => (maps:with([complete_until, clock_offset, restored, dropped], Replica))
-                    #{messages => sum_counts(Holding), notices => maps:values(maps:get(notices, Replica, #{})),
-                      orphaned => sum_counts([Queue || Queue <- Holding, not is_map_key(aside, Queue),
-                                                       warren_replication_replica:is_detached(Queue, Replica)]),
-                      undecodable => [warren_replication_catalog:format_name(Queue)
-                                      || #{marks := #{undecodable := _}} = Queue <- Holding]}
-      || Source := #{queues := Queues} = Replica <- Replicas,
-         Holding <- [[Queue || _ := #{count := Count} = Queue <- Queues, Count > 0]]}.
+    #{Source => warren_replication_replica:summarize(Replica) || Source := Replica <- Replicas}.
 
 -spec count_messages(binary(), [id()], state()) -> non_neg_integer().
 count_messages(Source, Ids, State) ->
@@ -163,8 +163,9 @@ list_queues(Source, State) ->
 -spec list_detached(binary(), state()) -> #{id() => map()}.
 list_detached(Source, State) ->
     #{queues := Queues} = Replica = find_replica(Source, State),
-    #{Id => maps:remove(batches, Queue) || Id := Queue <- Queues, warren_replication_replica:is_detached(Queue, Replica),
-                                           not warren_replication_streams:is_stream(Id)}.
+    #{Id => maps:remove(batches, Queue)
+      || Id := Queue <- Queues, warren_replication_replica:is_detached(Queue, Replica),
+         not warren_replication_streams:is_stream(Id)}.
 
 %% Returns the queues with something to restore or to claim. A standby's are its streams and what only it has.
 -spec list_work(binary(), all | standby, state()) -> #{id() => map()}.
@@ -183,7 +184,8 @@ list_work(Source, Scope, State) ->
 describe_cursors(Source, State) ->
     #{queues := Queues} = Replica = find_replica(Source, State),
     Known = maps:without(maps:keys(list_detached(Source, State)), Queues),
-    #{cursors => #{Id => Last || Id := #{last := Last} <- Known}, checkpoint => maps:get(checkpoint, Replica, none),
+    #{cursors => #{Id => Last || Id := #{last := Last} <- Known},
+      checkpoint => maps:get(checkpoint, Replica, none),
       stamps => #{Id => Stamp || Id := #{stamp := Stamp} <- Known}}.
 
 %% Returns at most so many of a queue's batches from an index on, each with its last index.
@@ -197,14 +199,16 @@ list_batches({Source, Id}, From, Count, State) ->
 %% Returns a region's definitions with `served`, and the keys of those that it has deleted.
 -spec get_definitions(binary(), state()) -> {map(), [warren_replication_definitions:key()]}.
 get_definitions(Source, State) ->
-    #{definitions := #{serving := Epoch} = Export, deleted := Deleted} = Replica = find_replica(Source, State),
+    Replica = find_replica(Source, State),
+    #{definitions := #{serving := Epoch} = Export, deleted := Deleted} = Replica,
     {Export#{served => maps:get(served, Replica, Epoch)}, maps:keys(Deleted)}.
 
 %% Returns up to which index this region has restored other regions' queues.
 -spec list_taken(state()) -> #{here := last_indexes()}.
 list_taken(#{replicas := Replicas}) ->
-    #{here => #{Id => Taken || _ := #{queues := Queues} <- Replicas, Id := #{taken := Taken} <- Queues, Taken > 0,
-                               not warren_replication_streams:is_stream(Id)}}.
+    #{here => #{Id => Taken
+                || _ := #{queues := Queues} <- Replicas, Id := #{taken := Taken} <- Queues, Taken > 0,
+                   not warren_replication_streams:is_stream(Id)}}.
 
 %% Returns the same as other regions have said it, by region.
 -spec list_claims(state()) -> #{binary() => last_indexes()}.
@@ -214,8 +218,9 @@ list_claims(#{replicas := Replicas}) -> #{Source => Taken || Source := #{taken :
 -spec list_unskipped(binary(), binary(), state()) -> last_indexes().
 list_unskipped(Source, Claimant, State) ->
     #{queues := Queues} = find_replica(Source, State),
-    #{Id => Index || Id := Index <- maps:get(taken, find_replica(Claimant, State)), #{Id := Queue} <- [Queues],
-                     not warren_replication_batches:is_past(Index, Queue)}.
+    #{Id => Index
+      || Id := Index <- maps:get(taken, find_replica(Claimant, State)), #{Id := Queue} <- [Queues],
+         not warren_replication_batches:is_past(Index, Queue)}.
 
 -spec is_upgraded(state()) -> boolean().
 is_upgraded(State) -> is_map_key(checkpoints, State).

@@ -42,7 +42,8 @@ run() ->
     _ = case {has_member(), warren_replication_store:is_leader()} of
             {true, true} ->
                 warren_replication_upgrade:yield_to_old_broker(),
-                warren_replication_store:is_leader() andalso change(plan_change(list_members(), ask_brokers()));
+                warren_replication_store:is_leader()
+                    andalso change(plan_change(list_members(), ask_brokers()));
             {true, false} -> restart_member();
             {false, _} -> change(plan_change([], ask_brokers()))
         end,

@@ -37,8 +37,9 @@ has_only_parameters(Member, Seen, Applied) when Applied - Seen =< ?ENTRIES, Appl
     try warren_replication_logs:read_entries(Member, lists:seq(Seen + 1, Applied)) of
         Entries ->
             Applied - Seen =:=
-                length([Name || _ := {_, _, {'$usr', _, {put, [_, runtime_params, Name], _, _}, _}} <- Entries,
-                                is_atom(Name), Name =/= warren_role, Name =/= warren_declared])
+                length([Name
+                        || _ := {_, _, {'$usr', _, {put, [_, runtime_params, Name], _, _}, _}} <- Entries,
+                           is_atom(Name), Name =/= warren_role, Name =/= warren_declared])
     catch
         _:_ -> false
     end;

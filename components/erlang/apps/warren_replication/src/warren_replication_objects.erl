@@ -137,7 +137,11 @@ ensure_queue(#{vhost := Vhost, name := Name, arguments := Arguments}, Type) ->
     Changes = [{put, [<<"vhosts">>, Vhost], {<<>>, [], undefined}} || not rabbit_vhost:exists(Vhost)]
         ++ [{put, [<<"queues">>, Vhost, Name], Typed} || not rabbit_amqqueue:exists(Resource)],
     _ = [exit({cannot_declare, Reason}) || Change <- Changes, {error, Reason} <- [change(Change)]],
-    _ = [change({put, Key, []}) || Changes =/= [], #{} = Declared <- [warren_replication_definitions:read_declared([<<"bindings">>])],
-                                   [_, In, _, To, <<"queue">> | _] = Key := _ <- Declared, {In, To} =:= {Vhost, Name}],
+    _ = [change({put, Key, []}) || Changes =/= [], Key <- list_declared_bindings(Vhost, Name)],
     {ok, Record} = rabbit_amqqueue:lookup(Resource),
     Record.
+
+-spec list_declared_bindings(binary(), binary()) -> [key()].
+list_declared_bindings(Vhost, Queue) ->
+    [Key || #{} = Declared <- [warren_replication_definitions:read_declared([<<"bindings">>])],
+            [_, In, _, To, <<"queue">> | _] = Key := _ <- Declared, {In, To} =:= {Vhost, Queue}].

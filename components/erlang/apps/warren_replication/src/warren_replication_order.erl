@@ -1,7 +1,7 @@
 %% Keeps a queue's order through a promotion: its publishers wait until its old messages are restored.
 %%
-%% That holds for queues with a single active consumer, and for those that the configuration names. Each broker
-%% has a gate, which is shut before the region opens. While it is open, a message costs one lookup.
+%% That holds for queues with a single active consumer, and for those that the configuration names. Each
+%% broker has a gate, which is shut before the region opens. While it is open, a message costs one lookup.
 -module(warren_replication_order).
 
 -export([install/0, uninstall/0, run/1, intercept/4]).
@@ -38,9 +38,10 @@ run(Config) ->
 
 -spec follow_gate(gate(), Since :: integer(), config()) -> no_return().
 follow_gate(Before, Since, Config) ->
-    Answer = try erpc:call(element(2, warren_replication_store:leader()), ?MODULE, read_gate, [Config], ?TIMEOUT)
-             catch _:_ -> unknown
-             end,
+    Answer =
+        try erpc:call(element(2, warren_replication_store:leader()), ?MODULE, read_gate, [Config], ?TIMEOUT)
+        catch _:_ -> unknown
+        end,
     Now = erlang:monotonic_time(millisecond),
     {Gate, Next} = case Answer of
                        closed -> {all, Now};
@@ -68,7 +69,8 @@ read_gate(#{region := Region} = Config) ->
 
 -spec list_unrestored(binary(), config()) -> [{binary(), binary()}].
 list_unrestored(Source, Config) ->
-    Work = maps:without(warren_replication_status:list_blocked(Source), warren_replication_store:inspect(list_work, [Source, all])),
+    Work = maps:without(warren_replication_status:list_blocked(Source),
+                        warren_replication_store:inspect(list_work, [Source, all])),
     [{Vhost, Name} || _ := #{vhost := Vhost, name := Name, count := Count} = Queue <- Work, Count > 0,
                       not is_map_key(aside, Queue), warren_replication_config:is_ordered(Queue, Config)].
 
@@ -87,7 +89,8 @@ intercept(Message, _, _, _) -> Message.
 has_to_wait(Gate, _, _) when Gate =:= open; Gate =:= #{} -> false;
 has_to_wait(all, Vhost, Message) ->
     #{region := Region} = Config = ets:lookup_element(?MODULE, config, 2),
-    warren_replication_config:is_vhost_included(Vhost, Config) andalso warren_replication_role:find_server(Region) =:= Region andalso
+    warren_replication_config:is_vhost_included(Vhost, Config)
+        andalso warren_replication_role:find_server(Region) =:= Region andalso
         lists:any(fun(Queue) -> warren_replication_config:is_ordered(Queue, Config) end,
                   [Queue || Name <- list_targets(Vhost, Message),
                             #{type := quorum} = Queue <- [warren_replication_queues:find(Vhost, Name)]]);
@@ -104,7 +107,8 @@ list_targets(Vhost, Message) ->
 
 -spec follow_routes([tuple()], tuple(), Seen :: [tuple()]) -> [binary()].
 follow_routes([], _, _) -> [];
-follow_routes([{resource, _, queue, Name} | Rest], Message, Seen) -> [Name | follow_routes(Rest, Message, Seen)];
+follow_routes([{resource, _, queue, Name} | Rest], Message, Seen) ->
+    [Name | follow_routes(Rest, Message, Seen)];
 follow_routes([Name | Rest], Message, Seen) ->
     Next = [Destination || not lists:member(Name, Seen), {ok, Exchange} <- [rabbit_exchange:lookup(Name)],
                            Destination <- list_destinations(Name, Exchange, Message)],

@@ -34,9 +34,10 @@ is_committed(Writer) ->
     #{committed_chunk_id := Committed, last_chunk_id := Last} = osiris:get_stats(Writer),
     Committed =:= Last.
 
-%% Returns the entries from one offset to before another, until a budget of bytes is spent, the offset at which
-%% to go on, and the last chunk. Not every offset has an entry. It runs on the writer's node.
--spec read(pid(), {non_neg_integer(), non_neg_integer()}, integer()) -> {[entry()], non_neg_integer(), chunk()}.
+%% Returns the entries from one offset to before another, until a budget of bytes is spent, the offset at
+%% which to go on, and the last chunk. Not every offset has an entry. It runs on the writer's node.
+-spec read(pid(), {non_neg_integer(), non_neg_integer()}, integer()) ->
+          {[entry()], non_neg_integer(), chunk()}.
 read(_, {From, Until}, _) when From >= Until -> {[], From, none};
 read(Writer, {From, Until}, Budget) -> read_chunks(open_log(Writer, From), {From, Until}, Budget, {[], none}).
 
@@ -88,7 +89,9 @@ unpack(Entry) -> [Entry].
 gunzip(Data) ->
     Zlib = zlib:open(),
     ok = zlib:inflateInit(Zlib, 31, reset),
-    try iolist_to_binary(inflate(Zlib, zlib:safeInflate(Zlib, Data), ?LARGEST_BATCH)) after zlib:close(Zlib) end.
+    try iolist_to_binary(inflate(Zlib, zlib:safeInflate(Zlib, Data), ?LARGEST_BATCH))
+    after zlib:close(Zlib)
+    end.
 
 -spec inflate(zlib:zstream(), tuple(), Room :: integer()) -> iolist().
 inflate(_, {finished, Last}, _) -> Last;

@@ -1,7 +1,7 @@
 %% Lets only administrators change warren's global parameters, such as the region's role.
 %%
-%% RabbitMQ lets every policymaker do so, and has no hook for it. So this module takes the place of that handler
-%% among the management API's routes, and passes on to it what it does not refuse.
+%% RabbitMQ lets every policymaker do so, and has no hook for it. So this module takes the place of that
+%% handler among the management API's routes, and passes on to it what it does not refuse.
 -module(warren_replication_parameters).
 
 -export([run/0, init/2]).
@@ -16,7 +16,8 @@ run() ->
          || ets:whereis(rabbitmq_web_dispatch) =/= undefined,
             {_, Listener, Contexts, _} <- ets:tab2list(rabbitmq_web_dispatch),
             {Name, Selector, Hosts, Link} <- Contexts,
-            Guarded <- [[{Host, Fields, lists:map(fun guard_route/1, Routes)} || {Host, Fields, Routes} <- Hosts]],
+            Guarded <-
+                [[{Host, Fields, lists:map(fun guard_route/1, Routes)} || {Host, Fields, Routes} <- Hosts]],
             Guarded =/= Hosts],
     timer:sleep(?INTERVAL),
     run().

@@ -20,7 +20,8 @@
 -define(PROTOCOLS, [mc_amqp, mc_amqpl, mc_mqtt]).
 
 -spec encode([message()]) -> binary().
-encode(Messages) -> join([{Index, Time, erlang:term_to_iovec(Content)} || {Index, Time, Content} <- Messages]).
+encode(Messages) ->
+    join([{Index, Time, erlang:term_to_iovec(Content)} || {Index, Time, Content} <- Messages]).
 
 -spec join([{index(), integer(), iodata()}]) -> binary().
 join(Messages) ->

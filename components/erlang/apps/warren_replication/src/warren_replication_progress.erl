@@ -1,8 +1,8 @@
 %% Up to which time a receiver has all queues, and which removals it may get. Pure.
 %%
 %% A message that moves from one queue to another arrives in the second before it leaves the first. So a
-%% removal waits until every queue has been sent as it was a moment later: the receiver may have the message in
-%% both queues, and never has it in neither. It does not wait for a backlog that has not grown since the
+%% removal waits until every queue has been sent as it was a moment later: the receiver may have the message
+%% in both queues, and never has it in neither. It does not wait for a backlog that has not grown since the
 %% message was delivered, nor for what arrives after that moment.
 -module(warren_replication_progress).
 
@@ -90,7 +90,8 @@ is_due(#removal{undelivered = Undelivered, found = Found}, Pass, Limits) ->
 
 %% Returns the time up to which all confirmed messages are sent.
 -spec complete_until(progress()) -> time().
-complete_until(#progress{pass = Pass, lags = Lags}) -> lists:min([Pass | [Lag#lag.current || _ := Lag <- Lags]]).
+complete_until(#progress{pass = Pass, lags = Lags}) ->
+    lists:min([Pass | [Lag#lag.current || _ := Lag <- Lags]]).
 
 %% Returns the time up to which all removals are sent too.
 -spec acknowledged_until(progress()) -> time().

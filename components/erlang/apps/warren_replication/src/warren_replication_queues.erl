@@ -36,7 +36,8 @@
 %% Returns the queues that are replicated.
 -spec list(warren_replication_config:config()) -> [queue()].
 list(Config) ->
-    Queues = [Queue || Record <- rabbit_db_queue:get_all(), #{vhost := Vhost, name := Name} = Queue <- [describe(Record)],
+    Queues = [Queue || Record <- rabbit_db_queue:get_all(),
+                       #{vhost := Vhost, name := Name} = Queue <- [describe(Record)],
                        warren_replication_config:is_queue_included(Vhost, Name, Config)],
     {New, Identified} = lists:partition(fun(#{id := Id}) -> Id =:= none end, Queues),
     {Now, Later} = lists:split(min(?NEW_IDS, length(New)), New),
@@ -104,7 +105,9 @@ mark_opaque(Stream) -> update_options(Stream, fun(Options) -> Options#{?OPAQUE =
 
 -spec add_return(queue(), return()) -> queue().
 add_return(Stream, {_, Id, _, _} = Return) ->
-    Add = fun(Options) -> Options#{?RETURNS => lists:keystore(Id, 2, maps:get(?RETURNS, Options, []), Return)} end,
+    Add = fun(Options) ->
+                  Options#{?RETURNS => lists:keystore(Id, 2, maps:get(?RETURNS, Options, []), Return)}
+          end,
     update_options(Stream, Add).
 
 -spec update_options(queue(), fun((map()) -> map())) -> queue().

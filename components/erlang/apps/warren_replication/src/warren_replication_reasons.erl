@@ -23,13 +23,15 @@ explain(refused) -> "a queue for its dead letters is full. Consume from that que
 explain(no_dead_letter_route) ->
     "its dead letters have no route. Declare its dead-letter exchange and bind a queue to it";
 explain(undecodable) ->
-    "this region can't decode what the other one has sent. Give both the same plugins and version of RabbitMQ";
+    "this region can't decode what the other one has sent. Give both the same plugins and broker version";
 explain({unknown_exchange_type, Type}) ->
     ["this region has no exchanges of type ", Type, ". Enable their plugin in broker.plugins"];
-explain(not_upgraded) -> "a broker of this region has not been restarted since the upgrade. Run `up` to its end";
+explain(not_upgraded) ->
+    "a broker of this region has not been restarted since the upgrade. Run `up` to its end";
 explain(Reason) when Reason =:= no_leader; Reason =:= no_confirms ->
     "no leader answers. Check that a majority of the brokers runs";
-explain({store_unavailable, _}) -> "the replica's store does not answer. Check that a majority of the brokers runs";
+explain({store_unavailable, _}) ->
+    "the replica's store does not answer. Check that a majority of the brokers runs";
 explain(no_reply) -> "the other region's plugin does not answer";
 explain({cannot_connect, Reason}) -> ["the other region can't be reached", name_cause(Reason)];
 explain({shutdown, Reason}) -> ["the connection has ended", name_cause(Reason)];
@@ -37,7 +39,8 @@ explain({invalid, Field}) when is_atom(Field) ->
     ["the other region has sent an invalid ", atom_to_binary(Field), ". Upgrade both to the same release"];
 explain({cannot_declare, Reason}) -> ["it can't be declared: ", explain(Reason)];
 explain({amqp_error, _, Explanation, _}) -> explain(Explanation);
-explain({Wrapper, Reason}) when Wrapper =:= error; Wrapper =:= badmatch; Wrapper =:= exception -> explain(Reason);
+explain({Wrapper, Reason}) when Wrapper =:= error; Wrapper =:= badmatch; Wrapper =:= exception ->
+    explain(Reason);
 explain({Reason, [{Module, Function} | _]}) when is_atom(Module), is_atom(Function) -> explain(Reason);
 explain(Reason) when is_atom(Reason) -> string:replace(atom_to_binary(Reason), "_", " ", all);
 explain(Reason) ->

@@ -6,9 +6,9 @@
 
 -export([run/2]).
 
-%% version: none before the first part. upgraded: whether the store can take parts of version 2. number: that of
-%% the next part. chunks: what has come of it, and how many bytes are missing. parts: those that are not stored
-%% yet, the newest first, with their bytes. asked: the time of the last request, by the wall clock.
+%% version: none before the first part. upgraded: whether the store can take parts of version 2. number: that
+%% of the next part. chunks: what has come of it, and how many bytes are missing. parts: those that are not
+%% stored yet, the newest first, with their bytes. asked: the time of the last request, by the wall clock.
 -record(receiver, {source :: binary(), config :: warren_replication_config:config(),
                    channel :: warren_replication_amqp:channel(), session :: binary(),
                    intake :: warren_replication_intake:intake(), version = none :: none | 1 | 2,
@@ -32,14 +32,16 @@ run(Source, #{peers := Peers} = Config) ->
     _ = warren_replication_amqp:consume(Channel, ?REPLY_TO, no_ack),
     receive_chunks(open_session(Source, Config, Channel)).
 
--spec open_session(binary(), warren_replication_config:config(), warren_replication_amqp:channel()) -> #receiver{}.
+-spec open_session(binary(), warren_replication_config:config(), warren_replication_amqp:channel()) ->
+          #receiver{}.
 open_session(Source, Config, Channel) ->
     Session = binary:encode_hex(crypto:strong_rand_bytes(8), lowercase),
     Upgraded = warren_replication_store:is_upgraded(),
     {Stored, Intake} = warren_replication_intake:open(Source, Session, Config),
     send_request(Stored#{cluster => rabbit_nodes:persistent_cluster_id()},
-                 #receiver{source = Source, config = Config, channel = Channel, session = Session, intake = Intake,
-                           upgraded = Upgraded, credit = warren_replication_credit:new(now_ms()), heard = now_ms()}).
+                 #receiver{source = Source, config = Config, channel = Channel, session = Session,
+                           intake = Intake, upgraded = Upgraded,
+                           credit = warren_replication_credit:new(now_ms()), heard = now_ms()}).
 
 -spec reopen_session(#receiver{}) -> #receiver{}.
 reopen_session(#receiver{source = Source, config = Config, channel = Channel}) ->
@@ -54,7 +56,8 @@ receive_chunks(#receiver{parts = {_, Bytes}} = Receiver) when Bytes >= ?STORED -
 receive_chunks(#receiver{parts = {Parts, _}} = Receiver) ->
     receive
         {{'basic.deliver', _, _, _, _, _}, {amqp_msg, Properties, Body}} ->
-            receive_chunks(give_credit(handle_chunk(warren_replication_amqp:correlation_id(Properties), Body, Receiver)))
+            Correlation = warren_replication_amqp:correlation_id(Properties),
+            receive_chunks(give_credit(handle_chunk(Correlation, Body, Receiver)))
     after case Parts of [] -> ?PROBE_AFTER; _ -> 0 end ->
             receive_chunks(case Parts of [] -> probe_sender(Receiver); _ -> store_parts(Receiver) end)
     end.
@@ -82,7 +85,8 @@ handle_chunk(Correlation, Body, #receiver{version = Version} = Receiver) ->
 add_chunk(<<Left:64, Chunk/binary>>, #receiver{chunks = {Chunks, Missing}, credit = Credit} = Receiver)
   when Chunks =:= []; Missing =:= Left + byte_size(Chunk) ->
     Left =< warren_replication_wire:largest_part() orelse error({invalid, size}),
-    Next = Receiver#receiver{credit = warren_replication_credit:record_bytes(byte_size(Chunk), now_ms(), Credit)},
+    Counted = warren_replication_credit:record_bytes(byte_size(Chunk), now_ms(), Credit),
+    Next = Receiver#receiver{credit = Counted},
     case Left of
         0 -> add_part(iolist_to_binary(lists:reverse(Chunks, [Chunk])), Next#receiver{chunks = {[], 0}});
         _ -> Next#receiver{chunks = {[Chunk | Chunks], Left}}
@@ -96,8 +100,8 @@ add_part(Binary, #receiver{number = Number, parts = {Parts, Bytes}, upgraded = U
         #{version := 2, number := Number} = Part when Upgraded ->
             Receiver#receiver{version = 2, number = Number + 1, parts = {[Part | Parts], Bytes + Size}};
         #{version := 1} = Part when Receiver#receiver.version =/= 2 ->
-            Stored = store_parts(Receiver#receiver{version = 1, number = Number + 1,
-                                                   parts = {[Part#{clock => Receiver#receiver.asked}], Size}}),
+            Dated = {[Part#{clock => Receiver#receiver.asked}], Size},
+            Stored = store_parts(Receiver#receiver{version = 1, number = Number + 1, parts = Dated}),
             case warren_replication_store:is_upgraded() of
                 Upgraded -> send_request(#{}, Stored);
                 _ -> reopen_session(Stored)
@@ -107,7 +111,8 @@ add_part(Binary, #receiver{number = Number, parts = {Parts, Bytes}, upgraded = U
 
 -spec store_parts(#receiver{}) -> #receiver{}.
 store_parts(#receiver{parts = {Parts, _}, intake = Intake} = Receiver) ->
-    Receiver#receiver{intake = warren_replication_intake:store(lists:reverse(Parts), Intake), parts = {[], 0}}.
+    Receiver#receiver{intake = warren_replication_intake:store(lists:reverse(Parts), Intake),
+                      parts = {[], 0}}.
 
 -spec give_credit(#receiver{}) -> #receiver{}.
 give_credit(#receiver{version = Version, credit = Credit} = Receiver) ->

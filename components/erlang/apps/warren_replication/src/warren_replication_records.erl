@@ -20,9 +20,11 @@ encode_queue(#{id := Id, vhost := Vhost, name := Name, arguments := Arguments}) 
     encode_event(#{queue => Id, vhost => Vhost, name => Name,
                    arguments => rabbit_misc:amqp_table(Arguments)}).
 
-%% Returns a record for each message that this region can decode. The replica's report names the others' queues.
+%% Returns a record for each message that this region can decode. The replica's report names the others'
+%% queues.
 -spec encode_messages([warren_replication_payload:encoded()]) -> [iodata()].
-encode_messages(Encoded) -> lists:map(fun encode_message/1, element(1, warren_replication_messages:decode(Encoded))).
+encode_messages(Encoded) ->
+    lists:map(fun encode_message/1, element(1, warren_replication_messages:decode(Encoded))).
 
 -spec encode_message(warren_replication_payload:message()) -> iodata().
 encode_message({Index, Time, {mc, Protocol, _, _} = Content}) ->

@@ -2,8 +2,8 @@
 %% them again when this region reopens.
 %%
 %% The other region claims up to which index it has restored a queue, and does so only once this region's
-%% replica has those messages back. A purge could take a message that has just arrived. So messages are checked
-%% out, and only those up to that index are settled.
+%% replica has those messages back. A purge could take a message that has just arrived. So messages are
+%% checked out, and only those up to that index are settled.
 -module(warren_replication_release).
 
 -export([run/1]).
@@ -45,7 +45,8 @@ release_queues(Done, Config) ->
     Claims = warren_replication_store:inspect(list_claims, []),
     Claimed = merge_claims(maps:values(Claims)),
     Open = #{Id => Index || Claimed =/= Done, Id := Index <- Claimed, maps:get(Id, Done, none) =/= Index},
-    Queues = [Queue || map_size(Open) > 0, #{id := Id, type := quorum} = Queue <- warren_replication_queues:list(Config),
+    Queues = [Queue || map_size(Open) > 0,
+                       #{id := Id, type := quorum} = Queue <- warren_replication_queues:list(Config),
                        is_map_key(Id, Open)],
     Count = fun(#{id := Id} = Queue) -> count_up_to(maps:get(Id, Open), Queue) end,
     Counted = run_turns(Count, Queues, #{Id => unknown || #{id := Id} <- Queues}, Began),
@@ -61,8 +62,8 @@ release_queues(Done, Config) ->
 
 -spec merge_claims([last_indexes()]) -> last_indexes().
 merge_claims(Claims) ->
-    lists:foldl(fun(Some, All) -> maps:merge_with(fun(_, One, Other) -> max(One, Other) end, Some, All) end, #{},
-                Claims).
+    lists:foldl(fun(Some, All) -> maps:merge_with(fun(_, One, Other) -> max(One, Other) end, Some, All) end,
+                #{}, Claims).
 
 %% In a queue that has gone back in time, those indexes may be of other messages.
 -spec select_verified(binary(), last_indexes()) -> last_indexes().

@@ -3,7 +3,8 @@
 %% Each change returns the replica, and the bytes of the log that it has freed.
 -module(warren_replication_replica).
 
--export([new/0, receive_command/3, update_queue/3, set_aside/4, skip_claimed/2, add_notice/2, is_detached/2]).
+-export([new/0, receive_command/3, update_queue/3, set_aside/4, skip_claimed/2, add_notice/2, is_detached/2,
+         summarize/1]).
 
 -export_type([replica/0, notice/0]).
 
@@ -19,8 +20,8 @@
 %% pieces: the entries with the start of the next batch, the last one first, with their bytes.
 %% served: the last epoch at which the region served applications. The optional keys are of format 2.
 -type replica() :: #{session := none | {binary(), non_neg_integer()}, queues := #{id() => queue()},
-                     cluster := none | binary(), complete_until := none | integer(), clock_offset := integer(),
-                     definitions := warren_replication_definitions:export(),
+                     cluster := none | binary(), complete_until := none | integer(),
+                     clock_offset := integer(), definitions := warren_replication_definitions:export(),
                      deleted := #{warren_replication_definitions:key() => []},
                      taken := warren_replication_wire:last_indexes(), restored := non_neg_integer(),
                      dropped => non_neg_integer(), pieces => [{index(), pos_integer()}],
@@ -44,31 +45,35 @@ receive_command(Entry, {piece, Piece}, Replica) ->
 receive_command(Entry, {append, #{id := Id} = Batch}, #{queues := Queues} = Replica) ->
     Whole = maps:merge(maps:remove(pieces, Batch), maps:with([pieces], Replica)),
     Extended = Replica#{queues := maps:merge(#{Id => warren_replication_batches:new(Batch)}, Queues)},
-    update_queue(Id, fun(Queue) -> warren_replication_batches:append(Entry, Whole, Queue) end, maps:remove(pieces, Extended));
+    update_queue(Id, fun(Queue) -> warren_replication_batches:append(Entry, Whole, Queue) end,
+                 maps:remove(pieces, Extended));
 receive_command(_, {commit, #{removed := Removed} = Part}, Replica) ->
     Updated = maps:merge(record_definitions(Part, Replica),
                          maps:with([cluster, complete_until, clock_offset, taken, checkpoint], Part)),
-    Detached = maps:fold(fun(Id, Same, Before) -> orphan_queue(Id, Same, maps:get(answered, Part), Before) end,
-                         Updated, maps:get(orphaned, Part, #{})),
+    Detached =
+        maps:fold(fun(Id, Same, Before) -> orphan_queue(Id, Same, maps:get(answered, Part), Before) end,
+                  Updated, maps:get(orphaned, Part, #{})),
     Marked = maps:fold(fun mark_messages/3, Detached, maps:get(marks, Part, #{})),
     change_each(fun remove_messages/3, Removed, Marked).
 
 %% Only a region that serves applications has deletions that count, and only within the life of its data.
 -spec record_definitions(map(), replica()) -> replica().
-record_definitions(#{definitions := #{extent := Extent, serving := Epoch, objects := Put} = Sent, answered := Time,
-                     cluster := Cluster},
+record_definitions(#{definitions := #{extent := Extent, serving := Epoch, objects := Put} = Sent,
+                     answered := Time, cluster := Cluster},
                    #{definitions := #{serving := Before, objects := Old}, deleted := Deleted} = Replica) ->
     Gone = case Extent of
                changes -> maps:get(deleted, Sent, []);
                _ -> [Key || Key := _ <- Old, not is_map_key(Key, Put)]
            end,
-    Lacking = #{Key => [] || Key <- Gone, maps:get(Key, Old, declared) =/= declared, {Epoch, Before} =/= {none, none}},
+    Lacking = #{Key => []
+                || Key <- Gone, maps:get(Key, Old, declared) =/= declared, {Epoch, Before} =/= {none, none}},
     Next = Replica#{definitions := #{serving => Epoch, objects => maps:merge(maps:without(Gone, Old), Put)},
                     served => case Epoch of none -> maps:get(served, Replica, Before); _ -> Epoch end},
     case Extent =:= rewound orelse Cluster =/= maps:get(cluster, Replica) of
         false -> Next#{deleted := maps:without(maps:keys(Put), maps:merge(Deleted, Lacking))};
         true when Before =:= none -> Next#{deleted := #{}};
-        true -> add_notice(#{kind => rewound, time => Time, definitions => map_size(Lacking)}, Next#{deleted := #{}})
+        true -> add_notice(#{kind => rewound, time => Time, definitions => map_size(Lacking)},
+                           Next#{deleted := #{}})
     end;
 record_definitions(#{definitions := #{serving := Epoch, objects := New} = Export, cluster := Cluster},
                    #{definitions := #{objects := Old}, deleted := Deleted, cluster := Cluster} = Replica)
@@ -83,13 +88,15 @@ orphan_queue(Id, Same, Time, #{queues := Queues} = Replica) ->
     case Queues of
         #{Id := #{last := Last} = Queue} when not is_map_key(orphaned, Queue) ->
             Lost = #{lost_after => Same || warren_replication_streams:is_producer(Id), Same < Last},
-            Replica#{queues := Queues#{Id := maps:merge(Queue, Lost#{cluster => ?DETACHED, orphaned => Time})}};
+            Replica#{queues :=
+                         Queues#{Id := maps:merge(Queue, Lost#{cluster => ?DETACHED, orphaned => Time})}};
         _ -> Replica
     end.
 
 -spec mark_messages(id(), #{atom() => ranges()}, replica()) -> replica().
 mark_messages(Id, Marks, Replica) ->
-    element(1, update_queue(Id, fun(Queue) -> {warren_replication_batches:mark(Marks, Queue), 0} end, Replica)).
+    element(1, update_queue(Id, fun(Queue) -> {warren_replication_batches:mark(Marks, Queue), 0} end,
+                            Replica)).
 
 %% A region can't delete what it does not know. An orphaned stream stays for its stamp, since its region may
 %% go back to the same time again.
@@ -112,16 +119,20 @@ remove_messages(Id, Indexes, Replica) ->
 set_aside(Entry, Id, {Reason, Indexes}, #{queues := Queues} = Replica) when is_map_key(Id, Queues) ->
     #{Id := #{last := Last} = Queue} = Queues,
     {Rest, _} = warren_replication_batches:drop(Indexes, Queue),
-    {Moved, _} = warren_replication_batches:drop(warren_replication_ranges:subtract([{0, Last}], Indexes), Queue),
-    Aside = (maps:without([marks, orphaned, lost_after], Moved))#{cluster := ?DETACHED, taken := 0, aside => Reason},
-    {Replica#{queues := Queues#{Id := Rest, <<Id/binary, "-", (integer_to_binary(Entry))/binary>> => Aside}}, 0};
+    {Moved, _} = warren_replication_batches:drop(warren_replication_ranges:subtract([{0, Last}], Indexes),
+                                                 Queue),
+    Aside = (maps:without([marks, orphaned, lost_after], Moved))#{cluster := ?DETACHED, taken := 0,
+                                                                  aside => Reason},
+    AsideId = <<Id/binary, "-", (integer_to_binary(Entry))/binary>>,
+    {Replica#{queues := Queues#{Id := Rest, AsideId => Aside}}, 0};
 set_aside(_, _, _, Replica) -> {Replica, 0}.
 
 %% What another region has restored comes here as messages of its own queues.
 -spec skip_claimed(warren_replication_wire:last_indexes(), replica()) -> changed().
 skip_claimed(LastIndexes, Replica) ->
     change_each(fun(Id, Index, Before) ->
-                        update_queue(Id, fun(Queue) -> warren_replication_batches:skip(Index, Queue) end, Before)
+                        update_queue(Id, fun(Queue) -> warren_replication_batches:skip(Index, Queue) end,
+                                     Before)
                 end, LastIndexes, Replica).
 
 -spec add_notice(notice(), replica()) -> replica().
@@ -132,8 +143,21 @@ add_notice(#{kind := Kind, time := Time} = Notice, Replica) ->
                   _ -> #{count => 0, definitions => 0}
               end,
     Sums = #{Key => maps:get(Key, Earlier) + maps:get(Key, Notice, 0) || Key <- [count, definitions]},
-    Dropped = maps:get(dropped, Replica, 0) + lists:sum([Count || #{kind := dropped, count := Count} <- [Notice]]),
+    Dropped = maps:get(dropped, Replica, 0)
+        + lists:sum([Count || #{kind := dropped, count := Count} <- [Notice]]),
     Replica#{notices => Notices#{Kind => maps:merge(maps:merge(Earlier, Notice), Sums)}, dropped => Dropped}.
+
+%% Returns its figures. undecodable: the queues with such messages.
+-spec summarize(replica()) -> map().
+summarize(#{queues := Queues} = Replica) ->
+    Holding = [Queue || _ := #{count := Count} = Queue <- Queues, Count > 0],
+    (maps:with([complete_until, clock_offset, restored, dropped], Replica))
+        #{messages => lists:sum([Count || #{count := Count} <- Holding]),
+          orphaned => lists:sum([Count || #{count := Count} = Queue <- Holding, not is_map_key(aside, Queue),
+                                          is_detached(Queue, Replica)]),
+          undecodable => [warren_replication_catalog:format_name(Queue)
+                          || #{marks := #{undecodable := _}} = Queue <- Holding],
+          notices => maps:values(maps:get(notices, Replica, #{}))}.
 
 %% Says whether only this region has a queue's messages: they are orphaned, or set aside.
 -spec is_detached(queue(), replica()) -> boolean().

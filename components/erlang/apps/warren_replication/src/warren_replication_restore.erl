@@ -44,9 +44,13 @@ serve(Before) ->
 list_waiting(#restore{waiting = [], source = Source, config = Config, running = Running} = Restore) ->
     Forwards = warren_replication_claims:can_forward(Source, Config),
     warren_replication_claims:skip_claimed(Source, Config),
-    Scope = case Forwards orelse warren_replication_status:can_restore(Source) of true -> all; false -> standby end,
+    Scope = case Forwards orelse warren_replication_status:can_restore(Source) of
+                true -> all;
+                false -> standby
+            end,
     Work = warren_replication_store:inspect(list_work, [Source, Scope]),
-    warren_replication_claims:record_drained(Source, Scope =:= all andalso [Id || Id := #{detached := false} <- Work] =:= []),
+    IsEmpty = Scope =:= all andalso [Id || Id := #{detached := false} <- Work] =:= [],
+    warren_replication_claims:record_drained(Source, IsEmpty),
     Failed = maps:with(maps:keys(Work), Restore#restore.failed),
     report_failures(Source, Failed),
     Resting = [Id || Id := #failure{retry = Time} <- Failed, Time > now_ms()],
@@ -71,7 +75,8 @@ start_steps(#restore{waiting = [{Id, Queue} | Rest], running = Running, source =
         {false, _} -> Restore;
         {true, false} -> start_steps(Restore#restore{waiting = Rest});
         {true, true} ->
-            start_steps(Restore#restore{waiting = Rest, running = Running#{Id => start_step(Id, Queue, Restore)}})
+            start_steps(Restore#restore{waiting = Rest,
+                                        running = Running#{Id => start_step(Id, Queue, Restore)}})
     end;
 start_steps(Restore) -> Restore.
 
@@ -91,8 +96,12 @@ start_step(Id, Queue, #restore{source = Source, config = Config, failed = Failed
     From = lists:sum([Index || #{Id := #failure{from = Index}} <- [Failed]]),
     Batches = select_step(warren_replication_store:inspect(list_batches, [{Source, Id}, From, ?STEP])),
     Parent = self(),
-    Step = fun() -> warren_replication_delivery:run_step({Source, Id}, Queue, Batches, Config) end,
-    _ = spawn_link(fun() -> Parent ! {ended, Id, try Step() catch _:Reason -> to_failure(Reason, Queue) end} end),
+    Step = fun() ->
+                   try warren_replication_delivery:run_step({Source, Id}, Queue, Batches, Config)
+                   catch _:Reason -> to_failure(Reason, Queue)
+                   end
+           end,
+    _ = spawn_link(fun() -> Parent ! {ended, Id, Step()} end),
     lists:sum([Bytes || #{bytes := Bytes} <- Batches]).
 
 -spec to_failure(term(), map()) -> #failure{}.
@@ -100,7 +109,8 @@ to_failure({blocked, Reason, From, Pause}, Queue) ->
     (to_failure(Reason, Queue))#failure{blocked = now_ms(), from = From, retry = now_ms() + Pause};
 to_failure({blocked, Reason}, Queue) -> to_failure({blocked, Reason, 0, ?RETRY_AFTER}, Queue);
 to_failure(Reason, Queue) ->
-    Text = ["queue ", warren_replication_catalog:format_name(Queue), ": ", warren_replication_reasons:describe(Reason)],
+    Text = ["queue ", warren_replication_catalog:format_name(Queue), ": ",
+            warren_replication_reasons:describe(Reason)],
     #failure{text = iolist_to_binary(Text), blocked = now_ms() + ?PATIENCE, retry = now_ms() + ?RETRY_AFTER}.
 
 -spec end_step(id(), ok | #failure{}, #restore{}) -> #restore{}.

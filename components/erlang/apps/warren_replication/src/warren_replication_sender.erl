@@ -16,8 +16,8 @@
 -record(sender, {peer :: binary(), config :: warren_replication_config:config(),
                  channel :: warren_replication_amqp:channel(), stream = none :: none | #stream{}}).
 
-%% Milliseconds between two passes, with and without news in the last second. A message that is acknowledged in
-%% between is never sent.
+%% Milliseconds between two passes, with and without news in the last second. A message that is acknowledged
+%% in between is never sent.
 -define(INTERVAL, 50).
 -define(IDLE_INTERVAL, 125).
 %% A pass that has walked many items is followed by a millisecond's pause for so many, up to a limit.
@@ -40,7 +40,9 @@ serve(#sender{channel = Channel, stream = Stream} = Sender) ->
     receive
         {{'basic.deliver', _, Tag, _, _, _}, {amqp_msg, Properties, Body}} ->
             warren_replication_amqp:acknowledge(Channel, Tag),
-            Request = try warren_replication_wire:decode_request(Body) catch error:{invalid, _} -> invalid end,
+            Request = try warren_replication_wire:decode_request(Body)
+                      catch error:{invalid, _} -> invalid
+                      end,
             serve(handle_request(Request, Properties, Sender));
         {'basic.cancel', _, _} -> exit(request_queue_deleted)
     after find_pause(Stream) ->
@@ -71,11 +73,13 @@ handle_request(#{session := Id, credit := _} = Request, _,
                #sender{stream = #stream{version = 2, request = #{session := Id}} = Stream} = Sender) ->
     Sender#sender{stream = Stream#stream{request = Request, asked = now_ms()}};
 handle_request(#{session := Id, number := Number} = Request, Address,
-               #sender{stream = #stream{version = 1, request = #{session := Id}, parts = Parts} = Stream} = Sender)
-  when Number =:= Parts + 1 ->
+               #sender{stream = #stream{version = 1, request = #{session := Id}} = Stream} = Sender)
+  when Number =:= Stream#stream.parts + 1 ->
     case is_map_key(credit, Request) andalso warren_replication_store:is_upgraded() of
         true -> send_reset(Address, Sender);
-        false -> answer(Sender#sender{stream = Stream#stream{request = Request, asked = now_ms(), address = Address}})
+        false ->
+            answer(Sender#sender{stream = Stream#stream{request = Request, asked = now_ms(),
+                                                        address = Address}})
     end;
 handle_request(_, Address, Sender) -> send_reset(Address, Sender).
 
@@ -87,9 +91,10 @@ send_reset(Address, #sender{channel = Channel} = Sender) ->
 -spec open_stream(1 | 2, request(), tuple(), #sender{}) -> #sender{}.
 open_stream(Version, Request, Address, #sender{peer = Peer, config = Config} = Sender) ->
     Now = now_ms(),
-    answer(Sender#sender{stream = #stream{session = warren_replication_session:open(Peer, Version, Request, Config),
-                                          version = Version, address = Address, request = Request, asked = Now,
-                                          sent = Now, busy = Now, resume = Now}}).
+    Stream = #stream{session = warren_replication_session:open(Peer, Version, Request, Config),
+                     version = Version, address = Address, request = Request, asked = Now, sent = Now,
+                     busy = Now, resume = Now},
+    answer(Sender#sender{stream = Stream}).
 
 -spec close_stream(#sender{}) -> #sender{}.
 close_stream(#sender{stream = Stream} = Sender) ->
@@ -112,7 +117,8 @@ run_pass(#sender{channel = Channel, stream = #stream{bytes = Bytes, sent = Sent}
     {Part, Session} = warren_replication_session:make_part(find_budget(Stream), Stream#stream.session),
     HasNews = warren_replication_wire:has_news(Part),
     Busy = case HasNews of true -> Began; false -> Stream#stream.busy end,
-    Passed = Stream#stream{session = Session, busy = Busy, resume = Began + choose_interval(Part, Began - Busy)},
+    Passed = Stream#stream{session = Session, busy = Busy,
+                           resume = Began + choose_interval(Part, Began - Busy)},
     Next = case HasNews orelse Began - Sent >= ?KEEPALIVE of
                true -> send_part(Part, Channel, Passed#stream{sent = Began});
                false -> Passed
@@ -139,7 +145,8 @@ choose_interval(#{more := More, effort := Effort}, Quiet) ->
 send_part(Part, Channel, #stream{request = Request, asked = Asked, parts = Parts, bytes = Bytes} = Stream) ->
     Times = #{Key => Time - Asked || Key := Time <- maps:with([complete_until, acknowledged_until], Part)},
     Whole = maps:merge(Part, Times#{number => Parts + 1, clock => maps:get(clock, Request, 0),
-                                    now => os:system_time(millisecond), epoch => warren_replication_role:read_epoch()}),
+                                    now => os:system_time(millisecond),
+                                    epoch => warren_replication_role:read_epoch()}),
     Encoded = warren_replication_wire:encode_part(Stream#stream.version, Whole),
     warren_replication_amqp:reply(Channel, Stream#stream.address, Encoded),
     Stream#stream{parts = Parts + 1, bytes = Bytes + byte_size(Encoded)}.

@@ -21,16 +21,19 @@
 %% Milliseconds between two checkpoints while only messages are sent. Their stamps cover the time in between.
 -define(CHECKPOINTS, 1000).
 
--spec open(binary(), 1 | 2, warren_replication_wire:request(), warren_replication_config:config()) -> session().
+-spec open(binary(), 1 | 2, warren_replication_wire:request(), warren_replication_config:config()) ->
+          session().
 open(Peer, Version, Request, Config) ->
+    Received = maps:get(checkpoint, Request, none),
     {Rewound, Checkpoint} = case Version of
                                 1 -> {false, none};
-                                2 -> warren_replication_checkpoint:resume(Peer, maps:get(checkpoint, Request, none))
+                                2 -> warren_replication_checkpoint:resume(Peer, Received)
                             end,
     _ = Rewound andalso
         logger:warning("warren_replication: this region's data is older than what ~ts has of it", [Peer]),
-    #session{peer = Peer, version = Version, feed = warren_replication_feed:new(Peer, Request, Rewound, Config),
-             checkpoint = Checkpoint, checked = warren_replication_progress:long_ago(), rewound = Rewound}.
+    #session{peer = Peer, version = Version,
+             feed = warren_replication_feed:new(Peer, Request, Rewound, Config), checkpoint = Checkpoint,
+             checked = warren_replication_progress:long_ago(), rewound = Rewound}.
 
 -spec close(session()) -> ok.
 close(#session{feed = Feed}) -> warren_replication_feed:stop(Feed).
@@ -55,7 +58,8 @@ read_claims(#session{due = Due, claims = Known} = Session) ->
 
 %% Whoever is told of a restore has to have the restored messages.
 -spec add_claims({map(), session()}) -> {map(), session()}.
-add_claims({#{complete_until := Until, unreadable := []} = Part, #session{due = [{Read, Claims} | Later]} = Session})
+add_claims({#{complete_until := Until, unreadable := []} = Part,
+            #session{due = [{Read, Claims} | Later]} = Session})
   when Until >= Read ->
     add_claims({maps:merge(Part, Claims), Session#session{due = Later}});
 add_claims(Unchanged) -> Unchanged.
@@ -81,16 +85,19 @@ add_definitions({#{export := #{serving := Epoch, objects := New} = Export} = Par
 %% A receiver keeps its old checkpoint until it has been told of all that this region lacks.
 -spec add_checkpoint([warren_replication_wire:id()], {map(), session()}) -> {map(), session()}.
 add_checkpoint(_, {Part, #session{version = 1} = Session}) -> {Part, Session};
-add_checkpoint(Unverified, {#{batches := Batches} = Part, #session{peer = Peer, checked = Checked} = Session}) ->
+add_checkpoint(Unverified,
+               {#{batches := Batches} = Part, #session{peer = Peer, checked = Checked} = Session}) ->
     IsDue = case Session of
                 #session{rewound = true, definitions = Told} -> Unverified =:= [] andalso Told =/= none;
-                _ -> is_map_key(definitions, Part) orelse Batches =/= [] andalso now_ms() - Checked >= ?CHECKPOINTS
+                _ -> is_map_key(definitions, Part)
+                         orelse Batches =/= [] andalso now_ms() - Checked >= ?CHECKPOINTS
             end,
     case IsDue of
         false -> {Part, Session};
         true ->
             Next = warren_replication_checkpoint:advance(Peer, Session#session.checkpoint),
-            {Part#{checkpoint => Next}, Session#session{checkpoint = Next, checked = now_ms(), rewound = false}}
+            {Part#{checkpoint => Next},
+             Session#session{checkpoint = Next, checked = now_ms(), rewound = false}}
     end.
 
 -spec now_ms() -> time().

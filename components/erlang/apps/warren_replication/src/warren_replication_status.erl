@@ -19,7 +19,8 @@
 %% unreleased: how many messages that another region has restored are still in this one's queues, and when
 %% they were counted.
 -type report() :: #{now := integer(), replicas := #{binary() => map()}, unreleased := map()}.
--type part() :: unreleased | claims | drained | {replica | history | definitions | restore | sender, binary()}.
+-type part() :: unreleased | claims | drained |
+                {replica | history | definitions | restore | sender, binary()}.
 
 %% Milliseconds for which a directive holds. Without an agent nobody knows whether it is still right.
 -define(LEASE, 5000).
@@ -59,7 +60,8 @@ describe_replica(Peer, Stored, #{errors := Errors} = Reported) ->
 
 -spec describe_undecodable([binary()]) -> binary().
 describe_undecodable(Names) ->
-    warren_replication_reasons:describe({text, ["messages of ", lists:join(", ", lists:sublist(Names, ?NAMED)), ": ",
+    warren_replication_reasons:describe({text, ["messages of ",
+                                                lists:join(", ", lists:sublist(Names, ?NAMED)), ": ",
                                                 warren_replication_reasons:describe(undecodable)]}).
 
 -spec list_blocked(binary()) -> [warren_replication_wire:id()].

@@ -40,7 +40,8 @@ query(Function, Arguments) ->
 %% Calls one without asking the other members. On the leader it sees all writes that have returned.
 -spec inspect(atom(), [term()]) -> term().
 inspect(Function, Arguments) ->
-    element(2, unwrap(ra:local_query(member(), {warren_replication_machine, Function, Arguments}, ?READ_TIMEOUT))).
+    element(2, unwrap(ra:local_query(member(), {warren_replication_machine, Function, Arguments},
+                                     ?READ_TIMEOUT))).
 
 %% Says whether all members know format 2.
 -spec is_upgraded() -> boolean().
@@ -56,7 +57,8 @@ read_messages(Batches) ->
 
 -spec select_live(warren_replication_batches:batch(), map()) -> [warren_replication_payload:encoded()].
 select_live(#{live := Live} = Batch, Entries) ->
-    Pieces = [find_payload(maps:get(Index, Entries)) || Index <- warren_replication_batches:list_entries(Batch)],
+    Pieces = [find_payload(maps:get(Index, Entries))
+              || Index <- warren_replication_batches:list_entries(Batch)],
     Wanted = maps:from_keys(warren_replication_ranges:to_list(Live), []),
     [Message || {Index, _, _} = Message <- warren_replication_payload:split(iolist_to_binary(Pieces)),
                 is_map_key(Index, Wanted)].

@@ -32,22 +32,23 @@ is_stream(_) -> false.
 is_producer(<<"stream-", _:24/binary>>) -> true;
 is_producer(_) -> false.
 
-%% A message's index is its offset plus one, since no queue has a message at index 0. A stream does not sync, so
-%% a power loss is enough to take it back in time.
+%% A message's index is its offset plus one, since no queue has a message at index 0. A stream does not sync,
+%% so a power loss is enough to take it back in time.
 -spec observe(stream(), map()) -> warren_replication_logs:answer().
 observe(#{member := {Writer, _} = Member} = Stream, #{applied := Seen, term := Term, stamp := Stamp}) ->
     {First, Last} = Bounds = warren_replication_osiris:read_bounds(Writer),
     Observation = #{member => Member, term => Writer, first => First, applied => Last},
     case {Stream, Last >= Seen andalso (Term =:= Writer orelse has_stamp(Writer, First, Stamp))} of
-        {#{return := {_, _, _, Until}}, _} -> Observation#{applied := min(Last, Until), final => Last >= Until};
+        {#{return := {_, _, _, Until}}, _} ->
+            Observation#{applied := min(Last, Until), final => Last >= Until};
         {_, true} -> Observation;
         {_, false} ->
             %% A new leader may know of less than the old one had committed.
             true = Last >= Seen orelse warren_replication_osiris:is_committed(Writer)
                 andalso Bounds =:= warren_replication_osiris:read_bounds(Writer),
-            Later = [Offset || {_, Time} <- [Stamp],
-                               {Offset, _} <- [warren_replication_osiris:find_chunk(Writer, {timestamp, Time + 1})]],
-            {rewound, lists:min([Last, Seen | Later])}
+            Chunks = [warren_replication_osiris:find_chunk(Writer, {timestamp, Time + 1})
+                      || {_, Time} <- [Stamp]],
+            {rewound, lists:min([Last, Seen | [Offset || {Offset, _} <- Chunks]])}
     end.
 
 -spec has_stamp(pid(), index(), warren_replication_cursor:stamp()) -> boolean().
@@ -65,8 +66,10 @@ return_entries(#{vhost := Vhost, name := Name}, {Region, Id, After}) ->
         _ -> false
     end.
 
--spec read_here(map(), warren_replication_ranges:ranges(), integer(), reader()) -> warren_replication_logs:result().
-read_here(Stream, Wanted, Budget, Reader) -> warren_replication_upgrade:read_stream(Stream, Wanted, Budget, Reader).
+-spec read_here(map(), warren_replication_ranges:ranges(), integer(), reader()) ->
+          warren_replication_logs:result().
+read_here(Stream, Wanted, Budget, Reader) ->
+    warren_replication_upgrade:read_stream(Stream, Wanted, Budget, Reader).
 
 %% Reads from the first of these indexes until a budget of bytes is spent. A batch that ends with indexes that
 %% the reader does not get ends with a placeholder, named in `passed`, so that it does not ask for them again.
@@ -114,7 +117,8 @@ convert_entry({Offset, Data}, #{name := Name} = Stream, {Here, Reader}) ->
 
 %% What a stream has kept from before it went back in time keeps its origin, and so is not appended again.
 -spec find_producer(index(), stream()) -> warren_replication_wire:id().
-find_producer(Index, #{id := Id, former := Former}) -> hd([Old || {Old, Same} <- Former, Index =< Same] ++ [Id]).
+find_producer(Index, #{id := Id, former := Former}) ->
+    hd([Old || {Old, Same} <- Former, Index =< Same] ++ [Id]).
 
 -spec parse_origin(term(), integer()) -> none | origin().
 parse_origin(Header, Seal) ->
@@ -128,7 +132,8 @@ parse_origin(Header, Seal) ->
     end.
 
 %% Returns the origin with which a message is sent, or none if the reader does not get it. Pure.
--spec choose_origin(Carried :: none | origin(), Own :: origin(), reader() | warren_replication_queues:return()) ->
+-spec choose_origin(Carried :: none | origin(), Own :: origin(),
+                    reader() | warren_replication_queues:return()) ->
           none | origin().
 choose_origin({_, Id, Index} = Carried, _, {_, Id, After, _}) when Index > After -> Carried;
 choose_origin(none, Own, #{}) -> Own;

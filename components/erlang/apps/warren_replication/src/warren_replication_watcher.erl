@@ -1,7 +1,7 @@
 %% Tells a sender which queues have changed, without asking them.
 %%
-%% A process on each broker compares the counters that its leaders keep anyway, so an idle queue costs one read
-%% of memory. It reports a queue once, and the sender has it watched again after it has looked at it.
+%% A process on each broker compares the counters that its leaders keep anyway, so an idle queue costs one
+%% read of memory. It reports a queue once, and the sender has it watched again after it has looked at it.
 -module(warren_replication_watcher).
 
 -export([new/0, watch/4, list_changed/1, stop/1]).
@@ -36,7 +36,8 @@ watch(Id, {_, Node} = Member, Applied, Watchers) ->
 %% All queues of a broker that does not answer count as changed.
 -spec list_changed(watchers()) -> {[id()], watchers()}.
 list_changed(Watchers) ->
-    Requests = [{Node, send_request(Node, Process, New), Watched} || Node := {Process, Watched, New} <- Watchers],
+    Requests = [{Node, send_request(Node, Process, New), Watched}
+                || Node := {Process, Watched, New} <- Watchers],
     Deadline = erlang:monotonic_time(millisecond) + ?TIMEOUT,
     lists:foldl(fun({Node, Request, Watched}, {Changed, Next}) ->
                         case await_reply(Request, Deadline) of

@@ -19,8 +19,8 @@
 -type batch() :: #{id := id(), vhost := binary(), name := binary(), arguments := list(), indexes := ranges(),
                    payload := binary(), stamp => stamp()}.
 %% budget: bytes of messages that a part may have. credit: bytes that all parts of the session may have; the
-%% last one may go beyond it. clock: the receiver's. The first request says what is stored: cursors, stamps and
-%% checkpoint; its cluster identifies the receiver's data.
+%% last one may go beyond it. clock: the receiver's. The first request says what is stored: cursors, stamps
+%% and checkpoint; its cluster identifies the receiver's data.
 -type request() :: #{session := binary(), number := pos_integer(), budget := non_neg_integer(),
                      cursors => last_indexes(), cluster => binary(), credit => non_neg_integer(),
                      clock => integer(), stamps => #{id() => stamp()}, checkpoint => none | checkpoint()}.
@@ -39,8 +39,9 @@
                   now := integer(), epoch := integer(), complete := boolean(), complete_until := integer(),
                   acknowledged_until := integer(), waiting := non_neg_integer(), unreadable := [binary()],
                   opaque := [binary()], batches := [batch()], removed := #{id() => all | ranges()},
-                  marks := #{id() => #{atom() => ranges()}}, orphaned := last_indexes(), taken => last_indexes(),
-                  drained => [binary()], definitions => definitions(), checkpoint => checkpoint()}.
+                  marks := #{id() => #{atom() => ranges()}}, orphaned := last_indexes(),
+                  taken => last_indexes(), drained => [binary()], definitions => definitions(),
+                  checkpoint => checkpoint()}.
 
 -define(SECOND, <<"v2">>).
 -define(REQUEST, [session, number, budget]).
@@ -88,7 +89,8 @@ downgrade_batch(#{payload := Payload} = Batch) ->
 decode_part(Binary) ->
     case decode(Binary) of
         {1, reset} -> reset;
-        {1, Reply} -> upgrade_reply(select_fields([held, interval | ?COMMON], [opaque, taken, definitions], Reply));
+        {1, Reply} ->
+            upgrade_reply(select_fields([held, interval | ?COMMON], [opaque, taken, definitions], Reply));
         {2, Part} -> map_objects(fun decode_object/1, (select_fields(?PART, ?OPTIONAL, Part))#{version => 2});
         _ -> error({invalid, version})
     end.
@@ -132,14 +134,16 @@ select_fields(_, _, _) -> error({invalid, term}).
 %% It may raise in place of returning false.
 -spec is_valid(atom(), term()) -> boolean().
 is_valid(Key, Value) when Key =:= session; Key =:= cluster -> is_binary(Value);
-is_valid(Key, Value) when Key =:= unreadable; Key =:= opaque; Key =:= drained -> lists:all(fun is_binary/1, Value);
+is_valid(Key, Value) when Key =:= unreadable; Key =:= opaque; Key =:= drained ->
+    lists:all(fun is_binary/1, Value);
 is_valid(Key, Value) when Key =:= cursors; Key =:= taken; Key =:= orphaned -> is_by_id(fun is_index/1, Value);
 is_valid(Key, Value) when Key =:= complete_until; Key =:= acknowledged_until ->
     is_integer(Value) andalso is_index(abs(Value));
 is_valid(complete, Value) -> is_boolean(Value);
 is_valid(batches, Value) -> lists:all(fun is_batch/1, Value);
 is_valid(stamps, Value) -> is_by_id(fun is_stamp/1, Value);
-is_valid(removed, Value) -> is_by_id(fun(Gone) -> Gone =:= all orelse warren_replication_ranges:is_valid(Gone) end, Value);
+is_valid(removed, Value) ->
+    is_by_id(fun(Gone) -> Gone =:= all orelse warren_replication_ranges:is_valid(Gone) end, Value);
 is_valid(marks, Value) -> is_by_id(fun(Marks) -> lists:all(fun is_mark/1, maps:to_list(Marks)) end, Value);
 is_valid(checkpoint, {Series, Number}) -> is_binary(Series) andalso is_index(Number);
 is_valid(checkpoint, Value) -> Value =:= none;
@@ -151,7 +155,8 @@ is_valid(definitions, Value) ->
 is_valid(_, Value) -> is_index(Value).
 
 -spec is_by_id(fun((term()) -> boolean()), map()) -> boolean().
-is_by_id(IsValid, Map) -> lists:all(fun({Id, Value}) -> is_binary(Id) andalso IsValid(Value) end, maps:to_list(Map)).
+is_by_id(IsValid, Map) ->
+    lists:all(fun({Id, Value}) -> is_binary(Id) andalso IsValid(Value) end, maps:to_list(Map)).
 
 -spec is_index(term()) -> boolean().
 is_index(Value) -> is_integer(Value) andalso Value >= 0 andalso Value < 1 bsl 59.
@@ -162,7 +167,8 @@ is_stamp(Stamp) -> Stamp =:= none.
 
 -spec is_mark({term(), term()}) -> boolean().
 is_mark({Reason, Indexes}) ->
-    lists:member(Reason, [expired, rejected, maxlen, delivery_limit]) andalso warren_replication_ranges:is_valid(Indexes).
+    lists:member(Reason, [expired, rejected, maxlen, delivery_limit])
+        andalso warren_replication_ranges:is_valid(Indexes).
 
 -spec is_key(term()) -> boolean().
 is_key([Kind, Name | Rest]) -> is_binary(Kind) andalso is_binary(Name) andalso length(Rest) >= 0.

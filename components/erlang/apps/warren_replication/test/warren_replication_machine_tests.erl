@@ -44,15 +44,23 @@ restored_messages_are_dropped_and_reported_test() ->
                              store(three_batches())),
     ?assertEqual([5, 8, 9], live(Store)),
     ?assertMatch(#{restored := 3}, summary(Store)),
-    ?assertEqual(#{here => #{?Q => 4}, elsewhere => #{}}, warren_replication_machine:list_taken(State)).
+    ?assertEqual(#{here => #{?Q => 4}}, warren_replication_machine:list_taken(State)).
 
-what_another_region_has_restored_is_not_restored_here_test() ->
-    {State, _} = Store = run([{open, <<"west">>, <<"w">>},
-                              {session, <<"west">>, {<<"w">>, 1}, commit(#{taken => #{?Q => 12}})},
-                              {session, ?EAST, {<<"s">>, 4}, append(?Q, [11, 12, 13])}],
-                             store(three_batches())),
-    ?assertEqual([13], live(Store)),
-    ?assertEqual(#{here => #{}, elsewhere => #{?Q => 12}}, warren_replication_machine:list_taken(State)).
+claim(Format) ->
+    run([{open, <<"west">>, <<"w">>}, {session, <<"west">>, {<<"w">>, 1}, commit(#{taken => #{?Q => 12}})},
+         {session, ?EAST, {<<"s">>, 4}, append(?Q, [11, 12, 13])}],
+        warren_replication_fake:store(Format, three_batches())).
+
+log_of_format_1_is_applied_as_it_was_test() ->
+    ?assertEqual([13], live(run([{skip, ?EAST, #{?Q => 13}}], claim(1)))).
+
+claim_drops_nothing_until_it_is_believed_test() ->
+    {State, _} = Store = claim(2),
+    ?assertEqual(9, length(live(Store))),
+    {Skipped, _} = Next =
+        run([{skip, ?EAST, warren_replication_machine:list_unskipped(?EAST, <<"west">>, State)}], Store),
+    ?assertEqual({[13], #{}},
+                 {live(Next), warren_replication_machine:list_unskipped(?EAST, <<"west">>, Skipped)}).
 
 a_rewrite_keeps_what_is_live_when_it_is_applied_test() ->
     Store = run([{rewrite, {?EAST, ?Q}, [{2, 2}, {5, 3}], 4, <<"payload">>}],

@@ -15,7 +15,7 @@ operations_agree_with_lists_test() ->
          ?assertEqual({One, length(One)}, {to_list(A), warren_replication_ranges:count(A)}),
          ?assertEqual(from_list(One -- Other), warren_replication_ranges:subtract(A, B)),
          ?assertEqual(from_list(lists:usort(One ++ Other)), warren_replication_ranges:union(A, B)),
-         ?assertEqual(from_list(lists:sublist(One, Cut)), warren_replication_ranges:take(Cut, A)),
+         ?assertEqual(from_list(One -- (One -- Other)), warren_replication_ranges:intersect(A, B)),
          ?assertEqual({from_list([I || I <- One, I =< Cut]), from_list([I || I <- One, I > Cut])},
                       warren_replication_ranges:split(Cut, A))
      end || _ <- lists:seq(1, 500)].

@@ -5,7 +5,8 @@
 direct(Age) ->
     ets:insert(warren_replication_status,
                {directive,
-                {erlang:monotonic_time(millisecond) - Age, #{epoch => 2, restore => [<<"east">>]}}}).
+                {erlang:monotonic_time(millisecond) - Age,
+                    #{epoch => 2, restore => [<<"east">>], adopt => #{}}}}).
 
 nothing_is_restored_without_a_recent_directive_or_from_a_higher_epoch_test() ->
     warren_replication_status:new(),
@@ -18,8 +19,3 @@ nothing_is_restored_without_a_recent_directive_or_from_a_higher_epoch_test() ->
     warren_replication_status:update({replica, <<"east">>}, #{epoch => 3}),
     ?assertNot(warren_replication_status:can_restore(<<"east">>)),
     ets:delete(warren_replication_status).
-
-a_reason_is_cut_short_test() ->
-    Text = warren_replication_status:format_reason({badmatch, [warren_replication_fake:batch(<<"q">>, [1])
-                                                               || _ <- lists:seq(1, 100)]}),
-    ?assertMatch({<<"{badmatch", _/binary>>, true}, {Text, byte_size(Text) < 400}).

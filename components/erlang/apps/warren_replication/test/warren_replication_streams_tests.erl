@@ -16,3 +16,9 @@ a_message_never_goes_back_to_its_origin_test() ->
 
 a_third_region_gets_a_message_with_its_origin_unless_it_is_primary_test() ->
     ?assertEqual([?OF_EAST, none], [choose(?OF_EAST, <<"north">>, Relay) || Relay <- [true, false]]).
+
+region_gets_back_only_what_it_has_lost_test() ->
+    ?assertEqual([?OF_EAST, none, none],
+                 [warren_replication_streams:choose_origin(Carried, ?OWN,
+                     {<<"east">>, <<"stream-e">>, After, 9})
+                  || {Carried, After} <- [{?OF_EAST, 2}, {?OF_EAST, 3}, {none, 0}]]).

@@ -1,0 +1,22 @@
+-module(warren_replication_payload_tests).
+
+-include_lib("eunit/include/eunit.hrl").
+
+-import(warren_replication_fake, [message/1]).
+
+decode(Payload) -> warren_replication_payload:decode(warren_replication_payload:split(Payload)).
+
+both_formats_give_the_same_messages_test() ->
+    Messages = [message(1), {2, 0, {<<"stream-a">>, 7, [], <<"sections">>}}, {3, 0, []}],
+    Payload = warren_replication_payload:encode(Messages),
+    ?assertEqual(Messages, binary_to_term(warren_replication_payload:to_format_1(Payload))),
+    ?assertEqual([{Messages, []}, {Messages, []}], [decode(Payload), decode(term_to_binary(Messages))]).
+
+refused_message_spoils_no_other_test_() ->
+    Good = warren_replication_payload:split(warren_replication_payload:encode([message(2)])),
+    [?_assertEqual({[message(2)], [1]}, decode(warren_replication_payload:join([{1, 0, Data} | Good])))
+     || Data <- [<<131, 119, 13, "never_an_atom">>,
+                 term_to_binary({mc, mc_amqp, <<0:80000>>, #{}}, [compressed])]
+            ++ [term_to_binary(Term)
+                || Term <- [{mc, lists, data, #{}}, {mc, mc_amqp, [fun erlang:self/0], #{}},
+                            {mc, mc_amqp, data, #{ttl => <<"soon">>}}]]].
