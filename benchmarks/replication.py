@@ -2,19 +2,22 @@
 
 from __future__ import annotations
 
+import argparse
 import json
 import statistics
 import sys
 import time
 from bisect import bisect_left
+from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 import yaml
 
 from benchmarks import cpu_usage, publishing
-from benchmarks.client import VHOST, QueueReader
+from benchmarks.client import VHOST
 from benchmarks.generated_stacks import ROOT
+from benchmarks.intervals import format_interval
 from benchmarks.testbed import (
     BROKER_MEMORY,
     REGIONS,
@@ -28,12 +31,15 @@ from benchmarks.traffic import EXCHANGE, QUEUE, Consumer, Publisher, drain_queue
 QUEUES = {UNLINKED: f"{UNLINKED}.work", EXCHANGE: QUEUE}
 """By exchange: a queue that is left out of the replication, and one that is replicated."""
 
+PAIRS, SECONDS = 8, 6.0
+"""Runs of each kind for a ratio, and the length of one."""
+
 FAILOVER_RATE = 500
 """Messages a second before the primary is lost."""
 
-# The agents' reports are too coarse for these figures, so the store's leader is sampled every 10 ms.
+# The agents' reports are too coarse for these figures, so the leader of a Ra cluster is sampled every 10 ms.
 _SAMPLER = """
-{_, Leader} = warren_replication_store:leader(),
+{_, Leader} = Server = ra_leaderboard:lookup_leader('%s'),
 End = os:system_time(millisecond) + %d,
 Sample = fun Next(Samples) ->
     Now = os:system_time(millisecond), timer:sleep(10),
@@ -41,17 +47,26 @@ Sample = fun Next(Samples) ->
 end,
 io:put_chars(json:encode(erpc:call(Leader, fun() -> Sample([]) end))), io:nl().
 """
-_COMPLETE_UNTIL = """
-ets:lookup_element(warren_replication_status, {field, {replica, <<"east">>}, complete_until}, 2)
+_APPLIED = "maps:get(last_applied, ra:key_metrics(Server))"
+_STORED = f"""
+hd([Last || _ := #{{name := <<"{QUEUE}">>, last := Last}}
+                <- warren_replication_store:inspect(list_queues, [<<"east">>])])
 """
 _MESSAGES = (
-    'maps:get(messages, maps:get(<<"east">>, warren_replication_store:query(summarize, [])))'
+    'maps:get(messages, maps:get(<<"east">>, warren_replication_store:inspect(summarize, [])))'
 )
 _FILL = """
-{ok, Queue} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"shop">>, queue, <<"deep">>)),
-Message = mc:init(mc_amqp, <<0, 16#53, 16#75, 16#a0, 100, 0:800>>, #{x => <<>>, rk => [<<"deep">>]}),
-Step = fun() -> exit(warren_replication_restore:publish(Queue, lists:duplicate(2000, Message))) end,
-[receive {'DOWN', Job, _, _, 2000} -> ok end || _ <- lists:seq(1, %d), {_, Job} <- [spawn_monitor(Step)]], ok.
+{Name, Size, Steps, Count} = {<<"%s">>, %d, %d, %d},
+{ok, Queue} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"shop">>, queue, Name)),
+Message = mc:init(mc_amqp, <<0, 16#53, 16#75, 16#b0, Size:32, 0:(8 * Size)>>, #{x => <<>>, rk => [Name]}),
+[warren_replication_enqueue:force(Queue, lists:duplicate(Count, Message)) || _ <- lists:seq(1, Steps)], ok.
+"""
+# What `dr.automatic` adds to an idle region's metadata store: its voter writes a parameter every second.
+_VOTE = """
+Vote = fun Next(N) ->
+    rabbit_runtime_parameters:set_global(bench_ballot, N, <<"bench">>), timer:sleep(1000), Next(N + 1)
+end,
+group_leader(whereis(user), spawn(fun() -> Vote(0) end)).
 """
 # The workers are linked to the coordinator.
 _MEMORY = """
@@ -72,6 +87,21 @@ erpc:multicall(rabbit_nodes:list_running(), supervisor, %s_child, [warren_replic
 
 DEEP, IDLE = 1_000_000, 2000
 """Messages of the deep queue, and the number of idle queues."""
+
+BACKLOG = 3200
+"""Messages of 64 KiB."""
+
+_CARRY = f"""
+erpc:multicall(rabbit_nodes:list_running(), supervisor, restart_child, [warren_replication, coordinator]),
+Await = fun Next(Count) ->
+    case {_MESSAGES} of
+        Held when Held >= Count -> erlang:monotonic_time(millisecond);
+        _ -> timer:sleep(20), Next(Count)
+    end
+end,
+Began = Await({BACKLOG // 4}),
+Await({BACKLOG}) - Began.
+"""
 
 
 def make_stack() -> dict[str, Any]:
@@ -94,9 +124,11 @@ def make_stack() -> dict[str, Any]:
     return content
 
 
-def sample_store(bed: Testbed, region: str, expression: str, seconds: float) -> list[list[int]]:
+def sample_store(
+    bed: Testbed, region: str, expression: str, seconds: float, cluster: str = "warren_replicas"
+) -> list[list[int]]:
     """Returns pairs of a time in milliseconds and the value of an Erlang expression at that time."""
-    printed = bed.run_rabbitmqctl(region, "eval", _SAMPLER % (seconds * 1000, expression))
+    printed = bed.run_rabbitmqctl(region, "eval", _SAMPLER % (cluster, seconds * 1000, expression))
     return json.loads(printed.splitlines()[0])
 
 
@@ -104,48 +136,91 @@ def empty_queues(bed: Testbed) -> None:
     """Purges east's queues, and gives both regions the time to compact their logs."""
     for queue in QUEUES.values():
         bed.client.purge("east", queue)
-    time.sleep(5)
+    time.sleep(2)
 
 
-def measure_rates(bed: Testbed, *, consumed: bool) -> dict[str, float]:
-    """Returns by exchange the confirmed messages a second at full rate."""
-    print(f"publish to east at full rate, {'with' if consumed else 'without'} a consumer:")
-    password = bed.client.outputs.users["consumer"]
+def alternate_exchanges() -> Iterator[str]:
+    """Yields both exchanges for each pair. Each goes first in half of the pairs."""
+    for pair in range(PAIRS):
+        yield from sorted(QUEUES, reverse=pair % 2 == 1)
+
+
+def print_ratio(what: str, figures: dict[str, list[float]]) -> None:
+    """Prints the ratio of the replicated queue's figures to those of the other."""
+    ratios = [own / other for own, other in zip(figures[EXCHANGE], figures[UNLINKED], strict=True)]
+    own, other = (statistics.median(figures[exchange]) for exchange in (EXCHANGE, UNLINKED))
+    print(
+        f"{what}, replicated to left out: {format_interval(ratios)}; medians {own:.0f}, {other:.0f}"
+    )
+
+
+def measure_rates(bed: Testbed) -> None:
+    """Prints the rate and the CPU without a consumer, and the lag at half that rate."""
+    bed.lab.up(REGIONS, cpus=bed.cpus)
     rates: dict[str, list[float]] = {exchange: [] for exchange in QUEUES}
-    for _ in range(publishing.ROUNDS):
-        for exchange, queue in QUEUES.items():
-            reading = QueueReader("east", queue, "consumer", password) if consumed else None
-            result, load = publishing.publish_and_watch_cpu(
-                bed, exchange, publishing.SECONDS, 0, reading
-            )
-            empty_queues(bed)
-            rates[exchange].append(result.published.rate)
-            kind = "left out" if exchange == UNLINKED else "replicated"
-            print(f"  {kind}: {publishing.format_result(result)}\n    {load}")
-    means = {exchange: statistics.mean(values) for exchange, values in rates.items()}
-    print(f"  replicated to left out: {means[EXCHANGE] / means[UNLINKED]:.2f}")
-    return means
+    costs: dict[str, list[float]] = {exchange: [] for exchange in QUEUES}
+    for exchange in alternate_exchanges():
+        began = time.monotonic()
+        result, load = publishing.publish_and_watch_cpu(bed, exchange, SECONDS)
+        used = load.regions["east"].cores * (time.monotonic() - began)
+        rates[exchange].append(result.published.rate)
+        costs[exchange].append(1e6 * used / result.published.count)
+        empty_queues(bed)
+    print_ratio("confirmed messages a second", rates)
+    print_ratio("microseconds of east's CPU for a message", costs)
+    for cpus in (bed.cpus, 0):
+        bed.lab.up(REGIONS, cpus=cpus)
+        measure_lag(bed, statistics.median(rates[EXCHANGE]) / 2, "with" if cpus else "without")
 
 
-def measure_lag(bed: Testbed, rate: float) -> None:
-    """Prints how long it takes from a moment until west has stored all that east had confirmed by then."""
+def measure_lag(bed: Testbed, rate: float, limit: str) -> None:
+    """Prints how long it takes from a message's confirm until west has stored it. Both have one clock."""
+    seconds = publishing.LAG_SECONDS + 8
     with ThreadPoolExecutor() as pool:
-        load = pool.submit(bed.client.publish, EXCHANGE, publishing.LAG_SECONDS + 10, rate)
-        samples = sample_store(bed, "west", _COMPLETE_UNTIL, publishing.LAG_SECONDS)
-        load.result()
-    complete = [until for _, until in samples]
-    moments = range(samples[0][0], complete[-1], 10)
-    lags = [samples[bisect_left(complete, moment)][0] - moment for moment in moments]
+        east = pool.submit(sample_store, bed, "east", _APPLIED, seconds, f"{VHOST}_{QUEUE}")
+        west = pool.submit(sample_store, bed, "west", _STORED, seconds)
+        time.sleep(5)
+        bed.client.publish(EXCHANGE, publishing.LAG_SECONDS, rate)
+    applied, stored = east.result(), west.result()
+
+    def find_time(samples: list[list[int]], index: int) -> int:
+        return samples[bisect_left(samples, index, key=lambda sample: sample[1])][0]
+
+    indexes = range(applied[0][1] + 2, min(applied[-1][1], stored[-1][1]))
+    lags = [find_time(stored, index) - find_time(applied, index) for index in indexes]
     percentiles = statistics.quantiles(lags, n=100)
     print(
-        f"confirmed until stored in west, at {rate:.0f}/s: "
-        f"at most {percentiles[49]:.0f} ms (p50), {percentiles[98]:.0f} ms (p99)"
+        f"confirmed until stored in west, at {rate:.0f}/s {limit} the CPU limit: "
+        f"{percentiles[49]:.0f} ms (p50), {percentiles[98]:.0f} ms (p99)"
     )
     empty_queues(bed)
 
 
+def measure_backlog(bed: Testbed) -> None:
+    """Prints the rate at which a backlog of large messages crosses a long link, to that of a short one."""
+    rates = [[carry_backlog(bed, round_trip) for round_trip in (200, 2)] for _ in range(3)]
+    bed.lab.delay(*REGIONS, 60)
+    far, near = (statistics.median(column) for column in zip(*rates, strict=True))
+    print(
+        "a backlog of 64 KiB messages at 200 ms of round trip, to 2 ms: "
+        f"{format_interval([one / other for one, other in rates])}; medians {far:.0f}, {near:.0f} MiB/s"
+    )
+
+
+def carry_backlog(bed: Testbed, round_trip: int) -> float:
+    """Returns the MiB a second after the first quarter, in which TCP and the credit gather speed."""
+    bed.run_rabbitmqctl("west", "eval", _SWITCH % "terminate")
+    bed.lab.delay(*REGIONS, round_trip)
+    bed.run_rabbitmqctl("east", "eval", _FILL % (QUEUE, 2**16, BACKLOG // 100, 100))
+    taken = bed.run_rabbitmqctl("west", "eval", _CARRY)
+    empty_queues(bed)
+    wait_for_replica(bed, 0)
+    return BACKLOG * 3 / 4 / 16 / (int(taken) / 1000)
+
+
 def measure_restore(bed: Testbed) -> None:
     """Prints the rate at which a switchover restores a backlog, beside that of publishing it."""
+    bed.lab.up(REGIONS, cpus=bed.cpus)
     published = bed.client.publish(EXCHANGE, publishing.SECONDS).published
     time.sleep(5)
     with ThreadPoolExecutor() as pool:
@@ -161,6 +236,7 @@ def measure_restore(bed: Testbed) -> None:
         f"{rate / published.rate:.2f} of the rate of publishing them"
     )
     bed.client.purge("west", QUEUE)
+    bed.lab.up(REGIONS, cpus=0)
 
 
 def measure_repeats(bed: Testbed) -> None:
@@ -188,78 +264,90 @@ def wait_for_replica(bed: Testbed, messages: int) -> None:
         time.sleep(2)
 
 
-def measure_depth(bed: Testbed, rate: float) -> None:
-    """Prints the plugin's memory beside a deep queue, and the lag of another queue."""
-    bed.run_rabbitmqctl("east", "eval", _DECLARE % (3, '[<<"deep">>]'))
-    for depth in (0, DEEP // 2, DEEP):
-        for _ in range(DEEP // 2 // 50_000 if depth else 0):
-            bed.run_rabbitmqctl("east", "eval", _FILL % 25)
-        wait_for_replica(bed, depth)
-        sizes = [
-            f"{name} {int(bed.run_rabbitmqctl(name, 'eval', _MEMORY)) / 2**20:.1f} MiB"
-            for name in REGIONS
-        ]
-        print(f"the plugin's processes with a queue of {depth} messages: {', '.join(sizes)}")
-    bed.lab.up(REGIONS, cpus=bed.cpus)
-    measure_lag(bed, rate)
-    bed.lab.up(REGIONS, cpus=0)
-    bed.run_rabbitmqctl("east", "delete_queue", "-p", VHOST, "deep")
+def measure_promotions(bed: Testbed) -> None:
+    """Switches over to west, and fails over to east."""
+    measure_restore(bed)
+    measure_repeats(bed)
+    bed.lab.heal("west")
+
+
+def measure_depth(bed: Testbed) -> None:
+    """Prints the plugin's memory beside a deep queue, and the time to confirm into one."""
+    for queue in QUEUES.values():
+        for _ in range(DEEP // 200_000):
+            bed.run_rabbitmqctl("east", "eval", _FILL % (queue, 10, 100, 2000))
+    wait_for_replica(bed, DEEP)
+    sizes = [
+        f"{name} {int(bed.run_rabbitmqctl(name, 'eval', _MEMORY)) / 2**20:.1f} MiB"
+        for name in REGIONS
+    ]
+    print(f"the plugin's processes with a queue of {DEEP} messages: {', '.join(sizes)}")
+    waits: dict[str, list[float]] = {exchange: [] for exchange in QUEUES}
+    for exchange in alternate_exchanges():
+        waits[exchange].append(
+            bed.client.publish(exchange, SECONDS, FAILOVER_RATE).published.p99_ms
+        )
+    print_ratio(f"milliseconds to confirm into such a queue at {FAILOVER_RATE}/s, p99", waits)
+    empty_queues(bed)
 
 
 def measure_idleness(bed: Testbed) -> None:
     """Prints what the regions use with many idle queues, while the plugin runs and while it is stopped."""
-    for first in range(0, IDLE, 100):
-        names = (
-            f'[<<"idle.", (integer_to_binary(N))/binary>> || N <- lists:seq({first}, {first + 99})]'
-        )
+    for first in range(0, IDLE, 250):
+        names = f'[<<"idle.", (integer_to_binary(N))/binary>> || N <- lists:seq({first}, {first + 249})]'
         bed.run_rabbitmqctl("east", "eval", _DECLARE % (1, names))
     while int(bed.run_rabbitmqctl("west", "eval", "rabbit_amqqueue:count().")) < IDLE:
         time.sleep(2)
-    used: dict[str, dict[str, list[float]]] = {
-        name: {"restart": [], "terminate": []} for name in REGIONS
-    }
-    for action in ("terminate", "restart") * 2:
-        for name in REGIONS:
-            bed.run_rabbitmqctl(name, "eval", _SWITCH % action)
-        time.sleep(10)
-        with cpu_usage.watch_cpu_load(bed.cgroup_names, bed.cpus) as load:
-            time.sleep(20)
-        for name in REGIONS:
-            used[name][action].append(round(load.regions[name].cores, 3))
-    for name, cores in used.items():
-        extra = statistics.mean(cores["restart"]) - statistics.mean(cores["terminate"])
+    for name in REGIONS:
+        bed.run_rabbitmqctl(name, "eval", _VOTE)
+    pairs = [
+        [watch_idleness(bed, action) for action in ("terminate", "restart")]
+        for _ in range(PAIRS // 2)
+    ]
+    for name in REGIONS:
+        extra = [running[name] - stopped[name] for stopped, running in pairs]
         print(
-            f"{IDLE} idle queues, {name}: the plugin takes {extra:.1%} of a core "
-            f"(cores with it {cores['restart']}, without {cores['terminate']})"
+            f"{IDLE} idle queues, {name}: the plugin takes {format_interval(extra, statistics.fmean)} % of a "
+            f"core; the region without it {statistics.fmean(stopped[name] for stopped, _ in pairs):.0f} %"
         )
 
 
+def watch_idleness(bed: Testbed, action: str) -> dict[str, float]:
+    """Stops or starts the plugin's workers, and returns each region's percent of a core."""
+    for name in REGIONS:
+        bed.run_rabbitmqctl(name, "eval", _SWITCH % action)
+    time.sleep(5)
+    with cpu_usage.watch_cpu_load(bed.cgroup_names, bed.cpus) as load:
+        time.sleep(15)
+    return {name: 100 * load.regions[name].cores for name in REGIONS}
+
+
+PARTS: dict[str, Callable[[Testbed], None]] = {
+    "rates": measure_rates,
+    "backlog": measure_backlog,
+    "depth": measure_depth,
+    "promotions": measure_promotions,
+    "idleness": measure_idleness,
+}
+
+
 def main() -> None:
-    """Prints all figures of one run."""
+    """Prints the figures of one run."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument(
+        "--only", action="append", choices=PARTS, help="a part to run (default: all)"
+    )
+    wanted = parser.parse_args().only or PARTS
     sys.stdout.reconfigure(line_buffering=True)  # pyright: ignore[reportAttributeAccessIssue]
     print(f"machine: {describe_machine()}")
     with empty_testbed(lambda text: print(f"[{text}]", file=sys.stderr, flush=True)) as bed:
         bed.deploy(make_stack())
-        measure_all(bed)
-
-
-def measure_all(bed: Testbed) -> None:
-    """Takes each figure. Rates and lags are measured with each region held to its share of the processors."""
-    bed.lab.up(REGIONS, cpus=bed.cpus)
-    for exchange in QUEUES:
-        bed.client.publish(exchange, 3)
-    empty_queues(bed)
-    rate = measure_rates(bed, consumed=False)[EXCHANGE] / 2
-    measure_rates(bed, consumed=True)
-    measure_lag(bed, rate)
-    bed.lab.up(REGIONS, cpus=0)
-    measure_depth(bed, rate)
-    bed.lab.up(REGIONS, cpus=bed.cpus)
-    measure_restore(bed)
-    bed.lab.up(REGIONS, cpus=0)
-    measure_repeats(bed)
-    bed.lab.heal("west")
-    measure_idleness(bed)
+        for exchange in QUEUES:
+            bed.client.publish(exchange, 3)
+        empty_queues(bed)
+        for name, measure in PARTS.items():
+            if name in wanted:
+                measure(bed)
 
 
 if __name__ == "__main__":

@@ -10,8 +10,8 @@ from tests.brokers.waiting import wait_for_value
 MIB = 2**20
 
 _HELD = """
-lists:sum([Count || _ := #{name := Of, count := Count} <- warren_replication_store:query(list_queues, [Source]),
-                    Of =:= Name])
+Queues = warren_replication_store:query(list_queues, [Source]),
+lists:sum([Count || _ := #{name := Of, count := Count} <- Queues, Of =:= Name])
 """
 _CALLS = "element(2, erlang:trace_info({warren_replication_definitions, export, 1}, call_count))"
 

@@ -43,7 +43,11 @@ DEFECTS = {
     "replication": [
         ("warren_replication_cursor", "when Last < Head", "when Last =< Head"),
         ("warren_replication_progress", "Grew < Undelivered", "Grew > Undelivered"),
-        ("warren_replication_wire", "is_binary(Id) andalso IsValid(Value)", "is_binary(Id) orelse IsValid(Value)"),
+        (
+            "warren_replication_wire",
+            "is_binary(Id) andalso IsValid(Value)",
+            "is_binary(Id) orelse IsValid(Value)",
+        ),
         ("warren_replication_machine", "Number =:= Last + 1", "Number > Last"),
         ("warren_replication_replica", "Of =:= Cluster; Count", "Of =/= none; Count"),
         ("warren_replication_members", "[false] andalso", "[false] orelse"),
@@ -96,7 +100,10 @@ IN_A_BROKER = {
     *(f"warren_replication_{name}" for name in ("feed", "fifo", "logs", "metadata", "watcher")),
     *(f"warren_replication_{name}" for name in ("intake", "messages", "orphans", "session")),
     *(f"warren_replication_{name}" for name in ("claims", "dead_letters", "enqueue", "restore")),
-    *(f"warren_replication_{name}" for name in ("expiry", "order", "parameters", "role", "upgrade")),
+    *(
+        f"warren_replication_{name}"
+        for name in ("expiry", "order", "parameters", "role", "upgrade")
+    ),
 }
 """Modules that consist of calls to RabbitMQ and Ra; `tests/brokers` and the lab run them."""
 

@@ -98,8 +98,8 @@ class Dr(Model):
     ordered: list[OrderedQueues] = Field(
         default_factory=list[OrderedQueues],
         description="Quorum queues that keep their order through every promotion: their publishers wait "
-        "until the queue's old messages are restored. Queues with a single active consumer or a length "
-        "limit do so without being listed; other queues don't wait. The last messages of a lost region "
+        "until the queue's old messages are restored. Queues with a single active consumer "
+        "do so without being listed; other queues don't wait. The last messages of a lost region "
         "still come late, when it is back. It needs the replication of queues.",
     )
     copies: list[DrCopies] = Field(

@@ -184,7 +184,9 @@ def test_upgrade_from_a_release_to_replication_loses_no_confirmed_message(
         lab.down()
 
 
-def test_upgrade_with_the_automatic_failover_leaves_the_primary_open(tmp_path: Path) -> None:
+def test_upgrade_with_the_automatic_failover_leaves_the_primary_open_and_the_replica_whole(
+    tmp_path: Path,
+) -> None:
     stack = make_stack()
     stack["config"]["warren:regions"]["west"]["broker"] = {"replicas": 1}
     (tmp_path / "Pulumi.dev.yaml").write_text(yaml.safe_dump(stack), "utf-8")
@@ -192,15 +194,15 @@ def test_upgrade_with_the_automatic_failover_leaves_the_primary_open(tmp_path: P
         with checkout(ROOT, "47a6f509") as old:
             warren(old, tmp_path, "up")
             estate = Estate(read_outputs(old, tmp_path), tmp_path)
-        east = LiveRegion(estate.outputs, "east", tmp_path)
+        east, west = (LiveRegion(estate.outputs, name, tmp_path) for name in REGIONS)
         poll_until(lambda: east.require_agent_state().get("automatic", {}).get("armed"))
         application = Application(estate)
+        poll_until(lambda: read_replica(west.fetch_agent_state(), "east").messages > 1000)
         with watching_leases(east.cluster, east.namespace) as ended:
             warren(ROOT, tmp_path, "up")
         application.end()
         assert (ended, east.require_agent_state()["role"]["epoch"]) == (set(), 1)
         assert application.confirmed
-        assert application.confirmed <= set(estate.read("east", application.confirmed))
 
         # Brokers adopt it from those that have not restarted yet.
         ask = ("rabbitmqctl", "eval", "rpc:multicall(net_kernel, get_net_ticktime, []).")
@@ -208,5 +210,11 @@ def test_upgrade_with_the_automatic_failover_leaves_the_primary_open(tmp_path: P
         with east.management() as management:
             limits = management.get("/api/users/producer")["limits"]
         assert limits == {"max-connections": -1, "max-channels": -1}
+
+        wait_for_replica(estate, tmp_path)
+        poll_until(lambda: west.require_agent_state()["automatic"]["armed"])
+        Lab(tmp_path / ".lab").cut("east")
+        poll_until(lambda: west.require_agent_state()["role"]["open"])
+        assert application.confirmed <= set(estate.read("west", application.confirmed))
     finally:
         Lab(tmp_path / ".lab").down()

@@ -111,13 +111,14 @@ def test_brokers_reach_only_peers_and_the_upstream_load_balancer(estate: Estate)
     assert live is not None
     regions = estate.outputs.regions
     server = region_cluster(estate, "east").server.removeprefix("https://").partition(":")[0]
+    other = region_cluster(estate, "west").server.removeprefix("https://").partition(":")[0]
     peer = f"rabbitmq-1.{live['spec']['serviceName']}.{namespace}.svc"
     targets = {
         "peer": (peer, 25672),
         "upstream": (regions["west"].host, 5671),
         "api": (server, 6443),
         "upstream-api": (regions["west"].host, 6443),
-        "metadata": ("169.254.169.254", 80),
+        "other-api": (other, 6443),
     }
     # Built when it is first wanted, which takes longer than what is asked here.
     parts.build_kubectl(print)

@@ -16,8 +16,8 @@
 %% Milliseconds between two looks at a queue without room.
 -define(FULL, 100).
 
-%% It exits with {blocked, Reason} if waiting will not help, or with {blocked, Reason, Index, Milliseconds} to
-%% say where and when to go on.
+%% It exits with {blocked, Reason} if waiting will not help. {blocked, Reason, Index, Milliseconds} and
+%% {retry, Reason, Milliseconds} also say where and when to go on.
 -spec run_step(key(), map(), [warren_replication_batches:batch()], warren_replication_config:config()) -> ok.
 run_step({Source, Id} = Key, #{count := 0, lost_after := Same} = Stream, _, _) ->
     _ = warren_replication_streams:return_entries(Stream, {Source, Id, Same})
@@ -84,7 +84,7 @@ deliver(Key, #{count := Count, clock_offset := Offset} = Queue, Record, Messages
             add_notice(Key, dropped, Queue, length(Dropped)),
             write({drop, Key, warren_replication_ranges:from_list(list_indexes(Dropped))}),
             [];
-        {deliver, []} -> exit({blocked, full, 0, ?FULL});
+        {deliver, []} -> exit({retry, full, ?FULL});
         {deliver, Fitting} ->
             Ttl = rabbit_queue_type_util:args_policy_lookup(<<"message-ttl">>, fun min/2, Record),
             There = os:system_time(millisecond) - Offset,

@@ -108,6 +108,7 @@ start_step(Id, Queue, #restore{source = Source, config = Config, failed = Failed
 to_failure({blocked, Reason, From, Pause}, Queue) ->
     (to_failure(Reason, Queue))#failure{blocked = now_ms(), from = From, retry = now_ms() + Pause};
 to_failure({blocked, Reason}, Queue) -> to_failure({blocked, Reason, 0, ?RETRY_AFTER}, Queue);
+to_failure({retry, Reason, Pause}, Queue) -> (to_failure(Reason, Queue))#failure{retry = now_ms() + Pause};
 to_failure(Reason, Queue) ->
     Text = ["queue ", warren_replication_catalog:format_name(Queue), ": ",
             warren_replication_reasons:describe(Reason)],
