@@ -1,0 +1,58 @@
+"""Makes a history from a seed, without a broker."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from tests.brokers.oracle.definitions import Definitions
+from tests.brokers.oracle.dice import Dice, Step, build_step
+from tests.brokers.oracle.differences import can_reorder
+from tests.brokers.oracle.queues import QuorumQueue, Stream
+
+
+class History(NamedTuple):
+    prefix: str
+    vhost: str
+    steps: list[Step]
+
+
+def draw_history(seed: int) -> History:
+    dice = Dice(seed)
+    definitions = Definitions(dice, f"history-{seed}-")
+    queues = [QuorumQueue(definitions, f"queue{number}") for number in range(2)]
+    streams = [Stream(definitions, "stream")] if definitions.has_streams else []
+
+    def draw_work(count: int) -> list[Step]:
+        draws = [queue.draw_use for queue in queues * 2 + streams] + [definitions.draw_change] * 4
+        return [step for draw in dice.choices(draws, k=count) for step in draw()]
+
+    def draw_pause() -> list[Step]:
+        return [build_step("pass_time")] if dice.is_hit(0.6) else []
+
+    steps = definitions.change_vhost()
+    for queue in queues + streams:
+        steps += queue.draw_start()
+    for _ in range(dice.pick_one(1, 2, 2, 3)):
+        steps += draw_work(6) + draw_pause() + draw_work(dice.randint(0, 5))
+        if dice.is_hit():
+            steps += [_build_promotion("switchover", queues)]
+        else:
+            steps += [_build_promotion("failover", queues), *draw_work(dice.randint(0, 4))]
+            steps += [build_step("heal_regions")]
+        if dice.is_hit(0.3):
+            steps += dice.choice(queues).add_route()
+    steps += draw_pause()
+    for queue in queues + streams:
+        steps += queue.draw_end()
+    return History(definitions.prefix, definitions.vhost, [*steps, build_step("compare_exports")])
+
+
+def _build_promotion(kind: str, queues: list[QuorumQueue]) -> Step:
+    returned = {
+        queue.name: can_reorder(queue.returns, prioritized=queue.is_prioritized)
+        for queue in queues
+        if queue.returns
+    }
+    for queue in queues:
+        queue.returns = 0
+    return build_step("promote_standby", kind, returned)

@@ -1,0 +1,24 @@
+"""A failure's output has the history up to the step that differed; the test's id is its seed."""
+
+import contextlib
+
+import pytest
+
+from tests.brokers.oracle.comparison import Comparison
+from tests.brokers.oracle.history import draw_history
+
+QUICK_SEEDS = range(4)
+SOAK_SEEDS = range(4, 204)
+
+
+@pytest.mark.parametrize(
+    "seed", [*QUICK_SEEDS, *(pytest.param(seed, marks=pytest.mark.soak) for seed in SOAK_SEEDS)]
+)
+def test_promotions_change_nothing_that_applications_see(plain, pair, seed):
+    with contextlib.closing(Comparison(draw_history(seed), plain, pair)) as comparison:
+        try:
+            comparison.run_history()
+        except Exception as error:
+            for region in (pair.primary, pair.standby):
+                error.add_note(f"{region.name} reports {region.direct()}")
+            raise
