@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import difflib
 import json
 import pprint
@@ -15,7 +16,7 @@ from tests.brokers.oracle.differences import is_regional
 from tests.brokers.oracle.exports import delete_definitions, export_definitions
 from tests.brokers.oracle.history import History
 from tests.brokers.oracle.queue_settings import EXPIRY
-from tests.brokers.oracle.queue_state import age_queues
+from tests.brokers.oracle.queue_state import age_queues, list_expiring_queues
 from tests.brokers.regions import Regions
 from tests.brokers.waiting import SECONDS, wait_until
 
@@ -90,6 +91,9 @@ class Comparison:
         plain, standby, vhost = self.expected.cluster, self.pair.standby, self.history.vhost
         # A standby's users differ, since they are fenced.
         _wait_for_same(lambda cluster: self._list_objects(cluster, "users"), plain, standby)
+        # In a real pause the standby has time to protect its queues. Only the outcome is judged.
+        with contextlib.suppress(AssertionError):
+            wait_until(lambda: not list_expiring_queues(standby, vhost))
         age_queues(standby, vhost, PAUSE, used=False)
         for cluster in (plain, self.pair.primary):
             expired = age_queues(cluster, vhost, PAUSE, used=True)

@@ -48,6 +48,13 @@ Replace = fun({Role, Data}) -> {Role, list_to_tuple(lists:map(Age, tuple_to_list
          end]
 """
 
+_LIST_EXPIRING = """
+[Name || Name := Server <- Servers,
+         {ok, #{machine := #{num_consumers := 0, config := #{expires := Expires}}}, _}
+             <- [ra:member_overview(Server)],
+         is_integer(Expires)]
+"""
+
 # Element 12 is the state of dead-lettering. A new worker begins with all that waits.
 _RETRY = """
 {ok, {_, Dlx}, _} = ra:local_query(maps:get(Name, Servers), {erlang, element, [12]}, infinity),
@@ -66,6 +73,11 @@ def read_depths(cluster: Cluster, vhost: str, routed: list[str]) -> dict[str, di
 def age_queues(cluster: Cluster, vhost: str, milliseconds: int, *, used: bool) -> list[str]:
     """Returns the queues that expire in this time. If `used`, a consumer then visits the others."""
     return cluster.evaluate(_QUEUES + _AGE, Vhost=vhost, Milliseconds=milliseconds, IsUsed=used)
+
+
+def list_expiring_queues(cluster: Cluster, vhost: str) -> list[str]:
+    """Returns those with an expiry and without a consumer."""
+    return cluster.evaluate(_QUEUES + _LIST_EXPIRING, Vhost=vhost)
 
 
 def retry_dead_letters(cluster: Cluster, vhost: str, queue: str) -> None:
