@@ -7,8 +7,9 @@ import pytest
 from tests.brokers.oracle.comparison import Comparison
 from tests.brokers.oracle.history import draw_history
 
-QUICK_SEEDS = range(4)
-SOAK_SEEDS = range(4, 204)
+QUICK_SEEDS = (0, 1, 9, 68)
+"""They have dead letters without a route, vhost tags, the stream protocol and an expiry."""
+SOAK_SEEDS = [seed for seed in range(204) if seed not in QUICK_SEEDS]
 
 
 @pytest.mark.parametrize(
