@@ -7,7 +7,7 @@ WARREN := $(VENV)/bin/warren
 # `warren up` tells how long the whole took, what came before it included.
 STARTED := $(shell date +%s.%N)
 
-.PHONY: up down status test test-unit test-walk test-lab test-lab-shared test-lab-own test-lab-area \
+.PHONY: up down status test test-unit test-oracle test-brokers test-walk test-lab test-lab-shared test-lab-own test-lab-area \
 	test-pulumi test-clouds soak bench bench-replication bench-automatic bench-lost-broker bench-failover lint docs venv lock clean
 
 venv: $(VENV)/.made
@@ -36,11 +36,17 @@ docs: venv ## the documentation as a site, in build/site
 
 PYTEST := $(VENV)/bin/python -m pytest
 
-test: venv ## lint, the tests without a lab, and one walk through the product on real brokers
-	@$(VENV)/bin/python -m scripts.stages lint test-unit test-walk
+test: venv ## lint, the tests without a lab, some histories beside plain RabbitMQ, and one walk through the product on real brokers
+	@$(VENV)/bin/python -m scripts.stages lint test-unit test-oracle test-walk
 
 test-unit: venv ## the tests without a lab
 	@$(PYTEST) --ignore tests/lab --ignore tests/brokers --ignore tests/clouds -m "not soak and not engine" --numprocesses auto
+
+test-oracle: venv
+	@$(PYTEST) tests/brokers/oracle -m "not soak"
+
+test-brokers: venv ## the plugin in bare brokers on loopback, without Kubernetes
+	@$(PYTEST) tests/brokers -m "not soak"
 
 test-walk: venv
 	@$(PYTEST) tests/lab/test_walk.py
@@ -53,7 +59,7 @@ PULUMI = $(shell command -v pulumi)
 
 test-lab: venv ## all other tests on real brokers (JOBS=2: two labs at a time), or one part: AREA=pulumi, or a folder of tests/lab
 	@$(VENV)/bin/python -m scripts.stages --jobs $(or $(JOBS),1) $(UNDER_LOAD:%=--alone test-lab-own-%) \
-		$(if $(AREA),test-lab-area,test-lab-shared $(OWN_LABS) $(if $(PULUMI),test-pulumi))
+		$(if $(AREA),test-lab-area,test-brokers test-lab-shared $(OWN_LABS) $(if $(PULUMI),test-pulumi))
 	@$(if $(AREA)$(PULUMI),,$(MAKE) --no-print-directory test-pulumi)
 
 # Most tests of the lab share one estate; `own_lab` is the mark of those that make a lab of their own.
@@ -81,6 +87,7 @@ soak: venv ## what takes longer: tests of tests, linters that are compiled, rand
 	@echo "seed $(SEED)"
 	@WARREN_SOAK=$(or $(EXAMPLES),5000) $(PYTEST) -q -s --hypothesis-seed=$(SEED) tests/unit/settings/test_fuzz.py
 	@$(PYTEST) --ignore tests/lab --ignore tests/brokers --ignore tests/clouds --ignore tests/unit/settings/test_fuzz.py -m soak --numprocesses auto
+	@$(PYTEST) tests/brokers -m soak
 	@WARREN_MARKS=$(or $(MARKS),50) $(PYTEST) -q tests/lab/monitoring/test_marks.py
 	@$(PYTEST) tests/lab -m soak
 

@@ -147,7 +147,16 @@ class Regions:
         for region in self.list_others(to):
             if planned or region is not old:
                 self.tell_role(region)
-        self.tell_role(to, restore=[], promoting=[old.name])
+        self.tell_role(to, restore=[], promoting=[old.name], open=False)
+        # A lost region has been silent for seconds by now.
+        closed = now_ms() if planned else to.replica(old).get("acknowledged_until", 0)
+
+        def has_followed(replica: dict[str, Any]) -> bool:
+            until = replica.get("followed_until")
+            return not isinstance(until, int) or until >= closed
+
+        to.wait_for_replica(old, has_followed)
+        to.direct(open=True)
         if planned:
             to.catch_up(old)
         return old

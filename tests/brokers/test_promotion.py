@@ -181,3 +181,15 @@ def test_failback_with_many_queues_repeats_nothing(pair):
     pair.wait_until_handed_over(home)
     pair.switch_over()
     assert {(home.count(name), pair.standby.count(name)) for name in names} == {(3, 0)}
+
+
+def test_stream_that_is_declared_again_at_once_has_none_of_its_old_messages(pair):
+    old, new = pair.primary, pair.standby
+    old.declare("events", queue_type="stream")
+    old.publish("events", [b"old"])
+    wait_for_value(lambda: new.count("events"), 1)
+    old.request("DELETE", "queues", "/", "events")
+    old.declare("events", queue_type="stream")
+    old.publish("events", [b"new"])
+    pair.switch_over()
+    assert new.read_stream("events") == old.read_stream("events") == [b"new"]

@@ -43,6 +43,16 @@ def can_reorder(returns: int, *, prioritized: bool) -> bool:
     return returns > 1 or prioritized
 
 
+def misses_dead_letters(use: str, *, limited: bool) -> bool:
+    """Dead letters that wait in a replica are not purged, outlive a policy, and count towards no limit."""
+    return use in ("purge_queue", "change_policy") or (limited and use == "publish_messages")
+
+
+def can_replace_stream(*, cut_off: bool) -> bool:
+    """A standby keeps a stream that is declared again while it is cut off."""
+    return not cut_off
+
+
 def _is_administrator(kind: str, item: Fields) -> bool:
     """Administrators do not follow."""
     return kind == "users" and "administrator" in item["tags"]

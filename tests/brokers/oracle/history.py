@@ -22,7 +22,9 @@ def draw_history(seed: int) -> History:
     queues = [QuorumQueue(definitions, f"queue{number}") for number in range(2)]
     streams = [Stream(definitions, "stream")] if definitions.has_streams else []
 
-    def draw_work(count: int) -> list[Step]:
+    def draw_work(count: int, *, cut_off=False) -> list[Step]:
+        for stream in streams:
+            stream.is_cut_off = cut_off
         draws = [queue.draw_use for queue in queues * 2 + streams] + [definitions.draw_change] * 4
         return [step for draw in dice.choices(draws, k=count) for step in draw()]
 
@@ -37,7 +39,10 @@ def draw_history(seed: int) -> History:
         if dice.is_hit():
             steps += [_build_promotion("switchover", queues)]
         else:
-            steps += [_build_promotion("failover", queues), *draw_work(dice.randint(0, 4))]
+            steps += [
+                _build_promotion("failover", queues),
+                *draw_work(dice.randint(0, 4), cut_off=True),
+            ]
             steps += [build_step("heal_regions")]
         if dice.is_hit(0.3):
             steps += dice.choice(queues).add_route()
@@ -54,5 +59,5 @@ def _build_promotion(kind: str, queues: list[QuorumQueue]) -> Step:
         if queue.returns
     }
     for queue in queues:
-        queue.returns = 0
+        queue.was_promoted, queue.returns = True, 0
     return build_step("promote_standby", kind, returned)

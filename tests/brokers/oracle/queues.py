@@ -7,6 +7,7 @@ from typing import Any
 from tests.brokers.oracle import queue_settings as settings
 from tests.brokers.oracle.definitions import Definitions
 from tests.brokers.oracle.dice import Step, build_step
+from tests.brokers.oracle.differences import can_replace_stream, misses_dead_letters
 from tests.brokers.oracle.messages import draw_message
 
 
@@ -70,6 +71,7 @@ class Queue:
 class Stream(Queue):
     kind = "stream"
     protocols = (*Queue.protocols, "stream")
+    is_cut_off = False
 
     def draw_start(self) -> list[Step]:
         return self.declare_queue() + self.publish_messages()
@@ -79,7 +81,7 @@ class Stream(Queue):
             self.publish_messages: 4,
             self.change_policy: 3,
             self.draw_end: 1,
-            self.replace_queue: 1,
+            self.replace_queue: int(can_replace_stream(cut_off=self.is_cut_off)),
         }
         return self.dice.choices(list(weights), list(weights.values()))[0]()
 
@@ -95,7 +97,7 @@ class QuorumQueue(Queue):
     def __init__(self, definitions: Definitions, key: str) -> None:
         super().__init__(definitions, key)
         self.dead_letters = self.dice.draw_name(f"dead-{key}")
-        self.has_route, self.returns = False, 0
+        self.has_route, self.was_promoted, self.returns = False, False, 0
         self.can_be_full = self.dice.is_hit()
         if self.can_be_full:
             # The other protocols have no answer for a message that a queue refuses.
@@ -121,7 +123,9 @@ class QuorumQueue(Queue):
             self.purge_queue: 1,
             self.replace_queue: 1,
         }
-        return self.dice.choices(list(weights), list(weights.values()))[0]()
+        [use] = self.dice.choices(list(weights), list(weights.values()))
+        differs = self.was_promoted and misses_dead_letters(use.__name__, limited=self.can_be_full)
+        return (self.add_route() if differs else []) + use()
 
     def draw_end(self) -> list[Step]:
         return self.add_route() + [

@@ -48,13 +48,19 @@ promotions() ->
 -spec journal() -> none | warden_journal:journal().
 journal() -> warden_cache:get(journal, none).
 
-%% Keeps a region that is about to open closed, if it has to restore its replicas first.
+%% Keeps a region that is about to open closed, if it has to restore its replicas first, or lacks the old
+%% primary's last definitions.
 -spec hold_for_restore(warden_broker:broker(), warden_role:verdict(), warden_role:memory()) ->
           warden_broker:answer(warden_role:verdict()).
 hold_for_restore(Broker, #{open := true, role := {Epoch, _}} = Verdict, #{opened := none}) ->
     case is_held_for_restore(Broker, Epoch) of
         {ok, true} -> {ok, Verdict#{open := false, why := <<"it restores old messages before it opens">>}};
-        {ok, false} -> {ok, Verdict};
+        {ok, false} ->
+            case warden_replication:awaits_definitions(Epoch, os:system_time(millisecond)) of
+                true ->
+                    {ok, Verdict#{open := false, why := <<"it takes the old primary's last definitions">>}};
+                false -> {ok, Verdict}
+            end;
         Error -> Error
     end;
 hold_for_restore(_, Verdict, _) -> {ok, Verdict}.

@@ -3,7 +3,7 @@
 
 -behaviour(warden_worker).
 
--export([start/1, tick/2, last_report/0, fence_users/2]).
+-export([start/1, tick/2, last_report/0, awaits_definitions/2, fence_users/2]).
 
 -export_type([report/0]).
 
@@ -12,7 +12,9 @@
 
 %% Milliseconds for which a report counts when no new one can be had, as during an election.
 -define(STALE, 3000).
--define(TIMES, [complete_until, acknowledged_until, answered, counted, time]).
+%% Milliseconds for which a region that could open waits for definitions at most.
+-define(HOLD, 2000).
+-define(TIMES, [complete_until, acknowledged_until, followed_until, answered, counted, time]).
 -define(MAX_ERROR_LENGTH, 200).
 
 %% The state is the time of the last report.
@@ -21,6 +23,19 @@ start(_) -> 0.
 
 -spec last_report() -> report().
 last_report() -> warden_cache:get({replication, report}, #{replicas => #{}}).
+
+%% Says whether a region that could open at an epoch has yet to apply what the old primary changed before it
+%% closed. Later that would undo what applications have declared here. A silent primary is not waited for.
+-spec awaits_definitions(non_neg_integer(), integer()) -> boolean().
+awaits_definitions(Epoch, Now) ->
+    Since = case warden_cache:get({replication, hold}, none) of
+                {Epoch, Earlier} -> Earlier;
+                _ -> Now
+            end,
+    warden_cache:put({replication, hold}, {Epoch, Since}),
+    abs(Now - Since) < ?HOLD andalso
+        [Until || _ := #{followed_until := Until, answered := Answered} <- maps:get(replicas, last_report()),
+                  is_integer(Until), Until < Since, Now - Answered < ?HOLD] =/= [].
 
 -spec tick(integer(), warden_worker:context()) -> integer().
 tick(Last, #{broker := Broker, clock := Clock}) ->
@@ -41,6 +56,8 @@ keep_report({ok, #{now := There, replicas := Replicas, unreleased := Unreleased}
                      #{replicas => #{Source => shift_times(Replica, Now - There)
                                      || Source := Replica <- Replicas},
                        unreleased => shift_times(Unreleased, Now - There)}),
+    _ = [warden_worker:wake(warden_fence)
+         || {_, Since} <- [warden_cache:get({replication, hold}, none)], abs(Now - Since) < ?HOLD],
     Now;
 keep_report(_, Last, Now) when Now - Last < ?STALE -> Last;
 keep_report({_, Reason}, Last, _) ->

@@ -43,3 +43,19 @@ a_fence_fails_with_the_plugin_and_does_not_ask_without_it_test() ->
                  Fence(#{{warren_replication, fence_users} => fun(_) -> error({exception, undef, []}) end})),
     warden_fake:agent(west),
     ?assertEqual({ok, []}, Fence(#{})).
+
+awaits(Replica, Now) ->
+    warden_cache:put({replication, report}, #{replicas => #{?E => Replica}}),
+    warden_replication:awaits_definitions(2, Now).
+
+region_opens_with_the_last_definitions_or_after_a_short_wait_test() ->
+    begin_agent(),
+    ?assert(awaits(#{followed_until => 0, answered => 9900}, 10_000)),
+    ?assert(awaits(#{followed_until => 9999, answered => 10_400}, 10_500)),
+    ?assertNot(awaits(#{followed_until => 10_100, answered => 10_400}, 10_500)),
+    ?assertNot(awaits(#{followed_until => 0, answered => 12_000}, 12_000)).
+
+silent_primary_and_other_standbys_are_not_waited_for_test() ->
+    begin_agent(),
+    ?assertNot(awaits(#{followed_until => 0, answered => 5000}, 10_000)),
+    ?assertNot(awaits(#{followed_until => none, answered => 9900}, 10_000)).

@@ -17,11 +17,13 @@
 %% taken: the index up to which this region has restored the queue. marks: the dead letters by their reason,
 %% and the messages that could not be decoded. aside: such a reason for all its messages. orphaned: when its
 %% region was found to have gone back in time; lost_after: the index after which that lacks the stream.
+%% owner: the id of this region's queue whose dead letters they are. ended: the epoch at which the primary
+%% deleted the stream.
 -type queue() :: #{vhost := binary(), name := binary(), arguments := list(), cluster := binary(),
                    batches := gb_trees:tree(index(), batch()), count := non_neg_integer(), last := index(),
                    taken := index(), stamp => warren_replication_cursor:stamp(),
                    marks => #{atom() => ranges()}, aside => atom(), orphaned => integer(),
-                   lost_after => index()}.
+                   lost_after => index(), owner => binary(), ended => integer()}.
 
 %% Returns an empty queue, named as in its first batch.
 -spec new(map()) -> queue().

@@ -4,19 +4,28 @@
 %% queue go on from the replica.
 -module(warren_replication_dead_letters).
 
--export([forward/3]).
+-export([identify_owner/1, forward/3]).
 
 -type index() :: warren_replication_ranges:index().
 -type reason() :: warren_replication_fifo:reason().
+
+%% Returns the id of this region's queue with that name.
+-spec identify_owner(#{vhost := binary(), name := binary(), _ => _}) -> warren_replication_wire:id().
+identify_owner(#{vhost := Vhost, name := Name}) ->
+    #{id := <<Id/binary>>} = case warren_replication_queues:find(Vhost, Name) of
+                                 #{id := none} = New -> warren_replication_queues:renew_id(New, 0);
+                                 Queue -> Queue
+                             end,
+    Id.
 
 %% Returns the indexes of the messages that have a route, once their targets have confirmed them. Those of a
 %% queue that was deleted end with it.
 -spec forward(#{vhost := binary(), name := binary(), _ => _}, reason(),
               [warren_replication_payload:message()]) ->
           [index()].
-forward(#{vhost := Vhost, name := Name}, Reason, Messages) ->
-    case rabbit_amqqueue:lookup(rabbit_misc:r(Vhost, queue, Name)) of
-        {error, not_found} -> [Index || {Index, _, _} <- Messages];
+forward(#{vhost := Vhost, name := Name} = Queue, Reason, Messages) ->
+    case has_owner(Queue) andalso rabbit_amqqueue:lookup(rabbit_misc:r(Vhost, queue, Name)) of
+        false -> [Index || {Index, _, _} <- Messages];
         {ok, Record} ->
             Routed = [{Target, Index, Letter} || {Index, _, Content} <- Messages,
                                                  {Target, Letter} <- route_letter(Record, Reason, Content)],
@@ -28,6 +37,14 @@ forward(#{vhost := Vhost, name := Name}, Reason, Messages) ->
                                             || Target := Letters <- ByTarget])),
             lists:usort([Index || {_, Index, _} <- Routed])
     end.
+
+-spec has_owner(map()) -> boolean().
+has_owner(#{vhost := Vhost, name := Name, owner := Owner}) ->
+    case warren_replication_queues:find(Vhost, Name) of
+        #{id := Id, former := Former} -> Id =:= Owner orelse lists:keymember(Owner, 1, Former);
+        none -> false
+    end;
+has_owner(_) -> true.
 
 -spec route_letter(tuple(), reason(), tuple()) -> [{Target :: tuple(), Letter :: tuple()}].
 route_letter(Record, Reason, Content) ->

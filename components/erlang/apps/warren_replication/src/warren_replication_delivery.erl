@@ -19,6 +19,11 @@
 %% It exits with {blocked, Reason} if waiting will not help. {blocked, Reason, Index, Milliseconds} and
 %% {retry, Reason, Milliseconds} also say where and when to go on.
 -spec run_step(key(), map(), [warren_replication_batches:batch()], warren_replication_config:config()) -> ok.
+run_step({Source, _} = Key, #{ended := Epoch} = Stream, _, Config) ->
+    #{open := Open, epoch := Present, promoting := Sources} = warren_replication_status:read_directive(),
+    _ = not Open andalso (Epoch =:= Present orelse lists:member(Source, Sources))
+        andalso delete_stream(Stream, Config),
+    write({forget, Key});
 run_step({Source, Id} = Key, #{count := 0, lost_after := Same} = Stream, _, _) ->
     _ = warren_replication_streams:return_entries(Stream, {Source, Id, Same})
         andalso add_notice(Key, rewound, Stream, 0),
@@ -41,13 +46,28 @@ run_step(Key, #{aside := Reason} = Queue, Batches, Config) ->
 run_step(Key, Queue, Batches, Config) ->
     Record = ensure_queue(Key, Queue, Config),
     case maps:to_list(maps:remove(undecodable, maps:get(marks, Queue, #{}))) of
-        [DeadLetters | _] -> write({set_aside, Key, DeadLetters});
+        [{Reason, Indexes} | _] ->
+            Owner = warren_replication_dead_letters:identify_owner(Queue),
+            write({set_aside, Key, {#{aside => Reason, owner => Owner}, Indexes}});
         [] ->
             case warren_replication_messages:decode(warren_replication_store:read_messages(Batches)) of
                 {Messages, []} -> record_restored(Key, Queue, deliver(Key, Queue, Record, Messages));
                 {_, Failed} ->
-                    write({set_aside, Key, {undecodable, warren_replication_ranges:from_list(Failed)}})
+                    Indexes = warren_replication_ranges:from_list(Failed),
+                    write({set_aside, Key, {#{aside => undecodable}, Indexes}})
             end
+    end.
+
+%% Each region's stack alone deletes the streams that it declares.
+-spec delete_stream(map(), warren_replication_config:config()) -> term().
+delete_stream(#{vhost := Vhost, name := Name}, Config) ->
+    Key = [<<"queues">>, Vhost, Name],
+    maybe
+        #{type := stream} ?= warren_replication_queues:find(Vhost, Name),
+        true ?= warren_replication_config:is_queue_included(Vhost, Name, Config),
+        false ?= is_map_key(Key, warren_replication_definitions:read_declared([<<"queues">>])),
+        {error, Reason} ?= warren_replication_objects:change({delete, Key}),
+        exit(Reason)
     end.
 
 %% Messages that are stuck keep none behind them from being tried.

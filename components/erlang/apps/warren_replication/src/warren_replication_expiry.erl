@@ -44,11 +44,11 @@ switch_holder(_, Holder, _) -> Holder.
 hold_queues(Before, Position, Config) ->
     {Changed, Next} = warren_replication_metadata:detect_change(Position),
     Held = case Changed orelse lists:member(false, maps:values(Before)) of
-               true -> add_consumers(Before, Config);
+               true -> add_consumers(list_expiring(Config), Before);
                false -> Before
            end,
     case await_events(Held, erlang:monotonic_time(millisecond) + ?INTERVAL) of
-        stop -> renew_classic_queues(Config);
+        stop -> renew_queues(Held, Config);
         Remaining -> hold_queues(Remaining, Next, Config)
     end.
 
@@ -61,10 +61,10 @@ await_events(Held, Until) ->
     after max(0, Until - erlang:monotonic_time(millisecond)) -> Held
     end.
 
--spec add_consumers(#{tuple() => boolean()}, config()) -> #{tuple() => boolean()}.
-add_consumers(Held, Config) ->
-    {Old, New} = lists:partition(fun(Record) -> maps:get(amqqueue:get_name(Record), Held, false) end,
-                                 list_expiring(rabbit_quorum_queue, Config)),
+-spec add_consumers([tuple()], #{tuple() => boolean()}) -> #{tuple() => boolean()}.
+add_consumers(Records, Held) ->
+    IsOld = fun(Record) -> maps:get(amqqueue:get_name(Record), Held, false) end,
+    {Old, New} = lists:partition(IsOld, Records),
     Checkout = rabbit_fifo:make_checkout({consumer_tag(), self()}, {auto, {simple_prefetch, 0}},
                                          #{ack => true, prefetch => 0, args => [], username => <<"warren">>,
                                            priority => ?PRIORITY}),
@@ -75,15 +75,20 @@ add_consumers(Held, Config) ->
     Results = [true || _ <- Old] ++ warren_replication_parallel:map(Add, New, false),
     #{amqqueue:get_name(Record) => IsHeld || {Record, IsHeld} <- lists:zip(Old ++ New, Results)}.
 
-%% They are empty, and one that expires in a standby is made again.
--spec renew_classic_queues(config()) -> ok.
-renew_classic_queues(Config) ->
-    _ = [spawn(rabbit_amqqueue, stat, [Record]) || Record <- list_expiring(rabbit_classic_queue, Config)],
+%% Any queue may get an expiry later, by a policy. A classic one that has expired in a standby was made again.
+-spec renew_queues(#{tuple() => boolean()}, config()) -> ok.
+renew_queues(Held, Config) ->
+    _ = [spawn(rabbit_amqqueue, stat, [Record]) || Record <- list_queues(rabbit_classic_queue, Config)],
+    _ = add_consumers(list_queues(rabbit_quorum_queue, Config), Held),
     ok.
 
--spec list_expiring(module(), config()) -> [tuple()].
-list_expiring(Type, Config) ->
+-spec list_expiring(config()) -> [tuple()].
+list_expiring(Config) ->
+    [Record || Record <- list_queues(rabbit_quorum_queue, Config),
+               rabbit_queue_type_util:args_policy_lookup(<<"expires">>, fun min/2, Record) =/= undefined].
+
+-spec list_queues(module(), config()) -> [tuple()].
+list_queues(Type, Config) ->
     [Record || Record <- rabbit_db_queue:get_all(), amqqueue:get_type(Record) =:= Type,
-               rabbit_queue_type_util:args_policy_lookup(<<"expires">>, fun min/2, Record) =/= undefined,
                {resource, Vhost, _, Name} <- [amqqueue:get_name(Record)],
                warren_replication_definitions:is_followed([<<"queues">>, Vhost, Name], Config)].

@@ -23,7 +23,7 @@
                watchers :: warren_replication_watcher:watchers(),
                progress :: warren_replication_progress:progress(), changed :: #{id() => time()},
                behind = #{} :: #{id() => time()}, silent = #{} :: #{id() => time()}, orphaned = #{} :: map(),
-               effort = 0 :: non_neg_integer()}).
+               ended = [] :: [id()], effort = 0 :: non_neg_integer()}).
 -opaque feed() :: #feed{}.
 
 %% Milliseconds for which a queue without a leader holds back the removals of all others. It confirms no
@@ -65,7 +65,8 @@ list_unverified(#feed{unverified = Unverified}) -> maps:keys(Unverified).
 -spec run_pass(non_neg_integer(), feed()) -> {pass(), feed()}.
 run_pass(Budget, Feed) ->
     Began = now_ms(),
-    Observed = observe_queues(find_changed(refresh_queues(Feed#feed{orphaned = #{}, effort = 0}))),
+    Observed =
+        observe_queues(find_changed(refresh_queues(Feed#feed{orphaned = #{}, ended = [], effort = 0}))),
     {Batches, Read} = read_backlogs(Budget, Observed),
     {Marks, Marked} = take_marks(Read),
     #feed{progress = Progress, catalog = Catalog} = Ended = end_pass(Began, Marked),
@@ -104,8 +105,11 @@ report_missing(Id, Former, #feed{cursors = Cursors, orphaned = Orphaned, progres
         {false, _} -> Feed;
         {true, true} -> Feed#feed{orphaned = Orphaned#{Id => maps:get(Id, Former, 0)}};
         {true, false} ->
+            Ended = [Id || warren_replication_streams:is_producer(Id),
+                           not is_map_key(Id, Feed#feed.unverified)],
             add_removals(Id, [{warren_replication_progress:long_ago(), all}],
-                         warren_replication_progress:last_pass(Progress), Feed)
+                         warren_replication_progress:last_pass(Progress),
+                         Feed#feed{ended = Ended ++ Feed#feed.ended})
     end.
 
 -spec is_suspect(id(), feed()) -> boolean().
@@ -224,7 +228,7 @@ describe_pass(#feed{catalog = Catalog, progress = Progress, cursors = Cursors, s
                             || Id := _ <- Feed#feed.behind]),
       unreadable => [warren_replication_catalog:format_name(find_queue(Id, Feed)) || Id <- Unreadable],
       opaque => lists:sublist(warren_replication_catalog:list_opaque(Catalog), ?NAMED),
-      effort => Feed#feed.effort}.
+      ended => Feed#feed.ended, effort => Feed#feed.effort}.
 
 -spec find_queue(id(), feed()) -> warren_replication_queues:queue().
 find_queue(Id, #feed{catalog = Catalog}) -> maps:get(Id, warren_replication_catalog:list_queues(Catalog)).

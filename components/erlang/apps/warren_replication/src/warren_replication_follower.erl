@@ -34,16 +34,31 @@ run(Source, Config) -> run(Source, Config, {none, warren_replication_metadata:ne
           no_return().
 run(Source, Config, {Last, Before, Retry}) ->
     Directive = warren_replication_status:read_directive(),
+    Followed = find_followed(Source, Directive),
     Cause = {Directive, warren_replication_status:read_field({definitions, Source}, arrival)},
     {Changed, Position} = warren_replication_metadata:detect_change(Before),
     Due = case Cause =/= Last orelse Changed orelse now_ms() >= Retry of
               true -> carry_out(Source, find_task(Source, Directive), Config);
               false -> Retry
           end,
-    warren_replication_status:update({replica, Source},
-                                     #{adopted => Token || #{adopt := #{Source := Token}} <- [Directive]}),
+    Adopted = #{adopted => Token || #{adopt := #{Source := Token}} <- [Directive]},
+    warren_replication_status:update({replica, Source}, maps:merge(Followed, Adopted)),
     timer:sleep(?INTERVAL),
     run(Source, Config, {Cause, Position, Due}).
+
+%% Returns what to report after the next comparison: up to which time a promoted standby has the old primary's
+%% definitions. Its agent waits for that before it opens.
+-spec find_followed(binary(), warren_replication_status:directive()) -> #{followed_until => none | integer()}.
+find_followed(Source, #{follow := Source}) -> #{followed_until => 0};
+find_followed(Source, #{promoting := Sources}) ->
+    Until = warren_replication_status:read_field({replica, Source}, acknowledged_until),
+    case lists:member(Source, Sources) of
+        false -> #{followed_until => none};
+        true ->
+            Work = warren_replication_store:inspect(list_work, [Source, standby]),
+            #{followed_until => Until || [Id || Id := #{ended := _} <- Work] =:= []}
+    end;
+find_followed(_, _) -> #{}.
 
 %% A promoted standby goes on following until it opens. It adopts once: what applications delete stays
 %% deleted.
@@ -78,9 +93,14 @@ carry_out(Source, {Mode, Objects, Deleted}, Config) ->
                 || Change <- Changes, {error, Reason} <- [warren_replication_objects:change(Change)]],
     Gone = Deleted -- [Key || {Key, _} <- Failures],
     _ = Gone =:= [] orelse warren_replication_store:command({forget_deleted, Source, Gone}),
-    report_failures(Source, [Failure || {_, Reason} = Failure <- Failures, Reason =/= holds_messages]),
+    report_failures(Source, [Failure || {Key, Reason} = Failure <- Failures,
+                                        not is_emptying(Key, Reason, Deleted)]),
     _ = Mode =:= follow andalso timer:sleep(min(?LONGEST_PAUSE, ?PAUSE * Took)),
     case Failures of [] -> infinity; _ -> now_ms() + ?RETRY_AFTER end.
+
+%% What a closed region's queues hold goes to the primary, and they can be deleted then.
+-spec is_emptying(key(), term(), [key()]) -> boolean().
+is_emptying(Key, Reason, Deleted) -> Reason =:= holds_messages andalso lists:member(Key, Deleted).
 
 -spec select_objects(objects(), config()) -> objects().
 select_objects(Objects, Config) ->

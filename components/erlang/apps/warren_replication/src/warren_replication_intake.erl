@@ -65,7 +65,7 @@ list_commands(#{version := 1, batches := Batches, cluster := Cluster} = Part) ->
 list_commands(#{batches := Batches, cluster := Cluster} = Part) ->
     lists:append([cut_batch(mark_undecodable(Batch#{cluster => Cluster})) || Batch <- Batches])
         ++ [{commit, maps:with([cluster, removed, taken, definitions, complete_until, clock_offset, marks,
-                                orphaned, checkpoint, answered], Part)}].
+                                orphaned, ended, checkpoint, answered], Part)}].
 
 %% Such messages are stored all the same: this region may decode them once it has the same plugins.
 -spec mark_undecodable(map()) -> map().

@@ -34,8 +34,9 @@
                    {forget_deleted, Source :: binary(), [warren_replication_definitions:key()]} |
                    {retain, Sources :: [binary()]} |
                    {checkpoint, Receiver :: binary(), checkpoint()} | {drop, key(), ranges()} |
-                   {skip, Source :: binary(), last_indexes()} | {set_aside, key(), {atom(), ranges()}} |
-                   {returned, key()} | {notice, Source :: binary(), warren_replication_replica:notice()}.
+                   {skip, Source :: binary(), last_indexes()} | {set_aside, key(), {map(), ranges()}} |
+                   {returned | forget, key()} |
+                   {notice, Source :: binary(), warren_replication_replica:notice()}.
 
 -define(SNAPSHOT_AFTER, 16_777_216).
 %% Bytes that an entry without messages counts as.
@@ -103,6 +104,9 @@ execute_format_2(_, {drop, Key, Indexes}, State) ->
     update_queue(Key, fun(Queue) -> warren_replication_batches:drop(Indexes, Queue) end, State);
 execute_format_2(_, {returned, Key}, State) ->
     update_queue(Key, fun(Queue) -> {maps:remove(lost_after, Queue), 0} end, State);
+execute_format_2(_, {forget, {Source, Id}}, State) ->
+    #{queues := Queues} = Replica = find_replica(Source, State),
+    put_replica(Source, {Replica#{queues := maps:remove(Id, Queues)}, 0}, State);
 execute_format_2(_, {notice, Source, Notice}, State) ->
     put_replica(Source, {warren_replication_replica:add_notice(Notice, find_replica(Source, State)), 0},
                 State);
@@ -167,17 +171,8 @@ list_detached(Source, State) ->
       || Id := Queue <- Queues, warren_replication_replica:is_detached(Queue, Replica),
          not warren_replication_streams:is_stream(Id)}.
 
-%% Returns the queues with something to restore or to claim. A standby's are its streams and what only it has.
 -spec list_work(binary(), all | standby, state()) -> #{id() => map()}.
-list_work(Source, Scope, State) ->
-    #{queues := Queues, clock_offset := Offset} = Replica = find_replica(Source, State),
-    #{Id => maps:remove(batches, Queue#{detached => IsDetached, clock_offset => Offset})
-      || Id := #{count := Count, last := Last, taken := Taken} = Queue <- Queues,
-         IsDetached <- [warren_replication_replica:is_detached(Queue, Replica)],
-         case IsDetached orelse warren_replication_streams:is_stream(Id) of
-             true -> Count > 0 orelse is_map_key(lost_after, Queue);
-             false -> Scope =:= all andalso Last > Taken
-         end}.
+list_work(Source, Scope, State) -> warren_replication_replica:list_work(Scope, find_replica(Source, State)).
 
 %% Returns what the first request of a session says of the store.
 -spec describe_cursors(binary(), state()) -> map().

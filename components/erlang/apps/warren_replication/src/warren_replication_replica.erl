@@ -4,7 +4,7 @@
 -module(warren_replication_replica).
 
 -export([new/0, receive_command/3, update_queue/3, set_aside/4, skip_claimed/2, add_notice/2, is_detached/2,
-         summarize/1]).
+         list_work/2, summarize/1]).
 
 -export_type([replica/0, notice/0]).
 
@@ -48,7 +48,8 @@ receive_command(Entry, {append, #{id := Id} = Batch}, #{queues := Queues} = Repl
     update_queue(Id, fun(Queue) -> warren_replication_batches:append(Entry, Whole, Queue) end,
                  maps:remove(pieces, Extended));
 receive_command(_, {commit, #{removed := Removed} = Part}, Replica) ->
-    Updated = maps:merge(record_definitions(Part, Replica),
+    Ended = lists:foldl(fun end_stream/2, Replica, maps:get(ended, Part, [])),
+    Updated = maps:merge(record_definitions(Part, Ended),
                          maps:with([cluster, complete_until, clock_offset, taken, checkpoint], Part)),
     Detached =
         maps:fold(fun(Id, Same, Before) -> orphan_queue(Id, Same, maps:get(answered, Part), Before) end,
@@ -83,6 +84,12 @@ record_definitions(#{definitions := #{serving := Epoch, objects := New} = Export
 record_definitions(#{definitions := Export}, Replica) -> Replica#{definitions := Export, deleted := #{}};
 record_definitions(_, Replica) -> Replica.
 
+%% A primary may declare a stream again before its definitions show that it was gone.
+-spec end_stream(id(), replica()) -> replica().
+end_stream(_, #{definitions := #{serving := none}} = Replica) -> Replica;
+end_stream(Id, #{definitions := #{serving := Epoch}} = Replica) ->
+    element(1, update_queue(Id, fun(Stream) -> {Stream#{ended => Epoch}, 0} end, Replica)).
+
 -spec orphan_queue(id(), index(), integer(), replica()) -> replica().
 orphan_queue(Id, Same, Time, #{queues := Queues} = Replica) ->
     case Queues of
@@ -99,10 +106,10 @@ mark_messages(Id, Marks, Replica) ->
                             Replica)).
 
 %% A region can't delete what it does not know. An orphaned stream stays for its stamp, since its region may
-%% go back to the same time again.
+%% go back to the same time again, and one that has ended until this region's is deleted.
 -spec remove_messages(id(), all | ranges(), replica()) -> changed().
 remove_messages(<<"stream-", _/binary>> = Id, all, #{queues := Queues} = Replica)
-  when is_map_key(orphaned, map_get(Id, Queues)) ->
+  when is_map_key(orphaned, map_get(Id, Queues)); is_map_key(ended, map_get(Id, Queues)) ->
     {Replica, 0};
 remove_messages(Id, all, #{queues := Queues, cluster := Cluster} = Replica) ->
     case Queues of
@@ -115,14 +122,14 @@ remove_messages(Id, Indexes, Replica) ->
     update_queue(Id, fun(Queue) -> warren_replication_batches:drop(Indexes, Queue) end, Replica).
 
 %% Moves messages that can't go into their queue to a queue of their own, so that the others can.
--spec set_aside(index(), id(), {Reason :: atom(), ranges()}, replica()) -> changed().
-set_aside(Entry, Id, {Reason, Indexes}, #{queues := Queues} = Replica) when is_map_key(Id, Queues) ->
+-spec set_aside(index(), id(), {Fields :: map(), ranges()}, replica()) -> changed().
+set_aside(Entry, Id, {Fields, Indexes}, #{queues := Queues} = Replica) when is_map_key(Id, Queues) ->
     #{Id := #{last := Last} = Queue} = Queues,
     {Rest, _} = warren_replication_batches:drop(Indexes, Queue),
     {Moved, _} = warren_replication_batches:drop(warren_replication_ranges:subtract([{0, Last}], Indexes),
                                                  Queue),
-    Aside = (maps:without([marks, orphaned, lost_after], Moved))#{cluster := ?DETACHED, taken := 0,
-                                                                  aside => Reason},
+    Aside = maps:merge(maps:without([marks, orphaned, lost_after], Moved),
+                       Fields#{cluster => ?DETACHED, taken => 0}),
     AsideId = <<Id/binary, "-", (integer_to_binary(Entry))/binary>>,
     {Replica#{queues := Queues#{Id := Rest, AsideId => Aside}}, 0};
 set_aside(_, _, _, Replica) -> {Replica, 0}.
@@ -146,6 +153,23 @@ add_notice(#{kind := Kind, time := Time} = Notice, Replica) ->
     Dropped = maps:get(dropped, Replica, 0)
         + lists:sum([Count || #{kind := dropped, count := Count} <- [Notice]]),
     Replica#{notices => Notices#{Kind => maps:merge(maps:merge(Earlier, Notice), Sums)}, dropped => Dropped}.
+
+%% Returns the queues with something to restore or to claim. A standby's are its streams and what only it has.
+%% A stream that was declared again waits until the one before it has gone.
+-spec list_work(all | standby, replica()) -> #{id() => map()}.
+list_work(Scope, #{queues := Queues, clock_offset := Offset} = Replica) ->
+    Names = [{Vhost, Name} || Id := #{vhost := Vhost, name := Name} = Queue <- Queues,
+                              warren_replication_streams:is_producer(Id), not is_detached(Queue, Replica)],
+    Twice = Names -- lists:usort(Names),
+    #{Id => maps:remove(batches, Queue#{detached => IsDetached, clock_offset => Offset})
+      || Id := #{vhost := Vhost, name := Name, count := Count, last := Last,
+                 taken := Taken} = Queue <- Queues,
+         IsDetached <- [is_detached(Queue, Replica)],
+         case IsDetached orelse warren_replication_streams:is_stream(Id) of
+             true when is_map_key(ended, Queue); is_map_key(lost_after, Queue) -> true;
+             true -> Count > 0 andalso not lists:member({Vhost, Name}, Twice);
+             false -> Scope =:= all andalso Last > Taken
+         end}.
 
 %% Returns its figures. undecodable: the queues with such messages.
 -spec summarize(replica()) -> map().

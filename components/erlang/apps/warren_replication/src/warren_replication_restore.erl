@@ -82,6 +82,7 @@ start_steps(Restore) -> Restore.
 
 -spec can_deliver(warren_replication_machine:key(), map()) -> boolean().
 can_deliver(_, #{aside := _}) -> true;
+can_deliver(_, #{ended := _}) -> is_map_key(open, warren_replication_status:read_directive());
 can_deliver({Source, <<"stream-", _/binary>>}, _) -> warren_replication_status:can_append(Source);
 can_deliver(_, #{forwarded := true}) -> true;
 %% Only a region that has sent all that it still has has shown what it has lost.

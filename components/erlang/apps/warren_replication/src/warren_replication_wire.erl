@@ -34,19 +34,20 @@
 %% that `clock`. complete: whether no message waits; waiting: how many do.
 %% marks: messages that have become dead letters. orphaned: queues that have gone back in time, each with the
 %% index up to which a stream is still the same. opaque: streams with entries that can't be replicated.
-%% taken, drained: the claims (warren_replication_claims).
+%% ended: streams that were deleted during the session. taken, drained: the claims
+%% (warren_replication_claims).
 -type part() :: #{version := 1 | 2, number => pos_integer(), clock => integer(), cluster := binary(),
                   now := integer(), epoch := integer(), complete := boolean(), complete_until := integer(),
                   acknowledged_until := integer(), waiting := non_neg_integer(), unreadable := [binary()],
                   opaque := [binary()], batches := [batch()], removed := #{id() => all | ranges()},
                   marks := #{id() => #{atom() => ranges()}}, orphaned := last_indexes(),
                   taken => last_indexes(), drained => [binary()], definitions => definitions(),
-                  checkpoint => checkpoint()}.
+                  checkpoint => checkpoint(), ended := [id()]}.
 
 -define(SECOND, <<"v2">>).
 -define(REQUEST, [session, number, budget]).
 -define(COMMON, [cluster, now, epoch, complete, waiting, unreadable, batches, removed]).
--define(PART, [number, clock, complete_until, acknowledged_until, opaque, marks, orphaned | ?COMMON]).
+-define(PART, [number, clock, complete_until, acknowledged_until, opaque, marks, orphaned, ended | ?COMMON]).
 -define(OPTIONAL, [taken, drained, definitions, checkpoint]).
 
 %% Returns the most bytes that a part may have: RabbitMQ's largest message, and room for the rest.
@@ -98,8 +99,9 @@ decode_part(Binary) ->
 -spec upgrade_reply(map()) -> part().
 upgrade_reply(#{complete := Complete, held := Held, interval := Interval} = Reply) ->
     Until = case Complete of true -> Held; false -> warren_replication_progress:long_ago() end,
-    maps:merge(#{version => 1, opaque => [], marks => #{}, orphaned => #{}, complete_until => Until,
-                 acknowledged_until => Until - Interval}, maps:without([held, interval], Reply)).
+    maps:merge(#{version => 1, opaque => [], ended => [], marks => #{}, orphaned => #{},
+                 complete_until => Until, acknowledged_until => Until - Interval},
+               maps:without([held, interval], Reply)).
 
 -spec map_objects(fun((term()) -> term()), map()) -> map().
 map_objects(Function, #{definitions := #{objects := Objects} = Definitions} = Part) ->
@@ -111,8 +113,9 @@ decode_object(Binary) -> try decode(Binary) catch error:{invalid, _} -> undecoda
 
 %% Says whether a part changes more in the store than its times.
 -spec has_news(map()) -> boolean().
-has_news(#{batches := Batches, removed := Removed, marks := Marks, orphaned := Orphaned} = Part) ->
-    {Batches, Removed, Marks, Orphaned, maps:with(?OPTIONAL, Part)} =/= {[], #{}, #{}, #{}, #{}}.
+has_news(Part) ->
+    maps:with([batches, removed, marks, orphaned, ended | ?OPTIONAL], Part)
+        =/= #{batches => [], removed => #{}, marks => #{}, orphaned => #{}, ended => []}.
 
 -spec decode(term()) -> term().
 decode(Binary) ->
@@ -134,7 +137,7 @@ select_fields(_, _, _) -> error({invalid, term}).
 %% It may raise in place of returning false.
 -spec is_valid(atom(), term()) -> boolean().
 is_valid(Key, Value) when Key =:= session; Key =:= cluster -> is_binary(Value);
-is_valid(Key, Value) when Key =:= unreadable; Key =:= opaque; Key =:= drained ->
+is_valid(Key, Value) when Key =:= unreadable; Key =:= opaque; Key =:= drained; Key =:= ended ->
     lists:all(fun is_binary/1, Value);
 is_valid(Key, Value) when Key =:= cursors; Key =:= taken; Key =:= orphaned -> is_by_id(fun is_index/1, Value);
 is_valid(Key, Value) when Key =:= complete_until; Key =:= acknowledged_until ->

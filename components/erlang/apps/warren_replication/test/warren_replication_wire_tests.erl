@@ -22,7 +22,7 @@ draw_part() ->
     #{number => 1, clock => 5000, cluster => draw_id(), now => 1, epoch => 1, complete => pick([true, false]),
       complete_until => 9, acknowledged_until => -40, waiting => draw_index(),
       opaque => draw_list(fun draw_id/0), unreadable => draw_list(fun draw_id/0),
-      drained => draw_list(fun draw_id/0),
+      drained => draw_list(fun draw_id/0), ended => [draw_id()],
       batches =>
           draw_list(fun() -> (warren_replication_fake:batch(draw_id(),
                                                             draw_indexes()))#{stamp => {3, 4}} end),
