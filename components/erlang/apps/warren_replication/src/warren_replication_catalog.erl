@@ -14,7 +14,8 @@
                   position :: warren_replication_metadata:position(), queues = #{} :: map(),
                   unnamed = false :: boolean(), opaque = [] :: [binary()], region = #{} :: map(),
                   export = none :: none | warren_replication_definitions:export(),
-                  is_exported = false :: boolean(), exported :: time(), next_export :: time()}).
+                  is_exported = false :: boolean(), is_following = false :: boolean(),
+                  exported :: time(), next_export :: time()}).
 -opaque catalog() :: #catalog{}.
 
 %% The pause after an export, as a multiple of the time that it took, and in milliseconds at most.
@@ -55,12 +56,24 @@ read_queues(#catalog{peer = Peer, config = Config} = Catalog) ->
                     region = #{cluster => rabbit_nodes:persistent_cluster_id(), relay => Relay}}.
 
 -spec export(time(), catalog()) -> catalog().
-export(Began, #catalog{is_exported = true} = Catalog) -> Catalog#catalog{exported = Began};
-export(Began, #catalog{next_export = Due, config = Config} = Catalog) when Began >= Due ->
-    {Took, Export} = timer:tc(fun() -> warren_replication_definitions:export(Config) end, millisecond),
-    Catalog#catalog{export = Export, is_exported = true, exported = Began,
-                    next_export = now_ms() + min(?LONGEST_PAUSE, ?PAUSE * Took)};
-export(_, Catalog) -> Catalog.
+export(Began, #catalog{config = Config, next_export = Due} = Catalog) ->
+    IsFollowing = warren_replication_follower:is_following(Config),
+    case Catalog of
+        #catalog{is_exported = true, is_following = IsFollowing} -> Catalog#catalog{exported = Began};
+        _ when Began < Due -> Catalog;
+        _ ->
+            {Took, Export} = timer:tc(fun() -> read_export(IsFollowing, Config) end, millisecond),
+            Catalog#catalog{export = Export, is_exported = true, is_following = IsFollowing, exported = Began,
+                            next_export = now_ms() + min(?LONGEST_PAUSE, ?PAUSE * Took)}
+    end.
+
+-spec read_export(boolean(), warren_replication_config:config()) ->
+          none | warren_replication_definitions:export().
+read_export(IsFollowing, Config) ->
+    case warren_replication_definitions:export(Config) of
+        #{} = Export when IsFollowing -> Export#{serving := none};
+        Export -> Export
+    end.
 
 -spec list_queues(catalog()) -> #{warren_replication_wire:id() => queue()}.
 list_queues(#catalog{queues = Queues}) -> Queues.

@@ -4,7 +4,7 @@
 %% over another one's traffic only creates what it lacks. Neither touches what the stack declares.
 -module(warren_replication_follower).
 
--export([run/2, plan_changes/4]).
+-export([run/2, is_following/1, plan_changes/4]).
 
 -type key() :: warren_replication_definitions:key().
 -type objects() :: warren_replication_definitions:objects().
@@ -35,6 +35,7 @@ run(Source, Config) -> run(Source, Config, {none, warren_replication_metadata:ne
 run(Source, Config, {Last, Before, Retry}) ->
     Directive = warren_replication_status:read_directive(),
     Followed = find_followed(Source, Directive),
+    warren_replication_status:update({replica, Source}, #{Key => 0 || Key := 0 <- Followed}),
     Cause = {Directive, warren_replication_status:read_field({definitions, Source}, arrival)},
     {Changed, Position} = warren_replication_metadata:detect_change(Before),
     Due = case Cause =/= Last orelse Changed orelse now_ms() >= Retry of
@@ -45,6 +46,14 @@ run(Source, Config, {Last, Before, Retry}) ->
     warren_replication_status:update({replica, Source}, maps:merge(Followed, Adopted)),
     timer:sleep(?INTERVAL),
     run(Source, Config, {Cause, Position, Due}).
+
+%% Says whether this region's definitions may still change after another one's. Nobody may follow them then:
+%% an old primary would undo its own last changes.
+-spec is_following(config()) -> boolean().
+is_following(#{peers := Peers}) ->
+    not maps:get(open, warren_replication_status:read_directive(), false) andalso
+        lists:any(fun is_integer/1, [warren_replication_status:read_field({replica, Peer}, followed_until)
+                                     || Peer := _ <- Peers]).
 
 %% Returns what to report after the next comparison: up to which time a promoted standby has the old primary's
 %% definitions. Its agent waits for that before it opens.
