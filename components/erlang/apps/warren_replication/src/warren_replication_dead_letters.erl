@@ -59,7 +59,7 @@ route_letter(Record, Reason, Content) ->
         Dead = mc:set_ttl(undefined, mc:record_death(Reason, Name, Content)),
         Letter = mc:set_annotation(x, Address, mc:set_annotation(rk, Keys, Dead)),
         {_, Names} = rabbit_dead_letter:detect_cycles(Reason, Letter,
-                                                      rabbit_exchange:route(Exchange, Letter)),
+                                                      rabbit_exchange:route(Exchange, Letter, #{})),
         [{Target, Letter} || Queue <- Names, {ok, Target} <- [rabbit_amqqueue:lookup(Queue)]]
     else
         _ -> []

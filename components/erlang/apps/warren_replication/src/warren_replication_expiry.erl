@@ -66,8 +66,8 @@ add_consumers(Records, Held) ->
     IsOld = fun(Record) -> maps:get(amqqueue:get_name(Record), Held, false) end,
     {Old, New} = lists:partition(IsOld, Records),
     Checkout = rabbit_fifo:make_checkout({consumer_tag(), self()}, {auto, {simple_prefetch, 0}},
-                                         #{ack => true, prefetch => 0, args => [], username => <<"warren">>,
-                                           priority => ?PRIORITY}),
+                                         #{ack => true, prefetch => 0, username => <<"warren">>,
+                                           args => [{<<"x-priority">>, long, ?PRIORITY}]}),
     Add = fun(Record) ->
                   Leader = warren_replication_enqueue:find_leader(Record),
                   element(1, ra:process_command(Leader, Checkout, ?TIMEOUT)) =:= ok

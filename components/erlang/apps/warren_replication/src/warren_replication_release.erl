@@ -112,7 +112,8 @@ release_queue(Queue, {Index, Left}, Deadline) ->
 -spec settle_ready(queue(), {atom(), node()}, {index(), pos_integer()}) -> non_neg_integer().
 settle_ready(Queue, {_, Node} = Leader, {Index, Count}) ->
     Consumer = {<<"warren.release">>, spawn(Node, ?MODULE, discard_deliveries, [self()])},
-    Meta = #{ack => true, prefetch => Count, args => [], username => <<"warren">>, priority => ?PRIORITY},
+    Meta = #{ack => true, prefetch => Count, username => <<"warren">>,
+             args => [{<<"x-priority">>, long, ?PRIORITY}]},
     Checkout = rabbit_fifo:make_checkout(Consumer, {once, {simple_prefetch, Count}}, Meta),
     {ok, #{key := Key}} = send_command(Leader, Checkout),
     {_, Delivered} = warren_replication_fifo:query(Leader, list_checked_out, [Key, Count], ?TIMEOUT),
