@@ -100,3 +100,22 @@ def test_queue_without_a_leader_is_named_and_others_go_on(pair):
     primary.evaluate("ok = ra:restart_server(quorum_queues, {'%2F_stopped', node()})")
     standby.catch_up(primary)
     assert standby.replica(primary)["messages"] == 1
+
+
+def test_standby_with_an_alarm_counts_what_waits_and_drops_what_was_acknowledged(pair):
+    primary, standby = pair.primary, pair.standby
+    primary.declare("work")
+    primary.publish("work", [b"acknowledged"])
+    standby.catch_up(primary)
+    standby.evaluate("rabbit_disk_monitor:set_disk_free_limit(1 bsl 55)")
+    try:
+        standby.wait_for_replica(primary, lambda replica: replica["paused"])
+        standby.catch_up(primary)
+        for count in (1, 2, 3):
+            primary.publish("work", [b"waits"])
+            wait_for_value(lambda: standby.replica(primary)["waiting"], count)
+        primary.consume("work", 1)
+        wait_for_value(lambda: standby.replica(primary)["messages"], 0)
+    finally:
+        standby.evaluate("rabbit_disk_monitor:set_disk_free_limit(50_000_000)")
+    wait_for_value(lambda: standby.replica(primary)["messages"], 3)

@@ -39,11 +39,16 @@
 -spec new(index(), stamp()) -> cursor().
 new(Sent, Stamp) -> #cursor{sent = Sent, stamp = Stamp, applied = Sent}.
 
-%% Returns the next question for the queue. It asks for a page only when the last one is sent.
+%% Returns the next question for the queue. It asks for a page only when the last one is sent, and until
+%% then for the number of new messages.
 -spec ask(pos_integer(), cursor()) -> map().
 ask(Limit, #cursor{listed = Listed, edges = Edges, backlog = Backlog} = Cursor) ->
-    #{listed => Listed, edges => Edges, limit => case Backlog of [] -> Limit; _ -> 0 end,
-      applied => Cursor#cursor.applied, term => Cursor#cursor.term, stamp => Cursor#cursor.stamp}.
+    Page = case Backlog of
+               [] -> #{listed => Listed, limit => Limit};
+               _ -> #{listed => max(Listed, Cursor#cursor.newest), limit => 0}
+           end,
+    Page#{edges => Edges, applied => Cursor#cursor.applied, term => Cursor#cursor.term,
+          stamp => Cursor#cursor.stamp}.
 
 %% Returns the sent messages that have gone. Since: when the last observation was still true.
 -spec observe(observation(), time(), cursor()) -> {[dated()], cursor()}.
@@ -70,8 +75,10 @@ observe_queue(#{heads := Heads, loose := Loose, edges := Edges, dead := Dead} = 
     Gone = [{Time, warren_replication_ranges:subtract(Ranges, Loose)} || {Time, Ranges} <- Delivered],
     Staying = [{Time, warren_replication_ranges:intersect(Ranges, Loose)} || {Time, Ranges} <- Delivered],
     Backlog = drop_gone(unite([Ranges || {_, Ranges} <- Gone]), Cursor#cursor.backlog),
+    Unlisted = maps:get(unlisted, Observation)
+        + case Cursor#cursor.backlog of [] -> 0; _ -> Cursor#cursor.unlisted end,
     Pruned = Cursor#cursor{spans = #{Bucket => Rest || Bucket := {_, Rest} <- Popped}, edges = Edges,
-                           dead = Dead, loose = Staying, backlog = Backlog},
+                           dead = Dead, loose = Staying, backlog = Backlog, unlisted = Unlisted},
     {Missing, Next} = add_page(Observation, Since, Pruned),
     {[{warren_replication_progress:long_ago(), Missing} | Gone], Next}.
 
@@ -86,8 +93,7 @@ pop_spans(Head, Spans, Left) ->
 
 %% Returns the indexes that the page passes over.
 -spec add_page(observation(), time(), cursor()) -> {ranges(), cursor()}.
-add_page(#{page := Page, newest := Newest} = Observation, Since,
-         #cursor{listed = Before, sent = Sent} = Cursor) ->
+add_page(#{page := Page, newest := Newest}, Since, #cursor{listed = Before, sent = Sent} = Cursor) ->
     {Last, Spans} = lists:foldl(fun add_span/2, {Before, Cursor#cursor.spans}, Page),
     Listed = case Newest =< Last of true -> max(Last, Sent); false -> Last end,
     Arrived = case Cursor#cursor.newest =< Before of
@@ -99,7 +105,6 @@ add_page(#{page := Page, newest := Newest} = Observation, Since,
     {warren_replication_ranges:subtract([{Before + 1, Listed} || Listed > Before], Live),
      Cursor#cursor{listed = Listed, newest = Newest, spans = maps:remove(loose, Spans),
                    loose = merge_dates([Dated || {_, [_ | _]} = Dated <- Loose]),
-                   unlisted = maps:get(unlisted, Observation, Cursor#cursor.unlisted),
                    backlog = Cursor#cursor.backlog ++ drop_sent(Sent, Page)}}.
 
 %% A span takes in the dead indexes before its message, so that neighbours join.
@@ -165,7 +170,7 @@ find_position(#cursor{sent = Sent, listed = Listed, newest = Newest}) -> {min(Se
 needs_page(#cursor{backlog = Backlog, listed = Listed, newest = Newest}) ->
     Backlog =:= [] andalso Listed < Newest.
 
-%% Returns how many messages the receiver lacks, as of the last page.
+%% Returns how many messages the receiver lacks, with those that have left since the last page.
 -spec count_waiting(cursor()) -> non_neg_integer().
 count_waiting(#cursor{backlog = {First, Last}}) -> Last - First + 1;
 count_waiting(#cursor{backlog = Backlog, unlisted = Unlisted}) -> length(Backlog) + Unlisted.

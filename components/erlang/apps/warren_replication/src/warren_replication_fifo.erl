@@ -17,10 +17,10 @@
 %% It asks for at most `limit` messages after the index `listed`. edges: those of the last inspection.
 -type question() :: #{listed := index(), limit := non_neg_integer(), edges := #{bucket() => index()}, _ => _}.
 %% heads: each bucket's first index. edges: the last index in the front half of its queue. unlisted: how many
-%% messages come after the page, if one was asked for.
+%% messages come after the page.
 -type inspection() :: #{heads := #{bucket() => index()}, edges := #{bucket() => index()}, loose := ranges(),
                         dead := #{reason() => ranges()}, page := [entry()], newest := index(),
-                        unlisted => non_neg_integer(), _ => _}.
+                        unlisted := non_neg_integer(), _ => _}.
 -type context() :: #{machine_version := non_neg_integer(), _ => _}.
 -type buckets() :: #{bucket() => {pos_integer(), Rear :: list(), Front :: list()}}.
 -type parts() :: {buckets(), Loose :: [entry()], Dead :: [{reason(), index()}]}.
@@ -69,7 +69,6 @@ find_edge([Head | _] = Front, Known) ->
     end.
 
 -spec list_page({index(), non_neg_integer()}, [entry()], buckets(), #{bucket() => index()}) -> map().
-list_page({_, 0}, _, _, _) -> #{page => []};
 list_page({Listed, Limit} = Wanted, Loose, Buckets, Edges) ->
     New = lists:dropwhile(fun({Index, _, _}) -> Index =< Listed end, Loose),
     Add = fun(Bucket, Queue, {Page, Total}) ->
@@ -81,7 +80,7 @@ list_page({Listed, Limit} = Wanted, Loose, Buckets, Edges) ->
     #{page => Page, unlisted => Total - length(Page)}.
 
 %% Returns the oldest messages after an index, and how many there are after it.
--spec list_bucket({index(), pos_integer()}, {_, list(), list()}, index()) -> {list(), non_neg_integer()}.
+-spec list_bucket({index(), non_neg_integer()}, {_, list(), list()}, index()) -> {list(), non_neg_integer()}.
 list_bucket({Listed, Limit}, {_, Rear, Front}, Edge) ->
     Older = case Edge > Listed of
                 true -> lists:dropwhile(fun(Message) -> to_index(Message) =< Listed end, Front);

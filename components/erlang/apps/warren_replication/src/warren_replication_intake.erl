@@ -19,6 +19,7 @@
 %% Starts a session, and returns what its first request says of the store.
 -spec open(binary(), binary(), warren_replication_config:config()) -> {map(), intake()}.
 open(Source, Session, Config) ->
+    warren_replication_status:update({replica, Source}, #{drained => []}),
     Stored = warren_replication_store:command({open, Source, Session}),
     warren_replication_history:record_session(Source, Stored, Config),
     {warren_replication_store:inspect(describe_cursors, [Source]),

@@ -15,6 +15,7 @@ change_queue({Live, Last}) ->
 inspect(#{listed := Listed, limit := Limit}, {Live, Last}) ->
     All = lists:sort([{Index, 100, In} || Index := In <- Live]),
     #{applied => Last, term => 1, edges => #{}, dead => #{}, newest => lists:max([0 | maps:keys(Live)]),
+      unlisted => max(0, length([Index || Index := _ <- Live, Index > Listed]) - Limit),
       heads => #{In => Index || {Index, _, In} <- lists:reverse(All), In =/= loose},
       loose => warren_replication_ranges:from_list([Index || {Index, _, loose} <- All]),
       page => lists:sublist([Entry || {Index, _, _} = Entry <- All, Index > Listed], Limit)}.
