@@ -85,10 +85,16 @@ def convert_to_stack(
     values["dr"].pop("shape", None)
     values["dr"].pop("replicate", None)
     drop_invalid_settings(values, stack, notes)
-    replicated = standby.can_replicate(values, stack)
-    values["dr"] |= standby.choose_dr_settings(parse(values, stack), notes, replicated=replicated)
-    if values["dr"].get("shape") == "active-passive" and not replicated:
+    settings = parse(values, stack)
+    standby.restrict_feeders_to_primary(values, settings, notes)
+    obstacles = standby.find_replication_obstacles(values, settings, stack)
+    values["dr"] |= standby.choose_dr_settings(settings, notes, replicated=not obstacles)
+    if values["dr"].get("shape") == "active-passive" and obstacles:
         drop_invalid_settings(values, stack, notes)
+    final = parse(values, stack)
+    outcome = "standby copies too" if final.dr.replicates_queues else "queues are not replicated"
+    for obstacle in obstacles:
+        notes.add_change(("dr",), f"{outcome}: {obstacle}")
     text = stack_text.format_stack_file(values, notes.comments_by_path(), head)
     if len(text.encode()) > yaml_file.MAX_BYTES:
         raise standby.too_large_error(
@@ -96,7 +102,6 @@ def convert_to_stack(
         )
     users = values.get("topology", {}).get("users", {})
     logins = values["broker"].get("authentication", {}).get("secrets", ())
-    final = parse(values, stack)
     protection = judge_protection(final.dr, final.links, final.topology)
     return ImportedStack(
         values,
@@ -105,7 +110,7 @@ def convert_to_stack(
         {key: source.configuration[key] for key in logins},
         _count_objects(values),
         protection,
-        standby.describe_protection(final, protection),
+        standby.describe_protection(final, protection, obstacles),
     )
 
 

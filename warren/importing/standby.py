@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import zlib
 from collections import defaultdict
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from warren.components.packing import MAX_AGENT_CONFIGURATION_BYTES, MAX_OBJECT_BYTES
@@ -16,12 +16,18 @@ from warren.components.settings.models.dr import list_application_exchanges
 from warren.components.settings.models.links.copy import find_copy_obstacle
 from warren.components.settings.models.topology.exchanges import build_exact_pattern
 from warren.components.settings.models.topology.vhost import Binding, Vhost
+from warren.components.settings.rules.fence import MIN_FENCING_SERIES
 from warren.components.settings.rules.protection import (
     UNDECLARED,
     Protection,
     describe_unlinked_standbys,
     format_names,
 )
+from warren.components.settings.rules.replication import (
+    list_duplicating_shovels,
+    list_duplicating_upstreams,
+)
+from warren.components.settings.validation.model import format_key_path
 from warren.errors import WarrenError
 from warren.importing.notes import Notes
 
@@ -32,9 +38,36 @@ _CLASSIC = (
 )
 
 
-def can_replicate(values: Mapping[str, Any], stack: str) -> bool:
-    """Returns whether a stack without a shape would be valid with the replication of queues."""
-    return not find_settings_errors({**values, "dr": {**values["dr"], **_REPLICATED}}, stack)
+def restrict_feeders_to_primary(values: dict[str, Any], settings: Settings, notes: Notes) -> None:
+    """Writes `regions` for the shovels and upstreams that would duplicate replicated messages."""
+    if not settings.broker.is_at_least(*MIN_FENCING_SERIES):
+        return
+    dr = settings.dr
+    for name, vhost in settings.topology.vhosts.items():
+        feeders = {("shovels", key) for key in list_duplicating_shovels(settings, vhost)}
+        for policy in vhost.policies.values():
+            feeders |= {("upstreams", key) for key in list_duplicating_upstreams(dr, vhost, policy)}
+        for section, key in sorted(feeders):
+            values["topology"]["vhosts"][name][section][key]["regions"] = [dr.primary]
+            notes.add_change(
+                ("topology", "vhosts", name, section, key),
+                f"runs in {dr.primary} alone, since a standby would move the same messages again. After a "
+                "failover or switchover, write the new primary under regions and run `warren up`",
+            )
+
+
+def find_replication_obstacles(
+    values: Mapping[str, Any], settings: Settings, stack: str
+) -> list[str]:
+    """Returns why a stack without a shape can't replicate to its standbys, each with a key and a remedy."""
+    if not settings.dr.standby:
+        return []
+    if not settings.broker.is_at_least(*MIN_FENCING_SERIES):
+        return [
+            f"broker.version: {settings.broker.version} is too old; use an image of RabbitMQ 4.3 or later"
+        ]
+    errors = find_settings_errors({**values, "dr": {**values["dr"], **_REPLICATED}}, stack)
+    return [f"{format_key_path(loc)}: {text}" for loc, text in errors]
 
 
 def choose_dr_settings(settings: Settings, notes: Notes, *, replicated: bool) -> dict[str, Any]:
@@ -82,7 +115,7 @@ def choose_dr_settings(settings: Settings, notes: Notes, *, replicated: bool) ->
     }
 
 
-def describe_protection(settings: Settings, verdict: Protection) -> str:
+def describe_protection(settings: Settings, verdict: Protection, obstacles: Sequence[str]) -> str:
     """Returns the end of an import's report: what a failover would protect, and what not."""
     dr, links = settings.dr, settings.links
     lines = ["What a failover would protect:"]
@@ -102,7 +135,9 @@ def describe_protection(settings: Settings, verdict: Protection) -> str:
     sentences = [
         *(gap.describe() for gap in verdict.gaps),
         *describe_unlinked_standbys(dr, links),
-        _CLASSIC if dr.replicates_queues else UNDECLARED,
+        _CLASSIC
+        if dr.replicates_queues
+        else f"{UNDECLARED}. Before that, correct {'; '.join(obstacles)}",
     ]
     lines += ["What it would not:", *(f"  {_format_sentence(text)}" for text in sentences)]
     return "\n".join([*lines, ""])

@@ -14,12 +14,15 @@ from warren.components.settings.models.stack import Settings
 from warren.components.settings.models.topology.parameters import (
     UPSTREAM_KEY,
     UPSTREAM_PATTERN_KEY,
-    VhostShovel,
 )
 from warren.components.settings.models.topology.policies import Policy
 from warren.components.settings.models.topology.topology import is_in_region
-from warren.components.settings.models.topology.vhost import Vhost
-from warren.components.settings.rabbitmq.patterns import validate_match_time
+from warren.components.settings.models.topology.vhost import Vhost, VhostObject
+from warren.components.settings.rabbitmq.patterns import (
+    find_pattern_error,
+    matches_pattern,
+    validate_match_time,
+)
 from warren.components.settings.validation.model import Finding
 
 
@@ -115,16 +118,53 @@ def _find_fed_standbys(settings: Settings) -> Iterator[Finding]:
                 )
 
 
+def has_federation_policy_in_standby(settings: Settings) -> bool:
+    """Returns whether a standby has a policy that federates exchanges, with or without its upstreams."""
+    return settings.dr.shape == "active-passive" and any(
+        _is_exchange_federation(policy) and _is_in_several_candidates(settings.dr, policy)
+        for vhost in settings.topology.vhosts.values()
+        for policy in vhost.policies.values()
+    )
+
+
+def _is_exchange_federation(policy: Policy) -> bool:
+    has_upstream = UPSTREAM_KEY in policy.definition or UPSTREAM_PATTERN_KEY in policy.definition
+    return has_upstream and policy.apply_to in ("exchanges", "all")
+
+
+def _is_in_several_candidates(dr: Dr, item: VhostObject) -> bool:
+    return sum(is_in_region(item, region) for region in dr.candidates) > 1
+
+
+def list_duplicating_upstreams(dr: Dr, vhost: Vhost, policy: Policy) -> list[str]:
+    """Returns the upstreams by which a policy fills exchanges in several regions that can become primary.
+
+    An external upstream without `regions` is in the primary alone.
+    """
+    if not _is_exchange_federation(policy):
+        return []
+    pattern = policy.definition.get(UPSTREAM_PATTERN_KEY)
+    is_pattern = isinstance(pattern, str) and find_pattern_error(pattern) is None
+    return [
+        name
+        for name, upstream in vhost.upstreams.items()
+        if name == policy.definition.get(UPSTREAM_KEY)
+        or (is_pattern and matches_pattern(str(pattern), name))
+        if upstream.regions or not upstream.has_external_source
+        if _is_in_several_candidates(dr, policy) and _is_in_several_candidates(dr, upstream)
+    ]
+
+
 def _list_feeders(settings: Settings, vhost: Vhost) -> Iterator[tuple[str, str]]:
     """Yields the keys of what moves the same messages in several regions that can become primary."""
-
-    def is_everywhere(item: Policy | VhostShovel) -> bool:
-        return sum(is_in_region(item, region) for region in settings.dr.candidates) > 1
-
     for key, policy in vhost.policies.items():
-        is_federated = {UPSTREAM_KEY, UPSTREAM_PATTERN_KEY} & policy.definition.keys()
-        if is_federated and policy.apply_to in ("exchanges", "all") and is_everywhere(policy):
+        if list_duplicating_upstreams(settings.dr, vhost, policy):
             yield "policies", key
+    yield from (("shovels", key) for key in list_duplicating_shovels(settings, vhost))
+
+
+def list_duplicating_shovels(settings: Settings, vhost: Vhost) -> Iterator[str]:
+    """Yields the shovels that read the same messages in several regions that can become primary."""
     for key, shovel in vhost.shovels.items():
         source = settings.topology.vhosts.get(shovel.source.vhost or "", vhost)
         queue = source.queues.get(shovel.source.queue or "")
@@ -132,8 +172,8 @@ def _list_feeders(settings: Settings, vhost: Vhost) -> Iterator[tuple[str, str]]
             doubles = bool(shovel.regions) and shovel.source.queue is None
         else:
             doubles = queue is not None and queue.type == "stream"
-        if doubles and is_everywhere(shovel):
-            yield "shovels", key
+        if doubles and _is_in_several_candidates(settings.dr, shovel):
+            yield key
 
 
 def validate_replication_fence(settings: Settings) -> Iterator[Finding]:

@@ -40,6 +40,7 @@ from warren.components.settings.rules.disk_budget import validate_disk_budget
 from warren.components.settings.rules.fence import is_fenced_by_default, validate_fence
 from warren.components.settings.rules.replication import (
     add_default_replication,
+    has_federation_policy_in_standby,
     make_replication_links,
     validate_replication,
     validate_replication_fence,
@@ -60,7 +61,9 @@ def validate_settings(values: Mapping[str, Any]) -> tuple[Settings, list[Finding
     """Returns the settings, and what is wrong with them. If anything is, they are incomplete."""
     if (with_replication := add_default_replication(values)) is not None:
         settings, errors = _validate_as_given(with_replication)
-        if not errors or {"exclude", "ordered", "automatic"} & values["dr"].keys():
+        # Deployed stacks with such a policy have copies alone; the replication would restart their brokers.
+        is_default = not errors and not has_federation_policy_in_standby(settings)
+        if is_default or {"exclude", "ordered", "automatic"} & values["dr"].keys():
             return settings, errors
     return _validate_as_given(values)
 

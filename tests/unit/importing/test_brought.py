@@ -2,6 +2,7 @@
 
 import base64
 import json
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -16,15 +17,17 @@ from warren.importing.placeholders import is_placeholder
 from warren.importing.source import ImportSource
 
 BROUGHT = Path(__file__).with_name("brought")
+OLD_SERIES = replace(TARGET, image="rabbitmq:4.2.5-management")
 VALUES = {"replicaCount": 5, "auth": {"username": "shop", "password": "example"}}
 
 
 class Import:
-    def __init__(self, *paths):
+    def __init__(self, *paths, target=TARGET):
         source, notes = ImportSource(), Notes()
         files.read_files([BROUGHT / path for path in paths], source, notes)
-        result = convert_to_stack(source, TARGET, "dev", notes)
+        result = convert_to_stack(source, target, "dev", notes)
         self.values, self.text, self.report = result.values, result.text, notes.format_report({})
+        self.protection = result.protection_report
         self.broker = result.values["broker"]
         self.vhosts = result.values.get("topology", {}).get("vhosts", {})
         self.users = result.values.get("topology", {}).get("users", {})

@@ -31,8 +31,8 @@ HTTP_LOGIN = "auth_backends.1 = http\nauth_http.user_path = https://192.0.2.1/us
 
 @pytest.fixture
 def copies(monkeypatch):
-    """The stack's queues can't be replicated, as when its shovels would fill a standby."""
-    monkeypatch.setattr(standby, "can_replicate", lambda *_: False)
+    """The stack's queues can't be replicated."""
+    monkeypatch.setattr(standby, "find_replication_obstacles", lambda *_: ["a cause"])
 
 
 def converted(conf="", **document):

@@ -93,6 +93,8 @@ def test_an_upstream_that_would_feed_the_standby_too_is_refused():
         "definition": {"federation-upstream": "old"},
     }
     shop |= {"upstreams": {"old": {"external": "old"}}, "policies": {"fetch": policy}}
+    assert len(kinds(values)) == 2
+    shop["upstreams"]["old"]["regions"] = ["east", "west"]
     [line] = collect_errors(values)
     assert "policies.fetch: runs in a standby too" in line
     policy["regions"] = ["east"]

@@ -1,0 +1,51 @@
+"""Federation and shovels do not cost an imported stack its replication; what does is named."""
+
+from tests.unit.importing.test_brought import OLD_SERIES, Import
+from tests.unit.importing.test_conversion import converted
+from tests.unit.importing.test_external import parameter
+from warren.components.settings import parse
+from warren.components.settings.models.topology.topology import list_parameters_in_region
+
+
+def test_external_federation_keeps_the_replication_and_follows_the_primary():
+    settings = parse(Import("federated-dr.json").values)
+    assert settings.dr.replicate == "queues"
+    assert settings.topology.vhosts["shop"].policies["fed"].regions is None
+    for region, upstreams in (("east", 0), ("west", 1)):
+        assert len([*list_parameters_in_region(settings.topology, region, "west")]) == upstreams
+
+
+def test_a_federated_stack_with_copies_gets_no_replication_unasked():
+    values = Import("federated-dr.json").values
+    values["dr"].pop("replicate", None)
+    assert {link.kind for link in parse(values).links} == {"copy"}
+
+
+def test_a_shovel_from_a_stream_runs_in_the_primary_alone():
+    ends = {"src-uri": "amqp://", "src-queue": "log", "dest-uri": "amqp://", "dest-queue": "work"}
+    settings, report = converted(
+        queues=[{"name": "log", "type": "stream"}, {"name": "work"}],
+        parameters=[parameter("shovel", "feed", ends)],
+    )
+    assert settings.dr.replicate == "queues"
+    assert settings.topology.vhosts["/"].shovels["feed"].regions == ["east"]
+    assert "shovels.feed: runs in east alone" in report
+
+
+def test_federation_between_vhosts_leaves_the_standby_its_policy():
+    keys = {"federation-upstream-set": "all", "max-length": 5}
+    settings, report = converted(
+        vhosts=[{"name": name} for name in "ab"],
+        policies=[{"name": "fed", "pattern": "^orders$", "definition": keys}],
+        parameters=[parameter("federation-upstream", x, {"uri": f"amqp:///{x}"}) for x in "ab"],
+    )
+    vhost = settings.topology.vhosts["/"]
+    assert (settings.dr.replicate, vhost.policies["fed"].regions) == ("queues", None)
+    assert [item.regions for item in vhost.upstreams.values()] == [["east"], ["east"]]
+    assert "After a failover" in report
+
+
+def test_the_cause_of_standby_copies_is_named():
+    found = Import("federated-dr.json", target=OLD_SERIES)
+    assert "dr: queues are not replicated: broker.version" in found.report
+    assert "4.3 or later" in found.protection.splitlines()[-1]
