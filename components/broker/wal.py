@@ -7,13 +7,12 @@ Up to RabbitMQ 4.2 `raft.wal_max_size_bytes` sets it. 4.3 accepts that key and i
 from __future__ import annotations
 
 from warren.components.broker.memory import memory_for_rabbitmq
-from warren.components.settings.models.broker.broker import Broker
+from warren.components.settings.models.broker.broker import DEFAULT_WAL_BYTES, Broker
 
 _RAFT_KEY = "raft.wal_max_size_bytes"
 _QUORUM_KEY = "quorum_queue.wal_max_size_bytes"
 
 _MIB = 2**20
-_RABBITMQ_DEFAULT = 512 * _MIB
 _MIN_WAL_BYTES = 16 * _MIB
 _RESERVED_BYTES = 256 * _MIB
 """Bytes for an idle broker, Khepri's WAL, and the chunks of 32 MiB in which Ra reads a WAL."""
@@ -26,7 +25,7 @@ def _compute_wal_size(broker: Broker) -> int | None:
     memory = memory_for_rabbitmq(broker.resources.memory)
     room = int(memory * broker.configuration.vm_memory_high_watermark) - _RESERVED_BYTES
     size = max(room // _WALS_IN_MEMORY // _MIB * _MIB, _MIN_WAL_BYTES)
-    return size if size < _RABBITMQ_DEFAULT else None
+    return size if size < DEFAULT_WAL_BYTES else None
 
 
 def wal_conf_keys(broker: Broker) -> dict[str, str]:

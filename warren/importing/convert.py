@@ -2,12 +2,17 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
 from warren.components.settings import parse
-from warren.components.settings.models.broker.broker import Broker, find_missing_exchange_plugin
+from warren.components.settings.models.broker.broker import (
+    DEFAULT_WAL_BYTES,
+    Broker,
+    find_missing_exchange_plugin,
+)
 from warren.components.settings.rules.protection import Protection, judge_protection
 from warren.components.settings.rules.topology import PERMIT
 from warren.importing import applications, configuration, definitions, files, ingress, standby
@@ -21,6 +26,7 @@ from warren.importing.users import Credential
 from warren.importing.validation import has_more_values
 from warren.runtime import stack_text, yaml_file
 from warren.scaffold.stack import NewStackOptions, build_base_settings
+from warren.scaffold.survey import parse_quantity
 
 Item = dict[str, Any]
 
@@ -61,6 +67,7 @@ def convert_to_stack(
     topology, secrets = definitions.convert_topology(source.definitions, notes, source.clusters)
     vhosts = topology.get("vhosts", {})
     _add_topology_requirements(vhosts, broker, notes)
+    _raise_small_storage(broker, notes)
     _drop_service_type(broker, target, notes)
     values, remarks = build_base_settings(target, broker, source.storage_class, PRIVATE_RANGES)
     for loc, texts in remarks.items():
@@ -141,6 +148,24 @@ def _add_topology_requirements(vhosts: Mapping[str, Item], broker: Item, notes: 
         plugin for kind in kinds if (plugin := find_missing_exchange_plugin(kind, default))
     }:
         broker["plugins"] = sorted({*broker.get("plugins", ()), *needed})
+
+
+def _raise_small_storage(broker: Item, notes: Notes) -> None:
+    """Enlarges a volume that has no room for two write-ahead logs, one written and one being flushed."""
+    default = Broker()
+    storage = broker.get("storage", default.storage)
+    limit = broker.get("configuration", {}).get(
+        "disk_free_limit", default.configuration.disk_free_limit
+    )
+    needed = parse_quantity(limit) + 2 * DEFAULT_WAL_BYTES
+    if 0 < parse_quantity(storage) < needed < math.inf:
+        broker["storage"] = f"{math.ceil(needed / 2**30) + 1}Gi"
+        notes.add_change(
+            ("broker", "storage"),
+            f"{broker['storage']} instead of {storage}: the disk alarm blocks publishers below {limit} of "
+            "free space, and write-ahead logs take up to 1Gi. For a smaller volume, write a lower "
+            "broker.configuration.disk_free_limit",
+        )
 
 
 def _drop_service_type(broker: Item, target: NewStackOptions, notes: Notes) -> None:

@@ -65,6 +65,9 @@ class Resources(Model):
     )
 
 
+DEFAULT_WAL_BYTES = 512 * 2**20
+"""RabbitMQ's default size of the write-ahead log of quorum queues."""
+
 _LOG_FORMATTER = "log.console.formatter"
 
 
@@ -168,7 +171,7 @@ class Broker(Model):
 
     def find_errors(self) -> Iterator[Finding]:
         """Reports sizes that do not fit each other, and keys without an effect."""
-        resources, limit = self.resources, self.configuration.disk_free_limit
+        resources = self.resources
         if parse_quantity(resources.memory) < 256 * 2**20:
             yield (
                 ("resources", "memory"),
@@ -183,12 +186,7 @@ class Broker(Model):
                 f"{resources.cpu_limit} is less than cpu_request ({resources.cpu_request}); raise it, "
                 "or leave it out",
             )
-        if parse_quantity(limit) >= parse_quantity(self.storage):
-            yield (
-                ("configuration", "disk_free_limit"),
-                f"{limit} is not less than storage ({self.storage}), so the disk alarm would never "
-                "clear; lower it, or raise storage",
-            )
+        yield from _validate_storage(self)
         for key in ("node_port", "primary_node_port"):
             if getattr(self.service, key) is not None and self.service.type != "NodePort":
                 yield (
@@ -226,6 +224,7 @@ class Broker(Model):
     def warnings(self) -> list[Finding]:
         """Valid settings that may be a mistake."""
         return [
+            *_find_storage_warnings(self),
             *find_plugin_warnings(self),
             *find_key_warnings(
                 self.configuration.additional, self.version, self.image, enabled_plugins(self)
@@ -246,6 +245,36 @@ class Broker(Model):
     def is_at_least(self, major: int, minor: int) -> bool:
         """Returns whether the image's series is the given one or newer."""
         return parse_major_minor(self.version) >= (major, minor)
+
+
+def _validate_storage(broker: Broker) -> Iterator[Finding]:
+    limit = broker.configuration.disk_free_limit
+    if parse_quantity(limit) < parse_quantity(broker.storage):
+        return
+    if "disk_free_limit" in broker.configuration.model_fields_set:
+        yield (
+            ("configuration", "disk_free_limit"),
+            f"{limit} is not less than storage ({broker.storage}), so the disk alarm would never "
+            "clear; lower it, or raise storage",
+        )
+    else:
+        yield (
+            "storage",
+            f"{broker.storage} is not more than the {limit} that brokers keep free by default, so the disk "
+            "alarm would never clear; raise it, or write a lower broker.configuration.disk_free_limit",
+        )
+
+
+def _find_storage_warnings(broker: Broker) -> Iterator[Finding]:
+    limit = broker.configuration.disk_free_limit
+    room = int(parse_quantity(broker.storage) - parse_quantity(limit))
+    if room < DEFAULT_WAL_BYTES:
+        yield (
+            "storage",
+            f"{broker.storage} leaves {room // 2**20} MiB until the disk alarm blocks publishers, which the "
+            "write-ahead log may fill even if all queues are empty; raise it, or write a "
+            f"broker.configuration.disk_free_limit below {limit}",
+        )
 
 
 def enabled_plugins(broker: Broker) -> frozenset[str]:
