@@ -20,7 +20,7 @@ from warren.importing.invalid_settings import drop_invalid_settings
 from warren.importing.logins import PRIVATE_RANGES
 from warren.importing.notes import Notes
 from warren.importing.queues import RELAXED_REDECLARATION_KEY
-from warren.importing.series_defaults import keep_old_defaults
+from warren.importing.series_defaults import drop_global_qos_permit, keep_old_defaults
 from warren.importing.source import ImportSource
 from warren.importing.users import Credential
 from warren.importing.validation import has_more_values
@@ -73,6 +73,7 @@ def convert_to_stack(
     for loc, texts in remarks.items():
         for remark in texts:
             notes.add_change(loc, remark)
+    drop_global_qos_permit(values["broker"], notes)
     keep_old_defaults(source.version, values["broker"], notes)
     applications.note_application_needs(topology, notes)
     if source.management:

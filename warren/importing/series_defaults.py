@@ -9,7 +9,11 @@ import re
 from dataclasses import dataclass
 from typing import Any
 
-from warren.components.settings.models.broker.broker import Broker
+from warren.components.settings.models.broker.broker import (
+    GLOBAL_QOS_HAZARD,
+    PERMIT_GLOBAL_QOS,
+    Broker,
+)
 from warren.components.settings.values import parse_major_minor
 from warren.importing.notes import Notes
 
@@ -85,10 +89,15 @@ _CHANGES = (
         )
         for feature, what in (
             ("transient_nonexcl_queues", "queues that are neither durable nor exclusive are"),
-            ("global_qos", "a prefetch for a whole channel (global QoS) is"),
             ("amqp_address_v1", "addresses of AMQP 1.0 in the first format are"),
             ("queue_master_locator", "the argument x-queue-master-locator is"),
         )
+    ),
+    _ChangedDefault(
+        (4, 3),
+        "a prefetch for a whole channel (global QoS) applies to each consumer, so a channel with several "
+        "gets more messages at once. Do not permit global QoS: quorum queues would refuse these consumers",
+        PERMIT_GLOBAL_QOS,
     ),
     _ChangedDefault((4, 3), "consumer_timeout no longer applies to classic queues and streams"),
 )
@@ -129,3 +138,18 @@ def keep_old_defaults(version: str, broker: Item, notes: Notes) -> None:
                 ("broker", "configuration", change.key),
                 f"keeps the default of {release[0]}: {text}",
             )
+
+
+def drop_global_qos_permit(broker: Item, notes: Notes) -> None:
+    """Leaves out a permit for global QoS, and warns of a series that needs none."""
+    additional = broker.get("configuration", {}).get("additional", {})
+    if additional.get(PERMIT_GLOBAL_QOS) is True:
+        del additional[PERMIT_GLOBAL_QOS]
+        notes.add_omission(PERMIT_GLOBAL_QOS, GLOBAL_QOS_HAZARD)
+    series = parse_major_minor(broker.get("version", Broker().version))
+    if series < (4, 3) and PERMIT_GLOBAL_QOS not in additional:
+        notes.add_change(
+            ("broker", "version"),
+            f"{GLOBAL_QOS_HAZARD}. Before RabbitMQ 4.3 that is the default; for such consumers, write "
+            f"{PERMIT_GLOBAL_QOS}: false under broker.configuration.additional",
+        )

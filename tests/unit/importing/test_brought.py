@@ -83,14 +83,14 @@ def test_a_consumer_timeout_of_a_leap_year_is_kept():
 def test_max_message_size_of_3_13_is_kept_and_changed_defaults_are_reported():
     found = Import("large-messages-3.13.json")
     assert found.broker["configuration"]["max_message_size"] == 128 * 2**20
-    for change in ("0.6 of the memory", "frame_max below 8192", "permit.global_qos"):
+    for change in ("0.6 of the memory", "frame_max below 8192", "global QoS"):
         assert change in found.report
 
 
 def test_report_lists_only_changed_defaults_that_are_not_overridden(write):
     newer = Import("celery-default.json")
     assert "max_message_size" not in newer.broker["configuration"]
-    assert ("frame_max" in newer.report, "permit.global_qos" in newer.report) == (False, True)
+    assert ("frame_max" in newer.report, "global QoS" in newer.report) == (False, True)
     own = Import("large-messages-3.13.json", write("max_message_size = 2048", name="a.conf"))
     assert own.broker["configuration"]["max_message_size"] == 2048
     tagged = Import(write({**VALUES, "image": {"tag": "3.12.13-debian-11-r2"}}))

@@ -65,6 +65,12 @@ class Resources(Model):
     )
 
 
+PERMIT_GLOBAL_QOS = "deprecated_features.permit.global_qos"
+GLOBAL_QOS_HAZARD = (
+    "where global QoS is permitted, quorum queues and streams refuse consumers that set a prefetch for "
+    "their whole channel (540 NOT_IMPLEMENTED)"
+)
+
 DEFAULT_WAL_BYTES = 512 * 2**20
 """RabbitMQ's default size of the write-ahead log of quorum queues."""
 
@@ -225,6 +231,7 @@ class Broker(Model):
         """Valid settings that may be a mistake."""
         return [
             *_find_storage_warnings(self),
+            *_find_global_qos_warnings(self),
             *find_plugin_warnings(self),
             *find_key_warnings(
                 self.configuration.additional, self.version, self.image, enabled_plugins(self)
@@ -274,6 +281,14 @@ def _find_storage_warnings(broker: Broker) -> Iterator[Finding]:
             f"{broker.storage} leaves {room // 2**20} MiB until the disk alarm blocks publishers, which the "
             "write-ahead log may fill even if all queues are empty; raise it, or write a "
             f"broker.configuration.disk_free_limit below {limit}",
+        )
+
+
+def _find_global_qos_warnings(broker: Broker) -> Iterator[Finding]:
+    if str(broker.configuration.additional.get(PERMIT_GLOBAL_QOS)).lower() == "true":
+        yield (
+            ("configuration", "additional", PERMIT_GLOBAL_QOS),
+            f"{GLOBAL_QOS_HAZARD}; write false, which applies that prefetch to each consumer",
         )
 
 
