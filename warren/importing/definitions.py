@@ -114,6 +114,11 @@ def convert_topology(
         notes,
     )
     if not vhosts:
+        notes.add_change(
+            ("topology",),
+            "no vhost was imported, so applications can't connect; import an export of the definitions "
+            "too, or write topology.vhosts and topology.users",
+        )
         return ({"users": declared} if declared else {}), secrets
     if not declared:
         notes.add_change(

@@ -18,6 +18,7 @@ from warren.importing import configuration, helm, operators, placeholders, relea
 from warren.importing.definitions import SECTIONS
 from warren.importing.manifests import Manifests, is_manifest
 from warren.importing.notes import Notes
+from warren.importing.operator_users import complete_users
 from warren.importing.source import ImportSource
 from warren.importing.validation import has_more_values
 
@@ -101,6 +102,9 @@ def read_files(paths: Sequence[Path], source: ImportSource, notes: Notes) -> lis
     if charts:
         with _errors_naming_file(name):
             helm.add_chart_user(release, manifests, source, notes)
+    documents = (item for file in loaded for item in file.documents or ())
+    with _errors_naming_file(", ".join(map(str, paths))):
+        complete_users([*filter(operators.is_operator_object, documents)], manifests, source, notes)
     for file, kind in zip(loaded, kinds, strict=True):
         if not kind and not any(map(is_manifest, file.documents or ())):
             notes.add_omission(str(file.path), "it has nothing to import")

@@ -10,12 +10,15 @@ from warren.importing import configuration, kubernetes_fields, scheduling
 from warren.importing.kubernetes_fields import mapping_at
 from warren.importing.manifests import Manifests
 from warren.importing.notes import Notes
+from warren.importing.operator_users import read_username
 from warren.importing.placeholders import drop_placeholders
 from warren.importing.source import ImportSource
 
 Item = dict[str, Any]
 
 GROUP = "rabbitmq.com/"
+
+_CLAIMS = "volumeClaimTemplates"
 
 _CLUSTER_KEY_REASONS = {
     **dict.fromkeys(
@@ -69,7 +72,10 @@ def convert_object(
             scheduling.convert_scheduling(pod, [object_name], source.broker, notes)
     elif kind in _CONVERTERS:
         if user := mapping_at(spec, "userReference").get("name"):
-            spec = {**spec, "user": read_secret(manifests.find("User", user)).get("username", user)}
+            spec = {
+                **spec,
+                "user": read_username(read_secret(manifests.find("User", user))) or user,
+            }
         source.add_definitions(
             _CONVERTERS[kind]({**spec, "name": object_name, "secret": read_secret(item)})
         )
@@ -117,14 +123,34 @@ def _convert_cluster(spec: Item, name: str, source: ImportSource, notes: Notes) 
     reasons = {"secretName": "", "disableNonTLSListeners": "", "caSecretName": ""}
     kubernetes_fields.note_unconverted_keys(tls, reasons, "tls.", notes)
     _convert_override(mapping_at(spec, "override"), broker, notes)
+    _convert_claim_templates(mapping_at(spec, "override", "statefulSet", "spec"), source, notes)
     kubernetes_fields.note_unconverted_keys(spec, _CLUSTER_KEY_REASONS, "", notes)
 
 
+def _convert_claim_templates(stateful_set: Item, source: ImportSource, notes: Notes) -> None:
+    """Takes size and class from the claim `persistence`, which replaces the operator's own."""
+    for claim in stateful_set.get(_CLAIMS) or ():
+        name = mapping_at(claim, "metadata").get("name")
+        path = f"override.statefulSet.spec.{_CLAIMS}.{name}"
+        if name != "persistence":
+            notes.add_omission(
+                path, "a broker has one volume; add this one's size to broker.storage"
+            )
+            continue
+        spec = drop_placeholders(mapping_at(claim, "spec"), (), notes, f"{path}.")
+        if size := mapping_at(spec, "resources", "requests").get("storage"):
+            source.broker["storage"] = str(size)
+        source.storage_class = spec.get("storageClassName") or source.storage_class
+        reasons = {"resources": "", "storageClassName": "", "accessModes": "", "volumeMode": ""}
+        kubernetes_fields.note_unconverted_keys(spec, reasons, f"{path}.", notes)
+
+
 def _convert_override(override: Item, broker: Item, notes: Notes) -> None:
-    """Converts the pod template in `override`, and notes everything else in it."""
+    """Converts the pod template in `override`, and notes the keys that are not imported."""
     path = "override."
     for key in ("statefulSet", "spec", "template"):
-        kubernetes_fields.note_unconverted_keys(override, {key: ""}, path, notes)
+        converted = {key: ""} | ({_CLAIMS: ""} if key == "template" else {})
+        kubernetes_fields.note_unconverted_keys(override, converted, path, notes)
         override, path = mapping_at(override, key), f"{path}{key}."
     for key in ("annotations", "labels"):
         entries = mapping_at(override, "metadata").get(key)
@@ -263,7 +289,7 @@ def _user_definitions(spec: Item) -> Item:
     secret = spec["secret"]
     login = {"password": secret.get("password"), "password_hash": secret.get("passwordHash")}
     user = {
-        "name": secret.get("username", spec["name"]),
+        "name": read_username(secret) or spec["name"],
         "tags": spec.get("tags"),
         "limits": limits,
     }
