@@ -12,7 +12,7 @@ from warren.importing.kubernetes_fields import mapping_at
 from warren.importing.manifests import Manifests
 from warren.importing.notes import Notes
 from warren.importing.placeholders import PLACEHOLDER_REASON, drop_placeholders
-from warren.importing.releases import Release, merge_values
+from warren.importing.releases import Release, is_unknown_chart, merge_values
 from warren.importing.source import ImportSource
 from warren.importing.templates import render_configuration, render_values
 
@@ -83,7 +83,15 @@ def convert_release(
     # Templates refer to the chart's own keys.
     context = merge_values({**_DEFAULTS, "auth": {"username": username}}, release.values)
     values = drop_placeholders(given, _TEMPLATED, notes)
-    _apply_chart_defaults(given, source.broker, notes)
+    if is_unknown_chart(release):
+        context = release.values
+        notes.add_change(
+            ("broker",),
+            "the chart seems to be neither Bitnami's nor CloudPirates', so its defaults and users are "
+            "unknown, and only keys that those have too are read; check broker.replicas and broker.storage",
+        )
+    else:
+        _apply_chart_defaults(given, source.broker, notes)
     source.add_image_tag(mapping_at(values, "image").get("tag"))
     kubernetes_fields.convert_replicas(values.get("replicaCount"), source.broker, notes)
     kubernetes_fields.convert_resources(values.get("resources"), source.broker)
@@ -208,6 +216,11 @@ def add_chart_user(
     release: Release, manifests: Manifests, source: ImportSource, notes: Notes
 ) -> None:
     """Adds the chart's one user, which applications use too. Call it after all definitions are read."""
+    if is_unknown_chart(release):
+        kubernetes_fields.note_unconverted_keys(
+            mapping_at(release.values, "auth"), {"tls": ""}, "auth.", notes
+        )
+        return
     values, default = _with_bitnami_keys(release)
     # `convert` has noted the placeholders.
     auth = drop_placeholders(values.get("auth") or {}, _TEMPLATED, Notes())
@@ -230,6 +243,13 @@ def add_chart_user(
         )
         source.configuration = default_user_keys | source.configuration
     elif auth.get("enabled") is not False and (auth.get("username") or login or not users):
+        if not auth.get("username"):
+            owner = "Bitnami's" if default == _USERNAME else "CloudPirates'"
+            notes.add_change(
+                ("topology", "users"),
+                f"user '{name}' is the default of {owner} chart, with all permissions in vhost '/'; "
+                "remove it if your chart is another",
+            )
         allowed = dict.fromkeys(("configure", "write", "read"), ".*")
         source.add_definitions(
             {

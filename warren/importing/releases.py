@@ -37,6 +37,17 @@ _COMMON_CHART_KEYS = frozenset(
     )
 )
 
+_AUTH_KEYS = frozenset(
+    (
+        "username",
+        "password",
+        "existingPasswordSecret",
+        "existingErlangSecret",
+        "existingPasswordKey",
+    )
+)
+"""Keys under `auth` in Bitnami's or CloudPirates' chart."""
+
 _MAX_DEPTH = 4
 """Subcharts are searched for in this many levels of keys."""
 
@@ -103,6 +114,19 @@ def merge_values(lower: Item, upper: Item) -> Item:
         both = isinstance(value, dict) and isinstance(merged.get(key), dict)
         merged[key] = merge_values(merged[key], value) if both else value
     return merged
+
+
+def is_unknown_chart(release: Release) -> bool:
+    """Returns whether the values name an image, and nothing points to Bitnami's or CloudPirates' chart."""
+    values = release.values
+    image = values.get("image")
+    has_image = isinstance(image, str) or mapping_at(image).keys() & {"repository", "name"}
+    return bool(has_image) and not (
+        re.search("bitnami|cloudpirates", f"{release.chart} {image}", re.IGNORECASE)
+        or values.keys() & {"extraConfiguration", *_RABBITMQ_CHART_KEYS}
+        or mapping_at(values, "auth").keys() & _AUTH_KEYS
+        or _has_cloudpirates_keys(values)
+    )
 
 
 def _is_rabbitmq(name: str) -> bool:
