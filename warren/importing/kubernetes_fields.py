@@ -9,6 +9,7 @@ from warren.components.settings.models.broker.certificates import is_own_secret
 from warren.components.settings.validation.credentials import is_credential
 from warren.importing.notes import Notes
 from warren.importing.placeholders import is_placeholder
+from warren.importing.scraping import drop_unserved_targets
 
 Item = dict[str, Any]
 
@@ -74,7 +75,7 @@ def convert_service(spec: Any, broker: Item, notes: Notes) -> None:
         return
     settings = {
         "type": spec.get("type"),
-        "annotations": spec.get("annotations"),
+        "annotations": drop_unserved_targets(spec.get("annotations"), "service.annotations", notes),
         "allowed_sources": spec.get("loadBalancerSourceRanges"),
     }
     if settings := {key: value for key, value in settings.items() if value}:
@@ -113,6 +114,8 @@ def add_pod_entries(key: str, values: Any, path: str, broker: Item, notes: Notes
         key: annotations, labels or env.
         path: the entries' path in the imported file.
     """
+    if key == "annotations":
+        values = drop_unserved_targets(values, path, notes)
     if usable := usable_entries(values, path, f"broker.pods.{key}", notes):
         broker.setdefault("pods", {}).setdefault(key, {}).update(usable)
 
