@@ -303,22 +303,29 @@ def validate_plugins(broker: Broker) -> Iterator[Finding]:
     """Reports plugins that RabbitMQ's official image does not have."""
     if is_official_image(broker.image):
         for place, name, bundled in _find_unknown_plugins(broker):
-            remedy = "; add it to an image of your own, see docs/rabbitmq.md"
-            yield (
-                place,
-                f"'{name}' is not in the image {broker.image}{suggest_similar(name, bundled) or remedy}",
-            )
+            remedy = "add it to an image of your own, see docs/rabbitmq.md"
+            if name == EXCHANGE_PLUGINS[DELAYED] and broker.is_at_least(4, 3):
+                remedy = suggest_plugin_remedy(name, broker)
+            hint = _suggest_plugin_spelling(name, bundled)
+            advice = f"{hint} Otherwise {remedy}" if hint else f"; {remedy}"
+            yield place, f"'{name}' is not in the image {broker.image}{advice}"
+
+
+def _suggest_plugin_spelling(name: str, bundled: list[str]) -> str:
+    """Suggests only a very close name, since unrelated plugins share `rabbitmq_` and `_exchange`."""
+    full_name = name if name.startswith("rabbit") else f"rabbitmq_{name}"
+    return suggest_similar(full_name, difflib.get_close_matches(full_name, bundled, cutoff=0.9))
 
 
 def find_plugin_warnings(broker: Broker) -> Iterator[Finding]:
     """Reports names that look misspelt, for an image that may have any plugin."""
     if not is_official_image(broker.image):
         for place, name, bundled in _find_unknown_plugins(broker):
-            if difflib.get_close_matches(name, bundled, n=1, cutoff=0.9):
+            if hint := _suggest_plugin_spelling(name, bundled):
                 yield (
                     place,
                     f"RabbitMQ has no plugin '{name}', and brokers do not start unless the image has it"
-                    f"{suggest_similar(name, bundled)}",
+                    f"{hint}",
                 )
 
 
