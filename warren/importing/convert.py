@@ -15,7 +15,7 @@ from warren.components.settings.models.broker.broker import (
 )
 from warren.components.settings.rules.protection import Protection, judge_protection
 from warren.components.settings.rules.topology import PERMIT
-from warren.importing import applications, configuration, definitions, files, ingress, standby
+from warren.importing import applications, configuration, definitions, files, ingress, mqtt, standby
 from warren.importing.invalid_settings import drop_invalid_settings
 from warren.importing.logins import PRIVATE_RANGES
 from warren.importing.notes import Notes
@@ -63,6 +63,7 @@ def convert_to_stack(
         WarrenError: the target's values are invalid, or the topology is too large for a stack; exit code 2.
     """
     files.load_definitions(source, notes)
+    mqtt.drop_sessions(source, notes)
     broker = configuration.convert_rabbitmq_conf(source, notes)
     topology, secrets = definitions.convert_topology(source.definitions, notes, source.clusters)
     vhosts = topology.get("vhosts", {})

@@ -33,6 +33,8 @@ from warren.importing.notes import Notes
 
 _REPLICATED = {"shape": "active-passive", "replicate": "queues"}
 
+_RETAINED = "retained MQTT messages, which stay on the broker that got them: publish them again"
+
 _CLASSIC = (
     "classic queues that applications declare: `warren status` names them (docs/frameworks.md)"
 )
@@ -139,6 +141,8 @@ def describe_protection(settings: Settings, verdict: Protection, obstacles: Sequ
         if dr.replicates_queues
         else f"{UNDECLARED}. Before that, correct {'; '.join(obstacles)}",
     ]
+    if any(item.plugin == "rabbitmq_mqtt" for item in enabled_protocols(settings.broker)):
+        sentences.append(_RETAINED)
     lines += ["What it would not:", *(f"  {_format_sentence(text)}" for text in sentences)]
     return "\n".join([*lines, ""])
 
