@@ -213,7 +213,8 @@ def _add_vhost_metadata(vhost: Item, item: Item, notes: Notes) -> None:
     elif kind != "quorum" and "default_queue_type" not in vhost:
         notes.add_change(
             ("topology", "vhosts", item["name"]),
-            "new durable queues without a type are quorum queues; default_queue_type: classic undoes that",
+            "new durable queues without a type are quorum queues; default_queue_type: classic undoes "
+            "that, but classic queues are not replicated",
         )
 
 

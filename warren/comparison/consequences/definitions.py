@@ -187,8 +187,23 @@ def _describe_policy_entry(
 
 
 def _describe_vhost_change(
-    name: str, _old: DefinitionsEntry, new: DefinitionsEntry, _sides: DefinitionsPair
+    name: str, old: DefinitionsEntry, new: DefinitionsEntry, _sides: DefinitionsPair
 ) -> Iterator[Consequence]:
+    was, now = ((side.get("metadata") or {}).get("default_queue_type") for side in (old, new))
+    loss = (
+        " New queues without a type are classic queues, which are not replicated: their messages are lost "
+        "with their broker, and in a failover."
+        if now == "classic"
+        else ""
+    )
+    if was and now and was != now:
+        yield Consequence(
+            f"Vhost '{name}', default_queue_type {was} -> {now}: existing queues keep their type, so "
+            f"declaring one again without a type may fail with PRECONDITION_FAILED.{loss}",
+            is_dangerous=True,
+        )
+    elif loss and not was:
+        yield Consequence(f"Vhost '{name}' has default_queue_type: classic.{loss}")
     if not new:
         yield Consequence(
             f"Vhost '{name}' is no longer declared. It is deleted once all its queues are empty and unused. "
