@@ -9,6 +9,7 @@ from pathlib import Path
 from warren.errors import WarrenError
 from warren.runtime.project import check_stack_name
 from warren.runtime.shipped import locate_shipped_folder
+from warren.runtime.stack_text import format_scalar
 
 _PROJECT = """\
 name: {name}
@@ -57,7 +58,7 @@ def write_project(directory: Path, stack: str, settings: str) -> dict[str, bool]
         WarrenError: a file can't be written; exit code 2.
     """
     files = {
-        "Pulumi.yaml": _PROJECT.format(name=_project_name(directory)),
+        "Pulumi.yaml": _PROJECT.format(name=format_scalar(_project_name(directory))),
         "__main__.py": _PROGRAM,
         ".gitignore": ".warren/\n__pycache__/\n",
         stack_file_path(directory, stack).name: settings,
