@@ -43,6 +43,11 @@ _TERRAFORM = re.compile(r'^(resource|module|provider|variable) +"[^"\n]+"[^\n{]*
 
 _BARE_TEMPLATE = re.compile(r"^( *(?:- )?[\w.-]+: +)(\{\{.*\}\}.*)$", re.MULTILINE)
 
+_JSON_OR_COMMENT = re.compile(
+    r'((?:"(?:[^"\\]++|\\.)*+"?|[^"/#]++)++)|(?://|#)[^\n]*|/\*.*?(?:\*/|\Z)', re.DOTALL
+)
+"""Matches a comment, or in its group the JSON up to the next one."""
+
 _KINDS = (
     "RabbitMQ's definitions (rabbitmqctl export_definitions FILE), a rabbitmq.conf, Helm values of a chart "
     "for RabbitMQ (also in a HelmRelease, an Application or a helmfile), or objects of RabbitMQ's "
@@ -134,10 +139,20 @@ def _load_file(file: Path) -> _File:
     is_yaml = bool({".yaml", ".yml"} & set(file.suffixes))
     if _PLUGINS.fullmatch(text) or (not is_yaml and _is_configuration(text, file)):
         return _File(file, text, None)
-    is_json = text.lstrip()[:1] in ("{", "[") and not is_yaml
-    documents = [_parse_json(text, file)] if is_json else _parse_yaml_mappings(text, file)
+    bare = "" if is_yaml else _strip_json_comments(text)
+    is_json = not is_yaml and (
+        (file.suffix == ".json" and "{" in bare)
+        or text.lstrip()[:1] in ("{", "[")
+        or re.match(r'\s*\{\s*"', bare)
+    )
+    documents = [_parse_json(bare, file)] if is_json else _parse_yaml_mappings(text, file)
     with _errors_naming_file(str(file)):
         return _File(file, text, _normalize_documents(documents, file))
+
+
+def _strip_json_comments(text: str) -> str:
+    """Replaces comments by white space, so that errors keep their line numbers."""
+    return _JSON_OR_COMMENT.sub(lambda match: match[1] or re.sub(r"[^\n]", " ", match[0]), text)
 
 
 def _is_configuration(text: str, file: Path) -> bool:

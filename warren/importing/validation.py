@@ -39,6 +39,12 @@ def validate_item(section: str, number: int, item: Mapping[str, Any]) -> dict[st
     """
     name = item.get("name")
     path = f"{section}[{number}]" + (f" ({name[:60]!r})" if isinstance(name, str) else "")
+    # A binding's arguments are matched with headers, which may be floats.
+    if section != "bindings":
+        item = {
+            key: value if key == "password" else _convert_whole_floats(value)
+            for key, value in item.items()
+        }
     valid = _validate_keys(path, item, _REQUIRED_KEYS.get(section, ("name",)))
     if valid.get("component") == "operator_policy":
         value = valid.get("value")
@@ -46,6 +52,13 @@ def validate_item(section: str, number: int, item: Mapping[str, Any]) -> dict[st
             f"{path}.value", value if isinstance(value, dict) else {}, ("pattern", "definition")
         )
     return valid
+
+
+def _convert_whole_floats(value: Any, depth: int = 2) -> Any:
+    """Returns 60000 for 60000.0, as some tools write it, also in mappings down to `depth` levels."""
+    if isinstance(value, dict) and depth:
+        return {key: _convert_whole_floats(item, depth - 1) for key, item in value.items()}
+    return int(value) if isinstance(value, float) and value.is_integer() else value
 
 
 def _validate_keys(path: str, item: Mapping[str, Any], needed: tuple[str, ...]) -> dict[str, Any]:
