@@ -107,10 +107,11 @@ def convert_parameters(
                     parameter_loc, f"with warren's own {', '.join(rest)}: docs/external.md"
                 )
             if "external" in settings.get("source", settings):
+                policies = ", with the policies that name it," if section == "upstreams" else ""
                 notes.add_change(
                     parameter_loc,
                     "fetches messages from the first `warren up` on, beside that of the old cluster; delete "
-                    "that one then, or comment this one out until its consumers move",
+                    f"that one then, or comment this one out{policies} until its consumers move",
                 )
     return result
 
