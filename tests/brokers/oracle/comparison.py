@@ -104,7 +104,7 @@ class Comparison:
 
     def _list_objects(self, cluster: Cluster, *left_out: str) -> list[str]:
         return sorted(
-            f"{kind}: {json.dumps(item, sort_keys=True, ensure_ascii=False)}"
+            f"{kind}: {json.dumps(_drop_defaults(item), sort_keys=True, ensure_ascii=False)}"
             for kind, item in export_definitions(cluster, self.history.prefix)
             if kind not in left_out and not is_regional(kind, item)
         )
@@ -127,6 +127,13 @@ class Comparison:
         if any_order:
             actual, expected = sorted(actual, key=repr), sorted(expected, key=repr)
         assert actual == expected, _describe_difference(expected, actual)
+
+
+def _drop_defaults(item: dict[str, Any]) -> dict[str, Any]:
+    """A vhost whose protection was lifted says so, and one that never had any does not."""
+    return item | {
+        "metadata": {key: on for key, on in item.get("metadata", {}).items() if on is not False}
+    }
 
 
 def _wait_for_same(read: Callable[[Any], Any], plain: Any, pair: Any) -> None:

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import math
 import re
+import time
 from typing import Any
 
 from tests.brokers.oracle.queue_settings import DAY, QUEUE_TTL
@@ -36,6 +37,15 @@ def _drop_stream_position(delivery: Fields) -> Fields:
 def _drop_death_times(delivery: Fields) -> Fields:
     """The times in `x-death` are those of the broker in which the message died."""
     return _drop_fields(delivery, r".*/x-(death|opt-deaths)/\d+/(first-|last-)?time")
+
+
+def _hide_arrival_time(delivery: Fields) -> Fields:
+    """Each broker stamps an MQTT message that expires by its own clock. Publishers' stamps are older."""
+    units = {"timestamp": 1, "properties/creation_time": 1000}
+    recent = [
+        key for key, unit in units.items() if delivery.get(key, 0) / unit > time.time() - DAY / 1000
+    ]
+    return delivery | dict.fromkeys(recent, "today")
 
 
 def can_reorder(returns: int, *, prioritized: bool) -> bool:
@@ -71,7 +81,7 @@ def _is_auto_delete_queue(kind: str, item: Fields) -> bool:
 def normalize_delivery(delivery: Fields) -> Fields:
     for normalize in (_drop_delivery_count, _round_ttl, _drop_stream_position, _drop_death_times):
         delivery = normalize(delivery)
-    return dict(sorted(delivery.items()))
+    return dict(sorted(_hide_arrival_time(delivery).items()))
 
 
 def is_regional(kind: str, item: Fields) -> bool:
