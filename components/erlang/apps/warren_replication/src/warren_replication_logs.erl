@@ -1,6 +1,6 @@
 %% Looks at the logs of quorum queues and streams, and reads messages from them, without consuming.
 %%
-%% Each is asked at its leader: a follower may not have applied a message that was confirmed already.
+%% Each is observed at its leader: a follower may not have applied a message that was confirmed already.
 -module(warren_replication_logs).
 
 -export([observe/1, read/3, read_entries/2, read_batches/3]).
@@ -30,17 +30,31 @@
 
 %% A question is a cursor's. With `suspect`, a log counts as rewound unless it is proven not to be.
 -spec observe([{queue(), map()}]) -> #{id() => answer()}.
-observe(Questions) -> call_brokers(observe_here, Questions, [], unreadable).
+observe(Questions) ->
+    Items = [{Queue#{member := warren_replication_queues:find_leader(Queue)}, Question}
+             || {Queue, Question} <- Questions],
+    call_brokers(observe_here, Items, [], unreadable).
 
 %% Each broker stops at the batch that reaches the budget of bytes.
 -spec read([read()], integer(), warren_replication_streams:reader()) -> #{id() => result()}.
-read(Reads, Budget, Reader) -> call_brokers(read_here, Reads, [Budget, Reader], {interrupted, []}).
+read(Reads, Budget, Reader) ->
+    Items = [{Queue#{member := choose_member(Queue, Wanted)}, Read} || {Queue, {Wanted, _} = Read} <- Reads],
+    call_brokers(read_here, Items, [Budget, Reader], {interrupted, []}).
+
+%% Applied entries are the same in all members, and this broker's need not cross the network again.
+-spec choose_member(queue(), warren_replication_cursor:read()) -> warren_replication_queues:member().
+choose_member(#{member := {Name, _}} = Queue, [_ | _] = Wanted) ->
+    {Last, _, _} = lists:last(Wanted),
+    case ra:key_metrics({Name, node()}) of
+        #{state := follower, membership := voter, last_applied := Applied} when Applied >= Last ->
+            {Name, node()};
+        _ -> warren_replication_queues:find_leader(Queue)
+    end;
+choose_member(#{member := Writer}, _) -> Writer.
 
 -spec call_brokers(atom(), [{queue(), term()}], [term()], Failed) -> #{id() => Failed | term()}.
 call_brokers(Function, Items, Arguments, Failed) ->
-    ByNode = maps:groups_from_list(fun({#{member := {_, Node}}, _}) -> Node end,
-                                   [{Queue#{member := warren_replication_queues:find_leader(Queue)}, Item}
-                                    || {Queue, Item} <- Items]),
+    ByNode = maps:groups_from_list(fun({#{member := {_, Node}}, _}) -> Node end, Items),
     %% Connecting to a lost broker would take seconds, each time.
     Requests = [{Some, erpc:send_request(Node, ?MODULE, Function, [Some | Arguments])}
                 || Node := Some <- maps:with(nodes([this, visible]), ByNode)],
