@@ -15,6 +15,7 @@ import pytest
 ROOT = Path(__file__).parents[3]
 
 SENTENCES = {
+    "_StallError",
     # Ours.
     "ApiError",
     "LabError",
