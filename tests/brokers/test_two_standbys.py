@@ -10,36 +10,36 @@ from tests.brokers.waiting import wait_for_value
 
 
 @pytest.fixture
-def three(tmp_path):
+def three_regions(tmp_path):
     with run_regions(tmp_path, east=1, west=1, north=1) as regions:
         yield regions
 
 
-def test_what_only_the_other_standby_has_is_delivered_once(three):
-    east, west, north = three.all
+def test_what_only_the_other_standby_has_is_delivered_once(three_regions):
+    east, west, north = three_regions.all
     both, one, neither = (make_bodies(name, 20) for name in ("a", "b", "c"))
     east.declare("orders")
     east.publish("orders", both)
     west.catch_up(east)
-    three.links[east, west].cut()
+    three_regions.links[east, west].cut()
     east.declare("young")
     for name in ("orders", "young"):
         east.publish(name, one)
     north.catch_up(east)
-    three.cut(east)
+    three_regions.cut(east)
     east.publish("orders", neither)
-    three.fail_over(west)
+    three_regions.fail_over(west)
     wait_for_value(lambda: (west.count("orders"), west.count("young")), (40, 20))
-    three.wait_until_handed_over(north)
+    three_regions.wait_until_handed_over(north)
     assert north.read_notice(east, "forwarded")["count"] == 40
-    three.heal()
-    three.wait_until_handed_over(east)
-    three.switch_over(north)
+    three_regions.heal()
+    three_regions.wait_until_handed_over(east)
+    three_regions.switch_over(north)
     assert (north.consume("orders"), north.consume("young")) == (both + one + neither, one)
 
 
-def test_standby_that_restores_by_mistake_does_not_empty_the_others_replica(three):
-    east, west, north = three.all
+def test_standby_that_restores_by_mistake_does_not_empty_the_others_replica(three_regions):
+    east, west, north = three_regions.all
     east.direct(restore=[])
     east.declare("orders")
     east.publish("orders", make_bodies("m", 20))

@@ -39,7 +39,7 @@ def compare_versions(case):
 
 
 @pytest.fixture(scope="module")
-def fates(make_tofu, schemas, request):
+def provider_plans(make_tofu, schemas, request):
     """What the providers do about the cases of the selected tests."""
     selected = [x.callspec.params for x in request.session.items if "fates" in x.fixturenames]
     versions = {
@@ -59,23 +59,23 @@ def test_every_key_has_a_case(cloud):
 
 
 @pytest.mark.parametrize("base", BASES, ids=BASES.get)
-def test_simulated_state_plans_no_change(fates, base):
-    kinds = fates[BASES[base]]
+def test_simulated_state_plans_no_change(provider_plans, base):
+    kinds = provider_plans[BASES[base]]
     assert kinds
     assert {urn: kind for urn, kind in kinds.items() if kind != "same"} == {}
 
 
 @parametrize(BRIDGED)
-def test_comparison_agrees_with_the_providers_plan(fates, case):
+def test_comparison_agrees_with_the_providers_plan(provider_plans, case):
     ours = {
         item.urn: item.kind
         for item in compare_versions(case).differences
         if item.type.startswith(f"{case.cloud}:")
         and (item.kind != "changed" or {change.path for change in item.changes} - OPTIONS)
     }
-    theirs = {urn: kind for urn, kind in fates[case.name].items() if kind != "same"}
+    theirs = {urn: kind for urn, kind in provider_plans[case.name].items() if kind != "same"}
     if follower := WITH_A_NEW_NAME.get(case.name):
-        theirs[next(urn for urn in fates[case.name] if urn.endswith(follower))] = "changed"
+        theirs[next(urn for urn in provider_plans[case.name] if urn.endswith(follower))] = "changed"
     wrong = [
         f"{urn.rpartition('$')[2]}: {theirs.get(urn, 'same')}, not {ours.get(urn, 'same')}"
         for urn in sorted({*ours, *theirs})
@@ -85,12 +85,12 @@ def test_comparison_agrees_with_the_providers_plan(fates, case):
 
 
 @parametrize(BRIDGED)
-def test_losing_a_cluster_key_or_zone_is_a_danger(fates, case):
+def test_losing_a_cluster_key_or_zone_is_a_danger(provider_plans, case):
     # Buckets of backups are retained.
     holding = {type_ for type_, held in registry.data_holding_types().items() if held != "backups"}
     lost = {
         urn
-        for urn, kind in fates[case.name].items()
+        for urn, kind in provider_plans[case.name].items()
         if kind in ("replaced", "removed") and urn.split("::")[2].rpartition("$")[2] in holding
     }
     assert lost <= {item.urn for item in compare_versions(case).differences if item.dangerous}

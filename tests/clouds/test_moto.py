@@ -69,7 +69,7 @@ def unprotect(project):
 
 
 @pytest.fixture(scope="module")
-def life(make_tofu, schemas, tmp_path_factory):
+def lifecycle(make_tofu, schemas, tmp_path_factory):
     resources = {
         # The access key tells the log whose call it is.
         address: replace(
@@ -93,22 +93,22 @@ def life(make_tofu, schemas, tmp_path_factory):
     return Life(resources, created, second_plan, tofu.read_state(), calls)
 
 
-def test_every_resource_is_created_and_deleted(life):
-    assert life.created.keys() == life.resources.keys()
-    assert life.left == {}
+def test_every_resource_is_created_and_deleted(lifecycle):
+    assert lifecycle.created.keys() == lifecycle.resources.keys()
+    assert lifecycle.left == {}
 
 
-def test_a_second_plan_changes_nothing(life):
+def test_a_second_plan_changes_nothing(lifecycle):
     changed = {
         address: {
             key: (value, change["after"].get(key))
             for key, value in change["before"].items()
             if value != change["after"].get(key)
         }
-        for address, change in life.second_plan.items()
+        for address, change in lifecycle.second_plan.items()
         if change["actions"] != ["no-op"]
     }
-    assert life.second_plan.keys() == life.resources.keys()
+    assert lifecycle.second_plan.keys() == lifecycle.resources.keys()
     assert changed == {}
 
 
@@ -145,14 +145,14 @@ def find_named(call, arns):
 
 
 @pytest.mark.parametrize("stack", STACKS)
-def test_the_policy_allows_every_call(life, stack):
+def test_the_policy_allows_every_call(lifecycle, stack):
     statements = read_policy(stack)
     arns = [
         values["arn"]
-        for address, values in life.created.items()
-        if values.get("arn") and life.resources[address].provider["access_key"] == stack
+        for address, values in lifecycle.created.items()
+        if values.get("arn") and lifecycle.resources[address].provider["access_key"] == stack
     ]
-    calls = [call for call in life.calls if call["caller"] == stack]
+    calls = [call for call in lifecycle.calls if call["caller"] == stack]
     refused = set()
     for call in calls:
         action, named = f"{call['service']}:{call['operation']}", find_named(call, arns)

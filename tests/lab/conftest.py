@@ -147,7 +147,7 @@ def estate(lab: Lab) -> Iterator[Estate]:
 
 
 @pytest.fixture
-def clean(estate: Estate) -> Estate:
+def drained_stack(estate: Estate) -> Estate:
     """The estate with its queues empty on both sides."""
     estate.drain()
     return estate

@@ -30,7 +30,7 @@ CONTEXT = "lab-east"
 
 
 @pytest.fixture
-def clean() -> Generator[list[Project]]:
+def projects_to_destroy() -> Generator[list[Project]]:
     """Takes away what a failed test has left."""
     projects: list[Project] = []
     yield projects
@@ -39,11 +39,11 @@ def clean() -> Generator[list[Project]]:
 
 
 def test_objects_are_created_updated_and_destroyed(
-    make_project: MakeProject, clean: list[Project]
+    make_project: MakeProject, projects_to_destroy: list[Project]
 ) -> None:
     settings = {"context": CONTEXT, "name": "warren-engine-objects"}
     project = make_project(OBJECTS, text="good morning", **settings)
-    clean.append(project)
+    projects_to_destroy.append(project)
     assert PulumiEngine(project).up(quiet).counts == {"create": 3}
     assert PulumiEngine(project).up(quiet).counts == {"same": 3}
 
@@ -55,24 +55,24 @@ def test_objects_are_created_updated_and_destroyed(
 
 
 def test_objects_of_another_stack_are_refused(
-    make_project: MakeProject, clean: list[Project]
+    make_project: MakeProject, projects_to_destroy: list[Project]
 ) -> None:
     settings = {"context": CONTEXT, "name": "warren-engine-twice", "text": "mine"}
     first = make_project(OBJECTS, **settings)
-    clean.append(first)
+    projects_to_destroy.append(first)
     PulumiEngine(first).up(quiet)
     second = make_project(OBJECTS, stack="other", **settings)
-    clean.append(second)
+    projects_to_destroy.append(second)
     with pytest.raises(WarrenError, match="Another deployment created it"):
         PulumiEngine(second).up(quiet)
 
 
 def test_unreachable_cluster_can_be_forgotten_and_adopted_again(
-    make_project: MakeProject, clean: list[Project], monkeypatch: pytest.MonkeyPatch
+    make_project: MakeProject, projects_to_destroy: list[Project], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     settings = {"context": CONTEXT, "name": "warren-engine-gone", "text": "still here"}
     project = make_project(OBJECTS, **settings)
-    clean.append(project)
+    projects_to_destroy.append(project)
     PulumiEngine(project).up(quiet)
     kubeconfig = project.directory / ".lab" / "kubeconfig"
     there = kubeconfig.read_text()
@@ -98,7 +98,7 @@ def test_pulumi_preview_matches_the_offline_plan(make_project: MakeProject) -> N
 
 
 def test_one_broker_stack_is_created_updated_and_destroyed(
-    make_project: MakeProject, clean: list[Project]
+    make_project: MakeProject, projects_to_destroy: list[Project]
 ) -> None:
     settings = dev_settings()
     region = settings["dr"]["primary"]
@@ -108,7 +108,7 @@ def test_one_broker_stack_is_created_updated_and_destroyed(
     settings["broker"]["replicas"] = 1
     del settings["dr"]["shape"], settings["dr"]["standby"]
     project = make_project(**settings)
-    clean.append(project)
+    projects_to_destroy.append(project)
     planned = offline.make_plan(project, StackState(project.directory / ".warren" / "dev"))
     made = PulumiEngine(project).up(quiet)
     assert made.counts == {"create": sum(step.custom for step in planned.steps)}

@@ -44,7 +44,7 @@ Make = Callable[..., Project]
 
 
 @pytest.fixture
-def make(tmp_path, server):
+def make_project(tmp_path, server):
     """A project in a temporary directory, with the given config."""
 
     def project(program: str = PROGRAM, **config: object) -> Project:

@@ -19,7 +19,7 @@ QUEUE_TYPES = pytest.mark.parametrize(
 
 
 @pytest.fixture(scope="module")
-def drawn():
+def step_arguments():
     """Returns the arguments of all histories' steps by action."""
     arguments = defaultdict(list)
     for seed in SOAK_SEEDS:
@@ -33,9 +33,11 @@ def test_a_seed_gives_the_same_history_again():
 
 
 @QUEUE_TYPES
-def test_every_queue_argument_is_drawn(plain, drawn, kind, prefix):
+def test_every_queue_argument_is_drawn(plain, step_arguments, kind, prefix):
     offered = plain.evaluate(f"rabbit_{kind}_queue:capabilities()")["queue_arguments"]
-    tables = [table for name, table, *_ in drawn["declare_queue"] if name.startswith(prefix)]
+    tables = [
+        table for name, table, *_ in step_arguments["declare_queue"] if name.startswith(prefix)
+    ]
     assert set().union(*tables) == set(offered)
 
 
@@ -44,19 +46,19 @@ def test_every_queue_argument_is_drawn(plain, drawn, kind, prefix):
     ("resource", "registry"),
     [("policies", "policy_validator"), ("operator-policies", "operator_policy_validator")],
 )
-def test_every_policy_key_is_drawn(plain, drawn, kind, prefix, resource, registry):
+def test_every_policy_key_is_drawn(plain, step_arguments, kind, prefix, resource, registry):
     registered = dict(plain.evaluate(f"rabbit_registry:lookup_all({registry})"))
     unsupported = plain.evaluate(f"rabbit_{kind}_queue:capabilities()")["unsupported_policies"]
     tables = [
         body[0]["definition"]
-        for method, path, *body in drawn["send_request"]
+        for method, path, *body in step_arguments["send_request"]
         if (method, path[0]) == ("PUT", resource) and path[-1].startswith(prefix)
     ]
     assert set().union(*tables) == registered.keys() - unsupported
 
 
-def test_every_protocol_and_the_extreme_sizes_are_drawn(plain, drawn):
-    messages = [message for *_, message in drawn["publish_message"]]
+def test_every_protocol_and_the_extreme_sizes_are_drawn(plain, step_arguments):
+    messages = [message for *_, message in step_arguments["publish_message"]]
     assert {message.protocol for message in messages} == {"amqp091", *PUBLISHERS}
     assert {message.size for message in messages} >= {0, MAX_MESSAGE_SIZE}
     limit = plain.evaluate("application:get_env(rabbit, max_message_size, none)")

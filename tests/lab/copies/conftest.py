@@ -11,13 +11,15 @@ from tests.lab.fenced import running_stack
 
 
 @pytest.fixture(scope="module")
-def two(tmp_path_factory: pytest.TempPathFactory, refusals_are_expected: None) -> Iterator[Copied]:
+def stack(
+    tmp_path_factory: pytest.TempPathFactory, refusals_are_expected: None
+) -> Iterator[Copied]:
     with running_stack(tmp_path_factory.mktemp("copies"), Copied) as estate:
         yield estate
 
 
 @pytest.fixture(scope="module")
-def copied(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Unfenced]:
+def unfenced_stack(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Unfenced]:
     with running_stack(tmp_path_factory.mktemp("unfenced"), Unfenced) as estate:
         estate.lab.delay("east", "west", 60)
         yield estate

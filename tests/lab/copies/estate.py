@@ -31,7 +31,7 @@ class Copied(Roles):
         """Messages in the region's copy of another's exchange."""
         return messages_in(self, region, f"warren.copy.{source}.{EXCHANGE}")
 
-    def uncopied(self, region: str, to: str) -> int:
+    def copy_backlog(self, region: str, to: str) -> int:
         """Messages of the region's exchange that another one has still to fetch for its copy."""
         return messages_in(self, region, f"warren.tee.{to}.{EXCHANGE}")
 

@@ -22,35 +22,35 @@ pytestmark = pytest.mark.own_lab
 
 
 @pytest.fixture(scope="module")
-def two(tmp_path_factory):
+def stack(tmp_path_factory):
     with contextlib.ExitStack() as cleanup:
         cleanup.enter_context(pytest.MonkeyPatch.context()).setenv(
             "WARREN_BACKUP_PASSWORD", "a é $b"
         )
         directory = tmp_path_factory.mktemp("backup")
-        two = cleanup.enter_context(running_stack(directory, lambda at: BackedUp(at, cleanup)))
-        for region in two.outputs.regions:
-            two.apply(region, "Secret", "s3", stringData=two.keys)
-        with two.management() as management:
+        stack = cleanup.enter_context(running_stack(directory, lambda at: BackedUp(at, cleanup)))
+        for region in stack.outputs.regions:
+            stack.apply(region, "Secret", "s3", stringData=stack.keys)
+        with stack.management() as management:
             management.post("/api/definitions", BY_HAND)
-        two.copied_until(time.time())
-        two.send(range(2000))
-        two.take(QUEUE, 2000)
-        two.copied_until(time.time())
-        two.copied_until(time.time() + 5)
-        two.send(range(2000, 6000))
-        two.copied_until(time.time())
-        two.answer("backup")
-        two.send(range(6000, 10_000))
-        two.take(QUEUE, 2000, lambda number: number not in UNACKNOWLEDGED)
-        poll_until(lambda: two.held()[QUEUE] == len(UNACKNOWLEDGED), two.held)
-        two.copied_until(time.time() + 3)
-        two.moment, two.definitions = datetime.now(UTC).isoformat(), two.exported()
-        two.copied_until(time.time())
-        two.send(range(10_000, 10_100))
-        two.copied_until(time.time())
-        two.answer("backup", "--region", "west")
-        yield two
+        stack.copied_until(time.time())
+        stack.send(range(2000))
+        stack.take(QUEUE, 2000)
+        stack.copied_until(time.time())
+        stack.copied_until(time.time() + 5)
+        stack.send(range(2000, 6000))
+        stack.copied_until(time.time())
+        stack.answer("backup")
+        stack.send(range(6000, 10_000))
+        stack.take(QUEUE, 2000, lambda number: number not in UNACKNOWLEDGED)
+        poll_until(lambda: stack.held()[QUEUE] == len(UNACKNOWLEDGED), stack.held)
+        stack.copied_until(time.time() + 3)
+        stack.moment, stack.definitions = datetime.now(UTC).isoformat(), stack.exported()
+        stack.copied_until(time.time())
+        stack.send(range(10_000, 10_100))
+        stack.copied_until(time.time())
+        stack.answer("backup", "--region", "west")
+        yield stack
 
 
 def counts(answer):
@@ -66,15 +66,15 @@ def numbers(messages):
     return found
 
 
-def files(two, folder):
-    return [file for file in two.bucket.glob(f"*-west/{folder}/**/*") if file.is_file()]
+def files(stack, folder):
+    return [file for file in stack.bucket.glob(f"*-west/{folder}/**/*") if file.is_file()]
 
 
 @contextlib.contextmanager
-def in_the_pod(two):
+def in_the_pod(stack):
     """Runs shell scripts with west's repository."""
-    api = region_cluster(two, "west")
-    with BackupJobs("west", api, two.outputs.namespace, print).start_idle_pod() as pod:
+    api = region_cluster(stack, "west")
+    with BackupJobs("west", api, stack.outputs.namespace, print).start_idle_pod() as pod:
 
         def run(script):
             command = ["sh", "-ec", f"mkdir -p /tmp/x; cd /tmp/x; {script}"]
@@ -87,45 +87,45 @@ def in_the_pod(two):
         yield run
 
 
-def refused(two, *options):
+def refused(stack, *options):
     """Why a restore that would purge the queues does not happen."""
-    before = two.held()
-    done = two.run("restore", "--to", two.moment, "--no-definitions", "--yes", *options)
+    before = stack.held()
+    done = stack.run("restore", "--to", stack.moment, "--no-definitions", "--yes", *options)
     assert done.returncode == 1, done.stdout + done.stderr
     assert "Nothing was changed" in done.stderr
-    assert two.held()[QUEUE] == before[QUEUE] > 0
+    assert stack.held()[QUEUE] == before[QUEUE] > 0
     return done.stdout + done.stderr
 
 
-def test_backups_are_incremental_and_encrypted(two):
-    listed = two.answer("backup", "list", "--region", "west")["backups"]["west"]
+def test_backups_are_incremental_and_encrypted(stack):
+    listed = stack.answer("backup", "list", "--region", "west")["backups"]["west"]
     assert [item["messages"] for item in listed[:2]] == [6000, 4100]
-    stored = b"".join(file.read_bytes() for file in files(two, "data"))
+    stored = b"".join(file.read_bytes() for file in files(stack, "data"))
     assert stored
     assert b"confidential" not in stored
 
 
-def test_verify_restores_into_a_scratch_vhost_and_leaves_nothing(two):
-    before = two.exported("west")
-    found = two.answer("backup", "verify", "--to", two.moment)
+def test_verify_restores_into_a_scratch_vhost_and_leaves_nothing(stack):
+    before = stack.exported("west")
+    found = stack.answer("backup", "verify", "--to", stack.moment)
     assert found["differences"] == []
     assert counts(found)[URGENT]["restored"] == 1000
-    assert two.exported("west") == before
+    assert stack.exported("west") == before
 
 
-def test_restore_into_another_queue_leaves_the_original(two):
-    before = two.held()[URGENT]
-    two.answer("restore", "--to", two.moment, "--queue", URGENT, "--into", "beside", "--yes")
-    assert numbers(two.take("beside", 1000)) == list(range(0, 10_000, 10))
-    assert two.held()[URGENT] == before
-    with two.management() as management:
+def test_restore_into_another_queue_leaves_the_original(stack):
+    before = stack.held()[URGENT]
+    stack.answer("restore", "--to", stack.moment, "--queue", URGENT, "--into", "beside", "--yes")
+    assert numbers(stack.take("beside", 1000)) == list(range(0, 10_000, 10))
+    assert stack.held()[URGENT] == before
+    with stack.management() as management:
         management.delete(api_path("queues", VHOST, "beside"))
 
 
-def test_queues_that_hold_messages_need_replace(two):
-    assert f"Queue {QUEUE} in vhost {VHOST} holds" in refused(two)
-    two.answer("restore", "--to", two.moment, "--queue", URGENT, "--replace", "--yes")
-    poll_until(lambda: two.held()[URGENT] == 1000, two.held)
+def test_queues_that_hold_messages_need_replace(stack):
+    assert f"Queue {QUEUE} in vhost {VHOST} holds" in refused(stack)
+    stack.answer("restore", "--to", stack.moment, "--queue", URGENT, "--replace", "--yes")
+    poll_until(lambda: stack.held()[URGENT] == 1000, stack.held)
 
 
 @pytest.mark.parametrize(
@@ -137,41 +137,41 @@ def test_queues_that_hold_messages_need_replace(two):
     ],
     ids=["truncated", "tampered", "tampered snapshot"],
 )
-def test_a_damaged_backup_is_refused(two, folder, damage):
-    file = max(files(two, folder), key=lambda file: file.stat().st_size)
+def test_a_damaged_backup_is_refused(stack, folder, damage):
+    file = max(files(stack, folder), key=lambda file: file.stat().st_size)
     content = file.read_bytes()
     file.write_bytes(damage(content))
     try:
-        assert "damaged" in refused(two, "--replace")
+        assert "damaged" in refused(stack, "--replace")
     finally:
         file.write_bytes(content)
 
 
-def test_a_backup_of_a_newer_warren_is_refused(two):
-    with in_the_pod(two) as run:
+def test_a_backup_of_a_newer_warren_is_refused(stack):
+    with in_the_pod(stack) as run:
         tags = f"warren,time={time.time() * 1000:.0f},needs=0,messages=0"
         run(f"""echo '{{"format": 3}}' > manifest.json; {RESTIC_PATH} backup . --tag {tags}""")
         try:
-            assert "too new" in refused(two, "--replace", "--to", "latest")
+            assert "too new" in refused(stack, "--replace", "--to", "latest")
         finally:
             run(f"{RESTIC_PATH} forget latest")
 
 
-def test_a_region_that_lost_its_volumes_comes_back_as_it_was(two):
-    claim = ObjectRef("v1", "PersistentVolumeClaim", two.outputs.namespace, "data-rabbitmq-0")
-    assert region_cluster(two, "east").delete(claim)
-    delete_pod(two, "east", "rabbitmq-0", 1)
-    two.up("east", 1)
-    poll_until(lambda: two.fence("east")["open"] and two.held()[QUEUE] == 0, two.held)
-    assert "by hand" not in json.dumps(two.exported())
+def test_a_region_that_lost_its_volumes_comes_back_as_it_was(stack):
+    claim = ObjectRef("v1", "PersistentVolumeClaim", stack.outputs.namespace, "data-rabbitmq-0")
+    assert region_cluster(stack, "east").delete(claim)
+    delete_pod(stack, "east", "rabbitmq-0", 1)
+    stack.up("east", 1)
+    poll_until(lambda: stack.fence("east")["open"] and stack.held()[QUEUE] == 0, stack.held)
+    assert "by hand" not in json.dumps(stack.exported())
 
-    before = counts(two.answer("restore", "--to", two.moment, "--dry-run"))[QUEUE]
-    assert two.held()[QUEUE] == 0
-    after = counts(two.answer("restore", "--to", two.moment, "--yes"))[QUEUE]
+    before = counts(stack.answer("restore", "--to", stack.moment, "--dry-run"))[QUEUE]
+    assert stack.held()[QUEUE] == 0
+    after = counts(stack.answer("restore", "--to", stack.moment, "--yes"))[QUEUE]
 
-    assert two.exported() == two.definitions
-    poll_until(lambda: two.held()[QUEUE] == after["restored"], two.held)
-    restored = numbers(two.take(QUEUE, after["restored"]))
+    assert stack.exported() == stack.definitions
+    poll_until(lambda: stack.held()[QUEUE] == after["restored"], stack.held)
+    restored = numbers(stack.take(QUEUE, after["restored"]))
     assert restored == list(range(restored[0], 10_000))
     assert 2000 <= restored[0] <= min(UNACKNOWLEDGED)
     assert before["unacknowledged"] == len(UNACKNOWLEDGED)
@@ -179,24 +179,24 @@ def test_a_region_that_lost_its_volumes_comes_back_as_it_was(two):
     print(f"{len(UNACKNOWLEDGED)} unacknowledged messages restored, {after['besides']} besides")
 
 
-def test_the_cron_job_backs_up_to_a_volume_and_deletes_old_backups(two):
+def test_the_cron_job_backs_up_to_a_volume_and_deletes_old_backups(stack):
     spec = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
-    two.apply("west", "PersistentVolumeClaim", "backups", spec=spec)
-    two.backup |= {"regions": {"west": {"volume": {"claim": "backups"}}}}
-    two.up("east", 1)
-    with in_the_pod(two) as run:
+    stack.apply("west", "PersistentVolumeClaim", "backups", spec=spec)
+    stack.backup |= {"regions": {"west": {"volume": {"claim": "backups"}}}}
+    stack.up("east", 1)
+    with in_the_pod(stack) as run:
         run(f"""{RESTIC_PATH} init; echo '{{"format": 1, "copies": []}}' > manifest.json""")
         for old in (3_600_000, 7_200_000, 10_800_000):
             run(f"{RESTIC_PATH} backup . --tag warren,time={old},needs={old},messages=0")
-    two.backup["schedule"] = "* * * * *"
-    two.up("east", 1)
-    cron_job = ObjectRef("batch/v1", "CronJob", two.outputs.namespace, BACKUP_OBJECT_NAME)
+    stack.backup["schedule"] = "* * * * *"
+    stack.up("east", 1)
+    cron_job = ObjectRef("batch/v1", "CronJob", stack.outputs.namespace, BACKUP_OBJECT_NAME)
     poll_until(
         lambda: (
-            region_cluster(two, "west").get(cron_job).get("status", {}).get("lastSuccessfulTime")
+            region_cluster(stack, "west").get(cron_job).get("status", {}).get("lastSuccessfulTime")
         )
     )
-    listed = two.answer("backup", "list", "--region", "west")["backups"]["west"]
+    listed = stack.answer("backup", "list", "--region", "west")["backups"]["west"]
     # The last of the old ones has the state of 14 days ago, and may need the one before it.
     assert (listed[0]["time"], listed[2]["messages"]) == ("1970-01-01T02:00:00Z", 10_100)
-    poll_until(lambda: "\nwarren_backup_timestamp_seconds 1" in two.page("west", "/metrics")[1])
+    poll_until(lambda: "\nwarren_backup_timestamp_seconds 1" in stack.page("west", "/metrics")[1])

@@ -170,26 +170,26 @@ def _assert_complete(estate: Estate, prefix: str, ledgers: list[Ledger]) -> int:
     ],
 )
 def test_copy_stays_complete_and_ordered_through_faults(
-    copied: Unfenced, phases: dict[str, Callable[[Estate, Lab], None]], messages: int
+    unfenced_stack: Unfenced, phases: dict[str, Callable[[Estate, Lab], None]], messages: int
 ) -> None:
     prefix = f"copy{int(time.time())}"
-    with running_publishers(copied, prefix) as ledgers:
+    with running_publishers(unfenced_stack, prefix) as ledgers:
         for name, disturb in phases.items():
             began = time.monotonic()
-            disturb(copied, copied.lab)
+            disturb(unfenced_stack, unfenced_stack.lab)
             time.sleep(3)
             print(f"{name}: {time.monotonic() - began:.0f} s", flush=True)
     missing = messages - sum(len(ledger.confirmed) for ledger in ledgers)
     if missing > 0:
-        ledgers.append(copied.publish(f"{prefix}.{PUBLISHERS}", missing))
+        ledgers.append(unfenced_stack.publish(f"{prefix}.{PUBLISHERS}", missing))
     confirmed = sum(len(ledger.confirmed) for ledger in ledgers)
     assert confirmed >= messages
     # A tee without a message is not there yet: its region may just be back.
-    poll_until(lambda: _depth(copied, "east", TEE) == 0)
-    repeats = _assert_complete(copied, prefix, ledgers)
+    poll_until(lambda: _depth(unfenced_stack, "east", TEE) == 0)
+    repeats = _assert_complete(unfenced_stack, prefix, ledgers)
     reconnects = sum(ledger.reconnects for ledger in ledgers)
     print(f"{confirmed} confirmed, all there in order; {repeats} repeats, {reconnects} reconnects")
-    assert _depth(copied, "east", HOLES) == 0, "nothing was dropped, so no hole is told"
+    assert _depth(unfenced_stack, "east", HOLES) == 0, "nothing was dropped, so no hole is told"
 
 
 THEFTS: dict[str, Callable[[BlockingChannel], Any]] = {
@@ -205,14 +205,20 @@ THEFTS: dict[str, Callable[[BlockingChannel], Any]] = {
 
 
 def test_stolen_copy_certificate_reads_only_its_outbound_queue(
-    copied: Unfenced,
+    unfenced_stack: Unfenced,
 ) -> None:
     """In east, with what lies in west's Secret. That the operations of `AMQP` work otherwise is shown in
     `test_rights.py`."""
-    thief = identity_from_secret(copied, "west", "links", "east.west.1.crt", "east.west.1.key")
-    found = {name for name in AMQP if amqp_outcome(copied, thief, name) == "done"}
+    thief = identity_from_secret(
+        unfenced_stack, "west", "links", "east.west.1.crt", "east.west.1.key"
+    )
+    found = {name for name in AMQP if amqp_outcome(unfenced_stack, thief, name) == "done"}
     assert found == {"connect"}
-    found = {name for name, theft in THEFTS.items() if amqp_outcome(copied, thief, theft) == "done"}
+    found = {
+        name
+        for name, theft in THEFTS.items()
+        if amqp_outcome(unfenced_stack, thief, theft) == "done"
+    }
     assert found == {"wait for it behind the link"}
 
 
@@ -222,64 +228,70 @@ def _copy_status(estate: Unfenced) -> dict[str, Any]:
     return {**link, "verdict": told["verdict"]}
 
 
-def test_copy_gap_keeps_status_degraded_after_the_cause_is_gone(copied: Unfenced) -> None:
+def test_copy_gap_keeps_status_degraded_after_the_cause_is_gone(unfenced_stack: Unfenced) -> None:
     def whole() -> bool:
-        return _copy_status(copied)["copies"][0]["complete"] is True
+        return _copy_status(unfenced_stack)["copies"][0]["complete"] is True
 
     poll_until(whole)
     bound = json.dumps({"max-length-bytes": 2000, "overflow": "drop-head"})
-    copied.lab.cut("west")
+    unfenced_stack.lab.cut("west")
     try:
         _ctl(
-            copied,
+            unfenced_stack,
             "east",
             *("set_policy", "-p", VHOST, "test", f"^{TEE}$", bound),
             "--priority",
             "200",
         )
-        copied.publish(f"hole{int(time.time())}", 300)
-        poll_until(lambda: _depth(copied, "east", HOLES) == 1)
+        unfenced_stack.publish(f"hole{int(time.time())}", 300)
+        poll_until(lambda: _depth(unfenced_stack, "east", HOLES) == 1)
         # Management counts messages every 5 s, `rabbitmqctl` at once.
-        poll_until(lambda: _copy_status(copied)["copies"][0]["complete"] is False)
+        poll_until(lambda: _copy_status(unfenced_stack)["copies"][0]["complete"] is False)
     finally:
-        _ctl(copied, "east", "clear_policy", "-p", VHOST, "test")
-        copied.lab.heal("west")
+        _ctl(unfenced_stack, "east", "clear_policy", "-p", VHOST, "test")
+        unfenced_stack.lab.heal("west")
     try:
-        poll_until(lambda: _depth(copied, "east", TEE) == 0)
-        poll_until(lambda: _copy_status(copied)["state"] == "incomplete")
-        healed = _copy_status(copied)
+        poll_until(lambda: _depth(unfenced_stack, "east", TEE) == 0)
+        poll_until(lambda: _copy_status(unfenced_stack)["state"] == "incomplete")
+        healed = _copy_status(unfenced_stack)
         assert healed["copies"][0]["complete"] is False
         assert healed["verdict"] == "degraded"
         assert any("has a gap" in text for text in healed["problems"])
     finally:
-        _ctl(copied, "east", "purge_queue", "-p", VHOST, HOLES)
+        _ctl(unfenced_stack, "east", "purge_queue", "-p", VHOST, HOLES)
 
 
-def test_applications_cannot_access_a_copy_or_its_outbound_queue(copied: Unfenced) -> None:
+def test_applications_cannot_access_a_copy_or_its_outbound_queue(unfenced_stack: Unfenced) -> None:
     for region, names in (("east", (TEE, HOLES)), ("west", (STREAM,))):
         for user in ("consumer", "producer"):
             for name in names:
-                with pytest.raises(Lost), contextlib.closing(copied.connect(region, user)) as taken:
+                with (
+                    pytest.raises(Lost),
+                    contextlib.closing(unfenced_stack.connect(region, user)) as taken,
+                ):
                     taken.channel().queue_purge(name)
-                with pytest.raises(Lost), contextlib.closing(copied.connect(region, user)) as taken:
+                with (
+                    pytest.raises(Lost),
+                    contextlib.closing(unfenced_stack.connect(region, user)) as taken,
+                ):
                     channel = taken.channel()
                     channel.confirm_delivery()
                     channel.basic_publish("", name, b"forged")
 
 
-def test_removed_copy_leaves_only_its_stream(copied: Unfenced) -> None:
-    copied.publish(f"left{int(time.time())}", 50)
-    poll_until(lambda: _depth(copied, "west", STREAM) > 0)
-    copied.up("east", 1, shape="none")
+def test_removed_copy_leaves_only_its_stream(unfenced_stack: Unfenced) -> None:
+    unfenced_stack.publish(f"left{int(time.time())}", 50)
+    poll_until(lambda: _depth(unfenced_stack, "west", STREAM) > 0)
+    unfenced_stack.up("east", 1, shape="none")
     for region in ("east", "west"):
         for what in ("list_exchanges", "list_queues", "list_policies"):
             names = [
                 word
-                for line in _ctl(copied, region, what, "-p", VHOST).splitlines()
+                for line in _ctl(unfenced_stack, region, what, "-p", VHOST).splitlines()
                 for word in line.split("\t")
                 if word.startswith(("warren.tee", "warren.holes", "warren.copy"))
             ]
             # A stream stays until it is empty, and heartbeats alone have come into east's.
             kept = {KEPT[region]} if what == "list_queues" else set[str]()
             assert set(names) == kept, f"{region}, {what}"
-        assert _ctl(copied, region, "list_parameters", "-p", VHOST).count("shovel\t") == 0
+        assert _ctl(unfenced_stack, region, "list_parameters", "-p", VHOST).count("shovel\t") == 0

@@ -35,7 +35,7 @@ AHEAD = 5
 """Seconds by which the lost region's clock is wrong."""
 
 
-def _clock(two: Copied, region: str, ahead: int) -> None:
+def _clock(stack: Copied, region: str, ahead: int) -> None:
     """Puts the clock of a region's broker and its warden some seconds ahead; 0 gives the machine's back."""
     values = {
         "LD_PRELOAD": "/usr/$LIB/faketime/libfaketime.so.1",
@@ -48,49 +48,49 @@ def _clock(two: Copied, region: str, ahead: int) -> None:
         for name, value in values.items()
     ]
     containers = [{"name": name, "env": wanted} for name in ("rabbitmq", "warden")]
-    api = region_cluster(two, region)
+    api = region_cluster(stack, region)
     api.request(
         "PATCH",
-        stateful_set_ref(two).path(),
+        stateful_set_ref(stack).path(),
         {"spec": {"template": {"spec": {"containers": containers}}}},
         "application/strategic-merge-patch+json",
     )
-    wait_for_ready_brokers(api, two)
+    wait_for_ready_brokers(api, stack)
 
 
-def test_replay_starts_earlier_when_the_lost_regions_clock_is_ahead(two: Copied) -> None:
+def test_replay_starts_earlier_when_the_lost_regions_clock_is_ahead(stack: Copied) -> None:
     """What is told of the queues there is told by that clock, and nobody can set it right any more."""
-    lost, to = two.sides()
-    _clock(two, lost, AHEAD)
+    lost, to = stack.sides()
+    _clock(stack, lost, AHEAD)
     try:
-        two.ready_to_lose(lost, to, UNSETTLED)
-        two.lab.cut(lost)
+        stack.ready_to_lose(lost, to, UNSETTLED)
+        stack.lab.cut(lost)
         try:
             arguments = ("failover", "--to", to, "--lost", lost, *ARGUMENTS)
-            looked = warren(*arguments, "--dry-run", cwd=two.directory)
+            looked = warren(*arguments, "--dry-run", cwd=stack.directory)
             assert looked.returncode == 0, looked.stderr
             said = re.search(
                 rf"the clock of {lost} is ([0-9.]+) s ahead of that of {to}", looked.stdout
             )
             assert said, looked.stdout
             assert AHEAD - 1 < float(said[1]) <= AHEAD
-            done = warren(*_arguments(to, lost), cwd=two.directory)
+            done = warren(*_arguments(to, lost), cwd=stack.directory)
             assert done.returncode == 0, done.stderr
-            kept = run_in_broker(two, to, "rabbitmqctl", "-q", "list_global_parameters")
+            kept = run_in_broker(stack, to, "rabbitmqctl", "-q", "list_global_parameters")
             order = re.search(rf"warren_replay_{lost}\t.*?margin_ms\W+(\d+)", kept)
             assert order, kept
             assert int(order[1]) > 1000 * (MARGIN_SECONDS + AHEAD - 1)
         finally:
-            two.lab.heal(lost)
-        assert len(drain_deliveries(two, to)) >= UNSETTLED
+            stack.lab.heal(lost)
+        assert len(drain_deliveries(stack, to)) >= UNSETTLED
     finally:
-        _clock(two, lost, 0)
-    poll_until(lambda: two.fence(lost).get("reachable") is False)
+        _clock(stack, lost, 0)
+    poll_until(lambda: stack.fence(lost).get("reachable") is False)
 
 
-def _beats(two: Copied, region: str, source: str) -> bool:
+def _beats(stack: Copied, region: str, source: str) -> bool:
     """Whether heartbeats come out of the region's copy of another one, and marks with them."""
-    links = json.loads(two.page(region, "/state")[1])["links"]
+    links = json.loads(stack.page(region, "/state")[1])["links"]
     return all(link["lag_seconds"] < 5 for link in links if link["from"] == source)
 
 
@@ -98,33 +98,33 @@ LARGE, BOUND = 30, "10M"
 """Messages of a megabyte, and what the standby keeps of them."""
 
 
-def test_failover_reports_a_copy_that_starts_after_the_watermark(two: Copied) -> None:
+def test_failover_reports_a_copy_that_starts_after_the_watermark(stack: Copied) -> None:
     """A message waits for longer than the standby keeps what came after it."""
     began = time.monotonic()
-    lost, to = two.sides()
-    two.ready_to_lose(lost, to, UNSETTLED)  # what waits
-    epoch, bound = two.fence(lost)["epoch"], [{"vhost": VHOST, "max_bytes": BOUND}]
-    two.up(lost, epoch, copies=bound)
+    lost, to = stack.sides()
+    stack.ready_to_lose(lost, to, UNSETTLED)  # what waits
+    epoch, bound = stack.fence(lost)["epoch"], [{"vhost": VHOST, "max_bytes": BOUND}]
+    stack.up(lost, epoch, copies=bound)
     # A stream keeps the size of its segments, and forgets whole ones: `up` makes it anew.
     stream = f"warren.copy.{lost}.{EXCHANGE}"
-    run_in_broker(two, to, "rabbitmqctl", "-q", "delete_queue", stream, "--vhost", VHOST)
-    two.up(lost, epoch, copies=bound)
-    poll_until(lambda: _beats(two, to, lost))
-    two.publish_to(lost, LARGE, "large" * 200_000)
-    poll_until(lambda: two.uncopied(lost, to) == 0)
+    run_in_broker(stack, to, "rabbitmqctl", "-q", "delete_queue", stream, "--vhost", VHOST)
+    stack.up(lost, epoch, copies=bound)
+    poll_until(lambda: _beats(stack, to, lost))
+    stack.publish_to(lost, LARGE, "large" * 200_000)
+    poll_until(lambda: stack.copy_backlog(lost, to) == 0)
     time.sleep(2)  # a mark of after that is told
-    two.lab.cut(lost)
+    stack.lab.cut(lost)
     try:
         wanted = [item for item in _arguments(to, lost) if item != "--json"]
-        done = warren(*wanted, cwd=two.directory)
+        done = warren(*wanted, cwd=stack.directory)
         took = time.monotonic() - began
         print(done.stdout, done.stderr)
         assert done.returncode == 0, done.stderr
         told = re.search(r"INCOMPLETE: shop/orders.work lacks ([0-9.]+) s", done.stdout)
         assert told, done.stdout
         assert 0 < float(told[1]) < took
-        assert drain_deliveries(two, to), "what there is comes all the same"
+        assert drain_deliveries(stack, to), "what there is comes all the same"
     finally:
-        two.lab.heal(lost)
-    poll_until(lambda: not two.fence(lost)["reachable"])
-    two.up(to, epoch + 1)
+        stack.lab.heal(lost)
+    poll_until(lambda: not stack.fence(lost)["reachable"])
+    stack.up(to, epoch + 1)

@@ -22,10 +22,10 @@ LEFT, DONE = 200, 150
 """Messages that the old primary has left over, and those that somebody settles after all."""
 
 
-def test_leftovers_are_quarantined_brought_back_and_discarded(two: Copied) -> None:
+def test_leftovers_are_quarantined_brought_back_and_discarded(stack: Copied) -> None:
     def leftovers(*more: str) -> dict[str, Any]:
         arguments = ("leftovers", "--in", "east", "--json", *more, *ARGUMENTS)
-        done = warren(*arguments, cwd=two.directory)
+        done = warren(*arguments, cwd=stack.directory)
         assert done.returncode == 0, done.stderr[-3000:]
         return dict(json.loads(done.stdout))
 
@@ -34,20 +34,20 @@ def test_leftovers_are_quarantined_brought_back_and_discarded(two: Copied) -> No
         return queue["messages"], queue["aside"]
 
     sent = {f"left-{number}": _sent(f"left-{number}", number) for number in range(LEFT)}
-    poll_until(lambda: two.takes("east"))
-    with contextlib.closing(two.connect("east", "consumer")) as connection:
+    poll_until(lambda: stack.takes("east"))
+    with contextlib.closing(stack.connect("east", "consumer")) as connection:
         connection.channel().queue_purge(QUEUE)
-    with contextlib.closing(two.connect("east", "producer")) as connection:
+    with contextlib.closing(stack.connect("east", "producer")) as connection:
         channel = connection.channel()
         channel.confirm_delivery()
         for number, (name, properties) in enumerate(sent.items()):
             channel.basic_publish(EXCHANGE, f"left.{number}", name.encode(), properties)
     asked = ("leftovers", "--in", "east", "--set-aside", "--yes", *ARGUMENTS)
-    refused = warren(*asked, cwd=two.directory)
+    refused = warren(*asked, cwd=stack.directory)
     assert refused.returncode == 1
     assert "east is open to applications" in refused.stderr
-    two.up("west", two.fence("east")["epoch"] + 1)
-    poll_until(lambda: not two.fence("east")["reachable"])
+    stack.up("west", stack.fence("east")["epoch"] + 1)
+    poll_until(lambda: not stack.fence("east")["reachable"])
     poll_until(lambda: held() == (LEFT, 0), held)
 
     began = time.monotonic()
@@ -60,13 +60,13 @@ def test_leftovers_are_quarantined_brought_back_and_discarded(two: Copied) -> No
         (f"left-{number}", f"left.{number}") for number in range(3)
     ]
     # Nothing of it is drift, nor takes an `up` it away.
-    two.up("west", two.fence("east")["epoch"], copies=[{"vhost": VHOST, "max_age": "26h"}])
-    assert two.status_now()["verdict"] == "healthy"
+    stack.up("west", stack.fence("east")["epoch"], copies=[{"vhost": VHOST, "max_age": "26h"}])
+    assert stack.status_now()["verdict"] == "healthy"
     assert held() == (0, LEFT)
 
     (back,) = leftovers("--bring-back", "--yes")["results"]
     assert (back["left"], back["arrived"], back["remaining"]) == (LEFT, LEFT, 0)
-    with contextlib.closing(two.connect("east", "reader")) as connection:
+    with contextlib.closing(stack.connect("east", "reader")) as connection:
         channel = connection.channel()
         seen: dict[str, Any] = {}
         for method, properties, body in channel.consume(QUEUE, inactivity_timeout=5):
@@ -88,7 +88,9 @@ def test_leftovers_are_quarantined_brought_back_and_discarded(two: Copied) -> No
         {"name": f"{VHOST}/{QUEUE}", "discarded": LEFT - DONE}
     ]
     assert held() == (0, 0)
-    rest = run_in_broker(two, "east", "rabbitmqctl", "-q", "list_queues", "--vhost", VHOST, "name")
+    rest = run_in_broker(
+        stack, "east", "rabbitmqctl", "-q", "list_queues", "--vhost", VHOST, "name"
+    )
     assert "warren.leftovers" not in rest
 
 

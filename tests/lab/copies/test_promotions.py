@@ -26,43 +26,43 @@ BEFORE, AFTER = 200, 150
 """Messages that a region takes before it is lost, and those that the other one takes then."""
 
 
-def test_failover_replays_from_the_watermark(two: Copied) -> None:
-    unsettled, settled = publish_and_settle_part(two, "east", 10)
-    poll_until(lambda: two.uncopied("east", "west") == 0)
-    two.lab.cut("east")
+def test_failover_replays_from_the_watermark(stack: Copied) -> None:
+    unsettled, settled = publish_and_settle_part(stack, "east", 10)
+    poll_until(lambda: stack.copy_backlog("east", "west") == 0)
+    stack.lab.cut("east")
     try:
-        looked = two.run("failover", "--to", "west", "--lost", "east", "--dry-run")
+        looked = stack.run("failover", "--to", "west", "--lost", "east", "--dry-run")
         assert re.search(r"shop/orders.work: the last \d+", looked.stdout), looked
-        two.failover("west", "east")
-        steps = [step["name"] for step in two.promotions("--without", "east")[-1]["steps"]]
+        stack.failover("west", "east")
+        steps = [step["name"] for step in stack.promotions("--without", "east")[-1]["steps"]]
         assert steps == ["epoch", "replay ordered", "open", "serves", "replayed"]
     finally:
-        two.lab.heal("east")
-    found = drain_deliveries(two, "west")
+        stack.lab.heal("east")
+    found = drain_deliveries(stack, "west")
     assert not unsettled - set(found), f"{len(unsettled - set(found))} lost"
     assert settled - set(found), "it is not replayed from its beginning"
 
 
-def test_commands_of_the_replay_page_empty_a_returned_region(two: Copied) -> None:
+def test_commands_of_the_replay_page_empty_a_returned_region(stack: Copied) -> None:
     back = ("failback", "--to", "east")
-    poll_until(lambda: not two.in_the_way(*back), lambda: two.in_the_way(*back))
+    poll_until(lambda: not stack.in_the_way(*back), lambda: stack.in_the_way(*back))
     for line in runbook_commands(REPLAY):
         region = line.partition("--region ")[2].split()[0]
-        run_runbook_command(two, line, region, page=REPLAY)
-    assert messages_in(two, "east", QUEUE) == 0
+        run_runbook_command(stack, line, region, page=REPLAY)
+    assert messages_in(stack, "east", QUEUE) == 0
 
 
-def test_switchover_loses_nothing_and_leaves_no_leftovers(two: Copied) -> None:
+def test_switchover_loses_nothing_and_leaves_no_leftovers(stack: Copied) -> None:
     """With messages that wait in the old primary, while applications publish."""
-    old, new = two.sides()
-    epoch = two.fence(old)["epoch"]
-    two.purge()
+    old, new = stack.sides()
+    epoch = stack.fence(old)["epoch"]
+    stack.purge()
     change = ("switchover", "--to", new)
-    poll_until(lambda: not two.in_the_way(*change), lambda: two.in_the_way(*change))
-    unsettled, settled = publish_and_settle_part(two, old, 5)
-    with attempting_publishes(two, old) as there, attempting_publishes(two, new) as here:
+    poll_until(lambda: not stack.in_the_way(*change), lambda: stack.in_the_way(*change))
+    unsettled, settled = publish_and_settle_part(stack, old, 5)
+    with attempting_publishes(stack, old) as there, attempting_publishes(stack, new) as here:
         poll_until(lambda: there.confirmed)
-        done = warren(*change, "--yes", "--json", *ARGUMENTS, cwd=two.directory)
+        done = warren(*change, "--yes", "--json", *ARGUMENTS, cwd=stack.directory)
         assert done.returncode == 0, done.stderr[-3000:]
         poll_until(lambda: here.confirmed)
     print(done.stderr)
@@ -71,73 +71,73 @@ def test_switchover_loses_nothing_and_leaves_no_leftovers(two: Copied) -> None:
     print(f"{pause:.1f} s without a primary, {result['pause_seconds']} s by the command")
     assert pause > 0
     assert (result["from"], result["epoch"]) == (old, epoch + 1)
-    assert two.declared()[:3] == (new, [old], epoch + 1)
-    found = drain_deliveries(two, new)
+    assert stack.declared()[:3] == (new, [old], epoch + 1)
+    found = drain_deliveries(stack, new)
     assert not unsettled - set(found), f"{len(unsettled - set(found))} lost"
     twice = set(found) & settled
     print(f"{len(found)} delivered, {len(twice)} of them were settled before")
     assert len(twice) < len(settled), "it is not replayed from its beginning"
     assert result["aside"][f"{VHOST}/{QUEUE}"] >= len(unsettled)
-    left = warren("leftovers", "--in", old, "--json", *ARGUMENTS, cwd=two.directory)
+    left = warren("leftovers", "--in", old, "--json", *ARGUMENTS, cwd=stack.directory)
     (queue,) = json.loads(left.stdout)["queues"]
     assert queue["messages"] == 0
 
 
-def test_failback_makes_a_returned_region_primary(two: Copied) -> None:
+def test_failback_makes_a_returned_region_primary(stack: Copied) -> None:
     """Once what was replayed is settled: no copy has that, so that it would be delivered nowhere."""
-    lost, to = two.sides()
+    lost, to = stack.sides()
     change = ("failback", "--to", lost)
 
     def reasons() -> list[str]:
-        return two.in_the_way(*change)
+        return stack.in_the_way(*change)
 
-    poll_until(lambda: two.hears(to, lost))
-    two.purge()
-    two.publish_to(lost, BEFORE)
+    poll_until(lambda: stack.hears(to, lost))
+    stack.purge()
+    stack.publish_to(lost, BEFORE)
     # What comes after the failover is for consumers to settle first, of which there are none here.
-    poll_until(lambda: two.uncopied(lost, to) == 0)
-    two.lab.cut(lost)
+    poll_until(lambda: stack.copy_backlog(lost, to) == 0)
+    stack.lab.cut(lost)
     try:
-        poll_until(lambda: not two.hears(to, lost))
-        epoch = two.failover(to, lost)["epoch"]
+        poll_until(lambda: not stack.hears(to, lost))
+        epoch = stack.failover(to, lost)["epoch"]
     finally:
-        two.lab.heal(lost)
+        stack.lab.heal(lost)
     poll_until(
         lambda: len(found := reasons()) == 1 and "were replayed into it" in found[0], reasons
     )
-    first = set(drain_deliveries(two, to))
-    two.publish_to(to, AFTER)
+    first = set(drain_deliveries(stack, to))
+    stack.publish_to(to, AFTER)
     poll_until(lambda: not reasons(), reasons)
-    done = warren(*change, "--yes", "--json", *ARGUMENTS, cwd=two.directory)
+    done = warren(*change, "--yes", "--json", *ARGUMENTS, cwd=stack.directory)
     assert done.returncode == 0, done.stderr[-3000:]
     print(done.stderr)
     result = json.loads(done.stdout)
     assert (result["from"], result["epoch"]) == (to, epoch + 1)
-    assert two.declared() == (lost, [to], epoch + 1, [])
-    found = drain_deliveries(two, lost)
+    assert stack.declared() == (lost, [to], epoch + 1, [])
+    found = drain_deliveries(stack, lost)
     first |= set(found)
     assert not {f"{lost}-{number}" for number in range(BEFORE)} - first
     assert not {f"{to}-{number}" for number in range(AFTER)} - first
     assert [name for name, times in found.items() if len(times) > 1] == []
-    last = two.promotions()[-1]
+    last = stack.promotions()[-1]
     assert (last["kind"], last["steps"][1]["name"]) == ("failback", "tail replayed")
 
 
-def test_a_drill_there_and_back_loses_nothing(two: Copied) -> None:
-    old, new = two.sides()
-    epoch = max(two.fence(old)["epoch"], 1)
-    two.purge()
-    two.drilled = True
-    two.up(old, epoch)
+def test_a_drill_there_and_back_loses_nothing(stack: Copied) -> None:
+    old, new = stack.sides()
+    epoch = max(stack.fence(old)["epoch"], 1)
+    stack.purge()
+    stack.drilled = True
+    stack.up(old, epoch)
     change = ("drill", "--to", new, "--seconds", "4")
     arguments = (*change, *ARGUMENTS)
-    refused = warren(*arguments, "--queue", QUEUE, "--dry-run", cwd=two.directory)
+    refused = warren(*arguments, "--queue", QUEUE, "--dry-run", cwd=stack.directory)
     assert refused.returncode == 2
     assert "the probe could not detect lost messages" in refused.stderr
-    poll_until(lambda: not two.in_the_way(*change), lambda: two.in_the_way(*change))
-    report = two.directory / "drill.html"
+    poll_until(lambda: not stack.in_the_way(*change), lambda: stack.in_the_way(*change))
+    report = stack.directory / "drill.html"
     limits = ("--max-pause", "600s", "--report", str(report))
-    done = warren(*arguments, *limits, "--yes", "--json", cwd=two.directory)
+    done = warren(*arguments, *limits, "--yes", "--json", cwd=stack.directory)
     print(done.stderr)
     assert done.returncode == 0, done.stderr[-3000:] + done.stdout[-500:]
     result = json.loads(done.stdout)
@@ -148,24 +148,24 @@ def test_a_drill_there_and_back_loses_nothing(two: Copied) -> None:
     assert all(one["pause"] > 0 for one in figures["changes"])
     assert figures["confirmed"] == figures["consumed"] > 800
     assert sum(result["timeline"]["confirmed"]) == figures["confirmed"]
-    assert two.declared()[:3] == (old, [new], epoch + 2)
+    assert stack.declared()[:3] == (old, [new], epoch + 2)
     assert "passed" in report.read_text("utf-8")
     if kept := os.environ.get("WARREN_DRILL_REPORT"):
         shutil.copy(report, kept)
-    last = [entry["kind"] for entry in two.promotions()[-3:]]
+    last = [entry["kind"] for entry in stack.promotions()[-3:]]
     assert last == ["switchover", "switchover", "drill"]
 
 
-def test_active_active_failback_quarantines_what_was_delivered_elsewhere(two: Copied) -> None:
-    two.up("east", two.fence("east")["epoch"] + 1, shape="active-active")
-    two.ready_to_lose("east", "west", BEFORE)
-    two.lab.cut("east")
+def test_active_active_failback_quarantines_what_was_delivered_elsewhere(stack: Copied) -> None:
+    stack.up("east", stack.fence("east")["epoch"] + 1, shape="active-active")
+    stack.ready_to_lose("east", "west", BEFORE)
+    stack.lab.cut("east")
     try:
-        two.failover("west", "east")
+        stack.failover("west", "east")
     finally:
-        two.lab.heal("east")
-    assert {f"east-{number}" for number in range(BEFORE)} <= set(drain_deliveries(two, "west"))
+        stack.lab.heal("east")
+    assert {f"east-{number}" for number in range(BEFORE)} <= set(drain_deliveries(stack, "west"))
     back = ("failback", "--to", "east")
-    poll_until(lambda: not two.in_the_way(*back), lambda: two.in_the_way(*back))
-    assert "3. quarantined: " in run_runbook_command(two, "warren failback --to east", "east")
-    assert drain_deliveries(two, "east") == {}
+    poll_until(lambda: not stack.in_the_way(*back), lambda: stack.in_the_way(*back))
+    assert "3. quarantined: " in run_runbook_command(stack, "warren failback --to east", "east")
+    assert drain_deliveries(stack, "east") == {}

@@ -30,11 +30,11 @@ def _replay(copied: Unfenced, *more: str) -> subprocess.CompletedProcess[str]:
     return copied.run("replay", "--of", "east", "--in", "west", *more)
 
 
-def test_replay_delivers_the_lost_regions_unacknowledged_messages(copied: Unfenced) -> None:
-    copied.drain()
-    load = Stream(copied, f"replay{int(time.time())}", RATE)
+def test_replay_delivers_the_lost_regions_unacknowledged_messages(unfenced_stack: Unfenced) -> None:
+    unfenced_stack.drain()
+    load = Stream(unfenced_stack, f"replay{int(time.time())}", RATE)
     thread = threading.Thread(target=load.run)
-    with Consumer(copied) as consumer:
+    with Consumer(unfenced_stack) as consumer:
         thread.start()
         time.sleep(15)
         poll_until(lambda: len(consumer.settled) >= 10 * RATE)  # a busy machine takes longer
@@ -45,23 +45,26 @@ def test_replay_delivers_the_lost_regions_unacknowledged_messages(copied: Unfenc
     assert not load.failures
     unsettled = load.confirmed - consumer.settled
     assert len(unsettled) >= RATE
-    poll_until(lambda: messages_in(copied, "east", f"warren.tee.west.{EXCHANGE}") == 0)
-    copied.lab.cut("east")
+    poll_until(lambda: messages_in(unfenced_stack, "east", f"warren.tee.west.{EXCHANGE}") == 0)
+    unfenced_stack.lab.cut("east")
     try:
-        looked = _replay(copied, "--dry-run")
+        looked = _replay(unfenced_stack, "--dry-run")
         assert looked.returncode == 0, looked.stderr[-2000:]
         assert f"shop/{QUEUE} " in looked.stdout
-        assert json.loads(_replay(copied, "--dry-run", "--json").stdout)["queues"][0]["mark"] > 0
-        assert _replay(copied).returncode == 2, "it asks, and nobody answers"
+        assert (
+            json.loads(_replay(unfenced_stack, "--dry-run", "--json").stdout)["queues"][0]["mark"]
+            > 0
+        )
+        assert _replay(unfenced_stack).returncode == 2, "it asks, and nobody answers"
         began = time.monotonic()
-        done = _replay(copied, "--yes", "--json")
+        done = _replay(unfenced_stack, "--yes", "--json")
         took = time.monotonic() - began
         assert done.returncode == 0, done.stderr[-3000:]
         result = json.loads(done.stdout)
-        again = json.loads(_replay(copied, "--yes", "--json").stdout)
+        again = json.loads(_replay(unfenced_stack, "--yes", "--json").stdout)
     finally:
-        copied.lab.heal("east")
-    found = drain_deliveries(copied, "west")
+        unfenced_stack.lab.heal("east")
+    found = drain_deliveries(unfenced_stack, "west")
     assert not unsettled - set(found), f"{len(unsettled - set(found))} lost"
     repeated = {name: len(seen) for name, seen in found.items() if len(seen) > 1}
     assert not repeated, (repeated, result, done.stderr[-1000:])
@@ -75,9 +78,9 @@ def test_replay_delivers_the_lost_regions_unacknowledged_messages(copied: Unfenc
     assert again["delivered"] == 0, "what was delivered is not delivered again"
 
 
-def test_replay_loses_nothing_when_its_agent_is_killed(copied: Unfenced) -> None:
-    copied.drain()
-    load = Stream(copied, f"killed{int(time.time())}", 2000)
+def test_replay_loses_nothing_when_its_agent_is_killed(unfenced_stack: Unfenced) -> None:
+    unfenced_stack.drain()
+    load = Stream(unfenced_stack, f"killed{int(time.time())}", 2000)
     thread = threading.Thread(target=load.run)
     thread.start()
     # Three seconds of a replay: a warden tells how far it is once a second, and what came since comes twice.
@@ -87,20 +90,26 @@ def test_replay_loses_nothing_when_its_agent_is_killed(copied: Unfenced) -> None
     assert not load.failures
     time.sleep(3)
     results: list[subprocess.CompletedProcess[str]] = []
-    command = threading.Thread(target=lambda: results.append(_replay(copied, "--yes", "--json")))
-    active = str(poll_until(lambda: (read_agent_state(copied, "west") or {}).get("measuring")))
+    command = threading.Thread(
+        target=lambda: results.append(_replay(unfenced_stack, "--yes", "--json"))
+    )
+    active = str(
+        poll_until(lambda: (read_agent_state(unfenced_stack, "west") or {}).get("measuring"))
+    )
     command.start()
     # In the middle: something has come, and not all of it.
-    poll_until(lambda: 0 < _depth(copied) < len(load.confirmed) * 0.8)
-    kill_agent_in_pod(copied, "west", active.partition("@")[2].partition(".")[0])
-    poll_until(lambda: results, lambda: _progress(copied))
+    poll_until(lambda: 0 < _depth(unfenced_stack) < len(load.confirmed) * 0.8)
+    kill_agent_in_pod(unfenced_stack, "west", active.partition("@")[2].partition(".")[0])
+    poll_until(lambda: results, lambda: _progress(unfenced_stack))
     assert results[0].returncode == 0, results[0].stderr[-3000:]
-    found = Counter({name: len(seen) for name, seen in drain_deliveries(copied, "west").items()})
+    found = Counter(
+        {name: len(seen) for name, seen in drain_deliveries(unfenced_stack, "west").items()}
+    )
     assert not load.confirmed - set(found), f"{len(load.confirmed - set(found))} lost"
     repeats = sum(count - 1 for count in found.values())
     print(f"{len(load.confirmed)} replayed with one warden killed: {repeats} came twice")
     assert repeats < len(load.confirmed) / 2
-    copied.drain()
+    unfenced_stack.drain()
 
 
 def _progress(estate: Estate) -> object:

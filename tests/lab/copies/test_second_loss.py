@@ -25,7 +25,7 @@ def test_second_failover_replays_the_copies_of_both_lost_primaries(
         for lost, standbys in (("east", ("west", "north")), ("west", ("north",))):
             three.publish_to(lost, COUNT)
             for to in standbys:
-                poll_until(lambda lost=lost, to=to: three.uncopied(lost, to) == 0)
+                poll_until(lambda lost=lost, to=to: three.copy_backlog(lost, to) == 0)
             three.lab.cut(lost)
             three.failover(standbys[0], lost)
         sent = {f"{region}-{number}" for region in ("east", "west") for number in range(COUNT)}

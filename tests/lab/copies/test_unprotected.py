@@ -31,31 +31,33 @@ def counted(queues):
     }
 
 
-def run(two, *arguments):
-    done = warren(*arguments, *ARGUMENTS, cwd=two.directory)
+def run(stack, *arguments):
+    done = warren(*arguments, *ARGUMENTS, cwd=stack.directory)
     assert done.returncode == 0, done.stderr[-3000:]
     print(done.stderr, done.stdout)
     return done.stdout
 
 
 @pytest.fixture
-def tutorial(two: Copied):
+def declaring_user(stack: Copied):
     """A user of east that may declare queues, as the tutorial's does."""
-    run_in_broker(two, "east", "rabbitmqctl", "add_user", "tutorial", "tutorial")
+    run_in_broker(stack, "east", "rabbitmqctl", "add_user", "tutorial", "tutorial")
     rights = ("set_permissions", "-p", VHOST, "tutorial", ".*", ".*", ".*")
-    run_in_broker(two, "east", "rabbitmqctl", *rights)
-    yield lambda: contextlib.closing(two.connect("east", "tutorial", "tutorial"))
+    run_in_broker(stack, "east", "rabbitmqctl", *rights)
+    yield lambda: contextlib.closing(stack.connect("east", "tutorial", "tutorial"))
     for queue in OWN:
-        run_in_broker(two, "east", "rabbitmqctl", "delete_queue", "-p", VHOST, queue)
-    run_in_broker(two, "east", "rabbitmqctl", "delete_user", "tutorial")
+        run_in_broker(stack, "east", "rabbitmqctl", "delete_queue", "-p", VHOST, queue)
+    run_in_broker(stack, "east", "rabbitmqctl", "delete_user", "tutorial")
 
 
-def test_messages_that_no_copy_has_are_named_and_reach_consumers_after_a_failback(two, tutorial):
+def test_messages_that_no_copy_has_are_named_and_reach_consumers_after_a_failback(
+    stack, declaring_user
+):
     def west():
-        return two.status_now()["failover"]["west"]
+        return stack.status_now()["failover"]["west"]
 
-    two.publish_to("east", 20)
-    with tutorial() as connection:
+    stack.publish_to("east", 20)
+    with declaring_user() as connection:
         channel = connection.channel()
         channel.confirm_delivery()
         for queue, kind in OWN.items():
@@ -67,35 +69,37 @@ def test_messages_that_no_copy_has_are_named_and_reach_consumers_after_a_failbac
         for queue, count in COUNTS.items():
             for number in range(count):
                 channel.basic_publish("", queue, f"{queue}-{number}".encode(), persistent)
-    two.publish_to("east", 20, "late")
+    stack.publish_to("east", 20, "late")
     poll_until(lambda: counted(west()["unprotected"]) == EXPECTED, west)
     assert not west()["ready"]
-    assert "+ 837 messages" in warren("status", *ARGUMENTS, cwd=two.directory).stdout
+    assert "+ 837 messages" in warren("status", *ARGUMENTS, cwd=stack.directory).stdout
     metric = 'warren_unprotected_messages{standby="west",reason="bypassed"} 700'
-    assert metric in two.page("east", "/metrics")[1]
+    assert metric in stack.page("east", "/metrics")[1]
     assert any(
-        "shop/task_queue: 100" in text for text in two.in_the_way("switchover", "--to", "west")
+        "shop/task_queue: 100" in text for text in stack.in_the_way("switchover", "--to", "west")
     )
 
     dry_run = ("failover", "--to", "west", "--lost", "east", "--dry-run")
-    poll_until(lambda: counted(json.loads(run(two, *dry_run, "--json"))["unprotected"]) == EXPECTED)
-    poll_until(lambda: two.uncopied("east", "west") == 0)
-    two.lab.cut("east")
+    poll_until(
+        lambda: counted(json.loads(run(stack, *dry_run, "--json"))["unprotected"]) == EXPECTED
+    )
+    poll_until(lambda: stack.copy_backlog("east", "west") == 0)
+    stack.lab.cut("east")
     try:
-        poll_until(lambda: not two.hears("west", "east"))
-        assert "shop/task_queue: 100 messages" in run(two, *dry_run)
-        assert "837 messages of shop/orders.work, " in two.failover("west", "east")["summary"]
-        assert len(drain_deliveries(two, "west")) == 40
+        poll_until(lambda: not stack.hears("west", "east"))
+        assert "shop/task_queue: 100 messages" in run(stack, *dry_run)
+        assert "837 messages of shop/orders.work, " in stack.failover("west", "east")["summary"]
+        assert len(drain_deliveries(stack, "west")) == 40
     finally:
-        two.lab.heal("east")
+        stack.lab.heal("east")
 
     back = ("failback", "--to", "east")
-    poll_until(lambda: not two.in_the_way(*back), lambda: two.in_the_way(*back))
-    assert "kept for the consumers in east: shop/orders.work: 700" in run(two, *back, "--dry-run")
-    result = json.loads(run(two, *back, "--yes", "--json"))
+    poll_until(lambda: not stack.in_the_way(*back), lambda: stack.in_the_way(*back))
+    assert "kept for the consumers in east: shop/orders.work: 700" in run(stack, *back, "--dry-run")
+    result = json.loads(run(stack, *back, "--yes", "--json"))
     assert result["summary"].startswith("0 messages lost")
-    assert {f"{QUEUE}-{number}" for number in range(700)} <= set(drain_deliveries(two, "east"))
-    with tutorial() as connection:
+    assert {f"{QUEUE}-{number}" for number in range(700)} <= set(drain_deliveries(stack, "east"))
+    with declaring_user() as connection:
         channel = connection.channel()
         for queue in ("task_queue", "celery"):
             assert channel.queue_declare(queue, passive=True).method.message_count == COUNTS[queue]

@@ -18,7 +18,7 @@ WEST = "west"
 
 
 @pytest.fixture
-def ctl(estate: Estate) -> Iterator[Callable[..., str]]:
+def rabbitmqctl(estate: Estate) -> Iterator[Callable[..., str]]:
     """`rabbitmqctl` in west; whatever it did is put right afterwards."""
 
     def run(*arguments: str) -> str:
@@ -57,25 +57,27 @@ def resource(kind: str, name: str) -> str:
 
 
 def test_status_names_drift_of_every_kind_and_up_repairs_it(
-    estate: Estate, ctl: Callable[..., str]
+    estate: Estate, rabbitmqctl: Callable[..., str]
 ) -> None:
     policy = f"warren.federation.{EXCHANGE}"
     vhost = ("--vhost", VHOST)
-    ctl("clear_policy", *vhost, policy)
-    ctl("set_policy", *vhost, f"warren.queue.{QUEUE}", "^x$", '{"max-length":5}', "--priority", "1")
+    rabbitmqctl("clear_policy", *vhost, policy)
+    rabbitmqctl(
+        "set_policy", *vhost, f"warren.queue.{QUEUE}", "^x$", '{"max-length":5}', "--priority", "1"
+    )
     upstream = json.dumps({"uri": "amqps://me:hidden@127.0.0.1:1"})
-    ctl("set_parameter", *vhost, "federation-upstream", "east", upstream)
-    ctl("clear_parameter", *vhost, "federation-upstream-set", "east")
-    ctl("set_permissions", *vhost, "producer", ".*", ".*", ".*")
-    ctl("clear_permissions", *vhost, "monitoring")
-    ctl("delete_user", "consumer")
-    ctl("change_password", "producer", "by-hand")
-    ctl("set_user_tags", "producer", "administrator")
-    ctl("clear_vhost_limits", *vhost)
+    rabbitmqctl("set_parameter", *vhost, "federation-upstream", "east", upstream)
+    rabbitmqctl("clear_parameter", *vhost, "federation-upstream-set", "east")
+    rabbitmqctl("set_permissions", *vhost, "producer", ".*", ".*", ".*")
+    rabbitmqctl("clear_permissions", *vhost, "monitoring")
+    rabbitmqctl("delete_user", "consumer")
+    rabbitmqctl("change_password", "producer", "by-hand")
+    rabbitmqctl("set_user_tags", "producer", "administrator")
+    rabbitmqctl("clear_vhost_limits", *vhost)
     binding = (
         f'{{binding, {resource("exchange", EXCHANGE)}, <<"#">>, {resource("queue", QUEUE)}, []}}'
     )
-    ctl("eval", f'rabbit_binding:remove({binding}, <<"hand">>).')
+    rabbitmqctl("eval", f'rabbit_binding:remove({binding}, <<"hand">>).')
 
     code, found = read_status()
     assert code == 1
@@ -105,31 +107,33 @@ def test_status_names_drift_of_every_kind_and_up_repairs_it(
     assert set(ledger.confirmed) <= set(estate.read(WEST, set(ledger.confirmed)))
 
 
-def test_manually_added_objects_are_no_drift_and_survive_up(ctl: Callable[..., str]) -> None:
-    ctl("add_user", "by-hand", "a-password-of-mine")
-    ctl("set_policy", "--vhost", VHOST, "by-hand", "^by-hand$", '{"max-length":5}')
+def test_manually_added_objects_are_no_drift_and_survive_up(
+    rabbitmqctl: Callable[..., str],
+) -> None:
+    rabbitmqctl("add_user", "by-hand", "a-password-of-mine")
+    rabbitmqctl("set_policy", "--vhost", VHOST, "by-hand", "^by-hand$", '{"max-length":5}')
     try:
         code, found = read_status()
         assert (code, drift(found)) == (0, set())
         done = warren("up", "--json", *EMBEDDED)
         assert json.loads(done.stdout)["put_right"] == []
-        assert "by-hand" in ctl("list_users")
-        assert "by-hand" in ctl("list_policies", "--vhost", VHOST)
+        assert "by-hand" in rabbitmqctl("list_users")
+        assert "by-hand" in rabbitmqctl("list_policies", "--vhost", VHOST)
     finally:
-        ctl("delete_user", "by-hand")
-        ctl("clear_policy", "--vhost", VHOST, "by-hand")
+        rabbitmqctl("delete_user", "by-hand")
+        rabbitmqctl("clear_policy", "--vhost", VHOST, "by-hand")
 
 
 def test_brokers_whose_definitions_are_all_gone_get_them_back_in_one_run(
-    estate: Estate, ctl: Callable[..., str]
+    estate: Estate, rabbitmqctl: Callable[..., str]
 ) -> None:
     """With the administrator, so that the topology job can't log in, and with what was remembered."""
-    ctl("delete_vhost", VHOST)
-    ctl("clear_global_parameter", "warren_declared")
-    users = [line.split()[0] for line in ctl("list_users").splitlines() if "\t" in line]
+    rabbitmqctl("delete_vhost", VHOST)
+    rabbitmqctl("clear_global_parameter", "warren_declared")
+    users = [line.split()[0] for line in rabbitmqctl("list_users").splitlines() if "\t" in line]
     for user in users:
         if user != "user":
-            ctl("delete_user", user)
+            rabbitmqctl("delete_user", user)
     code, found = read_status()
     assert code == 1
     assert drift(found) == {("user admin", "changed")}
@@ -140,9 +144,11 @@ def test_brokers_whose_definitions_are_all_gone_get_them_back_in_one_run(
     assert set(ledger.confirmed) <= set(estate.read(WEST, set(ledger.confirmed)))
 
 
-def test_up_restores_a_deleted_vhost_and_the_declared_parameter(ctl: Callable[..., str]) -> None:
-    ctl("delete_vhost", VHOST)
-    ctl("clear_global_parameter", "warren_declared")
+def test_up_restores_a_deleted_vhost_and_the_declared_parameter(
+    rabbitmqctl: Callable[..., str],
+) -> None:
+    rabbitmqctl("delete_vhost", VHOST)
+    rabbitmqctl("clear_global_parameter", "warren_declared")
     code, found = read_status()
     assert code == 1
     assert drift(found) == {

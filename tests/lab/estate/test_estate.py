@@ -149,7 +149,9 @@ def _get(estate: Estate, region: str, path: str) -> Any:
         return management.get(path)
 
 
-def test_up_applies_added_objects_and_deletes_removed_ones(clean: Estate, tmp_path: Path) -> None:
+def test_up_applies_added_objects_and_deletes_removed_ones(
+    drained_stack: Estate, tmp_path: Path
+) -> None:
     def more(config: dict[str, Any]) -> None:
         vhost = config["warren:topology"]["vhosts"]["shop"]
         vhost["exchanges"]["audit"] = {"type": "fanout"}
@@ -166,24 +168,28 @@ def test_up_applies_added_objects_and_deletes_removed_ones(clean: Estate, tmp_pa
         done = warren("up", *EMBEDDED, cwd=write_changed_project(tmp_path / "more", more))
         assert done.returncode == 0, done.stderr[-2000:]
         for region in ("east", "west"):
-            assert _get(clean, region, "/api/exchanges/shop/audit")["type"] == "fanout"
-            orders = _get(clean, region, "/api/policies/shop/warren.queue.orders.work")
+            assert _get(drained_stack, region, "/api/exchanges/shop/audit")["type"] == "fanout"
+            orders = _get(drained_stack, region, "/api/policies/shop/warren.queue.orders.work")
             assert orders["definition"]["max-length"] == 999
         done = warren("up", *EMBEDDED, cwd=write_changed_project(tmp_path / "less", less))
         assert done.returncode == 0, done.stderr[-2000:]
-        assert _get(clean, "west", "/api/parameters/federation-upstream/shop") == []
+        assert _get(drained_stack, "west", "/api/parameters/federation-upstream/shop") == []
         # The link's own process ends a moment after its upstream is gone.
-        poll_until(lambda: _get(clean, "west", "/api/federation-links/shop") == [])
+        poll_until(lambda: _get(drained_stack, "west", "/api/federation-links/shop") == [])
         # The link's user stays for the replication.
-        assert _get(clean, "east", "/api/permissions/shop/link:east.west:1") is None
+        assert _get(drained_stack, "east", "/api/permissions/shop/link:east.west:1") is None
         for region in ("east", "west"):
-            assert _get(clean, region, "/api/exchanges/shop/audit") is None
-            assert _get(clean, region, "/api/queues/shop/audit") is None, "empty, so removed"
-            assert _get(clean, region, "/api/queues/shop/orders.work")["name"] == "orders.work"
+            assert _get(drained_stack, region, "/api/exchanges/shop/audit") is None
+            assert _get(drained_stack, region, "/api/queues/shop/audit") is None, (
+                "empty, so removed"
+            )
+            assert (
+                _get(drained_stack, region, "/api/queues/shop/orders.work")["name"] == "orders.work"
+            )
     finally:
         done = warren("up", *EMBEDDED)
         assert done.returncode == 0, done.stderr[-2000:]
-    assert _get(clean, "west", "/api/federation-links/shop")[0]["status"] == "running"
+    assert _get(drained_stack, "west", "/api/federation-links/shop")[0]["status"] == "running"
 
 
 def _without_links(config: dict[str, Any]) -> None:
@@ -215,7 +221,7 @@ def _wait_for_reports(estate: Estate, wanted: list[tuple[str, str]]) -> None:
 
 @pytest.mark.soak
 def test_removing_a_down_link_leaves_no_stale_federation_status(
-    clean: Estate, tmp_path: Path
+    drained_stack: Estate, tmp_path: Path
 ) -> None:
     """RabbitMQ forgets a link whose process is dead only on the node that takes its policy away. A
     report that stays on another reads "down" until that node restarts."""
@@ -223,23 +229,23 @@ def test_removing_a_down_link_leaves_no_stale_federation_status(
     with _done_by_hand(without):
         # Twice, since the node that takes the change may be the link's own by chance.
         for _ in range(2):
-            run_in_broker(clean, "east", "rabbitmqctl", "delete_user", "link:east.west:1")
-            _wait_for_reports(clean, [("east", "error")])
+            run_in_broker(drained_stack, "east", "rabbitmqctl", "delete_user", "link:east.west:1")
+            _wait_for_reports(drained_stack, [("east", "error")])
             done = warren("up", *EMBEDDED, cwd=without)
             assert done.returncode == 0, done.stderr[-2000:]
-            assert _reports(clean) == []
+            assert _reports(drained_stack) == []
             done = warren("up", *EMBEDDED)
             assert done.returncode == 0, done.stderr[-2000:]
-            _wait_for_reports(clean, [("east", "running")])
+            _wait_for_reports(drained_stack, [("east", "running")])
 
 
 def test_removing_an_upstream_from_a_set_leaves_no_stale_status(
-    clean: Estate, tmp_path: Path
+    drained_stack: Estate, tmp_path: Path
 ) -> None:
     """The same with the exchange still federated, so that its policy must come back."""
 
     def ctl(*arguments: str) -> None:
-        printed = run_in_broker(clean, "west", "rabbitmqctl", *arguments)
+        printed = run_in_broker(drained_stack, "west", "rabbitmqctl", *arguments)
         assert "Error" not in printed, printed
 
     def limit(config: dict[str, Any]) -> None:
@@ -260,13 +266,13 @@ def test_removing_an_upstream_from_a_set_leaves_no_stale_status(
                 *("warren.federation.orders", "^(orders)$", federated),
             )
             poll_until(
-                lambda: {("east", "running"), ("nowhere", "error")} <= set(_reports(clean)),
-                lambda: _reports(clean),
+                lambda: {("east", "running"), ("nowhere", "error")} <= set(_reports(drained_stack)),
+                lambda: _reports(drained_stack),
             )
             done = warren("up", *EMBEDDED, cwd=write_changed_project(tmp_path / "limit", limit))
             assert done.returncode == 0, done.stderr[-2000:]
-            _wait_for_reports(clean, [("east", "running")])
-            policy = _get(clean, "west", "/api/policies/shop/warren.federation.orders")
+            _wait_for_reports(drained_stack, [("east", "running")])
+            policy = _get(drained_stack, "west", "/api/policies/shop/warren.federation.orders")
             assert policy["definition"] == {"federation-upstream-set": "east"}
             assert policy["pattern"] == "^(orders)$"
         finally:
@@ -274,9 +280,11 @@ def test_removing_an_upstream_from_a_set_leaves_no_stale_status(
             ctl("clear_parameter", *vhost, "federation-upstream", "nowhere")
 
 
-def test_killed_region_degrades_status_and_recovers_with_its_disks(clean: Estate, lab: Lab) -> None:
-    ledger = clean.publish("before", 200)
-    clean.read("west", set(ledger.confirmed))
+def test_killed_region_degrades_status_and_recovers_with_its_disks(
+    drained_stack: Estate, lab: Lab
+) -> None:
+    ledger = drained_stack.publish("before", 200)
+    drained_stack.read("west", set(ledger.confirmed))
     lab.kill("west")
     try:
         code, found = read_status()
@@ -284,10 +292,10 @@ def test_killed_region_degrades_status_and_recovers_with_its_disks(clean: Estate
         assert found["regions"]["west"]["reachable"] is False
         assert found["regions"]["east"]["nodes_ready"] == 3
         assert find_federation_link(found)["state"] == "unknown"
-        after = clean.publish("while-dead", 500)
+        after = drained_stack.publish("while-dead", 500)
     finally:
         lab.start("west")
-    seen = clean.read("west", set(after.confirmed))
+    seen = drained_stack.read("west", set(after.confirmed))
     assert set(after.confirmed) <= set(seen), "what was published meanwhile arrives afterwards"
 
 

@@ -34,7 +34,7 @@ def waiting(region):
         )
 
 
-def test_load_from_outside_delivers_all_and_cleans_up_a_killed_run(clean, east, tmp_path):
+def test_load_from_outside_delivers_all_and_cleans_up_a_killed_run(drained_stack, east, tmp_path):
     with east.management() as api:
         api.put(api_path("vhosts", "warren-load-1000000000-00000000"), {})
     page = tmp_path / "load.html"

@@ -79,31 +79,31 @@ def _settings(directory: Path, user: str, *arguments: str) -> Path:
 
 
 def test_the_client_publishes_and_consumes_by_the_global_name(
-    clean: Estate, tmp_path: Path
+    drained_stack: Estate, tmp_path: Path
 ) -> None:
     sent = _client("publish", _settings(tmp_path, "producer"), "--count", "300")
     assert sent.returncode == 0, sent.stderr
     assert "300 confirmed" in sent.stdout
-    assert f"connected to {clean.outputs.regions['east'].host}" in sent.stderr
+    assert f"connected to {drained_stack.outputs.regions['east'].host}" in sent.stderr
     read = _client("consume", _settings(tmp_path, "consumer"), "--count", "300")
     assert read.returncode == 0, read.stderr
     assert len({line.split()[0] for line in read.stdout.splitlines()}) == 300
 
 
-def test_user_secret_works_as_client_settings(clean: Estate, tmp_path: Path) -> None:
+def test_user_secret_works_as_client_settings(drained_stack: Estate, tmp_path: Path) -> None:
     import base64
 
-    secret = ObjectRef("v1", "Secret", clean.outputs.namespace, "rabbitmq-user-producer")
-    live = region_cluster(clean, "west").get(secret)
+    secret = ObjectRef("v1", "Secret", drained_stack.outputs.namespace, "rabbitmq-user-producer")
+    live = region_cluster(drained_stack, "west").get(secret)
     assert live is not None
     text = base64.b64decode(live["data"]["client.json"]).decode()
     (tmp_path / "client.json").write_text(text)
-    assert json.loads(text)["host"] == f"amqp.{clean.outputs.domain}"
+    assert json.loads(text)["host"] == f"amqp.{drained_stack.outputs.domain}"
     assert _client("publish", tmp_path, "--count", "3").returncode == 0
 
 
 def test_the_client_comes_back_after_a_cut_and_nothing_is_lost(
-    clean: Estate, lab: Lab, tmp_path: Path
+    drained_stack: Estate, lab: Lab, tmp_path: Path
 ) -> None:
     file = _settings(tmp_path, "producer")
     quick = json.loads(file.read_text())

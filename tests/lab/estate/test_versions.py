@@ -49,7 +49,9 @@ def _mixed(config: dict[str, Any]) -> dict[str, Any]:
 
 
 @pytest.fixture(scope="module")
-def mixed(estate: Estate, lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Estate]:
+def mixed_versions(
+    estate: Estate, lab: Lab, tmp_path_factory: pytest.TempPathFactory
+) -> Iterator[Estate]:
     del estate  # the lab is up, and the stack dev stays on it
     lab.up(["east", "west"], [NEW, OLD])
     directory = tmp_path_factory.mktemp("mixed")
@@ -69,8 +71,8 @@ def mixed(estate: Estate, lab: Lab, tmp_path_factory: pytest.TempPathFactory) ->
     assert gone.returncode == 0, gone.stderr[-2000:]
 
 
-def test_both_series_run_and_are_linked_both_ways(mixed: Estate) -> None:
-    regions, links = mixed.status["regions"], mixed.status["links"]
+def test_both_series_run_and_are_linked_both_ways(mixed_versions: Estate) -> None:
+    regions, links = mixed_versions.status["regions"], mixed_versions.status["links"]
     assert regions["east"]["version"].startswith(f"{NEW}.")
     assert regions["west"]["version"].startswith(f"{OLD}.")
     # Three nodes of 4.0 find one another by the Kubernetes API, which the newer series do without.
@@ -79,21 +81,21 @@ def test_both_series_run_and_are_linked_both_ways(mixed: Estate) -> None:
     assert len(links) == 2
 
 
-def test_messages_federate_from_the_newer_series_to_the_older(mixed: Estate) -> None:
-    ledger = mixed.publish("mixed", 300)
-    seen = mixed.read("west", set(ledger.confirmed))
+def test_messages_federate_from_the_newer_series_to_the_older(mixed_versions: Estate) -> None:
+    ledger = mixed_versions.publish("mixed", 300)
+    seen = mixed_versions.read("west", set(ledger.confirmed))
     assert set(seen) >= set(ledger.confirmed)
 
 
-def test_older_series_accepts_every_valid_topology(mixed: Estate) -> None:
-    with Broker(mixed, "west").scratch() as broker:
+def test_older_series_accepts_every_valid_topology(mixed_versions: Estate) -> None:
+    with Broker(mixed_versions, "west").scratch() as broker:
         assert_broker_accepts_all(broker, list(random_topologies(SEED, TOPOLOGIES, OLD)))
 
 
-def test_the_stacks_beside_each_other_keep_apart(estate: Estate, mixed: Estate) -> None:
+def test_the_stacks_beside_each_other_keep_apart(estate: Estate, mixed_versions: Estate) -> None:
     """Two stacks share the clusters, and neither users nor certificates nor messages."""
-    assert estate.outputs.ca != mixed.outputs.ca
-    mixed.publish("apart", 20)
+    assert estate.outputs.ca != mixed_versions.outputs.ca
+    mixed_versions.publish("apart", 20)
     with contextlib.closing(estate.connect("east", "consumer")) as connection:
         channel = connection.channel()
         bodies = [channel.basic_get("orders.work", auto_ack=True)[2] for _ in range(50)]

@@ -7,9 +7,9 @@ from collections.abc import Iterator
 import pytest
 
 from tests.lab.fenced import Roles, running_stack
-from tests.lab.roles.conftest import two
+from tests.lab.roles.conftest import stack
 
-__all__ = ["two"]
+__all__ = ["stack"]
 
 
 @pytest.fixture(scope="module")

@@ -49,12 +49,12 @@ def _arguments(to: str, lost: str) -> tuple[str, ...]:
     return ("failover", "--to", to, "--lost", lost, "--yes", "--json", *ARGUMENTS)
 
 
-def test_two_simultaneous_failovers_promote_once(two: Roles) -> None:
+def test_two_simultaneous_failovers_promote_once(stack: Roles) -> None:
     """Whoever is second is told who is first, or finds it done."""
-    epoch = two.ready_to_lose("east", "west", UNSETTLED)
-    two.lab.cut("east")
+    epoch = stack.ready_to_lose("east", "west", UNSETTLED)
+    stack.lab.cut("east")
     try:
-        runs = [_started(_arguments("west", "east"), two.directory) for _ in range(2)]
+        runs = [_started(_arguments("west", "east"), stack.directory) for _ in range(2)]
         ends = [(run.communicate(timeout=120), run.returncode) for run in runs]
         for (_, said), code in ends:
             print(code, said)
@@ -62,28 +62,30 @@ def test_two_simultaneous_failovers_promote_once(two: Roles) -> None:
         for (_, said), code in ends:
             told = ("is running 'failover", "has just started", "has taken over", "write conflicts")
             assert code == 0 or any(text in said for text in told), said
-        assert two.fence("west")["epoch"] == epoch + 1, "raised once"
-        promotions = two.promotions("--without", "east")
+        assert stack.fence("west")["epoch"] == epoch + 1, "raised once"
+        promotions = stack.promotions("--without", "east")
         assert [one["epoch"] for one in promotions if one["epoch"] > epoch] == [epoch + 1]
-        found = Counter({name: len(times) for name, times in drain_deliveries(two, "west").items()})
+        found = Counter(
+            {name: len(times) for name, times in drain_deliveries(stack, "west").items()}
+        )
         assert len(found) >= UNSETTLED
         assert max(found.values()) == 1, "delivered by one of them alone"
     finally:
-        two.lab.heal("east")
-    poll_until(lambda: not two.fence("east")["reachable"])
+        stack.lab.heal("east")
+    poll_until(lambda: not stack.fence("east")["reachable"])
 
 
 @pytest.mark.parametrize("step", ["epoch", pytest.param("open", marks=pytest.mark.soak)])
-def test_failover_survives_the_death_of_the_new_primarys_broker(two: Roles, step: str) -> None:
+def test_failover_survives_the_death_of_the_new_primarys_broker(stack: Roles, step: str) -> None:
     """Its only one: nobody answers in the region until it is back."""
-    lost, to = two.sides()
-    epoch = two.ready_to_lose(lost, to, UNSETTLED)
-    two.lab.cut(lost)
-    died = threading.Thread(target=delete_pod, args=(two, to, "rabbitmq-0", 0))
+    lost, to = stack.sides()
+    epoch = stack.ready_to_lose(lost, to, UNSETTLED)
+    stack.lab.cut(lost)
+    died = threading.Thread(target=delete_pod, args=(stack, to, "rabbitmq-0", 0))
     try:
-        with attempting_publishes(two, to) as clients:
+        with attempting_publishes(stack, to) as clients:
             began = time.monotonic()
-            with _started(_arguments(to, lost), two.directory) as run:
+            with _started(_arguments(to, lost), stack.directory) as run:
                 for line in run.stderr or ():
                     print(line, end="")
                     if f". {step}: " in line:
@@ -93,18 +95,18 @@ def test_failover_survives_the_death_of_the_new_primarys_broker(two: Roles, step
             died.join()
             poll_until(lambda: clients.confirmed)
         print(f"open {clients.confirmed[0] - began:.1f} s after it began")
-        assert two.fence(to)["epoch"] == epoch + 1, "raised once"
+        assert stack.fence(to)["epoch"] == epoch + 1, "raised once"
     finally:
-        two.lab.heal(lost)
-    assert len(drain_deliveries(two, to)) >= UNSETTLED
-    poll_until(lambda: not two.fence(lost)["reachable"])
+        stack.lab.heal(lost)
+    assert len(drain_deliveries(stack, to)) >= UNSETTLED
+    poll_until(lambda: not stack.fence(lost)["reachable"])
 
 
 STEPS = ("epoch", "open", "serves", "restored")
 
 
 @contextlib.contextmanager
-def wardens_die(two: Roles, region: str) -> Generator[list[float]]:
+def wardens_die(stack: Roles, region: str) -> Generator[list[float]]:
     """Kills the region's warden again and again; when it was done."""
     over, deaths = threading.Event(), list[float]()
 
@@ -112,7 +114,7 @@ def wardens_die(two: Roles, region: str) -> Generator[list[float]]:
         while not over.is_set():
             # Whether there is one at the moment or not.
             with contextlib.suppress(*Lost, ApiError, UnansweredError):
-                kill_agent_in_pod(two, region, "rabbitmq-0")
+                kill_agent_in_pod(stack, region, "rabbitmq-0")
                 deaths.append(time.monotonic())
             over.wait(4)
 
@@ -126,14 +128,14 @@ def wardens_die(two: Roles, region: str) -> Generator[list[float]]:
 
 
 @pytest.mark.soak
-def test_failover_survives_being_killed_after_each_step_while_agents_die(two: Roles) -> None:
-    lost, to = two.sides()
-    epoch = two.ready_to_lose(lost, to, UNSETTLED)
-    two.lab.cut(lost)
+def test_failover_survives_being_killed_after_each_step_while_agents_die(stack: Roles) -> None:
+    lost, to = stack.sides()
+    epoch = stack.ready_to_lose(lost, to, UNSETTLED)
+    stack.lab.cut(lost)
     try:
-        with wardens_die(two, to) as deaths:
+        with wardens_die(stack, to) as deaths:
             for step in STEPS:
-                with _started(_arguments(to, lost), two.directory) as run:
+                with _started(_arguments(to, lost), stack.directory) as run:
                     for line in run.stderr or ():
                         print(line, end="")
                         if f". {step}: " in line:
@@ -142,38 +144,38 @@ def test_failover_survives_being_killed_after_each_step_while_agents_die(two: Ro
                 print(f"killed after '{step}'")
         print(f"{len(deaths)} times the warden was killed")
         assert deaths
-        done = warren(*_arguments(to, lost), cwd=two.directory)
+        done = warren(*_arguments(to, lost), cwd=stack.directory)
         assert done.returncode == 0, done.stderr
-        assert two.fence(to)["epoch"] == epoch + 1, "raised once"
+        assert stack.fence(to)["epoch"] == epoch + 1, "raised once"
         (entry,) = (
-            item for item in two.promotions("--without", lost) if item["epoch"] == epoch + 1
+            item for item in stack.promotions("--without", lost) if item["epoch"] == epoch + 1
         )
         assert entry["ended"]
     finally:
-        two.lab.heal(lost)
-    found = drain_deliveries(two, to)
+        stack.lab.heal(lost)
+    found = drain_deliveries(stack, to)
     print(f"{sum(len(times) for times in found.values()) - len(found)} came twice")
     assert len(found) >= UNSETTLED
-    poll_until(lambda: not two.fence(lost)["reachable"])
+    poll_until(lambda: not stack.fence(lost)["reachable"])
 
 
 @pytest.mark.soak
-def test_failover_succeeds_with_a_third_of_packets_lost(two: Roles) -> None:
+def test_failover_succeeds_with_a_third_of_packets_lost(stack: Roles) -> None:
     """On the way to the survivor too: each question takes long, and some get no answer."""
-    lost, to = two.sides()
-    epoch = two.ready_to_lose(lost, to, UNSETTLED)
-    two.lab.cut(lost)
-    two.lab.lose(to, 0.3)
+    lost, to = stack.sides()
+    epoch = stack.ready_to_lose(lost, to, UNSETTLED)
+    stack.lab.cut(lost)
+    stack.lab.lose(to, 0.3)
     try:
-        done = warren(*_arguments(to, lost), cwd=two.directory)
+        done = warren(*_arguments(to, lost), cwd=stack.directory)
         print(done.stderr)
         assert done.returncode == 0, done.stderr
     finally:
-        two.lab.lose(to, 0)
-        two.lab.heal(lost)
-    assert two.fence(to)["epoch"] == epoch + 1, "raised once"
-    assert len(drain_deliveries(two, to)) >= UNSETTLED
-    poll_until(lambda: not two.fence(lost)["reachable"])
+        stack.lab.lose(to, 0)
+        stack.lab.heal(lost)
+    assert stack.fence(to)["epoch"] == epoch + 1, "raised once"
+    assert len(drain_deliveries(stack, to)) >= UNSETTLED
+    poll_until(lambda: not stack.fence(lost)["reachable"])
 
 
 SLOW = 5.0
@@ -181,10 +183,10 @@ SLOW = 5.0
 
 
 @contextlib.contextmanager
-def slow_api(two: Roles, region: str) -> Generator[None]:
+def slow_api(stack: Roles, region: str) -> Generator[None]:
     """Freezes the region's API server again and again: connections are taken, by its kernel, and then
     nothing happens for a while."""
-    pid = two.lab.region(region).processes.pid("kube-apiserver")
+    pid = stack.lab.region(region).processes.pid("kube-apiserver")
     assert pid is not None
     over = threading.Event()
 
@@ -205,19 +207,19 @@ def slow_api(two: Roles, region: str) -> Generator[None]:
 
 
 @pytest.mark.soak
-def test_failover_succeeds_with_a_slow_kubernetes_api(two: Roles) -> None:
+def test_failover_succeeds_with_a_slow_kubernetes_api(stack: Roles) -> None:
     """As on the day when everybody in the world moves out of the region that is lost."""
-    lost, to = two.sides()
-    epoch = two.ready_to_lose(lost, to, UNSETTLED)
-    two.lab.cut(lost)
+    lost, to = stack.sides()
+    epoch = stack.ready_to_lose(lost, to, UNSETTLED)
+    stack.lab.cut(lost)
     try:
         began = time.monotonic()
-        with slow_api(two, to):
-            done = warren(*_arguments(to, lost), cwd=two.directory)
+        with slow_api(stack, to):
+            done = warren(*_arguments(to, lost), cwd=stack.directory)
         print(f"{time.monotonic() - began:.1f} s\n{done.stderr}")
         assert done.returncode == 0, done.stderr
     finally:
-        two.lab.heal(lost)
-    assert two.fence(to)["epoch"] == epoch + 1, "raised once"
-    assert len(drain_deliveries(two, to)) >= UNSETTLED
-    poll_until(lambda: not two.fence(lost)["reachable"])
+        stack.lab.heal(lost)
+    assert stack.fence(to)["epoch"] == epoch + 1, "raised once"
+    assert len(drain_deliveries(stack, to)) >= UNSETTLED
+    poll_until(lambda: not stack.fence(lost)["reachable"])

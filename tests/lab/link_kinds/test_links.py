@@ -42,7 +42,7 @@ RING = [*itertools.pairwise(REGIONS), ("north", "east")]
 
 
 @pytest.fixture(scope="module")
-def three(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Links]:
+def three_regions(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Links]:
     directory = tmp_path_factory.mktemp("links")
     for name in ("components", "lab", "warren", "__main__.py", "Pulumi.yaml"):
         (directory / name).symlink_to(ROOT / name)
@@ -65,33 +65,35 @@ def three(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Links]:
     ids=["pair", "hub", "ring", "mesh"],
 )
 def test_federation_delivers_to_each_region_once(
-    three: Links, links: list[dict[str, Any]], sources: tuple[str, ...]
+    three_regions: Links, links: list[dict[str, Any]], sources: tuple[str, ...]
 ) -> None:
-    three.up(links)
-    three.empty()
+    three_regions.up(links)
+    three_regions.empty()
     each = COUNT // len(sources) // 4 * 4
-    with killing_broker(three, "west", 2), ThreadPoolExecutor(3) as pool:
+    with killing_broker(three_regions, "west", 2), ThreadPoolExecutor(3) as pool:
         sent = set().union(
-            *pool.map(lambda region: three.send(region, f"{region}-{time.time()}", each), sources)
+            *pool.map(
+                lambda region: three_regions.send(region, f"{region}-{time.time()}", each), sources
+            )
         )
     for region in sources:
-        seen = three.took_or_put_right(region, sent)
+        seen = three_regions.took_or_put_right(region, sent)
         assert not sent - set(seen), f"{len(sent - set(seen))} of {len(sent)} lost in {region}"
         # What was under way when the broker went comes again; nothing else does.
         doubled = sum(count - 1 for count in seen.values())
         assert doubled < len(sent) / 2, f"{doubled} of {len(sent)} doubled in {region}"
         assert max(seen.values()) < 4
-    quiet = three.send("east", f"quiet-{time.time()}", 100)
+    quiet = three_regions.send("east", f"quiet-{time.time()}", 100)
     for region in sources:
-        assert three.took(region, QUEUE, quiet) == Counter(dict.fromkeys(quiet, 1))
+        assert three_regions.took(region, QUEUE, quiet) == Counter(dict.fromkeys(quiet, 1))
 
 
-def test_up_restarts_a_link_whose_upstream_binding_was_deleted(three: Links) -> None:
-    three.up(federation_links([("east", "west")]))
-    three.empty()
+def test_up_restarts_a_link_whose_upstream_binding_was_deleted(three_regions: Links) -> None:
+    three_regions.up(federation_links([("east", "west")]))
+    three_regions.empty()
     names = ("source_name", "destination_name", "routing_key")
     listed = run_in_broker(
-        three, "east", "rabbitmqctl", "-q", "list_bindings", "--vhost", VHOST, *names
+        three_regions, "east", "rabbitmqctl", "-q", "list_bindings", "--vhost", VHOST, *names
     )
     internal = f"{EXCHANGE}\tfederation: {EXCHANGE} -> warren-links-west "
     found = [line.split("\t") for line in listed.splitlines() if line.startswith(internal)]
@@ -102,22 +104,22 @@ def test_up_restarts_a_link_whose_upstream_binding_was_deleted(three: Links) -> 
         f'[rabbit_binding:remove(B, <<"hand">>) || B <- rabbit_binding:list_for_source({name[0]}), '
         f"element(4, B) =:= {name[1]}]."
     )
-    printed = run_in_broker(three, "east", "rabbitmqctl", "eval", removed)
+    printed = run_in_broker(three_regions, "east", "rabbitmqctl", "eval", removed)
     assert "ok" in printed, printed
-    (link,) = three.links_now()
+    (link,) = three_regions.links_now()
     assert link["state"] == "silent"
     assert "transfers nothing: the binding from exchange orders to" in link["problems"][0]
-    three.again()
-    assert three.result["put_right"] == [
+    three_regions.again()
+    assert three_regions.result["put_right"] == [
         "east.west:shop: exchange orders transfers nothing, though it is running in west"
     ]
-    sent = three.send("east", "after", 100)
-    assert three.took("west", QUEUE, sent) == Counter(dict.fromkeys(sent, 1))
-    three.again()
-    assert three.result["put_right"] == []
+    sent = three_regions.send("east", "after", 100)
+    assert three_regions.took("west", QUEUE, sent) == Counter(dict.fromkeys(sent, 1))
+    three_regions.again()
+    assert three_regions.result["put_right"] == []
 
 
-def test_existing_upstream_queue_is_reused_and_deleted_with_its_link(three: Links) -> None:
+def test_existing_upstream_queue_is_reused_and_deleted_with_its_link(three_regions: Links) -> None:
     """Also one of an earlier version, which has the age of its messages as an argument."""
     queue = f"federation: {EXCHANGE} -> warren-links-west"
 
@@ -125,7 +127,7 @@ def test_existing_upstream_queue_is_reused_and_deleted_with_its_link(three: Link
         """What a broker says; a busy machine may not let the command reach it in time."""
         end = time.monotonic() + PATIENCE
         while "unable to perform" in (
-            said := run_in_broker(three, "east", "rabbitmqctl", *command)
+            said := run_in_broker(three_regions, "east", "rabbitmqctl", *command)
         ):
             assert time.monotonic() < end, said
         return said
@@ -135,7 +137,7 @@ def test_existing_upstream_queue_is_reused_and_deleted_with_its_link(three: Link
         assert QUEUE in listed
         return [line for line in listed if line.startswith("federation: ")]
 
-    three.up([])
+    three_regions.up([])
     assert kept() == []
     arguments = (
         '{<<"x-queue-type">>, longstr, <<"quorum">>}, {<<"x-message-ttl">>, long, 3600000}, '
@@ -146,19 +148,21 @@ def test_existing_upstream_queue_is_reused_and_deleted_with_its_link(three: Link
         f'true, false, [{arguments}], none, <<"hand">>)).'
     )
     assert "new" in told("eval", made).splitlines()
-    three.up([{**link, "message_ttl": "2h"} for link in federation_links([("east", "west")])])
+    three_regions.up(
+        [{**link, "message_ttl": "2h"} for link in federation_links([("east", "west")])]
+    )
     assert queue in kept()
-    assert [link["state"] for link in three.links_now()] == ["running"]
-    three.empty()
-    sent = three.send("east", "kept", 100)
-    assert three.took("west", QUEUE, sent) == Counter(dict.fromkeys(sent, 1))
-    three.up([])
+    assert [link["state"] for link in three_regions.links_now()] == ["running"]
+    three_regions.empty()
+    sent = three_regions.send("east", "kept", 100)
+    assert three_regions.took("west", QUEUE, sent) == Counter(dict.fromkeys(sent, 1))
+    three_regions.up([])
     assert kept() == []
 
 
 @pytest.mark.soak
-def test_federated_queues_follow_consumers(three: Links) -> None:
-    three.up(
+def test_federated_queues_follow_consumers(three_regions: Links) -> None:
+    three_regions.up(
         [
             {
                 **{"from": from_, "to": to, "vhost": VHOST, "kind": "queue-federation"},
@@ -167,57 +171,63 @@ def test_federated_queues_follow_consumers(three: Links) -> None:
             for from_, to in (("east", "west"), ("west", "east"))
         ]
     )
-    three.empty()
-    sent = three.send("east", "work", COUNT)
+    three_regions.empty()
+    sent = three_regions.send("east", "work", COUNT)
     time.sleep(3)
-    assert three.depth("west", QUEUE) == 0, "nobody asks for anything there"
-    with killing_broker_midway(three, "east", lambda: three.depth("east", QUEUE) < COUNT - 50):
-        seen = three.took("west", QUEUE, sent)
+    assert three_regions.depth("west", QUEUE) == 0, "nobody asks for anything there"
+    with killing_broker_midway(
+        three_regions, "east", lambda: three_regions.depth("east", QUEUE) < COUNT - 50
+    ):
+        seen = three_regions.took("west", QUEUE, sent)
     assert not sent - set(seen)
     # What was under way when the broker went is there once more, and follows as well.
     end = time.monotonic() + PATIENCE
-    while three.depth("east", QUEUE) and time.monotonic() < end:
-        seen += three.took("west", QUEUE, {"none of them"}, 5)
-    assert three.depth("east", QUEUE) == 0
+    while three_regions.depth("east", QUEUE) and time.monotonic() < end:
+        seen += three_regions.took("west", QUEUE, {"none of them"}, 5)
+    assert three_regions.depth("east", QUEUE) == 0
     assert set(seen) == sent
 
 
 @pytest.mark.soak
-def test_moving_shovel_empties_its_source(three: Links) -> None:
-    three.up([])
-    three.empty()
+def test_moving_shovel_empties_its_source(three_regions: Links) -> None:
+    three_regions.up([])
+    three_regions.empty()
     move = shovel_link(mode="move", source={"queue": QUEUE}, shared=True, prefetch=20)
-    three.up([move])
-    with killing_broker_midway(three, "west", lambda: three.depth("west", SIDE) > 50):
-        sent = three.send("east", "move", COUNT)
-    seen = three.took("west", SIDE, sent)
+    three_regions.up([move])
+    with killing_broker_midway(
+        three_regions, "west", lambda: three_regions.depth("west", SIDE) > 50
+    ):
+        sent = three_regions.send("east", "move", COUNT)
+    seen = three_regions.took("west", SIDE, sent)
     assert not sent - set(seen)
     # What was under way when the broker went is moved once more.
-    poll_until(lambda: three.depth("east", QUEUE) == 0)
+    poll_until(lambda: three_regions.depth("east", QUEUE) == 0)
     # One that ends is not started again by `up`, and nobody calls it a fault.
-    three.up([{**move, "name": "some", "delete_after": 40}])
-    three.send("east", "more", 100)
-    poll_until(lambda: three.links_now()[0]["state"] == "ended", three.links_now)
-    assert three.depth("east", QUEUE) == 60
-    three.up([{**move, "name": "some", "delete_after": 40}, *federation_links([("east", "north")])])
-    assert three.result["status"]["verdict"] == "healthy"
+    three_regions.up([{**move, "name": "some", "delete_after": 40}])
+    three_regions.send("east", "more", 100)
+    poll_until(lambda: three_regions.links_now()[0]["state"] == "ended", three_regions.links_now)
+    assert three_regions.depth("east", QUEUE) == 60
+    three_regions.up(
+        [{**move, "name": "some", "delete_after": 40}, *federation_links([("east", "north")])]
+    )
+    assert three_regions.result["status"]["verdict"] == "healthy"
     time.sleep(2)
-    assert three.depth("east", QUEUE) == 60
+    assert three_regions.depth("east", QUEUE) == 60
 
 
-def test_copying_shovel_keeps_its_source(three: Links) -> None:
-    three.up([shovel_link(mode="copy", source={"exchange": EXCHANGE})])
-    three.empty()
-    with killing_broker(three, "west", 1):
-        sent = three.send("east", "copy", COUNT)
-    copied = three.took("west", SIDE, sent)
+def test_copying_shovel_keeps_its_source(three_regions: Links) -> None:
+    three_regions.up([shovel_link(mode="copy", source={"exchange": EXCHANGE})])
+    three_regions.empty()
+    with killing_broker(three_regions, "west", 1):
+        sent = three_regions.send("east", "copy", COUNT)
+    copied = three_regions.took("west", SIDE, sent)
     assert not sent - set(copied)
-    assert three.took("east", QUEUE, sent) == Counter(dict.fromkeys(sent, 1))
+    assert three_regions.took("east", QUEUE, sent) == Counter(dict.fromkeys(sent, 1))
 
 
 @pytest.mark.soak
-def test_a_shovel_reads_a_stream_into_an_exchange(three: Links) -> None:
-    three.up(
+def test_a_shovel_reads_a_stream_into_an_exchange(three_regions: Links) -> None:
+    three_regions.up(
         [
             shovel_link(
                 mode="copy",
@@ -226,19 +236,19 @@ def test_a_shovel_reads_a_stream_into_an_exchange(three: Links) -> None:
             )
         ]
     )
-    three.empty()
-    sent = three.send("east", "stream", 200)
-    assert three.took("west", SIDE, sent) == Counter(dict.fromkeys(sent, 1))
-    assert three.took("east", QUEUE, sent) == Counter(dict.fromkeys(sent, 1))
+    three_regions.empty()
+    sent = three_regions.send("east", "stream", 200)
+    assert three_regions.took("west", SIDE, sent) == Counter(dict.fromkeys(sent, 1))
+    assert three_regions.took("east", QUEUE, sent) == Counter(dict.fromkeys(sent, 1))
 
 
 def test_stolen_link_certificate_reads_only_the_links_source(
-    three: Links,
+    three_regions: Links,
 ) -> None:
     """In east, with what lies in the Secrets of the regions that take from it. That the operations of `AMQP`
     work otherwise is shown in `test_rights.py`."""
     ends = {"from": "east", "to": "north", "vhost": VHOST}
-    three.up(
+    three_regions.up(
         [
             {**ends, "kind": "queue-federation", "queues": QUEUE},
             shovel_link(
@@ -256,10 +266,12 @@ def test_stolen_link_certificate_reads_only_the_links_source(
 
     def taken(region: str) -> set[str]:
         thief = identity_from_secret(
-            three, region, "links", f"east.{region}.1.crt", f"east.{region}.1.key"
+            three_regions, region, "links", f"east.{region}.1.crt", f"east.{region}.1.key"
         )
         return {
-            name for name, theft in tried.items() if amqp_outcome(three, thief, theft) == "done"
+            name
+            for name, theft in tried.items()
+            if amqp_outcome(three_regions, thief, theft) == "done"
         }
 
     of_a_queue = {"get from the queue", "consume from the queue", "purge the queue"}

@@ -42,9 +42,9 @@ def _evaluated(estate: Estate, code: str) -> str:
 
 
 @pytest.fixture
-def as_link(clean: Estate) -> Iterator[BlockingChannel]:
+def link_channel(drained_stack: Estate) -> Iterator[BlockingChannel]:
     """A channel in east, logged in by the certificate of west's link."""
-    connection = connect_when_below_limit(clean, _identity(clean))
+    connection = connect_when_below_limit(drained_stack, _identity(drained_stack))
     with contextlib.closing(connection):
         yield connection.channel()
 
@@ -77,50 +77,50 @@ FORBIDDEN: dict[str, Callable[[BlockingChannel], object]] = {
 
 @pytest.mark.parametrize("attempt", FORBIDDEN)
 def test_a_links_certificate_neither_reads_nor_empties_the_applications_queue(
-    clean: Estate, as_link: BlockingChannel, attempt: str
+    drained_stack: Estate, link_channel: BlockingChannel, attempt: str
 ) -> None:
     """RabbitMQ's permissions do not tell a queue from an exchange of the same name."""
-    ledger = clean.publish(f"mine-{attempt.replace(' ', '-')}", 5)
+    ledger = drained_stack.publish(f"mine-{attempt.replace(' ', '-')}", 5)
     with pytest.raises(ChannelClosedByBroker) as refused:
-        FORBIDDEN[attempt](as_link)
-        as_link.connection.process_data_events(0.2)
+        FORBIDDEN[attempt](link_channel)
+        link_channel.connection.process_data_events(0.2)
     # Nothing has the exchange's name: then the broker says so, and that there is nothing to take.
     assert refused.value.reply_code == 403 or (
         refused.value.reply_code == 404 and "by the exchange's name" in attempt
     ), refused.value
-    assert set(clean.read("east", set(ledger.confirmed))) >= set(ledger.confirmed)
+    assert set(drained_stack.read("east", set(ledger.confirmed))) >= set(ledger.confirmed)
 
 
-def test_a_links_certificate_cannot_publish(as_link: BlockingChannel) -> None:
-    as_link.confirm_delivery()
+def test_a_links_certificate_cannot_publish(link_channel: BlockingChannel) -> None:
+    link_channel.confirm_delivery()
     with pytest.raises(ChannelClosedByBroker, match="ACCESS_REFUSED"):
-        as_link.basic_publish(EXCHANGE, "a.b", b"forged")
+        link_channel.basic_publish(EXCHANGE, "a.b", b"forged")
 
 
 def test_stolen_certificate_is_refused_after_its_generation_is_raised(
-    clean: Estate, tmp_path: Path
+    drained_stack: Estate, tmp_path: Path
 ) -> None:
     def leaked(config: dict[str, Any]) -> None:
         config.setdefault("warren:tls", {})["link_generations"] = {"west": 2}
 
-    stolen = _identity(clean)
+    stolen = _identity(drained_stack)
     # One hangs as it ends (rabbitmq/rabbitmq-server#17313), and RabbitMQ itself ends none after it.
-    hanging = connect_when_below_limit(clean, stolen)
-    _evaluated(clean, HOLD)
-    assert _evaluated(clean, IS_HELD) == "true"
-    inside = connect_when_below_limit(clean, stolen)
+    hanging = connect_when_below_limit(drained_stack, stolen)
+    _evaluated(drained_stack, HOLD)
+    assert _evaluated(drained_stack, IS_HELD) == "true"
+    inside = connect_when_below_limit(drained_stack, stolen)
     try:
         done = warren("up", *EMBEDDED, cwd=write_changed_project(tmp_path, leaked))
         assert done.returncode == 0, done.stderr[-2000:]
-        assert _evaluated(clean, IS_HELD) == "true", "what hangs was not waited for"
+        assert _evaluated(drained_stack, IS_HELD) == "true", "what hangs was not waited for"
         assert "of a user that is gone hangs as it ends" in done.stderr
-        assert _identity(clean) != stolen, "what was stolen is not kept beside the new one"
+        assert _identity(drained_stack) != stolen, "what was stolen is not kept beside the new one"
         with pytest.raises(AMQPError):
-            connect(clean, stolen).close()
+            connect(drained_stack, stolen).close()
         with pytest.raises(AMQPError):  # who was in already is out
             inside.channel()
-        ledger = clean.publish("next-generation", 20)
-        assert set(clean.read("west", set(ledger.confirmed))) >= set(ledger.confirmed)
+        ledger = drained_stack.publish("next-generation", 20)
+        assert set(drained_stack.read("west", set(ledger.confirmed))) >= set(ledger.confirmed)
     finally:
         del hanging  # its broker would not answer to more
         with contextlib.suppress(AMQPError):

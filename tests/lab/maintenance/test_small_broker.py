@@ -31,7 +31,7 @@ BATCHES = 10**9 // (BATCH * len(BODY))
 
 
 @pytest.fixture(scope="module")
-def small(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Estate]:
+def small_broker(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Estate]:
     config = yaml.safe_load(STACK)["config"]
     config["warren:lab"]["regions"] = ["east"]
     del config["warren:regions"]["west"]
@@ -92,16 +92,20 @@ def assert_no_memory_alarm(estate: Estate) -> None:
     assert not [line for line in log.splitlines() if any(text in line for text in alarms)]
 
 
-def test_a_broker_of_768_mib_restarts_without_an_alarm_after_a_gigabyte(small: Estate) -> None:
-    pass_messages(small, BATCHES)
-    assert_no_memory_alarm(small)
-    delete_pod(small, "east", "rabbitmq-0", grace=120)
-    assert_no_memory_alarm(small)
+def test_a_broker_of_768_mib_restarts_without_an_alarm_after_a_gigabyte(
+    small_broker: Estate,
+) -> None:
+    pass_messages(small_broker, BATCHES)
+    assert_no_memory_alarm(small_broker)
+    delete_pod(small_broker, "east", "rabbitmq-0", grace=120)
+    assert_no_memory_alarm(small_broker)
     # The load balancer learns of a ready pod a moment later.
-    poll_until(lambda: small.connect("east", "producer")).close()
-    pass_messages(small, 1)
+    poll_until(lambda: small_broker.connect("east", "producer")).close()
+    pass_messages(small_broker, 1)
 
 
-def test_rabbitmq_uses_the_size_of_the_wal_that_warren_sets(small: Estate) -> None:
+def test_rabbitmq_uses_the_size_of_the_wal_that_warren_sets(small_broker: Estate) -> None:
     question = "maps:get(wal_max_size_bytes, ra_system:fetch(quorum_queues))."
-    assert run_in_broker(small, "east", "rabbitmqctl", "eval", question).strip() == str(37 * 2**20)
+    assert run_in_broker(small_broker, "east", "rabbitmqctl", "eval", question).strip() == str(
+        37 * 2**20
+    )

@@ -71,7 +71,7 @@ class Moving(Roles):
 
 
 @pytest.fixture(scope="module")
-def two(tmp_path_factory, refusals_are_expected):
+def stack(tmp_path_factory, refusals_are_expected):
     directory, project = tmp_path_factory.mktemp("moving"), tmp_path_factory.mktemp("imported")
     for name in ("components", "lab", "warren", "__main__.py", "Pulumi.yaml"):
         (directory / name).symlink_to(ROOT / name)
@@ -96,8 +96,8 @@ def two(tmp_path_factory, refusals_are_expected):
 class Applications:
     """A publisher and a consumer that move as deployments do: the new one starts, then the old one stops."""
 
-    def __init__(self, two):
-        self.two, self.streams, self.received, self.stops = two, [], [], {}
+    def __init__(self, stack):
+        self.stack, self.streams, self.received, self.stops = stack, [], [], {}
 
     def _replace(self, role, run, stop, works):
         thread = threading.Thread(target=run, daemon=True)
@@ -113,7 +113,7 @@ class Applications:
             thread.join(PATIENCE)
 
     def publish_in(self, where):
-        stream = Stream(self.two, f"{where}.{len(self.streams)}", RATE, where)
+        stream = Stream(self.stack, f"{where}.{len(self.streams)}", RATE, where)
         self.streams.append(stream)
         self._replace("publisher", stream.run, stream.stop, lambda: stream.confirmed)
 
@@ -121,7 +121,7 @@ class Applications:
         over, consuming, number = threading.Event(), threading.Event(), len(self.received)
 
         def run():
-            with contextlib.closing(self.two.connect(where, "consumer")) as connection:
+            with contextlib.closing(self.stack.connect(where, "consumer")) as connection:
                 channel = connection.channel()
                 channel.queue_declare(QUEUE, durable=True)  # as a classic queue, on both sides
                 channel.basic_qos(prefetch_count=200)
@@ -144,50 +144,52 @@ class Applications:
 
     def all_received(self):
         confirmed = set().union(*(stream.confirmed.copy() for stream in self.streams))
-        poll_until(lambda: confirmed <= {name for name, _, _ in self.received[:]}, self.two.migrate)
+        poll_until(
+            lambda: confirmed <= {name for name, _, _ in self.received[:]}, self.stack.migrate
+        )
         return confirmed
 
 
-def test_migration_does_not_start_without_confirmation(two):
-    assert QUEUE in two.migrate("start", "--dry-run")["step"]
-    assert two.run("migrate", "start").returncode == 2
-    assert two.migrate()["phase"] == "stopped"
-    assert two.old.get("/api/connections") == []
+def test_migration_does_not_start_without_confirmation(stack):
+    assert QUEUE in stack.migrate("start", "--dry-run")["step"]
+    assert stack.run("migrate", "start").returncode == 2
+    assert stack.migrate()["phase"] == "stopped"
+    assert stack.old.get("/api/connections") == []
 
 
-def test_applications_move_in_and_back_and_in_again_under_load(two):
+def test_applications_move_in_and_back_and_in_again_under_load(stack):
     keys = [f"parked.{number}" for number in range(300)]
-    two.send("old", "producer", EXCHANGE, keys)
-    applications = Applications(two)
+    stack.send("old", "producer", EXCHANGE, keys)
+    applications = Applications(stack)
     applications.consume_in("old")
     applications.publish_in("old")
 
     def move_in():
-        two.migrate("start")
+        stack.migrate("start")
         applications.consume_in("east")
         applications.flows()
-        two.advises("point the publishers")
-        print(two.run("migrate").stdout)
-        refused = two.run("migrate", "finish", "--yes")
+        stack.advises("point the publishers")
+        print(stack.run("migrate").stdout)
+        refused = stack.run("migrate", "finish", "--yes")
         assert (refused.returncode, "producer from" in refused.stderr) == (1, True), refused.stderr
         applications.publish_in("east")
-        two.advises("drain")
-        two.migrate("drain")
-        poll_until(lambda: messages_in(two, "east", PARKED) >= len(keys))
+        stack.advises("drain")
+        stack.migrate("drain")
+        poll_until(lambda: messages_in(stack, "east", PARKED) >= len(keys))
         applications.flows()
 
     try:
         move_in()
-        assert two.migrate("back")["phase"] == "returning"
+        assert stack.migrate("back")["phase"] == "returning"
         applications.consume_in("old")
         applications.flows()
         applications.publish_in("old")
         applications.flows()
-        poll_until(lambda: messages_in(two, "east", PARKED) == 0)
+        poll_until(lambda: messages_in(stack, "east", PARKED) == 0)
         move_in()
-        two.advises("finish")
+        stack.advises("finish")
         poll_until(
-            lambda: two.run("migrate", "finish", "--yes", "--quiet-for", "15").returncode == 0
+            lambda: stack.run("migrate", "finish", "--yes", "--quiet-for", "15").returncode == 0
         )
         applications.end("publisher")
         confirmed = applications.all_received()
@@ -205,7 +207,7 @@ def test_applications_move_in_and_back_and_in_again_under_load(two):
     )
     # Only what a stopping consumer (three times) or link (twice) had fetched returns to its queue.
     assert overtaken(applications.received) <= 3 * 200 + 2 * 1000
-    parked = two.take("east", "consumer", PARKED, len(keys))
+    parked = stack.take("east", "consumer", PARKED, len(keys))
     assert [method.routing_key for method, _, _ in parked] == keys
     assert {(x.user_id, x.headers["kept"]) for _, x, _ in parked} == {("producer", 1)}
 
@@ -220,20 +222,20 @@ def overtaken(received):
     return count
 
 
-def test_a_finished_migration_leaves_nothing_in_the_old_cluster(two):
-    assert two.migrate()["phase"] == "finished"
-    poll_until(lambda: two.old.get("/api/connections") == [])
-    assert "warren" not in json.dumps(two.old.get("/api/definitions"))
-    poll_until(lambda: two.status_now()["verdict"] == "healthy", two.status_now)
+def test_a_finished_migration_leaves_nothing_in_the_old_cluster(stack):
+    assert stack.migrate()["phase"] == "finished"
+    poll_until(lambda: stack.old.get("/api/connections") == [])
+    assert "warren" not in json.dumps(stack.old.get("/api/definitions"))
+    poll_until(lambda: stack.status_now()["verdict"] == "healthy", stack.status_now)
 
 
-def test_shovels_and_upstreams_connect_a_partner(two):
-    with two.old.management() as management:
+def test_shovels_and_upstreams_connect_a_partner(stack):
+    with stack.old.management() as management:
         management.put(f"/api/vhosts/{PARTNER}", {})
         for queue in ("to us", "from us", "files"):
             management.put(f"/api/queues/{PARTNER}/{queue.replace(' ', '%20')}", {"durable": True})
-    del two.imported["warren:migration"]
-    shop = two.imported["warren:topology"]["vhosts"][VHOST]
+    del stack.imported["warren:migration"]
+    shop = stack.imported["warren:topology"]["vhosts"][VHOST]
     theirs = {"external": "old", "vhost": PARTNER}
     shop["queues"] |= {name: {"delivery_limit": -1} for name in ("inbox", "outbox", "files")}
     shop["shovels"] = {
@@ -244,21 +246,21 @@ def test_shovels_and_upstreams_connect_a_partner(two):
     shop["upstreams"] = {"theirs": theirs}
     federated = {"federation-upstream": "theirs"}
     shop["policies"]["files"] = {"pattern": "^files$", "priority": 9, "definition": federated}
-    two.up("east", 1)
-    two.send(PARTNER, "admin", "", ["to us", "files"])
-    assert two.take(PARTNER, "admin", "from us", 1)[0][2] == b"to us"
-    assert two.take("east", "consumer", "files", 1)[0][2] == b"files"
-    poll_until(lambda: two.status_now()["verdict"] == "healthy", two.status_now)
+    stack.up("east", 1)
+    stack.send(PARTNER, "admin", "", ["to us", "files"])
+    assert stack.take(PARTNER, "admin", "from us", 1)[0][2] == b"to us"
+    assert stack.take("east", "consumer", "files", 1)[0][2] == b"files"
+    poll_until(lambda: stack.status_now()["verdict"] == "healthy", stack.status_now)
 
 
-def test_only_the_primary_fetches_from_an_external_cluster(two):
-    poll_until(lambda: not two.in_the_way("switchover", "--to", "west"))
-    done = two.run("switchover", "--to", "west", "--yes")
+def test_only_the_primary_fetches_from_an_external_cluster(stack):
+    poll_until(lambda: not stack.in_the_way("switchover", "--to", "west"))
+    done = stack.run("switchover", "--to", "west", "--yes")
     assert done.returncode == 0, done.stderr
-    poll_until(lambda: "shovel fetch in vhost shop does not run" in json.dumps(two.status_now()))
-    assert "still in east" in str(two.status_now()["regions"]["west"]["problems"])
-    two.send(PARTNER, "admin", "", ["to us"])
-    poll_until(lambda: two.old.get(f"/api/queues/{PARTNER}/to%20us").get("messages_ready") == 1)
-    two.up("west", 2)
-    assert two.take(PARTNER, "admin", "from us", 1)[0][2] == b"to us"
-    poll_until(lambda: two.status_now()["verdict"] == "healthy", two.status_now)
+    poll_until(lambda: "shovel fetch in vhost shop does not run" in json.dumps(stack.status_now()))
+    assert "still in east" in str(stack.status_now()["regions"]["west"]["problems"])
+    stack.send(PARTNER, "admin", "", ["to us"])
+    poll_until(lambda: stack.old.get(f"/api/queues/{PARTNER}/to%20us").get("messages_ready") == 1)
+    stack.up("west", 2)
+    assert stack.take(PARTNER, "admin", "from us", 1)[0][2] == b"to us"
+    poll_until(lambda: stack.status_now()["verdict"] == "healthy", stack.status_now)

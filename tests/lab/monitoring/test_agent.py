@@ -33,20 +33,20 @@ X = {resource, <<"shop">>, exchange, <<"warren.heartbeat">>},
 """
 
 
-def test_lag_grows_on_a_running_link_that_carries_nothing(clean: Estate) -> None:
-    poll_until(lambda: 0 <= _lag(clean) < 2)
-    assert "done" in run_in_broker(clean, "east", "rabbitmqctl", "eval", UNBIND)
+def test_lag_grows_on_a_running_link_that_carries_nothing(drained_stack: Estate) -> None:
+    poll_until(lambda: 0 <= _lag(drained_stack) < 2)
+    assert "done" in run_in_broker(drained_stack, "east", "rabbitmqctl", "eval", UNBIND)
     try:
-        poll_until(lambda: _lag(clean) > 5)
-        first = _lag(clean)
+        poll_until(lambda: _lag(drained_stack) > 5)
+        first = _lag(drained_stack)
         time.sleep(5)
-        assert _lag(clean) > first + 3
+        assert _lag(drained_stack) > first + 3
         status = json.loads(warren("status", "--json", "--engine", "embedded").stdout)
         assert find_federation_link(status)["lag_seconds"] > 5
     finally:
         done = warren("up", "--stack", "dev", "--engine", "embedded")
     assert done.returncode == 0, done.stderr[-2000:]
-    poll_until(lambda: 0 <= _lag(clean) < 2)
+    poll_until(lambda: 0 <= _lag(drained_stack) < 2)
 
 
 def _started(estate: Estate, region: str) -> dict[str, tuple[str, int]]:
@@ -61,14 +61,14 @@ def _started(estate: Estate, region: str) -> dict[str, tuple[str, int]]:
     return found
 
 
-def test_agent_reloads_changed_code_without_a_restart(clean: Estate) -> None:
-    before = _started(clean, "west")
-    update_agent_code_and_back(clean, ["west"])
-    assert _started(clean, "west") == before
+def test_agent_reloads_changed_code_without_a_restart(drained_stack: Estate) -> None:
+    before = _started(drained_stack, "west")
+    update_agent_code_and_back(drained_stack, ["west"])
+    assert _started(drained_stack, "west") == before
 
 
-def test_agent_metrics_pass_promtool(clean: Estate) -> None:
-    page = fetch_agent_page(clean, "east", "rabbitmq-0", "/metrics")
+def test_agent_metrics_pass_promtool(drained_stack: Estate) -> None:
+    page = fetch_agent_page(drained_stack, "east", "rabbitmq-0", "/metrics")
     for name in ("warren_warden_active", "warren_queue_oldest_message_age_seconds"):
         assert f"# HELP {name} " in page
     with toolchain().workspace({"page": page}) as space:
@@ -76,14 +76,14 @@ def test_agent_metrics_pass_promtool(clean: Estate) -> None:
     assert (done.code, done.output) == (0, "")
 
 
-def test_another_agent_becomes_active_when_the_active_one_is_gone(clean: Estate) -> None:
+def test_another_agent_becomes_active_when_the_active_one_is_gone(drained_stack: Estate) -> None:
     def measuring() -> str:
-        return str((read_agent_state(clean, "west") or {}).get("measuring", ""))
+        return str((read_agent_state(drained_stack, "west") or {}).get("measuring", ""))
 
     # The one beside the running broker with the lowest name; under load another may be for a moment.
     first = f"warden@{PODS[0]}."
     poll_until(lambda: measuring().startswith(first))
-    kill_agent_in_pod(clean, "west", PODS[0])
+    kill_agent_in_pod(drained_stack, "west", PODS[0])
     other = poll_until(lambda: not (found := measuring()).startswith(first) and found)
     assert other.startswith("warden@")
     # It comes back, and measures again.

@@ -124,7 +124,7 @@ class Watched(Roles):
 
 
 @pytest.fixture(scope="module")
-def two(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Watched]:
+def stack(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Watched]:
     directory = tmp_path_factory.mktemp("alerts")
     for name in ("components", "lab", "warren", "__main__.py", "Pulumi.yaml"):
         (directory / name).symlink_to(ROOT / name)
@@ -156,10 +156,10 @@ def _ending(days: int) -> str:
     return made.public_bytes(serialization.Encoding.PEM).decode()
 
 
-def _certificate_ends(two: Watched, region: str) -> None:
+def _certificate_ends(stack: Watched, region: str) -> None:
     """That of a link, which is read when it connects."""
-    api = region_cluster(two, region)
-    secret = ObjectRef("v1", "Secret", two.outputs.namespace, "rabbitmq-links")
+    api = region_cluster(stack, region)
+    secret = ObjectRef("v1", "Secret", stack.outputs.namespace, "rabbitmq-links")
     found = api.get(secret)
     assert found is not None
     (name,) = [key for key in found["data"] if key.startswith("west.") and key.endswith(".crt")]
@@ -167,11 +167,11 @@ def _certificate_ends(two: Watched, region: str) -> None:
     api.request("PATCH", secret.path(), {"data": data}, "application/merge-patch+json")
 
 
-def _gets_past_the_fence(two: Watched, region: str) -> None:
+def _gets_past_the_fence(stack: Watched, region: str) -> None:
     """Somebody lets a user publish whom the stack file exempts from the fence, as a reader."""
     rights = {"configure": "^$", "write": ".*", "read": "^$"}
-    two.writes(region, f"permissions/{VHOST}/{INTRUDER}", rights)
-    with contextlib.closing(two.connect(region, INTRUDER)) as connection:
+    stack.writes(region, f"permissions/{VHOST}/{INTRUDER}", rights)
+    with contextlib.closing(stack.connect(region, INTRUDER)) as connection:
         channel = connection.channel()
         channel.confirm_delivery()
         for _ in range(5):
@@ -179,27 +179,27 @@ def _gets_past_the_fence(two: Watched, region: str) -> None:
             time.sleep(1)
 
 
-def _is_not_copied(two: Watched) -> None:
+def _is_not_copied(stack: Watched) -> None:
     """The copy's shovel is taken away by hand, and what waits for it is dropped, for a moment."""
-    two.deletes("west", f"parameters/shovel/{VHOST}/{COPY}")
+    stack.deletes("west", f"parameters/shovel/{VHOST}/{COPY}")
     bound = {"max-length-bytes": 500, "overflow": "drop-head"}
     policy = {"pattern": f"^{TEE}$", "definition": bound, "apply-to": "queues", "priority": 200}
-    two.writes("east", f"policies/{VHOST}/test", policy)
-    two.publish_to("east", MESSAGES)
-    two.deletes("east", f"policies/{VHOST}/test")
+    stack.writes("east", f"policies/{VHOST}/test", policy)
+    stack.publish_to("east", MESSAGES)
+    stack.deletes("east", f"policies/{VHOST}/test")
 
 
-def test_each_fault_fires_its_alert_with_the_right_severity(two: Watched) -> None:
+def test_each_fault_fires_its_alert_with_the_right_severity(stack: Watched) -> None:
     for region in ("east", "west"):
-        poll_until(lambda at=region: len(query_series(two, at, "up == 1")) == 3)
+        poll_until(lambda at=region: len(query_series(stack, at, "up == 1")) == 3)
         with pytest.raises(Lost):
-            two.connect(region, "nobody", "wrong")
-    poll_until(lambda: query_series(two, "west", "warren:copy_complete == 1"))
+            stack.connect(region, "nobody", "wrong")
+    poll_until(lambda: query_series(stack, "west", "warren:copy_complete == 1"))
     # Links that run for the first time were told to be down, since no alert waits here.
     firing = 'ALERTS{alertname!="Watchdog",alertstate="firing"}'
-    poll_until(lambda: not any(query_series(two, region, firing) for region in ("east", "west")))
+    poll_until(lambda: not any(query_series(stack, region, firing) for region in ("east", "west")))
     time.sleep(10)
-    two.hook.heard.clear()
+    stack.hook.heard.clear()
 
     began: dict[str, float] = {}
 
@@ -207,44 +207,46 @@ def test_each_fault_fires_its_alert_with_the_right_severity(two: Watched) -> Non
         began.update(dict.fromkeys(alerts, time.monotonic()))
 
     begins("CertificateExpiring")
-    _certificate_ends(two, "east")
+    _certificate_ends(stack, "east")
     begins("ClosedRegionReached")
-    _gets_past_the_fence(two, "west")
+    _gets_past_the_fence(stack, "west")
     begins("LinkDown", "LinkSilent", "MarkStale", "LinkLagging", "QueueDeep", "QueueOld")
-    _is_not_copied(two)
+    _is_not_copied(stack)
     begins("MemoryAlarm")
-    two.uses_at_most("west", "0.001")
+    stack.uses_at_most("west", "0.001")
     hidden = "CopyIncomplete"  # what a copy lacks is heard of by what comes through it
     waiting = {key for key in FIRED if key[0] != hidden}
     try:
-        poll_until(lambda: all(two.hook.told(name, "firing", at) for name, at in waiting))
+        poll_until(lambda: all(stack.hook.told(name, "firing", at) for name, at in waiting))
     finally:
         print(
             "told:",
-            sorted({(i["labels"]["alertname"], i["labels"]["region"]) for _, i in two.hook.heard}),
+            sorted(
+                {(i["labels"]["alertname"], i["labels"]["region"]) for _, i in stack.hook.heard}
+            ),
         )
-        two.uses_at_most("west", "0.6")
+        stack.uses_at_most("west", "0.6")
     begins(hidden)
-    two.up("east", 1)
-    poll_until(lambda: two.hook.told(hidden, "firing", "west"))
+    stack.up("east", 1)
+    poll_until(lambda: stack.hook.told(hidden, "firing", "west"))
     for (name, region), severity in FIRED.items():
-        moment, item = two.hook.about(name, "firing", region)[0]
+        moment, item = stack.hook.about(name, "firing", region)[0]
         assert item["labels"]["severity"] == severity, name
         print(f"{name} in {region}: told after {moment - began[name]:.0f} s")
     # Whoever sees links stand still is not told that a region is gone.
-    assert not two.hook.told("RegionUnreachable", "firing", "west")
-    assert not two.hook.told("RegionUnreachable", "firing", "east")
+    assert not stack.hook.told("RegionUnreachable", "firing", "west")
+    assert not stack.hook.told("RegionUnreachable", "firing", "east")
 
 
-def test_each_alert_resolves_after_the_repair(two: Watched) -> None:
+def test_each_alert_resolves_after_the_repair(stack: Watched) -> None:
     mended = time.monotonic()
     for region, queue in (("east", QUEUE), ("west", QUEUE), ("east", HOLES)):
-        two.deletes(region, f"queues/{VHOST}/{queue}/contents")
+        stack.deletes(region, f"queues/{VHOST}/{queue}/contents")
     # That a closed region is written to is told for five minutes after: that one's end is awaited last.
     waiting = {key for key in FIRED if key[0] != "ClosedRegionReached"}
 
     def lasting() -> list[tuple[str, str]]:
-        return [key for key in waiting if not two.hook.told(key[0], "resolved", key[1])]
+        return [key for key in waiting if not stack.hook.told(key[0], "resolved", key[1])]
 
     try:
         poll_until(lambda: not lasting())
@@ -253,18 +255,18 @@ def test_each_alert_resolves_after_the_repair(two: Watched) -> None:
     print(f"all ended {time.monotonic() - mended:.0f} s after they were mended")
 
 
-def test_a_lost_region_pages_once_with_its_name(two: Watched) -> None:
+def test_a_lost_region_pages_once_with_its_name(stack: Watched) -> None:
     began = time.monotonic()
-    two.lab.cut("east")
+    stack.lab.cut("east")
     try:
-        moment = poll_until(lambda: two.hook.told("RegionUnreachable", "firing", "west", began))
+        moment = poll_until(lambda: stack.hook.told("RegionUnreachable", "firing", "west", began))
         print(f"RegionUnreachable in west: told after {moment - began:.0f} s")
         # It works alone, and goes on telling.
-        assert len(query_series(two, "west", "up == 1")) == 3
+        assert len(query_series(stack, "west", "up == 1")) == 3
         time.sleep(45)
         pages = [
             item
-            for at, item in two.hook.heard
+            for at, item in stack.hook.heard
             if at >= began
             and item["status"] == "firing"
             and item["labels"]["severity"] == "critical"
@@ -273,11 +275,11 @@ def test_a_lost_region_pages_once_with_its_name(two: Watched) -> None:
         assert pages[0]["labels"]["peer"] == "east"
         assert pages[0]["annotations"]["summary"] == "Region east is unreachable from west"
     finally:
-        two.lab.heal("east")
+        stack.lab.heal("east")
     healed = time.monotonic()
-    moment = poll_until(lambda: two.hook.told("RegionUnreachable", "resolved", "west", began))
+    moment = poll_until(lambda: stack.hook.told("RegionUnreachable", "resolved", "west", began))
     print(f"its end: told {moment - healed:.0f} s after it was back")
-    poll_until(lambda: two.hook.told("ClosedRegionReached", "resolved", "west"))
+    poll_until(lambda: stack.hook.told("ClosedRegionReached", "resolved", "west"))
 
 
 def _selectors(expr: str) -> set[str]:
@@ -285,39 +287,41 @@ def _selectors(expr: str) -> set[str]:
     return set(re.findall(r"\b(?:up(?=\{)|(?:rabbitmq|warren)[_:][a-z0-9_:]+)(?:\{[^}]*\})?", expr))
 
 
-def test_every_series_of_rules_and_dashboards_was_scraped(two: Watched) -> None:
+def test_every_series_of_rules_and_dashboards_was_scraped(stack: Watched) -> None:
     """Some of it only while something was wrong."""
     names: set[str] = set()
     silent: set[str] = set()
-    for region in two.outputs.regions:
-        names |= set(query_prometheus(two, region, "/api/v1/label/__name__/values"))
+    for region in stack.outputs.regions:
+        names |= set(query_prometheus(stack, region, "/api/v1/label/__name__/values"))
         rules = [
             rule
-            for group in query_prometheus(two, region, "/api/v1/rules")["groups"]
+            for group in query_prometheus(stack, region, "/api/v1/rules")["groups"]
             for rule in group["rules"]
         ]
         assert [rule["name"] for rule in rules if rule["health"] != "ok"] == []
         read = set().union(*(_selectors(rule["query"]) for rule in rules))
         assert len(read) > 30
-        silent |= {f"{region}: {item}" for item in read if not has_recent_series(two, region, item)}
+        silent |= {
+            f"{region}: {item}" for item in read if not has_recent_series(stack, region, item)
+        }
     assert (set(SOURCES) | set(DRAWN)) - names == set()
     assert silent == set()
     drawn = {
         query.expr for item in DASHBOARDS for panel in item.panels() for query in panel.queries
     }
     assert len(drawn) > 30
-    regions = list(two.outputs.regions)
+    regions = list(stack.outputs.regions)
     assert {
-        e for e in drawn if not any(has_recent_series(two, region, e) for region in regions)
+        e for e in drawn if not any(has_recent_series(stack, region, e) for region in regions)
     } == set()
 
 
-def test_series_count_stays_within_the_plans_estimate(two: Watched) -> None:
-    plan = warren("plan", "--stack", "roles", cwd=two.directory).stdout
-    for region in two.outputs.regions:
+def test_series_count_stays_within_the_plans_estimate(stack: Watched) -> None:
+    plan = warren("plan", "--stack", "roles", cwd=stack.directory).stdout
+    for region in stack.outputs.regions:
         found = re.search(rf"maximum time series: .*{region} ([0-9,]+)", plan)
         assert found, plan[-500:]
         most = int(found[1].replace(",", ""))
-        (counted,) = query_series(two, region, 'count({__name__=~".+"})')
+        (counted,) = query_series(stack, region, 'count({__name__=~".+"})')
         print(f"{region}: {counted['value'][1]} series, at most {most}")
         assert most / 3 < int(counted["value"][1]) <= most

@@ -230,7 +230,7 @@ def _bury(estate: Estate, runs: list[Run], over: threading.Event) -> None:
 
 
 @pytest.fixture(scope="module")
-def places(estate: Estate, tmp_path_factory: pytest.TempPathFactory) -> Iterator[list[str]]:
+def queue_names(estate: Estate, tmp_path_factory: pytest.TempPathFactory) -> Iterator[list[str]]:
     """An exchange and a queue of the same name for each run; every other one keeps its dead letters."""
     names = [f"marks.{number}" for number in range(AT_ONCE)]
 
@@ -262,11 +262,11 @@ def places(estate: Estate, tmp_path_factory: pytest.TempPathFactory) -> Iterator
 @pytest.mark.filterwarnings("error::pytest.PytestUnhandledThreadExceptionWarning")
 @pytest.mark.parametrize("seeds", BATCHES, ids=lambda seeds: f"{seeds[0]}-{seeds[-1]}")
 def test_watermarks_never_pass_an_unacknowledged_message(
-    estate: Estate, places: list[str], seeds: range
+    estate: Estate, queue_names: list[str], seeds: range
 ) -> None:
     runs = [
         Run(seed, estate, place, buried=bool(number % 2))
-        for number, (seed, place) in enumerate(zip(seeds, places, strict=False))
+        for number, (seed, place) in enumerate(zip(seeds, queue_names, strict=False))
     ]
     over = threading.Event()
     seen: dict[str, list[tuple[int, int, int]]] = {run.place: [] for run in runs}
@@ -317,10 +317,10 @@ def test_watermarks_never_pass_an_unacknowledged_message(
         assert len(run.early(marks)) <= len(marks) / 20
 
 
-def test_watermark_checker_detects_a_wrong_watermark(clean: Estate) -> None:
+def test_watermark_checker_detects_a_wrong_watermark(drained_stack: Estate) -> None:
     run = Run(
         0,
-        clean,
+        drained_stack,
         messages={"a": Message(1000, 1010, 9000, 9000), "b": Message(2000, 2010, 2500, 2500)},
     )
     assert run.wrong([(3000, 1000, 3100), (9500, 9000, 9600)]) == []

@@ -24,7 +24,7 @@ pytestmark = pytest.mark.lab
 
 
 @pytest.fixture(scope="module")
-def watched(
+def monitored_stack(
     lab: Lab, estate: Estate, tmp_path_factory: pytest.TempPathFactory
 ) -> Generator[tuple[Estate, Hook]]:
     """The estate with monitoring of its own."""
@@ -46,8 +46,8 @@ def watched(
         assert done.returncode == 0, done.stderr[-2000:]
 
 
-def test_prometheus_scrapes_every_target(watched: tuple[Estate, Hook]) -> None:
-    estate, _ = watched
+def test_prometheus_scrapes_every_target(monitored_stack: tuple[Estate, Hook]) -> None:
+    estate, _ = monitored_stack
     for region in estate.outputs.regions:
         found = poll_until(lambda at=region: len(query_series(estate, at, "up == 1")) == 9)
         assert found
@@ -55,9 +55,9 @@ def test_prometheus_scrapes_every_target(watched: tuple[Estate, Hook]) -> None:
 
 
 def test_dashboard_report_shows_live_series_of_both_regions(
-    watched: tuple[Estate, Hook], tmp_path: Path
+    monitored_stack: tuple[Estate, Hook], tmp_path: Path
 ) -> None:
-    estate, _ = watched
+    estate, _ = monitored_stack
     # Rules have been evaluated, from what each region has heard of the other by then.
     poll_until(lambda: query_series(estate, "west", 'warren:peer_reachable{peer="east"} == 1'))
     file = tmp_path / "estate.html"
@@ -71,8 +71,8 @@ def test_dashboard_report_shows_live_series_of_both_regions(
     assert "reachable</b><span>east</span>" in text
 
 
-def test_only_declared_queues_have_series(watched: tuple[Estate, Hook]) -> None:
-    estate, _ = watched
+def test_only_declared_queues_have_series(monitored_stack: tuple[Estate, Hook]) -> None:
+    estate, _ = monitored_stack
     names = {
         item["metric"]["queue"]
         for item in query_series(estate, "east", "rabbitmq_detailed_queue_messages_ready")
@@ -81,8 +81,8 @@ def test_only_declared_queues_have_series(watched: tuple[Estate, Hook]) -> None:
     assert not {name for name in names if name.startswith("amq.gen")}
 
 
-def test_rules_are_evaluated(watched: tuple[Estate, Hook]) -> None:
-    estate, _ = watched
+def test_rules_are_evaluated(monitored_stack: tuple[Estate, Hook]) -> None:
+    estate, _ = monitored_stack
 
     def unwell() -> list[str]:
         groups = query_prometheus(estate, "west", "/api/v1/rules")["groups"]
@@ -100,9 +100,9 @@ def test_rules_are_evaluated(watched: tuple[Estate, Hook]) -> None:
 
 
 def test_adding_a_queue_does_not_restart_monitoring_pods(
-    watched: tuple[Estate, Hook], tmp_path: Path
+    monitored_stack: tuple[Estate, Hook], tmp_path: Path
 ) -> None:
-    estate, hook = watched
+    estate, hook = monitored_stack
 
     def pods() -> list[tuple[str, int]]:
         names = (f"warren-{name}-0" for name in ("prometheus", "alertmanager"))
@@ -125,8 +125,10 @@ def test_adding_a_queue_does_not_restart_monitoring_pods(
     assert pods() == before
 
 
-def test_broker_down_alert_reaches_the_webhook_and_resolves(watched: tuple[Estate, Hook]) -> None:
-    estate, hook = watched
+def test_broker_down_alert_reaches_the_webhook_and_resolves(
+    monitored_stack: tuple[Estate, Hook],
+) -> None:
+    estate, hook = monitored_stack
     api, set_ = region_cluster(estate, "west"), stateful_set_ref(estate)
 
     def scaled(replicas: int) -> None:

@@ -129,31 +129,33 @@ class Devices(Roles):
 
 
 @pytest.fixture(scope="module")
-def two(tmp_path_factory: pytest.TempPathFactory, refusals_are_expected: None) -> Iterator[Devices]:
+def stack(
+    tmp_path_factory: pytest.TempPathFactory, refusals_are_expected: None
+) -> Iterator[Devices]:
     with running_stack(tmp_path_factory.mktemp("devices"), Devices) as estate:
         yield estate
 
 
-def refused(two: Devices, region: str) -> None:
+def refused(stack: Devices, region: str) -> None:
     """Asserts that the region takes nothing by MQTT or the stream protocol."""
-    with two.device(region) as (client, answer):
+    with stack.device(region) as (client, answer):
         assert answer == "Quota exceeded"
         poll_until(lambda: not client.is_connected())
     with pytest.raises(ServerError):
-        two.stream(region)
+        stack.stream(region)
 
 
-def test_own_certificate_is_served_for_own_names_on_every_protocol(two: Devices) -> None:
+def test_own_certificate_is_served_for_own_names_on_every_protocol(stack: Devices) -> None:
     for port in (5671, 8883, 15676, 5551):
-        assert {two.shown("east", name, two.company_ca, port) for name in NAMES} == {"first"}
-        assert two.shown("east", "east.rabbit.lab", two.outputs.ca, port) == "server of east"
+        assert {stack.shown("east", name, stack.company_ca, port) for name in NAMES} == {"first"}
+        assert stack.shown("east", "east.rabbit.lab", stack.outputs.ca, port) == "server of east"
     # For the last test: Erlang looks for new files every two minutes, which the other tests fill.
-    clusters.put_certificate(region_cluster(two, "east"), two.company, "renewed", NAMES)
+    clusters.put_certificate(region_cluster(stack, "east"), stack.company, "renewed", NAMES)
 
 
 @pytest.mark.parametrize(("region", "user"), [("east", clusters.ASSIGNED_ID), ("west", WEST_ID)])
-def test_pod_settings_reach_every_running_pod(two: Devices, region: str, user: int) -> None:
-    pods = region_cluster(two, region).request("GET", clusters.PODS)["items"]
+def test_pod_settings_reach_every_running_pod(stack: Devices, region: str, user: int) -> None:
+    pods = region_cluster(stack, region).request("GET", clusters.PODS)["items"]
     working = [pod for pod in pods if pod["status"]["phase"] in ("Running", "Succeeded")]
     assert {pod["metadata"]["labels"]["app.kubernetes.io/component"] for pod in working} == {
         "broker",
@@ -167,41 +169,41 @@ def test_pod_settings_reach_every_running_pod(two: Devices, region: str, user: i
         assert pod["metadata"]["labels"]["team"] == "a"
         assert pod["metadata"]["annotations"]["example.com/owner"] == "Team A"
     assert (
-        run_in_broker(two, region, "sh", "-c", "echo $(id -u) $ABOUT").strip()
+        run_in_broker(stack, region, "sh", "-c", "echo $(id -u) $ABOUT").strip()
         == f"{user} in rabbitmq"
     )
 
 
-def test_client_connects_with_the_printed_settings_and_own_ca(two: Devices) -> None:
+def test_client_connects_with_the_printed_settings_and_own_ca(stack: Devices) -> None:
     done = warren(
-        "client", "-u", "producer", "--json", "--show-secrets", *ARGUMENTS, cwd=two.directory
+        "client", "-u", "producer", "--json", "--show-secrets", *ARGUMENTS, cwd=stack.directory
     )
     told = read(json.loads(done.stdout))
-    assert told.ca == two.company_ca
+    assert told.ca == stack.company_ca
     poll_until(lambda: pika.BlockingConnection(parameters(told))).close()
-    poll_until(lambda: 'certificate="applications"' in two.page("east", "/metrics")[1])
+    poll_until(lambda: 'certificate="applications"' in stack.page("east", "/metrics")[1])
 
 
 @pytest.mark.parametrize("name", [NAMES[0], "east.rabbit.lab"])
-def test_client_certificates_of_the_other_ca_are_refused(two: Devices, name: str) -> None:
-    context = ssl.create_default_context(cadata=two.company_ca + two.outputs.ca)
-    context.load_cert_chain(*two.company.issue("client", "producer"))
+def test_client_certificates_of_the_other_ca_are_refused(stack: Devices, name: str) -> None:
+    context = ssl.create_default_context(cadata=stack.company_ca + stack.outputs.ca)
+    context.load_cert_chain(*stack.company.issue("client", "producer"))
     # With TLS 1.3, the client would finish its handshake before the server refuses.
     context.maximum_version = ssl.TLSVersion.TLSv1_2
     with (
-        socket.create_connection((two.outputs.regions["east"].host, 5671), PATIENCE) as raw,
+        socket.create_connection((stack.outputs.regions["east"].host, 5671), PATIENCE) as raw,
         pytest.raises(ssl.SSLError, match="ALERT_UNKNOWN_CA"),
     ):
         context.wrap_socket(raw, server_hostname=name)
 
 
 @pytest.mark.parametrize("name", [NAMES[0], "east.rabbit.lab"])
-def test_the_client_ca_logs_in_applications_only(two: Devices, name: str) -> None:
-    host = two.outputs.regions["east"].host
+def test_the_client_ca_logs_in_applications_only(stack: Devices, name: str) -> None:
+    host = stack.outputs.regions["east"].host
 
     def context(user: str) -> ssl.SSLContext:
-        made = ssl.create_default_context(cadata=two.company_ca + two.outputs.ca)
-        made.load_cert_chain(*two.client_ca.issue(user, user))
+        made = ssl.create_default_context(cadata=stack.company_ca + stack.outputs.ca)
+        made.load_cert_chain(*stack.client_ca.issue(user, user))
         made.maximum_version = ssl.TLSVersion.TLSv1_2
         return made
 
@@ -216,62 +218,62 @@ def test_the_client_ca_logs_in_applications_only(two: Devices, name: str) -> Non
             context(user).wrap_socket(raw, server_hostname=name)
 
 
-def test_the_primary_takes_messages_and_the_standby_refuses_clients(two: Devices) -> None:
-    before = messages_in(two, "east", QUEUE)
-    with two.device("east") as (client, answer):
+def test_the_primary_takes_messages_and_the_standby_refuses_clients(stack: Devices) -> None:
+    before = messages_in(stack, "east", QUEUE)
+    with stack.device("east") as (client, answer):
         assert answer == "Success"
         client.publish("readings/attic", b"21.5", qos=1).wait_for_publish(PATIENCE)
-    poll_until(lambda: messages_in(two, "east", QUEUE) == before + 1)
-    two.stream("east")
-    refused(two, "west")
+    poll_until(lambda: messages_in(stack, "east", QUEUE) == before + 1)
+    stack.stream("east")
+    refused(stack, "west")
 
 
-def test_mqtt_and_stream_clients_count_in_connection_metrics(two: Devices) -> None:
-    metric, many = Broker(two, "east").metric, 20  # more than links and agents open
+def test_mqtt_and_stream_clients_count_in_connection_metrics(stack: Devices) -> None:
+    metric, many = Broker(stack, "east").metric, 20  # more than links and agents open
     before = metric("rabbitmq_connections_opened_total")
     with contextlib.ExitStack() as devices:
         for _ in range(many):
-            devices.enter_context(two.device("east"))
-            two.stream("east")
+            devices.enter_context(stack.device("east"))
+            stack.stream("east")
         poll_until(lambda: metric("rabbitmq_connections") >= many)
     assert metric("rabbitmq_connections_opened_total") >= before + 2 * many
 
 
-def test_only_tls_is_offered(two: Devices) -> None:
-    assert two.open_ports("east", (1883, 5552, 5551, 5671, 8883, 15675)) == {5551, 5671, 8883}
+def test_only_tls_is_offered(stack: Devices) -> None:
+    assert stack.open_ports("east", (1883, 5552, 5551, 5671, 8883, 15675)) == {5551, 5671, 8883}
 
 
-def test_demoted_region_closes_mqtt_connections(two: Devices) -> None:
-    with two.device("east") as (client, answer):
+def test_demoted_region_closes_mqtt_connections(stack: Devices) -> None:
+    with stack.device("east") as (client, answer):
         assert answer == "Success"
-        two.up("west", int(two.fence("east")["epoch"]) + 1)
+        stack.up("west", int(stack.fence("east")["epoch"]) + 1)
         poll_until(lambda: not client.is_connected())
-    refused(two, "east")
-    with two.device("west") as (_, answer):
+    refused(stack, "east")
+    with stack.device("west") as (_, answer):
         assert answer == "Success"
-    two.stream("west")
+    stack.stream("west")
 
 
-def test_restarted_broker_accepts_mqtt_and_stream_clients_again(two: Devices) -> None:
+def test_restarted_broker_accepts_mqtt_and_stream_clients_again(stack: Devices) -> None:
     """It begins with a limit of no connections for each protocol, which its agent lifts."""
-    delete_pod(two, "west", "rabbitmq-0", 0)
-    poll_until(lambda: two.takes("west"))
-    with two.device("west") as (_, answer):
+    delete_pod(stack, "west", "rabbitmq-0", 0)
+    poll_until(lambda: stack.takes("west"))
+    with stack.device("west") as (_, answer):
         assert answer == "Success"
-    two.stream("west")
-    refused(two, "east")
+    stack.stream("west")
+    refused(stack, "east")
 
 
-def test_links_status_and_a_drill_work(two: Devices) -> None:
+def test_links_status_and_a_drill_work(stack: Devices) -> None:
     drill = ("drill", "--to", "east", "--seconds", "1", "--stay", "--max-pause", f"{PATIENCE}s")
-    two.purge()
-    poll_until(lambda: not two.in_the_way(*drill), lambda: two.in_the_way(*drill))
-    done = warren(*drill, "--yes", *ARGUMENTS, cwd=two.directory)
+    stack.purge()
+    poll_until(lambda: not stack.in_the_way(*drill), lambda: stack.in_the_way(*drill))
+    done = warren(*drill, "--yes", *ARGUMENTS, cwd=stack.directory)
     assert done.returncode == 0, done.stdout + done.stderr
-    poll_until(lambda: two.status_now()["verdict"] == "healthy", two.status_now)
+    poll_until(lambda: stack.status_now()["verdict"] == "healthy", stack.status_now)
 
 
-def test_a_renewed_certificate_needs_no_restart(two: Devices) -> None:
-    poll_until(lambda: two.shown("east", NAMES[0], two.company_ca) == "renewed")
-    pod = region_cluster(two, "east").request("GET", f"{clusters.PODS}/rabbitmq-0")
+def test_a_renewed_certificate_needs_no_restart(stack: Devices) -> None:
+    poll_until(lambda: stack.shown("east", NAMES[0], stack.company_ca) == "renewed")
+    pod = region_cluster(stack, "east").request("GET", f"{clusters.PODS}/rabbitmq-0")
     assert {item["restartCount"] for item in pod["status"]["containerStatuses"]} == {0}

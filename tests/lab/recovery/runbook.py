@@ -29,7 +29,7 @@ def runbook_commands(page: Path = RUNBOOK) -> list[str]:
 
 
 def run_runbook_command(
-    two: Roles, line: str, typed: str = "", *, where: Path | None = None, page: Path = RUNBOOK
+    stack: Roles, line: str, typed: str = "", *, where: Path | None = None, page: Path = RUNBOOK
 ) -> str:
     """Runs a command of the page; what it said.
 
@@ -46,14 +46,14 @@ def run_runbook_command(
     module, rest = ("warren", words[1:]) if words[0] == "warren" else (words[2], words[3:])
     if GLASS in rest:
         rest[rest.index(GLASS)] = "lab-west"
-        rest += ["--kubeconfig", str(two.directory / ".lab" / "kubeconfig")]
+        rest += ["--kubeconfig", str(stack.directory / ".lab" / "kubeconfig")]
     elif module == "warren":
         rest += ARGUMENTS
     terminal, stdin = pty.openpty()
     try:
         with subprocess.Popen(
             [sys.executable, "-m", module, *rest],
-            cwd=where or two.directory,
+            cwd=where or stack.directory,
             env={**os.environ, "PYTHONPATH": str(ROOT)},
             stdin=stdin,
             stdout=subprocess.PIPE,

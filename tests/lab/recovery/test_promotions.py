@@ -25,74 +25,74 @@ from tests.lab.waiting import poll_until, seconds_until
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
 
 
-def test_a_lost_primary_is_replaced_by_one_command(two: Roles) -> None:
-    lost, to = two.sides()
-    epoch = two.fence(to)["epoch"] + 1
-    two.purge()
-    unsettled, settled = publish_and_settle_part(two, lost, 10)
-    held = two.wait_until_replicated(to, lost)["messages"]
-    two.lab.cut(lost)
+def test_a_lost_primary_is_replaced_by_one_command(stack: Roles) -> None:
+    lost, to = stack.sides()
+    epoch = stack.fence(to)["epoch"] + 1
+    stack.purge()
+    unsettled, settled = publish_and_settle_part(stack, lost, 10)
+    held = stack.wait_until_replicated(to, lost)["messages"]
+    stack.lab.cut(lost)
     try:
         arguments = ("--to", to, "--lost", lost, *ARGUMENTS)
-        looked = warren("failover", *arguments, "--dry-run", cwd=two.directory)
+        looked = warren("failover", *arguments, "--dry-run", cwd=stack.directory)
         assert looked.returncode == 0, looked.stderr[-2000:]
         assert f"{to} becomes primary at epoch {epoch} instead of {lost}" in looked.stdout
         assert f"{held} unacknowledged messages of {lost}" in looked.stdout, looked.stdout
-        asked = warren("failover", *arguments, cwd=two.directory)
+        asked = warren("failover", *arguments, cwd=stack.directory)
         assert asked.returncode == 2, "it asks, and nobody answers"
-        assert two.fence(to)["epoch"] == epoch - 1
-        poll_until(lambda: not two.hears(to, lost))
+        assert stack.fence(to)["epoch"] == epoch - 1
+        poll_until(lambda: not stack.hears(to, lost))
 
         def trouble() -> dict[str, Any]:
-            return dict(two.status_now()["regions"][lost]["trouble"] or {})
+            return dict(stack.status_now()["regions"][lost]["trouble"] or {})
 
         # The cut takes the way to that region's API as well; its links' beats are missed some seconds later.
         poll_until(lambda: trouble().get("kind") == "lost", trouble)
         assert trouble()["seen_from"] == ["here", to]
-        with attempting_publishes(two, to) as clients:
+        with attempting_publishes(stack, to) as clients:
             poll_until(lambda: clients.refused)
             began = time.monotonic()
-            result = two.failover(to, lost)
+            result = stack.failover(to, lost)
             poll_until(lambda: clients.confirmed)
         first = clients.confirmed[0] - began
         print(f"first confirm after {first:.1f} s, open after {result['open_seconds']} s")
         assert (result["epoch"], result["heard"]) == (epoch, False)
-        assert two.declared() == (to, [lost], epoch, [lost])
-        again = two.failover(to, lost)
+        assert stack.declared() == (to, [lost], epoch, [lost])
+        again = stack.failover(to, lost)
         assert (again["done"], again["epoch"]) == (True, epoch)
         assert "replayed" not in again, "nothing was to be done"
-        entry = two.promotions("--without", lost)[-1]
+        entry = stack.promotions("--without", lost)[-1]
         assert [step["name"] for step in entry["steps"]] == ["epoch", "open", "serves", "restored"]
         assert entry["ended"]
     finally:
-        two.lab.heal(lost)
-    with attempting_publishes(two, lost) as late:
+        stack.lab.heal(lost)
+    with attempting_publishes(stack, lost) as late:
         print(
-            f"{lost} is closed {seconds_until(lambda: not two.fence(lost)['reachable']):.1f} s after"
+            f"{lost} is closed {seconds_until(lambda: not stack.fence(lost)['reachable']):.1f} s after"
         )
         time.sleep(2)
         so_far = len(late.confirmed)
         time.sleep(5)
     assert len(late.confirmed) == so_far, "a closed region takes nothing"
-    assert two.fence(lost)["epoch"] == epoch
-    found = drain_deliveries(two, to)
+    assert stack.fence(lost)["epoch"] == epoch
+    found = drain_deliveries(stack, to)
     assert not unsettled - set(found), f"{len(unsettled - set(found))} lost"
     assert not set(found) & settled, "acknowledged messages came again"
 
 
 @pytest.mark.parametrize("project", [True, False])
-def test_killed_failover_resumes(two: Roles, tmp_path: Path, project: bool) -> None:
+def test_killed_failover_resumes(stack: Roles, tmp_path: Path, project: bool) -> None:
     """With the project at hand; and with nothing but a kubeconfig, all brokers just restarted."""
-    lost, to = two.sides()
-    epoch = two.ready_to_lose(lost, to, 50) + 1
-    kubeconfig = two.directory / ".lab" / "kubeconfig"
+    lost, to = stack.sides()
+    epoch = stack.ready_to_lose(lost, to, 50) + 1
+    kubeconfig = stack.directory / ".lab" / "kubeconfig"
     glass = ("--break-glass", f"lab-{to}", "--kubeconfig", str(kubeconfig))
-    where = (ARGUMENTS, two.directory) if project else (glass, tmp_path)
-    two.lab.cut(lost)
+    where = (ARGUMENTS, stack.directory) if project else (glass, tmp_path)
+    stack.lab.cut(lost)
     try:
         if not project:
-            delete_pod(two, to, "rabbitmq-0", 0)
-            poll_until(lambda: not two.fence(to).get("settled", True))
+            delete_pod(stack, to, "rabbitmq-0", 0)
+            poll_until(lambda: not stack.fence(to).get("settled", True))
         arguments = ("failover", "--to", to, "--lost", lost, "--yes", *where[0])
         with subprocess.Popen(
             [sys.executable, "-m", "warren", *arguments],
@@ -110,29 +110,29 @@ def test_killed_failover_resumes(two: Roles, tmp_path: Path, project: bool) -> N
         print(done.stderr)
         result = json.loads(done.stdout)
         assert (result["resumed"], result["epoch"]) == (True, epoch)
-        assert two.fence(to)["epoch"] == epoch, "raised once"
+        assert stack.fence(to)["epoch"] == epoch, "raised once"
         if not project:
             assert f"primary: {to}, epoch: {epoch}" in result["stack_file"]
     finally:
-        two.lab.heal(lost)
-    promotions = [entry for entry in two.promotions() if entry["kind"] != "up"]
+        stack.lab.heal(lost)
+    promotions = [entry for entry in stack.promotions() if entry["kind"] != "up"]
     assert [entry["epoch"] for entry in promotions][-2:] == [epoch - 1, epoch], "one of its own"
     assert all(entry["ended"] for entry in promotions)
-    assert len(drain_deliveries(two, to)) >= 50
-    poll_until(lambda: not two.fence(lost)["reachable"])
+    assert len(drain_deliveries(stack, to)) >= 50
+    poll_until(lambda: not stack.fence(lost)["reachable"])
 
 
-def test_switchover_loses_nothing_and_leaves_no_leftovers(two: Roles) -> None:
+def test_switchover_loses_nothing_and_leaves_no_leftovers(stack: Roles) -> None:
     """With messages that wait in the old primary, while applications publish."""
-    old, new = two.sides()
-    epoch = two.fence(old)["epoch"]
-    two.purge()
+    old, new = stack.sides()
+    epoch = stack.fence(old)["epoch"]
+    stack.purge()
     change = ("switchover", "--to", new)
-    poll_until(lambda: not two.in_the_way(*change), lambda: two.in_the_way(*change))
-    unsettled, settled = publish_and_settle_part(two, old, 5)
-    with attempting_publishes(two, old) as there, attempting_publishes(two, new) as here:
+    poll_until(lambda: not stack.in_the_way(*change), lambda: stack.in_the_way(*change))
+    unsettled, settled = publish_and_settle_part(stack, old, 5)
+    with attempting_publishes(stack, old) as there, attempting_publishes(stack, new) as here:
         poll_until(lambda: there.confirmed)
-        done = warren(*change, "--yes", "--json", *ARGUMENTS, cwd=two.directory)
+        done = warren(*change, "--yes", "--json", *ARGUMENTS, cwd=stack.directory)
         assert done.returncode == 0, done.stderr[-3000:]
         poll_until(lambda: here.confirmed)
     print(done.stderr)
@@ -141,9 +141,9 @@ def test_switchover_loses_nothing_and_leaves_no_leftovers(two: Roles) -> None:
     print(f"{pause:.1f} s without a primary, {result['pause_seconds']} s by the command")
     assert pause > 0
     assert (result["from"], result["epoch"]) == (old, epoch + 1)
-    assert two.declared()[:3] == (new, [old], epoch + 1)
-    found = drain_deliveries(two, new)
+    assert stack.declared()[:3] == (new, [old], epoch + 1)
+    found = drain_deliveries(stack, new)
     assert not unsettled - set(found), f"{len(unsettled - set(found))} lost"
     assert not set(found) & settled, "acknowledged messages came again"
     assert result["summary"].startswith("0 messages lost")
-    assert messages_in(two, old, QUEUE) == 0
+    assert messages_in(stack, old, QUEUE) == 0

@@ -19,7 +19,7 @@ def regions(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Replicated]:
 
 
 @pytest.fixture
-def two(regions: Replicated, refusals_are_expected: None) -> Replicated:
+def stack(regions: Replicated, refusals_are_expected: None) -> Replicated:
     """The regions with east as primary and no application's queue, whatever an earlier test has left."""
     regions.reset()
     return regions

@@ -25,30 +25,30 @@ LARGE = [bytes([number]) * 1_000_000 for number in range(10)]
 """More than a page."""
 
 
-def create_volumes(two):
-    for region in two.outputs.regions:
+def create_volumes(stack):
+    for region in stack.outputs.regions:
         claim = {
             "apiVersion": "v1",
             "kind": "PersistentVolumeClaim",
-            "metadata": {"name": BACKUPS, "namespace": two.outputs.namespace},
+            "metadata": {"name": BACKUPS, "namespace": stack.outputs.namespace},
             "spec": {
                 "accessModes": ["ReadWriteOnce"],
                 "resources": {"requests": {"storage": "1Gi"}},
             },
         }
-        region_cluster(two, region).apply(make_reference(claim), claim)
+        region_cluster(stack, region).apply(make_reference(claim), claim)
 
 
-def publish_by_mqtt(two, topic, body):
-    where = two.describe_client("east", "mqtts")
-    login = {"username": where["username"], "password": two.outputs.users[USER]}
-    trust = ssl.create_default_context(cadata=two.outputs.ca)
+def publish_by_mqtt(stack, topic, body):
+    where = stack.describe_client("east", "mqtts")
+    login = {"username": where["username"], "password": stack.outputs.users[USER]}
+    trust = ssl.create_default_context(cadata=stack.outputs.ca)
     mqtt.single(topic, body, 1, hostname=where["host"], port=where["port"], auth=login, tls=trust)
 
 
-def test_queues_come_back_exactly_as_they_were_between_two_backups(two):
-    create_volumes(two)
-    with two.channel("east") as channel:
+def test_queues_come_back_exactly_as_they_were_between_two_backups(stack):
+    create_volumes(stack)
+    with stack.channel("east") as channel:
         channel.exchange_declare("events", "fanout", durable=True)
         channel.queue_declare("work", durable=True, arguments=LIMITED)
         channel.queue_declare("large", durable=True, arguments=QUORUM)
@@ -56,37 +56,37 @@ def test_queues_come_back_exactly_as_they_were_between_two_backups(two):
         channel.basic_publish("events", "a.key", b"stuck", PROPERTIES)
         publish(channel, "work", make_bodies("early", 50))
         publish(channel, "large", LARGE)
-    two.run("backup")
-    delete_pod(two, "west", "rabbitmq-0", 0)
-    with two.channel("east") as channel:
+    stack.run("backup")
+    delete_pod(stack, "west", "rabbitmq-0", 0)
+    with stack.channel("east") as channel:
         channel.basic_get("work")
         for body in make_bodies("passing", 600):
             channel.basic_publish("", "work", body)
             channel.basic_ack(channel.basic_get("work")[0].delivery_tag)
         channel.queue_declare("new é/queue", durable=True, arguments=LIMITED)
         channel.queue_bind("new é/queue", "amq.topic", "meter.1")
-    publish_by_mqtt(two, "meter/1", b"21.5")
-    assert two.wait_until_replicated("west", "east")["messages"] == 62
+    publish_by_mqtt(stack, "meter/1", b"21.5")
+    assert stack.wait_until_replicated("west", "east")["messages"] == 62
     moment = datetime.now(UTC).isoformat()
-    two.wait_until_replicated("west", "east")
-    with two.channel("east") as channel:
+    stack.wait_until_replicated("west", "east")
+    with stack.channel("east") as channel:
         publish(channel, "work", [b"too late"])
-        two.wait_until_replicated("west", "east")
+        stack.wait_until_replicated("west", "east")
         channel.queue_purge("work")
         channel.queue_delete("large")
         channel.queue_delete("new é/queue")
-    two.run("backup", "--region", "west")
+    stack.run("backup", "--region", "west")
     poll_until(
-        lambda: two.count_messages("east") == {"work": 0}, lambda: two.count_messages("east")
+        lambda: stack.count_messages("east") == {"work": 0}, lambda: stack.count_messages("east")
     )
 
-    verified = json.loads(two.run("backup", "verify", "--to", moment, "--json"))
+    verified = json.loads(stack.run("backup", "verify", "--to", moment, "--json"))
     assert (verified["differences"], len(verified["queues"])) == ([], 3)
-    restored = json.loads(two.run("restore", "--to", moment, "--yes", "--json"))
+    restored = json.loads(stack.run("restore", "--to", moment, "--yes", "--json"))
     held = {item["queues"][0]: (item["held"], item["besides"]) for item in restored["queues"]}
     assert held == {"work": (51, 0), "large": (10, 0), "new é/queue": (1, 0)}
-    assert two.wait_until_replicated("west", "east")["messages"] == 62
-    with two.channel("east") as channel:
+    assert stack.wait_until_replicated("west", "east")["messages"] == 62
+    with stack.channel("east") as channel:
         (method, properties, body), *rest = consume_all(channel, "work")
         channel.queue_declare("new é/queue", durable=True, arguments=LIMITED)
         [(device, _, reading)] = consume_all(channel, "new é/queue")
@@ -94,13 +94,13 @@ def test_queues_come_back_exactly_as_they_were_between_two_backups(two):
     assert vars(properties) == vars(PROPERTIES)
     assert [body for _, _, body in rest] == make_bodies("passing", 600)[-50:]
     assert (device.exchange, device.routing_key, reading) == ("amq.topic", "meter.1", b"21.5")
-    assert read_bodies(two, "east", "large") == LARGE
-    latest = json.loads(two.run("restore", "--to", "latest", "--dry-run", "--json"))
+    assert read_bodies(stack, "east", "large") == LARGE
+    latest = json.loads(stack.run("restore", "--to", "latest", "--dry-run", "--json"))
     assert (latest["queues"], latest["gaps"]) == ([], [])
 
 
-def test_only_administrators_read_a_replica_or_restore_messages(two):
-    with two.management("west") as management:
+def test_only_administrators_read_a_replica_or_restore_messages(stack):
+    with stack.management("west") as management:
         management.put(
             api_path("users", "watcher"), {"password": "of watcher", "tags": "monitoring"}
         )

@@ -67,16 +67,16 @@ def installed() -> Path:
 
 
 class Applications:
-    def __init__(self, two, installed, directory):
-        self.two, self.installed, self.directory = two, installed, directory
-        (directory / "ca.pem").write_text(two.outputs.ca)
+    def __init__(self, stack, installed, directory):
+        self.stack, self.installed, self.directory = stack, installed, directory
+        (directory / "ca.pem").write_text(stack.outputs.ca)
         for name in COMMANDS:
             (directory / name).touch()
 
     def start(self, name, region, *arguments):
         environment = {
-            "HOST": self.two.outputs.regions[region].host,
-            "PASSWORD": self.two.outputs.users[USER],
+            "HOST": self.stack.outputs.regions[region].host,
+            "PASSWORD": self.stack.outputs.users[USER],
             "CA": str(self.directory / "ca.pem"),
             "LEDGER": str(self.directory / name),
             "C_FORCE_ROOT": "1",
@@ -123,22 +123,22 @@ class Applications:
             wait_until(lambda: not self.list_missing())
 
 
-def test_no_framework_loses_a_confirmed_message(two, installed, tmp_path):
-    applications = Applications(two, installed, tmp_path)
+def test_no_framework_loses_a_confirmed_message(stack, installed, tmp_path):
+    applications = Applications(stack, installed, tmp_path)
     with applications.working("east", ["mqtt", "celery"]) as wait_until:
         wait_until(lambda: applications.read("mqtt", "subscribed"))
         applications.publish("east", "retried", ["celery"])
         wait_until(lambda: len(applications.read("celery", "failed")) == COUNT)
     applications.publish("east", "replicated")
-    assert two.wait_until_replicated("west", "east")["messages"] >= COUNT * len(COMMANDS)
-    assert two.status_now()["failover"]["west"]["ready"] is True
+    assert stack.wait_until_replicated("west", "east")["messages"] >= COUNT * len(COMMANDS)
+    assert stack.status_now()["failover"]["west"]["ready"] is True
 
-    two.lab.cut("west")
+    stack.lab.cut("west")
     applications.publish("east", "tail", ["tutorial", "celery", "mqtt"])
-    two.lab.cut("east")
-    two.lab.heal("west")
-    poll_until(lambda: not two.hears("west", "east"))
-    two.failover("west", "east")
+    stack.lab.cut("east")
+    stack.lab.heal("west")
+    poll_until(lambda: not stack.hears("west", "east"))
+    stack.failover("west", "east")
 
     def has_only_the_tail():
         missing = applications.list_missing().values()
@@ -148,9 +148,9 @@ def test_no_framework_loses_a_confirmed_message(two, installed, tmp_path):
         wait_until(has_only_the_tail)
     applications.publish("west", "meanwhile")
 
-    two.lab.heal("east")
-    assert "0 messages lost" in two.switch_over("east", "failback")["summary"]
+    stack.lab.heal("east")
+    assert "0 messages lost" in stack.switch_over("east", "failback")["summary"]
     applications.work_off("east")
-    two.wait_until_empty("west")
-    queues = [*two.count_messages("east"), *two.count_messages("west")]
+    stack.wait_until_empty("west")
+    queues = [*stack.count_messages("east"), *stack.count_messages("west")]
     assert [name for name in queues if name.startswith("warren.")] == [], "nothing is quarantined"

@@ -18,8 +18,8 @@ from warren.clients.objects import ObjectRef
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
 
 
-def publish_all(two, region, key, bodies, exchange=""):
-    with two.channel(region) as confirming:
+def publish_all(stack, region, key, bodies, exchange=""):
+    with stack.channel(region) as confirming:
         channel = confirming.connection.channel()
         channel.tx_select()
         for number, body in enumerate(bodies):
@@ -29,10 +29,10 @@ def publish_all(two, region, key, bodies, exchange=""):
         channel.tx_commit()
 
 
-def count_restarts(two) -> int:
+def count_restarts(stack) -> int:
     pods = [
-        region_cluster(two, region).get(
-            ObjectRef("v1", "Pod", two.outputs.namespace, f"rabbitmq-{number}")
+        region_cluster(stack, region).get(
+            ObjectRef("v1", "Pod", stack.outputs.namespace, f"rabbitmq-{number}")
         )
         for region, size in (("east", 3), ("west", 1))
         for number in range(size)
@@ -44,86 +44,87 @@ def count_restarts(two) -> int:
     )
 
 
-def test_returning_standby_costs_no_broker_its_life(two):
-    with two.channel("east") as channel:
+def test_returning_standby_costs_no_broker_its_life(stack):
+    with stack.channel("east") as channel:
         channel.queue_declare("mixed", durable=True, arguments=QUORUM)
-    before = count_restarts(two)
-    two.lab.cut("west")
-    publish_all(two, "east", "mixed", [b"x" * 4 * 2**20] * 50 + [b"y" * 100] * 50_000)
-    two.lab.heal("west")
-    assert two.wait_until_replicated("west", "east")["messages"] == 50_050
-    assert two.switch_over("west")["summary"].startswith("0 messages lost; 50050 ")
-    two.ctl("west", "purge_queue", "-p", VHOST, "mixed")
-    assert count_restarts(two) == before
+    before = count_restarts(stack)
+    stack.lab.cut("west")
+    publish_all(stack, "east", "mixed", [b"x" * 4 * 2**20] * 50 + [b"y" * 100] * 50_000)
+    stack.lab.heal("west")
+    assert stack.wait_until_replicated("west", "east")["messages"] == 50_050
+    assert stack.switch_over("west")["summary"].startswith("0 messages lost; 50050 ")
+    stack.ctl("west", "purge_queue", "-p", VHOST, "mixed")
+    assert count_restarts(stack) == before
 
 
-def test_switchover_keeps_the_order_of_a_single_active_consumer(two):
+def test_switchover_keeps_the_order_of_a_single_active_consumer(stack):
     bodies = [str(number).encode() for number in range(20_000)]
-    with two.channel("east") as channel:
+    with stack.channel("east") as channel:
         arguments = {**QUORUM, "x-single-active-consumer": True, "x-expires": 3_600_000}
         channel.queue_declare("single", durable=True, arguments=arguments)
-    publish_all(two, "east", "single", bodies[:-1])
+    publish_all(stack, "east", "single", bodies[:-1])
     with ThreadPoolExecutor() as pool:
-        switched = pool.submit(two.switch_over, "west")
-        publish_all(two, "west", "single", bodies[-1:])
+        switched = pool.submit(stack.switch_over, "west")
+        publish_all(stack, "west", "single", bodies[-1:])
         switched.result()
-    with two.channel("west") as channel:
+    with stack.channel("west") as channel:
         assert [body for _, _, body in consume_all(channel, "single")] == bodies
 
 
-def test_failback_with_500_queues_repeats_nothing(two):
+def test_failback_with_500_queues_repeats_nothing(stack):
     names = [f"many.{number}" for number in range(500)]
-    with two.channel("east") as channel:
+    with stack.channel("east") as channel:
         for name in names:
             channel.queue_declare(name, durable=True, arguments=QUORUM)
             channel.queue_bind(name, "amq.fanout")
-    publish_all(two, "east", "", [b"1", b"2", b"3"], "amq.fanout")
-    assert two.wait_until_replicated("west", "east")["messages"] == 1500
-    assert two.lose("east", "west")["replayed"] == 1500
-    two.lab.heal("east")
-    assert two.switch_over("east", "failback")["summary"].startswith("0 messages lost; 1500 ")
-    with two.channel("east") as channel:
+    publish_all(stack, "east", "", [b"1", b"2", b"3"], "amq.fanout")
+    assert stack.wait_until_replicated("west", "east")["messages"] == 1500
+    assert stack.lose("east", "west")["replayed"] == 1500
+    stack.lab.heal("east")
+    assert stack.switch_over("east", "failback")["summary"].startswith("0 messages lost; 1500 ")
+    with stack.channel("east") as channel:
         assert {
             channel.queue_declare(name, passive=True).method.message_count for name in names
         } == {3}
 
 
-def copy_disks(two, source, target) -> None:
-    two.lab.kill("east")
+def copy_disks(stack, source, target) -> None:
+    stack.lab.kill("east")
     shutil.rmtree(target, ignore_errors=True)
     subprocess.run(["cp", "-a", source, target], check=True)
-    two.lab.start("east")
-    poll_until(lambda: two.fence("east").get("open"))
-    wait_for_ready_brokers(region_cluster(two, "east"), two)
+    stack.lab.start("east")
+    poll_until(lambda: stack.fence("east").get("open"))
+    wait_for_ready_brokers(region_cluster(stack, "east"), stack)
 
 
-def test_primary_that_starts_from_a_snapshot_gets_its_messages_back(two, tmp_path):
+def test_primary_that_starts_from_a_snapshot_gets_its_messages_back(stack, tmp_path):
     bodies, disks = (
         [b"%04d" % number for number in range(1010)],
-        two.lab.region("east").paths.volumes,
+        stack.lab.region("east").paths.volumes,
     )
-    with two.channel("east") as channel:
+    with stack.channel("east") as channel:
         channel.queue_declare("orders", durable=True, arguments=QUORUM)
-    publish_all(two, "east", "orders", bodies[:10])
-    two.wait_until_replicated("west", "east")
-    copy_disks(two, disks, tmp_path / "snapshot")
-    with two.channel("east") as channel:
+    publish_all(stack, "east", "orders", bodies[:10])
+    stack.wait_until_replicated("west", "east")
+    copy_disks(stack, disks, tmp_path / "snapshot")
+    with stack.channel("east") as channel:
         channel.queue_declare("events", durable=True, arguments=STREAM)
     for name in ("orders", "events"):
-        publish_all(two, "east", name, bodies[10:])
-    two.wait_until_replicated("west", "east")
+        publish_all(stack, "east", name, bodies[10:])
+    stack.wait_until_replicated("west", "east")
 
-    copy_disks(two, tmp_path / "snapshot", disks)
+    copy_disks(stack, tmp_path / "snapshot", disks)
 
     poll_until(
-        lambda: "1000 messages of queues were only in" in json.dumps(two.status_now()),
-        two.status_now,
+        lambda: "1000 messages of queues were only in" in json.dumps(stack.status_now()),
+        stack.status_now,
     )
     poll_until(
-        lambda: two.count_messages("east").get("orders") == 1010, lambda: two.count_messages("east")
+        lambda: stack.count_messages("east").get("orders") == 1010,
+        lambda: stack.count_messages("east"),
     )
-    two.wait_for_stream("east", "events", bodies[10:])
-    assert two.switch_over("west")["summary"].startswith("0 messages lost; 1010 ")
-    two.wait_for_stream("west", "events", bodies[10:])
-    with two.channel("west") as channel:
+    stack.wait_for_stream("east", "events", bodies[10:])
+    assert stack.switch_over("west")["summary"].startswith("0 messages lost; 1010 ")
+    stack.wait_for_stream("west", "events", bodies[10:])
+    with stack.channel("west") as channel:
         assert [body for _, _, body in consume_all(channel, "orders")] == bodies

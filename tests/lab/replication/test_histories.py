@@ -34,8 +34,8 @@ SEEDS = [int(seed) for seed in os.environ.get("WARREN_SEEDS", "1").split(",")]
 class History:
     """An application in east, and the model of what its queues hold."""
 
-    def __init__(self, two, seed):
-        self.two, self.random = two, random.Random(seed)  # noqa: S311
+    def __init__(self, stack, seed):
+        self.stack, self.random = stack, random.Random(seed)  # noqa: S311
         self.model = {name: [] for name in QUEUES}
         self.held = {}
         self.count = 0
@@ -45,7 +45,7 @@ class History:
             self.channel.queue_declare(name, durable=True, arguments=arguments)
 
     def connect(self):
-        self.channel = self.connection.enter_context(self.two.channel("east"))
+        self.channel = self.connection.enter_context(self.stack.channel("east"))
 
     def settle(self):
         """Waits until the queues have applied all that the application did."""
@@ -125,22 +125,22 @@ class History:
             "ra:transfer_leadership(Leader, hd(All -- [Leader]))."
         )
         with self.disconnect():
-            run_in_broker(self.two, "east", "rabbitmqctl", "eval", move)
+            run_in_broker(self.stack, "east", "rabbitmqctl", "eval", move)
 
     def kill_agent(self):
         with self.disconnect():
-            kill_agent_in_pod(self.two, self.random.choice(["east", "west"]), "rabbitmq-0")
+            kill_agent_in_pod(self.stack, self.random.choice(["east", "west"]), "rabbitmq-0")
 
     def kill_broker(self):
         region, pod = self.random.choice([("west", 0), ("east", 0), ("east", 1), ("east", 2)])
         with self.disconnect():
-            delete_pod(self.two, region, f"rabbitmq-{pod}", 0)
+            delete_pod(self.stack, region, f"rabbitmq-{pod}", 0)
 
     def cut_link(self):
-        self.two.lab.cut("west")
+        self.stack.lab.cut("west")
         for step in (self.publish, self.fetch, self.answer, self.declare_again, self.publish):
             step()
-        self.two.lab.heal("west")
+        self.stack.lab.heal("west")
 
     def run(self):
         ordinary = [self.publish, self.publish, self.fetch, self.fetch, self.answer]
@@ -153,20 +153,20 @@ class History:
         # The replica has to have messages before they are acknowledged, or no removal would be tested.
         for step in (self.declare_again, self.publish, self.publish):
             with self.disconnect():
-                self.two.wait_until_replicated("west", "east")
+                self.stack.wait_until_replicated("west", "east")
             for part in (self.fetch, self.fetch, self.answer, step):
                 part()
         with self.disconnect():
-            self.two.wait_until_replicated("west", "east")
+            self.stack.wait_until_replicated("west", "east")
         self.connection.close()
 
 
 @pytest.mark.parametrize("seed", SEEDS)
-def test_a_failover_restores_what_the_model_holds(two, seed):
-    history = History(two, seed)
+def test_a_failover_restores_what_the_model_holds(stack, seed):
+    history = History(stack, seed)
     history.run()
-    two.lose("east", "west")
-    with two.channel("west") as channel:
+    stack.lose("east", "west")
+    with stack.channel("west") as channel:
         found = {name: [body for _, _, body in consume_all(channel, name)] for name in QUEUES}
 
     def numbers(bodies):
@@ -176,8 +176,8 @@ def test_a_failover_restores_what_the_model_holds(two, seed):
         assert sorted(numbers(found[name])) == sorted(numbers(bodies)), name
         assert sorted(found[name]) == sorted(bodies), name
     assert found["ordered"] == history.model["ordered"]
-    two.lab.heal("east")
-    two.wait_until_empty("east")
-    assert two.wait_until_replicated("west", "east")["messages"] == 0
-    with two.channel("west") as channel:
+    stack.lab.heal("east")
+    stack.wait_until_empty("east")
+    assert stack.wait_until_replicated("west", "east")["messages"] == 0
+    with stack.channel("west") as channel:
         assert [name for name in QUEUES if consume_all(channel, name)] == [], "nothing comes twice"

@@ -33,8 +33,8 @@ def publish(channel, queue, bodies):
         channel.basic_publish("", queue, body, mandatory=True)
 
 
-def read_bodies(two, region, queue):
-    with two.channel(region) as channel:
+def read_bodies(stack, region, queue):
+    with stack.channel(region) as channel:
         return [body for _, _, body in consume_all(channel, queue)]
 
 
@@ -42,19 +42,19 @@ def make_bodies(prefix, count):
     return [f"{prefix}-{number}".encode() for number in range(count)]
 
 
-def test_replication_is_invisible_to_applications_and_up_is_idempotent(two):
-    two.run("up")  # Earlier tests have changed the roles in the stack file.
-    assert "No changes" in two.run("up")
-    assert two.count_messages("east") == {}
-    with two.channel("east") as channel:
+def test_replication_is_invisible_to_applications_and_up_is_idempotent(stack):
+    stack.run("up")  # Earlier tests have changed the roles in the stack file.
+    assert "No changes" in stack.run("up")
+    assert stack.count_messages("east") == {}
+    with stack.channel("east") as channel:
         channel.exchange_declare("nowhere", "topic")
         with pytest.raises(pika.exceptions.UnroutableError):
             channel.basic_publish("nowhere", "a.b", b"returned", mandatory=True)
         channel.exchange_delete("nowhere")
-    assert two.status_now()["failover"]["west"]["ready"] is True
+    assert stack.status_now()["failover"]["west"]["ready"] is True
 
 
-def test_definitions_follow_with_their_deletions_and_users_are_fenced(two):
+def test_definitions_follow_with_their_deletions_and_users_are_fenced(stack):
     made = {
         ("vhosts", "team"): {"default_queue_type": "quorum"},
         ("users", "ann"): {"password": "secret of ann", "tags": "management"},
@@ -65,38 +65,38 @@ def test_definitions_follow_with_their_deletions_and_users_are_fenced(two):
         ("queues", "team", "jobs"): {"durable": True},
     }
     binding = api_path("bindings", "team", "e", "spread", "q", "jobs")
-    with two.management("east") as management:
+    with stack.management("east") as management:
         for (kind, *names), value in made.items():
             management.put(api_path(kind, *names), value)
         management.post(binding, {"routing_key": "10"})
         management.put(api_path("users", "root"), {"password": "of east", "tags": "administrator"})
 
-    poll_until(lambda: (two.get("west", "queues", "team", "jobs") or {}).get("policy") == "short")
-    poll_until(lambda: two.get("west", "bindings", "team", "e", "spread", "q", "jobs"))
-    poll_until(lambda: two.get("west", "permissions", VHOST, "ann"))
-    assert two.get("west", "users", "root") is None, "an administrator opens one region"
+    poll_until(lambda: (stack.get("west", "queues", "team", "jobs") or {}).get("policy") == "short")
+    poll_until(lambda: stack.get("west", "bindings", "team", "e", "spread", "q", "jobs"))
+    poll_until(lambda: stack.get("west", "permissions", VHOST, "ann"))
+    assert stack.get("west", "users", "root") is None, "an administrator opens one region"
     with pytest.raises(Lost):
-        two.connect("west", "ann", "secret of ann")
+        stack.connect("west", "ann", "secret of ann")
 
-    with two.channel("east", "ann", "secret of ann") as channel:
-        two.switch_over("west")
+    with stack.channel("east", "ann", "secret of ann") as channel:
+        stack.switch_over("west")
         with pytest.raises(Lost):
             channel.queue_declare("too late")
-    with two.channel("west", "ann", "secret of ann"):
-        ann = two.get("west", "users", "ann")
+    with stack.channel("west", "ann", "secret of ann"):
+        ann = stack.get("west", "users", "ann")
     assert (ann["tags"], ann["limits"]) == (["management"], {"max-connections": 7})
 
-    with two.management("west") as management:
+    with stack.management("west") as management:
         management.delete(api_path("users", "ann"))
         management.delete(api_path("vhosts", "team"))
-    poll_until(lambda: two.get("east", "users", "ann") is None)
-    poll_until(lambda: two.get("east", "vhosts", "team") is None)
-    two.ctl("east", "delete_user", "root")
+    poll_until(lambda: stack.get("east", "users", "ann") is None)
+    poll_until(lambda: stack.get("east", "vhosts", "team") is None)
+    stack.ctl("east", "delete_user", "root")
 
 
-def test_a_switchover_restores_exactly_the_unacknowledged_messages_and_so_does_the_next(two):
+def test_a_switchover_restores_exactly_the_unacknowledged_messages_and_so_does_the_next(stack):
     large = bytes(range(256)) * 40_000
-    with two.channel("east") as channel:
+    with stack.channel("east") as channel:
         channel.exchange_declare("tagged", "headers", durable=True)
         channel.queue_declare("work", durable=True, arguments={**QUORUM, "x-max-length": 200})
         channel.queue_declare("aging", durable=True, arguments={**QUORUM, "x-message-ttl": HOUR})
@@ -108,135 +108,137 @@ def test_a_switchover_restores_exactly_the_unacknowledged_messages_and_so_does_t
             channel.basic_ack(channel.basic_get("work")[0].delivery_tag)
         publish(channel, "work", [*make_bodies("waiting", 50), large])
         publish(channel, "aging", [b"aging"])
-        assert two.wait_until_replicated("west", "east")["messages"] == 53
-        there = two.switch_over("west")
-    back = two.run("switchover", "--to", "east", "--yes")
+        assert stack.wait_until_replicated("west", "east")["messages"] == 53
+        there = stack.switch_over("west")
+    back = stack.run("switchover", "--to", "east", "--yes")
 
     assert there["summary"].startswith("0 messages lost; 53 unacknowledged messages restored")
     assert "0 messages lost; 53 unacknowledged messages restored" in back
-    with two.channel("east") as channel:
+    with stack.channel("east") as channel:
         (method, properties, body), *rest = consume_all(channel, "work")
         [(_, aging, _)] = consume_all(channel, "aging")
     assert (method.exchange, method.routing_key, body) == ("tagged", "a.key", b"stuck")
     assert vars(properties) == vars(PROPERTIES)
     assert [body for _, _, body in rest] == [*make_bodies("waiting", 50), large]
     assert 0 < int(aging.expiration) < HOUR
-    two.wait_until_empty("west")
+    stack.wait_until_empty("west")
 
 
-def test_the_tail_of_a_lost_region_is_restored_by_itself_and_nothing_comes_twice(two):
-    with two.channel("east") as channel:
+def test_the_tail_of_a_lost_region_is_restored_by_itself_and_nothing_comes_twice(stack):
+    with stack.channel("east") as channel:
         channel.queue_declare("task_queue", durable=True, arguments=QUORUM)
         publish(channel, "task_queue", make_bodies("replicated", 100))
-        two.wait_until_replicated("west", "east")
-        two.lab.cut("west")
-        poll_until(lambda: not two.hears("east", "west"))
+        stack.wait_until_replicated("west", "east")
+        stack.lab.cut("west")
+        poll_until(lambda: not stack.hears("east", "west"))
         channel.queue_declare("late", durable=True, arguments=QUORUM)
         publish(channel, "late", make_bodies("late", 5))
         publish(channel, "task_queue", make_bodies("tail", 30))
-    two.lab.cut("east")
-    two.lab.heal("west")
+    stack.lab.cut("east")
+    stack.lab.heal("west")
 
-    assert "100 unacknowledged messages of east" in two.run(
+    assert "100 unacknowledged messages of east" in stack.run(
         "failover", "--to", "west", "--lost", "east", "--dry-run"
     )
-    assert two.failover("west", "east", "--order")["replayed"] == 100
-    assert read_bodies(two, "west", "task_queue") == make_bodies("replicated", 100)
+    assert stack.failover("west", "east", "--order")["replayed"] == 100
+    assert read_bodies(stack, "west", "task_queue") == make_bodies("replicated", 100)
 
-    two.lab.heal("east")
-    poll_until(lambda: two.count_messages("west") == {"late": 5, "task_queue": 30})
-    two.wait_until_empty("east")
-    assert "0 messages lost" in two.switch_over("east", "failback")["summary"]
-    assert read_bodies(two, "east", "task_queue") == make_bodies("tail", 30)
-    assert read_bodies(two, "east", "late") == make_bodies("late", 5)
+    stack.lab.heal("east")
+    poll_until(lambda: stack.count_messages("west") == {"late": 5, "task_queue": 30})
+    stack.wait_until_empty("east")
+    assert "0 messages lost" in stack.switch_over("east", "failback")["summary"]
+    assert read_bodies(stack, "east", "task_queue") == make_bodies("tail", 30)
+    assert read_bodies(stack, "east", "late") == make_bodies("late", 5)
 
 
-def test_queues_that_are_not_replicated_are_named_and_keep_their_messages(two):
-    with two.channel("east") as channel:
+def test_queues_that_are_not_replicated_are_named_and_keep_their_messages(stack):
+    with stack.channel("east") as channel:
         channel.queue_declare("local.cache", durable=True, arguments=QUORUM)
         channel.queue_declare("old", durable=True, arguments={"x-queue-type": "classic"})
         publish(channel, "local.cache", make_bodies("kept", 3))
         publish(channel, "old", make_bodies("kept", 4))
 
     def named():
-        queues = two.status_now()["failover"]["west"]["unprotected"] or ()
+        queues = stack.status_now()["failover"]["west"]["unprotected"] or ()
         return {item["name"]: (item["reason"], item["messages"]) for item in queues}
 
     poll_until(
         lambda: named() == {"shop/local.cache": ("left_out", 3), "shop/old": ("classic", 4)}, named
     )
-    assert two.status_now()["failover"]["west"]["ready"] is False
-    assert two.wait_until_replicated("west", "east")["messages"] == 0
+    assert stack.status_now()["failover"]["west"]["ready"] is False
+    assert stack.wait_until_replicated("west", "east")["messages"] == 0
 
 
 @contextlib.contextmanager
-def disk_alarm(two, region):
-    two.ctl(region, "set_disk_free_limit", "1000000GB")
+def disk_alarm(stack, region):
+    stack.ctl(region, "set_disk_free_limit", "1000000GB")
     try:
         yield
     finally:
-        two.ctl(region, "set_disk_free_limit", "100MB")
+        stack.ctl(region, "set_disk_free_limit", "100MB")
 
 
-def test_a_full_standby_fetches_later_and_a_full_primary_still_hands_over(two):
-    with two.channel("east") as channel:
+def test_a_full_standby_fetches_later_and_a_full_primary_still_hands_over(stack):
+    with stack.channel("east") as channel:
         channel.queue_declare("work", durable=True, arguments=QUORUM)
-        with disk_alarm(two, "west"):
-            poll_until(lambda: two.replica("west", "east").get("paused"))
+        with disk_alarm(stack, "west"):
+            poll_until(lambda: stack.replica("west", "east").get("paused"))
             publish(channel, "work", make_bodies("waiting", 20))
-            poll_until(lambda: two.replica("west", "east").get("waiting") == 20)
-            assert two.status_now()["failover"]["west"]["ready"] is False
-        assert two.wait_until_replicated("west", "east")["messages"] == 20
+            poll_until(lambda: stack.replica("west", "east").get("waiting") == 20)
+            assert stack.status_now()["failover"]["west"]["ready"] is False
+        assert stack.wait_until_replicated("west", "east")["messages"] == 20
         publish(channel, "work", make_bodies("last", 20))
-    with disk_alarm(two, "east"):
-        assert two.wait_until_replicated("west", "east")["messages"] == 40
+    with disk_alarm(stack, "east"):
+        assert stack.wait_until_replicated("west", "east")["messages"] == 40
 
 
-def test_a_replica_outlives_each_broker_of_the_standby(two):
-    two.switch_over("west")
-    with two.channel("west") as channel:
+def test_a_replica_outlives_each_broker_of_the_standby(stack):
+    stack.switch_over("west")
+    with stack.channel("west") as channel:
         channel.queue_declare("work", durable=True, arguments=QUORUM)
         publish(channel, "work", make_bodies("waiting", 300))
-    two.wait_until_replicated("east", "west")
-    two.lab.cut("west")
+    stack.wait_until_replicated("east", "west")
+    stack.lab.cut("west")
     for number in range(3):
-        delete_pod(two, "east", f"rabbitmq-{number}", 0)
-    assert two.failover("east", "west")["replayed"] == 300
-    assert read_bodies(two, "east", "work") == make_bodies("waiting", 300)
-    two.lab.heal("west")
-    two.wait_until_empty("west")
-    assert "0 messages lost; 0 " in two.switch_over("west", "failback")["summary"]
+        delete_pod(stack, "east", f"rabbitmq-{number}", 0)
+    assert stack.failover("east", "west")["replayed"] == 300
+    assert read_bodies(stack, "east", "work") == make_bodies("waiting", 300)
+    stack.lab.heal("west")
+    stack.wait_until_empty("west")
+    assert "0 messages lost; 0 " in stack.switch_over("west", "failback")["summary"]
 
 
-def test_a_queue_that_the_standbys_limit_refuses_is_reported_and_follows_later(two):
+def test_a_queue_that_the_standbys_limit_refuses_is_reported_and_follows_later(stack):
     limit = api_path("vhost-limits", "small", "max-queues")
-    with two.management("east") as east:
+    with stack.management("east") as east:
         east.put(api_path("vhosts", "small"), {})
-    poll_until(lambda: two.get("west", "vhosts", "small"))
-    with two.management("west") as west:
+    poll_until(lambda: stack.get("west", "vhosts", "small"))
+    with stack.management("west") as west:
         west.put(limit, {"value": 0})
-    with two.management("east") as east:
+    with stack.management("east") as east:
         east.put(api_path("queues", "small", "jobs"), {"durable": True, "arguments": QUORUM})
-    error = poll_until(lambda: two.replica("west", "east").get("errors", {}).get("definitions"))
-    with two.management("west") as west:
+    error = poll_until(lambda: stack.replica("west", "east").get("errors", {}).get("definitions"))
+    with stack.management("west") as west:
         west.delete(limit)
-    poll_until(lambda: two.get("west", "queues", "small", "jobs"))
-    with two.management("east") as east:
+    poll_until(lambda: stack.get("west", "queues", "small", "jobs"))
+    with stack.management("east") as east:
         east.delete(api_path("vhosts", "small"))
-    poll_until(lambda: two.get("west", "vhosts", "small") is None)
+    poll_until(lambda: stack.get("west", "vhosts", "small") is None)
     assert "queues/small/jobs" in error
 
 
-def test_a_drill_with_replicas_goes_there_and_back_and_loses_nothing(two):
-    with two.channel("east") as channel:
+def test_a_drill_with_replicas_goes_there_and_back_and_loses_nothing(stack):
+    with stack.channel("east") as channel:
         channel.exchange_declare("probes", "fanout", durable=True)
         channel.queue_declare("probes", durable=True, arguments=QUORUM)
         channel.queue_bind("probes", "probes")
-    poll_until(lambda: two.get("west", "bindings", VHOST, "e", "probes", "q", "probes"))
+    poll_until(lambda: stack.get("west", "bindings", VHOST, "e", "probes", "q", "probes"))
     drill = ("drill", "--to", "west", "--user", USER, "--exchange", "probes", "--queue", "probes")
-    poll_until(lambda: not two.in_the_way(*drill), lambda: two.in_the_way(*drill))
+    poll_until(lambda: not stack.in_the_way(*drill), lambda: stack.in_the_way(*drill))
 
-    result = json.loads(two.run(*drill, "--seconds", "2", "--max-pause", "600s", "--yes", "--json"))
+    result = json.loads(
+        stack.run(*drill, "--seconds", "2", "--max-pause", "600s", "--yes", "--json")
+    )
 
     assert (result["verdict"], result["primary"]) == ("passed", "east")
     assert result["figures"]["lost"] == 0 < result["figures"]["confirmed"]

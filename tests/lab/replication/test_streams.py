@@ -19,18 +19,18 @@ from tests.support.patience import PATIENCE
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
 
 
-def publish_natively(two, stream, use):
+def publish_natively(stack, stream, use):
     """Runs a coroutine with a producer of the stream protocol in east."""
-    where = two.describe_client("east", "streams")
+    where = stack.describe_client("east", "streams")
 
     async def run():
         async with Producer(
             where["host"],
             where["port"],
-            ssl_context=ssl.create_default_context(cadata=two.outputs.ca),
+            ssl_context=ssl.create_default_context(cadata=stack.outputs.ca),
             vhost=VHOST,
             username=USER,
-            password=two.outputs.users[USER],
+            password=stack.outputs.users[USER],
             load_balancer_mode=True,
         ) as producer:
             await producer.create_stream(stream, exists_ok=True)
@@ -39,7 +39,7 @@ def publish_natively(two, stream, use):
     asyncio.run(asyncio.wait_for(run(), 2 * PATIENCE))
 
 
-def wait_for_length(two, region, stream, length):
+def wait_for_length(stack, region, stream, length):
     """Also in a closed region. The statistics count offsets, of which some hold no message."""
     question = f"""
         Writer = warren_replication_osiris:find_writer(<<"{VHOST}">>, <<"{stream}">>),
@@ -48,33 +48,33 @@ def wait_for_length(two, region, stream, length):
                                     [Writer, Bounds, 1 bsl 30]),
         length(Entries).
     """
-    poll_until(lambda: stream in two.count_messages(region))
+    poll_until(lambda: stream in stack.count_messages(region))
     poll_until(
-        lambda: int(two.ctl(region, "eval", question)) == length,
-        lambda: two.ctl(region, "eval", question),
+        lambda: int(stack.ctl(region, "eval", question)) == length,
+        lambda: stack.ctl(region, "eval", question),
     )
 
 
-def test_a_stream_has_each_message_once_after_a_failover_and_a_failback(two):
+def test_a_stream_has_each_message_once_after_a_failover_and_a_failback(stack):
     first, tail, later = (make_bodies(name, 200) for name in ("first", "tail", "later"))
-    with two.channel("east") as channel:
+    with stack.channel("east") as channel:
         channel.exchange_declare("audit", "topic", durable=True)
         channel.queue_declare("log", durable=True, arguments=STREAM)
         channel.queue_bind("log", "audit", "#")
         for body in first:
             channel.basic_publish("audit", "a.b", body, pika.BasicProperties(message_id="m-1"))
-    delete_pod(two, "west", "rabbitmq-0", 0)
-    wait_for_length(two, "west", "log", 200)
-    assert two.status_now()["failover"]["west"]["unprotected"] == []
-    two.lab.cut("west")
-    poll_until(lambda: not two.hears("east", "west"))
-    with two.channel("east") as channel:
+    delete_pod(stack, "west", "rabbitmq-0", 0)
+    wait_for_length(stack, "west", "log", 200)
+    assert stack.status_now()["failover"]["west"]["unprotected"] == []
+    stack.lab.cut("west")
+    poll_until(lambda: not stack.hears("east", "west"))
+    with stack.channel("east") as channel:
         publish(channel, "log", tail)
-    two.lab.cut("east")
-    two.lab.heal("west")
-    two.failover("west", "east")
+    stack.lab.cut("east")
+    stack.lab.heal("west")
+    stack.failover("west", "east")
 
-    with two.channel("west") as channel:
+    with stack.channel("west") as channel:
         found = read_stream(channel, "log")
         assert [body for _, _, body in found] == first
         method, properties, body = found[0]
@@ -87,15 +87,15 @@ def test_a_stream_has_each_message_once_after_a_failover_and_a_failback(two):
         channel.basic_publish("", "log", body, properties)
         publish(channel, "log", later)
     everything = [*first, first[0], *later, *tail]
-    two.lab.heal("east")
-    two.wait_for_stream("west", "log", everything)
-    assert "0 messages lost; 0 " in two.switch_over("east", "failback")["summary"]
-    two.wait_for_stream("east", "log", everything)
-    two.wait_until_replicated("west", "east")
-    wait_for_length(two, "west", "log", len(everything))
+    stack.lab.heal("east")
+    stack.wait_for_stream("west", "log", everything)
+    assert "0 messages lost; 0 " in stack.switch_over("east", "failback")["summary"]
+    stack.wait_for_stream("east", "log", everything)
+    stack.wait_until_replicated("west", "east")
+    wait_for_length(stack, "west", "log", len(everything))
 
 
-def test_sub_batches_are_replicated_and_entries_that_are_no_amqp_are_named(two):
+def test_sub_batches_are_replicated_and_entries_that_are_no_amqp_are_named(stack):
     async def send_batches(producer):
         for compression in (CompressionType.No, CompressionType.Gzip):
             await producer.send_sub_entry("batched", [AMQPMessage(body=b"x")] * 10, compression)
@@ -104,10 +104,11 @@ def test_sub_batches_are_replicated_and_entries_that_are_no_amqp_are_named(two):
     async def send_bytes(producer):
         await producer.send_wait("raw", b"no AMQP")
 
-    publish_natively(two, "batched", send_batches)
-    wait_for_length(two, "west", "batched", 21)
-    publish_natively(two, "raw", send_bytes)
+    publish_natively(stack, "batched", send_batches)
+    wait_for_length(stack, "west", "batched", 21)
+    publish_natively(stack, "raw", send_bytes)
     poll_until(
-        lambda: "shop/raw" in str(two.status_now()["failover"]["west"]["reasons"]), two.status_now
+        lambda: "shop/raw" in str(stack.status_now()["failover"]["west"]["reasons"]),
+        stack.status_now,
     )
-    assert two.status_now()["failover"]["west"]["ready"] is False
+    assert stack.status_now()["failover"]["west"]["ready"] is False

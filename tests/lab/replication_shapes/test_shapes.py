@@ -62,81 +62,87 @@ class Three(Replicated):
 
 
 @pytest.fixture(scope="module")
-def three(tmp_path_factory: pytest.TempPathFactory, refusals_are_expected: None) -> Iterator[Three]:
+def three_regions(
+    tmp_path_factory: pytest.TempPathFactory, refusals_are_expected: None
+) -> Iterator[Three]:
     with running_stack(tmp_path_factory.mktemp("shapes"), Three, replicate="exchanges") as estate:
         yield estate
 
 
-def test_a_backlog_from_before_the_replication_comes_once_after_two_lost_primaries(three):
-    first = three.publish_tasks("east", "east")
-    three.publish_to("east", COUNT)
-    three.up("east", 1, replicate="both")
+def test_a_backlog_from_before_the_replication_comes_once_after_two_lost_primaries(three_regions):
+    first = three_regions.publish_tasks("east", "east")
+    three_regions.publish_to("east", COUNT)
+    three_regions.up("east", 1, replicate="both")
     for standby in ("west", "north"):
-        assert three.wait_until_replicated(standby, "east")["messages"] == 2 * COUNT
+        assert three_regions.wait_until_replicated(standby, "east")["messages"] == 2 * COUNT
 
-    assert three.lose("east", "west")["replayed"] == 2 * COUNT
-    second = three.publish_tasks("west", "west")
-    assert three.wait_until_replicated("north", "west")["messages"] == 3 * COUNT
-    three.lose("west", "north")
-    assert three.take_bodies("north") == first + second
-    assert len(three.take_bodies("north", QUEUE)) == COUNT, "the copies are not replayed as well"
+    assert three_regions.lose("east", "west")["replayed"] == 2 * COUNT
+    second = three_regions.publish_tasks("west", "west")
+    assert three_regions.wait_until_replicated("north", "west")["messages"] == 3 * COUNT
+    three_regions.lose("west", "north")
+    assert three_regions.take_bodies("north") == first + second
+    assert len(three_regions.take_bodies("north", QUEUE)) == COUNT, (
+        "the copies are not replayed as well"
+    )
 
     for region in ("east", "west"):
-        three.lab.heal(region)
+        three_regions.lab.heal(region)
     for region in ("east", "west"):
-        three.wait_until_empty(region)
-    assert three.take_bodies("north") == []
-    three.wait_for_stream("north", "log", first + second)
+        three_regions.wait_until_empty(region)
+    assert three_regions.take_bodies("north") == []
+    three_regions.wait_for_stream("north", "log", first + second)
 
 
-def test_the_more_complete_of_two_standbys_is_elected(three):
-    three.wait_until_all_are_heard()
-    epoch = three.fence("north")["epoch"] + 1
-    three.up("north", epoch, replicate="both", automatic={})
+def test_the_more_complete_of_two_standbys_is_elected(three_regions):
+    three_regions.wait_until_all_are_heard()
+    epoch = three_regions.fence("north")["epoch"] + 1
+    three_regions.up("north", epoch, replicate="both", automatic={})
     poll_until(
         lambda: all(
-            (voter := parse_voter(three.report(name)))
+            (voter := parse_voter(three_regions.report(name)))
             and voter.armed
             and len(voter.lag_seconds) == 2
             for name in REGIONS
         )
     )
-    faults = Faults(three.lab)
+    faults = Faults(three_regions.lab)
     try:
         # With equal replicas east would win, by its name.
         faults.block("east", "north")
-        poll_until(lambda: parse_voter(three.report("west")).lag_seconds["east"] > 3)
-        bodies = three.publish_tasks("north", "north", "log.elected")
-        three.wait_until_replicated("west", "north")
+        poll_until(lambda: parse_voter(three_regions.report("west")).lag_seconds["east"] > 3)
+        bodies = three_regions.publish_tasks("north", "north", "log.elected")
+        three_regions.wait_until_replicated("west", "north")
         faults.cut("north")
-        poll_until(lambda: three.fence("east")["epoch"] > epoch)
-        assert three.fence("east")["primary"] == "west"
-        poll_until(lambda: three.count_messages("west").get("tasks") == COUNT)
-        assert three.take_bodies("west") == bodies
+        poll_until(lambda: three_regions.fence("east")["epoch"] > epoch)
+        assert three_regions.fence("east")["primary"] == "west"
+        poll_until(lambda: three_regions.count_messages("west").get("tasks") == COUNT)
+        assert three_regions.take_bodies("west") == bodies
     finally:
         faults.end_all()
-    three.wait_until_empty("north")
+    three_regions.wait_until_empty("north")
 
 
-def test_an_open_region_takes_over_the_queues_of_another_beside_its_own(three):
-    three.wait_until_all_are_heard()
-    three.run("pause")
-    three.up("west", three.fence("west")["epoch"] + 1, shape="active-active", replicate="queues")
-    bodies = {region: three.publish_tasks(region, region, "log.own") for region in REGIONS}
+def test_an_open_region_takes_over_the_queues_of_another_beside_its_own(three_regions):
+    three_regions.wait_until_all_are_heard()
+    three_regions.run("pause")
+    three_regions.up(
+        "west", three_regions.fence("west")["epoch"] + 1, shape="active-active", replicate="queues"
+    )
+    bodies = {region: three_regions.publish_tasks(region, region, "log.own") for region in REGIONS}
     # An open region keeps another one's stream in the replica too.
-    assert three.wait_until_replicated("west", "east")["messages"] == 2 * COUNT
+    assert three_regions.wait_until_replicated("west", "east")["messages"] == 2 * COUNT
 
-    assert three.lose("east", "west")["replayed"] == COUNT
-    three.lab.heal("east")
-    three.switch_over("east", "failback")
-    assert three.take_bodies("west") == bodies["west"] + bodies["east"]
-    assert three.take_bodies("north") == bodies["north"]
-    assert three.take_bodies("east") == []
+    assert three_regions.lose("east", "west")["replayed"] == COUNT
+    three_regions.lab.heal("east")
+    three_regions.switch_over("east", "failback")
+    assert three_regions.take_bodies("west") == bodies["west"] + bodies["east"]
+    assert three_regions.take_bodies("north") == bodies["north"]
+    assert three_regions.take_bodies("east") == []
     for region, sources in {"east": ["east"], "west": ["west", "east"], "north": ["north"]}.items():
-        three.wait_for_stream(
+        three_regions.wait_for_stream(
             region, "log.own", [body for name in sources for body in bodies[name]]
         )
         earlier = [
             f"{name}-{number}".encode() for name in ("east", "west") for number in range(COUNT)
         ]
-        three.wait_for_stream(region, "log", earlier)
+        three_regions.wait_for_stream(region, "log", earlier)

@@ -16,7 +16,7 @@ def regions(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Roles]:
 
 
 @pytest.fixture(scope="module")
-def two(regions: Roles, refusals_are_expected: None) -> Roles:
+def stack(regions: Roles, refusals_are_expected: None) -> Roles:
     """The regions as at their start, but for the epoch, whatever another file's tests have left."""
     regions.begin()
     return regions

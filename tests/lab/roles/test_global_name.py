@@ -20,23 +20,23 @@ FOLLOWS = 8
 """Seconds that the name and who goes by it may take together, on a machine that is busy."""
 
 
-def _by_the_name(two: Roles, to: str, command: tuple[str, ...], lost: str = "") -> float:
+def _by_the_name(stack: Roles, to: str, command: tuple[str, ...], lost: str = "") -> float:
     """Seconds from the moment in which a region that a command promotes confirms messages to the first
     confirm of an application that knows the global name alone."""
     shown = ("client", "--user", "producer", "--json", "--show-secrets", *ARGUMENTS)
-    told = json.loads(warren(*shown, cwd=two.directory).stdout)
-    server, host = name_server_addresses(two)[to], two.outputs.regions[to].host
+    told = json.loads(warren(*shown, cwd=stack.directory).stdout)
+    server, host = name_server_addresses(stack)[to], stack.outputs.regions[to].host
     with (
         run_example_client(told, f"to-{to}") as application,
         watch_dns_record(told["host"], server, host) as moved,
     ):
         poll_until(lambda: application.confirmed)
         if lost:
-            two.lab.cut(lost)
-            poll_until(lambda: not two.hears(to, lost))
+            stack.lab.cut(lost)
+            poll_until(lambda: not stack.hears(to, lost))
         assert not moved
         began = time.monotonic()
-        done = warren(*command, "--yes", "--json", *ARGUMENTS, cwd=two.directory)
+        done = warren(*command, "--yes", "--json", *ARGUMENTS, cwd=stack.directory)
         assert done.returncode == 0, done.stderr
         poll_until(lambda: moved)
         poll_until(
@@ -50,24 +50,24 @@ def _by_the_name(two: Roles, to: str, command: tuple[str, ...], lost: str = "") 
     return first - float(serves[1])
 
 
-def test_the_global_name_follows_a_planned_change(two: Roles) -> None:
-    _, to = two.sides()
-    two.purge()
+def test_the_global_name_follows_a_planned_change(stack: Roles) -> None:
+    _, to = stack.sides()
+    stack.purge()
     change = ("switchover", "--to", to)
-    poll_until(lambda: not two.in_the_way(*change), lambda: two.in_the_way(*change))
-    assert _by_the_name(two, to, change) < FOLLOWS
+    poll_until(lambda: not stack.in_the_way(*change), lambda: stack.in_the_way(*change))
+    assert _by_the_name(stack, to, change) < FOLLOWS
 
 
-def test_global_name_and_its_clients_follow_a_failover(two: Roles) -> None:
+def test_global_name_and_its_clients_follow_a_failover(stack: Roles) -> None:
     """No record is written by anybody, and the lost region's name servers do not answer."""
-    lost, to = two.sides()
-    two.ready_to_lose(lost, to, 50)
+    lost, to = stack.sides()
+    stack.ready_to_lose(lost, to, 50)
     try:
-        assert _by_the_name(two, to, ("failover", "--to", to, "--lost", lost), lost) < FOLLOWS
+        assert _by_the_name(stack, to, ("failover", "--to", to, "--lost", lost), lost) < FOLLOWS
     finally:
-        two.lab.heal(lost)
-    poll_until(lambda: not two.fence(lost)["reachable"])
+        stack.lab.heal(lost)
+    poll_until(lambda: not stack.fence(lost)["reachable"])
     # The region that comes back learns of it as well.
-    host, server = two.outputs.regions[to].host, name_server_addresses(two)[lost]
-    poll_until(lambda: host in query_dns(server, f"amqp.{two.outputs.domain}")[1])
-    drain_deliveries(two, to)
+    host, server = stack.outputs.regions[to].host, name_server_addresses(stack)[lost]
+    poll_until(lambda: host in query_dns(server, f"amqp.{stack.outputs.domain}")[1])
+    drain_deliveries(stack, to)

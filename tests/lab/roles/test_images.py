@@ -27,7 +27,7 @@ MODULE = "rabbit_connection_tracking"
 
 
 @pytest.fixture
-def lacking(two: Roles, tmp_path: Path) -> Iterator[str]:
+def incomplete_image(stack: Roles, tmp_path: Path) -> Iterator[str]:
     """East has the brokers' image without one of RabbitMQ's modules."""
     images = build_parts(print, [DEFAULT_RABBITMQ]).images
     root, archive = tmp_path / "root.tar", tmp_path / "image.tar"
@@ -39,30 +39,30 @@ def lacking(two: Roles, tmp_path: Path) -> Iterator[str]:
     delete = ["tar", "--delete", "--wildcards", "--file", str(root), f"*/{MODULE}.beam"]
     subprocess.run(delete, check=True)
     wrap(LACKING, root, archive, ["rabbitmq-server"])
-    socket = two.lab.region("east").paths.containerd_socket
+    socket = stack.lab.region("east").paths.containerd_socket
     subprocess.run(ctr_command(socket, "images", "import", str(archive)), check=True)
     yield LACKING
     subprocess.run(ctr_command(socket, "images", "remove", LACKING), check=True)
 
 
-def test_image_that_would_break_fencing_is_refused(two: Roles, lacking: str) -> None:
-    brokers = ObjectRef("v1", "Pod", two.outputs.namespace, "rabbitmq-0")
-    before = region_cluster(two, "east").get(brokers)
+def test_image_that_would_break_fencing_is_refused(stack: Roles, incomplete_image: str) -> None:
+    brokers = ObjectRef("v1", "Pod", stack.outputs.namespace, "rabbitmq-0")
+    before = region_cluster(stack, "east").get(brokers)
     assert before is not None
-    file = two.directory / "Pulumi.roles.yaml"
-    stack = file.read_text("utf-8")
-    changed = yaml.safe_load(stack)
-    changed["config"]["warren:regions"]["east"]["broker"] = {"image": lacking}
+    file = stack.directory / "Pulumi.roles.yaml"
+    stack_file = file.read_text("utf-8")
+    changed = yaml.safe_load(stack_file)
+    changed["config"]["warren:regions"]["east"]["broker"] = {"image": incomplete_image}
     file.write_text(yaml.safe_dump(changed))
     try:
-        done = warren("up", *ARGUMENTS, cwd=two.directory)
+        done = warren("up", *ARGUMENTS, cwd=stack.directory)
     finally:
-        file.write_text(stack)
+        file.write_text(stack_file)
     assert done.returncode == 1, done.stderr[-2000:]
     assert f"lacks functions that wardens call: {MODULE}:" in done.stderr
-    after = region_cluster(two, "east").get(brokers)
+    after = region_cluster(stack, "east").get(brokers)
     assert after is not None
     assert after["metadata"]["uid"] == before["metadata"]["uid"], "no broker was touched"
-    assert two.takes("east")
-    again = warren("up", *ARGUMENTS, cwd=two.directory)
+    assert stack.takes("east")
+    again = warren("up", *ARGUMENTS, cwd=stack.directory)
     assert again.returncode == 0, again.stderr[-2000:]

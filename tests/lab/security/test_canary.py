@@ -52,7 +52,7 @@ KINDS = {
 
 
 @pytest.fixture(scope="module")
-def generated(estate: Estate) -> dict[str, str]:
+def generated_secrets(estate: Estate) -> dict[str, str]:
     """Every generated value by the name of what it is of."""
     del estate
     state: dict[str, Any] = json.loads((ROOT / ".warren" / "dev" / "state.json").read_text())
@@ -91,11 +91,11 @@ def leaked(generated: dict[str, str], text: str) -> set[str]:
 
 
 @pytest.mark.parametrize("name", PRINTED)
-def test_commands_print_no_generated_secret(generated: dict[str, str], name: str) -> None:
+def test_commands_print_no_generated_secret(generated_secrets: dict[str, str], name: str) -> None:
     # Only the checkout has other versions to compare with.
     done = warren(*PRINTED[name], cwd=ROOT if "--against" in PRINTED[name] else None)
     assert done.stdout, done.stderr
-    assert leaked(generated, done.stdout + done.stderr) == set()
+    assert leaked(generated_secrets, done.stdout + done.stderr) == set()
 
 
 @dataclass(frozen=True)
@@ -112,9 +112,9 @@ class Change:
 
 
 @pytest.fixture(scope="module")
-def change(generated: dict[str, str], tmp_path_factory: pytest.TempPathFactory) -> Change:
+def change(generated_secrets: dict[str, str], tmp_path_factory: pytest.TempPathFactory) -> Change:
     """A queue more, so that the document with all passwords is another, and a job applies it."""
-    del generated
+    del generated_secrets
 
     def more(config: dict[str, Any]) -> None:
         config["warren:topology"]["vhosts"][VHOST]["queues"]["canary"] = {}
@@ -132,17 +132,19 @@ def change(generated: dict[str, str], tmp_path_factory: pytest.TempPathFactory) 
 
 
 def test_an_up_that_changes_something_prints_nothing_generated(
-    generated: dict[str, str], change: Change
+    generated_secrets: dict[str, str], change: Change
 ) -> None:
     for text in change.printed:
-        assert leaked(generated, text) == set()
+        assert leaked(generated_secrets, text) == set()
 
 
-def test_no_process_is_given_a_generated_value(generated: dict[str, str], change: Change) -> None:
+def test_no_process_is_given_a_generated_value(
+    generated_secrets: dict[str, str], change: Change
+) -> None:
     """Neither brokers and wardens nor the command and the job, which come and go."""
     for program in ("-s rabbit boot", "-m warren up", "reconcile.escript"):
         assert program in change.processes
-    assert leaked(generated, change.processes) == set()
+    assert leaked(generated_secrets, change.processes) == set()
 
 
 @pytest.mark.parametrize("way", ["argument", "environment"])
@@ -169,34 +171,34 @@ def test_leak_search_finds_a_secret_in_arguments_and_environment(way: str) -> No
 
 
 def test_leak_search_finds_secrets_in_outputs_and_secret_objects(
-    estate: Estate, generated: dict[str, str]
+    estate: Estate, generated_secrets: dict[str, str]
 ) -> None:
     """The search itself: outputs with secrets hold passwords, Secrets hold them and keys in base64."""
     shown = warren("outputs", "--json", "--show-secrets", *EMBEDDED)
-    assert len(leaked(generated, shown.stdout)) >= 4
+    assert len(leaked(generated_secrets, shown.stdout)) >= 4
     namespace = estate.outputs.namespace
     held = region_cluster(estate, "east").request_text(
         "GET", f"/api/v1/namespaces/{namespace}/secrets"
     )
-    names = leaked(generated, held)
-    assert any(generated[name].startswith("-----") for name in names)
-    assert any(len(generated[name]) == 32 for name in names)
+    names = leaked(generated_secrets, held)
+    assert any(generated_secrets[name].startswith("-----") for name in names)
+    assert any(len(generated_secrets[name]) == 32 for name in names)
 
 
 @pytest.mark.parametrize("region", REGIONS)
 def test_no_object_but_a_secret_holds_a_generated_value(
-    estate: Estate, generated: dict[str, str], region: str
+    estate: Estate, generated_secrets: dict[str, str], region: str
 ) -> None:
     api, namespace = region_cluster(estate, region), estate.outputs.namespace
     for group, kinds in KINDS.items():
         for kind in kinds:
             text = api.request_text("GET", f"/{group}/namespaces/{namespace}/{kind}")
-            assert leaked(generated, text) == set(), kind
+            assert leaked(generated_secrets, text) == set(), kind
 
 
 @pytest.mark.parametrize("region", REGIONS)
 def test_no_log_holds_a_generated_value(
-    estate: Estate, generated: dict[str, str], region: str
+    estate: Estate, generated_secrets: dict[str, str], region: str
 ) -> None:
     api, namespace = region_cluster(estate, region), estate.outputs.namespace
     path = f"/api/v1/namespaces/{namespace}/pods"
@@ -209,4 +211,4 @@ def test_no_log_holds_a_generated_value(
     assert {"rabbitmq", "warden"} <= {container for _, container in containers}
     for pod, container in containers:
         log = api.request_text("GET", f"{path}/{pod}/log?container={container}")
-        assert leaked(generated, log) == set(), (pod, container)
+        assert leaked(generated_secrets, log) == set(), (pod, container)

@@ -49,10 +49,12 @@ def _pods(estate: Estate, region: str) -> dict[str, tuple[str, int]]:
     }
 
 
-def test_renewed_certificates_are_served_without_a_restart(clean: Estate, tmp_path: Path) -> None:
+def test_renewed_certificates_are_served_without_a_restart(
+    drained_stack: Estate, tmp_path: Path
+) -> None:
     regions = ("east", "west")
-    pods = {region: _pods(clean, region) for region in regions}
-    old = {region: _presented(clean, region) for region in regions}
+    pods = {region: _pods(drained_stack, region) for region in regions}
+    old = {region: _presented(drained_stack, region) for region in regions}
     assert all(len(found) == 3 for found in pods.values())
 
     def renewed(config: dict[str, Any]) -> None:
@@ -64,13 +66,13 @@ def test_renewed_certificates_are_served_without_a_restart(clean: Estate, tmp_pa
         # Each connection may meet another broker: several in a row must present something new.
         end, new = time.monotonic() + PATIENCE, 0
         while new < 6 and time.monotonic() < end:
-            fresh = all(_presented(clean, region) != old[region] for region in regions)
+            fresh = all(_presented(drained_stack, region) != old[region] for region in regions)
             new = new + 1 if fresh else 0
             time.sleep(0.2 if fresh else 2)
         assert new == 6, f"the old certificate was still presented after {PATIENCE} s"
-        assert {region: _pods(clean, region) for region in regions} == pods
-        ledger = clean.publish("renewed", 50)
-        assert set(clean.read("west", set(ledger.confirmed))) >= set(ledger.confirmed)
+        assert {region: _pods(drained_stack, region) for region in regions} == pods
+        ledger = drained_stack.publish("renewed", 50)
+        assert set(drained_stack.read("west", set(ledger.confirmed))) >= set(ledger.confirmed)
     finally:
         done = warren("up", *EMBEDDED)
         assert done.returncode == 0, done.stderr[-2000:]
@@ -97,12 +99,12 @@ def _of_link(estate: Estate) -> set[str]:
 
 @pytest.mark.soak
 def test_link_certificate_renewal_under_load_loses_no_message(
-    clean: Estate, tmp_path: Path
+    drained_stack: Estate, tmp_path: Path
 ) -> None:
     """A connection lives on by the certificate it began with; whenever it begins anew, by the new one."""
     regions = ("east", "west")
-    pods = {region: _pods(clean, region) for region in regions}
-    old, file = _of_link(clean), run_in_broker(clean, "west", "cat", LINK)
+    pods = {region: _pods(drained_stack, region) for region in regions}
+    old, file = _of_link(drained_stack), run_in_broker(drained_stack, "west", "cat", LINK)
     assert old
 
     def renewed(config: dict[str, Any]) -> None:
@@ -111,22 +113,24 @@ def test_link_certificate_renewal_under_load_loses_no_message(
     def dialled_anew() -> bool:
         """By the new one, once Erlang has forgotten the old: it keeps a file for two minutes."""
         user = "link:east.west:1"
-        if (now := _of_link(clean)) and not now & old:
+        if (now := _of_link(drained_stack)) and not now & old:
             return True
-        run_in_broker(clean, "east", "rabbitmqctl", "close_all_user_connections", user, "renewed")
+        run_in_broker(
+            drained_stack, "east", "rabbitmqctl", "close_all_user_connections", user, "renewed"
+        )
         time.sleep(10)
         return False
 
     try:
-        with publishing_at_rate(clean, f"leaf{int(time.time())}", RATE) as sent:
+        with publishing_at_rate(drained_stack, f"leaf{int(time.time())}", RATE) as sent:
             done = warren("up", *EMBEDDED, cwd=write_changed_project(tmp_path, renewed))
             assert done.returncode == 0, done.stderr[-2000:]
-            poll_until(lambda: run_in_broker(clean, "west", "cat", LINK) != file)
+            poll_until(lambda: run_in_broker(drained_stack, "west", "cat", LINK) != file)
             poll_until(dialled_anew)
         assert sent.failures == [], "the publisher was cut off"
-        seen = clean.read("west", sent.confirmed)
+        seen = drained_stack.read("west", sent.confirmed)
         assert not sent.confirmed - set(seen)
-        assert {region: _pods(clean, region) for region in regions} == pods
+        assert {region: _pods(drained_stack, region) for region in regions} == pods
         rate = len(sent.confirmed) / sent.seconds
         print(f"{len(sent.confirmed)} confirmed, {rate:.0f}/s, none lost")
         assert rate > 0.9 * RATE, "it was no load"

@@ -49,26 +49,26 @@ def manages(estate: Estate, region: str, password: str) -> bool:
 
 
 def test_a_raised_generation_makes_other_passwords_and_the_old_ones_are_refused(
-    clean: Estate, tmp_path: Path
+    drained_stack: Estate, tmp_path: Path
 ) -> None:
     def leaked(config: dict[str, Any]) -> None:
         config.setdefault("warren:topology", {})["password_generations"] = LEAKED
 
-    old = clean.outputs
-    parameters = clean.parameters("east", "consumer")
+    old = drained_stack.outputs
+    parameters = drained_stack.parameters("east", "consumer")
     parameters.heartbeat = 0  # nobody answers to any during `up`
     inside = pika.BlockingConnection(parameters)
     try:
         done = warren("up", *EMBEDDED, cwd=write_changed_project(tmp_path, leaked))
         assert done.returncode == 0, done.stderr[-2000:]
-        clean.outputs = new = outputs()
+        drained_stack.outputs = new = outputs()
         assert new.users["producer"] == old.users["producer"], "nobody said that it leaked"
         for region in REGIONS:
-            clean.connect(region, "consumer").close()
+            drained_stack.connect(region, "consumer").close()
             with pytest.raises(AMQPError):
-                clean.connect(region, "consumer", old.users["consumer"])
-            assert manages(clean, region, new.operators[region]["monitoring"])
-            assert not manages(clean, region, old.operators[region]["monitoring"])
+                drained_stack.connect(region, "consumer", old.users["consumer"])
+            assert manages(drained_stack, region, new.operators[region]["monitoring"])
+            assert not manages(drained_stack, region, old.operators[region]["monitoring"])
         # RabbitMQ asks for a password when a connection begins, and not again.
         inside.channel().close()
         done = warren("disconnect", "--user", "consumer", *EMBEDDED)
@@ -82,5 +82,5 @@ def test_a_raised_generation_makes_other_passwords_and_the_old_ones_are_refused(
         with contextlib.suppress(AMQPError):
             inside.close()
         done = warren("up", *EMBEDDED)
-        clean.outputs = outputs()
+        drained_stack.outputs = outputs()
         assert done.returncode == 0, done.stderr[-2000:]

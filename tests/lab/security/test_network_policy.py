@@ -47,7 +47,9 @@ def broker_address(estate: Estate) -> str:
 
 
 @pytest.fixture(params=["stranger", "client", "metrics"])
-def guest(estate: Estate, request: pytest.FixtureRequest) -> Iterator[tuple[str, Cluster]]:
+def guest_namespace(
+    estate: Estate, request: pytest.FixtureRequest
+) -> Iterator[tuple[str, Cluster]]:
     """A namespace without a label, or with one of those that open a door."""
     api = region_cluster(estate, "east")
     labels = {} if request.param == "stranger" else {f"warren/{request.param}": "true"}
@@ -94,9 +96,9 @@ def _run(api: Cluster, namespace: str, script: str) -> str:
 
 
 def test_each_namespace_reaches_what_its_label_opens(
-    broker_address: str, guest: tuple[str, Cluster]
+    broker_address: str, guest_namespace: tuple[str, Cluster]
 ) -> None:
-    kind, api = guest
+    kind, api = guest_namespace
     targets = {str(port): (broker_address, port) for port in PORTS}
     found = _answers(_run(api, f"guest-{kind}", _probe(targets)))
     assert found.keys() == targets.keys(), "a probe that says nothing proves nothing"

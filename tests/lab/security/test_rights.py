@@ -102,10 +102,10 @@ def identities(estate: Estate) -> Iterator[dict[str, Identity]]:
 
 @pytest.mark.parametrize("operation", AMQP)
 def test_user_with_all_rights_can_do_every_amqp_operation(
-    clean: Estate, identities: dict[str, Identity], operation: str
+    drained_stack: Estate, identities: dict[str, Identity], operation: str
 ) -> None:
     """With all rights; else its refusals would prove nothing."""
-    assert amqp_outcome(clean, identities["root"], operation) == "done"
+    assert amqp_outcome(drained_stack, identities["root"], operation) == "done"
 
 
 @pytest.mark.parametrize("operation", MANAGEMENT)
@@ -117,9 +117,9 @@ def test_user_with_all_rights_can_do_every_management_operation(
 
 @pytest.mark.parametrize("name", MAY_AMQP)
 def test_each_user_has_exactly_its_amqp_rights(
-    clean: Estate, identities: dict[str, Identity], name: str
+    drained_stack: Estate, identities: dict[str, Identity], name: str
 ) -> None:
-    found = {item for item in AMQP if amqp_outcome(clean, identities[name], item) == "done"}
+    found = {item for item in AMQP if amqp_outcome(drained_stack, identities[name], item) == "done"}
     assert found == MAY_AMQP[name]
 
 
@@ -137,13 +137,15 @@ def test_each_user_has_exactly_its_management_api_rights(
     assert found == MAY_MANAGE[name]
 
 
-def test_link_user_has_a_connection_limit(clean: Estate, identities: dict[str, Identity]) -> None:
+def test_link_user_has_a_connection_limit(
+    drained_stack: Estate, identities: dict[str, Identity]
+) -> None:
     """Its certificate may leak: whoever has it must not be able to use the brokers up."""
     with contextlib.ExitStack() as stack:
         opened = 0
         with pytest.raises(exceptions.AMQPError, match="connection limit"):
             for _ in range(40):
-                stack.enter_context(contextlib.closing(connect(clean, identities["link"])))
+                stack.enter_context(contextlib.closing(connect(drained_stack, identities["link"])))
                 opened += 1
         # Four for each that it needs: two federated exchanges, two for the replication, and one for roles.
         # The links have some of them, but for the moments in which they connect anew.

@@ -56,7 +56,7 @@ def declared(*queues: str) -> Any:
 
 
 @pytest.fixture(scope="module")
-def without(
+def removed_queues(
     estate: Estate, tmp_path_factory: pytest.TempPathFactory
 ) -> Iterator[tuple[Estate, Path]]:
     """The estate with four queues, and the directory of a stack file that no longer has them."""
@@ -136,9 +136,11 @@ def traded(estate: Estate) -> Generator[Trade]:
         thread.join()
 
 
-def test_removed_queues_are_kept_when_their_depth_is_unknown(without: tuple[Estate, Path]) -> None:
+def test_removed_queues_are_kept_when_their_depth_is_unknown(
+    removed_queues: tuple[Estate, Path],
+) -> None:
     """Some switch the collection of metrics off: management then has no count of any queue."""
-    estate, directory = without
+    estate, directory = removed_queues
     fill(estate, HELD)
     setting = "[rabbitmq_management_agent, disable_metrics_collector, {}]"
     everywhere(estate, "application", "set_env", setting.format("true"))
@@ -152,9 +154,9 @@ def test_removed_queues_are_kept_when_their_depth_is_unknown(without: tuple[Esta
 
 
 def test_removed_queue_is_deleted_only_if_proven_empty_and_unused(
-    without: tuple[Estate, Path], tmp_path: Path
+    removed_queues: tuple[Estate, Path], tmp_path: Path
 ) -> None:
-    estate, _ = without
+    estate, _ = removed_queues
     directory = write_changed_project(tmp_path, declared(OTHER))
     fill(estate, LEADERLESS)
     members = f"'{VHOST}_{LEADERLESS}'"

@@ -24,7 +24,7 @@ QUEUE = "ledger.work"
 
 
 @pytest.fixture(scope="module")
-def whole(
+def full_topology(
     estate: Estate, tmp_path_factory: pytest.TempPathFactory
 ) -> Iterator[tuple[Estate, Path]]:
     """`dev` with one of everything."""
@@ -88,9 +88,9 @@ def listed(estate: Estate, region: str, *command: str) -> list[dict[str, Any]]:
 
 
 def test_declared_topology_exists_in_both_regions_without_drift(
-    whole: tuple[Estate, Path], monkeypatch: pytest.MonkeyPatch
+    full_topology: tuple[Estate, Path], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    estate, directory = whole
+    estate, directory = full_topology
     names = {
         region: {
             item["name"] for item in listed(estate, region, "list_queues", "-p", VHOST, "name")
@@ -114,9 +114,9 @@ def test_declared_topology_exists_in_both_regions_without_drift(
 
 
 def test_undeclared_topic_permission_and_operator_policy_are_deleted(
-    whole: tuple[Estate, Path],
+    full_topology: tuple[Estate, Path],
 ) -> None:
-    estate, _ = whole
+    estate, _ = full_topology
     assert listed(estate, "east", "list_topic_permissions", "-p", VHOST)
     done = warren("up", *EMBEDDED)
     assert done.returncode == 0, done.stderr[-2000:]

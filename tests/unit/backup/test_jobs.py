@@ -50,7 +50,7 @@ class Cluster:
 
 
 @pytest.fixture
-def known(monkeypatch):
+def stack_outputs(monkeypatch):
     regions = {"east": Cluster(), "west": Cluster()}
     found = SimpleNamespace(regions=regions, lost=[], primary="west", namespace="rabbitmq")
     monkeypatch.setattr("warren.cli.backup.load_outputs", lambda *_: found)
@@ -72,8 +72,8 @@ def backup(*arguments):
         ({"phase": "Failed", "log": "FAILED: no room"}, "The backup of east failed: no room."),
     ],
 )
-def test_failed_backup_of_one_region_does_not_stop_the_other(known, state, said):
-    vars(known.regions["east"]).update(state)
+def test_failed_backup_of_one_region_does_not_stop_the_other(stack_outputs, state, said):
+    vars(stack_outputs.regions["east"]).update(state)
     done = backup()
     assert (done.exit_code, done.stdout) == (1, "Backed up: west.\n")
     assert said in done.stderr
@@ -97,16 +97,16 @@ def test_a_reading_pod_that_is_deleted_ends_restic_and_removes_its_lock(tmp_path
 
 
 def test_a_lost_regions_backups_are_read_in_another_unless_they_are_on_its_volume(
-    known, monkeypatch
+    stack_outputs, monkeypatch
 ):
     def execute(cluster, _namespace, _pod, command, **_):
-        assert (cluster, command[1]) == (known.regions["west"], "RESTIC_REPOSITORY=east")
+        assert (cluster, command[1]) == (stack_outputs.regions["west"], "RESTIC_REPOSITORY=east")
         return ExecResult(0, '[{"id": "1a2b", "tags": ["time=0", "messages=1200", "gap=1"]}]', "")
 
     monkeypatch.setattr("warren.backup.storage.exec_in_pod", execute)
-    known.lost, known.regions["east"].gone = ["east"], True
+    stack_outputs.lost, stack_outputs.regions["east"].gone = ["east"], True
     listed = backup("list", "--region", "east").stdout
     assert "1a2b  definitions, 1,200 messages of other regions; GAP" in listed
-    known.regions["west"].storage["east"]["volume"] = True
+    stack_outputs.regions["west"].storage["east"]["volume"] = True
     with pytest.raises(WarrenError, match="on a volume there"):
         backup("list", "--region", "east")

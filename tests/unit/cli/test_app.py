@@ -132,7 +132,7 @@ def test_interrupt_during_imports_prints_no_traceback(wait: float) -> None:
 
 
 @pytest.fixture
-def fails(monkeypatch, capsys):
+def fail_with(monkeypatch, capsys):
     """What is said when a command ends with an error of this kind."""
 
     def run(error):
@@ -148,8 +148,8 @@ def fails(monkeypatch, capsys):
     return run
 
 
-def test_internal_error_is_one_line_unless_a_traceback_is_requested(fails, monkeypatch):
-    said = fails(KeyError("x"))
+def test_internal_error_is_one_line_unless_a_traceback_is_requested(fail_with, monkeypatch):
+    said = fail_with(KeyError("x"))
     assert "internal error in test_app.py, line" in said
     assert "KeyError" not in said
     monkeypatch.setenv("WARREN_TRACEBACK", "1")
@@ -157,10 +157,10 @@ def test_internal_error_is_one_line_unless_a_traceback_is_requested(fails, monke
         cli.run()
 
 
-def test_unanswered_request_is_reported_without_a_traceback(fails):
+def test_unanswered_request_is_reported_without_a_traceback(fail_with):
     """Of whatever question of a command it was."""
     silent = UnansweredError("The API of east", Reason("did not answer within 5 s", "Is it up?"))
-    assert fails(silent) == "warren: The API of east did not answer within 5 s. Is it up?\n"
+    assert fail_with(silent) == "warren: The API of east did not answer within 5 s. Is it up?\n"
 
 
 @pytest.mark.parametrize(("op", "code"), [("create", 4), ("same", 0)])

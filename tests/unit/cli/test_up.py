@@ -41,7 +41,7 @@ def estate(*problems, lasting=()):
 
 
 @pytest.fixture
-def ended(monkeypatch):
+def run_up(monkeypatch):
     def up(status, *arguments, result=SAME):
         ends_with(monkeypatch, result, status)
         return CliRunner().invoke(app, ["up", "--cwd", str(ROOT), *arguments])
@@ -50,23 +50,23 @@ def ended(monkeypatch):
 
 
 @pytest.mark.parametrize("form", [(), ("--json",)], ids=["text", "json"])
-def test_unhealthy_stack_fails_up_in_text_and_json(ended, form):
-    assert ended(estate(), *form).exit_code == 0
-    assert ended(estate("exchange orders: it is error"), *form).exit_code == 1
+def test_unhealthy_stack_fails_up_in_text_and_json(run_up, form):
+    assert run_up(estate(), *form).exit_code == 0
+    assert run_up(estate("exchange orders: it is error"), *form).exit_code == 1
 
 
-def test_lasting_problem_is_reported_without_failing_up(ended):
+def test_lasting_problem_is_reported_without_failing_up(run_up):
     """A hole in a copy stays for a day; an `up` made meanwhile is not a failure for it."""
     gap = "copy of orders has a gap: it is old"
-    found = ended(estate(lasting=[gap]))
+    found = run_up(estate(lasting=[gap]))
     assert found.exit_code == 0
     assert "dev: DEGRADED" in found.stdout
     assert "not waiting for: east.west:shop: copy of orders has a gap" in found.stderr
-    assert ended(estate("exchange orders: it is error", lasting=[gap])).exit_code == 1
+    assert run_up(estate("exchange orders: it is error", lasting=[gap])).exit_code == 1
 
 
 @pytest.mark.parametrize(("was", "written"), [("west", ["west"]), ("east", []), ("", [])])
-def test_up_journals_a_change_of_primary(ended, monkeypatch, was, written):
+def test_up_journals_a_change_of_primary(run_up, monkeypatch, was, written):
     monkeypatch.setattr(
         "warren.running.outputs.parse_stack_outputs", lambda found: SimpleNamespace(**found)
     )
@@ -76,20 +76,20 @@ def test_up_journals_a_change_of_primary(ended, monkeypatch, was, written):
         lambda before, *_, **__: found.append(before),
     )
     result = EngineResult({}, (), {"primary": "east"}, previous_primary=was)
-    assert ended(estate(), result=result).exit_code == 0
+    assert run_up(estate(), result=result).exit_code == 0
     assert found == written
 
 
-def test_json_is_complete_for_an_unhealthy_stack(ended):
-    found = json.loads(ended(estate("exchange orders: it is error"), "--json").stdout)
+def test_json_is_complete_for_an_unhealthy_stack(run_up):
+    found = json.loads(run_up(estate("exchange orders: it is error"), "--json").stdout)
     assert found["status"]["verdict"] == "degraded"
     assert found["counts"] == {"same": 3}
 
 
-def test_the_summary_ends_with_what_to_try_next(ended, monkeypatch):
+def test_the_summary_ends_with_what_to_try_next(run_up, monkeypatch):
     monkeypatch.setenv("PATH", "/nowhere")
     monkeypatch.chdir(ROOT)
-    printed = ended(estate()).stdout
+    printed = run_up(estate()).stdout
     assert "No changes: 3 resources" in printed
     assert "dev: HEALTHY" in printed
     bin_ = Path(sys.executable).parent
@@ -98,10 +98,10 @@ def test_the_summary_ends_with_what_to_try_next(ended, monkeypatch):
     assert f"{own}/warren client --user USER --show-secrets --json --stack dev" in lines
     assert f"{own}/warren status --stack dev" in lines
     assert f"{own}/python -m lab cut east" in lines, "dev has a lab"
-    assert "python -m lab" not in ended(estate(), "--stack", "prod").stdout
+    assert "python -m lab" not in run_up(estate(), "--stack", "prod").stdout
     half = estate()
     half.regions["west"].nodes_ready = 0
-    assert "python -m lab" not in ended(half).stdout, "nobody cuts the only region that is left"
+    assert "python -m lab" not in run_up(half).stdout, "nobody cuts the only region that is left"
 
 
 def test_next_steps_fit_80_columns(monkeypatch):
@@ -113,9 +113,9 @@ def test_next_steps_fit_80_columns(monkeypatch):
         assert max(map(len, steps.splitlines())) <= 80
 
 
-def test_next_steps_include_cwd_for_a_project_elsewhere(ended, monkeypatch, tmp_path):
+def test_next_steps_include_cwd_for_a_project_elsewhere(run_up, monkeypatch, tmp_path):
     monkeypatch.chdir(tmp_path)
-    steps = ended(estate()).stdout.splitlines()
+    steps = run_up(estate()).stdout.splitlines()
     assert sum(f"--stack dev --cwd {ROOT}" in line for line in steps) == 2
     assert any(line.endswith(f"cut east --state-dir {ROOT}/.lab") for line in steps)
 

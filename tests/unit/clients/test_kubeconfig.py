@@ -22,7 +22,7 @@ from warren.values import reveal_secrets
 
 
 @pytest.fixture(scope="module")
-def pair() -> tuple[str, str]:
+def key_pair() -> tuple[str, str]:
     """A certificate of its own and its key (PEM)."""
     key = reveal_secrets(
         create_resource("tls:K:PrivateKey", {"algorithm": "ECDSA", "ecdsaCurve": "P256"})[1]
@@ -47,8 +47,10 @@ def reached(directory: Path, user: dict[str, Any], **cluster: Any) -> ApiAccess:
     return load_access("kubeconfig", "test", directory)
 
 
-def test_files_are_looked_for_beside_the_kubeconfig(tmp_path: Path, pair: tuple[str, str]) -> None:
-    for name, text in zip(("crt", "key"), pair, strict=True):
+def test_files_are_looked_for_beside_the_kubeconfig(
+    tmp_path: Path, key_pair: tuple[str, str]
+) -> None:
+    for name, text in zip(("crt", "key"), key_pair, strict=True):
         (tmp_path / name).write_text(text)
     user = {"client-certificate": "crt", "client-key": "key"}
     found = reached(tmp_path, user, **{"certificate-authority": "crt"})
@@ -60,12 +62,12 @@ def test_files_are_looked_for_beside_the_kubeconfig(tmp_path: Path, pair: tuple[
 
 
 def test_inline_certificate_data_leaves_no_temporary_file(
-    tmp_path: Path, pair: tuple[str, str], monkeypatch: pytest.MonkeyPatch
+    tmp_path: Path, key_pair: tuple[str, str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     work = tmp_path / "work"
     work.mkdir()
     monkeypatch.setattr("tempfile.tempdir", str(work))
-    crt, key = (base64.b64encode(text.encode()).decode() for text in pair)
+    crt, key = (base64.b64encode(text.encode()).decode() for text in key_pair)
     user = {"client-certificate-data": crt, "client-key-data": key}
     assert reached(tmp_path, user, **{"certificate-authority-data": crt}).tls is not None
     assert list(work.iterdir()) == []
@@ -91,8 +93,10 @@ def test_tls_verification_follows_the_kubeconfig(tmp_path: Path) -> None:
     assert reached(tmp_path, {}, **{"tls-server-name": "api.test"}).server_name == "api.test"
 
 
-def test_exec_credential_plugin_supplies_the_token(tmp_path: Path, pair: tuple[str, str]) -> None:
-    (tmp_path / "crt").write_text(pair[0])
+def test_exec_credential_plugin_supplies_the_token(
+    tmp_path: Path, key_pair: tuple[str, str]
+) -> None:
+    (tmp_path / "crt").write_text(key_pair[0])
     credential = {
         "apiVersion": "client.authentication.k8s.io/v1",
         "kind": "ExecCredential",

@@ -67,7 +67,7 @@ def ask(cluster: ApiCluster) -> None:
 
 
 @pytest.fixture
-def impatient(monkeypatch: pytest.MonkeyPatch) -> None:
+def short_timeouts(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(module, "CONNECT_SECONDS", 1.0)
     monkeypatch.setattr(module, "READ_SECONDS", 1.0)
     monkeypatch.setattr(handshakes, "HANDSHAKE_SECONDS", 2.0)
@@ -96,20 +96,20 @@ def black_hole() -> Iterator[int]:
             item.close()
 
 
-@pytest.mark.usefixtures("impatient")
+@pytest.mark.usefixtures("short_timeouts")
 def test_dropped_packets_are_reported_as_a_timeout(black_hole: int) -> None:
     start = time.monotonic()
     assert "did not answer within 1 s. Check that the cluster is running" in failure(black_hole)
     assert time.monotonic() - start < 4
 
 
-@pytest.mark.usefixtures("impatient")
+@pytest.mark.usefixtures("short_timeouts")
 def test_unanswered_request_is_reported() -> None:
     port = answering(lambda connection: time.sleep(30))
     assert "accepted the request, but did not answer within 1 s" in failure(port)
 
 
-@pytest.mark.usefixtures("impatient")
+@pytest.mark.usefixtures("short_timeouts")
 def test_stalled_tls_handshake_is_reported() -> None:
     port = answering(lambda connection: time.sleep(30))
     told = failure(port, scheme="https")
@@ -119,7 +119,7 @@ def test_stalled_tls_handshake_is_reported() -> None:
     )
 
 
-@pytest.mark.usefixtures("impatient")
+@pytest.mark.usefixtures("short_timeouts")
 def test_slow_tls_handshake_is_awaited(tmp_path: Path) -> None:
     """Longer than packets that vanish are: the kernel took the connection, so somebody is there."""
     trusted, served = certificates(tmp_path, "")
@@ -260,7 +260,7 @@ def test_error_status_is_reported_with_a_remedy(status: int, told: str) -> None:
     assert not REPRESENTATION.search(str(refused.value))
 
 
-@pytest.mark.usefixtures("impatient")
+@pytest.mark.usefixtures("short_timeouts")
 def test_retries_are_bounded_and_announced(black_hole: int) -> None:
     said: list[str] = []
     # Made before the clock runs: it loads the Kubernetes client.

@@ -45,7 +45,7 @@ class Peer:
 
 
 @pytest.fixture
-def serving(tmp_path: Path) -> Iterator[Callable[[Serve | str], Cluster]]:
+def start_server(tmp_path: Path) -> Iterator[Callable[[Serve | str], Cluster]]:
     """Starts a server that answers one WebSocket by a function, or refuses it with a status line."""
     listener = socket.create_server(("127.0.0.1", 0))
 
@@ -97,7 +97,7 @@ def status(code: int) -> bytes:
 
 
 def test_exec_returns_exit_code_and_output(
-    serving: Callable[[Serve], Cluster],
+    start_server: Callable[[Serve], Cluster],
 ) -> None:
     asked: list[str] = []
 
@@ -108,7 +108,7 @@ def test_exec_returns_exit_code_and_output(
         peer.send(1, b"put")
         peer.send(3, status(7))
 
-    done = exec_in_pod(serving(answer), "space", "pod-0", ["a", "b c&d"], container="main")
+    done = exec_in_pod(start_server(answer), "space", "pod-0", ["a", "b c&d"], container="main")
     assert (done.code, done.stdout, done.stderr) == (7, "out put", "err")
     assert asked == [
         "/api/v1/namespaces/space/pods/pod-0/exec"
@@ -116,7 +116,7 @@ def test_exec_returns_exit_code_and_output(
     ]
 
 
-def test_exec_passes_standard_input(serving: Callable[[Serve], Cluster]) -> None:
+def test_exec_passes_standard_input(start_server: Callable[[Serve], Cluster]) -> None:
     asked: list[str] = []
 
     def answer(peer: Peer) -> None:
@@ -124,37 +124,41 @@ def test_exec_passes_standard_input(serving: Callable[[Serve], Cluster]) -> None
         peer.send(1, peer.receive())
         peer.send(3, status(0))
 
-    done = exec_in_pod(serving(answer), "space", "pod-0", ["cat"], stdin="secret" * 50)
+    done = exec_in_pod(start_server(answer), "space", "pod-0", ["cat"], stdin="secret" * 50)
     assert (done.code, done.stdout) == (0, "\0" + "secret" * 50)
     assert "&stdin=true" in asked[0]
     assert "secret" not in asked[0]
 
 
 def test_exec_raises_when_the_connection_ends_early(
-    serving: Callable[[Serve], Cluster],
+    start_server: Callable[[Serve], Cluster],
 ) -> None:
     with pytest.raises(OSError, match="lost the connection while sleep was running"):
-        exec_in_pod(serving(lambda peer: peer.send(1, b"half")), "space", "pod-0", ["sleep"])
+        exec_in_pod(start_server(lambda peer: peer.send(1, b"half")), "space", "pod-0", ["sleep"])
 
 
-def test_exec_times_out(serving: Callable[[Serve], Cluster]) -> None:
+def test_exec_times_out(start_server: Callable[[Serve], Cluster]) -> None:
     done = threading.Event()
     with pytest.raises(TimeoutError, match="has not finished within 0 s"):
-        exec_in_pod(serving(lambda _: (done.wait(10), None)[1]), "n", "p", ["sleep"], seconds=0.3)
+        exec_in_pod(
+            start_server(lambda _: (done.wait(10), None)[1]), "n", "p", ["sleep"], seconds=0.3
+        )
     done.set()
 
 
 def test_exec_refusal_carries_the_servers_status_and_message(
-    serving: Callable[[str], Cluster],
+    start_server: Callable[[str], Cluster],
 ) -> None:
     body = json.dumps({"reason": "NotFound", "message": 'pods "pod-9" not found'})
     refusal = f"HTTP/1.1 404 Not Found\r\nContent-Length: {len(body)}\r\n\r\n{body}"
     with pytest.raises(ApiError, match="not found") as caught:
-        exec_in_pod(serving(refusal), "space", "pod-9", ["true"])
+        exec_in_pod(start_server(refusal), "space", "pod-9", ["true"])
     assert (caught.value.status, caught.value.reason) == (404, "NotFound")
 
 
-def test_bytes_go_both_ways_through_a_forwarded_port(serving: Callable[[Serve], Cluster]) -> None:
+def test_bytes_go_both_ways_through_a_forwarded_port(
+    start_server: Callable[[Serve], Cluster],
+) -> None:
     port = struct.pack("<H", 15671)
 
     def answer(peer: Peer) -> None:
@@ -162,7 +166,7 @@ def test_bytes_go_both_ways_through_a_forwarded_port(serving: Callable[[Serve], 
         peer.send(1, port)
         peer.send(0, peer.receive()[1:].upper())
 
-    with forward_port(serving(answer), "space", "pod-0", 15671) as near:
+    with forward_port(start_server(answer), "space", "pod-0", 15671) as near:
         near.sendall(b"hello")
         assert near.recv(100) == b"HELLO"
         assert near.recv(100) == b"", "the server's end is the end here too"

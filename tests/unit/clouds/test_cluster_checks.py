@@ -105,7 +105,7 @@ class Hook:
 
 
 @pytest.fixture
-def said(monkeypatch):
+def hook_log(monkeypatch):
     """What hooks log."""
     lines = []
     monkeypatch.setattr(pulumi, "ResourceHook", Hook)
@@ -141,16 +141,16 @@ def waited(awaitable):
         return loop.run_until_complete(awaitable)
 
 
-def test_version_check_hook_refuses_a_preview_with_a_remedy(said):
+def test_version_check_hook_refuses_a_preview_with_a_remedy(hook_log):
     hook = build_validation_hook("x", validate_kubernetes_version)
     assert hook.opts.on_dry_run
     hook.body(step(new_inputs={"version": "1.36"}, old_outputs={"version": "1.35"}))
     with pytest.raises(ValueError, match=r'^kubernetes: .* write "1\.36"$'):
         hook.body(step(new_inputs={"version": "1.35"}, old_outputs={"version": "1.36"}))
-    assert said == []
+    assert hook_log == []
 
 
-def test_gcp_waits_once_for_key_permissions_to_propagate(said, pauses, monkeypatch):
+def test_gcp_waits_once_for_key_permissions_to_propagate(hook_log, pauses, monkeypatch):
     now = [1000.0]
     monkeypatch.setattr(time, "monotonic", lambda: now[0])
     grants = GrantPropagation("here")
@@ -161,24 +161,24 @@ def test_gcp_waits_once_for_key_permissions_to_propagate(said, pauses, monkeypat
     now[0] += 60
     waited(grants.wait_hook.body(step()))
     assert pauses == [PROPAGATION_SECONDS - 60]
-    assert "until Google Cloud has applied the permissions on its keys" in said[0]
+    assert "until Google Cloud has applied the permissions on its keys" in hook_log[0]
     now[0] += PROPAGATION_SECONDS
     waited(grants.wait_hook.body(step()))
     assert len(pauses) == 1
 
 
-def test_aws_retries_while_the_keys_tag_propagates(said, pauses):
+def test_aws_retries_while_the_keys_tag_propagates(hook_log, pauses):
     hook = build_key_grant_retry_hook("x")
     denied = "User: arn:x is not authorized to perform: kms:CreateGrant on resource: arn:y"
     assert waited(hook.body(failed(denied)))
     assert not waited(hook.body(failed("ResourceLimitExceeded", denied)))
-    assert (len(said), len(pauses)) == (1, 1)
+    assert (len(hook_log), len(pauses)) == (1, 1)
 
 
-def test_existing_log_group_error_gets_a_remedy(said):
+def test_existing_log_group_error_gets_a_remedy(hook_log):
     hook = build_log_group_error_hook("x", "/aws/eks/a/cluster", "us-east-1")
     assert not hook.body(failed("AccessDenied"))
-    assert said == []
+    assert hook_log == []
     assert not hook.body(failed("ResourceAlreadyExistsException: The specified log group ..."))
     remedy = "aws logs delete-log-group --region us-east-1 --log-group-name /aws/eks/a/cluster"
-    assert remedy in said[0]
+    assert remedy in hook_log[0]

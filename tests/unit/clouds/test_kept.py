@@ -36,17 +36,18 @@ def test_lost_region_skips_cloud_lookups_and_ignores_their_values(
 
 
 @pytest.fixture(scope="module")
-def private():
+def private_cluster():
     return built(region("azure", protect=True, api={"public": False}))
 
 
-def test_the_group_of_retained_vaults_is_retained(private):
-    assert {x.retain for x in (*private.of("Vault"), private.one("ResourceGroup", "here"))} == {
-        True
-    }
+def test_the_group_of_retained_vaults_is_retained(private_cluster):
+    assert {
+        x.retain
+        for x in (*private_cluster.of("Vault"), private_cluster.one("ResourceGroup", "here"))
+    } == {True}
 
 
-def test_a_private_cluster_may_link_its_dns_zone_to_the_network(private):
-    right = private.one("RoleAssignment", "here-network")
-    assert private.one("VirtualNetwork").urn in right.depends_on
-    assert right.urn in private.one("ManagedCluster").depends_on
+def test_a_private_cluster_may_link_its_dns_zone_to_the_network(private_cluster):
+    right = private_cluster.one("RoleAssignment", "here-network")
+    assert private_cluster.one("VirtualNetwork").urn in right.depends_on
+    assert right.urn in private_cluster.one("ManagedCluster").depends_on

@@ -39,9 +39,9 @@ LINKS = [
 ]
 
 
-@pytest.mark.parametrize(("where", "count"), [("west", 1), ("south", 0)])
-def test_agent_config_has_no_backlog_of_other_regions(where, count):
-    found = build_agent_configuration(where, TOPOLOGY, LINKS[:1])
+@pytest.mark.parametrize(("region", "count"), [("west", 1), ("south", 0)])
+def test_agent_config_has_no_backlog_of_other_regions(region, count):
+    found = build_agent_configuration(region, TOPOLOGY, LINKS[:1])
     assert [(link["backlog"], link["feeds"]) for link in found["links"]] == [([], [])] * count
     assert len(found["beats"]) == len(found["copies"]) == count
 

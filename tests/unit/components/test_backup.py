@@ -33,34 +33,34 @@ def built(config, **backup):
 
 
 @pytest.fixture(scope="module")
-def found():
+def recording():
     return built({"warren:backup-password": "hunter2"}, regions={"west": AZURE})
 
 
-def test_each_region_backs_up_the_others_messages_under_its_own_identity(found):
-    files = found.one("ConfigMap", "west-backup").inputs["data"]
+def test_each_region_backs_up_the_others_messages_under_its_own_identity(recording):
+    files = recording.one("ConfigMap", "west-backup").inputs["data"]
     assert [copy["stream"] for copy in json.loads(files["backup.json"])["copies"]] == [
         "warren.copy.east.orders"
     ]
     assert json.loads(files["storage.json"])["east"]["sources"] == ["west"]
     east, west = (
-        found.one("CronJob", f"{name}-backup").inputs["spec"] for name in ("east", "west")
+        recording.one("CronJob", f"{name}-backup").inputs["spec"] for name in ("east", "west")
     )
     assert (west["suspend"], west["concurrencyPolicy"]) == (False, "Forbid")
     pod = west["jobTemplate"]["spec"]["template"]
     assert pod["metadata"]["labels"]["azure.workload.identity/use"] == "true"
-    account = found.one("ServiceAccount", "west-backup").inputs["metadata"]
+    account = recording.one("ServiceAccount", "west-backup").inputs["metadata"]
     assert account["name"] == pod["spec"]["serviceAccountName"]
     assert account["annotations"] == {"azure.workload.identity/client-id": CLIENT}
     assert "'claimName': 'backups'" in str(east)
-    assert found.of("NetworkPolicy", "west-backup")
-    assert not found.of("NetworkPolicy", "east-backup")
-    assert not [item.name for item in found.custom() if "hunter2" in str(item.seen)]
+    assert recording.of("NetworkPolicy", "west-backup")
+    assert not recording.of("NetworkPolicy", "east-backup")
+    assert not [item.name for item in recording.custom() if "hunter2" in str(item.seen)]
 
 
-def test_comparison_warns_of_backups_that_can_no_longer_be_restored(found):
+def test_comparison_warns_of_backups_that_can_no_longer_be_restored(recording):
     def told(kind, type_, after):
-        before = found.one(type_, "west-backup")
+        before = recording.one(type_, "west-backup")
         change = ResourceChange(
             kind, before.type, "", {"inputs": before.inputs}, {"inputs": after}, []
         )

@@ -63,8 +63,8 @@ POLICY |= {"definition": {"alternate-exchange": "amq.fanout"}}
     ],
 )
 def test_outbound_queue_bindings_follow_the_exchange_type(exchange, bindings, vhost, bound):
-    where = shop(exchanges={"orders": exchange, "spare": {}}, bindings=bindings, **vhost)
-    found = side("east", where).bindings
+    settings = shop(exchanges={"orders": exchange, "spare": {}}, bindings=bindings, **vhost)
+    found = side("east", settings).bindings
     assert [(item["routing_key"], item["arguments"]) for item in found] == bound
 
 
@@ -85,27 +85,29 @@ def test_each_queue_belongs_to_one_copy() -> None:
     exchanges = {"orders": {"alternate_exchange": "lost"}, "audit": {"type": "fanout"}, "lost": {}}
     ways = [("orders", "queue", "a"), ("orders", "to_exchange", "audit")]
     ways += [("audit", "queue", "b"), ("lost", "queue", "c")]
-    where = shop(
+    settings = shop(
         exchanges=exchanges,
         queues={name: {} for name in ("a", "b", "c", "dead")},
         bindings=[{"exchange": exchange, kind: to} for exchange, kind, to in ways],
     )
-    alone = describe_link_monitoring(link(kind="copy"), where).copies
+    alone = describe_link_monitoring(link(kind="copy"), settings).copies
     assert [item.queues for item in alone] == [("a", "b", "c")]
-    both = describe_link_monitoring(link(kind="copy", exchanges="^(orders|audit)$"), where).copies
+    both = describe_link_monitoring(
+        link(kind="copy", exchanges="^(orders|audit)$"), settings
+    ).copies
     assert {item.exchange: item.queues for item in both} == {"audit": ("b",), "orders": ("a", "c")}
 
 
 def test_no_pattern_is_longer_than_rabbitmq_takes() -> None:
     """However many exchanges are copied; what is the link's own has a prefix that nobody else has."""
     names = [f"{chr(97 + number % 26)}{number}-of-many" for number in range(80)]
-    where = shop(
+    settings = shop(
         exchanges={name: {"type": "topic"} for name in names},
         queues={"work": {}},
         bindings=[{"exchange": name, "queue": "work"} for name in names],
     )
     for region in ("east", "west"):
-        found = side(region, where, exchanges="of-many$")
+        found = side(region, settings, exchanges="of-many$")
         patterns = [item["pattern"] for item in found.policies if item["name"] != UNFETCHED_POLICY]
         patterns += [item[key] for item in found.permissions for key in ("configure", "read")]
         assert patterns

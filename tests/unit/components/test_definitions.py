@@ -88,11 +88,11 @@ def test_a_policy_for_all_objects_reaches_queues_and_exchanges() -> None:
         "all": {"pattern": ".*", "apply_to": "all", "priority": 1, "definition": both},
         "low": {"pattern": ".*", "definition": {"message-ttl": 2}},
     }
-    where = shop(queues={"orders": {"max_length": 5}}, policies=policies).topology
-    everywhere, _, own = build_definitions(where, {}, {}, LinkDefinitions())["policies"]
+    topology = shop(queues={"orders": {"max_length": 5}}, policies=policies).topology
+    everywhere, _, own = build_definitions(topology, {}, {}, LinkDefinitions())["policies"]
     assert everywhere["apply-to"] == "all"
     assert own["definition"] == {**both, "max-length": 5}
-    assert find_alternate_exchange(where.vhosts["shop"], "orders") == "audit"
+    assert find_alternate_exchange(topology.vhosts["shop"], "orders") == "audit"
 
 
 def test_transient_and_auto_delete_flags_reach_the_definitions() -> None:
@@ -206,16 +206,16 @@ def test_vhost_metadata_and_user_tags_are_rendered() -> None:
 
 
 def test_link_user_limits_follow_the_exchange_count() -> None:
-    where = shop(exchanges={"orders": {}, "audit2": {}})
-    (user,) = build_link_definitions("east", [link(exchanges="^orders$|^audit2$")], where).users
+    settings = shop(exchanges={"orders": {}, "audit2": {}})
+    (user,) = build_link_definitions("east", [link(exchanges="^orders$|^audit2$")], settings).users
     # A connection for heartbeats too.
     assert user["limits"] == {"max-connections": 12, "max-channels": 48}
 
 
 def test_overlong_backlog_pattern_does_not_match_heartbeat_queues() -> None:
     """Two policies of one priority for one queue: which of them holds would be by chance."""
-    where = shop(exchanges={name: {"type": "topic"} for name in ("orders", *MANY[:60])})
-    found = build_link_definitions("east", [link(exchanges="of-many$")], where)
+    settings = shop(exchanges={name: {"type": "topic"} for name in ("orders", *MANY[:60])})
+    found = build_link_definitions("east", [link(exchanges="of-many$")], settings)
     backlog, beats, _ = found.policies
     assert re.search(backlog["pattern"], f"federation: {MANY[59]} -> warren-dev-west")
     queue = "federation: warren.heartbeat -> warren-dev-west"
@@ -229,9 +229,9 @@ def test_link_backlogs_use_at_most_half_of_the_free_volume(exchanges: int, east:
     broker = {"storage": "10G", "configuration": {"disk_free_limit": "2G"}}
     existing = {"cloud": "existing", "context": "x", "broker": broker}
     regions = {name: ExistingRegion.model_validate(existing) for name in ("east", "west")}
-    where = shop(exchanges={f"e{number}": {} for number in range(exchanges)}, bindings=[])
+    settings = shop(exchanges={f"e{number}": {} for number in range(exchanges)}, bindings=[])
     links = [link(to=to, exchanges=".*") for to in ("west", "north")]
-    assert default_backlog_bytes(regions, links, where.topology) == {"east": east, "west": 10**9}
+    assert default_backlog_bytes(regions, links, settings.topology) == {"east": east, "west": 10**9}
 
 
 def test_another_generation_has_another_user_and_another_file() -> None:

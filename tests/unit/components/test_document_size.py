@@ -25,7 +25,7 @@ CONTEXT = Context("warren", "dev", "rabbit.lab", "rabbitmq")
 
 
 @pytest.fixture
-def small(monkeypatch):
+def small_secrets(monkeypatch):
     """Secrets of 20,000 bytes."""
     for module in (packing, document_size):
         monkeypatch.setattr(module, "MAX_OBJECT_BYTES", 20_000)
@@ -75,7 +75,7 @@ def test_size_counts_a_uri_per_load_balancer_address() -> None:
     assert 2 * uri <= of_three - of_one <= 2 * uri + 20
 
 
-@pytest.mark.usefixtures("small")
+@pytest.mark.usefixtures("small_secrets")
 def test_oversized_definitions_are_refused_naming_the_largest_part() -> None:
     values = {**crowded(100), "links": []}
     assert sum(measure_size_by_setting("west", CONTEXT, parse(values, "dev")).values()) > 20_000
@@ -95,7 +95,7 @@ def test_oversized_definitions_are_refused_naming_the_largest_part() -> None:
             refuse_large(CONTEXT, parse(values, "dev"))
 
 
-@pytest.mark.usefixtures("small")
+@pytest.mark.usefixtures("small_secrets")
 def test_plan_refuses_definitions_too_large_for_a_secret(tmp_path: Path) -> None:
     for name in ("Pulumi.yaml", "__main__.py"):
         (tmp_path / name).symlink_to(ROOT / name)

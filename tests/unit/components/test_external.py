@@ -42,7 +42,7 @@ def policy(pattern, key="federation-upstream", value="u"):
 
 
 @pytest.fixture(scope="module")
-def built():
+def recording():
     shovels = {"fetch": shovel(THEIRS, {"exchange": "orders"}), "send": shovel(OUT, THEIRS)}
     settings = parse(stack(shovels=shovels, **policy("^out$")), "dev")
 
@@ -57,34 +57,34 @@ def named(built, region, section, key="value"):
     return {item["name"]: item[key] for item in built.definitions(region)[section]}
 
 
-def test_only_the_primary_fetches_and_its_user_is_fenced(built):
-    east, west = (named(built, region, "parameters") for region in ("east", "west"))
+def test_only_the_primary_fetches_and_its_user_is_fenced(recording):
+    east, west = (named(recording, region, "parameters") for region in ("east", "west"))
     assert {"fetch", "send", "u"} <= set(east)
     assert {"fetch", "send", "u"} & set(west) == {"send"}
     assert east["fetch"]["dest-uri"] == "amqp://link-shovels@/shop"
-    assert "link-shovels" in named(built, "east", "global_parameters")["warren_fence"]["users"]
+    assert "link-shovels" in named(recording, "east", "global_parameters")["warren_fence"]["users"]
 
 
-def test_brokers_reach_and_verify_the_cluster(built):
-    uri = named(built, "east", "parameters")["fetch"]["src-uri"]
+def test_brokers_reach_and_verify_the_cluster(recording):
+    uri = named(recording, "east", "parameters")["fetch"]["src-uri"]
     assert uri.startswith("amqps://a%40b:hunter%2F2@192.0.2.7/%2F?")
     assert "cacertfile=/etc/rabbitmq-links/external.old.pem&verify=verify_peer" in uri
-    assert secret_content(built.one("Secret", "east-links"))["external.old.pem"] == CA
-    rule = built.one("NetworkPolicy", "east-brokers").inputs["spec"]["egress"][-1]
+    assert secret_content(recording.one("Secret", "east-links"))["external.old.pem"] == CA
+    rule = recording.one("NetworkPolicy", "east-brokers").inputs["spec"]["egress"][-1]
     assert (rule["to"], rule["ports"][0]["port"]) == ([{"ipBlock": {"cidr": "192.0.2.7/32"}}], 5671)
 
 
-def test_neither_a_preview_nor_a_comparison_shows_the_password(built):
-    assert not [item.name for item in built.custom() if "hunter" in str(item.seen)]
-    compared = str(_comparable_definitions(json.dumps(built.definitions("east")), "salt"))
+def test_neither_a_preview_nor_a_comparison_shows_the_password(recording):
+    assert not [item.name for item in recording.custom() if "hunter" in str(item.seen)]
+    compared = str(_comparable_definitions(json.dumps(recording.definitions("east")), "salt"))
     assert "a%40b@192.0.2.7" in compared
     assert "hunter" not in compared
 
 
-def test_external_links_violate_no_link_policy(built):
+def test_external_links_violate_no_link_policy(recording):
     resources = [
         resource_from_registration(x.urn, x.type, x.name, x.parent, x.inputs, x.protect)
-        for x in built.steps()
+        for x in recording.steps()
     ]
     assert "send" in str(
         [text["parameters"] for _, text in find_definitions(resources) if "parameters" in text]
@@ -94,15 +94,15 @@ def test_external_links_violate_no_link_policy(built):
     }
 
 
-def test_a_migration_is_prepared_in_all_regions_and_not_started(built):
+def test_a_migration_is_prepared_in_all_regions_and_not_started(recording):
     for region in ("east", "west"):
-        policies = named(built, region, "policies", "definition")
+        policies = named(recording, region, "policies", "definition")
         federated = {name: x for name, x in policies.items() if "federation-upstream-set" in x}
         assert list(federated) == ["warren.queue.orders.work"]
         assert federated["warren.queue.orders.work"]["overflow"] == "reject-publish"
         assert (
             "federation-upstream-set"
-            not in named(built, region, "parameters", "component").values()
+            not in named(recording, region, "parameters", "component").values()
         )
 
 

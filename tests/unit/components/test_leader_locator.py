@@ -26,24 +26,24 @@ def east(replicas=3, locator=None, queue=None):
 
 
 @pytest.fixture(scope="module")
-def plain():
+def default_region():
     return east()
 
 
-def test_three_brokers_with_replicated_queues_have_rabbitmqs_default(plain):
-    assert plain[0] == "client-local"
+def test_three_brokers_with_replicated_queues_have_rabbitmqs_default(default_region):
+    assert default_region[0] == "client-local"
     assert east(queue={**CLASSIC, "regions": ["west"]})[0] == "client-local"
 
 
 @pytest.mark.parametrize("change", [{"replicas": 5}, {"queue": CLASSIC}])
 def test_balanced_locator_is_set_without_a_restart_for_five_brokers_or_classic_queues(
-    plain, change
+    default_region, change
 ):
-    assert east(**change) == ("balanced", plain[1])
+    assert east(**change) == ("balanced", default_region[1])
 
 
 @pytest.mark.parametrize(("replicas", "locator"), [(3, "balanced"), (5, "client-local")])
-def test_the_stacks_own_locator_wins_and_restarts_the_brokers(plain, replicas, locator):
+def test_the_stacks_own_locator_wins_and_restarts_the_brokers(default_region, replicas, locator):
     found, pods = east(replicas, locator)
     assert found == locator
-    assert pods != plain[1]
+    assert pods != default_region[1]

@@ -24,7 +24,7 @@ ROOT = Path(__file__).parents[3]
 
 
 @pytest.fixture(autouse=True)
-def made_up():
+def example_kind():
     with register_link_kind_temporarily(KIND):
         yield
 

@@ -27,76 +27,78 @@ MAPS = "/api/v1/namespaces/space/configmaps/"
 JOBS = "/apis/batch/v1/namespaces/space/jobs/"
 
 
-def test_outputs_come_from_the_live_objects_and_a_password_is_made_once(make):
-    outputs = EmbeddedEngine(make()).up(ignore_progress).outputs
+def test_outputs_come_from_the_live_objects_and_a_password_is_made_once(make_project):
+    outputs = EmbeddedEngine(make_project()).up(ignore_progress).outputs
     assert outputs["address"] == "192.0.2.1"
     assert has_marker(outputs["password"], "secret")
     assert mask_secrets(outputs)["password"] == "[secret]"
     assert len(reveal_secrets(outputs)["password"]) == 20
-    again = EmbeddedEngine(make(maps=1)).up(ignore_progress).outputs
+    again = EmbeddedEngine(make_project(maps=1)).up(ignore_progress).outputs
     assert reveal_secrets(again)["password"] == reveal_secrets(outputs)["password"]
 
 
-def test_result_has_the_previous_primary(make):
+def test_result_has_the_previous_primary(make_project):
     program = f"{PROGRAM}\npulumi.export('primary', config.require('primary'))"
     found = [
-        EmbeddedEngine(make(program, primary=name)).up(ignore_progress).previous_primary
+        EmbeddedEngine(make_project(program, primary=name)).up(ignore_progress).previous_primary
         for name in ("east", "west", "west")
     ]
     assert found == ["", "east", "west"]
 
 
-def test_unregistered_resource_is_deleted(make, server):
-    run_embedded_up(make(maps=2))
+def test_unregistered_resource_is_deleted(make_project, server):
+    run_embedded_up(make_project(maps=2))
     assert f"{MAPS}map-1" in server.objects
-    assert run_embedded_up(make(maps=1))["delete"] == 1
+    assert run_embedded_up(make_project(maps=1))["delete"] == 1
     assert f"{MAPS}map-1" not in server.objects
     assert f"{MAPS}map-0" in server.objects
 
 
-def test_update_that_would_split_the_cluster_by_ca_is_refused(make, server):
+def test_update_that_would_split_the_cluster_by_ca_is_refused(make_project, server):
     """Those of a release in which a region's nodes knew one another by the stack's CA alone."""
     file = '[{server,[{cacertfile,"/etc/rabbitmq-tls/ca.crt"}]}].'
     options = repr({"inter_node_tls.config": file})
-    run_embedded_up(make(PROGRAM.replace('{"value": config.get("value") or "a"}', options), maps=1))
+    run_embedded_up(
+        make_project(PROGRAM.replace('{"value": config.get("value") or "a"}', options), maps=1)
+    )
     before = dict(server.objects)
-    engine = EmbeddedEngine(make(maps=1))
+    engine = EmbeddedEngine(make_project(maps=1))
     for refused in (engine.preview, engine.up):
         with pytest.raises(WarrenError, match=r"nodes_ca: both .*Nothing was changed"):
             refused(ignore_progress)
     assert server.objects == before
-    both = make(maps=1)
+    both = make_project(maps=1)
     agreed = replace(both, config={**both.config, "warren:tls": {"nodes_ca": "both"}})
     assert run_embedded_up(agreed)["update"] == 1
-    run_embedded_up(make(maps=1))
+    run_embedded_up(make_project(maps=1))
 
 
-def test_deleting_a_protected_resource_is_refused_before_any_change(make, server):
+def test_deleting_a_protected_resource_is_refused_before_any_change(make_project, server):
     program = PROGRAM.replace("depends_on=[space])", "depends_on=[space], protect=True)")
-    run_embedded_up(make(program, maps=1))
+    run_embedded_up(make_project(program, maps=1))
     before = dict(server.objects)
-    engine = EmbeddedEngine(make(program, maps=0))
+    engine = EmbeddedEngine(make_project(program, maps=0))
     for refused in (engine.preview, engine.up, engine.down):
         with pytest.raises(WarrenError, match=r"1 protected resource.*map-0"):
             refused(ignore_progress)
         assert server.objects == before
 
 
-def test_changed_input_updates_the_object(make, server):
-    run_embedded_up(make(maps=1))
-    assert run_embedded_up(make(maps=1, value="b"))["update"] == 1
+def test_changed_input_updates_the_object(make_project, server):
+    run_embedded_up(make_project(maps=1))
+    assert run_embedded_up(make_project(maps=1, value="b"))["update"] == 1
     assert server.objects[f"{MAPS}map-0"]["data"] == {"value": "b"}
 
 
-def test_a_renamed_object_is_made_before_the_old_one_goes(make, server):
-    run_embedded_up(make(job="one"))
-    assert run_embedded_up(make(job="two"))["replace"] == 1
+def test_a_renamed_object_is_made_before_the_old_one_goes(make_project, server):
+    run_embedded_up(make_project(job="one"))
+    assert run_embedded_up(make_project(job="two"))["replace"] == 1
     assert f"{JOBS}job-two" in server.objects
     assert f"{JOBS}job-one" not in server.objects
 
 
-def test_a_failed_job_fails_up_and_is_run_again(make, server):
-    project = make(job="one")
+def test_a_failed_job_fails_up_and_is_run_again(make_project, server):
+    project = make_project(job="one")
     server.fail_jobs = True
     with pytest.raises(WarrenError, match="backoff limit"):
         run_embedded_up(project)
@@ -105,8 +107,8 @@ def test_a_failed_job_fails_up_and_is_run_again(make, server):
     assert counts["replace"] == 1, "a job that failed has done nothing, and must run again"
 
 
-def test_down_takes_everything_and_forgets_the_passwords(make, server):
-    project = make(maps=2)
+def test_down_takes_everything_and_forgets_the_passwords(make_project, server):
+    project = make_project(maps=2)
     run_embedded_up(project)
     directory = project.directory / ".warren/test"
     assert stat.S_IMODE(directory.stat().st_mode) == 0o700
@@ -116,16 +118,16 @@ def test_down_takes_everything_and_forgets_the_passwords(make, server):
     assert not [*directory.glob("state.json*")]
 
 
-def test_a_damaged_state_is_named_with_its_backup(make):
-    project = make()
+def test_a_damaged_state_is_named_with_its_backup(make_project):
+    project = make_project()
     run_embedded_up(project)
     (project.directory / ".warren/test/state.json").write_text("{")
     with pytest.raises(WarrenError, match=r"state\.json\.bak"):
         run_embedded_up(project)
 
 
-def test_concurrent_run_names_the_lock_holder(make):
-    project = make()
+def test_concurrent_run_names_the_lock_holder(make_project):
+    project = make_project()
     with (
         lock_stack(project.directory / ".warren/test", "up --stack test"),
         pytest.raises(WarrenError, match=f"'up --stack test', process {os.getpid()}"),
@@ -133,16 +135,16 @@ def test_concurrent_run_names_the_lock_holder(make):
         run_embedded_up(project)
 
 
-def test_an_unreadable_kubeconfig_is_named(make):
-    project = make()
+def test_an_unreadable_kubeconfig_is_named(make_project):
+    project = make_project()
     (project.directory / "kubeconfig").unlink()
     with pytest.raises(WarrenError, match="Cannot read"):
         run_embedded_up(project)
 
 
 @pytest.mark.parametrize("made", [False, True])
-def test_a_server_that_does_not_answer_is_named_with_its_address(make, server, made):
-    project = make(maps=3)
+def test_a_server_that_does_not_answer_is_named_with_its_address(make_project, server, made):
+    project = make_project(maps=3)
     if made:
         run_embedded_up(project)
     server.close()
@@ -168,16 +170,16 @@ aws.s3.Bucket("bucket")
     ids=["an unknown context", "resources of a cloud"],
 )
 def test_wrong_context_or_cloud_resource_fails_before_any_request(
-    make, server, program, config, told
+    make_project, server, program, config, told
 ):
     with pytest.raises(WarrenError, match=told):
-        run_embedded_up(make(program, **config))
+        run_embedded_up(make_project(program, **config))
     assert server.requests == []
 
 
-def test_program_exception_propagates(make):
+def test_program_exception_propagates(make_project):
     with pytest.raises(ZeroDivisionError):
-        run_embedded_up(make("1 / 0"))
+        run_embedded_up(make_project("1 / 0"))
 
 
 RUN = """
@@ -207,14 +209,14 @@ def until(holds):
 
 
 @pytest.mark.parametrize("moment", mark_others_as_soak(range(8), 0, 3, 6))
-def test_killed_run_resumes_without_orphans(make, server, moment):
+def test_killed_run_resumes_without_orphans(make_project, server, moment):
     """SIGKILL after the n-th change; then a run with fewer objects must still know of all."""
-    project = make(maps=6, job="one")
+    project = make_project(maps=6, job="one")
     process = started(project)
     until(lambda: len(server.requests) > moment or process.poll() is not None)
     process.kill()
     process.communicate()
-    run_embedded_up(make(maps=1, job="two"))
+    run_embedded_up(make_project(maps=1, job="two"))
     made = {path for path in server.objects if path.startswith((MAPS, JOBS))}
     assert made == {f"{MAPS}map-0", f"{JOBS}job-two"}
     state = json.loads((project.directory / ".warren/test/state.json").read_text())
@@ -222,9 +224,9 @@ def test_killed_run_resumes_without_orphans(make, server, moment):
 
 
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM])
-def test_ctrl_c_ends_the_waits_and_the_next_run_goes_on(make, server, number):
+def test_ctrl_c_ends_the_waits_and_the_next_run_goes_on(make_project, server, number):
     """Waiting for a Job that never completes must not hold Ctrl-C up for ten minutes."""
-    project = make(maps=2, job="one")
+    project = make_project(maps=2, job="one")
     server.never_ready = True
     process = started(project)
     until(lambda: f"{JOBS}job-one" in server.objects)
@@ -242,9 +244,9 @@ def test_ctrl_c_ends_the_waits_and_the_next_run_goes_on(make, server, number):
     assert counts.keys() <= {"same", "create"}, "what was under way is not made a second time"
 
 
-def test_another_cluster_behind_the_same_context_is_refused(make, server):
+def test_another_cluster_behind_the_same_context_is_refused(make_project, server):
     """A kubeconfig that was pointed elsewhere must not build, or delete, in a stranger's cluster."""
-    project = make(maps=1)
+    project = make_project(maps=1)
     run_embedded_up(project)
     server.identity = "uid-of-another"
     changes = len(server.requests)
@@ -271,29 +273,29 @@ for name, file in (("east", "kubeconfig"), ("west", config.require("file"))):
 
 
 @pytest.mark.parametrize("way", ["same", "absolute", "link"])
-def test_two_regions_in_one_cluster_are_refused(make, server, way):
+def test_two_regions_in_one_cluster_are_refused(make_project, server, way):
     """Settings see that only where the files are written alike."""
-    project = make(TWO)
+    project = make_project(TWO)
     file = project.directory / "kubeconfig"
     (project.directory / "link").symlink_to(file)
     paths = {"same": "kubeconfig", "absolute": str(file), "link": "link"}
     same = r"'(east|west)' and '(east|west)' point to the same cluster"
     with pytest.raises(WarrenError, match=same):
-        run_embedded_up(make(TWO, type=REGION, file=paths[way]))
+        run_embedded_up(make_project(TWO, type=REGION, file=paths[way]))
     assert not [item for item in server.objects if "namespaces" in item][1:]
-    other = make(TWO, type="'own:Cloud'", file=paths[way])
+    other = make_project(TWO, type="'own:Cloud'", file=paths[way])
     assert run_embedded_up(other)["create"], "what is no region of warren's may share one"
     assert run_embedded_up(other)
 
 
-def test_renamed_region_reuses_its_cluster(make, server):
+def test_renamed_region_reuses_its_cluster(make_project, server):
     one = TWO.replace('("west", config.require("file"))', "")
-    run_embedded_up(make(one, type=REGION))
-    assert run_embedded_up(make(one.replace('"east"', '"ost"'), type=REGION))["delete"]
+    run_embedded_up(make_project(one, type=REGION))
+    assert run_embedded_up(make_project(one.replace('"east"', '"ost"'), type=REGION))["delete"]
 
 
-def test_a_rebuilt_cluster_is_filled_again_with_the_same_passwords(make, server):
-    project = make(maps=1)
+def test_a_rebuilt_cluster_is_filled_again_with_the_same_passwords(make_project, server):
+    project = make_project(maps=1)
     first = reveal_secrets(EmbeddedEngine(project).up(ignore_progress).outputs)["password"]
     server.identity = "uid-of-the-new"
     server.objects.clear()
@@ -303,8 +305,8 @@ def test_a_rebuilt_cluster_is_filled_again_with_the_same_passwords(make, server)
     assert run_embedded_up(project) == {"same": 6}, "and from then on it is the stack's cluster"
 
 
-def test_unreadable_cluster_identity_gives_a_warning(make, server):
-    project = make(maps=1)
+def test_unreadable_cluster_identity_gives_a_warning(make_project, server):
+    project = make_project(maps=1)
     run_embedded_up(project)
     server.identity = None
     said: list[str] = []
@@ -315,8 +317,8 @@ def test_unreadable_cluster_identity_gives_a_warning(make, server):
         run_embedded_up(project)
 
 
-def test_down_forgets_an_unreachable_cluster_only_with_skip_unreachable(make, server):
-    project = make(maps=1)
+def test_down_forgets_an_unreachable_cluster_only_with_skip_unreachable(make_project, server):
+    project = make_project(maps=1)
     run_embedded_up(project)
     server.close()
     with pytest.raises(WarrenError, match="warren down --skip-unreachable"):

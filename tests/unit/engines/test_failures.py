@@ -10,7 +10,7 @@ from warren.runtime.stopping import INTERRUPTED, Stop
 
 
 def test_interrupted_up_reports_only_the_interruption(
-    make: Make, monkeypatch: pytest.MonkeyPatch
+    make_project: Make, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """What waited for it fails too, by way of the SDK."""
 
@@ -21,14 +21,14 @@ def test_interrupted_up_reports_only_the_interruption(
     own = Stop.raise_if_stopped
     monkeypatch.setattr(Stop, "raise_if_stopped", check)
     with pytest.raises(WarrenError, match=r"^Interrupted\.") as caught:
-        run_embedded_up(make(maps=3))
+        run_embedded_up(make_project(maps=3))
     assert caught.value.exit_code == INTERRUPTED
 
 
-def test_unsupported_invoke_suggests_the_pulumi_engine(make: Make) -> None:
+def test_unsupported_invoke_suggests_the_pulumi_engine(make_project: Make) -> None:
     program = "import pulumi\npulumi.runtime.invoke('aws:index:ask', {})\n"
     with pytest.raises(
         WarrenError, match="the function aws:index:ask, which the program calls"
     ) as caught:
-        run_embedded_up(make(program))
+        run_embedded_up(make_project(program))
     assert "--engine pulumi" in caught.value.remedy

@@ -70,21 +70,21 @@ def test_replaced_object_keeps_its_ignored_fields() -> None:
 
 
 @pytest.mark.parametrize("change", [{"wait": 2}, {"service": "b"}])
-def test_up_keeps_autoscaled_replicas(make, server, change):
+def test_up_keeps_autoscaled_replicas(make_project, server, change):
     """Also where the StatefulSet is made anew, as for another service."""
-    run_embedded_up(make(PROGRAM))
+    run_embedded_up(make_project(PROGRAM))
     live = server.objects[SET]
     assert live["spec"]["replicas"] == 3
     live["spec"]["replicas"] = 5
     live["metadata"]["managedFields"] = scaled(5)["metadata"]["managedFields"]
-    run_embedded_up(make(PROGRAM, **change))
+    run_embedded_up(make_project(PROGRAM, **change))
     applied = server.objects[SET]["applied"]["spec"]
     assert applied["minReadySeconds"] == change.get("wait", 1)
     assert applied.get("replicas") == (5 if "service" in change else None)
 
 
-def test_up_keeps_an_ignored_field_that_it_manages(make, server):
-    run_embedded_up(make(PROGRAM))
+def test_up_keeps_an_ignored_field_that_it_manages(make_project, server):
+    run_embedded_up(make_project(PROGRAM))
     server.objects[SET]["spec"]["replicas"] = 5
-    run_embedded_up(make(PROGRAM, wait=2))
+    run_embedded_up(make_project(PROGRAM, wait=2))
     assert server.objects[SET]["applied"]["spec"]["replicas"] == 5

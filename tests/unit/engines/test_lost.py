@@ -100,7 +100,7 @@ class Two:
 
 
 @pytest.fixture
-def two(tmp_path):
+def two_regions(tmp_path):
     found = Two(tmp_path)
     yield found
     found.east.close()
@@ -108,45 +108,49 @@ def two(tmp_path):
 
 
 @pytest.fixture
-def undialled(two):
+def forbid_west(two_regions):
     """From its call on, a connection to west fails the test."""
     before: list[int] = []
-    yield lambda: before.append(two.west.connections)
+    yield lambda: before.append(two_regions.west.connections)
     assert before, "the test never said from when on"
-    assert two.west.connections == before[0], "the lost region's cluster was dialled"
+    assert two_regions.west.connections == before[0], "the lost region's cluster was dialled"
 
 
-def test_up_skips_the_lost_region_and_updates_the_other(two, undialled):
-    two.up(extra="one two")
-    undialled()
-    objects, known = dict(two.west.objects), two.entries()
-    found = two.up("west", extra="one three", value="b", port=5672)
+def test_up_skips_the_lost_region_and_updates_the_other(two_regions, forbid_west):
+    two_regions.up(extra="one two")
+    forbid_west()
+    objects, known = dict(two_regions.west.objects), two_regions.entries()
+    found = two_regions.up("west", extra="one three", value="b", port=5672)
     # Changed: entry, link, one; gone: two; new: three. Of west all of it stays, of east none.
     assert found.lost == {"west": 5}
     assert found.counts["kept"] == 5
     assert (found.counts["create"], found.counts["delete"], found.counts["update"]) == (1, 1, 3)
     assert found.changes == 5
     assert not [line for line in found.changed if "west" in line]
-    assert two.west.objects == objects
+    assert two_regions.west.objects == objects
     assert found.outputs["west"] == "192.0.2.2"
-    assert two.east.objects[f"{MAPS}link"]["data"]["to"] == "192.0.2.2", "as it was last seen"
-    assert two.east.objects[f"{MAPS}one"]["data"] == {"value": "b"}
-    assert f"{MAPS}two" not in two.east.objects
-    now = two.entries()
+    assert two_regions.east.objects[f"{MAPS}link"]["data"]["to"] == "192.0.2.2", (
+        "as it was last seen"
+    )
+    assert two_regions.east.objects[f"{MAPS}one"]["data"] == {"value": "b"}
+    assert f"{MAPS}two" not in two_regions.east.objects
+    now = two_regions.entries()
     west = [name for name in known if name.startswith("west")]
     assert len(west) == 6
     assert {name: now[name] for name in west} == {name: known[name] for name in west}
     assert "west-three" not in now
 
 
-def test_up_changes_nothing_and_suggests_dr_lost_for_an_unreachable_region(two: Two) -> None:
+def test_up_changes_nothing_and_suggests_dr_lost_for_an_unreachable_region(
+    two_regions: Two,
+) -> None:
     """Not even in the other region, whose change would be half of one."""
-    two.up()
-    two.west.close()
-    before, said = dict(two.east.objects), list[str]()
+    two_regions.up()
+    two_regions.west.close()
+    before, said = dict(two_regions.east.objects), list[str]()
     with pytest.raises(WarrenError) as told:
-        EmbeddedEngine(two.project(value="b")).up(said.append)
-    assert two.east.objects == before
+        EmbeddedEngine(two_regions.project(value="b")).up(said.append)
+    assert two_regions.east.objects == before
     assert told.value.remedy.startswith("Nothing was changed. If west is lost, add lost: [west]")
     assert "warren failover --to REGION --lost west" in told.value.remedy
     (waits,) = [text for text in said if "retrying twice" in text]
@@ -155,36 +159,36 @@ def test_up_changes_nothing_and_suggests_dr_lost_for_an_unreachable_region(two: 
     )
 
 
-def test_passwords_are_generated_while_a_region_is_lost(two, undialled):
-    two.up()
-    undialled()
+def test_passwords_are_generated_while_a_region_is_lost(two_regions, forbid_west):
+    two_regions.up()
+    forbid_west()
     secret = "/api/v1/namespaces/space/secrets/secret"
-    before = two.west.objects[secret]["applied"]
-    found = two.up("west", length=30)
+    before = two_regions.west.objects[secret]["applied"]
+    found = two_regions.up("west", length=30)
     assert (found.counts["replace"], found.counts["update"], found.lost) == (1, 1, {"west": 1})
-    assert two.west.objects[secret]["applied"] == before
-    assert len(two.east.objects[secret]["applied"]["stringData"]["password"]) == 30
+    assert two_regions.west.objects[secret]["applied"] == before
+    assert len(two_regions.east.objects[secret]["applied"]["stringData"]["password"]) == 30
 
 
-def test_up_applies_skipped_changes_when_the_region_is_no_longer_lost(two: Two) -> None:
-    two.up(extra="one two")
+def test_up_applies_skipped_changes_when_the_region_is_no_longer_lost(two_regions: Two) -> None:
+    two_regions.up(extra="one two")
     change = {"extra": "one three", "value": "b", "port": 5672}
-    two.up("west", **change)
-    found = two.up(**change)
+    two_regions.up("west", **change)
+    found = two_regions.up(**change)
     assert found.lost == {}
     assert (found.counts["create"], found.counts["delete"], found.counts["update"]) == (1, 1, 3)
-    assert {f"{MAPS}one", f"{MAPS}three"} <= set(two.west.objects)
-    assert f"{MAPS}two" not in two.west.objects
-    assert set(two.up(**change).counts) == {"same"}
+    assert {f"{MAPS}one", f"{MAPS}three"} <= set(two_regions.west.objects)
+    assert f"{MAPS}two" not in two_regions.west.objects
+    assert set(two_regions.up(**change).counts) == {"same"}
 
 
-def test_preview_marks_skipped_changes_without_contacting_the_lost_region(two, undialled):
-    two.up(extra="one two")
-    undialled()
+def test_preview_marks_skipped_changes_without_contacting_the_lost_region(two_regions, forbid_west):
+    two_regions.up(extra="one two")
+    forbid_west()
     change = {"extra": "one three", "value": "b", "port": 5672}
-    found = two.preview("west", **change)
+    found = two_regions.preview("west", **change)
     assert found.lost == {"west": 5}
-    done = two.up("west", **change)
+    done = two_regions.up("west", **change)
     assert found.changes == done.changes == 5
     for operation in ("create", "update", "replace", "delete", "kept"):
         assert found.counts[operation] == done.counts.get(operation, 0)
@@ -194,88 +198,90 @@ def test_preview_marks_skipped_changes_without_contacting_the_lost_region(two, u
     assert "west is lost (dr.lost) and skipped: 5 resources would change there" in shown
     assert found.to_json()["lost"] == {"west": 5}
     assert (
-        format_plan_tree(two.preview("west", **change)).splitlines()[-2].startswith("west is lost")
+        format_plan_tree(two_regions.preview("west", **change))
+        .splitlines()[-2]
+        .startswith("west is lost")
     )
 
 
-def test_lost_region_without_pending_changes_is_reported(two, undialled):
-    two.up()
-    undialled()
-    found = two.up("west")
+def test_lost_region_without_pending_changes_is_reported(two_regions, forbid_west):
+    two_regions.up()
+    forbid_west()
+    found = two_regions.up("west")
     assert found.changes == 0
     assert found.to_json()["lost"] == {"west": 0}
     told = text.format_up_summary(found, lab_changed=False)
     assert told.splitlines()[1] == "west is lost (dr.lost) and skipped: it has no pending changes"
-    assert two.preview("west").changes == 0
+    assert two_regions.preview("west").changes == 0
 
 
-def test_failed_run_keeps_the_lost_regions_address(two, undialled):
+def test_failed_run_keeps_the_lost_regions_address(two_regions, forbid_west):
     """The day begins with an `up` that fails since the region is gone."""
-    two.up()
-    handle = two.west.handle
-    two.west.handle = lambda method, path, body: (
+    two_regions.up()
+    handle = two_regions.west.handle
+    two_regions.west.handle = lambda method, path, body: (
         (500, {"reason": "X", "message": "gone"})
         if method == "PATCH" and path == SERVICE
         else handle(method, path, body)
     )
     with pytest.raises(WarrenError, match="gone"):
-        two.up(port=5672)
-    assert two.entries()["west-entry"]["intent"] == "update"
-    undialled()
-    found = two.up("west", port=5672)
+        two_regions.up(port=5672)
+    assert two_regions.entries()["west-entry"]["intent"] == "update"
+    forbid_west()
+    found = two_regions.up("west", port=5672)
     assert found.outputs["west"] == "192.0.2.2"
-    assert two.east.objects[f"{MAPS}link"]["data"]["to"] == "192.0.2.2"
+    assert two_regions.east.objects[f"{MAPS}link"]["data"]["to"] == "192.0.2.2"
     assert found.lost["west"] >= 1
 
 
-def test_down_skips_the_lost_region_and_keeps_its_state(two, undialled):
-    two.up()
-    undialled()
-    objects = dict(two.west.objects)
-    found = EmbeddedEngine(two.project("west")).down(ignore_progress)
+def test_down_skips_the_lost_region_and_keeps_its_state(two_regions, forbid_west):
+    two_regions.up()
+    forbid_west()
+    objects = dict(two_regions.west.objects)
+    found = EmbeddedEngine(two_regions.project("west")).down(ignore_progress)
     assert found.lost == {"west": 4}, "its provider, its Secret, its Service, its link"
     assert found.counts == {"delete": 6, "kept": 4}
-    assert two.west.objects == objects
-    assert not [path for path in two.east.objects if path.startswith(MAPS)]
-    assert sorted(two.entries()) == ["west", "west-entry", "west-link", "west-secret"]
+    assert two_regions.west.objects == objects
+    assert not [path for path in two_regions.east.objects if path.startswith(MAPS)]
+    assert sorted(two_regions.entries()) == ["west", "west-entry", "west-link", "west-secret"]
 
 
-def test_second_down_deletes_the_returned_region(two: Two) -> None:
-    two.up()
-    EmbeddedEngine(two.project("west")).down(ignore_progress)
-    EmbeddedEngine(two.project()).down(ignore_progress)
-    assert not [path for path in two.west.objects if "/space/" in path]
-    assert not (two.directory / ".warren/test/state.json").exists()
+def test_second_down_deletes_the_returned_region(two_regions: Two) -> None:
+    two_regions.up()
+    EmbeddedEngine(two_regions.project("west")).down(ignore_progress)
+    EmbeddedEngine(two_regions.project()).down(ignore_progress)
+    assert not [path for path in two_regions.west.objects if "/space/" in path]
+    assert not (two_regions.directory / ".warren/test/state.json").exists()
 
 
-def test_down_with_skip_unreachable_forgets_the_lost_region(two, undialled):
-    two.up()
-    undialled()
+def test_down_with_skip_unreachable_forgets_the_lost_region(two_regions, forbid_west):
+    two_regions.up()
+    forbid_west()
     said: list[str] = []
     options = EngineOptions(skip_unreachable=True)
-    EmbeddedEngine(two.project("west"), options).down(said.append)
+    EmbeddedEngine(two_regions.project("west"), options).down(said.append)
     assert any("west is lost (dr.lost): skipped" in line for line in said)
-    assert not (two.directory / ".warren/test/state.json").exists()
+    assert not (two_regions.directory / ".warren/test/state.json").exists()
 
 
-def test_protected_resource_in_a_lost_region_blocks_no_other_region(two, undialled):
-    two.up(extra="one", protect="yes")
-    undialled()
-    two.up("west", extra="one")
-    assert two.entries()["west-one"]["protect"]
-    assert not two.entries()["east-one"]["protect"]
-    assert two.up("west").counts["delete"] == 1
-    EmbeddedEngine(two.project("west")).down(ignore_progress)
-    assert "west-one" in two.entries()
+def test_protected_resource_in_a_lost_region_blocks_no_other_region(two_regions, forbid_west):
+    two_regions.up(extra="one", protect="yes")
+    forbid_west()
+    two_regions.up("west", extra="one")
+    assert two_regions.entries()["west-one"]["protect"]
+    assert not two_regions.entries()["east-one"]["protect"]
+    assert two_regions.up("west").counts["delete"] == 1
+    EmbeddedEngine(two_regions.project("west")).down(ignore_progress)
+    assert "west-one" in two_regions.entries()
 
 
-def test_lost_region_that_was_never_deployed_is_refused(two, undialled):
-    undialled()
+def test_lost_region_that_was_never_deployed_is_refused(two_regions, forbid_west):
+    forbid_west()
     told = r"'west' is in dr\.lost, but was never deployed.*warren:regions"
-    for run in (two.up, two.preview):
+    for run in (two_regions.up, two_regions.preview):
         with pytest.raises(WarrenError, match=told):
             run("west")
-    assert two.east.connections == 0
+    assert two_regions.east.connections == 0
 
 
 @pytest.mark.parametrize(

@@ -22,8 +22,8 @@ def runs(directory):
     return count
 
 
-def test_the_program_runs_once_and_each_object_is_looked_at(make, server, tmp_path):
-    project = make(COUNTED + PROGRAM, maps=2, job="one")
+def test_the_program_runs_once_and_each_object_is_looked_at(make_project, server, tmp_path):
+    project = make_project(COUNTED + PROGRAM, maps=2, job="one")
     assert run_embedded_up(project)["create"] == 8
     assert runs(tmp_path) == 2, "planned, and made"
     file = tmp_path / ".warren/test/state.json"
@@ -40,8 +40,8 @@ def test_the_program_runs_once_and_each_object_is_looked_at(make, server, tmp_pa
 
 
 @pytest.mark.parametrize("listed", [None, 1])
-def test_objects_missing_from_a_list_are_fetched_singly(make, server, listed):
-    project = make(PROGRAM, maps=3)
+def test_objects_missing_from_a_list_are_fetched_singly(make_project, server, listed):
+    project = make_project(PROGRAM, maps=3)
     run_embedded_up(project)
     server.looked.clear()
     server.listed = listed
@@ -50,8 +50,8 @@ def test_objects_missing_from_a_list_are_fetched_singly(make, server, listed):
     assert len(maps) == 3 - (listed or 0)
 
 
-def test_stale_state_backup_is_rewritten(make, tmp_path):
-    project = make(PROGRAM, maps=1)
+def test_stale_state_backup_is_rewritten(make_project, tmp_path):
+    project = make_project(PROGRAM, maps=1)
     run_embedded_up(project)
     file = tmp_path / ".warren/test/state.json"
     backup = file.with_suffix(".json.bak")
@@ -63,8 +63,8 @@ def test_stale_state_backup_is_rewritten(make, tmp_path):
     assert backup.stat().st_mode & 0o777 == 0o600
 
 
-def test_object_modified_by_another_writer_is_applied_again(make, server):
-    project = make(PROGRAM, maps=2)
+def test_object_modified_by_another_writer_is_applied_again(make_project, server):
+    project = make_project(PROGRAM, maps=2)
     run_embedded_up(project)
     server.requests.clear()
     server.written(MAP, data={"by": "hand"}, applied={})
@@ -73,8 +73,8 @@ def test_object_modified_by_another_writer_is_applied_again(make, server):
     assert server.objects[MAP]["data"] != {"by": "hand"}
 
 
-def test_deleted_object_is_recreated_and_counted_once(make, server, tmp_path):
-    project = make(COUNTED + PROGRAM, maps=2)
+def test_deleted_object_is_recreated_and_counted_once(make_project, server, tmp_path):
+    project = make_project(COUNTED + PROGRAM, maps=2)
     run_embedded_up(project)
     runs(tmp_path)
     del server.objects[MAP]
@@ -87,8 +87,8 @@ def test_deleted_object_is_recreated_and_counted_once(make, server, tmp_path):
     assert MAP in server.objects
 
 
-def test_changed_load_balancer_address_reaches_the_outputs(make, server, monkeypatch):
-    project = make(PROGRAM, maps=1)
+def test_changed_load_balancer_address_reaches_the_outputs(make_project, server, monkeypatch):
+    project = make_project(PROGRAM, maps=1)
     run_embedded_up(project)
     moved = {"loadBalancer": {"ingress": [{"ip": "192.0.2.2"}]}}
     server.written(SERVICE, status=moved)
@@ -98,12 +98,12 @@ def test_changed_load_balancer_address_reaches_the_outputs(make, server, monkeyp
     assert result.counts == {"same": 6}
 
 
-def test_changed_program_or_config_is_run_again(make, tmp_path):
-    run_embedded_up(make(COUNTED + PROGRAM, maps=1))
+def test_changed_program_or_config_is_run_again(make_project, tmp_path):
+    run_embedded_up(make_project(COUNTED + PROGRAM, maps=1))
     runs(tmp_path)
-    assert run_embedded_up(make(COUNTED + PROGRAM, maps=2))["create"] == 1
+    assert run_embedded_up(make_project(COUNTED + PROGRAM, maps=2))["create"] == 1
     assert runs(tmp_path) == 2
     more = COUNTED + PROGRAM + 'pulumi.export("more", 1)\n'
-    project = make(more, maps=2)
+    project = make_project(more, maps=2)
     assert EmbeddedEngine(project).up(ignore_progress).outputs["more"] == 1
     assert runs(tmp_path) == 2, "its outputs are other ones"

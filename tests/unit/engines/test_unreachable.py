@@ -22,7 +22,7 @@ Make = Callable[..., Project]
 
 @pytest.mark.parametrize("operation", ["preview", "up", "outputs", "down"])
 def test_with_pulumi_only_down_advises_to_delete_the_stack(
-    make: Make, monkeypatch: pytest.MonkeyPatch, tmp_path: Path, operation: str
+    make_project: Make, monkeypatch: pytest.MonkeyPatch, tmp_path: Path, operation: str
 ) -> None:
     def fail(*_: Any, **__: Any) -> None:
         said = "error: configured Kubernetes cluster is unreachable: dial tcp"
@@ -31,17 +31,17 @@ def test_with_pulumi_only_down_advises_to_delete_the_stack(
     monkeypatch.setenv("PULUMI_BACKEND_URL", f"file://{tmp_path}")
     for first_step in ("_open_workspace", "_select_stack", "_create_stack"):
         monkeypatch.setattr(engine.PulumiEngine, first_step, fail)
-    run = getattr(engine.PulumiEngine(make()), operation)
+    run = getattr(engine.PulumiEngine(make_project()), operation)
     with pytest.raises(WarrenError, match=r"add it to dr\.lost") as told:
         run() if operation == "outputs" else run(ignore_progress)
     assert ("warren down" in str(told.value)) is (operation == "down")
 
 
 def test_an_up_that_removes_an_unreachable_cluster_does_not_advise_to_delete_the_stack(
-    make: Make, server: ApiServer
+    make_project: Make, server: ApiServer
 ) -> None:
-    run_embedded_up(make(maps=1))
+    run_embedded_up(make_project(maps=1))
     server.close()
     with pytest.raises(WarrenError, match=r"Nothing was deleted.*add it to dr\.lost") as told:
-        EmbeddedEngine(make("import pulumi")).up(ignore_progress)
+        EmbeddedEngine(make_project("import pulumi")).up(ignore_progress)
     assert "warren down" not in str(told.value)

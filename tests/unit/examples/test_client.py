@@ -227,11 +227,11 @@ def test_an_address_needs_no_name_server() -> None:
 
 
 @pytest.fixture
-def quickly(monkeypatch: pytest.MonkeyPatch) -> None:
+def frequent_lookups(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(following, "EVERY_SECONDS", 0.05)
 
 
-@pytest.mark.usefixtures("quickly")
+@pytest.mark.usefixtures("frequent_lookups")
 def test_dns_change_is_noticed_while_connected(settings: Settings) -> None:
     with _server(["10.0.0.1", "10.0.0.1", "10.0.0.2"]) as server:
         own = dataclasses.replace(settings, name_servers=(server,))
@@ -239,7 +239,7 @@ def test_dns_change_is_noticed_while_connected(settings: Settings) -> None:
             assert left.wait(10)
 
 
-@pytest.mark.usefixtures("quickly")
+@pytest.mark.usefixtures("frequent_lookups")
 def test_failed_lookup_is_not_treated_as_a_dns_change(settings: Settings) -> None:
     with _server(["10.0.0.1"]) as server:
         own = dataclasses.replace(settings, name_servers=(server,))
@@ -247,7 +247,7 @@ def test_failed_lookup_is_not_treated_as_a_dns_change(settings: Settings) -> Non
             assert not left.wait(0.5)
 
 
-@pytest.mark.usefixtures("quickly")
+@pytest.mark.usefixtures("frequent_lookups")
 def test_backoff_ends_when_the_name_moves(settings: Settings) -> None:
     backoff = Backoff(1, 30, 2, chance=lambda: 1.0)
     assert [backoff.wait() for _ in range(6)][-1] == 30
@@ -261,7 +261,7 @@ def test_backoff_ends_when_the_name_moves(settings: Settings) -> None:
     assert backoff.wait() == 1, "what failed in the old region says nothing of the new one"
 
 
-@pytest.mark.usefixtures("quickly")
+@pytest.mark.usefixtures("frequent_lookups")
 def test_silent_region_is_left_when_the_name_moves(
     settings: Settings, monkeypatch: pytest.MonkeyPatch
 ) -> None:

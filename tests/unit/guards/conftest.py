@@ -1,3 +1,3 @@
-from tests.unit.guards.deployed import deployed
+from tests.unit.guards.deployed import deployed_stack
 
-__all__ = ["deployed"]
+__all__ = ["deployed_stack"]

@@ -53,7 +53,7 @@ class Stack:
 
 
 @pytest.fixture(scope="module")
-def deployed(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
+def deployed_stack(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
     """With a second vhost, a user, and secrets of the second generation."""
     directory = tmp_path_factory.mktemp("deployed")
     for name in ("__main__.py", "Pulumi.yaml"):

@@ -47,29 +47,29 @@ LOSSES = {
 
 
 @pytest.mark.parametrize(("changes", "names", "text"), LOSSES.values(), ids=LOSSES)
-def test_a_loss_is_refused_until_the_stack_file_accepts_it(deployed, changes, names, text):
-    requests = [len(server.requests) for server in deployed.servers.values()]
+def test_a_loss_is_refused_until_the_stack_file_accepts_it(deployed_stack, changes, names, text):
+    requests = [len(server.requests) for server in deployed_stack.servers.values()]
     with pytest.raises(RefusedError, match=re.escape(text)) as refused:
-        deployed.engine(changes).up(ignore_progress)
-    assert [len(server.requests) for server in deployed.servers.values()] == requests
+        deployed_stack.engine(changes).up(ignore_progress)
+    assert [len(server.requests) for server in deployed_stack.servers.values()] == requests
     key, _, accepted = str(refused.value).splitlines()[-1].strip().partition(": ")
     assert (key, sorted(json.loads(accepted))) == ("warren:accept_loss", names)
-    assert text in deployed.list_warnings({**changes, "accept_loss": names})
+    assert text in deployed_stack.list_warnings({**changes, "accept_loss": names})
 
 
-def test_accepting_one_loss_does_not_accept_another(deployed):
+def test_accepting_one_loss_does_not_accept_another(deployed_stack):
     changes = {"namespace": "other", "accept_loss": ["region/east", "brokers/west"]}
     with pytest.raises(RefusedError, match="west: namespace") as refused:
-        deployed.engine(changes).preview(ignore_progress)
+        deployed_stack.engine(changes).preview(ignore_progress)
     assert "east: " not in str(refused.value)
 
 
-def test_an_unchanged_stack_gets_no_warning(deployed):
-    assert deployed.list_warnings({}) == ""
+def test_an_unchanged_stack_gets_no_warning(deployed_stack):
+    assert deployed_stack.list_warnings({}) == ""
 
 
-def test_intended_changes_pass_with_warnings(deployed):
-    warnings = deployed.list_warnings(
+def test_intended_changes_pass_with_warnings(deployed_stack):
+    warnings = deployed_stack.list_warnings(
         {
             "broker.replicas": 5,
             "broker.cookie_generation": 3,
@@ -92,46 +92,52 @@ def test_intended_changes_pass_with_warnings(deployed):
         assert text in warnings
 
 
-def test_loss_in_a_lost_region_is_postponed(deployed):
-    assert deployed.list_warnings({"dr.lost": ["west"], "regions.west.broker.replicas": 1}) == ""
+def test_loss_in_a_lost_region_is_postponed(deployed_stack):
+    assert (
+        deployed_stack.list_warnings({"dr.lost": ["west"], "regions.west.broker.replicas": 1}) == ""
+    )
 
 
-def test_losses_checked_by_up_are_accepted(deployed):
-    project = deployed.engine({"regions.east.broker.replicas": 1}).project
+def test_losses_checked_by_up_are_accepted(deployed_stack):
+    project = deployed_stack.engine({"regions.east.broker.replicas": 1}).project
     plan = EmbeddedEngine(project.accept_losses(["brokers/east"])).preview(ignore_progress)
     assert ("update", "east") in [
         (one.op, one.name) for one in plan.steps if "StatefulSet" in one.type
     ]
 
 
-def test_another_primary_at_the_same_epoch_is_refused(deployed):
+def test_another_primary_at_the_same_epoch_is_refused(deployed_stack):
     with pytest.raises(RefusedError, match=r"warren:dr\.epoch: east was deployed .* write 2"):
-        deployed.engine({"dr.primary": "west", "dr.standby": ["east"]}).up(ignore_progress)
+        deployed_stack.engine({"dr.primary": "west", "dr.standby": ["east"]}).up(ignore_progress)
 
 
-def test_preview_warns_of_a_promotion_and_its_delivery(deployed):
+def test_preview_warns_of_a_promotion_and_its_delivery(deployed_stack):
     roles = {"dr.primary": "west", "dr.standby": ["east"], "dr.epoch": 2}
-    assert "If east is lost, add it to dr.lost" in deployed.list_warnings(roles)
-    lost = deployed.list_warnings({**roles, "dr.lost": ["east"]})
+    assert "If east is lost, add it to dr.lost" in deployed_stack.list_warnings(roles)
+    lost = deployed_stack.list_warnings({**roles, "dr.lost": ["east"]})
     assert "west replaces east, which is lost, and delivers its unacknowledged messages" in lost
 
 
-def test_invalid_accept_loss_entry_is_refused(deployed):
+def test_invalid_accept_loss_entry_is_refused(deployed_stack):
     with pytest.raises(SettingsError, match=r"accept_loss\[0\]: 'east' names no loss"):
-        deployed.engine({"accept_loss": ["east"]}).preview(ignore_progress)
+        deployed_stack.engine({"accept_loss": ["east"]}).preview(ignore_progress)
 
 
-def test_protection_depends_on_everything_and_can_be_lifted(deployed):
-    engine = deployed.engine({"regions.east.protect": True})
+def test_protection_depends_on_everything_and_can_be_lifted(deployed_stack):
+    engine = deployed_stack.engine({"regions.east.protect": True})
     engine.up(ignore_progress)
-    entries = json.loads((deployed.directory / ".warren/dev/state.json").read_text())["resources"]
+    entries = json.loads((deployed_stack.directory / ".warren/dev/state.json").read_text())[
+        "resources"
+    ]
     (protection,) = [one for one in entries if one["type"] == "warren:guards:Protection"]
     assert protection["protect"]
     assert {one["urn"] for one in entries if one["custom"]} <= set(protection["dependencies"])
     with pytest.raises(WarrenError, match="protected"):
         engine.down(ignore_progress)
-    lifted = deployed.engine({})
+    lifted = deployed_stack.engine({})
     lifted.up(ignore_progress)
     assert not [one for one in lifted.preview(ignore_progress).steps if one.op != "same"]
-    entries = json.loads((deployed.directory / ".warren/dev/state.json").read_text())["resources"]
+    entries = json.loads((deployed_stack.directory / ".warren/dev/state.json").read_text())[
+        "resources"
+    ]
     assert not [one for one in entries if one["protect"]]

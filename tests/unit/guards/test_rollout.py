@@ -84,7 +84,7 @@ def in_turn(*regions):
 
 
 @pytest.fixture
-def undeployed(tmp_path, monkeypatch):
+def new_stack(tmp_path, monkeypatch):
     stack = Voters(tmp_path)
     monkeypatch.setattr(objects, "wait_until_ready", stack.wait_until_ready)
     yield stack
@@ -93,16 +93,16 @@ def undeployed(tmp_path, monkeypatch):
 
 
 @pytest.fixture
-def voters(undeployed):
-    undeployed.up({})
-    return undeployed
+def voters(new_stack):
+    new_stack.up({})
+    return new_stack
 
 
-def test_a_first_deployment_and_an_update_without_restarts_take_all_regions_at_once(undeployed):
-    undeployed.wait_for_all()
-    undeployed.up({})
-    undeployed.up(NEW_USER)
-    assert len(undeployed.events) == 6
+def test_a_first_deployment_and_an_update_without_restarts_take_all_regions_at_once(new_stack):
+    new_stack.wait_for_all()
+    new_stack.up({})
+    new_stack.up(NEW_USER)
+    assert len(new_stack.events) == 6
 
 
 @pytest.mark.parametrize(
@@ -139,15 +139,15 @@ def test_an_update_and_its_retry_stop_at_the_region_that_is_not_ready(voters, mo
     assert read_primary() == before
 
 
-def test_a_single_broker_gets_time_to_vote_before_the_witness_restarts(undeployed, monkeypatch):
+def test_a_single_broker_gets_time_to_vote_before_the_witness_restarts(new_stack, monkeypatch):
     async def pause(region):
-        undeployed.events.append(f"{region} reconnects")
+        new_stack.events.append(f"{region} reconnects")
 
     monkeypatch.setattr(rollout, "_wait_for_links", pause)
     small = {"regions.west.broker.replicas": 1}
-    undeployed.up(small)
-    undeployed.up(small | RESTART)
-    assert undeployed.events == [*in_turn("west"), "west reconnects", *in_turn("north", "east")]
+    new_stack.up(small)
+    new_stack.up(small | RESTART)
+    assert new_stack.events == [*in_turn("west"), "west reconnects", *in_turn("north", "east")]
 
 
 def test_new_link_keys_that_may_close_the_primary_are_refused(voters):

@@ -101,7 +101,7 @@ def test_other_mmdebstrap_failure_is_not_treated_as_a_stale_index(tmp_path, stan
 
 
 @pytest.fixture
-def made(tmp_path):
+def containerd_store(tmp_path):
     """A store as containerd leaves it."""
     for file, text in (("snapshots/1/fs/usr/program.db", "program"), ("metadata/meta.db", "names")):
         (tmp_path / "store" / file).parent.mkdir(parents=True)
@@ -109,29 +109,29 @@ def made(tmp_path):
     return tmp_path / "store"
 
 
-def test_image_files_are_hard_linked_and_metadata_is_copied(made, tmp_path):
+def test_image_files_are_hard_linked_and_metadata_is_copied(containerd_store, tmp_path):
     region = tmp_path / "region"
-    image_store.link_image_store(made, region)
+    image_store.link_image_store(containerd_store, region)
     program, names = Path("snapshots/1/fs/usr/program.db"), Path("metadata/meta.db")
-    assert (region / program).samefile(made / program)
+    assert (region / program).samefile(containerd_store / program)
     (region / names).write_text("names of this region")
-    assert (made / names).read_text() == "names"
+    assert (containerd_store / names).read_text() == "names"
 
 
-def test_a_region_on_another_disk_gets_copies(made):
+def test_a_region_on_another_disk_gets_copies(containerd_store):
     with tempfile.TemporaryDirectory(dir="/dev/shm") as memory:
         region = Path(memory) / "region"
-        if region.parent.stat().st_dev == made.stat().st_dev:
+        if region.parent.stat().st_dev == containerd_store.stat().st_dev:
             pytest.skip("skipped: /dev/shm is no file system of its own here")
-        image_store.link_image_store(made, region)
+        image_store.link_image_store(containerd_store, region)
         assert (region / "snapshots/1/fs/usr/program.db").read_text() == "program"
 
 
-def test_partial_image_store_is_rebuilt(made, tmp_path):
+def test_partial_image_store_is_rebuilt(containerd_store, tmp_path):
     begun = tmp_path / "region.new" / "metadata"
     begun.mkdir(parents=True)
     (begun / "meta.db").write_text("half of")
-    image_store.link_image_store(made, tmp_path / "region")
+    image_store.link_image_store(containerd_store, tmp_path / "region")
     assert (tmp_path / "region" / "metadata" / "meta.db").read_text() == "names"
     assert not (tmp_path / "region.new").exists()
 

@@ -38,20 +38,20 @@ def test_packages_are_named_before_they_are_installed_and_can_be_forbidden(tmp_p
 
 
 @pytest.fixture
-def ran(monkeypatch, stand_in, tmp_path):
+def apt_calls(monkeypatch, stand_in, tmp_path):
     """What a made-up apt-get was asked for."""
     stand_in("apt-get", f'echo "$*" >> {tmp_path / "ran"}')
     monkeypatch.delenv(prerequisites.INSTALL_VARIABLE, raising=False)
     return tmp_path / "ran"
 
 
-def test_packages_are_announced_before_installation(tmp_path, monkeypatch, ran):
+def test_packages_are_announced_before_installation(tmp_path, monkeypatch, apt_calls):
     monkeypatch.setattr(prerequisites, "missing_packages", list)
     said = []
     prerequisites.install_packages(
-        ["conntrack", "nftables"], tmp_path, lambda text: said.append((text, ran.exists()))
+        ["conntrack", "nftables"], tmp_path, lambda text: said.append((text, apt_calls.exists()))
     )
-    assert ran.read_text().splitlines() == [
+    assert apt_calls.read_text().splitlines() == [
         "update -q",
         "install -qy --no-install-recommends conntrack nftables",
     ]
@@ -61,7 +61,7 @@ def test_packages_are_announced_before_installation(tmp_path, monkeypatch, ran):
     assert f"{prerequisites.INSTALL_VARIABLE}=no forbids" in first
 
 
-@pytest.mark.usefixtures("ran")
+@pytest.mark.usefixtures("apt_calls")
 def test_only_requested_packages_must_be_installed(tmp_path, monkeypatch):
     """The tests of Erlang code want one package, on a machine that never had a lab."""
     monkeypatch.setattr(prerequisites, "missing_packages", lambda: ["containerd", "runc"])

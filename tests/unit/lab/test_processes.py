@@ -12,7 +12,7 @@ from warren.lab.processes import Processes, pid_with_command, start_time
 
 
 @pytest.fixture
-def running(tmp_path):
+def foreign_process(tmp_path):
     """A process that no lab wrote down, and its command, which the kernel shows already."""
     command = [sys.executable, "-c", "import time; time.sleep(60)", str(tmp_path)]
     process = subprocess.Popen(command)
@@ -24,8 +24,8 @@ def running(tmp_path):
     process.wait()
 
 
-def test_unrecorded_process_is_adopted_by_its_command_line(tmp_path, running):
-    stray, command = running
+def test_unrecorded_process_is_adopted_by_its_command_line(tmp_path, foreign_process):
+    stray, command = foreign_process
     processes = Processes(tmp_path / "pids", tmp_path / "logs")
     processes.start("part", command)
     assert processes.pid("part") == stray.pid, "a second one was started beside it"
@@ -33,8 +33,8 @@ def test_unrecorded_process_is_adopted_by_its_command_line(tmp_path, running):
     assert start_time(stray.pid) is None
 
 
-def test_command_line_must_match_exactly(running):
-    _, command = running
+def test_command_line_must_match_exactly(foreign_process):
+    _, command = foreign_process
     assert pid_with_command([*command[:-1], f"{command[-1]}x"]) is None
     assert pid_with_command(command[:-1]) is None
 
@@ -55,8 +55,8 @@ def test_running_process_is_not_started_twice(tmp_path):
     assert processes.names() == []
 
 
-def test_reused_pid_is_never_signalled(tmp_path, running):
-    process, _ = running
+def test_reused_pid_is_never_signalled(tmp_path, foreign_process):
+    process, _ = foreign_process
     processes = Processes(tmp_path, tmp_path)
     (tmp_path / "old.json").write_text(json.dumps({"pid": process.pid, "start": "1"}))
     assert not processes.is_alive("old")

@@ -19,7 +19,7 @@ from warren.runtime.procedure import Procedure
 
 
 @pytest.fixture(autouse=True)
-def _hurry(monkeypatch):
+def _lease_timing(monkeypatch):
     monkeypatch.setattr(lease, "POLL_SECONDS", 0.001)
     monkeypatch.setattr(lease, "RENEW_SECONDS", 3600)
 

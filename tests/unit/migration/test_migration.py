@@ -39,7 +39,7 @@ def brokers():
 
 
 @pytest.fixture
-def sides(brokers, monkeypatch):
+def make_migration(brokers, monkeypatch):
     """Makes a started migration whose old cluster is empty and unused, but for what is given."""
     monkeypatch.setattr(steps, "POLL_SECONDS", 0)
     old, new = brokers
@@ -97,18 +97,20 @@ def list_deleted_paths(brokers):
         ({"consumers": [consumer(tag=OURS["name"])]}, {}, "it finish"),
     ],
 )
-def test_the_advice_follows_from_the_state_of_both_clusters(sides, old, new, advice):
-    assert advice in advise_next_step(fetch_migration_state(sides(old, new)), "it")
+def test_the_advice_follows_from_the_state_of_both_clusters(make_migration, old, new, advice):
+    assert advice in advise_next_step(fetch_migration_state(make_migration(old, new)), "it")
 
 
-def test_queues_that_cannot_migrate_are_listed(sides):
+def test_queues_that_cannot_migrate_are_listed(make_migration):
     queues = [
         queue("log", type="stream"),
         queue("reply", exclusive=True),
         queue("new"),
         queue(vhost="x"),
     ]
-    lines = format_migration(fetch_migration_state(sides({"queues": queues}))).splitlines()[-4:]
+    lines = format_migration(
+        fetch_migration_state(make_migration({"queues": queues}))
+    ).splitlines()[-4:]
     found = [(line.split()[0], line.split()[-1]) for line in lines]
     assert found == [("Streams", "/log"), ("Temporary", "/reply"), ("Not", "/new"), ("Vhosts", "x")]
 
@@ -126,42 +128,46 @@ def test_queues_that_cannot_migrate_are_listed(sides):
         ({"whoami": {"tags": ["management"]}}, "Cannot see all of old"),
     ],
 )
-def test_finish_is_refused_unless_the_old_cluster_is_provably_unused(sides, brokers, old, said):
+def test_finish_is_refused_unless_the_old_cluster_is_provably_unused(
+    make_migration, brokers, old, said
+):
     step = steps.plan_finish(
-        sides(), fetch_migration_state(sides()), quiet_seconds=600, progress=print
+        make_migration(), fetch_migration_state(make_migration()), quiet_seconds=600, progress=print
     )
-    sides(old)
+    make_migration(old)
     with pytest.raises(WarrenError, match=said):
         step.action()
     assert not list_deleted_paths(brokers)
 
 
-def test_a_delayed_exchange_that_seems_empty_is_named_before_finishing(sides):
-    found = fetch_migration_state(sides({"exchanges": [DELAYING | {"messages_delayed": 0}]}))
+def test_a_delayed_exchange_that_seems_empty_is_named_before_finishing(make_migration):
+    found = fetch_migration_state(
+        make_migration({"exchanges": [DELAYING | {"messages_delayed": 0}]})
+    )
     for said in (
         format_migration(found),
-        steps.plan_finish(sides(), found, quiet_seconds=0, progress=print).description,
+        steps.plan_finish(make_migration(), found, quiet_seconds=0, progress=print).description,
     ):
         assert said.endswith("the longest delay has passed since the last publish to: /later")
 
 
-def test_hostname_check_failure_names_the_required_release(sides):
+def test_hostname_check_failure_names_the_required_release(make_migration):
     link = {"vhost": "/", "queue": "work", "upstream": OURS["name"], "status": "error"}
     links = [link | {"error": "{bad_cert,hostname_check_failed}"}]
     assert "4.3.6 or later" in format_migration(
-        fetch_migration_state(sides(in_new={"federation-links": links}))
+        fetch_migration_state(make_migration(in_new={"federation-links": links}))
     )
 
 
-def test_an_empty_and_unused_cluster_is_disconnected(sides, brokers):
+def test_an_empty_and_unused_cluster_is_disconnected(make_migration, brokers):
     steps.plan_finish(
-        sides(), fetch_migration_state(sides()), quiet_seconds=0, progress=print
+        make_migration(), fetch_migration_state(make_migration()), quiet_seconds=0, progress=print
     ).action()
     assert list_deleted_paths(brokers) == [f"{SETS}/%2F/warren.migration"]
 
 
-def test_stop_succeeds_while_the_old_cluster_does_not_answer(sides, brokers, monkeypatch):
-    gone = sides({"whoami": b"<html>"})
+def test_stop_succeeds_while_the_old_cluster_does_not_answer(make_migration, brokers, monkeypatch):
+    gone = make_migration({"whoami": b"<html>"})
     monkeypatch.setattr("warren.cli.migrate.load_outputs", lambda *_: None)
     monkeypatch.setattr("warren.migration.clusters.connect_clusters", lambda *_: gone)
     assert CliRunner().invoke(app, ["migrate"]).exit_code == 1
@@ -171,9 +177,9 @@ def test_stop_succeeds_while_the_old_cluster_does_not_answer(sides, brokers, mon
     assert list_deleted_paths(brokers) == [f"{SETS}/%2F/warren.migration"]
 
 
-def test_going_back_requires_the_impersonator_tag(sides):
+def test_going_back_requires_the_impersonator_tag(make_migration):
     with pytest.raises(WarrenError, match="set_user_tags mover administrator impersonator"):
-        steps.plan_move_back(sides(), fetch_migration_state(sides()), print)
+        steps.plan_move_back(make_migration(), fetch_migration_state(make_migration()), print)
 
 
 def test_a_link_error_is_shown_without_its_password():

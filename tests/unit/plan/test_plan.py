@@ -33,17 +33,17 @@ def ops(found: Plan) -> dict[str, str]:
     return {step.name: step.op for step in found.steps}
 
 
-def test_plan_without_state_creates_everything_with_unknown_outputs(make: Make) -> None:
-    found = plan(make(maps=1))
+def test_plan_without_state_creates_everything_with_unknown_outputs(make_project: Make) -> None:
+    found = plan(make_project(maps=1))
     assert set(ops(found).values()) == {"create"}
     assert is_unknown(found.outputs["address"])
 
 
-def test_plan_opens_no_connection(make: Make, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_plan_opens_no_connection(make_project: Make, monkeypatch: pytest.MonkeyPatch) -> None:
     def refuse(*_arguments: Any, **_more: Any) -> None:
         raise AssertionError("the plan opened a connection")
 
-    project = make(maps=1)
+    project = make_project(maps=1)
     (project.directory / "kubeconfig").unlink()
     monkeypatch.setattr(socket.socket, "connect", refuse)
     assert plan(project).counts["create"] == 6
@@ -66,10 +66,10 @@ offline.make_plan(read_project(directory, "test"), StackState(directory / "state
 
 @pytest.mark.parametrize(("life", "frozen"), [("short", True), ("long", False)])
 def test_a_process_without_the_collector_ends_without_a_collection(
-    make: Make, life: str, frozen: bool
+    make_project: Make, life: str, frozen: bool
 ) -> None:
     done = subprocess.run(
-        [sys.executable, "-c", FROZEN, str(make().directory), life],
+        [sys.executable, "-c", FROZEN, str(make_project().directory), life],
         capture_output=True,
         text=True,
         check=True,
@@ -103,18 +103,18 @@ def test_a_plan_without_clouds_loads_no_clouds_sdk() -> None:
     assert "pulumi_gcp" not in done.stdout
 
 
-def test_plan_after_up_has_no_changes_and_known_outputs(make: Make) -> None:
-    project = make(maps=2, job="one")
+def test_plan_after_up_has_no_changes_and_known_outputs(make_project: Make) -> None:
+    project = make_project(maps=2, job="one")
     run_embedded_up(project)
     found = plan(project)
     assert found.changes == 0
     assert found.outputs["address"] == "192.0.2.1"
 
 
-def test_plan_lists_changes_per_property(make: Make, server: ApiServer) -> None:
-    run_embedded_up(make(maps=2, job="one"))
+def test_plan_lists_changes_per_property(make_project: Make, server: ApiServer) -> None:
+    run_embedded_up(make_project(maps=2, job="one"))
     requests = len(server.requests)
-    found = plan(make(maps=1, value="b", job="two"))
+    found = plan(make_project(maps=1, value="b", job="two"))
     assert {name: op for name, op in ops(found).items() if op != "same"} == {
         "map-0": "update",
         "map-1": "delete",
@@ -127,19 +127,19 @@ def test_plan_lists_changes_per_property(make: Make, server: ApiServer) -> None:
     assert len(server.requests) == requests
 
 
-def test_ignored_property_is_no_change(make: Make) -> None:
+def test_ignored_property_is_no_change(make_project: Make) -> None:
     program = PROGRAM.replace(
         "depends_on=[space])", "depends_on=[space], ignore_changes=['data.value'])"
     )
-    run_embedded_up(make(program, maps=1))
-    found = plan(make(program, maps=1, value="b"))
+    run_embedded_up(make_project(program, maps=1))
+    found = plan(make_project(program, maps=1, value="b"))
     assert ops(found)["map-0"] == "same"
     other = program.replace("data.value", "data.val")
-    assert ops(plan(make(other, maps=1, value="b")))["map-0"] == "update"
+    assert ops(plan(make_project(other, maps=1, value="b")))["map-0"] == "update"
 
 
-def test_the_json_has_no_secret_in_it(make: Make) -> None:
-    project = make()
+def test_the_json_has_no_secret_in_it(make_project: Make) -> None:
+    project = make_project()
     run_embedded_up(project)
     state = StackState(project.directory / ".warren/test")
     password = next(e for e in state.entries.values() if e.name == "password")
@@ -191,9 +191,9 @@ def test_immutable_property_forces_a_replacement(type_: str, path: str, replaced
     assert bool(replacement_paths(type_, [PropertyChange(path, "change", 1, 2)])) is replaced
 
 
-def test_a_plan_gives_the_callers_event_loop_back(make: Make) -> None:
+def test_a_plan_gives_the_callers_event_loop_back(make_project: Make) -> None:
     """Or whoever uses the SDK after it, in the same process, finds none."""
     loop = asyncio.new_event_loop()
     asyncio.set_event_loop(loop)
-    plan(make())
+    plan(make_project())
     assert asyncio.get_event_loop() is loop

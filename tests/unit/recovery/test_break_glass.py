@@ -27,7 +27,7 @@ def _kept(**changed: Any) -> dict[str, Any]:
 
 
 @pytest.fixture
-def found(monkeypatch: pytest.MonkeyPatch) -> list[dict[str, Any]]:
+def cluster_objects(monkeypatch: pytest.MonkeyPatch) -> list[dict[str, Any]]:
     items: list[dict[str, Any]] = []
 
     class Cluster:
@@ -52,16 +52,16 @@ def _read(directory: Path = Path()) -> Any:
     return break_glass.read_outputs_from_region("west", "theirs", directory)
 
 
-def test_stack_is_read_from_the_regions_secret(found: list[dict[str, Any]]) -> None:
-    found.append(_kept())
+def test_stack_is_read_from_the_regions_secret(cluster_objects: list[dict[str, Any]]) -> None:
+    cluster_objects.append(_kept())
     assert _read() == replace(KNOWN, lost=[])
 
 
 def test_user_credentials_are_read_from_the_region(
-    found: list[dict[str, Any]], monkeypatch: pytest.MonkeyPatch
+    cluster_objects: list[dict[str, Any]], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """As a drill needs it: its password, where to connect, and how."""
-    found.append(_kept())
+    cluster_objects.append(_kept())
     place = Endpoint("amqp.rabbit.lab", 5671, "amqp.rabbit.lab", 20)
     client = ClientOutputs(place, {"east": place}, {"drill": ["shop"]}, ["192.0.2.53"])
     text = json.dumps(build_client_document(client, "drill", "pass", "ca"))
@@ -82,12 +82,12 @@ def test_user_credentials_are_read_from_the_region(
 
 
 def test_missing_kubeconfig_falls_back_to_the_given_one(
-    found: list[dict[str, Any]], tmp_path: Path
+    cluster_objects: list[dict[str, Any]], tmp_path: Path
 ) -> None:
     regions = serialize_outputs(KNOWN.regions)
     regions["east"]["kubeconfig"] = ".lab/kubeconfig"
     regions["west"]["kubeconfig"] = "apiVersion: v1\nkind: Config\n"
-    found.append(_kept(regions=regions))
+    cluster_objects.append(_kept(regions=regions))
     known = _read(tmp_path)
     assert known.regions["east"].kubeconfig == "theirs"
     assert known.regions["west"].kubeconfig.startswith("apiVersion"), "of a cloud: it is all there"
@@ -109,8 +109,8 @@ def test_missing_kubeconfig_falls_back_to_the_given_one(
     ],
 )
 def test_missing_or_ambiguous_secret_is_reported(
-    found: list[dict[str, Any]], items: list[dict[str, Any]], text: str
+    cluster_objects: list[dict[str, Any]], items: list[dict[str, Any]], text: str
 ) -> None:
-    found += items
+    cluster_objects += items
     with pytest.raises(WarrenError, match=text):
         _read()

@@ -10,29 +10,29 @@ from pathlib import Path
 import pytest
 from typer.testing import CliRunner
 
-from tests.unit.recovery.hearing import Estate, hearing
+from tests.unit.recovery.fake_stack import Estate, fake_stack
 from warren.cli import recovery
 from warren.cli.app import app
 from warren.errors import WarrenError
 from warren.recovery.promotion import actions, failover
 from warren.runtime.suggestions import UNKNOWN_STACK
 
-__all__ = ["hearing"]
+__all__ = ["fake_stack"]
 
 OVER = "failover --to west --lost east --yes"
 
 
 @pytest.fixture
-def lost(hearing: Estate, monkeypatch: pytest.MonkeyPatch) -> Estate:
+def lost_primary(fake_stack: Estate, monkeypatch: pytest.MonkeyPatch) -> Estate:
     """The primary is lost."""
     monkeypatch.setattr(failover, "HEARTBEAT_SILENCE_SECONDS", 0.1)
-    hearing.regions["east"].lost = hearing.regions["west"].echo = True
-    return hearing
+    fake_stack.regions["east"].lost = fake_stack.regions["west"].echo = True
+    return fake_stack
 
 
-def test_a_failover_of_prod_suggests_no_failback_of_dev(lost: Estate) -> None:
-    done = lost.type(f"{OVER} --engine embedded")
-    options = f"--stack prod --cwd {lost.directory} --engine embedded"
+def test_a_failover_of_prod_suggests_no_failback_of_dev(lost_primary: Estate) -> None:
+    done = lost_primary.type(f"{OVER} --engine embedded")
+    options = f"--stack prod --cwd {lost_primary.directory} --engine embedded"
     assert f"warren failback --to east {options}. " in done.output
     assert f"warren status {options} reports" in done.output
     replay = re.search(r"warren (replay .*?)\. ", done.output)
@@ -42,10 +42,10 @@ def test_a_failover_of_prod_suggests_no_failback_of_dev(lost: Estate) -> None:
 
 
 def test_a_failover_without_the_state_suggests_commands_that_need_none(
-    lost: Estate, monkeypatch: pytest.MonkeyPatch
+    lost_primary: Estate, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(
-        "warren.deployment.outputs.read_outputs_from_region", lambda *_: lost.outputs
+        "warren.deployment.outputs.read_outputs_from_region", lambda *_: lost_primary.outputs
     )
     options = "--break-glass 'west one' --kubeconfig 'my file'"
     done = CliRunner().invoke(app, shlex.split(f"{OVER} {options}"))
@@ -54,30 +54,32 @@ def test_a_failover_without_the_state_suggests_commands_that_need_none(
 
 
 def test_the_unfinished_command_in_json_has_the_stack(
-    lost: Estate, monkeypatch: pytest.MonkeyPatch
+    lost_primary: Estate, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def fail_to_open(*_: object, **__: object) -> None:
         raise WarrenError("It does not open.", "")
 
     monkeypatch.setattr(actions, "wait_until_open", fail_to_open)
-    assert "It does not open." in str(lost.type(OVER).exception)
-    command = json.loads(lost.type("status --json").stdout)["unfinished"]["command"]
+    assert "It does not open." in str(lost_primary.type(OVER).exception)
+    command = json.loads(lost_primary.type("status --json").stdout)["unfinished"]["command"]
     assert command.endswith(
-        f"warren failover --to west --lost east --stack prod --cwd {lost.directory}"
+        f"warren failover --to west --lost east --stack prod --cwd {lost_primary.directory}"
     )
 
 
-def test_the_placeholder_of_an_unknown_stack_deploys_nothing(hearing: Estate) -> None:
-    (hearing.directory / "Pulumi.dev.yaml").write_text(hearing.file.read_text("utf-8"), "utf-8")
-    arguments = ["up", "--stack", UNKNOWN_STACK, "--cwd", str(hearing.directory)]
+def test_the_placeholder_of_an_unknown_stack_deploys_nothing(fake_stack: Estate) -> None:
+    (fake_stack.directory / "Pulumi.dev.yaml").write_text(
+        fake_stack.file.read_text("utf-8"), "utf-8"
+    )
+    arguments = ["up", "--stack", UNKNOWN_STACK, "--cwd", str(fake_stack.directory)]
     refused = CliRunner().invoke(app, arguments).exception
     assert isinstance(refused, WarrenError)
     assert f"Pulumi.{UNKNOWN_STACK}.yaml" in str(refused)
-    assert not Path(hearing.directory, ".warren").exists()
+    assert not Path(fake_stack.directory, ".warren").exists()
 
 
 def test_stalled_replay_suggests_the_agents_log_command(
-    lost: Estate, monkeypatch: pytest.MonkeyPatch
+    lost_primary: Estate, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     given: list[tuple[str, str]] = []
 
@@ -86,6 +88,6 @@ def test_stalled_replay_suggests_the_agents_log_command(
         return recovery.ReplayProgressPrinter(region, logs)
 
     monkeypatch.setattr("warren.cli.failover.ReplayProgressPrinter", make_teller)
-    assert lost.type(OVER).exit_code == 0
+    assert lost_primary.type(OVER).exit_code == 0
     logs = "kubectl --context west --namespace rabbitmq logs rabbitmq-0 --container warden"
     assert given == [("west", logs)]

@@ -8,12 +8,12 @@ from typing import Any
 import pytest
 
 from tests.support.sequences import DOWN, SEQUENCES, fill_epochs
-from tests.unit.recovery.hearing import Estate, hearing
+from tests.unit.recovery.fake_stack import Estate, fake_stack
 from warren.cli import failover as cli_failover
 from warren.cli import promotion as cli_planned
 from warren.cli import status as cli_status
 
-__all__ = ["hearing"]
+__all__ = ["fake_stack"]
 
 
 class Ended(KeyboardInterrupt):
@@ -47,38 +47,39 @@ def do(estate: Estate, monkeypatch: pytest.MonkeyPatch, what: str) -> None:
 
 @pytest.mark.parametrize("name", SEQUENCES)
 def test_status_agrees_with_what_clients_see(
-    hearing: Estate, monkeypatch: pytest.MonkeyPatch, name: str
+    fake_stack: Estate, monkeypatch: pytest.MonkeyPatch, name: str
 ) -> None:
     for row, code, said in SEQUENCES[name]:
         what, says = fill_epochs(row, 1), fill_epochs(said, 1)
-        do(hearing, monkeypatch, what)
-        shown = hearing.type("status")
+        do(fake_stack, monkeypatch, what)
+        shown = fake_stack.type("status")
         seen: Any = (what, shown.exit_code)
         assert seen == (what, code), shown.output
         assert says in shown.output, what
         served = any(
-            not region.lost and region.state["role"]["open"] for region in hearing.regions.values()
+            not region.lost and region.state["role"]["open"]
+            for region in fake_stack.regions.values()
         )
         assert served is (shown.exit_code != DOWN)
         rows = [line.split()[:2] for line in shown.output.splitlines() if "amqps://" in line]
         assert [role for _, role in rows].count("primary") == 1, shown.output
 
 
-def test_watch_rereads_the_stack_file(hearing: Estate, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_watch_rereads_the_stack_file(fake_stack: Estate, monkeypatch: pytest.MonkeyPatch) -> None:
     """A failover writes it meanwhile."""
     shown: list[str] = []
 
     def watch(ask: Callable[[], str], *_: object, **__: object) -> None:
         shown.append(ask())
-        hearing.regions["east"].lost = True
-        assert hearing.type("failover --to west --lost east --yes").exit_code == 0
+        fake_stack.regions["east"].lost = True
+        assert fake_stack.type("failover --to west --lost east --yes").exit_code == 0
         shown.append(ask())
-        hearing.file.write_text("config: {", "utf-8")
+        fake_stack.file.write_text("config: {", "utf-8")
         shown.append(ask())
         raise KeyboardInterrupt
 
     monkeypatch.setattr(cli_status, "watch_text", watch)
-    hearing.type("status --watch")
+    fake_stack.type("status --watch")
     before, after, unreadable = shown
     assert "primary east, epoch 1" in before
     assert "primary west, epoch 2" in after

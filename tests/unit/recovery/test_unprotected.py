@@ -6,12 +6,12 @@ import json
 
 import pytest
 
-from tests.unit.recovery.hearing import hearing
+from tests.unit.recovery.fake_stack import fake_stack
 from tests.unit.recovery.places import unprotected
 from warren.recovery.detection.unprotected import list_obstacles, read_received_inventory
 from warren.recovery.promotion import closed_region
 
-__all__ = ["hearing"]
+__all__ = ["fake_stack"]
 
 TUTORIAL = [unprotected("tasks", "undeclared", 100), unprotected("work", "bypassed", 20)]
 
@@ -26,12 +26,12 @@ def run(estate, command):
     return done.stdout
 
 
-def test_standby_is_not_ready_with_unprotected_messages(hearing):
-    hold(hearing, TUTORIAL)
-    west = json.loads(run(hearing, "status --json"))["failover"]["west"]
+def test_standby_is_not_ready_with_unprotected_messages(fake_stack):
+    hold(fake_stack, TUTORIAL)
+    west = json.loads(run(fake_stack, "status --json"))["failover"]["west"]
     assert not west["ready"]
     assert [item["name"] for item in west["unprotected"]] == ["shop/tasks", "shop/work"]
-    text = run(hearing, "status")
+    text = run(fake_stack, "status")
     assert "s + 120 messages" in text
     assert "shop/work: 20 messages (they passed no copied exchange)" in text
 
@@ -45,9 +45,9 @@ def test_standby_is_not_ready_with_unprotected_messages(hearing):
         (unprotected("down", "classic", 0, None), False, "shop/down: its messages are not counted"),
     ],
 )
-def test_empty_or_excluded_queues_leave_the_standby_ready(hearing, queue, ready, said):
-    hold(hearing, [queue])
-    status = json.loads(run(hearing, "status --json"))
+def test_empty_or_excluded_queues_leave_the_standby_ready(fake_stack, queue, ready, said):
+    hold(fake_stack, [queue])
+    status = json.loads(run(fake_stack, "status --json"))
     west = status["failover"]["west"]
     assert west["ready"] is ready
     assert said in str(status["notes"] if ready else west["reasons"])
@@ -71,24 +71,24 @@ def test_an_old_count_and_queues_without_names_are_obstacles():
         (None, "west has no recent count from east", "an unknown number of messages"),
     ],
 )
-def test_failover_reports_unprotected_messages(hearing, queues, before, after):
-    hold(hearing, queues)
-    hearing.regions["east"].lost = True
-    assert before in run(hearing, "failover --to west --lost east --dry-run")
-    assert after in run(hearing, "failover --to west --lost east --yes").splitlines()[-1]
+def test_failover_reports_unprotected_messages(fake_stack, queues, before, after):
+    hold(fake_stack, queues)
+    fake_stack.regions["east"].lost = True
+    assert before in run(fake_stack, "failover --to west --lost east --dry-run")
+    assert after in run(fake_stack, "failover --to west --lost east --yes").splitlines()[-1]
 
 
-def test_failback_keeps_unprotected_messages_in_their_queues(hearing):
-    hold(hearing, TUTORIAL)
-    hearing.queues.held["east"] = 25
-    hearing.regions["east"].lost = True
-    run(hearing, "failover --to west --lost east --yes")
-    hearing.regions["east"].lost = False
-    hearing.regions["east"].mark = hearing.regions["west"].mark = 10**14
-    assert "east holds 120 messages of shop/tasks" in hearing.type("status").stdout
-    text = run(hearing, "failback --to east --yes")
+def test_failback_keeps_unprotected_messages_in_their_queues(fake_stack):
+    hold(fake_stack, TUTORIAL)
+    fake_stack.queues.held["east"] = 25
+    fake_stack.regions["east"].lost = True
+    run(fake_stack, "failover --to west --lost east --yes")
+    fake_stack.regions["east"].lost = False
+    fake_stack.regions["east"].mark = fake_stack.regions["west"].mark = 10**14
+    assert "east holds 120 messages of shop/tasks" in fake_stack.type("status").stdout
+    text = run(fake_stack, "failback --to east --yes")
     assert "kept for the consumers in east: shop/work: 20 messages" in text
-    assert (hearing.queues.held["east"], hearing.queues.aside["east"]) == (25, 0)
+    assert (fake_stack.queues.held["east"], fake_stack.queues.aside["east"]) == (25, 0)
 
 
 @pytest.mark.parametrize(
@@ -99,23 +99,24 @@ def test_failback_keeps_unprotected_messages_in_their_queues(hearing):
         (None, "were not counted, and stay in east"),
     ],
 )
-def test_switchover_does_not_quarantine_unprotected_messages(hearing, monkeypatch, queues, said):
+def test_switchover_does_not_quarantine_unprotected_messages(fake_stack, monkeypatch, queues, said):
     monkeypatch.setattr(closed_region, "COUNT_SECONDS", 0)
-    hold(hearing, queues)
-    hearing.queues.held["east"] = 25
-    assert hearing.type("switchover --to west --yes").exit_code == 1
-    assert said in run(hearing, "switchover --to west --yes --force").splitlines()[-1]
-    assert hearing.queues.aside["east"] == 0
+    hold(fake_stack, queues)
+    fake_stack.queues.held["east"] = 25
+    assert fake_stack.type("switchover --to west --yes").exit_code == 1
+    assert said in run(fake_stack, "switchover --to west --yes --force").splitlines()[-1]
+    assert fake_stack.queues.aside["east"] == 0
 
 
-def test_a_stream_is_named_and_does_not_block_a_switchover(hearing):
-    hold(hearing, [unprotected("events", "stream", 9)])
+def test_a_stream_is_named_and_does_not_block_a_switchover(fake_stack):
+    hold(fake_stack, [unprotected("events", "stream", 9)])
     assert (
-        "9 messages of shop/events" in run(hearing, "switchover --to west --yes").splitlines()[-1]
+        "9 messages of shop/events"
+        in run(fake_stack, "switchover --to west --yes").splitlines()[-1]
     )
 
 
-def test_unprotected_messages_in_the_target_do_not_block_a_switchover(hearing):
-    hearing.regions["west"].unprotected = TUTORIAL
-    hearing.queues.held["west"] = 25
-    assert json.loads(run(hearing, "switchover --to west --dry-run --json"))["reasons"] == []
+def test_unprotected_messages_in_the_target_do_not_block_a_switchover(fake_stack):
+    fake_stack.regions["west"].unprotected = TUTORIAL
+    fake_stack.queues.held["west"] = 25
+    assert json.loads(run(fake_stack, "switchover --to west --dry-run --json"))["reasons"] == []

@@ -16,7 +16,7 @@ __all__ = ["brokers"]
 
 
 @pytest.fixture(autouse=True)
-def known(monkeypatch: pytest.MonkeyPatch) -> None:
+def stack_outputs(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(
         "warren.cli.disconnect.load_outputs", lambda *_: parse_stack_outputs(OUTPUTS)
     )

@@ -27,7 +27,7 @@ HERE = {"cloud": "made-up", "island": "utopia", "api": {"authorized": [OPERATORS
 
 
 @pytest.fixture(autouse=True)
-def made_up():
+def example_cloud():
     with registry.register_cloud_temporarily(FACTS):
         yield
 

@@ -95,8 +95,8 @@ def places(monkeypatch: pytest.MonkeyPatch) -> dict[str, Region]:
 
 def _run_drill(wanted: DrillOptions = WANTED) -> tuple[DrillOutcome, list[str]]:
     said: list[str] = []
-    where = Drill(KNOWN, wanted, Path())
-    return where.run(where.run_preflight(), said.append), said
+    operation = Drill(KNOWN, wanted, Path())
+    return operation.run(operation.run_preflight(), said.append), said
 
 
 def test_a_drill_switches_over_and_back(places: dict[str, Region]) -> None:
@@ -126,8 +126,8 @@ def test_probe_uses_the_global_name_if_there_is_one(
         client=replace(client, global_=name),
     )
     for known, to, epoch in ((replace(KNOWN, names=None), "west", 2), (served, "east", 3)):
-        where = Drill(known, replace(WANTED, to=to, stay=True), Path())
-        found = where.run(where.run_preflight(), lambda _text: None)
+        operation = Drill(known, replace(WANTED, to=to, stay=True), Path())
+        found = operation.run(operation.run_preflight(), lambda _text: None)
         assert (found.primary, found.epoch) == (to, epoch), "it can stay"
         assert places["east"].parameters["warren_role"]["epoch"] == epoch
     by_region, by_name = Probe.hosts

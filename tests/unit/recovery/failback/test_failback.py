@@ -51,10 +51,10 @@ def _run(where: Switchover) -> tuple[SwitchoverResult, list[str]]:
 def test_the_preflight_reports_the_plan_and_changes_nothing(
     places: dict[str, Place], queues: Queues
 ) -> None:
-    where = Failback(BOTH, "east", Path())
-    before = where.run_preflight()
+    operation = Failback(BOTH, "east", Path())
+    before = operation.run_preflight()
     assert (before.source, before.epoch, before.done, before.reasons) == ("west", 3, False, [])
-    text = format_switchover_plan(where.plan(before, 100))
+    text = format_switchover_plan(operation.plan(before, 100))
     assert "shop/work of east holds 3 unacknowledged messages" in text
     assert "1. wait until west has received all messages of east" in text
     assert places["east"].puts == places["west"].puts == [], "looking changes nothing"
@@ -88,8 +88,12 @@ def test_a_failback_killed_after_any_step_is_resumed(
 ) -> None:
     """By itself, and once the epoch has moved by a switchover too."""
 
-    where = Failback(BOTH, "east", Path())
-    killed(monkeypatch, broken, lambda say: where.plan(where.run_preflight(), 100).run(say, quiet))
+    operation = Failback(BOTH, "east", Path())
+    killed(
+        monkeypatch,
+        broken,
+        lambda say: operation.plan(operation.run_preflight(), 100).run(say, quiet),
+    )
     again = Switchover(BOTH, "east", Path()) if other else Failback(BOTH, "east", Path())
     before = again.run_preflight()
     if before.done:
@@ -132,9 +136,9 @@ def test_failback_journals_that_the_unreplicated_messages_were_delivered(
     )
     own = journal(places["west"])
     own.update_entries(lambda _: [lost])
-    where = Failback(BOTH, "east", Path())
-    assert where.run_preflight().reasons == [], "it comes first"
-    _run(where)
+    operation = Failback(BOTH, "east", Path())
+    assert operation.run_preflight().reasons == [], "it comes first"
+    _run(operation)
     assert own.read_entries()[0].tail
 
 

@@ -38,7 +38,7 @@ GONE = 2**22 + 1
 
 
 @pytest.fixture(autouse=True)
-def quick(monkeypatch: pytest.MonkeyPatch) -> None:
+def short_timeouts(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(run, "HEARTBEAT_SECONDS", 0.02)
     monkeypatch.setattr(run, "DEAD_AFTER_SECONDS", 0.3)
 

@@ -111,9 +111,9 @@ def test_status_asks_for_no_command_while_the_agents_work() -> None:
 
 def test_failover_joins_the_agents_replay_and_starts_no_second_one(regions) -> None:
     regions["west"].promotions = [RUNNING]
-    where = Failover(PROMOTED, "west", "east", Path())
-    assert where.has_unfinished_run()
-    where.plan(where.run_preflight(), 1500, order=False).run(quiet, quiet)
+    operation = Failover(PROMOTED, "west", "east", Path())
+    assert operation.has_unfinished_run()
+    operation.plan(operation.run_preflight(), 1500, order=False).run(quiet, quiet)
     assert json.loads(regions["west"].parameters["warren_replay_east"])["id"] == RUNNING["id"]
     (made,) = list_entries()
     assert (made.identity, made.agent, bool(made.ended)) == (RUNNING["id"], "", True)

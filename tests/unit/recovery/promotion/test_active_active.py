@@ -35,13 +35,13 @@ def _set_roles(places: dict[str, Place], epoch: int, **taken: str) -> None:
 
 
 def test_failover_takes_over_a_lost_regions_traffic(places: dict[str, Place]) -> None:
-    where = Failover(BOTH, "west", "east", Path())
-    before = where.run_preflight()
+    operation = Failover(BOTH, "west", "east", Path())
+    before = operation.run_preflight()
     assert (before.epoch, before.done, before.taken) == (2, False, {"east": "west"})
-    text = format_failover_plan(where.plan(before, 2000, order=False))
+    text = format_failover_plan(operation.plan(before, 2000, order=False))
     assert "west takes over the traffic of east at epoch 2" in text
     said: list[str] = []
-    result = where.plan(before, 2000, order=False).run(said.append, quiet)
+    result = operation.plan(before, 2000, order=False).run(said.append, quiet)
     west = places["west"]
     assert west.parameters["warren_role"] == {"epoch": 2, "taken": {"east": "west"}}
     assert steps_of(west) == ["epoch", "replay ordered", "open", "serves", "replayed"]
@@ -93,15 +93,15 @@ def test_failover_inherits_the_traffic_that_the_lost_region_took_over(
 def test_failback_returns_the_regions_traffic(places: dict[str, Place]) -> None:
     _set_roles(places, 2, east="west", north="west")
     places["east"].tees = [4, 0]
-    where = Failback(BOTH, "east", Path())
-    before = where.run_preflight()
+    operation = Failback(BOTH, "east", Path())
+    before = operation.run_preflight()
     assert (before.source, before.epoch, before.done, before.reasons) == ("west", 3, False, [])
-    text = format_switchover_plan(where.plan(before, 100))
+    text = format_switchover_plan(operation.plan(before, 100))
     assert "east gets its own traffic back from west at epoch 3" in text
     assert "shop/work of east holds 3 unacknowledged messages" in text
     assert "west, which closes" not in text
     said: list[str] = []
-    result = where.plan(before, 100).run(said.append, quiet)
+    result = operation.plan(before, 100).run(said.append, quiet)
     assert places["east"].parameters["warren_role"] == {"epoch": 3, "taken": {"north": "west"}}
     assert places["west"].puts == ["warren_replay_east"], "it goes on as it is"
     assert steps_of(places["east"]) == [
@@ -116,8 +116,12 @@ def test_an_interrupted_return_of_traffic_is_resumed(
     places: dict[str, Place], monkeypatch: pytest.MonkeyPatch, broken: str
 ) -> None:
     _set_roles(places, 2, east="west")
-    where = Failback(BOTH, "east", Path())
-    killed(monkeypatch, broken, lambda say: where.plan(where.run_preflight(), 100).run(say, quiet))
+    operation = Failback(BOTH, "east", Path())
+    killed(
+        monkeypatch,
+        broken,
+        lambda say: operation.plan(operation.run_preflight(), 100).run(say, quiet),
+    )
     again = Failback(BOTH, "east", Path())
     before = again.run_preflight()
     assert again.has_unfinished_run(before)

@@ -59,18 +59,18 @@ def places(monkeypatch):
 
 
 def fail_over(say=quiet, known=REPLICATED, *, order=False):
-    where = Failover(known, "west", "east", Path())
-    return where.plan(where.run_preflight(), 1500, order=order).run(say, quiet)
+    operation = Failover(known, "west", "east", Path())
+    return operation.plan(operation.run_preflight(), 1500, order=order).run(say, quiet)
 
 
 def switch_over(say=quiet, *, force=False):
-    where = Switchover(REPLICATED, "west", Path())
-    return where.plan(where.run_preflight(), 100, force=force).run(say, quiet)
+    operation = Switchover(REPLICATED, "west", Path())
+    return operation.plan(operation.run_preflight(), 100, force=force).run(say, quiet)
 
 
 def test_a_failover_raises_the_epoch_and_orders_no_replay(places):
-    where = Failover(REPLICATED, "west", "east", Path())
-    text = format_failover_plan(where.plan(where.run_preflight(), 0, order=False))
+    operation = Failover(REPLICATED, "west", "east", Path())
+    text = format_failover_plan(operation.plan(operation.run_preflight(), 0, order=False))
     assert "7 unacknowledged messages of east" in text
     assert "acknowledged in its last 0.6 s" in text
     assert "replay" not in text
@@ -116,8 +116,10 @@ def test_copies_serve_until_the_replica_has_been_complete(places):
 
 
 def test_a_switchover_quarantines_nothing_and_counts_what_is_left(places):
-    where = Switchover(REPLICATED, "west", Path())
-    assert "quarantine" not in format_switchover_plan(where.plan(where.run_preflight(), 100))
+    operation = Switchover(REPLICATED, "west", Path())
+    assert "quarantine" not in format_switchover_plan(
+        operation.plan(operation.run_preflight(), 100)
+    )
     assert switch_over().summary.startswith("0 messages lost; 7 unacknowledged messages restored")
     steps = ["handed over", "epoch", "closed", "open", "serves", "restored", "released"]
     assert steps_of(places["west"]) == steps

@@ -55,8 +55,8 @@ def _journal_promotion(
 
 
 def _run_preflight(lost: str = "west") -> tuple[Failover, FailoverPreflight]:
-    where = Failover(THREE, "north", lost, Path(), [] if lost == "east" else ["east"])
-    return where, where.run_preflight()
+    operation = Failover(THREE, "north", lost, Path(), [] if lost == "east" else ["east"])
+    return operation, operation.run_preflight()
 
 
 def _run(where: Failover, before: FailoverPreflight, *, order: bool = False) -> FailoverResult:

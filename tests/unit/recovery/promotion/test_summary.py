@@ -8,7 +8,7 @@ from dataclasses import replace
 
 import pytest
 
-from tests.unit.recovery.hearing import Estate, hearing
+from tests.unit.recovery.fake_stack import Estate, fake_stack
 from warren.recovery.journal.entry import (
     Entry,
     PromotionKind,
@@ -23,7 +23,7 @@ from warren.recovery.promotion.summary import (
     summarize_replay,
 )
 
-__all__ = ["hearing"]
+__all__ = ["fake_stack"]
 
 
 def _make_entry(
@@ -85,23 +85,23 @@ def test_the_summary_omits_unknown_figures() -> None:
     )
 
 
-def test_the_summary_ends_each_command_and_is_in_the_history(hearing: Estate) -> None:
+def test_the_summary_ends_each_command_and_is_in_the_history(fake_stack: Estate) -> None:
     """Each replay of the fakes delivers seven messages."""
-    hearing.regions["east"].lost = True
-    over = hearing.type("failover --to west --lost east --yes").stdout.splitlines()[-1]
+    fake_stack.regions["east"].lost = True
+    over = fake_stack.type("failover --to west --lost east --yes").stdout.splitlines()[-1]
     assert over.startswith("Lost until east is back: messages that it confirmed after 00:01:38 UTC")
     assert "; at most 7 delivered again; west is primary since 20" in over
-    hearing.regions["east"].lost = False
-    back = hearing.type("failback --to east --yes").stdout.splitlines()[-1]
+    fake_stack.regions["east"].lost = False
+    back = fake_stack.type("failback --to east --yes").stdout.splitlines()[-1]
     assert back.startswith("0 messages lost; at most 21 delivered again; east is primary since 20")
     assert " (counted since east was replaced, 20" in back
-    again = hearing.type("switchover --to west --yes --json").stdout
+    again = fake_stack.type("switchover --to west --yes --json").stdout
     summary = json.loads(again)["summary"]
     assert summary.startswith(
         "0 messages lost; at most 7 delivered again; west is primary since 20"
     )
     assert "counted since" not in summary
-    shown = hearing.type("history").stdout
+    shown = fake_stack.type("history").stdout
     for said in (over, back, summary):
         assert said in shown
 
@@ -112,13 +112,13 @@ OVER = "failover --to west --lost east"
 @pytest.mark.parametrize(
     "command", [OVER, f"{OVER} --order", "failback --to east", "switchover --to west"]
 )
-def test_the_plan_and_the_run_number_the_same_steps(hearing: Estate, command: str) -> None:
-    hearing.regions["east"].lost = command.startswith("failover")
+def test_the_plan_and_the_run_number_the_same_steps(fake_stack: Estate, command: str) -> None:
+    fake_stack.regions["east"].lost = command.startswith("failover")
     if command.startswith("failback"):
-        hearing.regions["east"].lost = True
-        hearing.type(f"{OVER} --yes")
-        hearing.regions["east"].lost = False
-    shown = hearing.type(f"{command} --yes")
+        fake_stack.regions["east"].lost = True
+        fake_stack.type(f"{OVER} --yes")
+        fake_stack.regions["east"].lost = False
+    shown = fake_stack.type(f"{command} --yes")
     planned = re.findall(r"^  (\d+)\. ", shown.stdout, re.MULTILINE)
     done = re.findall(r"\] (\d+)\. (.+)$", shown.stderr, re.MULTILINE)
     assert planned == [number for number, _ in done]

@@ -23,20 +23,24 @@ def east(monkeypatch: pytest.MonkeyPatch) -> East:
     return answering(monkeypatch)
 
 
-def where() -> Quarantine:
+def make_quarantine() -> Quarantine:
     return Quarantine(KNOWN, "east", Path())
 
 
 def chosen(*names: str) -> list[Leftover]:
-    return [item for item in where().count_messages().queues if not names or item.queue in names]
+    return [
+        item
+        for item in make_quarantine().count_messages().queues
+        if not names or item.queue in names
+    ]
 
 
 def set_aside(*names: str, unfenced: bool = False) -> list[dict[str, Any]]:
-    return where().quarantine_messages(chosen(*names), lambda _: None, unfenced=unfenced)
+    return make_quarantine().quarantine_messages(chosen(*names), lambda _: None, unfenced=unfenced)
 
 
 def bring_back(*names: str) -> list[dict[str, Any]]:
-    return where().restore_messages(chosen(*names), lambda _: None)
+    return make_quarantine().restore_messages(chosen(*names), lambda _: None)
 
 
 def test_inventory_lists_queues_quarantine_and_streams(east: East) -> None:
@@ -45,7 +49,7 @@ def test_inventory_lists_queues_quarantine_and_streams(east: East) -> None:
     east.queues["warren.tee.x"] = [{}]
     east.queues[ASIDE], east.queues[EXPIRED] = [{}, {}], [{}]
     east.queues[quarantine_queue_name("gone")] = [{}]
-    found = where().count_messages()
+    found = make_quarantine().count_messages()
     assert [(item.name, item.type, item.messages, item.aside) for item in found.queues] == [
         ("shop/audit", "classic", 0, 0),
         ("shop/gone", "", 0, 1),
@@ -58,8 +62,11 @@ def test_inventory_lists_queues_quarantine_and_streams(east: East) -> None:
 
 def test_a_queue_whose_messages_no_standby_has_is_not_selected(east, monkeypatch):
     def select():
-        found = where().count_messages()
-        return [item.queue for item in where().select_delivered(found, found.queues, said.append)]
+        found = make_quarantine().count_messages()
+        return [
+            item.queue
+            for item in make_quarantine().select_delivered(found, found.queues, said.append)
+        ]
 
     said: list[str] = []
     assert select() == ["audit", "work"]
@@ -127,7 +134,7 @@ def test_exchange_is_deleted_before_its_queue(east: East, monkeypatch: pytest.Mo
         return delete(path)
 
     monkeypatch.setattr(east, "delete", watched)
-    where().discard_messages(chosen("work"))
+    make_quarantine().discard_messages(chosen("work"))
     into = gone.index(f"exchanges/{EXPIRED}")
     assert gone.index("exchanges/warren.leftovers-in.work") < gone.index(f"queues/{ASIDE}") < into
     assert into < gone.index(f"queues/{EXPIRED}")
@@ -145,16 +152,16 @@ def test_an_open_region_is_refused(east: East, role: dict[str, Any] | None, text
     east.role = None if role is None or east.role is None else east.role | role
     for unfenced in (False, True):
         with pytest.raises(WarrenError, match=text):
-            where().refuse_open(where().count_messages(), unfenced=unfenced)
+            make_quarantine().refuse_open(make_quarantine().count_messages(), unfenced=unfenced)
 
 
 def test_unfenced_region_requires_the_unfenced_flag(east: East) -> None:
     east.fenced, east.role = False, None
     east.fill("work", 1)
     with pytest.raises(WarrenError, match=r"dr\.fence\) is off.*--unfenced") as told:
-        where().refuse_open(where().count_messages(), unfenced=False)
+        make_quarantine().refuse_open(make_quarantine().count_messages(), unfenced=False)
     assert told.value.exit_code == 2
-    where().refuse_open(where().count_messages(), unfenced=True)
+    make_quarantine().refuse_open(make_quarantine().count_messages(), unfenced=True)
     set_aside(unfenced=True)
     assert len(east.queues[ASIDE]) == 1
 
@@ -186,7 +193,7 @@ def test_rerun_joins_the_running_move(east: East) -> None:
             raise Killed
 
     with pytest.raises(Killed):
-        where().quarantine_messages(chosen("work"), killed, unfenced=False)
+        make_quarantine().quarantine_messages(chosen("work"), killed, unfenced=False)
     assert east.shovels
     (item,) = chosen("work")
     assert item.moving == "aside"
@@ -233,8 +240,8 @@ def test_stalled_move_is_reported_and_can_be_stopped(east: East) -> None:
     ):
         set_aside("work")
     with pytest.raises(WarrenError, match="are being moved"):
-        where().discard_messages(chosen("work"))
-    assert where().stop_moves(chosen()) == [{"name": "shop/work", "stopped": "aside"}]
+        make_quarantine().discard_messages(chosen("work"))
+    assert make_quarantine().stop_moves(chosen()) == [{"name": "shop/work", "stopped": "aside"}]
     assert not east.shovels
     assert ASIDE in east.queues
 
@@ -264,7 +271,7 @@ def test_overlong_queue_name_is_refused(east: East) -> None:
     east.queues[long] = [{}]
     item = Leftover("shop", long, "quorum", 1, 0, 0)
     with pytest.raises(WarrenError, match="too long"):
-        where().quarantine_messages([item], lambda _: None, unfenced=False)
+        make_quarantine().quarantine_messages([item], lambda _: None, unfenced=False)
 
 
 @pytest.mark.parametrize(
@@ -303,16 +310,16 @@ def test_the_first_messages_are_shown_and_stay(east: East) -> None:
     east.fill("work", 5)
     set_aside()
     east.queues[EXPIRED] = [{"message_id": "old", "key": "k"}]
-    found = where().peek_messages(chosen("work", "audit"), 6)
+    found = make_quarantine().peek_messages(chosen("work", "audit"), 6)
     assert found["shop/audit"] == []
     assert [(item["message_id"], item["expired"]) for item in found["shop/work"]] == [
         *((f"work-{number}", False) for number in range(5)),
         ("old", True),
     ]
     assert found["shop/work"][0]["headers"] == {"n": 1}
-    assert len(where().peek_messages(chosen("work"), 2)["shop/work"]) == 2
+    assert len(make_quarantine().peek_messages(chosen("work"), 2)["shop/work"]) == 2
     del east.queues[EXPIRED]
-    assert len(where().peek_messages(chosen("work"), 9)["shop/work"]) == 5
+    assert len(make_quarantine().peek_messages(chosen("work"), 9)["shop/work"]) == 5
     assert len(east.queues[ASIDE]) == 5
     assert east.users == {}
 
@@ -323,9 +330,11 @@ def test_discard_is_refused_when_the_count_has_changed(east: East) -> None:
     seen = chosen("work")
     east.queues[ASIDE].append({"message_id": "more", "key": "k"})
     with pytest.raises(WarrenError, match="now has 6 quarantined messages, not 5"):
-        where().discard_messages(seen)
+        make_quarantine().discard_messages(seen)
     assert len(east.queues[ASIDE]) == 6
-    assert where().discard_messages(chosen("work")) == [{"name": "shop/work", "discarded": 6}]
+    assert make_quarantine().discard_messages(chosen("work")) == [
+        {"name": "shop/work", "discarded": 6}
+    ]
     assert set(east.queues) == {"work", "audit", "log"}
 
 

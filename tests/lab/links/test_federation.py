@@ -1,4 +1,4 @@
-"""What the estate promises of messages: what east confirms arrives in west, whatever breaks between."""
+"""Federation carries what east confirms to west, whatever breaks between them."""
 
 from __future__ import annotations
 
@@ -18,10 +18,10 @@ pytestmark = [pytest.mark.lab, pytest.mark.soak]
 CUT_SECONDS = 60
 
 
-def test_10000_messages_cross_a_wan_of_60_ms_exactly_once(clean: Estate) -> None:
-    ledger = clean.publish("plain", 10_000)
+def test_10000_messages_cross_a_wan_of_60_ms_exactly_once(drained_stack: Estate) -> None:
+    ledger = drained_stack.publish("plain", 10_000)
     assert len(ledger.confirmed) == 10_000
-    seen = clean.read("west", set(ledger.confirmed))
+    seen = drained_stack.read("west", set(ledger.confirmed))
     assert set(seen) == set(ledger.confirmed)
     assert max(seen.values()) == 1, "nothing failed, and still a message came twice"
 
@@ -54,21 +54,25 @@ def _all_arrived(estate: Estate, ledger: Ledger) -> int:
 
 
 @pytest.mark.parametrize("region", ["east", "west"])
-def test_a_killed_broker_loses_nothing_confirmed(clean: Estate, region: str) -> None:
+def test_a_killed_broker_loses_nothing_confirmed(drained_stack: Estate, region: str) -> None:
     ledger = _while_publishing(
-        clean, f"kill-{region}", lambda: delete_pod(clean, region, "rabbitmq-1", grace=0)
+        drained_stack,
+        f"kill-{region}",
+        lambda: delete_pod(drained_stack, region, "rabbitmq-1", grace=0),
     )
-    duplicates = _all_arrived(clean, ledger)
+    duplicates = _all_arrived(drained_stack, ledger)
     print(f"{len(ledger.confirmed)} confirmed, {duplicates} twice, {ledger.reconnects} reconnects")
 
 
-def test_a_rolling_restart_loses_nothing_confirmed(clean: Estate) -> None:
-    ledger = _while_publishing(clean, "roll", lambda: restart_brokers(clean, "east"))
-    duplicates = _all_arrived(clean, ledger)
+def test_a_rolling_restart_loses_nothing_confirmed(drained_stack: Estate) -> None:
+    ledger = _while_publishing(
+        drained_stack, "roll", lambda: restart_brokers(drained_stack, "east")
+    )
+    duplicates = _all_arrived(drained_stack, ledger)
     print(f"{len(ledger.confirmed)} confirmed, {duplicates} twice, {ledger.reconnects} reconnects")
 
 
-def test_a_wan_cut_of_60_s_delays_and_loses_nothing(clean: Estate, lab: Lab) -> None:
+def test_a_wan_cut_of_60_s_delays_and_loses_nothing(drained_stack: Estate, lab: Lab) -> None:
     def cut() -> None:
         lab.cut("west")
         try:
@@ -76,8 +80,8 @@ def test_a_wan_cut_of_60_s_delays_and_loses_nothing(clean: Estate, lab: Lab) -> 
         finally:
             lab.heal("west")
 
-    ledger = _while_publishing(clean, "cut", cut)
+    ledger = _while_publishing(drained_stack, "cut", cut)
     assert ledger.reconnects == 0, "east itself was not cut, and its publisher lost the connection"
     assert ledger.longest_gap < CUT_SECONDS / 2, "east stopped confirming while the WAN was cut"
     assert len(ledger.confirmed) > 1000
-    _all_arrived(clean, ledger)
+    _all_arrived(drained_stack, ledger)

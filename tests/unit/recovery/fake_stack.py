@@ -28,7 +28,7 @@ from warren.status import status as estate_status
 OTHER = {"east": "west", "west": "east"}
 
 
-class Hearing(Place):
+class FakeRegion(Place):
     """A region whose wardens tell each other their roles.
 
     Attributes:
@@ -47,7 +47,7 @@ class Hearing(Place):
         self.copies = [{"source": self.source, "exchange": "orders", "complete": True, "why": []}]
         self.clocks = {}
         self.beats = 0
-        self.other: Hearing
+        self.other: FakeRegion
 
     @property
     def answers(self) -> bool:
@@ -97,7 +97,7 @@ class Estate:
         outputs: as the last `up` left them.
     """
 
-    def __init__(self, directory: Path, regions: dict[str, Hearing], queues: Queues) -> None:
+    def __init__(self, directory: Path, regions: dict[str, FakeRegion], queues: Queues) -> None:
         self.directory, self.regions, self.queues = directory, regions, queues
         (directory / "Pulumi.yaml").write_text("name: warren\nruntime: python\n", "utf-8")
         self.file = directory / "Pulumi.prod.yaml"
@@ -142,10 +142,10 @@ class Estate:
 
 
 @pytest.fixture
-def hearing(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Estate]:
+def fake_stack(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Estate]:
     """East is primary at epoch 1, and all is well."""
     queues = faked(monkeypatch, east=0)
-    regions: dict[str, Any] = answering(monkeypatch, "east", "west", make=Hearing)
+    regions: dict[str, Any] = answering(monkeypatch, "east", "west", make=FakeRegion)
     for name, region in regions.items():
         region.other = regions[OTHER[name]]
     found = Estate(tmp_path, regions, queues)
@@ -170,4 +170,4 @@ def _running(spec: LinkOutputs, *_: object) -> Any:
     return LinkStatus(spec.name, spec.kind, spec.from_, spec.to, "running", 0)
 
 
-__all__ = ["Estate", "Hearing", "hearing"]
+__all__ = ["Estate", "FakeRegion", "fake_stack"]
