@@ -32,7 +32,7 @@ _COMPILED = "/tmp/warden"  # noqa: S108 - an emptyDir of the container
 
 MEMORY_LIMIT = "256Mi"
 """More than the agent needs (under 100 MiB), since a container that runs out of memory makes its pod unready.
-The agent limits its own processes below that (`warden_worker.erl`)."""
+The agent limits its own processes below that (`warren_agent_worker.erl`)."""
 
 _LARGE_MEMORY = ("384Mi", "1Gi")
 """Request and limit with thousands of queues."""

@@ -1,6 +1,6 @@
 """What agents need to know about the stack to count the messages that a failover would lose.
 
-The decision itself is theirs: `warden_coverage.erl`.
+The decision itself is theirs: `warren_agent_coverage.erl`.
 """
 
 from __future__ import annotations

@@ -1,9 +1,9 @@
 """Checks that the brokers' image has the functions that agents call, before a broker runs it.
 
-A Job in that image: `rabbitmq-server` finds RabbitMQ's modules in the image, and `warden_rabbitmq.erl` checks
-them before RabbitMQ starts. The brokers depend on the Job, so if a function is missing, `up` fails with its
-name before any broker restarts. The Job's name depends on the image and the functions, so it runs once for
-each. Only for fenced regions: without fencing, an agent that lacks a function only measures less.
+A Job in that image: `rabbitmq-server` finds RabbitMQ's modules in the image, and `warren_agent_rabbitmq.erl`
+checks them before RabbitMQ starts. The brokers depend on the Job, so if a function is missing, `up` fails
+with its name before any broker restarts. The Job's name depends on the image and the functions, so it runs
+once for each. Only for fenced regions: without fencing, an agent that lacks a function only measures less.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ from warren.components.settings.models.broker.broker import Broker
 
 CHECK = Workload("rabbitmq", "image-check")
 
-MODULE = "warden_rabbitmq"
+MODULE = "warren_agent_rabbitmq"
 
 _DIRECTORY = "/etc/warren-check"
 
@@ -52,7 +52,7 @@ def create_image_check_job(
 
     Args:
         settings: the region's broker settings, with the image.
-        source: text of `warden_rabbitmq.erl`.
+        source: text of `warren_agent_rabbitmq.erl`.
         plugin: a plugin that has to compile in the image, and whose calls the image has to provide.
     """
     files = {f"{MODULE}.erl": source, **(plugin.files if plugin else {})}

@@ -34,7 +34,7 @@ from warren.components.topology.users import ADMIN
 
 JOB = Workload("rabbitmq", "backup")
 
-SHARED_MODULES = ("warren_http.erl", "warren_log.erl")
+SHARED_MODULES = ("warren_topology_http.erl", "warren_topology_log.erl")
 """Modules of the topology job that the backup uses too."""
 
 _DEADLINE_SECONDS = 6 * 3600

@@ -37,7 +37,7 @@ _BACKUP_SCRIPT = f"""
 escript {_CONFIG_DIRECTORY}/compile.escript {_WORK_DIRECTORY}/ebin
 export ERL_LIBS="$(dirname "$(readlink -f "$(command -v rabbitmq-server)")")/../plugins"
 exec erl -noshell {LOW_CPU_FLAGS} +Q 1024 -pa {_WORK_DIRECTORY}/ebin \
--run backup main {_CONFIG_DIRECTORY} {_WORK_DIRECTORY}/backup {RESTIC_PATH}
+-run warren_backup main {_CONFIG_DIRECTORY} {_WORK_DIRECTORY}/backup {RESTIC_PATH}
 """
 
 

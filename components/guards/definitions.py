@@ -74,7 +74,8 @@ def describe_promotion(role: tuple[int, str], dr: Dr, deployed: DeployedResource
         )
     if dr.epoch <= epoch or dr.primary == primary:
         return
-    if not any(read_property(one, "data", "warden_promotion.erl") for one in deployed.values()):
+    modules = ("warren_agent_promotion.erl", "warden_promotion.erl")
+    if not any(read_property(one, "data", name) for one in deployed.values() for name in modules):
         yield (
             f"warren:dr.primary: the agents are of an earlier release. Unless a command has promoted "
             f"{dr.primary} already, nobody delivers the messages of {primary}: see docs/upgrading.md"

@@ -6,7 +6,7 @@
 They do not use the links' queues, where a heartbeat could wait behind hours of messages, although regions
 need to know the primary within a second. Both queues keep only the latest message. The shovel uses the user,
 certificate and vhost of one of the links between the two regions. While it brings nothing, the agent reads
-its definition and fetches them itself (`warden_role_fallback.erl`).
+its definition and fetches them itself (`warren_agent_role_fallback.erl`).
 """
 
 from __future__ import annotations

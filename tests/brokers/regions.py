@@ -71,7 +71,7 @@ class Region(Cluster):
 
 
 class Regions:
-    """The directives are those of `warden_handover:build_directive/3`. `links` are by source and target."""
+    """Directives are as in `warren_agent_handover:build_directive/3`. `links` are by source and target."""
 
     def __init__(self, regions: list[Region], links: dict[tuple[Region, Region], Link]) -> None:
         self.all, self.links, self.primary, self.epoch = regions, links, regions[0], 1

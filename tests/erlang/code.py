@@ -79,7 +79,7 @@ class Application:
 
 
 TOPOLOGY = Application(APPS / "warren_topology")
-AGENT = Application(APPS / "warren_agent", behaviours=("warden_worker",))
+AGENT = Application(APPS / "warren_agent", behaviours=("warren_agent_worker",))
 BACKUP = Application(
     APPS / "warren_backup", shared=[TOPOLOGY.folder / "src" / name for name in SHARED_MODULES]
 )

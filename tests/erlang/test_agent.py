@@ -13,9 +13,9 @@ from tests.erlang.toolchain import Erlang, Finished
 
 def check_metrics_page(erlang: Erlang, change: str = "") -> Finished:
     """What promtool says of a page; it exits with 3 for what it dislikes."""
-    page = "warden_metrics:render(warden_report_tests:fenced())"
+    page = "warren_agent_metrics:render(warren_agent_report_tests:fenced())"
     script = (
-        f"{AGENT.compile_command}; erlc -pa ebin -o ebin test/warden_report_tests.erl test/warden_fake.erl; "
+        f"{AGENT.compile_command}; erlc -pa ebin -o ebin test/*_report_tests.erl test/*_fake.erl; "
         f"erl -noshell -pa ebin -eval 'io:put_chars({page}), halt().' > page; "
         f"sed -i '{change}' page; promtool check metrics < page"
     )
@@ -40,12 +40,12 @@ def test_promtool_finds_an_injected_defect(erlang: Erlang, change: str) -> None:
 @pytest.mark.soak
 def test_dialyzer_finds_an_injected_defect(erlang: Erlang) -> None:
     wrong = (
-        "-module(warden_wrong).\n-export([one/0]).\n-spec one() -> ok.\n"
-        "one() -> warden_watermark:age_ms(none, 1).\n"
+        "-module(warren_agent_wrong).\n-export([one/0]).\n-spec one() -> ok.\n"
+        "one() -> warren_agent_watermark:age_ms(none, 1).\n"
     )
-    done = run_script(erlang, AGENT.files(warden_wrong=wrong), DIALYZER)
+    done = run_script(erlang, AGENT.files(warren_agent_wrong=wrong), DIALYZER)
     assert done.code != 0
-    assert "warden_wrong.erl" in done.output, done.output
+    assert "warren_agent_wrong.erl" in done.output, done.output
 
 
 def test_the_escript_compiles_the_mounted_modules(erlang: Erlang) -> None:
@@ -55,10 +55,10 @@ def test_the_escript_compiles_the_mounted_modules(erlang: Erlang) -> None:
         0,
         {f"{name}.beam" for name in AGENT.modules()},
     )
-    broken = AGENT.files(warden_log="-module(warden_log).\nsay( -> ok.\n")
+    broken = AGENT.files(warren_agent_log="-module(warren_agent_log).\nsay( -> ok.\n")
     done = run_script(erlang, broken, script)
     assert done.code == 1
-    assert "warden_log.erl:2" in done.output
+    assert "warren_agent_log.erl:2" in done.output
     assert "FAILED: the code does not compile" in done.output
 
 
@@ -109,7 +109,7 @@ def rabbitmq_calls(text: str) -> Iterator[tuple[str, str, int]]:
 
 def test_image_check_lists_every_called_rabbitmq_function() -> None:
     files = AGENT.files()
-    named = re.findall(r"\{(\w+), (\w+), (\d+)\}", files["src/warden_rabbitmq.erl"])
+    named = re.findall(r"\{(\w+), (\w+), (\d+)\}", files["src/warren_agent_rabbitmq.erl"])
     found = {
         item
         for name, text in files.items()

@@ -21,24 +21,24 @@ from tests.erlang.toolchain import Erlang
 
 PROGRAMS = {
     "backup": BACKUP,
-    "names": DNS,
+    "dns": DNS,
     "replication": REPLICATION,
     "topology": TOPOLOGY,
-    "warden": AGENT,
+    "agent": AGENT,
     "watchdog": WATCHDOG,
 }
 
 DEFECTS = {
     "backup": [
-        ("backup_retention", "lists:min([Since", "lists:max([Since"),
-        ("backup_stream", "digest(Last) =:= Digest", "is_binary(Digest)"),
+        ("warren_backup_retention", "lists:min([Since", "lists:max([Since"),
+        ("warren_backup_stream", "digest(Last) =:= Digest", "is_binary(Digest)"),
     ],
-    "names": [
-        ("names_choice", "{-Epoch,", "{Epoch,"),
-        ("names_choice", "Region =/= Current", "Region =:= Current"),
-        ("names_question", "{verify, verify_peer}", "{verify, verify_none}"),
-        ("names_zone", "is_map_key(Region, Regions)", "is_map(Regions)"),
-        ("names", "map_size(Latest) =:= map_size", "map_size(Latest) =< map_size"),
+    "dns": [
+        ("warren_dns_choice", "{-Epoch,", "{Epoch,"),
+        ("warren_dns_choice", "Region =/= Current", "Region =:= Current"),
+        ("warren_dns_question", "{verify, verify_peer}", "{verify, verify_none}"),
+        ("warren_dns_zone", "is_map_key(Region, Regions)", "is_map(Regions)"),
+        ("warren_dns", "map_size(Latest) =:= map_size", "map_size(Latest) =< map_size"),
     ],
     "replication": [
         ("warren_replication_cursor", "when Last < Head", "when Last =< Head"),
@@ -53,39 +53,51 @@ DEFECTS = {
         ("warren_replication_members", "[false] andalso", "[false] orelse"),
     ],
     "topology": [
-        ("warren_http", "{404, _} -> Missing;", "{404, _} -> [Missing];"),
+        ("warren_topology_http", "{404, _} -> Missing;", "{404, _} -> [Missing];"),
     ],
-    "warden": [
+    "agent": [
         # An empty queue's watermark must not be the present: a message on its way is older.
-        ("warden_watermark", "Newest - ?STAMP_DELAY;", "maps:get(asked, Before, Newest) * 2;"),
-        ("warden_watermark", "Last =< Applied]", "Last =< Applied + 3]"),
-        ("warden_lag", "Now - Time - ?INTERVAL", "Now - Time - 30 * ?INTERVAL"),
-        ("warden_clock_skew", "lists:max(All)", "lists:min(All)"),
-        ("warden_copies", "Watermark < First]", "Watermark > First]"),
-        ("warden_watermark_poller", "#{state := leader} = Log}", "Log}"),
-        ("warden_watermark_poller", "Oldest - There + Here", "Oldest + There - Here"),
-        ("warden_certificates", "lists:min([parse_expiry", "lists:max([parse_expiry"),
-        ("warden_copy_sizes", "=> Bound + if", "=> if"),
-        ("warden_link_bindings", "andalso is_bound(", "orelse is_bound("),
-        ("warden_heartbeat_consumer", "when Time >= Before ->", "when Time < Before ->"),
-        ("warden_lease", "Length - max(?MIN_MARGIN, Length div 10)", "Length"),
-        ("warden_lease", "orelse Waited >= Length orelse", "orelse Waited >= 0 * Length orelse"),
-        ("warden_election", "Lag =< MaxLag]", "Lag =< 9 * MaxLag]"),
-        ("warden_election", "At > Voted, lag_ms", "At >= Voted, lag_ms"),
-        ("warden_role", "> length(Members)", ">= length(Members)"),
-        ("warden_role", "Epoch > StoredEpoch", "Epoch >= StoredEpoch"),
-        ("warden_role_sync", "=:= Boot", "=< Boot"),
-        ("warden_broker_store", "memory(Life, {Life, Memory})", "memory(_, {_, Memory})"),
-        ("warden_heartbeat_consumer", "Times =< length(?LOOKBACKS), Now", "Times < 1, Now"),
-        ("warden_replay_position", "Time =< Wanted of", "Time > Wanted of"),
-        ("warden_replay_window", "Deliveries)), true} || {Tag", "Deliveries)), false} || {Tag"),
-        ("warden_replay_window", "#{Low := {Offset, true}} ->", "#{Low := {Offset, _}} ->"),
-        ("warden_replay_order", "lists:min(Watermarks)", "lists:max(Watermarks)"),
-        ("warden_replay_order", "End + 1;\nfloor", "0;\nfloor"),
-        ("warden_replay_job", "Offset < Next -> Passed;", "Offset =< Next -> Passed;"),
-        ("warden_replay_job", "Key, true}, Message)", "Key, false}, Message)"),
-        ("warden_replay_stream", "[none, StreamId]", "[none, Expected]"),
-        ("warden_replay", "{offset, Next}, known", "{offset, Next + 1}, known"),
+        (
+            "warren_agent_watermark",
+            "Newest - ?STAMP_DELAY;",
+            "maps:get(asked, Before, Newest) * 2;",
+        ),
+        ("warren_agent_watermark", "Last =< Applied]", "Last =< Applied + 3]"),
+        ("warren_agent_lag", "Now - Time - ?INTERVAL", "Now - Time - 30 * ?INTERVAL"),
+        ("warren_agent_clock_skew", "lists:max(All)", "lists:min(All)"),
+        ("warren_agent_copies", "Watermark < First]", "Watermark > First]"),
+        ("warren_agent_watermark_poller", "#{state := leader} = Log}", "Log}"),
+        ("warren_agent_watermark_poller", "Oldest - There + Here", "Oldest + There - Here"),
+        ("warren_agent_certificates", "lists:min([parse_expiry", "lists:max([parse_expiry"),
+        ("warren_agent_copy_sizes", "=> Bound + if", "=> if"),
+        ("warren_agent_link_bindings", "andalso is_bound(", "orelse is_bound("),
+        ("warren_agent_heartbeat_consumer", "when Time >= Before ->", "when Time < Before ->"),
+        ("warren_agent_lease", "Length - max(?MIN_MARGIN, Length div 10)", "Length"),
+        (
+            "warren_agent_lease",
+            "orelse Waited >= Length orelse",
+            "orelse Waited >= 0 * Length orelse",
+        ),
+        ("warren_agent_election", "Lag =< MaxLag]", "Lag =< 9 * MaxLag]"),
+        ("warren_agent_election", "At > Voted, lag_ms", "At >= Voted, lag_ms"),
+        ("warren_agent_role", "> length(Members)", ">= length(Members)"),
+        ("warren_agent_role", "Epoch > StoredEpoch", "Epoch >= StoredEpoch"),
+        ("warren_agent_role_sync", "=:= Boot", "=< Boot"),
+        ("warren_agent_broker_store", "memory(Life, {Life, Memory})", "memory(_, {_, Memory})"),
+        ("warren_agent_heartbeat_consumer", "Times =< length(?LOOKBACKS), Now", "Times < 1, Now"),
+        ("warren_agent_replay_position", "Time =< Wanted of", "Time > Wanted of"),
+        (
+            "warren_agent_replay_window",
+            "Deliveries)), true} || {Tag",
+            "Deliveries)), false} || {Tag",
+        ),
+        ("warren_agent_replay_window", "#{Low := {Offset, true}} ->", "#{Low := {Offset, _}} ->"),
+        ("warren_agent_replay_order", "lists:min(Watermarks)", "lists:max(Watermarks)"),
+        ("warren_agent_replay_order", "End + 1;\nfloor", "0;\nfloor"),
+        ("warren_agent_replay_job", "Offset < Next -> Passed;", "Offset =< Next -> Passed;"),
+        ("warren_agent_replay_job", "Key, true}, Message)", "Key, false}, Message)"),
+        ("warren_agent_replay_stream", "[none, StreamId]", "[none, Expected]"),
+        ("warren_agent_replay", "{offset, Next}, known", "{offset, Next + 1}, known"),
     ],
 }
 """By program: a module, a piece of its code, and a defect in its place that its tests must find."""
@@ -144,8 +156,9 @@ def test_eunit_finds_an_injected_defect(
 def test_every_module_has_tests(program: Application) -> None:
     # The logs' functions print and throw; other modules' tests go through them.
     assert program.modules() - program.tested_modules() <= {
-        "warden_log",
-        "warren_log",
+        "warden",
+        "warren_agent_log",
+        "warren_topology_log",
         *IN_A_BROKER,
     }
 

@@ -19,7 +19,10 @@ COMPILE = TOPOLOGY.compile_command
 @pytest.mark.parametrize(
     ("body", "said"),
     [
-        ("-spec one() -> binary().\none() -> warren_document:api_path(atom).", "will never return"),
+        (
+            "-spec one() -> binary().\none() -> warren_topology_document:api_path(atom).",
+            "will never return",
+        ),
         ("-spec one() -> binary().\none() -> 1.", "Invalid type specification"),
         ('-spec one() -> ok.\none() -> file:delete("x"), ok.', "unmatched"),
         ("-spec one() -> ok.\none() -> mnesia:start(), ok.", "Unknown function"),
@@ -50,10 +53,12 @@ def test_the_job_compiles_the_mounted_modules(erlang: Erlang) -> None:
 
 
 def test_job_reports_its_own_compile_error(erlang: Erlang) -> None:
-    done = run_script(erlang, code(warren_log="-module(warren_log).\nsay( -> ok.\n"), JOB)
+    done = run_script(
+        erlang, code(warren_topology_log="-module(warren_topology_log).\nsay( -> ok.\n"), JOB
+    )
     assert done.code == 1
     assert "FAILED: the topology job's own code does not compile" in done.output
-    assert "warren_log.erl" in done.output
+    assert "warren_topology_log.erl" in done.output
 
 
 def test_the_config_map_has_all_modules() -> None:

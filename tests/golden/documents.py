@@ -1,8 +1,8 @@
 """Documents that Python and the programs in Erlang exchange. The files in `erlang/` define their keys.
 
 `python -m tests.golden` writes those that Python produces, from the stack `dev`, and EUnit reads them
-(`warden_fake:document/1`). The agent produces `state.json`, `promotions.json` and `replay-progress.json`:
-EUnit compares them with what it writes, and Python's tests read them.
+(`warren_agent_fake:document/1`). The agent produces `state.json`, `promotions.json` and
+`replay-progress.json`: EUnit compares them with what it writes, and Python's tests read them.
 """
 
 import json

@@ -46,7 +46,7 @@ def fetch_agent_page(estate: Estate, region: str, pod: str, path: str) -> str:
 
 def update_agent_code_and_back(estate: Estate, regions: list[str]) -> None:
     """Gives the agents other code and then their own, and waits each time until all of them run it."""
-    namespace, module = estate.outputs.namespace, "warden_metrics.erl"
+    namespace, module = estate.outputs.namespace, "warren_agent_metrics.erl"
     config = ObjectRef("v1", "ConfigMap", namespace, "rabbitmq-warden")
     apis = {region: region_cluster(estate, region) for region in regions}
     agents = [

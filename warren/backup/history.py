@@ -23,7 +23,7 @@ from warren.backup.repository import Repository, Snapshot
 from warren.backup.times import format_time
 
 Part = Mapping[str, Any]
-"""A manifest's entry for a base or a history (`backup_replica.erl`)."""
+"""A manifest's entry for a base or a history (`warren_backup_replica.erl`)."""
 
 _Place = tuple[Path, int]
 """A downloaded file, and a record's position in it."""

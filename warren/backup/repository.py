@@ -21,7 +21,7 @@ from warren.runtime.progress import Progress
 from warren.runtime.suggestions import suggest_command
 
 FORMAT = 2
-"""The highest of the manifests that `backup.erl` writes."""
+"""The highest of the manifests that `warren_backup.erl` writes."""
 
 Restic = Callable[[Sequence[str], int, IO[bytes] | None], ExecResult]
 """Runs restic with arguments, for at most some seconds; optionally with its output into a file."""

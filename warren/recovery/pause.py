@@ -17,7 +17,7 @@ from warren.runtime.progress import Progress
 from warren.runtime.suggestions import suggest_command
 
 PAUSE_PARAMETER = "warren_pause"
-"""The global parameter with the last pause or resume (`warden_ballot.erl`)."""
+"""The global parameter with the last pause or resume (`warren_agent_ballot.erl`)."""
 REPORTED_SECONDS = 30.0
 """Time limit for the agents to report it."""
 

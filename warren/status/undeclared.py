@@ -1,7 +1,7 @@
 """Queues and vhosts that are no longer declared, and that the topology job has kept.
 
-The job lists them in a global parameter (`warren_kept.erl`), and only runs when the topology changes. So
-`status` names them, and `up` runs the job again when one of them can go.
+The job lists them in a global parameter (`warren_topology_kept.erl`), and only runs when the topology
+changes. So `status` names them, and `up` runs the job again when one of them can go.
 """
 
 from __future__ import annotations

@@ -1,8 +1,8 @@
 """A sidecar of each name server, which points the global name to the primary.
 
 It requests `/primary` from the regions once a second, and writes the zone file that the name server reads.
-Its code is the application `warren_dns`; `names_zone.erl` describes its configuration files. It runs in the
-brokers' image. If it ends, a shell restarts it, and the name server keeps the last zone.
+Its code is the application `warren_dns`; `warren_dns_zone.erl` describes its configuration files. It runs in
+the brokers' image. If it ends, a shell restarts it, and the name server keeps the last zone.
 """
 
 from __future__ import annotations
@@ -81,7 +81,7 @@ def build_follower_container(cluster: RegionCluster) -> core.v1.ContainerArgs:
         f"touch {_SERVED_DIRECTORY}/alive; [ -e {_SERVED_DIRECTORY}/region ] || "
         f"{{ cp {_DIRECTORY}/{zone.ZONE_FILE} {served}.new && mv {served}.new {served}; }}"
     )
-    command = f"erl -noinput -pa {_COMPILED} -s names -extra {_DIRECTORY} {_SERVED_DIRECTORY}"
+    command = f"erl -noinput -pa {_COMPILED} -s warren_dns -extra {_DIRECTORY} {_SERVED_DIRECTORY}"
     env = {"HOME": "/tmp", "LANG": "C.UTF-8", "ERL_FLAGS": LOW_CPU_FLAGS}  # noqa: S108
     return core.v1.ContainerArgs(
         name="follower",

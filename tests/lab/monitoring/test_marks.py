@@ -39,7 +39,7 @@ BEHIND_MS = 2000
 """A mark may be this much behind the truth: told late, or naming an earlier time than it could, together."""
 SILENT_MS = 1500
 """After a longer time without a leader's answer a mark names the last moment before it on purpose
-(`warden_watermark.erl`)."""
+(`warren_agent_watermark.erl`)."""
 SETTLED_MS = 500
 """An acknowledgement that was sent is settled by then."""
 

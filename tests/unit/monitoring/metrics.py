@@ -7,7 +7,7 @@ Files of RabbitMQ are of v4.3.5, below `deps/`. What is measured on real brokers
 CORE = "rabbitmq_prometheus/src/collectors/prometheus_rabbitmq_core_metrics_collector.erl"
 ALARMS = "rabbitmq_prometheus/src/collectors/prometheus_rabbitmq_alarm_metrics_collector.erl"
 DYNAMIC = "rabbitmq_prometheus/src/collectors/prometheus_rabbitmq_dynamic_collector.erl"
-WARDEN = "components/erlang/apps/warren_agent/src/warden_metrics.erl"
+WARDEN = "components/erlang/apps/warren_agent/src/warren_agent_metrics.erl"
 GLOBAL = "rabbit/src/rabbit_global_counters.erl"
 PROMETHEUS = "Prometheus itself, for each target that it scrapes"
 

@@ -1,6 +1,6 @@
 """Consequences of changed definitions for messages, publishers and consumers.
 
-How the topology Job removes undeclared objects: `warren_pruning.erl`.
+How the topology Job removes undeclared objects: `warren_topology_pruning.erl`.
 """
 
 from __future__ import annotations

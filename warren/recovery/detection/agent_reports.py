@@ -16,7 +16,7 @@ States = Mapping[str, Mapping[str, Any] | None]
 Item = Mapping[str, Any]
 
 BETWEEN_BEATS = 1000
-"""Milliseconds between two heartbeats, which do not count as lag (`warden_lag.erl`)."""
+"""Milliseconds between two heartbeats, which do not count as lag (`warren_agent_lag.erl`)."""
 
 NO_MARK = "no mark of queue "
 """Begins a reason of an agent that goes away by waiting."""

@@ -16,7 +16,7 @@ BEHIND_SECONDS = 10.0
 
 @dataclass(frozen=True)
 class Replica:
-    """One region's replica of another one's queues (`warden_handover:describe_replica/3`).
+    """One region's replica of another one's queues (`warren_agent_handover:describe_replica/3`).
 
     Attributes:
         failure: why nothing is known of it; "" if all else is.
@@ -159,7 +159,7 @@ def select_replica(
 ) -> Replica | None:
     """Returns the replica that a promotion of `target` restores; None if it replays standby copies.
 
-    With both, the copies serve until the replica has been complete, as in `warden_handover.erl`.
+    With both, the copies serve until the replica has been complete, as in `warren_agent_handover.erl`.
     """
     if not is_replicated(links, source, target):
         return None

@@ -1,6 +1,6 @@
 """Messages that a failover would not carry, as a region's agents have counted them. Pure functions.
 
-The agents decide what is carried (`warden_coverage.erl`). This module has the
+The agents decide what is carried (`warren_agent_coverage.erl`). This module has the
 words for their reasons, and the remedies.
 """
 

@@ -12,7 +12,7 @@ from warren.runtime.suggestions import suggest_command
 
 @dataclass(frozen=True)
 class Voter:
-    """What one region reports as a voter (`warden_voting.erl`).
+    """What one region reports as a voter (`warren_agent_voting.erl`).
 
     Attributes:
         armed: whether a lost primary would be replaced; not before all voters have answered once.

@@ -31,7 +31,7 @@ from warren.runtime.suggestions import suggest_command
 
 DRILLED_PARAMETER = "warren_drilled"
 """The global parameter with the time of the last successful drill
-(`warden_broker_store.erl`)."""
+(`warren_agent_broker_store.erl`)."""
 MARGIN_MS = 100
 START_SECONDS = 20.0
 """Time limit for the probe's first message."""

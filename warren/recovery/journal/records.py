@@ -1,7 +1,7 @@
 """The promotions that a region's agents have journaled, and the request by which a command announces one.
 
 The agents carry out every promotion of their region, whoever raised the epoch
-(`warden_journal.erl`). Version 1. Pure functions.
+(`warren_agent_journal.erl`). Version 1. Pure functions.
 """
 
 from __future__ import annotations

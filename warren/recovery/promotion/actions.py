@@ -27,7 +27,7 @@ from warren.runtime.polling import poll
 from warren.runtime.suggestions import suggest_command
 
 ROLE_PARAMETER = "warren_role"
-"""The global parameter with a region's role (`warden_broker_store.erl`)."""
+"""The global parameter with a region's role (`warren_agent_broker_store.erl`)."""
 PROMOTED_PARAMETER = "warren_promoted"
 """The global parameter by which a failover lets a region open after its brokers restarted (likewise)."""
 POLL_SECONDS = 0.25

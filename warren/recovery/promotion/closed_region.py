@@ -22,7 +22,7 @@ WATERMARK_SECONDS = 30.0
 COUNT_SECONDS = 60.0
 """Time limit for a closed region's agent to examine its messages."""
 INVENTORY_SECONDS = 2.0
-"""The time between two counts of an agent (`warden.erl`)."""
+"""The time between two counts of an agent (`warren_agent.erl`)."""
 
 
 def wait_for_watermarks(

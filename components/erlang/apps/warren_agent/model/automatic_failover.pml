@@ -1,7 +1,7 @@
 /* The automatic failover of three voters, for the model checker Spin: never two open regions, and never two
  * winners of one epoch. tests/erlang/test_model.py runs it.
  *
- * The words are those of warden_lease, warden_election and warren_watchdog_state. The two halves are checked
+ * The words are those of warren_agent_lease, warren_agent_election and warren_watchdog_state. The two halves are checked
  * apart, and each allows more than the code does. The lease has to hold whoever is promoted, and whenever, by
  * votes or by a person. With -DELECTION a standby stands, and a voter votes, whenever it likes. So suspicion,
  * pre-vote, lag, hold-down and pause are no part of the proof, nor is a region that a person opens alone.

@@ -1,6 +1,6 @@
 #!/usr/bin/env escript
 %%! -noshell
-%% Compiles the modules that lie beside it into memory and runs warren_reconcile. They come as source,
+%% Compiles the modules that lie beside it into memory and runs warren_topology_reconcile. They come as source,
 %% so that the machine that applies a stack needs no Erlang: the broker's image has its own compiler.
 %%
 %% Usage: reconcile.escript BASE_URL DOCUMENT PASSWORD_FILE CA_FILE USER
@@ -14,7 +14,7 @@ main(Arguments) ->
     Compiling = [spawn_monitor(fun() -> exit(compiled(File)) end)
                  || File <- filelib:wildcard(Beside)],
     lists:foreach(fun load/1, Compiling),
-    warren_reconcile:main(Arguments).
+    warren_topology_reconcile:main(Arguments).
 
 compiled(File) -> {File, compile:file(File, [binary, report_errors | ?QUICKLY])}.
 

@@ -18,7 +18,7 @@
                     timer := reference()}.
 
 %% Milliseconds between two checks, and so also until a connection that does not close is killed. It has to
-%% be less than the lease's margin (warden_lease).
+%% be less than the lease's margin (warren_agent_lease).
 -define(INTERVAL, 500).
 %% Milliseconds; less than the agent waits.
 -define(TIMEOUT, 900).

@@ -1,0 +1,182 @@
+%% AMQP 0-9-1 by the broker's own client, which runs in the broker: without a network connection or a
+%% password, as for shovels whose URI names no host. Messages come to the process that subscribes.
+%%
+%% A connection is linked to the process that opens it, and ends with it.
+-module(warren_agent_amqp).
+
+-export([connect/2, connect_by_uri/2, open_channel/2, close/2, call/3, publish/4, publish/5, build_message/3,
+         subscribe/5, consume/5, offset_arguments/1, ack/3, enable_confirms/2, subscribe_to_confirms/2,
+         publish_and_confirm/4, message_type/1, stream_offset/1, remove_offset/1]).
+
+-export_type([start_position/0]).
+
+%% Where a consumer starts in a stream: seconds since 1970, or an offset. none: for other queues.
+-type start_position() :: none | first | {timestamp | offset, integer()}.
+
+%% Unacknowledged deliveries: few, since a stream also delivers applications' messages, which may be large.
+-define(PREFETCH, 10).
+-define(CONFIRM_TIMEOUT_MS, 1000).
+%% Positions in the properties (#'P_basic'{}), which are in the order of AMQP 0-9-1.
+-define(CONTENT_TYPE, 2).
+-define(HEADERS, 4).
+-define(DELIVERY_MODE, 5).
+-define(TYPE, 12).
+
+-spec connect(warren_agent_broker:broker(), binary()) -> warren_agent_broker:answer(pid()).
+connect(Broker, Vhost) ->
+    Node = if is_atom(Broker) -> Broker; true -> node() end,
+    %% #amqp_params_direct{}: no user, so no password; the vhost; the broker's own node.
+    Direct = {amqp_params_direct, none, none, Vhost, Node, none, []},
+    maybe
+        {ok, Connection} ?=
+            expect_process(warren_agent_broker:call(Broker, amqp_connection, start, [Direct, <<"warden">>])),
+        true = link(Connection),
+        {ok, Connection}
+    end.
+
+%% Connects from the broker to another cluster, within the time limit that the URI has.
+-spec connect_by_uri(warren_agent_broker:broker(), binary()) -> warren_agent_broker:answer(pid()).
+connect_by_uri(Broker, Uri) ->
+    maybe
+        {ok, {ok, Parameters}} ?= warren_agent_broker:call(Broker, amqp_uri, parse, [binary_to_list(Uri)]),
+        {ok, {ok, Connection}} ?=
+            warren_agent_broker:call_within(infinity, Broker, amqp_connection, start,
+                                            [Parameters, <<"warden">>]),
+        true = link(Connection),
+        {ok, Connection}
+    else
+        {_, Reason} -> {error, Reason}
+    end.
+
+-spec open_channel(warren_agent_broker:broker(), pid()) -> warren_agent_broker:answer(pid()).
+open_channel(Broker, Connection) ->
+    expect_process(warren_agent_broker:call(Broker, amqp_connection, open_channel, [Connection])).
+
+%% Unwraps the AMQP client's own result, {ok, Process} or an error.
+-spec expect_process(warren_agent_broker:answer(term())) -> warren_agent_broker:answer(pid()).
+expect_process({ok, {ok, Process}}) when is_pid(Process) -> {ok, Process};
+expect_process({ok, Other}) -> {error, Other};
+expect_process({error, Reason}) -> {error, Reason}.
+
+-spec close(warren_agent_broker:broker(), pid()) -> ok.
+close(Broker, Connection) ->
+    true = unlink(Connection),
+    _ = warren_agent_broker:call(Broker, amqp_connection, close, [Connection]),
+    ok.
+
+%% Sends a synchronous method, and returns the broker's reply.
+-spec call(warren_agent_broker:broker(), pid(), tuple()) -> warren_agent_broker:answer(term()).
+call(Broker, Channel, Method) -> warren_agent_broker:call(Broker, amqp_channel, call, [Channel, Method]).
+
+%% Publishes a persistent message of a type to an exchange, with a routing key.
+-spec publish(warren_agent_broker:broker(), pid(), {binary(), binary()}, binary(), binary()) ->
+          warren_agent_broker:answer(term()).
+publish(Broker, Channel, {Exchange, Key}, Type, Body) ->
+    publish(Broker, Channel, {Exchange, Key, false}, build_message(Type, Type, Body)).
+
+%% Builds a persistent JSON message of a type, with the value by which a stream can be filtered.
+-spec build_message(binary(), binary(), binary()) -> {amqp_msg, tuple(), binary()}.
+build_message(Type, Filter, Body) ->
+    Properties = [{1, 'P_basic'}, {?CONTENT_TYPE, <<"application/json">>}, {?DELIVERY_MODE, 2}, {?TYPE, Type},
+                  {?HEADERS, [{<<"x-stream-filter-value">>, longstr, Filter}]}],
+    {amqp_msg, erlang:make_tuple(15, undefined, Properties), Body}.
+
+%% Mandatory: the broker returns the message if no queue gets it.
+-spec publish(warren_agent_broker:broker(), pid(), {binary(), binary(), Mandatory :: boolean()}, tuple()) ->
+          warren_agent_broker:answer(term()).
+publish(Broker, Channel, {Exchange, Key, Mandatory}, Message) ->
+    warren_agent_broker:call(Broker, amqp_channel, cast,
+                             [Channel, {'basic.publish', 0, Exchange, Key, Mandatory, false}, Message]).
+
+%% Consumes a queue, or the chunks of a stream that contain heartbeats. The calling process gets the client's
+%% messages: {{'basic.deliver', Consumer, Tag, Redelivered, Exchange, RoutingKey}, {amqp_msg, Properties,
+%% Body}}.
+-spec subscribe(warren_agent_broker:broker(), pid(), binary(), binary(), start_position()) ->
+          warren_agent_broker:answer(term()).
+subscribe(Broker, Channel, Queue, Consumer, From) ->
+    Filter = [{<<"x-stream-filter">>, longstr, warren_agent_heartbeat:message_type()} || From =/= none],
+    consume(Broker, Channel, {Queue, Consumer}, ?PREFETCH, offset_arguments(From) ++ Filter).
+
+%% Prefetch: number of deliveries that may be unacknowledged.
+-spec consume(warren_agent_broker:broker(), pid(), {binary(), binary()}, pos_integer(), [tuple()]) ->
+          warren_agent_broker:answer(term()).
+consume(Broker, Channel, {Queue, Consumer}, Prefetch, Arguments) ->
+    Consume = {'basic.consume', 0, Queue, Consumer, false, false, false, false, Arguments},
+    maybe
+        Limited = call(Broker, Channel, {'basic.qos', 0, Prefetch, false}),
+        ok ?= warren_agent_broker:expect({'basic.qos_ok'}, Limited),
+        warren_agent_broker:call(Broker, amqp_channel, subscribe, [Channel, Consume, self()])
+    end.
+
+%% Returns the consumer arguments for a start position in a stream.
+-spec offset_arguments(start_position()) -> [tuple()].
+offset_arguments(none) -> [];
+offset_arguments(first) -> [{<<"x-stream-offset">>, longstr, <<"first">>}];
+offset_arguments({timestamp, Seconds}) -> [{<<"x-stream-offset">>, timestamp, Seconds}];
+offset_arguments({offset, Offset}) -> [{<<"x-stream-offset">>, long, Offset}].
+
+%% Acknowledges all deliveries up to Tag. Waits until the client has taken it: if two overtook each other, the
+%% broker would close the channel.
+-spec ack(warren_agent_broker:broker(), pid(), integer()) -> ok.
+ack(Broker, Channel, Tag) ->
+    _ = warren_agent_broker:call(Broker, amqp_channel, cast, [Channel, {'basic.ack', Tag, true}]),
+    ok.
+
+%% Makes the broker confirm what this channel publishes.
+-spec enable_confirms(warren_agent_broker:broker(), pid()) -> ok | {error, term()}.
+enable_confirms(Broker, Channel) ->
+    warren_agent_broker:expect({'confirm.select_ok'}, call(Broker, Channel, {'confirm.select', false})).
+
+%% Enables confirms, and has them sent to the calling process: {'basic.ack', Tag, Multiple} or {'basic.nack',
+%% Tag, Multiple, Requeue}; tags count from 1. A returned message comes before its confirm, as
+%% {{'basic.return', ...}, Message}.
+-spec subscribe_to_confirms(warren_agent_broker:broker(), pid()) -> ok | {error, term()}.
+subscribe_to_confirms(Broker, Channel) ->
+    maybe
+        ok ?= enable_confirms(Broker, Channel),
+        _ = warren_agent_broker:call(Broker, amqp_channel, register_return_handler, [Channel, self()]),
+        warren_agent_broker:expect(ok,
+                                   warren_agent_broker:call(Broker, amqp_channel, register_confirm_handler,
+                                                            [Channel, self()]))
+    end.
+
+%% Publishes to an existing queue, and waits for the confirm.
+-spec publish_and_confirm(warren_agent_broker:broker(), pid(), binary(), binary()) -> ok | {error, term()}.
+publish_and_confirm(Broker, Channel, Queue, Body) ->
+    maybe
+        %% A message that is routed to no queue is confirmed too.
+        {ok, {'queue.declare_ok', _, _, _}} ?=
+            call(Broker, Channel, {'queue.declare', 0, Queue, true, false, false, false, false, []}),
+        {ok, _} ?= publish(Broker, Channel, {<<>>, Queue}, <<"warren.probe">>, Body),
+        warren_agent_broker:expect(true,
+                                   warren_agent_broker:call(Broker, amqp_channel, wait_for_confirms,
+                                                            [Channel, {?CONFIRM_TIMEOUT_MS, millisecond}]))
+    else
+        {ok, Other} -> {error, Other};
+        Error -> Error
+    end.
+
+-spec message_type(tuple()) -> term().
+message_type(Properties) -> element(?TYPE, Properties).
+
+-spec stream_offset(tuple()) -> integer() | undefined.
+stream_offset(Properties) ->
+    case lists:keyfind(<<"x-stream-offset">>, 1, headers(Properties)) of
+        {_, _, Offset} when is_integer(Offset) -> Offset;
+        _ -> undefined
+    end.
+
+%% Restores the properties that a message had before it went into the stream.
+-spec remove_offset(tuple()) -> tuple().
+remove_offset(Properties) ->
+    case lists:keydelete(<<"x-stream-offset">>, 1, headers(Properties)) of
+        [] -> setelement(?HEADERS, Properties, undefined);
+        Headers -> setelement(?HEADERS, Properties, Headers)
+    end.
+
+-spec headers(tuple()) -> [tuple()].
+headers(Properties) ->
+    case element(?HEADERS, Properties) of
+        Headers when is_list(Headers) -> Headers;
+        _ -> []
+    end.

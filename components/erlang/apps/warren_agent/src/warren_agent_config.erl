@@ -1,0 +1,201 @@
+%% The agent's configuration: a JSON file that the component's configuration.py writes and describes, read
+%% again when it changes. A large one is gzip in base64 (components/packing.py).
+%%
+%% If a file can't be read, that is logged, and the last good configuration stays.
+-module(warren_agent_config).
+
+-behaviour(warren_agent_worker).
+
+-export([current/0, decode/1, fence_config/0, list_voters/1, measured_queues/1, outgoing_heartbeats/1,
+         incoming_heartbeats/1, local_copies/1]).
+-export([start/1, tick/2]).
+
+-export_type([config/0, queue/0, exchange/0, heartbeat/0, copy/0, route/0, link/0, fence/0, role_queue/0,
+              automatic/0]).
+
+%% Vhost and name.
+-type queue() :: {binary(), binary()}.
+-type exchange() :: {binary(), binary()}.
+%% The route of a heartbeat.
+-type heartbeat() :: #{link := binary(), source := binary(), target := binary(), vhost := binary(),
+                       exchange := binary(), routing_key := binary(), queue := binary(),
+                       stream := boolean()}.
+%% tee: the outbound queue. via: other exchanges whose messages reach the queues through this one.
+-type copy() :: #{link := binary(), source := binary(), target := binary(), vhost := binary(),
+                  exchange := binary(), tee := binary(), stream := binary(), holes := binary(),
+                  queues := [binary()], routes := [route()], via := [binary()]}.
+%% How a replay's messages get into queues: published to `entry`.
+-type route() :: #{queues := [binary()], entry := binary(), exchanges := [map()], bindings := [map()]}.
+%% feeds: vhost, exchange and queue.
+-type link() :: #{name := binary(), kind := binary(), from := binary(), to := binary(),
+                  backlog := [queue()], feeds := [{binary(), binary(), binary()}]}.
+%% left_out: by standby, the vhosts and queues that the stack does not copy on purpose.
+%% expiring: queues that RabbitMQ deletes while they have no consumers.
+-type config() :: #{region := binary(), queues := [queue()], links := [link()], beats := [heartbeat()],
+                    copies := [copy()], certificates := [#{name := binary(), file := binary()}],
+                    fence := unknown | off | fence(), backup := boolean(),
+                    left_out := [{binary(), binary() | queue()}], expiring := [queue()],
+                    replication => replication()}.
+%% sources: the name of the link from each region with a replica here. excluded: by vhost, the patterns of the
+%% queues that are not replicated; null for all.
+-type replication() :: #{sources := #{binary() => binary()}, excluded := #{binary() => null | [binary()]}}.
+%% members: the regions that can be primary. exempt: only if the brokers have a watchdog, the users that it
+%% lets in while the region is closed.
+-type fence() :: #{region := binary(), members := [binary()], alone := warren_agent_role:without_quorum(),
+                   ways := [role_queue()], probe := queue(), port := inet:port_number(),
+                   exchanges := [exchange()], exempt => [binary()], automatic => automatic()}.
+%% voters: the members, and the witness.
+-type automatic() :: #{voters := [binary()], lease_ms := pos_integer(), max_lag_ms := non_neg_integer(),
+                       hold_down_ms := non_neg_integer()}.
+%% out: vhost and name of a queue that another region empties; in: of one that it fills.
+-type role_queue() :: {out | in, binary(), binary()}.
+
+-spec current() -> config().
+current() ->
+    warren_agent_cache:get(config, #{region => <<>>, queues => [], links => [], beats => [], copies => [],
+                                     certificates => [], fence => unknown, backup => false, left_out => [],
+                                     expiring => []}).
+
+%% Returns unknown until a configuration has been read.
+-spec fence_config() -> unknown | off | fence().
+fence_config() -> maps:get(fence, current()).
+
+%% Returns the regions that exchange roles: those that can be primary, and a witness.
+-spec list_voters(fence()) -> [binary()].
+list_voters(#{automatic := #{voters := Voters}}) -> Voters;
+list_voters(#{members := Members}) -> Members.
+
+%% All queues whose watermark is measured: applications' quorum queues, and those of links.
+-spec measured_queues(config()) -> [queue()].
+measured_queues(#{region := Region, queues := Queues, links := Links, copies := Copies}) ->
+    lists:usort(Queues ++ [Queue || #{backlog := Backlog} <- Links, Queue <- Backlog]
+                ++ [{Vhost, Name}
+                    || #{source := Source, vhost := Vhost, tee := Outbound, holes := Holes,
+                         queues := Carried} <- Copies,
+                       Source =:= Region, Name <- [Outbound, Holes | Carried]]).
+
+-spec outgoing_heartbeats(config()) -> [heartbeat()].
+outgoing_heartbeats(#{region := Region, beats := Beats}) ->
+    [Beat || #{source := Source} = Beat <- Beats, Source =:= Region].
+
+-spec incoming_heartbeats(config()) -> [heartbeat()].
+incoming_heartbeats(#{region := Region, beats := Beats}) ->
+    [Beat || #{target := Target} = Beat <- Beats, Target =:= Region].
+
+%% Returns the standby copies that this region keeps.
+-spec local_copies(config()) -> [copy()].
+local_copies(#{region := Region, copies := Copies}) ->
+    [Copy || #{target := Target} = Copy <- Copies, Target =:= Region].
+
+-spec start(warren_agent_worker:context()) -> none | binary().
+start(_) -> none.
+
+-spec tick(none | binary(), warren_agent_worker:context()) -> none | binary().
+tick(Last, #{files := #{config := File}}) ->
+    case file:read_file(File) of
+        {ok, Last} -> Last;
+        {ok, Text} ->
+            activate(unpack_and_decode(Text)),
+            %% This process is mostly idle, and would otherwise keep the memory that decoding took.
+            true = garbage_collect(),
+            Text;
+        {error, Reason} ->
+            warren_agent_log:throttled(config, "the configuration can't be read: ~ts: ~tp", [File, Reason]),
+            Last
+    end.
+
+-spec unpack_and_decode(binary()) -> {ok, config()} | {error, term()}.
+unpack_and_decode(<<"H4sI", _/binary>> = Packed) ->
+    try unpack_and_decode(zlib:gunzip(base64:decode(Packed))) catch error:Reason -> {error, Reason} end;
+unpack_and_decode(Text) ->
+    %% Never lowered: the workers may still have the data of an earlier configuration.
+    warren_agent_cache:put(config_bytes, max(byte_size(Text), warren_agent_cache:get(config_bytes, 0))),
+    warren_agent_worker:limit_heap(),
+    decode(Text).
+
+-spec activate({ok, config()} | {error, term()}) -> ok.
+activate({ok, #{region := Region} = Config}) ->
+    warren_agent_cache:put(config, Config),
+    warren_agent_log:info("configuration for ~ts: ~b queues, ~b links, ~b heartbeats, ~b copies",
+                          [Region
+                           | [length(maps:get(Key, Config)) || Key <- [queues, links, beats, copies]]]);
+activate({error, Reason}) ->
+    warren_agent_cache:increment({failures, ?MODULE}),
+    warren_agent_log:info("the configuration is not of this version, the last one stays: ~tp", [Reason]).
+
+-spec decode(binary()) -> {ok, config()} | {error, term()}.
+decode(Text) -> try {ok, parse_config(json:decode(Text))} catch _:Reason -> {error, Reason} end.
+
+-spec parse_config(term()) -> config().
+parse_config(#{<<"v">> := 1} = Json) ->
+    #{region := Region, queues := Queues, links := Links, beats := Beats, copies := Copies,
+      certificates := Certificates} =
+        pick_fields([region, queues, links, beats, copies, certificates], Json),
+    Optional = #{replication => pick_fields([sources, excluded], Replication)
+                 || #{<<"replication">> := Replication} <- [Json]},
+    Optional#{
+      region => Region,
+      queues => pick_tuples([vhost, queue], Queues),
+      links => [parse_link(Link) || Link <- Links],
+      beats => [pick_fields([link, source, target, vhost, exchange, routing_key, queue, stream], Beat)
+                || Beat <- Beats],
+      copies => [parse_copy(Copy) || Copy <- Copies],
+      certificates => [pick_fields([name, file], Certificate) || Certificate <- Certificates],
+      backup => maps:get(<<"backup">>, Json, false),
+      left_out => [{Target, Place}
+                   || #{<<"target">> := Target, <<"vhost">> := Vhost} = Item
+                          <- maps:get(<<"left_out">>, Json, []),
+                      Place <- case Item of
+                                   #{<<"queues">> := Names} -> [{Vhost, Name} || Name <- Names];
+                                   _ -> [Vhost]
+                               end],
+      expiring => pick_tuples([vhost, queue], maps:get(<<"expiring">>, Json, [])),
+      fence => case Json of
+                   #{<<"fence">> := Fence} -> parse_fence(Region, Fence);
+                   _ -> off
+               end}.
+
+%% Returns the values of these keys. A missing key raises; others are ignored, since a later release may add
+%% some.
+-spec pick_fields([atom()], map()) -> map().
+pick_fields(Keys, Json) -> #{Key => maps:get(atom_to_binary(Key), Json) || Key <- Keys}.
+
+%% Returns the values of these keys as a tuple, for each object in a list.
+-spec pick_tuples([atom()], [map()]) -> [tuple()].
+pick_tuples(Keys, All) ->
+    [list_to_tuple([maps:get(atom_to_binary(Key), Json) || Key <- Keys]) || Json <- All].
+
+-spec parse_link(map()) -> link().
+parse_link(Json) ->
+    #{backlog := Backlog, feeds := Feeds} = Link =
+        pick_fields([name, kind, from, to, backlog, feeds], Json),
+    Link#{backlog := pick_tuples([vhost, queue], Backlog),
+          feeds := pick_tuples([vhost, exchange, queue], Feeds)}.
+
+-spec parse_copy(map()) -> copy().
+parse_copy(Json) ->
+    #{routes := Routes} = Copy =
+        pick_fields([link, source, target, vhost, exchange, tee, stream, holes, queues, routes], Json),
+    Copy#{routes := [parse_route(Route) || Route <- Routes], via => maps:get(<<"via">>, Json, [])}.
+
+-spec parse_route(map()) -> route().
+parse_route(Json) ->
+    #{exchanges := Exchanges, bindings := Bindings} = Route =
+        pick_fields([queues, entry, exchanges, bindings], Json),
+    Route#{exchanges := [pick_fields([name, type, arguments], Exchange) || Exchange <- Exchanges],
+           bindings := [pick_fields([source, destination, destination_type, routing_key, arguments], Binding)
+                        || Binding <- Bindings]}.
+
+-spec parse_fence(binary(), map()) -> fence().
+parse_fence(Region, Json) ->
+    #{alone := WithoutQuorum, out := Out, in := In, probe := Probe, exchanges := Exchanges} = Fence =
+        pick_fields([members, alone, out, in, probe, port, exchanges], Json),
+    Optional = maps:merge(#{exempt => Users || #{<<"exempt">> := Users} <- [Json]},
+                          #{automatic => pick_fields([voters, lease_ms, max_lag_ms, hold_down_ms], Automatic)
+                            || #{<<"automatic">> := Automatic} <- [Json]}),
+    (maps:merge(Optional, maps:with([members, port], Fence)))
+        #{region => Region, alone => maps:get(WithoutQuorum, #{<<"open">> => open, <<"closed">> => closed}),
+          ways => [{Direction, Vhost, Queue} || {Direction, Queues} <- [{out, Out}, {in, In}],
+                                                {Vhost, Queue} <- pick_tuples([vhost, queue], Queues)],
+          probe => hd(pick_tuples([vhost, queue], [Probe])),
+          exchanges => pick_tuples([vhost, exchange], Exchanges)}.

@@ -1,0 +1,75 @@
+%% Publishes heartbeats on the route of each link that leads out of this region, once a second, and whenever
+%% watermarks were measured.
+-module(warren_agent_heartbeat_publisher).
+
+-behaviour(warren_agent_worker).
+
+-export([build_heartbeat/4]).
+-export([start/1, tick/2, handle_message/3, stop/2]).
+
+%% Vhost, exchange and routing key.
+-type route() :: {binary(), binary(), binary()}.
+
+-spec start(warren_agent_worker:context()) -> warren_agent_channels:channels().
+start(_) -> warren_agent_channels:new(?MODULE).
+
+-spec tick(warren_agent_channels:channels(), warren_agent_worker:context()) ->
+          warren_agent_channels:channels().
+tick(Channels, #{broker := Broker, clock := Clock}) ->
+    case warren_agent_node:is_active() of
+        false -> warren_agent_channels:close_all(Broker, Channels);
+        true ->
+            Config = warren_agent_config:current(),
+            Watermarks = warren_agent_cache:entries_of_kind(mark),
+            lists:foldl(fun(Route, Open) ->
+                                publish_heartbeat(Route, build_heartbeat(Route, Config, Watermarks, Clock()),
+                                                  Broker, Open)
+                        end, Channels, heartbeat_routes(Config))
+    end.
+
+%% Links that share a route share its heartbeat.
+-spec heartbeat_routes(warren_agent_config:config()) -> [route()].
+heartbeat_routes(Config) ->
+    lists:usort([{Vhost, Exchange, Key}
+                 || #{vhost := Vhost, exchange := Exchange, routing_key := Key}
+                        <- warren_agent_config:outgoing_heartbeats(Config)]).
+
+-spec publish_heartbeat(route(), warren_agent_heartbeat:heartbeat(), warren_agent_broker:broker(),
+                        warren_agent_channels:channels()) ->
+          warren_agent_channels:channels().
+publish_heartbeat({Vhost, Exchange, Key} = Route, Heartbeat, Broker, Channels) ->
+    case warren_agent_channels:ensure_channel(Route, Vhost, Broker, Channels) of
+        {none, Open} -> Open;
+        {_, Channel, Open} ->
+            _ = warren_agent_amqp:publish(Broker, Channel, {Exchange, Key},
+                                          warren_agent_heartbeat:message_type(),
+                                          warren_agent_heartbeat:encode(Heartbeat)),
+            warren_agent_cache:increment({sent, beats}),
+            Open
+    end.
+
+%% The heartbeat for a route. On the route of a standby copy it has the watermarks of the queues that the
+%% copied messages may be for, and the exchanges whose copy has a gap. Watermarks: the cache's entries.
+-spec build_heartbeat(route(), warren_agent_config:config(), map(), integer()) ->
+          warren_agent_heartbeat:heartbeat().
+build_heartbeat({Vhost, Exchange, Key}, #{region := Region, copies := Copies}, Watermarks, Now) ->
+    Carried = [Copy || #{source := Source, vhost := V, tee := Outbound} = Copy <- Copies,
+                       {Source, V, Outbound, <<>>} =:= {Region, Vhost, Key, Exchange}],
+    Lengths = #{Queue => Length || #{queues := Queues} <- Carried, Queue <- Queues,
+                                   #{{mark, {Vhost, Queue}} := #{length := Length}} <- [Watermarks]},
+    (#{lengths => Lengths || map_size(Lengths) > 0})#{
+      source => Region, time => Now,
+      marks => #{Queue => Time || #{queues := Queues} <- Carried, Queue <- Queues,
+                                  #{{mark, {Vhost, Queue}} := #{time := Time}} <- [Watermarks],
+                                  is_integer(Time)},
+      holes => [X || #{exchange := X, holes := Holes} <- Carried,
+                     #{{mark, {Vhost, Holes}} := #{empty := false}} <- [Watermarks]]}.
+
+-spec handle_message(term(), warren_agent_channels:channels(), warren_agent_worker:context()) ->
+          warren_agent_channels:channels().
+handle_message(Message, Channels, #{broker := Broker}) ->
+    warren_agent_channels:handle_closure(Message, Broker, Channels).
+
+-spec stop(warren_agent_channels:channels(), warren_agent_worker:context()) ->
+          warren_agent_channels:channels().
+stop(Channels, #{broker := Broker}) -> warren_agent_channels:close_all(Broker, Channels).

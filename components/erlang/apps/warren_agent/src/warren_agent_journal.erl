@@ -1,0 +1,135 @@
+%% The region's journal of promotions, and the request by which a command announces one: JSON texts that the
+%% brokers keep as global parameters. The command `warren` reads the journal and writes the request. Pure.
+-module(warren_agent_journal).
+
+-export([decode/1, encode/1, decode_request/1, record_role/3, is_running/1]).
+
+-export_type([journal/0, promotion/0, request/0, watermarks/0]).
+
+%% role: the last one that was journaled; promotions: oldest first.
+-type journal() :: #{role := none | warren_agent_role:role(), promotions := [promotion()]}.
+%% Region `to` takes over the traffic of region `from`. Times are milliseconds since 1970.
+%%
+%% id: also of its replays; kind: planned or failover; asked: the kind that a command requested.
+%% state: waiting, replaying, done or cancelled; or observed, if another region does the work.
+%% boot: of the brokers when it began; closed: when `from` reported that it was closed, by its own clock.
+%% noticed: when that report arrived. method: `replica` if it restores a replica instead of replaying copies;
+%% restored_before: the plugin's count of restored messages when it began.
+%% dropped: by region, the plugin's count of dropped messages when it began; once it is done, at its end.
+%% marks: by replayed region, the watermarks that the replay started from.
+%% clock: the end of the replay, by the clock of `to`; lacking: why messages may be missing.
+%% votes: the voters that elected `to`, if no person did; lag_ms: of its replica then.
+-type promotion() :: #{id := binary(), epoch := non_neg_integer(), from := binary(), to := binary(),
+                       kind := binary(), state := binary(), began := integer(), atom() => term()}.
+%% Watermarks by "vhost/queue".
+-type watermarks() :: #{binary() => integer()}.
+-type request() :: #{id := binary(), epoch := non_neg_integer(), from := binary(), kind := binary(),
+                     margin_ms := non_neg_integer(), order => true, votes => [binary()],
+                     lag_ms => non_neg_integer()}.
+
+-define(KEYS, [id, epoch, from, to, kind, asked, state, began, boot, closed, margin_ms, marks, ordered,
+               delivered, lacking, clock, ended, noticed, method, restored_before, dropped, votes, lag_ms]).
+%% Promotions that are kept, and how many of the newest keep their watermarks.
+-define(MAX_PROMOTIONS, 30).
+-define(WITH_WATERMARKS, 4).
+
+%% error: a journal of another version, which must not be replaced.
+-spec decode(term()) -> {ok, journal()} | error.
+decode(not_found) -> {ok, #{role => none, promotions => []}};
+decode(Text) ->
+    try
+        #{<<"v">> := 1, <<"role">> := Fields, <<"promotions">> := Promotions} = json:decode(Text),
+        {_, _} = Role = warren_agent_role:from_fields(Fields),
+        {ok, #{role => Role, promotions => [take_keys(Promotion) || Promotion <- Promotions]}}
+    catch
+        _:_ -> error
+    end.
+
+-spec take_keys(map()) -> map().
+take_keys(Json) ->
+    #{Key => Value || Key <- ?KEYS, Name <- [atom_to_binary(Key)], #{Name := Value} <- [Json]}.
+
+-spec encode(journal()) -> binary().
+encode(#{role := {_, _} = Role, promotions := Promotions}) ->
+    iolist_to_binary(json:encode(#{v => 1, role => warren_agent_role:to_fields(Role),
+                                   promotions => Promotions})).
+
+-spec trim([promotion()]) -> [promotion()].
+trim(Promotions) ->
+    Newest = lists:sublist(lists:reverse(Promotions), ?MAX_PROMOTIONS),
+    lists:reverse([case Number =< ?WITH_WATERMARKS orelse is_running(Promotion) of
+                       true -> Promotion;
+                       false -> drop_watermarks(Promotion)
+                   end || {Number, Promotion} <- lists:enumerate(Newest)]).
+
+-spec drop_watermarks(promotion()) -> promotion().
+drop_watermarks(#{marks := Watermarks} = Promotion) ->
+    Promotion#{marks := #{Source => #{} || Source := _ <- Watermarks}};
+drop_watermarks(Promotion) -> Promotion.
+
+%% none: there is no request, or one of another version.
+-spec decode_request(term()) -> none | request().
+decode_request(Text) ->
+    try json:decode(Text) of
+        #{<<"v">> := 1, <<"id">> := Id, <<"epoch">> := Epoch, <<"from">> := From, <<"kind">> := Kind,
+          <<"margin_ms">> := Margin} = Json
+          when is_binary(Id), is_binary(From), is_integer(Margin), Margin >= 0 ->
+            Order = #{order => true || #{<<"order">> := true} <- [Json]},
+            (maps:merge(Order, maps:with([votes, lag_ms], take_keys(Json))))
+                #{id => Id, epoch => Epoch, from => From, kind => Kind, margin_ms => Margin};
+        _ -> none
+    catch
+        _:_ -> none
+    end.
+
+%% Adds the promotions by which a role differs from the last one, and cancels those that it ends. The first
+%% role of a journal is no promotion, nor is a lower one, which an agent may have just after it takes over.
+-spec record_role(warren_agent_role:role(), warren_agent_takeover:view(), journal()) -> journal().
+record_role(Role, _, #{role := none} = Journal) -> Journal#{role := Role};
+record_role(Role, _, #{role := Last} = Journal) when Role =< Last -> Journal;
+record_role({Epoch, Whose} = Role, #{now := Now} = View, #{role := {_, Before}, promotions := Promotions}) ->
+    #{role => Role,
+      promotions => trim([cancel_if_replaced(Promotion, Whose, Now) || Promotion <- Promotions]
+                         ++ [new_promotion(Epoch, Change, View) || Change <- list_changes(Before, Whose)])}.
+
+%% Which region's traffic goes to which. With active-active, a region that gets its own back has it in its
+%% queues. Another shape moves none.
+-spec list_changes(warren_agent_role:assignment(), warren_agent_role:assignment()) ->
+          [{primary | takeover | handback, binary(), binary()}].
+list_changes(Same, Same) -> [];
+list_changes(From, To) when is_binary(From), is_binary(To) -> [{primary, From, To}];
+list_changes(Before, Taken) when is_map(Before), is_map(Taken) ->
+    lists:sort([{handback, By, Lost} || Lost := By <- Before, not is_map_key(Lost, Taken)]
+               ++ [{takeover, Lost, By} || Lost := By <- Taken, maps:get(Lost, Before, none) =/= By]);
+list_changes(_, _) -> [].
+
+-spec new_promotion(non_neg_integer(), {primary | takeover | handback, binary(), binary()},
+                    warren_agent_takeover:view()) -> promotion().
+new_promotion(Epoch, {How, From, To}, #{region := Region, now := Now, boot := Boot} = View) ->
+    New = #{id => warren_agent_takeover:default_id(Epoch, From), epoch => Epoch, from => From, to => To,
+            kind => <<"planned">>, state => <<"observed">>, began => Now},
+    case View of
+        _ when How =:= handback -> New;
+        _ when To =/= Region ->
+            Lost = From =/= Region andalso not warren_agent_takeover:is_heard(From, View),
+            New#{kind := if Lost -> <<"failover">>; true -> <<"planned">> end,
+                 marks => #{From => warren_agent_takeover:last_watermarks(From, View)}};
+        %% The command asked all regions who is primary, which this one may have missed.
+        #{request := #{epoch := Epoch, id := Id, from := Named, kind := Kind, margin_ms := Margin}
+              = Request} ->
+            (maps:merge(New, maps:with([votes, lag_ms], Request)))
+                #{id := Id, from := if How =:= primary -> Named; true -> From end, kind := Kind,
+                  state := <<"waiting">>, boot => Boot, asked => Kind, margin_ms => Margin};
+        _ -> New#{state := <<"waiting">>, boot => Boot}
+    end.
+
+-spec cancel_if_replaced(promotion(), warren_agent_role:assignment(), integer()) -> promotion().
+cancel_if_replaced(#{from := From, to := To} = Promotion, Whose, Now) ->
+    Serving = if is_map(Whose) -> maps:get(From, Whose, From); true -> Whose end,
+    case is_running(Promotion) andalso Serving =/= To of
+        true -> Promotion#{state := <<"cancelled">>, ended => Now};
+        false -> Promotion
+    end.
+
+-spec is_running(promotion()) -> boolean().
+is_running(#{state := State}) -> State =:= <<"waiting">> orelse State =:= <<"replaying">>.

@@ -1,0 +1,200 @@
+%% The page /metrics, in Prometheus' text format (version 0.0.4). Pure.
+-module(warren_agent_metrics).
+
+-export([render/1]).
+
+-type labels() :: [{atom(), atom() | binary()}].
+-type family() :: {binary(), gauge | counter, binary(), [{labels(), number()}]}.
+
+-define(COPY_LABELS, [link, source, vhost, exchange]).
+%% Values of the label `part` that do not follow from their modules' names.
+-define(PARTS, #{"config" => "orders", "copy_sizes" => "sizes", "heartbeat_consumer" => "beats_in",
+                 "heartbeat_publisher" => "beats_out", "link_bindings" => "feeds",
+                 "primary_endpoint" => "entry", "publish_counter" => "intake", "quorum_members" => "members",
+                 "role_sync" => "role_beats", "watermark_poller" => "marks"}).
+
+-spec render(warren_agent_report:report()) -> iodata().
+render(Report) ->
+    [format_family(Family) || {_, _, _, [_ | _]} = Family <- fence_families(Report)
+         ++ measurement_families(Report) ++ replica_families(Report) ++ voter_families(Report)
+                                  ++ agent_families(Report)].
+
+-spec measurement_families(warren_agent_report:report()) -> [family()].
+measurement_families(#{links := Links, queues := Queues, marks := Watermarks, copies := Copies,
+                       peers := Peers,
+                       clocks := Clocks, sizes := Sizes, members := Members, feeds := Feeds} = Report) ->
+    [{<<"warren_link_lag_seconds">>, gauge,
+      <<"How far a link is behind: by heartbeat end to end, by backlog the age of the oldest message "
+        "that waits for it.">>,
+      [{pick_labels([link, kind, from, to, by], Link), Lag / 1000}
+       || #{milliseconds := Lag} = Link <- Links]},
+     {<<"warren_link_fed">>, gauge,
+      <<"Whether what is published to an exchange gets to what a link fetches from.">>,
+      [{pick_labels([link, kind, from, to, vhost, exchange], Feed), to_number(Fed)}
+       || #{fed := Fed} = Feed <- Feeds]},
+     {<<"warren_queue_oldest_message_age_seconds">>, gauge,
+      <<"Age of a quorum queue's oldest message that nobody has settled; 0 when there is none.">>,
+      [{pick_labels([vhost, queue], Queue), Age / 1000} || #{age := Age} = Queue <- Queues]},
+     {<<"warren_queue_members_running">>, gauge,
+      <<"Members of a quorum queue whose processes run.">>,
+      [{[{vhost, V}, {queue, Q}], Count} || {V, Q} := Count <- maps:iterator(Members, ordered)]},
+     {<<"warren_mark_age_seconds">>, gauge,
+      <<"Time since the mark of another region's queue was told: how stale it is.">>,
+      [{pick_labels([source, vhost, queue], Watermark), Age / 1000}
+       || #{age := Age} = Watermark <- Watermarks]},
+     {<<"warren_copy_complete">>, gauge,
+      <<"Whether a standby copy holds all that a failover would deliver again.">>,
+      [{pick_labels(?COPY_LABELS, Copy), to_number(Complete)}
+       || #{complete := Complete} = Copy <- Copies, is_boolean(Complete)]},
+     {<<"warren_copy_bytes">>, gauge, <<"Bytes that a standby copy takes on each broker.">>,
+      [{pick_labels(?COPY_LABELS, Size), Bytes} || #{bytes := Bytes} = Size <- Sizes]},
+     {<<"warren_copy_max_bytes">>, gauge,
+      <<"Bytes that it may take there at most: its bound, and a segment.">>,
+      [{pick_labels(?COPY_LABELS, Size), Most} || #{most := Most} = Size <- Sizes]},
+     {<<"warren_unprotected_messages">>, gauge,
+      <<"Messages of this region that a failover to a standby would not carry, by reason.">>,
+      [{[{standby, Standby}, {reason, Reason}], Count}
+       || Standby := #{rows := Rows} <- maps:iterator(map_get(inventory, Report), ordered),
+          Reason := Count <- maps:iterator(warren_agent_inventory_summary:totals_by_reason(Rows), ordered)]},
+     {<<"warren_backup_timestamp_seconds">>, gauge,
+      <<"When the region was last backed up, since the epoch; 0 before its first backup.">>,
+      [{[], Time} || #{backed_up := #{time := Time}} <- [Report]]},
+     {<<"warren_backup_gap_timestamp_seconds">>, gauge,
+      <<"When a backup last found that messages are missing, since the epoch; 0 if none has.">>,
+      [{[], Time} || #{backed_up := #{gap := Time}} <- [Report], is_integer(Time)]},
+     {<<"warren_peer_reachable">>, gauge,
+      <<"Whether a heartbeat of a region came within 10 seconds.">>,
+      [{[{peer, Peer}], to_number(Heard)} || Peer := Heard <- maps:iterator(Peers, ordered)]},
+     {<<"warren_peer_clock_ahead_seconds">>, gauge,
+      <<"How far a region's clock is ahead of this one's, at least; less than 0 says nothing.">>,
+      [{[{peer, Peer}], Ahead / 1000} || Peer := Ahead <- maps:iterator(Clocks, ordered)]}].
+
+-spec replica_families(warren_agent_report:report()) -> [family()].
+replica_families(#{replication := #{replicas := Replicas}, now := Now}) ->
+    Sorted = lists:sort(maps:to_list(Replicas)),
+    [{<<"warren_replica_messages">>, gauge, <<"Messages in the replica of another region's queues.">>,
+      [{[{source, Source}], Count} || {Source, #{messages := Count}} <- Sorted]},
+     {<<"warren_replica_failing">>, gauge,
+      <<"Whether a replica lacks a queue or a definition, can't be restored, or has orphaned messages.">>,
+      [{[{source, Source}],
+        to_number(Unreadable =/= [] orelse Orphaned > 0 orelse map_size(maps:remove(receiver, Errors)) > 0)}
+       || {Source, #{unreadable := Unreadable, orphaned := Orphaned, errors := Errors}} <- Sorted]},
+     {<<"warren_replica_notice_age_seconds">>, gauge,
+      <<"Time since a replica's region went back in time, or its messages were dropped or forwarded.">>,
+      [{[{source, Source}, {kind, Kind}], max(0, Now - Time) / 1000}
+       || {Source, #{notices := Notices}} <- Sorted, #{kind := Kind, time := Time} <- Notices]}];
+replica_families(_) -> [].
+
+%% Only the active agent reports these: the others know less about the fence.
+-spec fence_families(warren_agent_report:report()) -> [family()].
+fence_families(#{node := #{active := true}, intake := Intake, drilled := Drilled,
+                 fence := #{region := Region, open := Open, role := {Epoch, _} = Role,
+                            connections := Connections, peers := Peers}}) ->
+    [{<<"warren_region_open">>, gauge,
+      <<"Whether the region is open to applications, as the primary at the highest epoch that it knows.">>,
+      [{[], to_number(Open)}]},
+     {<<"warren_region_primary">>, gauge,
+      <<"Whether the region is primary at the highest epoch that it knows.">>,
+      [{[], to_number(warren_agent_role:is_serving(Region, Role))}]},
+     {<<"warren_region_epoch">>, gauge, <<"The highest epoch that the region knows.">>,
+      [{[], Epoch}]},
+     {<<"warren_region_application_connections">>, gauge,
+      <<"Connections of users that a closed region keeps out: other than 0 there means that it is not "
+        "closed yet.">>,
+      [{[], Connections}]},
+     {<<"warren_region_published_while_closed_total">>, counter,
+      <<"Messages that exchanges of applications took while the region was closed to them.">>,
+      [{[], Intake}]},
+     {<<"warren_drill_timestamp_seconds">>, gauge,
+      <<"When a drill was last passed, since the epoch; 0 before there was one.">>,
+      [{[], Drilled} || is_integer(Drilled)]},
+     {<<"warren_peer_epoch">>, gauge,
+      <<"The epoch that another region told of late: the same as this one's, unless one does not hear the "
+        "other.">>,
+      [{[{peer, Peer}], PeerEpoch}
+       || Peer := #{role := {PeerEpoch, _}, heard := true} <- maps:iterator(Peers, ordered)]}];
+fence_families(_) -> [].
+
+-spec voter_families(warren_agent_report:report()) -> [family()].
+voter_families(#{automatic := #{armed := Armed, pause := #{paused := Paused}, voters := Voters,
+                                obstacle := Obstacle, elected := Elected},
+                 fence := #{region := Region, role := Role} = Fence}) ->
+    %% An atom is less than any role.
+    Undeclared = maps:get(declared, Fence, Role) < Role,
+    [{<<"warren_automatic_armed">>, gauge,
+      <<"Whether a lost primary would be replaced: not before all voters have answered once.">>,
+      [{[], to_number(Armed)}]},
+     {<<"warren_automatic_paused">>, gauge, <<"Whether somebody has paused the automatic failover.">>,
+      [{[], to_number(Paused)}]},
+     {<<"warren_voter_heard">>, gauge, <<"Whether another voter takes part, and is heard.">>,
+      [{[{peer, Voter}], to_number(Heard)}
+       || Voter := Heard <- maps:iterator(Voters, ordered), Voter =/= Region]},
+     {<<"warren_election_blocked">>, gauge, <<"Why no standby replaces a primary that seems lost.">>,
+      [{[{reason, Obstacle}], 1} || Obstacle =/= null]},
+     {<<"warren_automatic_promotion_lag_seconds">>, gauge,
+      <<"How far this region was behind when it was elected; only until the stack declares its role.">>,
+      [{[{from, From}, {epoch, integer_to_binary(Epoch)}, {votes, iolist_to_binary(lists:join(", ", Votes))}],
+        Lag / 1000}
+       || #{epoch := Epoch, from := From, to := To, votes := Votes, lag_ms := Lag} <- [Elected],
+          To =:= Region, {Epoch, To} =:= Role, Undeclared]}];
+voter_families(_) -> [].
+
+-spec agent_families(warren_agent_report:report()) -> [family()].
+agent_families(#{node := #{active := Active, connected := Connected}, certificates := Certificates,
+                 sent := Sent, received := Received, failures := Failures, turns := Turns,
+                 memory := Memory, processor := Processor}) ->
+               [{<<"warren_warden_active">>, gauge,
+                 <<"Whether this warden is the one of its region that measures.">>,
+                 [{[], to_number(Active)}]},
+                {<<"warren_warden_connected">>, gauge,
+                 <<"Whether this warden reaches the broker beside it.">>, [{[], to_number(Connected)}]},
+                {<<"warren_certificate_expiry_timestamp_seconds">>, gauge,
+                 <<"When a certificate of the broker beside this warden ends, since the epoch.">>,
+                 [{[{certificate, Name}], End} || {Name, End} <- Certificates]},
+                {<<"warren_warden_heartbeats_sent_total">>, counter, <<"Heartbeats sent.">>, [{[], Sent}]},
+                {<<"warren_warden_heartbeats_received_total">>, counter, <<"Heartbeats received.">>,
+                 [{[], Received}]},
+                {<<"warren_warden_failures_total">>, counter, <<"What a part could not do.">>,
+                 samples_by_worker(Failures)},
+                {<<"warren_warden_turn_duration_seconds">>, gauge, <<"How long a part's last turn took.">>,
+                 samples_by_worker(#{Worker => Took / 1000 || Worker := Took <- Turns})},
+                {<<"warren_warden_memory_bytes">>, gauge, <<"Memory that the warden's Erlang uses.">>,
+                 [{[], Memory}]},
+                {<<"warren_warden_cpu_seconds_total">>, counter, <<"Processor time that it has used.">>,
+                 [{[], Processor / 1000}]}].
+
+-spec samples_by_worker(#{module() => number()}) -> [{labels(), number()}].
+samples_by_worker(Values) -> lists:sort([{[{part, name_part(Worker)}], Value} || Worker := Value <- Values]).
+
+%% Users' dashboards and alerts have these names.
+-spec name_part(module()) -> binary().
+name_part(Worker) ->
+    Name = re:replace(atom_to_list(Worker), "^warren_[a-z]+_", "", [{return, list}]),
+    list_to_binary(["warden_", maps:get(Name, ?PARTS, Name)]).
+
+-spec to_number(boolean()) -> 0 | 1.
+to_number(true) -> 1;
+to_number(false) -> 0.
+
+-spec pick_labels([atom()], map()) -> labels().
+pick_labels(Names, Item) -> [{Name, maps:get(Name, Item)} || Name <- Names].
+
+-spec format_family(family()) -> iodata().
+format_family({Name, Type, Help, Samples}) ->
+    [<<"# HELP ">>, Name, $\s, Help, $\n, <<"# TYPE ">>, Name, $\s, atom_to_binary(Type), $\n,
+     [[Name, format_labels(Labels), $\s, format_number(Value), $\n] || {Labels, Value} <- Samples]].
+
+-spec format_labels(labels()) -> iodata().
+format_labels([]) -> [];
+format_labels(Labels) ->
+    [${, lists:join($,, [[atom_to_binary(Name), "=\"", escape_label(Value), $"] || {Name, Value} <- Labels]),
+     $}].
+
+-spec escape_label(atom() | binary()) -> iodata().
+escape_label(Value) when is_atom(Value) -> atom_to_binary(Value);
+escape_label(Value) ->
+    [case Byte of $\\ -> "\\\\"; $" -> "\\\""; $\n -> "\\n"; _ -> Byte end || <<Byte>> <= Value].
+
+-spec format_number(number()) -> iodata().
+format_number(Value) when is_integer(Value) -> integer_to_binary(Value);
+format_number(Value) -> float_to_binary(Value, [{decimals, 3}, compact]).

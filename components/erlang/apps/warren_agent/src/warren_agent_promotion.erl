@@ -1,0 +1,229 @@
+%% Carries out a promotion of this region, whoever raised the epoch: journals it, orders the replay of the old
+%% primary's copies, and journals the result. Other regions' promotions are only journaled.
+%%
+%% Each step can be repeated, so that another agent can go on from the journal.
+-module(warren_agent_promotion).
+
+-behaviour(warren_agent_worker).
+
+-export([start/1, tick/2, promotions/0, journal/0, last_replay/0, hold_for_restore/3]).
+
+%% The journal as the brokers have it, and since when this agent is the active one.
+-type state() :: #{journal => warren_agent_journal:journal(), since => integer()}.
+-type promotion() :: warren_agent_journal:promotion().
+
+%% Global parameters.
+-define(JOURNAL, warren_promotions).
+-define(REQUEST, warren_promotion_request).
+
+-spec start(warren_agent_worker:context()) -> state().
+start(_) -> #{}.
+
+-spec tick(state(), warren_agent_worker:context()) -> state().
+tick(State, #{broker := Broker, clock := Clock}) ->
+    case {warren_agent_node:is_active(), warren_agent_fence:status()} of
+        {true, #{role := {_, _}} = Status} ->
+            Since = maps:get(since, State, Clock()),
+            try
+                #{since => Since, journal => update_journal(load_journal(State, Broker), Status,
+                                                            #{now => Clock(), since => Since}, Broker)}
+            catch
+                throw:{failed, Reason} ->
+                    warren_agent_log:failure(?MODULE, journal, "the promotion can't go on yet: ~tp",
+                                             [Reason]),
+                    #{since => Since}
+            end;
+        _ ->
+            warren_agent_cache:put(journal, none),
+            #{}
+    end.
+
+%% The journal's promotions, for the page /state; null unless this agent has read them as the active one.
+-spec promotions() -> null | [promotion()].
+promotions() ->
+    case journal() of
+        #{promotions := Promotions} -> Promotions;
+        none -> null
+    end.
+
+-spec journal() -> none | warren_agent_journal:journal().
+journal() -> warren_agent_cache:get(journal, none).
+
+%% Keeps a region that is about to open closed, if it has to restore its replicas first, or lacks the old
+%% primary's last definitions.
+-spec hold_for_restore(warren_agent_broker:broker(), warren_agent_role:verdict(),
+                       warren_agent_role:memory()) ->
+          warren_agent_broker:answer(warren_agent_role:verdict()).
+hold_for_restore(Broker, #{open := true, role := {Epoch, _}} = Verdict, #{opened := none}) ->
+    case is_held_for_restore(Broker, Epoch) of
+        {ok, true} -> {ok, Verdict#{open := false, why := <<"it restores old messages before it opens">>}};
+        {ok, false} ->
+            case warren_agent_replication:awaits_definitions(Epoch, os:system_time(millisecond)) of
+                true ->
+                    {ok, Verdict#{open := false, why := <<"it takes the old primary's last definitions">>}};
+                false -> {ok, Verdict}
+            end;
+        Error -> Error
+    end;
+hold_for_restore(_, Verdict, _) -> {ok, Verdict}.
+
+-spec is_held_for_restore(warren_agent_broker:broker(), non_neg_integer()) ->
+          warren_agent_broker:answer(boolean()).
+is_held_for_restore(Broker, Epoch) ->
+    maybe
+        true ?= is_map_key(replication, warren_agent_config:current()) orelse {ok, false},
+        {ok, Text} ?= warren_agent_parameter:read(Broker, ?REQUEST),
+        {ok, warren_agent_handover:is_held_for_restore(Epoch, warren_agent_journal:decode_request(Text),
+                                                       journal())}
+    end.
+
+%% The epoch of this region's last promotion and the end of its replay, for other regions.
+-spec last_replay() -> #{replayed => #{epoch := non_neg_integer(), clock := integer()}}.
+last_replay() -> warren_agent_cache:get(last_replay, #{}).
+
+-spec load_journal(state(), warren_agent_broker:broker()) -> warren_agent_journal:journal().
+load_journal(#{journal := Journal}, _) -> Journal;
+load_journal(_, Broker) ->
+    case warren_agent_journal:decode(read_parameter(Broker, ?JOURNAL)) of
+        {ok, Journal} -> Journal;
+        error -> throw({failed, {?JOURNAL, "is of another version"}})
+    end.
+
+-spec update_journal(warren_agent_journal:journal(), map(), map(), warren_agent_broker:broker()) ->
+          warren_agent_journal:journal().
+update_journal(#{role := Last, promotions := Before} = Journal, #{role := Role, settled := Settled} = Status,
+               Times, Broker) ->
+    Busy = Role =/= Last orelse not Settled orelse lists:any(fun warren_agent_journal:is_running/1, Before),
+    #{promotions := Promotions} = Advanced =
+        if Busy -> advance_all(Journal, Status, collect_view(Status, Times, Broker), Broker);
+           true -> Journal
+        end,
+    Messages = warren_agent_role_sync:last_messages(),
+    Next = Advanced#{promotions := [record_replay_end(Promotion, Messages) || Promotion <- Promotions]},
+    _ = Next =:= Journal orelse write_parameter(Broker, ?JOURNAL, warren_agent_journal:encode(Next)),
+    warren_agent_cache:put(journal, Next),
+    warren_agent_cache:put(last_replay,
+                           #{replayed => #{epoch => Epoch, clock => Clock}
+                             || #{state := <<"done">>, epoch := Epoch, clock := Clock} <- Promotions}),
+    Next.
+
+-spec collect_view(map(), map(), warren_agent_broker:broker()) -> warren_agent_takeover:view().
+collect_view(#{role := Role, region := Region, boot := Boot}, #{now := Now, since := Since}, Broker) ->
+    Config = warren_agent_config:current(),
+    #{region => Region, boot => Boot, now => Now, since => Since, config => Config,
+      replicas => warren_agent_handover:select_replicas(Config,
+                                                        maps:get(replicas,
+                                                                 warren_agent_replication:last_report())),
+      found => lists:foldl(fun(Kind, All) -> maps:merge(All, warren_agent_cache:entries_of_kind(Kind)) end,
+                           #{}, [beat, told, first]),
+      lost => unwrap(warren_agent_broker_store:read_lost_regions(Broker, Role)),
+      request => warren_agent_journal:decode_request(read_parameter(Broker, ?REQUEST))}.
+
+-spec advance_all(warren_agent_journal:journal(), map(), warren_agent_takeover:view(),
+                  warren_agent_broker:broker()) ->
+          warren_agent_journal:journal().
+advance_all(Journal, #{role := {_, Whose} = Role} = Status, View, Broker) ->
+    #{promotions := Promotions} = Recorded = warren_agent_journal:record_role(Role, View, Journal),
+    vouch_for_boot(Promotions, Status, View, Broker),
+    {Advanced, _} =
+        lists:mapfoldl(fun(Promotion, Previous) ->
+                               %% With active-active, each region's copies have a promotion of their own.
+                               {advance(Promotion, Previous, View, Broker),
+                                if is_binary(Whose) -> Promotion; true -> none end}
+                       end, none, Promotions),
+    Recorded#{promotions := Advanced}.
+
+%% Whoever names the old primary as lost confirms that it serves nobody. So the region opens without a
+%% majority, but only in the run of its brokers in which it was promoted.
+-spec vouch_for_boot([promotion()], map(), warren_agent_takeover:view(), warren_agent_broker:broker()) -> ok.
+vouch_for_boot(Promotions, #{settled := false, role := {Epoch, _}, boot := Boot}, #{lost := Lost}, Broker) ->
+    _ = [write_parameter(Broker, warren_promoted, [{<<"boot">>, Boot}, {<<"epoch">>, Epoch}])
+         || #{epoch := At, boot := In, from := From} <- Promotions, {At, In} =:= {Epoch, Boot},
+            lists:member(From, Lost)],
+    ok;
+vouch_for_boot(_, _, _, _) -> ok.
+
+-spec advance(promotion(), none | promotion(), warren_agent_takeover:view(), warren_agent_broker:broker()) ->
+          promotion().
+advance(#{state := <<"waiting">>} = Waiting, Previous, View, Broker) ->
+    {Promotion, Orders} = warren_agent_takeover:advance(Waiting, Previous, View),
+    maps:foreach(fun(Source, Order) -> order_replay(Source, Order, Broker) end, Orders),
+    Promotion;
+advance(#{state := <<"replaying">>, method := <<"replica">>, from := From} = Promotion, _,
+        #{now := Now, replicas := Replicas, config := Config}, _) ->
+    %% While the plugin does not answer, a replica beside copies is not among those that are used.
+    Unknown = #{From => unknown || is_map_key(replication, Config)},
+    warren_agent_handover:finish_restore(Promotion, maps:merge(Unknown, Replicas), Now);
+advance(#{state := <<"replaying">>, id := Id, marks := Watermarks, lacking := Lacking} = Promotion, _,
+        #{now := Now}, Broker) ->
+    Results = [read_result(Source, Id, Broker) || Source := _ <- maps:iterator(Watermarks, ordered)],
+    case lists:member(running, Results) of
+        true -> Promotion;
+        false ->
+            Delivered = lists:sum([Count || {Count, _} <- Results]),
+            warren_agent_log:info("promotion ~ts: ~b messages replayed", [Id, Delivered]),
+            Promotion#{state := <<"done">>, delivered => Delivered, ended => Now, clock => Now,
+                       lacking := Lacking ++ lists:append([Why || {_, Why} <- Results])}
+    end;
+advance(Promotion, _, _, _) -> Promotion.
+
+%% An order with the same id is that of an earlier agent, or of the command that requested the promotion.
+-spec order_replay(binary(), warren_agent_replay_order:order(), warren_agent_broker:broker()) -> ok.
+order_replay(Source, #{id := Id} = Order, Broker) ->
+    _ = is_ordered(Source, Id, Broker)
+        orelse write_parameter(Broker, warren_agent_replay_order:order_parameter(Source),
+                               warren_agent_replay_order:encode_order(Order)),
+    warren_agent_worker:wake(warren_agent_replay).
+
+-spec is_ordered(binary(), binary(), warren_agent_broker:broker()) -> boolean().
+is_ordered(Source, Id, Broker) ->
+    case warren_agent_replay_order:decode_order(
+           read_parameter(Broker,
+                          warren_agent_replay_order:order_parameter(Source))) of
+        {ok, #{id := Id}} -> true;
+        _ -> false
+    end.
+
+%% The number of messages that a finished replay delivered, and why some may be missing.
+-spec read_result(binary(), binary(), warren_agent_broker:broker()) ->
+          running | {non_neg_integer(), [binary()]}.
+read_result(Source, Id, Broker) ->
+    Text = read_parameter(Broker, warren_agent_replay_order:progress_parameter(Source)),
+    {Of, Progress} =
+        warren_agent_replay_order:decode_progress(Text),
+    Jobs = maps:values(Progress),
+    case Of =:= Id andalso lists:all(fun(Job) -> maps:get(state, Job, none) =:= <<"done">> end, Jobs) of
+        true ->
+            {lists:sum([maps:get(delivered, Job, 0) || Job <- Jobs]),
+             [<<"the copy of ", Exchange/binary, " starts too late for ", Queue/binary>>
+              || #{short_ms := Short, exchange := Exchange, queues := [Queue | _]} <- Jobs,
+                 is_integer(Short)]};
+        false ->
+            case is_ordered(Source, Id, Broker) of
+                true -> running;
+                false -> {0, [<<"another replay of ", Source/binary, " replaced this one">>]}
+            end
+    end.
+
+%% The promoted region reports when its replay ended.
+-spec record_replay_end(promotion(), #{binary() => map()}) -> promotion().
+record_replay_end(#{state := <<"observed">>, epoch := Epoch, to := To} = Promotion, Messages) ->
+    case Messages of
+        #{To := #{replayed := #{epoch := Epoch, clock := Clock}}} -> Promotion#{clock => Clock};
+        _ -> Promotion
+    end;
+record_replay_end(Promotion, _) -> Promotion.
+
+-spec read_parameter(warren_agent_broker:broker(), atom()) -> term().
+read_parameter(Broker, Name) -> unwrap(warren_agent_parameter:read(Broker, Name)).
+
+-spec write_parameter(warren_agent_broker:broker(), atom(), term()) -> ok.
+write_parameter(Broker, Name, Value) ->
+    case warren_agent_parameter:write(Broker, Name, Value) of
+        ok -> ok;
+        {error, Reason} -> throw({failed, Reason})
+    end.
+
+-spec unwrap(warren_agent_broker:answer(Value)) -> Value.
+unwrap({ok, Value}) -> Value;
+unwrap({error, Reason}) -> throw({failed, Reason}).

@@ -1,0 +1,95 @@
+%% Tells the brokers' plugin what to do with its replicas of other regions' queues, and keeps its report.
+-module(warren_agent_replication).
+
+-behaviour(warren_agent_worker).
+
+-export([start/1, tick/2, last_report/0, awaits_definitions/2, fence_users/2]).
+
+-export_type([report/0]).
+
+%% As warren_replication_status has it, with all times by this agent's clock. failure: why there is none.
+-type report() :: #{replicas := #{binary() => map()}, unreleased => map(), failure => binary()}.
+
+%% Milliseconds for which a report counts when no new one can be had, as during an election.
+-define(STALE, 3000).
+%% Milliseconds for which a region that could open waits for definitions at most.
+-define(HOLD, 2000).
+-define(TIMES, [complete_until, acknowledged_until, followed_until, answered, counted, time]).
+-define(MAX_ERROR_LENGTH, 200).
+
+%% The state is the time of the last report.
+-spec start(warren_agent_worker:context()) -> integer().
+start(_) -> 0.
+
+-spec last_report() -> report().
+last_report() -> warren_agent_cache:get({replication, report}, #{replicas => #{}}).
+
+%% Says whether a region that could open at an epoch has yet to apply what the old primary changed before it
+%% closed. Later that would undo what applications have declared here. A silent primary is not waited for.
+-spec awaits_definitions(non_neg_integer(), integer()) -> boolean().
+awaits_definitions(Epoch, Now) ->
+    Since = case warren_agent_cache:get({replication, hold}, none) of
+                {Epoch, Earlier} -> Earlier;
+                _ -> Now
+            end,
+    warren_agent_cache:put({replication, hold}, {Epoch, Since}),
+    abs(Now - Since) < ?HOLD andalso
+        [Until || _ := #{followed_until := Until, answered := Answered} <- maps:get(replicas, last_report()),
+                  is_integer(Until), Until < Since, Now - Answered < ?HOLD] =/= [].
+
+-spec tick(integer(), warren_agent_worker:context()) -> integer().
+tick(Last, #{broker := Broker, clock := Clock}) ->
+    case {warren_agent_node:is_active(), warren_agent_config:current()} of
+        {true, #{replication := #{}} = Config} ->
+            #{replicas := Replicas} = last_report(),
+            Directive = warren_agent_handover:build_directive(
+                          warren_agent_fence:status(), warren_agent_promotion:journal(),
+                          warren_agent_handover:select_replicas(Config, Replicas)),
+            keep_report(warren_agent_broker:call(Broker, warren_replication, direct, [Directive]), Last,
+                        Clock());
+        _ ->
+            warren_agent_cache:delete([replication]),
+            0
+    end.
+
+-spec keep_report(warren_agent_broker:answer(term()), integer(), integer()) -> integer().
+keep_report({ok, #{now := There, replicas := Replicas, unreleased := Unreleased}}, _, Now) ->
+    warren_agent_cache:put({replication, report},
+                           #{replicas => #{Source => shift_times(Replica, Now - There)
+                                           || Source := Replica <- Replicas},
+                             unreleased => shift_times(Unreleased, Now - There)}),
+    _ = [warren_agent_worker:wake(warren_agent_fence)
+         || {_, Since} <- [warren_agent_cache:get({replication, hold}, none)], abs(Now - Since) < ?HOLD],
+    Now;
+keep_report(_, Last, Now) when Now - Last < ?STALE -> Last;
+keep_report({_, Reason}, Last, _) ->
+    Text = case Reason of
+               {exit, {exception, no_leader}} -> "its store has no leader";
+               {error, {exception, undef, _}} -> "the broker does not run the plugin yet";
+               _ -> io_lib:format("~0tp", [Reason], [{chars_limit, ?MAX_ERROR_LENGTH}])
+           end,
+    warren_agent_log:throttled(?MODULE, "the replication of queues does not answer: ~ts", [Text]),
+    warren_agent_cache:put({replication, report},
+                           #{replicas => #{}, failure => unicode:characters_to_binary(Text)}),
+    Last.
+
+%% The plugin may run on a node with another clock.
+-spec shift_times(map(), integer()) -> map().
+shift_times(Fields, Offset) ->
+    Times = #{Key => Time + Offset || Key := Time <- maps:with(?TIMES, Fields), is_integer(Time)},
+    Notices = #{notices => [shift_times(Notice, Offset) || Notice <- All] || #{notices := All} <- [Fields]},
+    maps:merge(Fields, maps:merge(Times, Notices)).
+
+%% Sets the limits of the users that follow from region to region, and returns their names. There are none
+%% without the plugin, which a broker gets only at its restart.
+-spec fence_users(warren_agent_broker:broker(), open | closed) -> warren_agent_broker:answer([binary()]).
+fence_users(Broker, State) ->
+    case warren_agent_config:current() of
+        #{replication := #{}} ->
+            case warren_agent_broker:call(Broker, warren_replication, fence_users, [State]) of
+                {ok, Users} when is_list(Users) -> {ok, Users};
+                {error, {error, {exception, undef, _}}} -> {ok, []};
+                {_, Reason} -> {error, Reason}
+            end;
+        _ -> {ok, []}
+    end.

@@ -1,0 +1,61 @@
+%% The message by which regions tell each other their roles, once a second. Only the latest counts. Pure.
+-module(warren_agent_role_message).
+
+-export([encode/1, decode/1, is_outdated/2, message_type/0]).
+
+-export_type([message/0]).
+
+%% time: milliseconds since 1970, by the sender's clock; open: whether applications can reach the sender's
+%% brokers; boot: of its brokers (warren_agent_role:memory()); heard: the boots of other regions that it heard
+%% last. A region that finds its own boot there knows that the message was sent after its brokers had started.
+%% replayed: the epoch of the sender's last promotion, and when its replay ended.
+%% inventory: by standby, what a failover to it would not carry.
+%% voter: with dr.automatic, the sender's part in it.
+%% sequence: names one run of the sending agent, and a number that grows with each of its messages.
+-type message() :: #{source := binary(), time := integer(), role := warren_agent_role:role(),
+                     open := boolean(), boot := binary(), heard := #{binary() => binary()},
+                     replayed => #{epoch := non_neg_integer(), clock := integer()},
+                     inventory => #{binary() => warren_agent_inventory_summary:summary()},
+                     voter => warren_agent_ballot:statement(),
+                     sequence => #{sender := binary(), number := integer()}}.
+
+-spec message_type() -> binary().
+message_type() -> <<"warren.role">>.
+
+-spec encode(message()) -> binary().
+encode(#{role := Role} = Message) ->
+    iolist_to_binary(json:encode(maps:merge((maps:remove(role, Message))#{v => 1},
+                                            warren_agent_role:to_fields(Role)))).
+
+%% error: a message of another version.
+-spec decode(binary()) -> {ok, message()} | error.
+decode(Body) -> try {ok, from_json(json:decode(Body))} catch _:_ -> error end.
+
+%% Says whether a message is known to be older than another one of its region. No clock decides that, since
+%% one that is set back would silence the region. A late message of an agent that was active before counts
+%% until the next one arrives; leases and votes allow for that.
+-spec is_outdated(map(), Other :: map()) -> boolean().
+is_outdated(#{sequence := #{sender := Sender, number := Number}},
+            #{sequence := #{sender := Sender, number := Other}}) ->
+    Number =< Other;
+is_outdated(_, _) -> false.
+
+-spec from_json(term()) -> message().
+from_json(#{<<"v">> := 1, <<"source">> := Source, <<"time">> := Time, <<"open">> := Open, <<"boot">> := Boot,
+            <<"heard">> := Heard} = Json)
+  when is_binary(Source), is_integer(Time), is_boolean(Open), is_binary(Boot), is_map(Heard) ->
+    {_, _} = Role = warren_agent_role:from_fields(Json),
+    Replayed = #{replayed => #{epoch => Epoch, clock => Clock}
+                 || #{<<"replayed">> := #{<<"epoch">> := Epoch, <<"clock">> := Clock}} <- [Json],
+                    is_integer(Epoch), is_integer(Clock)},
+    Inventory = #{inventory => #{Standby => Summary
+                                 || Standby := Sent <- All,
+                                    {ok, Summary} <- [warren_agent_inventory_summary:decode(Sent)]}
+                  || #{<<"inventory">> := #{} = All} <- [Json]},
+    Voter = #{voter => warren_agent_ballot:parse_statement(Told) || #{<<"voter">> := #{} = Told} <- [Json]},
+    Sequence = #{sequence => #{sender => Sender, number => Number}
+                 || #{<<"sequence">> := #{<<"sender">> := Sender, <<"number">> := Number}} <- [Json],
+                    is_binary(Sender), is_integer(Number)},
+    Optional = lists:foldl(fun maps:merge/2, Sequence, [Replayed, Inventory, Voter]),
+    Optional#{source => Source, time => Time, role => Role, open => Open, boot => Boot,
+              heard => #{Region => PeerBoot || Region := PeerBoot <- Heard, is_binary(PeerBoot)}}.

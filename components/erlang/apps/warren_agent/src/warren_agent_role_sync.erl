@@ -1,0 +1,143 @@
+%% Sends this region's role to the other regions, and receives theirs.
+%%
+%% Each direction has a queue that keeps only the newest message, and a shovel of the receiving region empties
+%% it. So after a long cut the present role arrives at once. warren_agent_role_fallback stands in for the
+%% shovel.
+-module(warren_agent_role_sync).
+
+-behaviour(warren_agent_worker).
+
+-export([start/1, tick/2, handle_message/3, stop/2]).
+-export([deliver_message/1, last_messages/0, peers/3, statements/2]).
+
+%% Milliseconds after which a region counts as silent.
+-define(SILENCE, 5000).
+%% Queues that a message names, of those that a failover would not carry.
+-define(MAX_NAMED, 20).
+
+-spec start(warren_agent_worker:context()) -> warren_agent_channels:channels().
+start(_) ->
+    warren_agent_cache:put(role_sender, binary:encode_hex(crypto:strong_rand_bytes(8), lowercase)),
+    warren_agent_channels:new(?MODULE).
+
+-spec tick(warren_agent_channels:channels(), warren_agent_worker:context()) ->
+          warren_agent_channels:channels().
+tick(Channels, #{broker := Broker, clock := Clock}) ->
+    case {warren_agent_node:is_active(), warren_agent_config:fence_config()} of
+        {true, #{ways := RoleQueues}} ->
+            Message = build_message(warren_agent_fence:status(), Clock()),
+            lists:foldl(fun(RoleQueue, Open) -> send_or_consume(RoleQueue, Message, Broker, Open) end,
+                        warren_agent_channels:close_all_except(RoleQueues, Broker, Channels), RoleQueues);
+        _ ->
+            warren_agent_cache:delete([told]),
+            warren_agent_channels:close_all(Broker, Channels)
+    end.
+
+%% none: the role is not known yet.
+-spec build_message(warren_agent_fence:status(), integer()) -> none | binary().
+build_message(#{role := {_, _} = Role, reachable := Open, boot := Boot, region := Region}, Now) ->
+    Inventory = #{inventory => All || All <- [warren_agent_inventory:summaries(?MAX_NAMED)], All =/= #{}},
+    Voter = #{voter => Statement || #{} = Statement <- [warren_agent_voter:statement()]},
+    Sequence = #{sender => warren_agent_cache:get(role_sender, <<>>),
+                 number => erlang:unique_integer([monotonic, positive])},
+    warren_agent_role_message:encode(
+      (maps:merge(maps:merge(warren_agent_promotion:last_replay(), Inventory), Voter))
+          #{source => Region, time => Now, role => Role, open => Open, boot => Boot,
+            sequence => Sequence,
+            heard => #{Source => PeerBoot
+                       || Source := #{boot := PeerBoot} <- last_messages()}});
+build_message(_, _) -> none.
+
+-spec send_or_consume(warren_agent_config:role_queue(), none | binary(), warren_agent_broker:broker(),
+                      warren_agent_channels:channels()) ->
+          warren_agent_channels:channels().
+send_or_consume({in, Vhost, Queue} = RoleQueue, _, Broker, Channels) ->
+    %% Without a pause after a failure: a region whose brokers restarted waits for other roles to open.
+    Rested = warren_agent_channels:clear_backoff(RoleQueue, Channels),
+    element(2, warren_agent_channels:consume(RoleQueue, {Vhost, Queue}, none, Broker, Rested));
+send_or_consume(_, none, _, Channels) -> Channels;
+send_or_consume({out, Vhost, Queue} = RoleQueue, Message, Broker, Channels) ->
+    %% Nor here: a pause would take half of a lease.
+    Rested = warren_agent_channels:clear_backoff(RoleQueue, Channels),
+    case warren_agent_channels:ensure_channel(RoleQueue, Vhost, Broker, Rested) of
+        {none, Open} -> Open;
+        {_, Channel, Open} ->
+            _ = warren_agent_amqp:publish(Broker, Channel, {<<>>, Queue},
+                                          warren_agent_role_message:message_type(), Message),
+            Open
+    end.
+
+-spec handle_message(term(), warren_agent_channels:channels(), warren_agent_worker:context()) ->
+          warren_agent_channels:channels().
+handle_message({{'basic.deliver', Consumer, Tag, _, _, _}, {amqp_msg, _, Body}}, Channels,
+               #{broker := Broker, clock := Clock}) ->
+    receive_message(Body, shovel, Clock()),
+    _ = [warren_agent_amqp:ack(Broker, Channel, Tag)
+         || {ok, _, Channel} <- [warren_agent_channels:find_consumer(Consumer, Channels)]],
+    Channels;
+handle_message({fetched, Fetcher, Body}, Channels, #{clock := Clock}) ->
+    receive_message(Body, Fetcher, Clock()),
+    Channels;
+handle_message(Message, Channels, #{broker := Broker}) ->
+    warren_agent_channels:handle_closure(Message, Broker, Channels).
+
+%% Hands over a message that the calling process has fetched.
+-spec deliver_message(binary()) -> ok.
+deliver_message(Body) ->
+    ?MODULE ! {fetched, self(), Body},
+    ok.
+
+-spec receive_message(binary(), shovel | pid(), integer()) -> ok.
+receive_message(Body, Via, Now) ->
+    case warren_agent_role_message:decode(Body) of
+        {ok, Received} ->
+            record_message(Received#{arrived => Now, via => Via, offset => erlang:time_offset(millisecond)});
+        error -> warren_agent_cache:increment({failures, ?MODULE})
+    end.
+
+-spec record_message(map()) -> ok.
+record_message(#{source := Source} = Received) ->
+    Before = warren_agent_cache:get({told, Source}, #{}),
+    case warren_agent_role_message:is_outdated(Received, Before) of
+        true -> ok;
+        false ->
+            warren_agent_cache:put({told, Source}, Received),
+            stable_fields(Before) =:= stable_fields(Received)
+                orelse warren_agent_worker:wake(warren_agent_fence),
+            maps:find(voter, Before) =:= maps:find(voter, Received)
+                orelse warren_agent_worker:wake(warren_agent_voter),
+            ok
+    end.
+
+%% What stays the same from message to message while no role changes.
+-spec stable_fields(map()) -> map().
+stable_fields(Received) -> maps:without([time, sequence, arrived, offset, via, inventory, voter], Received).
+
+%% `arrived` moves with each step of this machine's clock, so that a message's age does not.
+-spec last_messages() -> #{binary() => map()}.
+last_messages() ->
+    Offset = erlang:time_offset(millisecond),
+    #{Source => case Received of
+                    #{arrived := Arrived, offset := Then} -> Received#{arrived := Arrived + Offset - Then};
+                    _ -> Received
+                end || {told, Source} := Received <- warren_agent_cache:entries_of_kind(told)}.
+
+%% The other regions that can be primary, and a witness. Boot: of this region's brokers.
+-spec peers(warren_agent_config:fence(), binary(), integer()) -> #{binary() => warren_agent_role:peer()}.
+peers(#{region := Region} = Fence, Boot, Now) ->
+    Voters = warren_agent_config:list_voters(Fence),
+    #{Source => #{role => Role, open => Open, heard => Now - Arrived < ?SILENCE,
+                  answered => maps:get(Region, Heard, none) =:= Boot}
+      || Source := #{role := Role, open := Open, heard := Heard, arrived := Arrived} <- last_messages(),
+         Source =/= Region, lists:member(Source, Voters)}.
+
+%% What the same regions last said as voters, if anything; each with whether it is heard, and open.
+-spec statements(warren_agent_config:fence(), integer()) -> #{binary() => map()}.
+statements(#{region := Region} = Fence, Now) ->
+    #{Source => (maps:get(voter, Message, #{}))#{heard => Now - Arrived < ?SILENCE, open => Open}
+      || Source := #{open := Open, arrived := Arrived} = Message
+             <- maps:with(warren_agent_config:list_voters(Fence) -- [Region], last_messages())}.
+
+-spec stop(warren_agent_channels:channels(), warren_agent_worker:context()) ->
+          warren_agent_channels:channels().
+stop(Channels, #{broker := Broker}) -> warren_agent_channels:close_all(Broker, Channels).

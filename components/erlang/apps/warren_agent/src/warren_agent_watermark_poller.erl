@@ -1,0 +1,131 @@
+%% Asks the leader of each quorum queue for its oldest unacknowledged message, twice a second.
+-module(warren_agent_watermark_poller).
+
+-behaviour(warren_agent_worker).
+
+-export([start/1, tick/2, group_by_leader/2]).
+
+%% servers: the Raft server of each queue, as the metadata store had it at `looked`.
+-type state() :: #{servers := #{warren_agent_config:queue() => {atom(), node()}},
+                   wanted := [warren_agent_config:queue()], looked := integer()}.
+
+%% Milliseconds. Queues rarely come and go; leaders are looked up each time.
+-define(REFRESH_INTERVAL, 5000).
+
+-spec start(warren_agent_worker:context()) -> state().
+start(_) -> #{servers => #{}, wanted => [], looked => 0}.
+
+-spec tick(state(), warren_agent_worker:context()) -> state().
+tick(State, #{broker := Broker, clock := Clock} = Context) ->
+    case warren_agent_node:is_active() of
+        true ->
+            Wanted = warren_agent_config:measured_queues(warren_agent_config:current()),
+            #{servers := Servers} = Next = refresh_servers(State, Wanted, Broker, Clock()),
+            _ = warren_agent_broker:run_parallel([fun() -> poll_node(Broker, Clock, Node, Queues) end
+                                                  || Node := Queues <- group_by_leader(Servers, Broker)]),
+            forget_removed_queues(Servers),
+            %% At once: the older a watermark, the more messages a replay delivers twice.
+            warren_agent_worker:wake(warren_agent_heartbeat_publisher),
+            Next;
+        false ->
+            warren_agent_cache:delete([mark]),
+            start(Context)
+    end.
+
+%% Forgets all watermarks if one is of a queue that is not measured any more.
+-spec forget_removed_queues(#{warren_agent_config:queue() => term()}) -> ok.
+forget_removed_queues(Keep) ->
+    case [Queue
+          || {mark, Queue} <- maps:keys(warren_agent_cache:entries_of_kind(mark)),
+             not is_map_key(Queue, Keep)] of
+        [] -> ok;
+        _ -> warren_agent_cache:delete([mark])
+    end.
+
+-spec refresh_servers(state(), [warren_agent_config:queue()], warren_agent_broker:broker(), integer()) ->
+          state().
+refresh_servers(#{wanted := Wanted, looked := Looked} = State, Wanted, _, Now)
+  when Now - Looked < ?REFRESH_INTERVAL ->
+    State;
+refresh_servers(State, Wanted, Broker, Now) ->
+    case warren_agent_broker:find_raft_servers(Broker, Wanted) of
+        {ok, Servers} -> #{servers => Servers, wanted => Wanted, looked => Now};
+        {error, _} -> State
+    end.
+
+%% The queues by the node of their leader. For a queue with a member on the broker's node, the node's own
+%% table has a new leader at once; for others the metadata store has it a little later.
+-spec group_by_leader(#{warren_agent_config:queue() => {atom(), node()}}, warren_agent_broker:broker()) ->
+          #{node() => [{warren_agent_config:queue(), {atom(), node()}}]}.
+group_by_leader(Servers, Broker) ->
+    Queues = maps:to_list(Servers),
+    Leaders = case warren_agent_broker:call_each(Broker, {ra_leaderboard, lookup_leader},
+                                                 [Name || {_, {Name, _}} <- Queues]) of
+                  {ok, Lookups} -> Lookups;
+                  {error, _} -> [undefined || _ <- Queues]
+              end,
+    maps:groups_from_list(
+      fun({_, {_, Node}}) -> Node end,
+      [{Queue, case Leader of {_, _} -> Leader; _ -> Server end}
+       || {{Queue, Server}, Leader} <- lists:zip(Queues, Leaders)]).
+
+%% A leader uses its node's clock, and heartbeats, in which a replay looks for a watermark's place, that of
+%% this agent. So watermarks are converted to this one. The duration of the request is in the difference too,
+%% which makes a watermark too early, never too late.
+-spec poll_node(warren_agent_broker:broker(), fun(() -> integer()), node(),
+                [{warren_agent_config:queue(), {atom(), node()}}]) -> ok.
+poll_node(Broker, Clock, Node, Queues) ->
+    Servers = [Server || {_, Server} <- Queues],
+    Here = Clock(),
+    maybe
+        {ok, Asked} ?= warren_agent_broker:call_on(Broker, Node, erlang, system_time, [millisecond]),
+        {ok, Logs} ?= warren_agent_broker:call_each_on(Broker, Node, {ra, key_metrics}, Servers),
+        Leading = [{Queue, Server, Log}
+                   || {{Queue, Server}, #{state := leader} = Log} <- lists:zip(Queues, Logs)],
+        {ok, Answers} ?= query_oldest(Broker, Node, [Server || {_, Server, _} <- Leading]),
+        lists:foreach(fun({{Queue, _, Log}, Answer}) ->
+                              record_watermark(Queue, {Here, Asked}, Log, Answer)
+                      end, lists:zip(Leading, Answers)),
+        poll_lengths(Broker, Node, [{Queue, Server} || #{backup := true} <- [warren_agent_config:current()],
+                                                       {Queue, Server, _} <- Leading])
+    else
+        {error, Reason} ->
+            warren_agent_log:failure(?MODULE, Node, "~ts did not tell its queues' oldest messages: ~tp",
+                                     [Node, Reason])
+    end.
+
+%% Records the numbers of unacknowledged messages, from which a restore estimates its duplicates.
+-spec poll_lengths(warren_agent_broker:broker(), node(), [{warren_agent_config:queue(), {atom(), node()}}]) ->
+          ok.
+poll_lengths(Broker, Node, Queues) ->
+    Answer = warren_agent_broker:call_each_on(Broker, Node, {ra, member_overview},
+                                              [Server || {_, Server} <- Queues]),
+    _ = [warren_agent_cache:put({mark, Queue}, Watermark#{length => Length})
+         || {ok, Overviews} <- [Answer],
+            {{Queue, _}, {ok, #{machine := #{num_messages := Length}}, _}} <- lists:zip(Queues, Overviews),
+            #{} = Watermark <- [warren_agent_cache:get({mark, Queue}, none)]],
+    ok.
+
+%% All in one request; if one queue makes it fail, each by itself.
+-spec query_oldest(warren_agent_broker:broker(), node(), [{atom(), node()}]) ->
+          warren_agent_broker:answer([term()]).
+query_oldest(Broker, Node, Servers) ->
+    case warren_agent_broker:call_each_on(Broker, Node, {ra, aux_command, oldest_entry_timestamp}, Servers) of
+        {error, _} when length(Servers) > 1 ->
+            {ok, [case warren_agent_broker:call_on(Broker, Node, ra, aux_command,
+                                                   [Server, oldest_entry_timestamp]) of
+                      {ok, Answer} -> Answer;
+                      Error -> Error
+                  end || Server <- Servers]};
+        Answer -> Answer
+    end.
+
+%% Here, There: when it was asked, by both clocks.
+-spec record_watermark(warren_agent_config:queue(), {integer(), integer()}, map(), term()) -> ok.
+record_watermark(Queue, {Here, There}, #{last_index := Last, last_applied := Applied}, {ok, Oldest})
+  when is_integer(Oldest) ->
+    warren_agent_cache:put({mark, Queue},
+                           warren_agent_watermark:update(#{asked => Here, oldest => Oldest - There + Here,
+                                                           last => Last, applied => Applied},
+                                                         warren_agent_cache:get({mark, Queue}, none)));
+record_watermark(_, _, _, _) -> ok.

@@ -1,0 +1,60 @@
+-module(warren_agent_config_tests).
+
+-include_lib("eunit/include/eunit.hrl").
+
+text() -> warren_agent_fake:document("configuration-east").
+
+%% As Python writes it.
+a_configuration_is_read_test_() ->
+    #{links := [Link | _], fence := Fence} = Config = warren_agent_fake:config(east),
+    Of = fun(Names) -> [{<<"shop">>, Name} || Name <- Names] end,
+    [Outbound, Holes] = [<<"warren.tee.west.orders">>, <<"warren.holes.west.orders">>],
+    [?_assertMatch(#{region := <<"east">>, certificates := [#{name := <<"authority">>, file := _} | _]},
+                   Config),
+     ?_assertEqual({Of([Outbound]), [{<<"shop">>, <<"orders">>, Outbound}]},
+                   {maps:get(backlog, Link), maps:get(feeds, Link)}),
+     ?_assertEqual(Of([<<"orders.work">>, Holes, Outbound]), warren_agent_config:measured_queues(Config)),
+     ?_assertMatch([#{routing_key := Outbound}], warren_agent_config:outgoing_heartbeats(Config)),
+     ?_assertMatch([#{queue := <<"warren.copy.west.orders">>}],
+                   warren_agent_config:incoming_heartbeats(Config)),
+     ?_assertMatch([#{routes := [#{exchanges := [#{type := <<"topic">>}],
+                                   bindings := [#{routing_key := <<"#">>}]}]}],
+                   warren_agent_config:local_copies(Config)),
+     ?_assertEqual(#{region => <<"east">>, members => [<<"east">>, <<"west">>], alone => closed,
+                     port => 15_682,
+                     ways => [{out, <<"shop">>, <<"warren.role.to.west">>},
+                              {in, <<"shop">>, <<"warren.role.from.west">>}],
+                     probe => {<<"shop">>, <<"warren.primary">>}, exchanges => Of([<<"orders">>])}, Fence)].
+
+fencing_is_off_without_its_section_test() ->
+    Without = maps:remove(<<"fence">>, json:decode(text())),
+    ?assertMatch({ok, #{fence := off}}, warren_agent_config:decode(iolist_to_binary(json:encode(Without)))),
+    warren_agent_fake:reset(),
+    ?assertEqual(unknown, warren_agent_config:fence_config()).
+
+invalid_configuration_is_refused_test_() ->
+    [?_assertMatch({error, _}, warren_agent_config:decode(Text))
+     || Text <- [<<>>, <<"{}">>, <<"{\"v\":2}">>,
+                 binary:replace(text(), <<"\"exchange\"">>, <<"\"exchanges\"">>, [global]),
+                 binary:replace(text(), <<"\"closed\"">>, <<"\"maybe\"">>)]].
+
+%% A file that is half written, or of another version, changes nothing.
+the_last_good_configuration_stays_test() ->
+    warren_agent_fake:reset(),
+    File = "configuration-" ++ integer_to_list(erlang:unique_integer([positive])),
+    Context = (warren_agent_fake:context(none))#{files := #{config => File}},
+    ?assertEqual(none, warren_agent_config:tick(none, Context)),
+    Next = fun(Text, Last) -> ok = file:write_file(File, Text), warren_agent_config:tick(Last, Context) end,
+    Read = Next(text(), none),
+    Config = warren_agent_config:current(),
+    ?assertMatch(#{region := <<"east">>}, Config),
+    Last = Next(<<"{\"v\":1,">>, Read),
+    ?assertEqual(Config, warren_agent_config:current()),
+    _ = Next(warren_agent_fake:document("configuration-west"), Last),
+    ?assertMatch(#{region := <<"west">>}, warren_agent_config:current()),
+    Packed = base64:encode(zlib:gzip(text())),
+    _ = Next(binary:part(Packed, 0, 40), Last),
+    ?assertMatch(#{region := <<"west">>}, warren_agent_config:current()),
+    _ = Next(Packed, Last),
+    ?assertEqual(Config, warren_agent_config:current()),
+    ok = file:delete(File).

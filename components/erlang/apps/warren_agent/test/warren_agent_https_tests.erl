@@ -1,0 +1,80 @@
+-module(warren_agent_https_tests).
+
+-include_lib("eunit/include/eunit.hrl").
+
+-export([context/0, get_page/2, closed/2]).
+
+-define(PORT, 25_681).
+
+pages_test() ->
+    warren_agent_fake:agent(east),
+    Answer = fun(Method, Path) ->
+                     warren_agent_https:render_page(Method, Path, warren_agent_fake:context(none)) end,
+    ?assertMatch({200, <<"text/plain; version=0.0.4", _/binary>>, _}, Answer('GET', <<"/metrics">>)),
+    ?assertMatch({200, <<"application/json">>, _}, Answer('GET', <<"/state?x=1">>)),
+    ?assertMatch({200, _, _}, Answer('GET', <<"/healthz">>)),
+    ?assertMatch({404, _, _}, Answer('GET', <<"/">>)),
+    ?assertMatch({200, <<"application/json">>, <<"null">>}, Answer('GET', <<"/role">>)),
+    ?assertMatch({503, _, _}, Answer('GET', <<"/primary">>)),
+    ?assertMatch({503, _, [<<"the broker does not run yet">>, $\n]}, Answer('GET', <<"/gate">>)),
+    ?assertMatch({405, _, _}, Answer('POST', <<"/state">>)),
+    warren_agent_cache:put(node, (warren_agent_node:status())#{connected := false}),
+    ?assertMatch({503, _, _}, Answer('GET', <<"/healthz">>)).
+
+%% With a certificate and without a log.
+context() ->
+    {ok, _} = application:ensure_all_started(ssl),
+    ok = logger:set_primary_config(level, none),
+    Host = [{digest, sha256}, {key, {namedCurve, secp256r1}}],
+    Chain = #{root => Host, intermediates => [], peer => Host},
+    #{server_config := Server} = public_key:pkix_test_data(#{server_chain => Chain, client_chain => Chain}),
+    {_, {Kind, Der}} = lists:keyfind(key, 1, Server),
+    {_, Cert} = lists:keyfind(cert, 1, Server),
+    ok = file:write_file("tls.crt", public_key:pem_encode([{'Certificate', Cert, not_encrypted}])),
+    ok = file:write_file("tls.key", public_key:pem_encode([{Kind, Der, not_encrypted}])),
+    (warren_agent_fake:context(none))#{port := ?PORT, files := #{certificate => "tls.crt", key => "tls.key",
+                                                                 authority => "tls.crt"}}.
+
+get_page(Port, Request) ->
+    {ok, Socket} = ssl:connect({127, 0, 0, 1}, Port, [{verify, verify_none}, {active, false}, binary],
+                               30_000),
+    ok = ssl:send(Socket, Request),
+    Answer = read(Socket, <<>>),
+    _ = ssl:close(Socket),
+    Answer.
+
+read(Socket, Before) ->
+    case ssl:recv(Socket, 0, 30_000) of
+        {ok, More} -> read(Socket, <<Before/binary, More/binary>>);
+        {error, _} -> Before
+    end.
+
+%% Waits until nobody listens at a port.
+closed(Port, Times) when Times > 0 ->
+    case gen_tcp:connect({127, 0, 0, 1}, Port, []) of
+        {error, _} -> ok;
+        {ok, Socket} -> _ = gen_tcp:close(Socket), timer:sleep(20), closed(Port, Times - 1)
+    end.
+
+over_tls_test_() ->
+    {timeout, 120,
+     warren_agent_fake:isolated(
+       fun() ->
+               warren_agent_fake:active(true),
+               Context = context(),
+               {ok, Listener} = warren_agent_https:start_link(Context),
+               Get = <<"GET /healthz HTTP/1.1\r\nHost: x\r\n\r\n">>,
+               ?assertMatch(<<"HTTP/1.1 200", _/binary>>, get_page(?PORT, Get)),
+               Long = [<<"GET / HTTP/1.1\r\n">>, [<<"a: b\r\n">> || _ <- lists:seq(1, 100)], <<"\r\n">>],
+               [?assertMatch(<<"HTTP/1.1 400", _/binary>>, get_page(?PORT, Bad))
+                || Bad <- [<<"\r\n\r\nwhat\r\n\r\n">>, Long]],
+               %% Connections that send nothing do not keep the next one waiting for long.
+               Silent = [element(2, gen_tcp:connect({127, 0, 0, 1}, ?PORT, [])) || _ <- lists:seq(1, 20)],
+               ?assertMatch(<<"HTTP/1.1 200", _/binary>>, get_page(?PORT, Get)),
+               lists:foreach(fun gen_tcp:close/1, Silent),
+               %% The port is free once the process has ended.
+               true = exit(Listener, kill),
+               ok = closed(?PORT, 100),
+               {ok, _} = warren_agent_https:start_link(Context),
+               ?assertMatch(<<"HTTP/1.1 200", _/binary>>, get_page(?PORT, Get))
+       end)}.

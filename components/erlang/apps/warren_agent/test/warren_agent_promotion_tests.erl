@@ -1,0 +1,143 @@
+-module(warren_agent_promotion_tests).
+
+-include_lib("eunit/include/eunit.hrl").
+
+-define(E, <<"east">>).
+-define(W, <<"west">>).
+-define(WORK, {<<"shop">>, <<"orders.work">>}).
+
+%% West's agent at 100 s. East is primary at epoch 1, and was last heard at 90 s.
+begin_west() ->
+    warren_agent_fake:agent(west),
+    [erase(Key) || {{parameter, _} = Key, _} <- get()],
+    warren_agent_cache:put({beat, {<<"shop">>, <<"warren.copy.east.orders">>}, ?E},
+                           #{time => 90_000, arrived => 90_000, marks => #{<<"orders.work">> => 80_000}}),
+    warren_agent_cache:put({told, ?E}, #{role => {1, ?E}, open => true, time => 90_000, arrived => 90_000}),
+    find_role({1, ?E}, #{}),
+    tick(#{}).
+
+find_role(Role, Changed) ->
+    warren_agent_cache:put(fence, maps:merge(#{role => Role, region => ?W, boot => <<"b">>, settled => true},
+                                             Changed)).
+
+declare(Epoch, Lost) ->
+    put({parameter, warren_fence}, [{<<"epoch">>, Epoch}, {<<"primary">>, ?W}, {<<"lost">>, Lost}]).
+
+parameter(Name) -> case get({parameter, Name}) of undefined -> not_found; Value -> Value end.
+
+tick(State) -> tick(State, fun([Name, Value, _]) -> put({parameter, Name}, Value), ok end).
+
+tick(State, Set) ->
+    Broker = warren_agent_fake:broker(
+               #{{rabbit_runtime_parameters, value_global} => fun([Name]) -> parameter(Name) end,
+                 {rabbit_runtime_parameters, set_global} => Set,
+                 {rabbit_db_rtparams, khepri_global_rp_path} => fun([Name]) -> Name end,
+                 {rabbit_khepri, get} => fun([Name, _]) ->
+                                                 case parameter(Name) of
+                                                     not_found -> {error, {khepri, node_not_found, #{}}};
+                                                     Value -> {ok, {runtime_parameters, Name, Value}}
+                                                 end end}),
+    warren_agent_promotion:tick(State, warren_agent_fake:context(Broker)).
+
+promotions() ->
+    {ok, #{promotions := Promotions}} = warren_agent_journal:decode(parameter(warren_promotions)),
+    Promotions.
+
+order() -> warren_agent_replay_order:decode_order(parameter(warren_replay_east)).
+
+report(Id, State) ->
+    Job = #{vhost => <<"shop">>, exchange => <<"orders">>, queues => [<<"orders.work">>], state => State,
+            delivered => 200},
+    put({parameter, warren_replayed_east}, warren_agent_replay_order:encode_progress(Id, #{job => Job})).
+
+fail_over(State) ->
+    declare(2, [?E]),
+    find_role({2, ?W}, #{}),
+    tick(State).
+
+the_first_role_is_no_promotion_test() ->
+    _ = begin_west(),
+    ?assertEqual({[], none}, {promotions(), order()}).
+
+a_failover_by_the_stack_is_journaled_and_replayed_test() ->
+    Replaying = fail_over(begin_west()),
+    ?assertEqual({ok, #{id => <<"epoch-2-east">>, again => false, margin => 1500,
+                        marks => #{?WORK => 80_000}}}, order()),
+    report(<<"epoch-2-east">>, <<"carrying">>),
+    Later = tick(Replaying),
+    ?assertMatch([#{state := <<"replaying">>}], promotions()),
+    ?assertEqual(#{}, warren_agent_promotion:last_replay()),
+    report(<<"epoch-2-east">>, <<"done">>),
+    _ = tick(Later),
+    ?assertEqual(json:decode(warren_agent_fake:document("promotions")),
+                 json:decode(parameter(warren_promotions))),
+    ?assertEqual(promotions(), warren_agent_promotion:promotions()),
+    ?assertEqual(#{replayed => #{epoch => 2, clock => 100_000}}, warren_agent_promotion:last_replay()).
+
+another_agent_goes_on_from_the_journal_test() ->
+    _ = fail_over(begin_west()),
+    report(<<"epoch-2-east">>, <<"done">>),
+    _ = tick(#{}),
+    ?assertMatch([#{state := <<"done">>, delivered := 200}], promotions()).
+
+a_write_that_fails_is_tried_again_test() ->
+    State = begin_west(),
+    declare(2, [?E]),
+    find_role({2, ?W}, #{}),
+    Failed = tick(State, fun(_) -> {error, timeout} end),
+    ?assertEqual({[], none}, {promotions(), order()}),
+    _ = tick(Failed),
+    ?assertMatch({[#{state := <<"replaying">>}], {ok, _}}, {promotions(), order()}).
+
+the_order_of_the_requesting_command_stays_test() ->
+    State = begin_west(),
+    put({parameter, warren_promotion_request}, warren_agent_fake:document("promotion-request")),
+    put({parameter, warren_replay_east}, warren_agent_fake:document("replay-order")),
+    _ = fail_over(State),
+    ?assertEqual(warren_agent_fake:document("replay-order"), parameter(warren_replay_east)),
+    ?assertMatch([#{id := <<"one">>, state := <<"replaying">>}], promotions()).
+
+a_replaced_replay_is_not_counted_as_complete_test() ->
+    State = fail_over(begin_west()),
+    put({parameter, warren_replay_east}, warren_agent_fake:document("replay-order")),
+    _ = tick(State),
+    ?assertMatch([#{state := <<"done">>, lacking := [<<"another replay of east", _/binary>>]}], promotions()).
+
+naming_the_primary_lost_opens_a_restarted_region_in_that_boot_only_test() ->
+    State = begin_west(),
+    find_role({2, ?W}, #{settled => false}),
+    Unnamed = tick(State),
+    ?assertEqual(not_found, parameter(warren_promoted)),
+    declare(2, [?E]),
+    Named = tick(Unnamed),
+    Vouched = [{<<"boot">>, <<"b">>}, {<<"epoch">>, 2}],
+    ?assertEqual(Vouched, parameter(warren_promoted)),
+    find_role({2, ?W}, #{settled => false, boot => <<"later">>}),
+    _ = tick(Named),
+    ?assertEqual(Vouched, parameter(warren_promoted)).
+
+a_region_that_was_lost_at_another_epoch_is_waited_for_test() ->
+    State = begin_west(),
+    declare(1, [?E]),
+    find_role({2, ?W}, #{}),
+    _ = tick(State),
+    ?assertMatch({[#{state := <<"waiting">>}], none}, {promotions(), order()}).
+
+the_end_of_another_regions_replay_is_journaled_test() ->
+    _ = begin_west(),
+    find_role({2, <<"north">>}, #{}),
+    State = tick(#{}),
+    warren_agent_cache:put({told, <<"north">>}, #{replayed => #{epoch => 2, clock => 7}}),
+    _ = tick(State),
+    ?assertMatch({[#{state := <<"observed">>, clock := 7}], none}, {promotions(), order()}).
+
+a_journal_of_another_version_is_not_replaced_test() ->
+    _ = begin_west(),
+    put({parameter, warren_promotions}, <<"{\"v\": 2}">>),
+    _ = fail_over(#{}),
+    ?assertEqual(<<"{\"v\": 2}">>, parameter(warren_promotions)).
+
+only_the_active_agent_acts_test() ->
+    State = begin_west(),
+    warren_agent_fake:active(false),
+    ?assertEqual({#{}, none}, {fail_over(State), order()}).

@@ -1,0 +1,22 @@
+-module(warren_agent_role_message_tests).
+
+-include_lib("eunit/include/eunit.hrl").
+
+told() ->
+    #{source => <<"west">>, time => 5, role => {2, <<"west">>}, open => true, boot => <<"b">>,
+      heard => #{<<"east">> => <<"a">>}}.
+
+message_survives_a_round_trip_test_() ->
+    [?_assertEqual({ok, Told}, warren_agent_role_message:decode(warren_agent_role_message:encode(Told)))
+     || Told <- [told(), (told())#{role := {2, #{<<"east">> => <<"west">>}}},
+                 (told())#{sequence => #{sender => <<"a">>, number => 3}},
+                 (told())#{replayed => #{epoch => 2, clock => 4}},
+                 (told())#{inventory => #{<<"east">> => #{at => 4, queues => [], more => []}}}]].
+
+foreign_message_is_rejected_test_() ->
+    Good = json:decode(warren_agent_role_message:encode(told())),
+    [?_assertEqual(error, warren_agent_role_message:decode(Body))
+     || Body <- [<<>>, <<"[]">>, <<"{}">>
+                 | [iolist_to_binary(json:encode(Good#{Key := Value}))
+                    || {Key, Value} <- [{<<"v">>, 2}, {<<"epoch">>, -1}, {<<"epoch">>, <<"1">>},
+                                        {<<"open">>, 1}, {<<"heard">>, []}, {<<"primary">>, null}]]]].

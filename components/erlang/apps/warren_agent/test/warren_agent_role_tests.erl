@@ -1,0 +1,243 @@
+-module(warren_agent_role_tests).
+
+-include_lib("eunit/include/eunit.hrl").
+
+-define(E, <<"east">>).
+-define(W, <<"west">>).
+-define(N, <<"north">>).
+
+memory(Changed) ->
+    maps:merge(warren_agent_role:cluster_memory([], <<"boot">>, 1000), Changed).
+
+peer(Role) -> #{role => Role, open => false, heard => true, answered => true}.
+
+%% East, of two regions, has just started as the primary that it was.
+seen(Changed) ->
+    maps:merge(#{region => ?E, members => [?E, ?W], alone => closed, ordered => {1, ?E},
+                 kept => {1, ?E}, memory => memory(#{}), now => 2000, vouched => none, peers => #{}},
+               Changed).
+
+decide(Changed) -> warren_agent_role:decide(seen(Changed)).
+
+open(Changed) -> maps:get(open, decide(Changed)).
+
+why(Changed) -> binary_to_list(maps:get(why, decide(Changed))).
+
+says(Text, Changed) ->
+    ?assert(string:find(why(Changed), Text) =/= nomatch, why(Changed)).
+
+%% Who promotes a region that has just started says so of that start, and of no other.
+vouched_region_opens_test_() ->
+    Promoted = #{ordered => {1, ?W}, kept => {2, ?E}},
+    [?_assertNot(open(Promoted)),
+     ?_assert(open(Promoted#{vouched => {2, <<"boot">>}})),
+     ?_assertNot(open(Promoted#{vouched => {2, <<"an earlier one">>}})),
+     ?_assertNot(open(Promoted#{vouched => {1, <<"boot">>}})),
+     ?_assertNot(open(#{kept => {2, ?W}, vouched => {2, <<"boot">>}})),
+     %% Whoever is seen to be open still is to close first.
+     ?_assertNot(open(Promoted#{vouched => {2, <<"boot">>},
+                                peers => #{?W => (peer({1, ?W}))#{open := true, answered := false}}}))].
+
+%% After a start.
+
+restarted_region_is_closed_until_a_peer_answers_test_() ->
+    [?_assertNot(open(#{})),
+     ?_assertNot(open(#{kept => none})),
+     ?_test(says("0 of 1 other regions answered since, and 1 must", #{})),
+     ?_assert(open(#{peers => #{?W => peer({1, ?E})}})),
+     ?_assert(open(#{kept => none, peers => #{?W => peer({1, ?E})}})),
+     ?_assertMatch(#{role := none, open := false}, decide(#{ordered => none, kept => none})),
+     ?_assertMatch(#{role := {2, ?W}},
+                   decide(#{ordered => none, kept => none, peers => #{?W => peer({2, ?W})}})),
+     ?_assert(open(#{ordered => none, peers => #{?W => peer({1, ?E})}})),
+     %% Heard, and not of this start: what was on its way before.
+     ?_assertNot(open(#{peers => #{?W => (peer({1, ?E}))#{answered => false}}})),
+     %% Who answered since, and is silent by now, has answered.
+     ?_assert(open(#{peers => #{?W => (peer({1, ?E}))#{heard => false}}}))].
+
+two_of_three_regions_are_a_quorum_test_() ->
+    Three = [?E, ?W, ?N],
+    Silent = #{role => {1, ?E}, open => false, heard => false, answered => false},
+    [?_assertNot(open(#{members => Three})),
+     ?_assert(open(#{members => Three, peers => #{?W => Silent, ?N => peer({1, ?E})}})),
+     ?_assertNot(open(#{members => [<<"south">>, <<"up">> | Three],
+                        peers => #{?W => Silent, ?N => peer({1, ?E})}})),
+     ?_assert(open(#{members => [<<"south">>, <<"up">> | Three],
+                     peers => #{?W => peer({1, ?E}), ?N => peer({1, ?E})}}))].
+
+two_of_four_regions_are_no_quorum_test_() ->
+    Four = [?E, ?W, ?N, <<"south">>],
+    [?_assertNot(open(#{members => Four, peers => #{?W => peer({1, ?E})}})),
+     ?_assert(open(#{members => Four, peers => #{?W => peer({1, ?E}), ?N => peer({1, ?E})}}))].
+
+a_region_without_others_opens_at_once_test() ->
+    ?assert(open(#{members => [?E]})).
+
+it_is_settled_once_a_majority_answered_test_() ->
+    [?_assertMatch(#{settled := false}, decide(#{})),
+     ?_assertMatch(#{settled := true}, decide(#{peers => #{?W => peer({1, ?W})}})),
+     ?_assertMatch(#{settled := true}, decide(#{memory => memory(#{settled => true})}))].
+
+without_quorum_setting_test_() ->
+    Late = #{alone => open, now => 31_000},
+    [?_assertNot(open(Late#{now => 30_999})),
+     ?_assert(open(Late)),
+     ?_test(says("opened without a quorum as dr.without_quorum says", Late)),
+     %% Whoever looks later is told so too, until another region has answered.
+     ?_test(says("opened without a quorum as dr.without_quorum says",
+                 Late#{memory => memory(#{opened => 1})})),
+     ?_assertEqual("primary at epoch 1", why(Late#{memory => memory(#{opened => 1}),
+                                                   peers => #{?W => peer({1, ?E})}})),
+     ?_assertNot(open(Late#{alone => closed})),
+     ?_assertNot(open(Late#{kept => {2, ?W}})),
+     ?_assertNot(open(Late#{peers => #{?W => (peer({1, ?W}))#{open => true, answered => false}}}))].
+
+%% Whose epoch it is.
+
+a_higher_epoch_closes_wherever_it_comes_from_test_() ->
+    Opened = #{memory => memory(#{settled => true, opened => 1})},
+    [?_assert(open(Opened)),
+     ?_assertNot(open(Opened#{ordered => {2, ?W}})),
+     ?_assertNot(open(Opened#{kept => {2, ?W}})),
+     ?_assertNot(open(Opened#{peers => #{?W => peer({2, ?W})}})),
+     %% Silent by now, and of before the start: an epoch that was told is never taken back.
+     ?_assertNot(open(Opened#{peers => #{?W => #{role => {2, ?W}, open => false, heard => false,
+                                                 answered => false}}})),
+     ?_assertMatch(#{role := {2, ?W}}, decide(Opened#{peers => #{?W => peer({2, ?W})}})),
+     ?_test(says("west is primary at epoch 2; the stack file is behind", Opened#{kept => {2, ?W}}))].
+
+highest_epoch_wins_test_() ->
+    [?_assertMatch(#{role := {3, ?N}},
+                   decide(#{ordered => {2, ?W}, peers => #{?N => peer({3, ?N}), ?W => peer({2, ?W})}})),
+     ?_assertMatch(#{role := {4, ?E}}, decide(#{kept => {4, ?E}, ordered => {2, ?W}}))].
+
+an_epoch_is_never_lowered_test() ->
+    ?assertMatch(#{role := {5, ?W}},
+                 decide(#{kept => {5, ?W}, ordered => {1, ?E}, peers => #{?W => peer({2, ?W})}})).
+
+all_regions_break_an_epoch_tie_alike_test_() ->
+    [?_assertMatch(#{role := {2, ?W}}, decide(#{kept => {2, ?E}, peers => #{?W => peer({2, ?W})}})),
+     ?_assertMatch(#{role := {2, ?W}},
+                   decide(#{region => ?W, kept => {2, ?W}, peers => #{?E => peer({2, ?E})}}))].
+
+another_primary_without_another_epoch_changes_nothing_test_() ->
+    Edited = #{memory => memory(#{settled => true, opened => 1}), ordered => {1, ?W}},
+    [?_assert(open(Edited)),
+     ?_assertMatch(#{role := {1, ?E}}, decide(Edited)),
+     ?_test(says("raise dr.epoch", Edited)),
+     ?_assertNot(open(Edited#{region => ?W}))].
+
+%% A promotion.
+
+promoted_region_opens_when_the_old_primary_has_closed_test_() ->
+    Promoted = #{region => ?W, ordered => {2, ?W}, memory => memory(#{settled => true})},
+    Old = (peer({1, ?E}))#{open => true},
+    [?_assertNot(open(Promoted#{peers => #{?E => Old}})),
+     ?_test(says("waits for east to close", Promoted#{peers => #{?E => Old}})),
+     ?_assert(open(Promoted#{peers => #{?E => Old#{open => false}}})),
+     %% Lost: it is not waited for.
+     ?_assert(open(Promoted#{peers => #{?E => Old#{heard => false, answered => false}}})),
+     ?_assert(open(Promoted))].
+
+region_promoted_at_startup_needs_a_quorum_test_() ->
+    Promoted = #{region => ?W, ordered => {2, ?W}},
+    [?_assertNot(open(Promoted)),
+     ?_assert(open(Promoted#{peers => #{?E => peer({2, ?W})}}))].
+
+open_region_stays_open_test_() ->
+    Open = #{memory => memory(#{settled => true, opened => 1})},
+    [?_assert(open(Open)),
+     %% One that has not heard yet that it was replaced closes by itself.
+     ?_assert(open(#{memory => memory(#{settled => true, opened => 2}), kept => {2, ?E},
+                     peers => #{?W => (peer({1, ?W}))#{open => true}}})),
+     %% Open at an earlier epoch is not open at this one.
+     ?_assertNot(open(#{memory => memory(#{settled => true, opened => 1}), kept => {3, ?E},
+                        peers => #{?W => (peer({2, ?W}))#{open => true}}}))].
+
+%% Where each region serves traffic of its own.
+
+own(Changed) ->
+    maps:merge(#{ordered => {1, #{}}, kept => {1, #{}}, memory => memory(#{settled => true, opened => 1})},
+               Changed).
+
+each_region_is_open_beside_the_others_test_() ->
+    West = (peer({1, #{}}))#{open := true},
+    Started = own(#{memory => memory(#{})}),
+    [?_assert(open(own(#{peers => #{?W => West}}))),
+     ?_test(says("serves its own traffic at epoch 1", own(#{}))),
+     %% After a start it waits for an answer as a primary does, and for nobody to close.
+     ?_assertNot(open(Started)),
+     ?_test(says("can't know whether another region has taken that over by now: 0 of 1", Started)),
+     ?_assert(open(Started#{peers => #{?W => West}})),
+     ?_assertNot(open(Started#{peers => #{?W => West#{answered := false}}})),
+     ?_assert(open(Started#{alone => open, now => 31_000, peers => #{?W => West#{answered := false}}}))].
+
+a_region_whose_traffic_was_taken_over_closes_test_() ->
+    Taken = {2, #{?E => ?W}},
+    [?_assertNot(open(own(#{peers => #{?W => (peer(Taken))#{open := true}}}))),
+     ?_assertNot(open(own(#{kept => Taken}))),
+     ?_assertNot(open(own(#{ordered => Taken}))),
+     ?_assertNot(open(own(#{kept => Taken, vouched => {2, <<"boot">>}}))),
+     ?_test(says("west has taken over its traffic at epoch 2", own(#{kept => Taken}))),
+     %% The stack file's dr.lost says nothing at the same epoch, and a lower one is behind.
+     ?_assertNot(open(own(#{kept => Taken, ordered => {2, #{}}}))),
+     ?_assertEqual("west has taken over its traffic at epoch 2",
+                   why(own(#{kept => Taken, ordered => {2, #{}}}))),
+     ?_test(says("it should say dr.epoch 2", own(#{kept => Taken})))].
+
+region_that_takes_over_stays_open_test_() ->
+    Taken = {2, #{?W => ?E}},
+    Old = (peer({1, #{}}))#{open := true},
+    [?_assert(open(own(#{kept => Taken, peers => #{?W => Old}}))),
+     ?_test(says("serves its own traffic and that of west at epoch 2", own(#{kept => Taken}))),
+     ?_assert(open(own(#{kept => Taken, memory => memory(#{opened => 1})}))),
+     ?_assertNot(open(own(#{kept => Taken, memory => memory(#{})}))),
+     ?_assert(open(own(#{kept => Taken, memory => memory(#{}), vouched => {2, <<"boot">>}})))].
+
+traffic_is_handed_back_by_a_higher_epoch_test_() ->
+    Closed = own(#{kept => {2, #{?E => ?W}}, memory => memory(#{settled => true})}),
+    Back = (peer({3, #{}}))#{open := true},
+    [?_assert(open(Closed#{peers => #{?W => Back}})),
+     %% Another one's stays where it is.
+     ?_assertNot(open(Closed#{peers => #{?W => Back#{role := {3, #{?E => ?W}}}}}))].
+
+another_shape_needs_another_epoch_test_() ->
+    [?_assertNot(open(own(#{kept => {1, ?W}}))),
+     ?_test(says("another dr.shape at the same epoch", own(#{kept => {1, ?W}}))),
+     ?_assert(open(own(#{kept => {1, ?W}, ordered => {2, #{}}})))].
+
+serves_test_() ->
+    [?_assertEqual(Serves, warren_agent_role:is_serving(?E, {1, Whose}))
+     || {Whose, Serves} <- [{?E, true}, {?W, false}, {#{}, true}, {#{?W => ?E}, true}, {#{?E => ?W}, false}]].
+
+role_survives_a_round_trip_test_() ->
+    Read = fun(Role) ->
+                   warren_agent_role:from_fields(
+                     json:decode(iolist_to_binary(json:encode(warren_agent_role:to_fields(Role)))))
+           end,
+    [?_assertEqual(Role, Read(Role)) || Role <- [{2, ?W}, {2, #{}}, {3, #{?E => ?W}}]] ++
+    [?_assertEqual({2, #{?E => ?W}},
+                   warren_agent_role:from_fields(#{<<"epoch">> => 2, <<"taken">> => [{?E, ?W}]})),
+     ?_assertEqual(error, warren_agent_role:from_fields(#{<<"epoch">> => 2, <<"taken">> => null})),
+     ?_assertEqual(error, warren_agent_role:from_fields(#{<<"epoch">> => 2}))].
+
+%% What brokers remember.
+
+no_memory_means_a_new_boot_test() ->
+    ?assertMatch(#{boot := <<"new">>, since := 7, settled := false, opened := none},
+                 warren_agent_role:cluster_memory([], <<"new">>, 7)).
+
+restarted_broker_gets_the_cluster_memory_test() ->
+    Known = memory(#{settled => true, opened => 3}),
+    ?assertEqual(Known, warren_agent_role:cluster_memory([Known], <<"new">>, 7)),
+    ?assertEqual(Known, warren_agent_role:cluster_memory([Known, Known], <<"new">>, 7)).
+
+memories_are_merged_after_a_partition_test() ->
+    One = memory(#{boot => <<"b">>, settled => true, opened => 2}),
+    Other = memory(#{boot => <<"a">>, settled => false, opened => none}),
+    Both = #{boot => <<"a">>, settled => true, opened => 2},
+    ?assertEqual(Both,
+                 maps:with(maps:keys(Both), warren_agent_role:cluster_memory([One, Other], <<"new">>, 7))),
+    ?assertEqual(Both,
+                 maps:with(maps:keys(Both), warren_agent_role:cluster_memory([Other, One], <<"new">>, 7))),
+    ?assertMatch(#{opened := 5}, warren_agent_role:cluster_memory([One, One#{opened => 5}], <<"new">>, 7)).

@@ -1,0 +1,151 @@
+%% Takes a backup of a region: its definitions, its replicas of other regions' queues, and what is new in the
+%% standby copies that it keeps.
+%%
+%% Each snapshot in restic's repository has a manifest, from which the next one goes on. docs/backup.md
+%% describes the format; warren/backup reads it.
+-module(warren_backup).
+
+-export([main/1, run/1]).
+
+%% given: directory with the configuration; work: where a snapshot's files are collected; reading: runs a
+%% function with access to the brokers' streams.
+-type job() :: #{config := map(), given := string(), work := string(),
+                 restic := warren_backup_restic:restic(), http := warren_topology_http:client(),
+                 reading := fun((fun((warren_backup_stream:open()) -> ok)) -> ok)}.
+
+%% Bytes of messages in one snapshot. It bounds the disk space, and what an interrupted backup does again.
+-define(SNAPSHOT_BYTES, 256 * 1024 * 1024).
+
+-spec main([string()]) -> no_return().
+main([ConfigDir, WorkDir, Restic]) ->
+    %% Reports of a failed connection have its password.
+    ok = logger:set_primary_config(level, none),
+    ok = io:setopts([{encoding, unicode}]),
+    try run(build_job(ConfigDir, WorkDir, Restic)) of
+        ok -> halt(0)
+    catch
+        throw:{failed, Why} ->
+            warren_topology_log:info("FAILED: ~ts", [Why]),
+            halt(1);
+        Class:Reason:Stack ->
+            %% Without arguments, which may be messages.
+            warren_topology_log:info(
+              "FAILED: an unforeseen error. Earlier backups are not affected. Run the backup "
+              "again, and if it fails again, report this: ~0tP in ~0tp",
+              [{Class, Reason}, 8, [{M, F} || {M, F, _, _} <- Stack]]),
+            halt(1)
+    end.
+
+-spec build_job(string(), string(), string()) -> job().
+build_job(ConfigDir, WorkDir, Restic) ->
+    #{<<"host">> := Host, <<"amqps_port">> := Amqps, <<"management_port">> := Port, <<"admin">> := Admin,
+      <<"copies">> := Copies} = Config = json:decode(read_file(ConfigDir, "backup.json")),
+    Ca = filename:join(ConfigDir, "ca.crt"),
+    Http = warren_topology_http:connect(lists:flatten(io_lib:format("https://~s:~b", [Host, Port])),
+                                        binary_to_list(Admin), read_file(ConfigDir, "admin-password"), Ca),
+    Vhosts = lists:usort([Vhost || #{<<"vhost">> := Vhost} <- Copies]),
+    ok = filelib:ensure_path(WorkDir),
+    #{config => Config, given => ConfigDir, work => WorkDir, http => Http,
+      restic => warren_backup_restic:new_runner(Restic, WorkDir),
+      reading => fun(Read) ->
+                         warren_backup_user:with_temporary_user(
+                           Http, Vhosts,
+                           fun(Login) -> Read(warren_backup_amqp:stream_opener({Host, Amqps, Ca}, Login)) end)
+                 end}.
+
+-spec run(job()) -> ok.
+run(#{config := #{<<"keep_ms">> := Keep} = Config, restic := Restic, http := Http,
+      reading := Reading} = Job) ->
+    warren_backup_restic:prepare_repository(Restic),
+    {Copies, Parts} = case warren_backup_restic:list_snapshots(Restic) of
+                          [] -> {[], []};
+                          All -> list_parts(warren_backup_restic:read_manifest(Restic, lists:last(All)))
+                      end,
+    warren_topology_http:wait_until_up(Http),
+    Replicas = [warren_backup_replica:begin_backup(Http, Source, Parts)
+                || Source <- maps:get(<<"replicas">>, Config, [])],
+    Reading(fun(Open) -> take_snapshots(Job, Open, {Copies, Replicas}) end),
+    Now = erlang:system_time(millisecond),
+    Stored = warren_backup_restic:list_snapshots(Restic),
+    warren_backup_restic:forget_snapshots(Restic, warren_backup_retention:list_expired(Stored, Now - Keep)),
+    %% The agents make metrics of it.
+    warren_topology_http:write(Http, "/api/global-parameters/warren_backed_up",
+                               #{value => #{time => Now div 1000,
+                                            gap => warren_backup_restic:last_gap_time(Stored) div 1000}}).
+
+%% Returns a manifest's parts of copies, and of replicas.
+-spec list_parts(map()) -> {[map()], [map()]}.
+list_parts(#{<<"format">> := 1, <<"copies">> := Copies}) -> {Copies, []};
+list_parts(#{<<"format">> := 2, <<"copies">> := Copies, <<"replicas">> := Parts}) -> {Copies, Parts};
+list_parts(_) ->
+    warren_topology_log:fail("the last backup was made by a newer warren. Upgrade, or write another prefix",
+                             []).
+
+%% Takes snapshots until all streams are read to their ends. A stream or a replica that can't be read fails
+%% the backup only after the others are stored.
+-spec take_snapshots(job(), warren_backup_stream:open(), {[map()], [warren_backup_replica:progress()]}) -> ok.
+take_snapshots(#{config := #{<<"region">> := Region, <<"copies">> := Wanted}, work := WorkDir,
+                 restic := Restic, http := Http} = Job, Open, {Before, Replicas}) ->
+    _ = [ok = file:delete(File) || File <- filelib:wildcard(filename:join(WorkDir, "*"))],
+    Documents = write_documents(Job),
+    {Copies, Left} =
+        lists:mapfoldl(fun({Number, Copy}, Room) ->
+                               File = filename:join(WorkDir, integer_to_list(Number) ++ ".messages"),
+                               Part =
+                                   warren_backup_stream:export(Open, add_position(Copy, Before), File, Room),
+                               {Part, Room - maps:get(<<"bytes">>, Part)}
+                       end, ?SNAPSHOT_BYTES, lists:enumerate(Wanted)),
+    {Parts, Progress} = warren_backup_replica:export(Http, Replicas, WorkDir, Left),
+    Time = erlang:system_time(millisecond),
+    %% Without replicas, earlier releases can read it.
+    Format = if Replicas =:= [] -> #{format => 1}; true -> #{format => 2, replicas => Parts} end,
+    Manifest = Format#{region => Region, time => Time, documents => Documents, copies => Copies},
+    ok = file:write_file(filename:join(WorkDir, "manifest.json"), json:encode(Manifest)),
+    Messages = lists:sum([Count || #{<<"messages">> := Count} <- Copies ++ Parts]),
+    Needs = lists:min([Time | [Mark || #{<<"oldest">> := Mark} <- Copies ++ Parts, is_integer(Mark)]]),
+    Gap = #{gap => 1 || #{<<"gap">> := true} <- Copies ++ Parts},
+    warren_backup_restic:store_snapshot(Restic, Region,
+                                        Gap#{time => Time, needs => Needs, messages => Messages}),
+    warren_topology_log:info("stored the definitions and ~b messages", [Messages]),
+    _ = [warren_topology_log:info(
+           "WARNING: ~ts no longer has the last message of the previous backup: messages in "
+           "between are missing", [Stream])
+         || #{<<"stream">> := Stream, <<"gap">> := true} <- Copies],
+    case {[more || #{<<"more">> := true} <- Copies]
+          ++ [more || #{phase := Phase} <- Progress, Phase =/= done],
+          [[Stream, ": ", Why] || #{<<"stream">> := Stream, <<"error">> := Why} <- Copies]
+          ++ [["the replica of ", Source, ": ", Why] || #{source := Source, error := Why} <- Progress]} of
+        {[], []} -> ok;
+        {[], Errors} -> warren_topology_log:fail("could not read ~ts", [lists:join("; ", Errors)]);
+        _ -> take_snapshots(Job, Open, {Copies, Progress})
+    end.
+
+%% Adds to a copy the position that the last snapshot has reached.
+-spec add_position(map(), [map()]) -> map().
+add_position(#{<<"vhost">> := Vhost, <<"stream">> := Stream} = Copy, Before) ->
+    Positions = [Position || #{<<"vhost">> := V, <<"stream">> := S, <<"position">> := Position} <- Before,
+                             {V, S} =:= {Vhost, Stream}],
+    Copy#{<<"position">> => hd(Positions ++ [null])}.
+
+%% Writes the definitions and the configuration, and returns the SHA-256 of each file by name.
+-spec write_documents(job()) -> #{binary() => binary()}.
+write_documents(#{http := Http, given := ConfigDir, work := WorkDir}) ->
+    #{<<"exchanges">> := Exchanges} = Export = warren_topology_http:read(Http, "/api/definitions", #{}),
+    %% An export omits internal exchanges, but has their bindings.
+    Internal = [Exchange
+                || #{<<"internal">> := true} = Exchange
+                       <- warren_topology_http:read(
+                            Http, "/api/exchanges?disable_stats=true&columns=vhost,name,type,"
+                                  "durable,auto_delete,internal,arguments", [])],
+    maps:map(fun(Name, Content) ->
+                     ok = file:write_file(filename:join(WorkDir, Name), Content),
+                     binary:encode_hex(crypto:hash(sha256, Content), lowercase)
+             end,
+             #{<<"definitions.json">> => json:encode(Export#{<<"exchanges">> := Exchanges ++ Internal}),
+               <<"declared.json">> => read_file(ConfigDir, "declared.json"),
+               <<"copies.json">> => read_file(ConfigDir, "copies.json")}).
+
+-spec read_file(string(), string()) -> binary().
+read_file(Directory, Name) ->
+    {ok, Content} = file:read_file(filename:join(Directory, Name)),
+    Content.

@@ -1,0 +1,110 @@
+%% Checks what an import of definitions does not report.
+-module(warren_topology_checks).
+
+-export([check_immutable/2, check_imported/2]).
+
+%% Fails for queues and exchanges that exist with other arguments: an import would leave them as they are
+%% (rabbit_definitions.erl).
+-spec check_immutable(warren_topology_http:client(), warren_topology_document:document()) -> ok.
+check_immutable(Client, Document) ->
+    lists:foreach(fun(Queue) -> check_queue(Client, Queue) end,
+                  warren_topology_document:section(<<"queues">>, Document)),
+    lists:foreach(fun(Exchange) -> check_exchange(Client, Exchange) end,
+                  warren_topology_document:section(<<"exchanges">>, Document)).
+
+-spec check_queue(warren_topology_http:client(), warren_topology_document:object()) -> ok.
+check_queue(Client, #{<<"vhost">> := Vhost, <<"name">> := Name} = Queue) ->
+    Wanted = arguments(Queue),
+    case warren_topology_http:read(Client, warren_topology_document:api_path(["queues", Vhost, Name]),
+                                   none) of
+        none -> ok;
+        Live ->
+            warn_of_differences("queue", Live, Queue, [<<"durable">>, <<"auto_delete">>]),
+            case arguments(Live) of
+                Wanted -> ok;
+                Actual ->
+                    is_legacy_outbound_queue(Name, Actual, Wanted)
+                        orelse fail_on_arguments(Vhost, Name, Actual, Wanted),
+                    warren_topology_log:info(
+                      "KEPT queue ~ts in vhost ~ts, which was made before such queues had one "
+                      "consumer at a time: after a short cut of its link, messages may come to the "
+                      "copy behind newer ones. docs/links.md says how it is made anew.", [Name, Vhost])
+            end
+    end.
+
+%% Whether this is the outbound queue of a standby copy, and lacks only x-single-active-consumer. The queue
+%% works without it, so `up` goes on. If the queue was created again, it would miss the messages that are
+%% published meanwhile.
+-spec is_legacy_outbound_queue(binary(), warren_topology_document:object(),
+                               warren_topology_document:object()) -> boolean().
+is_legacy_outbound_queue(<<"warren.tee.", _/binary>>, Actual, Wanted) ->
+    Actual =:= maps:remove(<<"x-single-active-consumer">>, Wanted);
+is_legacy_outbound_queue(_, _, _) -> false.
+
+-spec fail_on_arguments(binary(), binary(), warren_topology_document:object(),
+                        warren_topology_document:object()) ->
+          no_return().
+fail_on_arguments(Vhost, Name, Actual, Wanted) ->
+    warren_topology_log:fail(
+      "queue ~ts in vhost ~ts exists with arguments ~ts, and ~ts is declared. A queue's type and "
+      "arguments can't change. Declare it as it is, or drain and delete it by hand and run up again.",
+      [Name, Vhost, json:encode(Actual), json:encode(Wanted)]).
+
+-spec check_exchange(warren_topology_http:client(), warren_topology_document:object()) -> ok.
+check_exchange(Client, #{<<"vhost">> := Vhost, <<"name">> := Name} = Exchange) ->
+    Wanted = immutable_properties(Exchange),
+    case warren_topology_http:read(Client, warren_topology_document:api_path(["exchanges", Vhost, Name]),
+                                   none) of
+        none -> ok;
+        Live ->
+            warn_of_differences("exchange", Live, Exchange, [<<"auto_delete">>]),
+            case immutable_properties(Live) of
+                Wanted -> ok;
+                Actual ->
+                    warren_topology_log:fail(
+                      "exchange ~ts in vhost ~ts exists as ~ts, and ~ts is declared. What an "
+                      "exchange is can't change. Declare it as it is, or delete it by hand, when no "
+                      "one publishes to it, and run up again.",
+                      [Name, Vhost, json:encode(Actual), json:encode(Wanted)])
+            end
+    end.
+
+%% Says which of these properties differ. They can't change either, but the object works with them, so `up`
+%% goes on.
+-spec warn_of_differences(string(), warren_topology_document:object(), warren_topology_document:object(),
+                          [binary()]) -> ok.
+warn_of_differences(Kind, Live, #{<<"vhost">> := Vhost, <<"name">> := Name} = Declared, Keys) ->
+    lists:foreach(fun({Key, Actual, Wanted}) ->
+                          warren_topology_log:info(
+                            "NOTE: ~s ~ts in vhost ~ts has ~ts: ~s, and ~s is declared. An existing ~s can't "
+                            "change that. Declare it as it is, or delete it by hand when nobody needs it and "
+                            "run up again.", [Kind, Name, Vhost, Key, Actual, Wanted, Kind])
+                  end,
+                  [{Key, Actual, Wanted} || Key <- Keys, #{Key := Wanted} <- [Declared],
+                                            #{Key := Actual} <- [Live], Actual =/= Wanted]).
+
+-spec immutable_properties(warren_topology_document:object()) -> warren_topology_document:object().
+immutable_properties(Exchange) ->
+    Fixed = maps:with([<<"type">>, <<"durable">>, <<"internal">>], Exchange),
+    maps:merge(#{<<"internal">> => false}, Fixed#{<<"arguments">> => arguments(Exchange)}).
+
+%% The broker returns a table without members as an empty list.
+-spec arguments(warren_topology_document:object()) -> warren_topology_document:object().
+arguments(Object) ->
+    case maps:get(<<"arguments">>, Object, #{}) of
+        [] -> #{};
+        Table -> Table
+    end.
+
+%% Fails unless all objects can be read back: the API answers before all nodes of the metadata store have
+%% them.
+-spec check_imported(warren_topology_http:client(), warren_topology_document:document()) -> ok.
+check_imported(Client, Document) ->
+    case [Path || {Kind, Path} <- warren_topology_document:list_items(Document),
+                  Kind =/= <<"bindings">>, Kind =/= <<"queues">>,
+                  element(1, warren_topology_http:get(Client, Path)) =/= 200] of
+        [] -> ok;
+        Missing ->
+            warren_topology_log:fail("declared but not there after the import: ~ts",
+                                     [lists:join(", ", Missing)])
+    end.

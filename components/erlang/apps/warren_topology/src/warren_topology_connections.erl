@@ -1,0 +1,98 @@
+%% Closes the connections of deleted users.
+%%
+%% RabbitMQ does it when a user is deleted, if its connection tracking has them. If tracking has failed on a
+%% node, the connections there stay open, with the permissions that their channels remember. So the
+%% connections that the management API still lists are closed by name.
+%%
+%% A connection may hang while it closes its socket (rabbitmq/rabbitmq-server#17313, in 4.2 and 4.3). Then it
+%% reads nothing any more, and does not answer until its broker restarts. The others and the job do not wait
+%% for it.
+-module(warren_topology_connections).
+
+-export([close_for_users/3, close_for_users/4, request_close/2]).
+
+%% The node of each connection, by its name.
+-type connections() :: #{binary() => binary()}.
+
+%% Milliseconds in which RabbitMQ can close them itself, and before each further check.
+-define(PAUSE, 1000).
+
+-define(ATTEMPTS, 5).
+
+%% Milliseconds in which a connection closes that does not hang: RabbitMQ gives its channels 3 s and its
+%% socket 5 s.
+-define(CLOSE_TIMEOUT, 10000).
+
+%% Connections that are closed at once: so few that all can answer in that time. A user may have thousands.
+-define(BATCH, 20).
+
+%% Pause: the longest time between two checks, in milliseconds.
+-spec close_for_users(warren_topology_http:client(), [binary()], non_neg_integer()) -> ok.
+close_for_users(Client, Users, Pause) -> close_for_users(Client, Users, Pause, ?CLOSE_TIMEOUT).
+
+%% Timeout: milliseconds after which a connection counts as hanging.
+-spec close_for_users(warren_topology_http:client(), [binary()], non_neg_integer(), non_neg_integer()) -> ok.
+close_for_users(_, [], _, _) -> ok;
+close_for_users(Client, Users, Pause, Timeout) ->
+    close_remaining(Client, Users, {min(Pause, ?PAUSE), Timeout}, ?ATTEMPTS, []).
+
+%% Hanging: names of connections that hang.
+-spec close_remaining(warren_topology_http:client(), [binary()], {non_neg_integer(), non_neg_integer()},
+                      non_neg_integer(), [binary()]) -> ok.
+close_remaining(Client, Users, {Pause, Timeout} = Times, Attempts, Hanging) ->
+    timer:sleep(Pause),
+    Open = list_open(Client, Users),
+    case {maps:keys(maps:without(Hanging, Open)), Attempts} of
+        {[], _} -> maps:foreach(fun log_hanging/2, Open);
+        {Names, 0} ->
+            warren_topology_log:fail("~b connection(s) of users that are gone could not be ended: ~ts",
+                                     [length(Names), lists:join(", ", Names)]);
+        {Names, _} -> close_remaining(Client, Users, Times, Attempts - 1,
+                                      close_by_name(Client, Names, Timeout) ++ Hanging)
+    end.
+
+-spec list_open(warren_topology_http:client(), [binary()]) -> connections().
+list_open(Client, Users) ->
+    #{Name => maps:get(<<"node">>, Connection, <<"(unknown)">>)
+      || #{<<"name">> := Name, <<"user">> := User} = Connection
+             <- warren_topology_http:read(Client, "/api/connections?columns=name,user,node", []),
+         lists:member(User, Users)}.
+
+%% Closes connections, and returns the names of those that hang.
+-spec close_by_name(warren_topology_http:client(), [binary()], non_neg_integer()) -> [binary()].
+close_by_name(Client, Names, Timeout) when length(Names) > ?BATCH ->
+    {Some, Rest} = lists:split(?BATCH, Names),
+    close_by_name(Client, Some, Timeout) ++ close_by_name(Client, Rest, Timeout);
+close_by_name(Client, Names, Timeout) ->
+    Deadline = erlang:monotonic_time(millisecond) + Timeout,
+    Requests = [{Name, spawn_monitor(?MODULE, request_close, [Client, Name])} || Name <- Names],
+    [Name || {Name, Process} <- Requests, not await_close(Name, Process, Deadline)].
+
+%% The entry point of each process of close_by_name/3.
+-spec request_close(warren_topology_http:client(), binary()) -> no_return().
+request_close(Client, Name) -> exit({told, warren_topology_http:delete(Client, connection_path(Name))}).
+
+-spec await_close(binary(), {pid(), reference()}, integer()) -> boolean().
+await_close(Name, {Process, Monitor}, Deadline) ->
+    receive
+        {'DOWN', Monitor, process, Process, {told, {204, _}}} ->
+            warren_topology_log:info("ended connection ~ts of a user that is gone", [Name]),
+            true;
+        {'DOWN', Monitor, process, Process, {told, {404, _}}} -> true;
+        {'DOWN', Monitor, process, Process, Other} ->
+            warren_topology_log:fail_on_answer(connection_path(Name), Other)
+    after max(0, Deadline - erlang:monotonic_time(millisecond)) ->
+            true = erlang:demonitor(Monitor, [flush]),
+            true = exit(Process, kill),
+            false
+    end.
+
+-spec log_hanging(binary(), binary()) -> ok.
+log_hanging(Name, Node) ->
+    warren_topology_log:info(
+      "NOTE: connection ~ts of a user that is gone hangs as it ends. Its client is out; "
+      "messages that it had not acknowledged may stay with it until node ~ts restarts.",
+      [Name, Node]).
+
+-spec connection_path(binary()) -> binary().
+connection_path(Name) -> warren_topology_document:api_path(["connections", Name]).

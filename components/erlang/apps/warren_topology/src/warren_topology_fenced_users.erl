@@ -1,0 +1,37 @@
+%% The users that a closed region refuses: those in the global parameter `warren_fence` of a document.
+%%
+%% The agents set their limits, to refuse or accept them. An import with these limits would open a closed
+%% region for a moment, or close an open one. So existing users keep their limits, and new ones may not
+%% connect until the agents set theirs.
+-module(warren_topology_fenced_users).
+
+-export([preserve_limits/2]).
+
+%% Returns the document to import.
+-spec preserve_limits(warren_topology_http:client(), warren_topology_document:document()) ->
+          warren_topology_document:document().
+preserve_limits(Client, #{<<"users">> := Users, <<"global_parameters">> := _} = Document) ->
+    Names = fenced_names(Document),
+    Document#{<<"users">> := [preserve_user_limits(Client, User, Names) || User <- Users]};
+preserve_limits(_, Document) -> Document.
+
+-spec fenced_names(warren_topology_document:document()) -> [binary()].
+fenced_names(Document) ->
+    lists:append([maps:keys(Users)
+                  || #{<<"name">> := <<"warren_fence">>, <<"value">> := #{<<"users">> := Users}}
+                         <- warren_topology_document:section(<<"global_parameters">>, Document)]).
+
+-spec preserve_user_limits(warren_topology_http:client(), warren_topology_document:object(), [binary()]) ->
+          warren_topology_document:object().
+preserve_user_limits(Client, #{<<"name">> := Name, <<"limits">> := Limits} = User, Names) ->
+    case lists:member(Name, Names) of
+        false -> User;
+        true ->
+            Path = warren_topology_document:api_path(["users", Name]),
+            case warren_topology_http:get(Client, Path) of
+                {200, _} -> maps:remove(<<"limits">>, User);
+                {404, _} -> User#{<<"limits">> := Limits#{<<"max-connections">> => 0}};
+                Other -> warren_topology_log:fail_on_answer(Path, Other)
+            end
+    end;
+preserve_user_limits(_, User, _) -> User.

@@ -1,0 +1,139 @@
+%% The management API of the cluster, over TLS.
+-module(warren_topology_http).
+
+-export([connect/4, new_client/3, for_node/2, wait_until_up/1, pause/1]).
+-export([get/2, delete/2, put/3, post/3, read/3, write/3, remove/2]).
+
+-export_type([client/0, answer/0, method/0, send/0]).
+
+-type method() :: get | delete | put | post.
+-type answer() :: {pos_integer(), binary()} | {error, term()}.
+%% Sends one request: method, URL, body ("" for none).
+-type send() :: fun((method(), string(), binary()) -> answer()).
+
+-record(client, {base :: string(), send :: send(), pause :: non_neg_integer()}).
+-opaque client() :: #client{}.
+
+%% Attempts of one request. Khepri answers 503, or nothing, while a leader is elected.
+-define(ATTEMPTS, 6).
+
+%% Attempts to reach the API, every ?PAUSE: two minutes.
+-define(STARTUP_ATTEMPTS, 60).
+
+%% Milliseconds between attempts.
+-define(PAUSE, 2000).
+
+%% A client that verifies the server against CaFile and logs in as User.
+-spec connect(string(), string(), binary(), string()) -> client().
+connect(Base, User, Password, CaFile) ->
+    {ok, _} = application:ensure_all_started(inets),
+    {ok, _} = application:ensure_all_started(ssl),
+    Login = base64:encode_to_string(iolist_to_binary([User, $:, Password])),
+    Headers = [{"authorization", "Basic " ++ Login}],
+    Match = public_key:pkix_verify_hostname_match_fun(https),
+    Tls = [{verify, verify_peer}, {cacertfile, CaFile}, {depth, 2},
+           {customize_hostname_check, [{match_fun, Match}]}],
+    Options = [{ssl, Tls}, {timeout, 30000}, {connect_timeout, 5000}],
+    new_client(Base, fun(Method, Url, Body) -> send(Method, Url, Headers, Body, Options) end, ?PAUSE).
+
+%% A client with another way to send requests, for tests.
+-spec new_client(string(), send(), non_neg_integer()) -> client().
+new_client(Base, Send, Pause) -> #client{base = Base, send = Send, pause = Pause}.
+
+%% The API of one node, instead of any that the service selects.
+-spec for_node(client(), binary()) -> client().
+for_node(#client{base = Base} = Client, Node) ->
+    [_, Host] = binary:split(Node, <<"@">>),
+    #{port := Port} = uri_string:parse(Base),
+    Client#client{base = lists:flatten(io_lib:format("https://~ts:~b", [Host, Port]))}.
+
+%% Waits as long as between two attempts.
+-spec pause(client()) -> ok.
+pause(#client{pause = Pause}) -> timer:sleep(Pause).
+
+-spec get(client(), iodata()) -> answer().
+get(Client, Path) -> request(Client, get, Path, <<>>, ?ATTEMPTS).
+
+%% The object at a path, or Missing. Any other answer ends the job, here and below.
+-spec read(client(), iodata(), Missing) -> json:decode_value() | Missing.
+read(Client, Path, Missing) ->
+    case get(Client, Path) of
+        {200, Body} -> json:decode(Body);
+        {404, _} -> Missing;
+        Other -> warren_topology_log:fail_on_answer(Path, Other)
+    end.
+
+%% Creates or updates an object.
+-spec write(client(), iodata(), json:encode_value()) -> ok.
+write(Client, Path, Value) ->
+    case put(Client, Path, json:encode(Value)) of
+        {Code, _} when Code =:= 201; Code =:= 204 -> ok;
+        Other -> warren_topology_log:fail_on_answer(Path, Other)
+    end.
+
+%% Deletes an object. Returns whether it was there.
+-spec remove(client(), iodata()) -> boolean().
+remove(Client, Path) ->
+    case delete(Client, Path) of
+        {204, _} -> true;
+        {404, _} -> false;
+        Other -> warren_topology_log:fail_on_answer(Path, Other)
+    end.
+
+-spec delete(client(), iodata()) -> answer().
+delete(Client, Path) -> request(Client, delete, Path, <<>>, ?ATTEMPTS).
+
+-spec put(client(), iodata(), iodata()) -> answer().
+put(Client, Path, Body) -> request(Client, put, Path, iolist_to_binary(Body), ?ATTEMPTS).
+
+-spec post(client(), iodata(), iodata()) -> answer().
+post(Client, Path, Body) -> request(Client, post, Path, iolist_to_binary(Body), ?ATTEMPTS).
+
+%% Waits until the API answers, for at most two minutes.
+-spec wait_until_up(client()) -> ok.
+wait_until_up(Client) -> wait_until_up(Client, ?STARTUP_ATTEMPTS, none).
+
+-spec wait_until_up(client(), non_neg_integer(), none | answer()) -> ok.
+wait_until_up(#client{base = Base}, 0, Last) ->
+    warren_topology_log:fail("the management API at ~s did not answer within two minutes: ~tp",
+                             [Base, Last]);
+wait_until_up(Client, Left, _) ->
+    case request_once(Client, get, "/api/overview", <<>>) of
+        {200, _} -> ok;
+        {401, _} ->
+            warren_topology_log:fail("the brokers do not know the administrator, or not by this password. "
+                                     "'warren up' makes them know it again.", []);
+        Other ->
+            timer:sleep(Client#client.pause),
+            wait_until_up(Client, Left - 1, Other)
+    end.
+
+-spec request(client(), method(), iodata(), binary(), pos_integer()) -> answer().
+request(Client, Method, Path, Body, Left) ->
+    Answer = request_once(Client, Method, Path, Body),
+    case is_retryable(Answer) andalso Left > 1 of
+        true ->
+            timer:sleep(Client#client.pause),
+            request(Client, Method, Path, Body, Left - 1);
+        false -> Answer
+    end.
+
+-spec is_retryable(answer()) -> boolean().
+is_retryable({error, _}) -> true;
+is_retryable({Code, _}) -> Code =:= 503 orelse Code =:= 500.
+
+-spec request_once(client(), method(), iodata(), binary()) -> answer().
+request_once(#client{base = Base, send = Send}, Method, Path, Body) ->
+    Send(Method, lists:flatten(io_lib:format("~s~ts", [Base, Path])), Body).
+
+-spec send(method(), string(), [{string(), string()}], binary(), [term()]) -> answer().
+send(Method, Url, Headers, Body, Options) ->
+    Request = case Method of
+                  get -> {Url, Headers};
+                  delete -> {Url, Headers};
+                  _ -> {Url, Headers, "application/json", Body}
+              end,
+    case httpc:request(Method, Request, Options, [{body_format, binary}]) of
+        {ok, {{_, Code, _}, _, Answer}} when is_binary(Answer) -> {Code, Answer};
+        {error, Reason} -> {error, Reason}
+    end.

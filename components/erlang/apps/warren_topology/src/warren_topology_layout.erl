@@ -1,0 +1,84 @@
+%% The queues, exchanges, bindings and policies of a live vhost, and which policy applies to what.
+-module(warren_topology_layout).
+
+-export([read/2, build_layout/2, effective_policy/3, effective_definition/3, own_policy_name/2]).
+
+-export_type([layout/0, kind/0, level/0]).
+
+-type object() :: warren_topology_document:object().
+%% Queues and exchanges by their names, bindings by their sources.
+-type layout() :: #{vhost := binary(), queue := #{binary() => object()}, exchange := #{binary() => object()},
+                    bindings := #{binary() => [object()]}, user := [object()], operator := [object()]}.
+-type kind() :: queue | exchange.
+%% Policies, or operator policies.
+-type level() :: user | operator.
+
+%% A vhost that does not exist has nothing.
+-spec read(warren_topology_http:client(), binary()) -> layout().
+read(Client, Vhost) ->
+    build_layout(
+      Vhost,
+      #{Section => warren_topology_http:read(Client, warren_topology_document:api_path([Section, Vhost]), [])
+        || Section
+            <- ["queues", "exchanges", "bindings", "policies", "operator-policies"]}).
+
+%% Lists: the answers of the management API, by the first part of their paths.
+-spec build_layout(binary(), #{string() => json:decode_value()}) -> layout().
+build_layout(Vhost, Lists) ->
+    List = fun(Section) -> maps:get(Section, Lists, []) end,
+    Named = fun(Section) -> #{Name => normalize_arguments(One)
+                              || #{<<"name">> := Name} = One <- List(Section)} end,
+    #{vhost => Vhost, queue => Named("queues"), exchange => Named("exchanges"),
+      bindings => maps:groups_from_list(fun(#{<<"source">> := Source}) -> Source end,
+                                        fun normalize_arguments/1, List("bindings")),
+      user => List("policies"), operator => List("operator-policies")}.
+
+%% The broker returns a table without members as an empty list.
+-spec normalize_arguments(object()) -> object().
+normalize_arguments(#{<<"arguments">> := #{}} = Object) -> Object;
+normalize_arguments(Object) -> Object#{<<"arguments">> => #{}}.
+
+%% The name of the policy that applies to one object alone (`definitions.py`).
+-spec own_policy_name(kind(), binary()) -> binary().
+own_policy_name(Kind, Name) -> <<"warren.", (atom_to_binary(Kind))/binary, ".", Name/binary>>.
+
+%% The policy in force, as rabbit_policy selects it. RabbitMQ skips one with a key that the queue's type does
+%% not know, so the name that it reports counts, but not against the object's own policy: the report is
+%% seconds old, and absent without statistics.
+-spec effective_policy(layout(), level(), {kind(), binary()}) -> object() | none.
+effective_policy(Layout, Level, {Kind, Name}) ->
+    Object = maps:get(Name, maps:get(Kind, Layout), #{}),
+    Own = own_policy_name(Kind, Name),
+    Reported = maps:get(case Level of user -> <<"policy">>; operator -> <<"operator_policy">> end,
+                        Object, none),
+    Matching = [{{PolicyName =:= Own orelse PolicyName =:= Reported, Priority, PolicyName =:= Own}, Policy}
+                || #{<<"name">> := PolicyName, <<"priority">> := Priority, <<"pattern">> := Pattern,
+                     <<"apply-to">> := To} = Policy <- maps:get(Level, Layout),
+                   is_applicable(To, Kind, maps:get(<<"type">>, Object, <<>>)),
+                   is_candidate(PolicyName, Own),
+                   re:run(Name, Pattern, [{capture, none}]) =:= match],
+    case Matching of
+        [] -> none;
+        _ -> element(2, lists:max(Matching))
+    end.
+
+%% A vhost may have a thousand policies of other queues, whose patterns need not be tried.
+-spec is_candidate(binary(), binary()) -> boolean().
+is_candidate(<<"warren.queue.", _/binary>> = PolicyName, Own) -> PolicyName =:= Own;
+is_candidate(_, _) -> true.
+
+-spec is_applicable(binary(), kind(), binary()) -> boolean().
+is_applicable(<<"all">>, _, _) -> true;
+is_applicable(<<"exchanges">>, Kind, _) -> Kind =:= exchange;
+is_applicable(<<"queues">>, Kind, _) -> Kind =:= queue;
+is_applicable(<<"streams">>, Kind, Type) -> {Kind, Type} =:= {queue, <<"stream">>};
+is_applicable(To, Kind, Type) -> {Kind, To} =:= {queue, <<Type/binary, "_queues">>}.
+
+%% The keys of the policy in force, without those by which a link feeds the object.
+-spec effective_definition(layout(), level(), {kind(), binary()}) -> object().
+effective_definition(Layout, Level, Object) ->
+    case effective_policy(Layout, Level, Object) of
+        #{<<"definition">> := #{} = Keys} ->
+            #{Key => Value || Key := Value <- Keys, string:prefix(Key, "federation-") =:= nomatch};
+        _ -> #{}
+    end.

@@ -1,0 +1,53 @@
+%% Gives a queue or exchange that leaves the document a policy of its own, with the keys that apply to it now.
+%%
+%% The policy in force may apply to others too, for which the new document changes or deletes it. And a quorum
+%% queue deletes its pending dead letters if it is without `dead-letter-strategy` for a moment
+%% (rabbit_fifo, switch_from). So these policies are imported before the document.
+-module(warren_topology_own_policies).
+
+-export([build_document/3]).
+
+%% OWN_PRIORITY of `definitions.py`: above all policies of users.
+-define(PRIORITY, 100).
+
+%% The policies to import. Leaving: the queues and exchanges. Changing: what the run may change or delete.
+-spec build_document(#{binary() => warren_topology_layout:layout()}, [warren_topology_document:item()],
+                     [warren_topology_document:item()]) ->
+          warren_topology_document:document().
+build_document(Layouts, Leaving, Changing) ->
+    Objects = [{maps:get(Vhost, Layouts), Object}
+               || Item <- Leaving, {Vhost, Object} <- parse_item(Item), is_map_key(Vhost, Layouts)],
+    Policies = fun(Level) -> lists:append([build_policy(Layout, Level, Object, Changing)
+                                           || {Layout, Object} <- Objects]) end,
+    #{<<"policies">> => Policies(user),
+      <<"parameters">> => [#{<<"component">> => <<"operator_policy">>, <<"vhost">> => Vhost,
+                             <<"name">> => Name,
+                             <<"value">> => maps:without([<<"vhost">>, <<"name">>], Policy)}
+                           || #{<<"vhost">> := Vhost, <<"name">> := Name} = Policy <- Policies(operator)]}.
+
+-spec parse_item(warren_topology_document:item()) -> [{binary(), {warren_topology_layout:kind(), binary()}}].
+parse_item({Section, _} = Item) ->
+    case {Section, warren_topology_document:path_parts(Item)} of
+        %% The policy for the queues of removed links takes over.
+        {<<"queues">>, [_, <<"warren.tee.", _/binary>>]} -> [];
+        {<<"queues">>, [Vhost, Name]} -> [{Vhost, {queue, Name}}];
+        {<<"exchanges">>, [Vhost, Name]} -> [{Vhost, {exchange, Name}}];
+        _ -> []
+    end.
+
+-spec build_policy(warren_topology_layout:layout(), warren_topology_layout:level(),
+                   {warren_topology_layout:kind(), binary()},
+                   [warren_topology_document:item()]) -> [warren_topology_document:object()].
+build_policy(#{vhost := Vhost} = Layout, Level, {Kind, Name} = Object, Changing) ->
+    Own = warren_topology_layout:own_policy_name(Kind, Name),
+    Keys = warren_topology_layout:effective_definition(Layout, Level, Object),
+    [#{<<"vhost">> => Vhost, <<"name">> => Own, <<"pattern">> => warren_topology_document:exact_pattern(Name),
+       <<"apply-to">> => <<(atom_to_binary(Kind))/binary, "s">>, <<"priority">> => ?PRIORITY,
+       <<"definition">> => Keys}
+     || is_map_key(Name, maps:get(Kind, Layout)), Keys =/= #{},
+        #{<<"name">> := InForce, <<"definition">> := All}
+            <- [warren_topology_layout:effective_policy(Layout, Level, Object)],
+        All =/= Keys orelse
+            (InForce =/= Own
+                 andalso lists:member(warren_topology_document:policy_item(Level, Vhost, InForce),
+                                      Changing))].

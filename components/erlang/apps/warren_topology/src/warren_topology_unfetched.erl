@@ -1,0 +1,90 @@
+%% Queues of federation links that are no longer declared.
+%%
+%% A federation link creates a queue in its upstream region, and an exchange that leads to it. Both outlive
+%% the link (resource-cleanup-mode: never), and the queue would fill for ever. So this module deletes the
+%% exchange. The messages in the queue expire after a day, in which the link may come back; then the queue is
+%% deleted too.
+-module(warren_topology_unfetched).
+
+-export([remove/3, select_abandoned/2]).
+
+%% Vhost and name of a queue.
+-type queue() :: {binary(), binary()}.
+
+%% The prefix of their names.
+-define(FEDERATION, "federation: ").
+
+%% The policy for all queues of links, and the beginnings of those for queues of declared links.
+-define(POLICY, <<"warren.unfetched">>).
+-define(OF_LINKS, ["warren.backlog.", "warren.heartbeat."]).
+
+%% Heartbeats need not be kept.
+-define(HEARTBEATS, ?FEDERATION "warren.heartbeat -> ").
+
+%% Returns the queues that are kept. Pause: milliseconds until statistics are new.
+-spec remove(warren_topology_http:client(), warren_topology_document:document(), non_neg_integer()) ->
+          [warren_topology_document:item()].
+remove(Client, Wanted, Pause) ->
+    Queues = select_abandoned(Wanted, list_queues(Client)),
+    Cut = [Queue || Queue <- Queues, delete_feeding_exchange(Client, Queue)],
+    Cut =:= [] orelse timer:sleep(Pause),
+    [warren_topology_document:build_item(<<"queues">>, Vhost, Name)
+     || {Vhost, Name} <- Queues, remove_if_empty(Client, {Vhost, Name}) =:= kept].
+
+%% The queues that were created for links of this stack, but not for declared ones.
+-spec select_abandoned(warren_topology_document:document(), [queue()]) -> [queue()].
+select_abandoned(Wanted, Queues) ->
+    Policies = warren_topology_document:section(<<"policies">>, Wanted),
+    Kept = lists:usort([Pattern || #{<<"name">> := ?POLICY, <<"pattern">> := Pattern} <- Policies]),
+    Fetched = [{Vhost, Pattern}
+               || #{<<"vhost">> := Vhost, <<"name">> := Name, <<"pattern">> := Pattern} <- Policies,
+                  lists:any(fun(Start) -> string:prefix(Name, Start) =/= nomatch end,
+                            ?OF_LINKS)],
+    [Queue || {Vhost, Name} = Queue <- Queues,
+              string:prefix(Name, ?FEDERATION) =/= nomatch,
+              lists:any(fun(Pattern) -> is_match(Name, Pattern) end, Kept),
+              not lists:any(fun({Of, Pattern}) -> Of =:= Vhost andalso is_match(Name, Pattern) end, Fetched)].
+
+%% As in rabbit_policy, which compares bytes.
+-spec is_match(binary(), binary()) -> boolean().
+is_match(Name, Pattern) -> re:run(Name, Pattern, [{capture, none}]) =:= match.
+
+-spec list_queues(warren_topology_http:client()) -> [queue()].
+list_queues(Client) ->
+    [{Vhost, Name} || #{<<"vhost">> := Vhost, <<"name">> := Name}
+                          <- warren_topology_http:read(Client, "/api/queues?columns=vhost,name", [])].
+
+%% Deletes the exchange that leads to a queue. Returns whether there was one. It has the queue's name and one
+%% of two letters, in turn (rabbit_federation_exchange_link.erl, upstream_exchange_name).
+-spec delete_feeding_exchange(warren_topology_http:client(), queue()) -> boolean().
+delete_feeding_exchange(Client, {Vhost, Name}) ->
+    lists:member(true,
+                 [warren_topology_http:remove(Client, warren_topology_document:api_path(["exchanges", Vhost,
+                                                                                         [Name, Letter]]))
+                  || Letter <- [" A", " B"]]).
+
+-spec remove_if_empty(warren_topology_http:client(), queue()) -> ok | kept.
+remove_if_empty(Client, {Vhost, Name}) ->
+    Path = warren_topology_document:api_path(["queues", Vhost, Name]),
+    Heartbeats = string:prefix(Name, ?HEARTBEATS) =/= nomatch,
+    case warren_topology_http:read(Client, Path, none) of
+        none -> ok;
+        Queue ->
+            case Heartbeats
+                orelse warren_topology_emptiness:check_empty(
+                         Queue, warren_topology_emptiness:read_log_end(Client, Path)) of
+                {kept, Why} ->
+                    warren_topology_log:info(
+                      "KEPT queue ~ts in vhost ~ts, of a link that is no longer declared: ~ts. Messages stay "
+                      "for a day, and go on if the link comes back. Nothing is added. "
+                      "When nobody needs them: rabbitmqctl --vhost ~ts delete_queue ~ts",
+                      [Name, Vhost, Why, warren_topology_log:shell_quote(Vhost),
+                       warren_topology_log:shell_quote(Name)]),
+                    kept;
+                _ ->
+                    _ = warren_topology_http:remove(Client, Path) andalso
+                        warren_topology_log:info("removed queue ~ts of a link that is no longer declared",
+                                                 [Name]),
+                    ok
+            end
+    end.
