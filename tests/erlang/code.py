@@ -84,7 +84,9 @@ BACKUP = Application(
     APPS / "warren_backup", shared=[TOPOLOGY.folder / "src" / name for name in SHARED_MODULES]
 )
 REPLICATION = Application(APPS / "warren_replication")
-WATCHDOG = Application(APPS / "warren_watchdog")
+WATCHDOG = Application(
+    APPS / "warren_watchdog", shared=[REPLICATION.folder / "src/warren_replication_alarms.erl"]
+)
 DNS = Application(APPS / "warren_dns")
 
 

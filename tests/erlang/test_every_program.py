@@ -104,7 +104,6 @@ DEFECTS = {
 
 IN_A_BROKER = {
     "warren_watchdog",
-    "warren_watchdog_alarms",
     "warren_replication",
     *(f"warren_replication_{name}" for name in ("alarms", "amqp", "catalog", "objects", "queues")),
     *(f"warren_replication_{name}" for name in ("receiver", "release", "sender", "store")),
@@ -158,6 +157,7 @@ def test_every_module_has_tests(program: Application) -> None:
     assert program.modules() - program.tested_modules() <= {
         "warden",
         "warren_agent_log",
+        "warren_replication_clock",
         "warren_topology_log",
         *IN_A_BROKER,
     }

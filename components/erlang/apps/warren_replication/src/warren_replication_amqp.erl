@@ -63,8 +63,11 @@ close_connection(Connection) ->
 %% RoutingKey}, {amqp_msg, Properties, Body}}.
 -spec consume(channel(), binary(), no_ack | {prefetch, pos_integer()}) -> binary().
 consume({_, Channel}, Queue, Mode) ->
-    _ = [{'basic.qos_ok'} = amqp_channel:call(Channel, {'basic.qos', 0, Prefetch, false})
-         || {prefetch, Prefetch} <- [Mode]],
+    _ = case Mode of
+            {prefetch, Count} ->
+                {'basic.qos_ok'} = amqp_channel:call(Channel, {'basic.qos', 0, Count, false});
+            _ -> ok
+        end,
     Method = {'basic.consume', 0, Queue, <<>>, false, Mode =:= no_ack, false, false, []},
     {'basic.consume_ok', Consumer} = amqp_channel:subscribe(Channel, Method, self()),
     receive {'basic.consume_ok', Consumer} -> Consumer after ?TIMEOUT -> exit({not_subscribed, Queue}) end.

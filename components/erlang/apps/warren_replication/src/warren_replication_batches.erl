@@ -41,7 +41,7 @@ append(Entry, #{indexes := Indexes, payload := Payload} = Sent,
         {_, []} -> {Queue, Bytes};
         {_, Live} ->
             Last = warren_replication_ranges:last(Live),
-            Batch = (#{pieces => Pieces || Pieces =/= []})
+            Batch = (case Pieces of [] -> #{}; _ -> #{pieces => Pieces} end)
                 #{entry => Entry, live => Live, size => warren_replication_ranges:count(Indexes),
                   bytes => Bytes},
             Longer = Queue#{batches := gb_trees:insert(Last, Batch, Batches), last := Last,

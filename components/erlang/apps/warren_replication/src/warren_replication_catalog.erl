@@ -6,6 +6,8 @@
 
 -export_type([catalog/0]).
 
+-import(warren_replication_clock, [now_ms/0]).
+
 -type queue() :: warren_replication_queues:queue().
 -type time() :: warren_replication_progress:time().
 
@@ -97,6 +99,3 @@ exported_until(#catalog{exported = Time}) -> Time.
 
 -spec format_name(#{vhost := binary(), name := binary(), _ => _}) -> binary().
 format_name(#{vhost := Vhost, name := Name}) -> <<Vhost/binary, "/", Name/binary>>.
-
--spec now_ms() -> time().
-now_ms() -> erlang:monotonic_time(millisecond).

@@ -56,8 +56,10 @@ rewrite(Key, Run) ->
 plan_rewrites([]) -> [];
 plan_rewrites([{_, Batch} = First | Others]) ->
     {More, Rest, {_, Live, Stored}} = extend_run(Others, measure(Batch), []),
-    [[First | More] || length(More) + 1 >= ?MANY orelse Stored - Live > max(Live, ?WASTE)]
-        ++ plan_rewrites(Rest).
+    case length(More) + 1 >= ?MANY orelse Stored - Live > max(Live, ?WASTE) of
+        true -> [[First | More] | plan_rewrites(Rest)];
+        false -> plan_rewrites(Rest)
+    end.
 
 -spec extend_run([listed()], Sizes, [listed()]) -> {[listed()], [listed()], Sizes}
               when Sizes :: {non_neg_integer(), non_neg_integer(), non_neg_integer()}.

@@ -63,7 +63,7 @@ observe(#{applied := Applied, term := Term} = Observation, Since, #cursor{sent =
 
 -spec observe_stream({index(), index()}, time(), cursor()) -> {[dated()], cursor()}.
 observe_stream({First, Last}, Since, #cursor{sent = Sent, trimmed = Trimmed} = Cursor) ->
-    {[{Since, [{0, First}]} || First > Trimmed],
+    {case First > Trimmed of true -> [{Since, [{0, First}]}]; false -> [] end,
      Cursor#cursor{trimmed = First, listed = Last, newest = Last,
                    backlog = drop_sent(Sent, {First + 1, Last})}}.
 
@@ -102,7 +102,7 @@ add_page(#{page := Page, newest := Newest}, Since, #cursor{listed = Before, sent
               end,
     Loose = Cursor#cursor.loose ++ [{Arrived, queue:to_list(maps:get(loose, Spans, queue:new()))}],
     Live = warren_replication_ranges:from_list([Index || {Index, _, _} <- Page, Index =< Sent]),
-    {warren_replication_ranges:subtract([{Before + 1, Listed} || Listed > Before], Live),
+    {warren_replication_ranges:subtract(warren_replication_ranges:from_bounds(Before + 1, Listed), Live),
      Cursor#cursor{listed = Listed, newest = Newest, spans = maps:remove(loose, Spans),
                    loose = merge_dates([Dated || {_, [_ | _]} = Dated <- Loose]),
                    backlog = Cursor#cursor.backlog ++ drop_sent(Sent, Page)}}.
@@ -127,7 +127,10 @@ unite(Sets) -> lists:foldl(fun warren_replication_ranges:union/2, [], Sets).
 -spec drop_gone(ranges(), [] | read()) -> [] | read().
 drop_gone([{_, Last} | Rest], [{Index, _, _} | _] = Backlog) when Last < Index -> drop_gone(Rest, Backlog);
 drop_gone([{First, _} | _] = Gone, [{Index, _, _} = Entry | Rest]) ->
-    [Entry || Index < First] ++ drop_gone(Gone, Rest);
+    case Index < First of
+        true -> [Entry | drop_gone(Gone, Rest)];
+        false -> drop_gone(Gone, Rest)
+    end;
 drop_gone(_, Backlog) -> Backlog.
 
 -spec drop_sent(index(), [] | read()) -> [] | read().

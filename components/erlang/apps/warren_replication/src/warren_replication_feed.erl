@@ -8,6 +8,8 @@
 
 -export_type([feed/0, pass/0]).
 
+-import(warren_replication_clock, [now_ms/0]).
+
 -type id() :: warren_replication_wire:id().
 -type time() :: warren_replication_progress:time().
 %% The fields of a part (warren_replication_wire), with monotonic times. export: the definitions, if they were
@@ -105,8 +107,10 @@ report_missing(Id, Former, #feed{cursors = Cursors, orphaned = Orphaned, progres
         {false, _} -> Feed;
         {true, true} -> Feed#feed{orphaned = Orphaned#{Id => maps:get(Id, Former, 0)}};
         {true, false} ->
-            Ended = [Id || warren_replication_streams:is_producer(Id),
-                           not is_map_key(Id, Feed#feed.unverified)],
+            Ended = case warren_replication_streams:is_producer(Id) of
+                        true when not is_map_key(Id, Feed#feed.unverified) -> [Id];
+                        _ -> []
+                    end,
             add_removals(Id, [{warren_replication_progress:long_ago(), all}],
                          warren_replication_progress:last_pass(Progress),
                          Feed#feed{ended = Ended ++ Feed#feed.ended})
@@ -185,8 +189,11 @@ read_backlogs(Budget, #feed{behind = Behind, changed = Changed, catalog = Catalo
 plan_reads([Id | Rest], Count, Budget, #feed{cursors = Cursors} = Feed) when Budget > 0 ->
     Share = max(?SHARE, Budget div Count),
     {Wanted, Bytes} = warren_replication_cursor:plan_read(Share, maps:get(Id, Cursors)),
-    [{find_queue(Id, Feed), {Wanted, Share}} || Wanted =/= []]
-        ++ plan_reads(Rest, Count - 1, Budget - Bytes, Feed);
+    Others = plan_reads(Rest, Count - 1, Budget - Bytes, Feed),
+    case Wanted of
+        [] -> Others;
+        _ -> [{find_queue(Id, Feed), {Wanted, Share}} | Others]
+    end;
 plan_reads(_, _, _, _) -> [].
 
 -spec record_read(id(), warren_replication_logs:result(), feed()) -> feed().
@@ -208,7 +215,10 @@ end_pass(Began, #feed{cursors = Cursors, behind = Behind, changed = Changed, cat
     Known = #{Id => Position
               || Id := _ <- Behind,
                  {_, _} = Position <- [warren_replication_cursor:find_position(maps:get(Id, Cursors))]},
-    Unknown = maps:keys(Changed) ++ [unnamed || warren_replication_catalog:has_unnamed(Catalog)],
+    Unknown = case warren_replication_catalog:has_unnamed(Catalog) of
+                  true -> [unnamed | maps:keys(Changed)];
+                  false -> maps:keys(Changed)
+              end,
     Positions = maps:without([Id || Id := Since <- Silent, Began - Since > ?PATIENCE],
                              maps:merge(Known, maps:from_keys(Unknown, unknown))),
     Feed#feed{silent = Silent, behind = maps:with(maps:keys(Known), Behind),
@@ -235,6 +245,3 @@ find_queue(Id, #feed{catalog = Catalog}) -> maps:get(Id, warren_replication_cata
 
 -spec sort_by_time(#{id() => time()}) -> [id()].
 sort_by_time(Times) -> [Id || {Id, _} <- lists:keysort(2, maps:to_list(Times))].
-
--spec now_ms() -> time().
-now_ms() -> erlang:monotonic_time(millisecond).

@@ -6,6 +6,8 @@
 
 -export([run/2, is_following/1, plan_changes/4]).
 
+-import(warren_replication_clock, [now_ms/0]).
+
 -type key() :: warren_replication_definitions:key().
 -type objects() :: warren_replication_definitions:objects().
 -type config() :: warren_replication_config:config().
@@ -65,7 +67,10 @@ find_followed(Source, #{promoting := Sources}) ->
         false -> #{followed_until => none};
         true ->
             Work = warren_replication_store:inspect(list_work, [Source, standby]),
-            #{followed_until => Until || [Id || Id := #{ended := _} <- Work] =:= []}
+            case [Id || Id := #{ended := _} <- Work] of
+                [] -> #{followed_until => Until};
+                _ -> #{}
+            end
     end;
 find_followed(_, _) -> #{}.
 
@@ -121,11 +126,8 @@ report_failures(Source, []) -> warren_replication_status:clear_error({definition
 report_failures(Source, [{Key, Reason} | Others]) ->
     Text = [warren_replication_reasons:describe_object(Key), ": ",
             warren_replication_reasons:describe(Reason),
-            [[" (and ", integer_to_binary(length(Others)), " more)"] || Others =/= []]],
+            case Others of [] -> ""; _ -> [" (and ", integer_to_binary(length(Others)), " more)"] end],
     warren_replication_status:record_error({definitions, Source}, {text, Text}).
-
--spec now_ms() -> integer().
-now_ms() -> erlang:monotonic_time(millisecond).
 
 %% Returns the changes in the order in which they can be made. Pure.
 -spec plan_changes(follow | adopt, objects(), [key()], objects()) -> [change()].

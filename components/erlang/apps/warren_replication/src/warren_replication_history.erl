@@ -43,7 +43,8 @@ write(Source, Encode, Config) ->
     Now = erlang:monotonic_time(millisecond),
     Failed = maps:get(failed, warren_replication_status:read_fields({history, Source}), none),
     try (Failed =:= none orelse Now - Failed > ?PAUSE) andalso
-            append(Source, [[encode_gap() || Failed =/= none], Encode()], Now + ?PATIENCE, Config) of
+            append(Source, [case Failed of none -> []; _ -> [encode_gap()] end, Encode()], Now + ?PATIENCE,
+                   Config) of
         false -> false;
         ok ->
             warren_replication_status:update({history, Source}, #{failed => none}),

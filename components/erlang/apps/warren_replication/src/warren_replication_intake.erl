@@ -72,7 +72,10 @@ list_commands(#{batches := Batches, cluster := Cluster} = Part) ->
 -spec mark_undecodable(map()) -> map().
 mark_undecodable(#{payload := Payload} = Batch) ->
     {_, Failed} = warren_replication_messages:decode(warren_replication_payload:split(Payload)),
-    Batch#{marks => #{undecodable => warren_replication_ranges:from_list(Failed) || Failed =/= []}}.
+    case Failed of
+        [] -> Batch#{marks => #{}};
+        _ -> Batch#{marks => #{undecodable => warren_replication_ranges:from_list(Failed)}}
+    end.
 
 -spec cut_batch(map()) -> [tuple()].
 cut_batch(#{payload := <<Piece:?PIECE/binary, Rest/binary>>} = Batch) ->
@@ -82,8 +85,11 @@ cut_batch(Batch) -> [{append, Batch}].
 -spec report_part(binary(), map()) -> ok.
 report_part(Source, #{opaque := Opaque} = Part) ->
     Fields = [complete_until, acknowledged_until, waiting, unreadable, answered, drained],
-    warren_replication_status:update({definitions, Source},
-                                     #{arrival => make_ref() || is_map_key(definitions, Part)}),
+    case Part of
+        #{definitions := _} ->
+            warren_replication_status:update({definitions, Source}, #{arrival => make_ref()});
+        _ -> ok
+    end,
     warren_replication_status:update({replica, Source}, maps:with(Fields, Part)),
     _ = Opaque =:= []
         orelse warren_replication_status:record_error({streams, Source}, {text, lists:join(", ", Opaque)}),

@@ -134,8 +134,9 @@ to_binding([_, Vhost, Source, Destination, Type, Key, Arguments]) ->
 ensure_queue(#{vhost := Vhost, name := Name, arguments := Arguments}, Type) ->
     Resource = rabbit_misc:r(Vhost, queue, Name),
     Typed = lists:keystore(<<"x-queue-type">>, 1, Arguments, {<<"x-queue-type">>, longstr, Type}),
-    Changes = [{put, [<<"vhosts">>, Vhost], {<<>>, [], undefined}} || not rabbit_vhost:exists(Vhost)]
-        ++ [{put, [<<"queues">>, Vhost, Name], Typed} || not rabbit_amqqueue:exists(Resource)],
+    Needed = [{rabbit_vhost:exists(Vhost), {put, [<<"vhosts">>, Vhost], {<<>>, [], undefined}}},
+              {rabbit_amqqueue:exists(Resource), {put, [<<"queues">>, Vhost, Name], Typed}}],
+    Changes = [Change || {Exists, Change} <- Needed, not Exists],
     _ = [exit({cannot_declare, Reason}) || Change <- Changes, {error, Reason} <- [change(Change)]],
     _ = [change({put, Key, []}) || Changes =/= [], Key <- list_declared_bindings(Vhost, Name)],
     {ok, Record} = rabbit_amqqueue:lookup(Resource),

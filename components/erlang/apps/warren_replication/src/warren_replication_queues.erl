@@ -88,9 +88,12 @@ is_current(#{id := Id, vhost := Vhost, name := Name} = Queue) ->
 %% what they have of the old one.
 -spec renew_id(queue(), Same :: index()) -> queue().
 renew_id(#{id := Old, type := Type, former := Former} = Queue, Same) ->
-    New = iolist_to_binary([["stream-" || Type =:= stream],
+    New = iolist_to_binary([case Type of stream -> "stream-"; _ -> "" end,
                             binary:encode_hex(crypto:strong_rand_bytes(12), lowercase)]),
-    Past = #{?FORMER => [{Id, min(Index, Same)} || {Id, Index} <- Former] ++ [{Old, Same}] || Old =/= none},
+    Past = case Old of
+               none -> #{};
+               _ -> #{?FORMER => [{Id, min(Index, Same)} || {Id, Index} <- Former] ++ [{Old, Same}]}
+           end,
     Renew = fun(Options) ->
                     case maps:get(?ID, Options, none) of
                         Old -> maps:merge(Options, Past#{?ID => New});
@@ -129,7 +132,7 @@ read_live(Queue) ->
 -spec list_live(member()) -> ranges().
 list_live({Writer, _}) when is_pid(Writer) ->
     {First, Last} = warren_replication_osiris:read_bounds(Writer),
-    [{First + 1, Last} || Last > First];
+    warren_replication_ranges:from_bounds(First + 1, Last);
 list_live(Member) ->
     %% An error in a consistent query would end the queue's process, so that one only waits for the majority.
     {ok, _, Leader} = ra:consistent_query(Member, {erlang, is_tuple, []}, ?TIMEOUT),

@@ -1,8 +1,8 @@
 %% Sets of Raft indexes, as ascending ranges that neither overlap nor touch. Pure.
 -module(warren_replication_ranges).
 
--export([from_sequence/1, from_list/1, to_list/1, is_valid/1, count/1, last/1, split/2, subtract/2,
-         intersect/2, union/2]).
+-export([from_sequence/1, from_list/1, from_bounds/2, to_list/1, is_valid/1, count/1, last/1, split/2,
+         subtract/2, intersect/2, union/2]).
 
 -export_type([ranges/0, index/0]).
 
@@ -58,10 +58,14 @@ subtract([{_, Last} = Range | Rest], [{From, _} | _] = Others) when Last < From 
     [Range | subtract(Rest, Others)];
 subtract([{First, _} | _] = Ranges, [{_, To} | Others]) when To < First -> subtract(Ranges, Others);
 subtract([{First, Last} | Rest], [{From, To} | _] = Others) ->
-    [{First, From - 1} || First < From] ++ subtract([{To + 1, Last} || To < Last] ++ Rest, Others).
+    from_bounds(First, From - 1) ++ subtract(from_bounds(To + 1, Last) ++ Rest, Others).
 
 -spec intersect(ranges(), ranges()) -> ranges().
 intersect(Ranges, Others) -> subtract(Ranges, subtract(Ranges, Others)).
 
 -spec union(ranges(), ranges()) -> ranges().
 union(Ranges, Others) -> lists:foldr(fun prepend/2, [], lists:merge(Ranges, Others)).
+
+-spec from_bounds(integer(), integer()) -> ranges().
+from_bounds(First, Last) when First =< Last -> [{First, Last}];
+from_bounds(_, _) -> [].

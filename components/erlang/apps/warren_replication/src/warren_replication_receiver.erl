@@ -6,6 +6,8 @@
 
 -export([run/2]).
 
+-import(warren_replication_clock, [now_ms/0]).
+
 %% version: none before the first part. upgraded: whether the store can take parts of version 2. number: that
 %% of the next part. chunks: what has come of it, and how many bytes are missing. parts: those that are not
 %% stored yet, the newest first, with their bytes. asked: the time of the last request, by the wall clock.
@@ -128,7 +130,7 @@ send_request(Fields, #receiver{source = Source, session = Session, number = Numb
     {Granted, Credit} = warren_replication_credit:grant(now_ms(), Receiver#receiver.credit),
     Clock = os:system_time(millisecond),
     Request = maps:merge(Fields#{session => Session, number => Number, budget => Budget, clock => Clock},
-                         #{credit => Granted || Receiver#receiver.upgraded}),
+                         case Receiver#receiver.upgraded of true -> #{credit => Granted}; false -> #{} end),
     publish(name_request(Receiver), warren_replication_wire:encode_request(Request), Receiver),
     Receiver#receiver{credit = Credit, asked = Clock}.
 
@@ -142,6 +144,3 @@ name_request(#receiver{session = Session}) -> Session.
 publish(Correlation, Body, #receiver{config = #{region := Region}, channel = Channel}) ->
     warren_replication_amqp:publish(Channel, {<<"warren.requests.", Region/binary>>, <<>>},
                                     #{correlation_id => Correlation, reply_to => ?REPLY_TO}, Body).
-
--spec now_ms() -> integer().
-now_ms() -> erlang:monotonic_time(millisecond).

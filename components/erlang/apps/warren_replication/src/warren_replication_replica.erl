@@ -94,7 +94,10 @@ end_stream(Id, #{definitions := #{serving := Epoch}} = Replica) ->
 orphan_queue(Id, Same, Time, #{queues := Queues} = Replica) ->
     case Queues of
         #{Id := #{last := Last} = Queue} when not is_map_key(orphaned, Queue) ->
-            Lost = #{lost_after => Same || warren_replication_streams:is_producer(Id), Same < Last},
+            Lost = case warren_replication_streams:is_producer(Id) andalso Same < Last of
+                       true -> #{lost_after => Same};
+                       false -> #{}
+                   end,
             Replica#{queues :=
                          Queues#{Id := maps:merge(Queue, Lost#{cluster => ?DETACHED, orphaned => Time})}};
         _ -> Replica

@@ -7,6 +7,8 @@
 
 -export([run/2, select_step/1]).
 
+-import(warren_replication_clock, [now_ms/0]).
+
 -type id() :: warren_replication_wire:id().
 -type index() :: warren_replication_ranges:index().
 -type batch() :: warren_replication_batches:batch().
@@ -133,6 +135,3 @@ select_step([{_, #{size := Size, bytes := More} = Batch} | Rest], Count, Bytes)
   when Count < ?STEP, Bytes < ?STEP_BYTES ->
     [Batch | select_step(Rest, Count + Size, Bytes + More)];
 select_step(_, _, _) -> [].
-
--spec now_ms() -> integer().
-now_ms() -> erlang:monotonic_time(millisecond).

@@ -5,6 +5,8 @@
 
 -export([run/2]).
 
+-import(warren_replication_clock, [now_ms/0]).
+
 -type time() :: warren_replication_progress:time().
 -type request() :: warren_replication_wire:request().
 
@@ -98,7 +100,10 @@ open_stream(Version, Request, Address, #sender{peer = Peer, config = Config} = S
 
 -spec close_stream(#sender{}) -> #sender{}.
 close_stream(#sender{stream = Stream} = Sender) ->
-    _ = [warren_replication_session:close(Session) || #stream{session = Session} <- [Stream]],
+    case Stream of
+        #stream{session = Session} -> warren_replication_session:close(Session);
+        none -> ok
+    end,
     true = garbage_collect(),
     Sender#sender{stream = none}.
 
@@ -150,6 +155,3 @@ send_part(Part, Channel, #stream{request = Request, asked = Asked, parts = Parts
     Encoded = warren_replication_wire:encode_part(Stream#stream.version, Whole),
     warren_replication_amqp:reply(Channel, Stream#stream.address, Encoded),
     Stream#stream{parts = Parts + 1, bytes = Bytes + byte_size(Encoded)}.
-
--spec now_ms() -> time().
-now_ms() -> erlang:monotonic_time(millisecond).

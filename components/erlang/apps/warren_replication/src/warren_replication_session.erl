@@ -5,6 +5,8 @@
 
 -export_type([session/0]).
 
+-import(warren_replication_clock, [now_ms/0]).
+
 -type time() :: warren_replication_progress:time().
 
 %% definitions: as the receiver has them. due: the claims that it is yet to get, each with when it was read;
@@ -99,6 +101,3 @@ add_checkpoint(Unverified,
             {Part#{checkpoint => Next},
              Session#session{checkpoint = Next, checked = now_ms(), rewound = false}}
     end.
-
--spec now_ms() -> time().
-now_ms() -> erlang:monotonic_time(millisecond).

@@ -83,7 +83,7 @@ read_batches(#{member := {Writer, _}} = Stream, {First, Last}, Budget, Reader) -
             Converted = [{Offset + 1, convert_entry(Entry, Stream, Ends)} || {Offset, _} = Entry <- Entries],
             _ = lists:keymember(opaque, 2, Converted) andalso warren_replication_queues:mark_opaque(Stream),
             Messages = [{Index, 0, Content} || {Index, Content} <- Converted, is_tuple(Content)],
-            Passed = [Next || not lists:keymember(Next, 1, Messages)],
+            Passed = case lists:keymember(Next, 1, Messages) of true -> []; false -> [Next] end,
             Batch = Messages ++ [{Index, 0, []} || Index <- Passed],
             Payload = warren_replication_payload:encode(Batch),
             Bytes = max(byte_size(Payload), iolist_size([Data || {_, Data} <- Entries, is_binary(Data)])),

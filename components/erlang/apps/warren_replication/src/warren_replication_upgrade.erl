@@ -34,7 +34,8 @@ poll_queues(Items) ->
 -spec poll_queue(member(), none | index()) -> unchanged | map().
 poll_queue({Writer, _} = Member, _) when is_pid(Writer) ->
     {First, Last} = warren_replication_osiris:read_bounds(Writer),
-    #{member => Member, applied => Last, bytes => 0, live => [{First + 1, Last} || Last > First]};
+    #{member => Member, applied => Last, bytes => 0,
+      live => warren_replication_ranges:from_bounds(First + 1, Last)};
 poll_queue(Member, Seen) ->
     case ra:key_metrics(Member) of
         #{state := leader, last_applied := Seen} -> unchanged;

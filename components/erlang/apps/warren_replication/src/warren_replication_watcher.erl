@@ -100,8 +100,12 @@ add_watch({Id, {Process, _} = Member, Applied}, Watches) ->
 
 -spec remove_watch(id(), #{id() => #watch{}}) -> #{id() => #watch{}}.
 remove_watch(Id, Watches) ->
-    _ = [demonitor(Monitor, [flush]) || #{Id := #watch{monitor = Monitor}} <- [Watches]],
-    maps:remove(Id, Watches).
+    case maps:take(Id, Watches) of
+        {#watch{monitor = Monitor}, Others} ->
+            true = demonitor(Monitor, [flush]),
+            Others;
+        error -> Watches
+    end.
 
 -spec find_counter(member()) -> none | {counters:counters_ref(), pos_integer()}.
 find_counter(Member) ->

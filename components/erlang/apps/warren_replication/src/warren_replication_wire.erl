@@ -57,7 +57,10 @@ largest_part() -> 640 * 1024 * 1024.
 -spec encode_request(request()) -> binary().
 encode_request(Request) ->
     First = [cursors, cluster | ?REQUEST],
-    Second = #{?SECOND => term_to_binary(maps:without(First, Request)) || is_map_key(credit, Request)},
+    Second = case Request of
+                 #{credit := _} -> #{?SECOND => term_to_binary(maps:without(First, Request))};
+                 _ -> #{}
+             end,
     term_to_binary({1, maps:merge(maps:with(First, Request), Second)}).
 
 -spec decode_request(binary()) -> request().
@@ -76,7 +79,8 @@ encode_reset() -> term_to_binary({1, reset}).
 
 -spec encode_part(1 | 2, map()) -> binary().
 encode_part(1, #{complete_until := Until, acknowledged_until := Acknowledged, batches := Batches} = Part) ->
-    Fields = maps:with([opaque || maps:get(opaque, Part) =/= []] ++ [taken, definitions | ?COMMON], Part),
+    Optional = case maps:get(opaque, Part) of [] -> []; _ -> [opaque] end,
+    Fields = maps:with(Optional ++ [taken, definitions | ?COMMON], Part),
     term_to_binary({1, Fields#{held => max(0, Until), interval => max(0, Until) - Acknowledged,
                                batches := lists:map(fun downgrade_batch/1, Batches)}});
 encode_part(2, Part) ->

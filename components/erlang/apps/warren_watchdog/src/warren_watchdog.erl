@@ -26,7 +26,7 @@
 %% Returns warren_watchdog_state:describe/2, and whether RabbitMQ blocks publishers by an alarm.
 -spec describe() -> map().
 describe() ->
-    Alarms = warren_watchdog_alarms:list_resources(),
+    Alarms = warren_replication_alarms:list_resources(),
     (gen_server:call(?MODULE, describe, ?TIMEOUT))#{alarm => Alarms =/= []}.
 
 %% Returns once the order is in force.
@@ -62,7 +62,7 @@ handle_cast(_, Server) -> {noreply, Server}.
 handle_info(check, Server) ->
     Enforced = enforce(Server),
     %% In a process of its own: nothing may keep this one waiting.
-    _ = spawn(warren_watchdog_alarms, unblock_shovels, []),
+    _ = spawn(warren_replication_alarms, unblock_shovels, []),
     {noreply, Enforced};
 handle_info(_, Server) -> {noreply, Server}.
 
