@@ -1,22 +1,21 @@
-"""Keeps what a release leaves, for the tests of those after it: `python -m tests.releases v1.2`."""
+"""Keeps what a release leaves, for the tests of those after it: `python -m tests.releases 0.5.0`."""
 
 from __future__ import annotations
 
 import sys
 
-from tests.releases.keeping import keep
+from tests.releases import COMMITS, upgrades
+from tests.releases.keeping import keep_release
 
 
 def main(release: str) -> None:
     """Keeps a release, and says what today's program would do to it, in texts to read."""
-    keep(release)
-    from tests.releases import upgrades  # which lists the releases that are kept
-
+    keep_release(release)
     for path, text in upgrades.answers().items():
         path.write_text(text, "utf-8")
 
 
 if __name__ == "__main__":
-    if len(sys.argv) != 2:
-        sys.exit("Name one tag or commit: python -m tests.releases v1.2")
+    if len(sys.argv) != 2 or sys.argv[1] not in COMMITS:
+        sys.exit(f"Name a release of tests/releases/__init__.py: {', '.join(COMMITS)}")
     main(sys.argv[1])

@@ -17,6 +17,7 @@ from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Any, cast
 
+from tests.releases import COMMITS
 from warren.comparison.versions import checkout, describe_in_subprocess
 from warren.components.settings.models.clouds import registry
 from warren.values import is_secret
@@ -39,15 +40,11 @@ _SECTIONS = ("vhosts[", "exchanges[", "queues[", "bindings[", "policies[")
 Inputs = dict[str, Any]
 
 
-def keep(release: str) -> None:
-    """Writes what a release leaves.
-
-    Args:
-        release: a tag or commit; also the folder's name.
-    """
+def keep_release(release: str) -> None:
+    """Writes what a release leaves."""
     target = KEPT / release
     shutil.rmtree(target, ignore_errors=True)
-    with checkout(ROOT, release) as files:
+    with checkout(ROOT, COMMITS[release]) as files:
         examples = sorted((files / "examples").glob("*/Pulumi.*.yaml"))
         own_program = files / "examples" / "own-program"  # of settings of its own
         for file in (*files.glob("Pulumi.*.yaml"), *examples):
@@ -59,7 +56,7 @@ def keep(release: str) -> None:
             shutil.copy(file, target / own_program.name / file.name)
         for stack in PLANNED:
             found = describe_in_subprocess(files, stack, release, SALT, registry.address_types())
-            _write(target / f"{stack}.json", reduced(found))
+            _write(target / f"{stack}.json", reduce_description(found))
         (target / "outputs.json").write_text(_by_release("exported", files, OUTPUTS_OF), "utf-8")
         _by_release("small_up", files, target)
 
@@ -89,7 +86,7 @@ def _write(file: Path, description: Mapping[str, Any]) -> None:
     file.write_text(f'{json.dumps(rest, sort_keys=True)[:-1]}, "resources": [\n{lines}\n]}}\n')
 
 
-def read(release: str, stack: str) -> dict[str, Any]:
+def read_description(release: str, stack: str) -> dict[str, Any]:
     """What a release registered for a stack, reduced."""
     found = json.loads((KEPT / release / f"{stack}.json").read_text("utf-8"))
     bare = {"provider": "", "protect": False, "retain": False, "inputs": {}}
@@ -105,7 +102,7 @@ def read(release: str, stack: str) -> dict[str, Any]:
     return {**found, "resources": resources}
 
 
-def reduced(description: Mapping[str, Any]) -> dict[str, Any]:
+def reduce_description(description: Mapping[str, Any]) -> dict[str, Any]:
     """A description (`warren.comparison.description.describe_project`) with what an upgrade hangs on
     alone."""
     return {

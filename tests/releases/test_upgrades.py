@@ -13,7 +13,7 @@ import pytest
 import yaml
 
 from tests.releases.keeping import KEPT, OUTPUTS_OF, ROOT
-from tests.releases.upgrades import IN_PLACE, RELEASES, STACKS, told, upgraded
+from tests.releases.upgrades import IN_PLACE, RELEASES, STACKS, describe_upgrade, plan_upgrade
 from warren.comparison.description import PlaceholderHandler
 from warren.components import outputs
 from warren.components.settings.models.clouds import registry
@@ -33,8 +33,8 @@ HOLDS = (
 )
 """What holds messages, or what all clients trust, on every cloud."""
 
-BEFORE_THE_PROMISE = "b3e6977"
-"""Its upgrade may change clouds, and says what (`kept/b3e6977/prod.txt`)."""
+BEFORE_THE_PROMISE = "0.1.0"
+"""Its upgrade may change clouds, and says what (`kept/0.1.0/prod.txt`)."""
 
 FILES = sorted(KEPT.glob("*/stacks/*.yaml"))
 PROGRAMS = sorted(KEPT.glob("*/own-program"))
@@ -59,12 +59,14 @@ def test_a_program_for_a_releases_components_runs(program: Path, monkeypatch) ->
 
 @pytest.mark.parametrize(("release", "stack"), STACKS)
 def test_upgrade_plan_matches_the_golden_file(release: str, stack: str) -> None:
-    assert told(release, stack) == (KEPT / release / f"{stack}.txt").read_text("utf-8"), REWRITE
+    assert describe_upgrade(release, stack) == (KEPT / release / f"{stack}.txt").read_text(
+        "utf-8"
+    ), REWRITE
 
 
 @pytest.mark.parametrize(("release", "stack"), STACKS)
 def test_upgrade_replaces_or_deletes_no_stateful_resource(release: str, stack: str) -> None:
-    found = upgraded(release, stack).differences
+    found = plan_upgrade(release, stack).differences
     gone = [item for item in found if item.kind in ("removed", "replaced")]
     holds = {*HOLDS, *registry.data_holding_types()}
     assert not [item.urn for item in gone if item.type in holds or item.name.endswith("-cookie")]
@@ -75,7 +77,7 @@ def test_upgrade_changes_no_default_of_a_cloud_resource(release: str, stack: str
     """As far as it is known without asking a cloud."""
     changed = [
         f"{item.name}: {change.path}"
-        for item in upgraded(release, stack).differences
+        for item in plan_upgrade(release, stack).differences
         if item.kind != "added" and not item.type.startswith(IN_PLACE)
         for change in item.changes
         if change.new != UNKNOWN_TEXT

@@ -7,7 +7,8 @@ from pathlib import Path
 
 import yaml
 
-from tests.releases.keeping import KEPT, PLANNED, ROOT, SALT, read, reduced
+from tests.releases import COMMITS
+from tests.releases.keeping import KEPT, PLANNED, ROOT, SALT, read_description, reduce_description
 from warren.comparison.compare import Comparison, compare_descriptions
 from warren.comparison.description import describe_project
 from warren.comparison.details import format_short_value
@@ -15,7 +16,7 @@ from warren.comparison.text import render_text
 from warren.components.settings.models.clouds import registry
 from warren.runtime.project import Project
 
-RELEASES = sorted(path.name for path in KEPT.iterdir())
+RELEASES = list(COMMITS)
 STACKS = [(release, stack) for release in RELEASES for stack in PLANNED]
 
 IN_PLACE = ("kubernetes:", "random:", "tls:", "pulumi:")
@@ -23,22 +24,27 @@ IN_PLACE = ("kubernetes:", "random:", "tls:", "pulumi:")
 
 
 @cache
-def upgraded(release: str, stack: str) -> Comparison:
+def plan_upgrade(release: str, stack: str) -> Comparison:
     """A release's stack file, planned today, against what the release registered for it."""
     file = KEPT / release / "stacks" / f"Pulumi.{stack}.yaml"
     config = yaml.safe_load(file.read_text("utf-8"))["config"]
     today = describe_project(Project(ROOT, "warren", stack, config), SALT, registry.address_types())
-    return compare_descriptions(stack, release, read(release, stack), reduced(today))
+    return compare_descriptions(
+        stack, release, read_description(release, stack), reduce_description(today)
+    )
 
 
 def answers() -> dict[Path, str]:
     """The agreed texts, and what should be in them: consequences, and what changes in the clouds."""
-    return {KEPT / release / f"{stack}.txt": told(release, stack) for release, stack in STACKS}
+    return {
+        KEPT / release / f"{stack}.txt": describe_upgrade(release, stack)
+        for release, stack in STACKS
+    }
 
 
-def told(release: str, stack: str) -> str:
+def describe_upgrade(release: str, stack: str) -> str:
     """What the upgrade does to messages, brokers, clients and clouds."""
-    found = upgraded(release, stack)
+    found = plan_upgrade(release, stack)
     _, _, consequences = render_text(found).partition("\n")
     words = consequences.partition("\nRegions\n")[0].strip()
     clouds = [

@@ -21,6 +21,7 @@ from tests.lab.conftest import ROOT
 from tests.lab.kube import messages_in, region_cluster, run_in_broker, stateful_set_ref
 from tests.lab.messaging import EXCHANGE, QUEUE, Estate, Stream
 from tests.lab.waiting import poll_until
+from tests.releases import COMMITS
 from tests.support.dev import config_without_monitoring
 from warren.comparison.versions import checkout
 from warren.components.outputs import StackOutputs, parse_stack_outputs
@@ -139,7 +140,7 @@ def wait_for_replica(estate: Estate, project: Path) -> None:
     poll_until(lambda: read() > since, read)
 
 
-@pytest.mark.parametrize("release", ["c265b65", "0c26ba53"])
+@pytest.mark.parametrize("release", ["0.2.0", "0.3.0"])
 def test_upgrade_from_a_release_to_replication_loses_no_confirmed_message(
     tmp_path: Path, release: str
 ) -> None:
@@ -151,7 +152,7 @@ def test_upgrade_from_a_release_to_replication_loses_no_confirmed_message(
     lab.up(REGIONS)
 
     try:
-        with checkout(ROOT, release) as old:
+        with checkout(ROOT, COMMITS[release]) as old:
             warren(old, tmp_path, "up")
             before = read_outputs(old, tmp_path)
         estate = Estate(before, tmp_path)
@@ -191,7 +192,7 @@ def test_upgrade_with_the_automatic_failover_leaves_the_primary_open_and_the_rep
     stack["config"]["warren:regions"]["west"]["broker"] = {"replicas": 1}
     (tmp_path / "Pulumi.dev.yaml").write_text(yaml.safe_dump(stack), "utf-8")
     try:
-        with checkout(ROOT, "47a6f509") as old:
+        with checkout(ROOT, COMMITS["0.4.0"]) as old:
             warren(old, tmp_path, "up")
             estate = Estate(read_outputs(old, tmp_path), tmp_path)
         east, west = (LiveRegion(estate.outputs, name, tmp_path) for name in REGIONS)

@@ -140,7 +140,7 @@ def test_project_with_shadowing_folder_names_is_planned(wanted, tmp_path, reques
 
 def test_a_program_that_imports_components_is_planned(python, tmp_path):
     program = tmp_path / "program"
-    shutil.copytree(KEPT / "c265b65" / "own-program", program)
+    shutil.copytree(KEPT / "0.2.0" / "own-program", program)
     made = {step["type"] for step in planned(python, program)["steps"]}
     assert {"warren:region:Region", "orders:worker:Worker"} <= made
     ran(python, "-c", SAME_MODULES, cwd=tmp_path)

@@ -19,9 +19,6 @@ ValueRule = Callable[[str, str], str]
 _OLD_KEY_NAMES = {"max_connections": "connection_max", "max_channels_per_connection": "channel_max"}
 """Keys that were renamed in 4.3.1, by their new name (rabbit.schema)."""
 
-_STREAMS = "warren_replication_streams.erl"
-"""The plugin of release e3e7ab13 lacks this file, and replicates only queues."""
-
 
 def describe_configuration_change(change: ResourceChange) -> Iterator[Consequence]:
     """Yields the consequences of a change to the ConfigMap with a broker's files."""
@@ -44,10 +41,6 @@ def describe_configuration_change(change: ResourceChange) -> Iterator[Consequenc
             f"Inter-node TLS trusts {now} instead of {was}. "
             f"{CA_CHANGE_TRUSTS_BOTH if both else CA_CHANGE_SPLITS_CLUSTER}",
             is_dangerous=not both,
-        )
-    if _STREAMS in new and _STREAMS not in old:
-        yield Consequence(
-            "Other regions get the messages of this one's streams too, except what dr.exclude names."
         )
     removed_plugins = _enabled_plugins(old) - _enabled_plugins(new)
     if removed_plugins:

@@ -1,2 +1,0 @@
-name: small
-runtime: python
