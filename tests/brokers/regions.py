@@ -23,6 +23,9 @@ from warren.components.settings.models.links.replication import VHOST
 RELEASE = os.environ.get("WARREN_PLUGIN_OF")
 """A commit whose plugin the brokers run, to see that a test finds a fault that it had."""
 
+CONVERTING = "converting"
+"""A vhost of this name has `convert_classic_queues`."""
+
 _DIRECT = """
 warren_bed:direct(#{binary_to_atom(Key) => case Value of null -> none; _ -> Value end
                     || Key := Value <- Directive})
@@ -104,6 +107,7 @@ class Regions:
         region.set_parameter("warren_declared", declared)
         configuration = {"v": 1, "region": region.name, "vhost": VHOST, "peers": peers}
         configuration |= {"excluded": {"/": ["^local[.]"]}, "ordered": {"/": ["^ordered[.]"]}}
+        configuration["converting"] = [CONVERTING]
         region.set_parameter("warren_replication", json.dumps(configuration | more))
 
     def tell_role(self, region: Region, **directive: Any) -> None:

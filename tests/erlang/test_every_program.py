@@ -111,6 +111,7 @@ IN_A_BROKER = {
     *(f"warren_replication_{name}" for name in ("feed", "fifo", "logs", "metadata", "watcher")),
     *(f"warren_replication_{name}" for name in ("intake", "messages", "orphans", "session")),
     *(f"warren_replication_{name}" for name in ("claims", "dead_letters", "enqueue", "restore")),
+    *(f"warren_replication_{name}" for name in ("methods", "priorities", "routes", "usage")),
     *(
         f"warren_replication_{name}"
         for name in ("expiry", "order", "parameters", "role", "upgrade")

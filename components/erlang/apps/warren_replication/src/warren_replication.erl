@@ -12,12 +12,13 @@
 
 %% Milliseconds; less than the agent waits.
 -define(TIMEOUT, 1200).
+-define(INTERCEPTORS, [warren_replication_order, warren_replication_priorities]).
 
 -spec start(application:start_type(), term()) -> {ok, pid()} | {error, term()}.
 start(_, _) ->
     ok = warren_replication_members:start_system(),
     warren_replication_messages:load_atoms(),
-    warren_replication_order:install(),
+    install_interceptors(),
     case supervisor:start_link({local, ?MODULE}, ?MODULE, []) of
         {ok, Supervisor} -> {ok, Supervisor};
         Other -> {error, Other}
@@ -25,8 +26,20 @@ start(_, _) ->
 
 -spec stop(term()) -> ok.
 stop(_) ->
-    warren_replication_order:uninstall(),
+    uninstall_interceptors(),
     warren_replication_members:stop_system().
+
+-spec install_interceptors() -> ok.
+install_interceptors() ->
+    uninstall_interceptors(),
+    ok = code:ensure_modules_loaded(?INTERCEPTORS),
+    rabbit_msg_interceptor:add([{Module, #{}} || Module <- ?INTERCEPTORS]),
+    warren_replication_methods:install().
+
+-spec uninstall_interceptors() -> ok.
+uninstall_interceptors() ->
+    rabbit_msg_interceptor:remove([{Module, #{}} || Module <- ?INTERCEPTORS]),
+    warren_replication_methods:uninstall().
 
 -spec init([]) -> {ok, {supervisor:sup_flags(), [supervisor:child_spec()]}}.
 init([]) ->

@@ -9,9 +9,11 @@
 
 %% vhost: warren's own. peers: the URIs of each other region. excluded: by vhost, the patterns of the queues
 %% that are left out, or all; ordered: of those that keep their order. backed_up: the pattern of the queues
-%% whose messages this region backs up.
+%% whose messages this region backs up. converting: the vhosts that convert queues which ask for `classic`;
+%% none until all brokers know converted queues.
 -type config() :: #{region := binary(), vhost := binary(), peers := #{binary() => [binary()]},
-                    excluded := selection(), ordered := selection(), backed_up := none | binary()}.
+                    excluded := selection(), ordered := selection(), backed_up := none | binary(),
+                    converting := none | [binary()]}.
 -type selection() :: #{binary() => all | [binary()]}.
 
 -spec read() -> none | config().
@@ -23,7 +25,7 @@ decode(Text) ->
     #{<<"v">> := 1, <<"region">> := Region, <<"vhost">> := Vhost, <<"peers">> := Peers,
       <<"excluded">> := Excluded} = Json = json:decode(Text),
     #{region => Region, vhost => Vhost, peers => Peers, backed_up => maps:get(<<"backed_up">>, Json, none),
-      excluded => decode_selection(Excluded),
+      excluded => decode_selection(Excluded), converting => maps:get(<<"converting">>, Json, none),
       ordered => decode_selection(maps:get(<<"ordered">>, Json, #{}))}.
 
 -spec decode_selection(map()) -> selection().

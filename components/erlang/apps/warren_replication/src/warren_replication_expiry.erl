@@ -5,7 +5,7 @@
 %% process, whose end removes them.
 -module(warren_replication_expiry).
 
--export([run/1, consumer_tag/0]).
+-export([run/1, consumer_tag/0, is_expiring/1, touch_queue/1]).
 
 -type config() :: warren_replication_config:config().
 
@@ -65,15 +65,28 @@ await_events(Held, Until) ->
 add_consumers(Records, Held) ->
     IsOld = fun(Record) -> maps:get(amqqueue:get_name(Record), Held, false) end,
     {Old, New} = lists:partition(IsOld, Records),
-    Checkout = rabbit_fifo:make_checkout({consumer_tag(), self()}, {auto, {simple_prefetch, 0}},
-                                         #{ack => true, prefetch => 0, username => <<"warren">>,
-                                           args => [{<<"x-priority">>, long, ?PRIORITY}]}),
-    Add = fun(Record) ->
-                  Leader = warren_replication_enqueue:find_leader(Record),
-                  element(1, ra:process_command(Leader, Checkout, ?TIMEOUT)) =:= ok
-          end,
+    Checkout = make_checkout(),
+    Add = fun(Record) -> run_command(Checkout, Record) =:= ok end,
     Results = [true || _ <- Old] ++ warren_replication_parallel:map(Add, New, false),
     #{amqqueue:get_name(Record) => IsHeld || {Record, IsHeld} <- lists:zip(Old ++ New, Results)}.
+
+%% Starts a queue's time again, as a consumer that leaves does.
+-spec touch_queue(tuple()) -> ok | error | timeout.
+touch_queue(Record) ->
+    maybe
+        ok ?= run_command(make_checkout(), Record),
+        run_command(rabbit_fifo:make_checkout({consumer_tag(), self()}, remove, #{}), Record)
+    end.
+
+-spec make_checkout() -> tuple().
+make_checkout() ->
+    rabbit_fifo:make_checkout({consumer_tag(), self()}, {auto, {simple_prefetch, 0}},
+                              #{ack => true, prefetch => 0, username => <<"warren">>,
+                                args => [{<<"x-priority">>, long, ?PRIORITY}]}).
+
+-spec run_command(tuple(), Record :: tuple()) -> ok | error | timeout.
+run_command(Command, Record) ->
+    element(1, ra:process_command(warren_replication_enqueue:find_leader(Record), Command, ?TIMEOUT)).
 
 %% Any queue may get an expiry later, by a policy. A classic one that has expired in a standby was made again.
 -spec renew_queues(#{tuple() => boolean()}, config()) -> ok.
@@ -83,9 +96,11 @@ renew_queues(Held, Config) ->
     ok.
 
 -spec list_expiring(config()) -> [tuple()].
-list_expiring(Config) ->
-    [Record || Record <- list_queues(rabbit_quorum_queue, Config),
-               rabbit_queue_type_util:args_policy_lookup(<<"expires">>, fun min/2, Record) =/= undefined].
+list_expiring(Config) -> lists:filter(fun is_expiring/1, list_queues(rabbit_quorum_queue, Config)).
+
+-spec is_expiring(tuple()) -> boolean().
+is_expiring(Record) ->
+    rabbit_queue_type_util:args_policy_lookup(<<"expires">>, fun min/2, Record) =/= undefined.
 
 -spec list_queues(module(), config()) -> [tuple()].
 list_queues(Type, Config) ->

@@ -5,9 +5,10 @@
 %% here: unacknowledged, returned, delayed, or waiting to be dead-lettered. They are listed each time.
 -module(warren_replication_fifo).
 
--export([query/4, inspect/3, list_live/2, list_checked_out/4, list_dead_letters/2, read_overview/2]).
+-export([query/4, inspect/3, list_live/2, list_checked_out/4, list_dead_letters/2, read_overview/2,
+         read_usage/2]).
 
--export_type([question/0, inspection/0, entry/0, bucket/0, reason/0]).
+-export_type([question/0, inspection/0, entry/0, bucket/0, reason/0, usage/0]).
 
 -type index() :: warren_replication_ranges:index().
 -type ranges() :: warren_replication_ranges:ranges().
@@ -21,6 +22,8 @@
 -type inspection() :: #{heads := #{bucket() => index()}, edges := #{bucket() => index()}, loose := ranges(),
                         dead := #{reason() => ranges()}, page := [entry()], newest := index(),
                         unlisted := non_neg_integer(), _ => _}.
+%% consumers: the arguments of each application's. overdue: whether its x-expires has passed.
+-type usage() :: #{ready := non_neg_integer(), consumers := [list()], overdue := boolean()}.
 -type context() :: #{machine_version := non_neg_integer(), _ => _}.
 -type buckets() :: #{bucket() => {pos_integer(), Rear :: list(), Front :: list()}}.
 -type parts() :: {buckets(), Loose :: [entry()], Dead :: [{reason(), index()}]}.
@@ -167,3 +170,14 @@ read_overview(#{machine_version := Version}, State) ->
     Module = rabbit_fifo:which_module(Version),
     (Module:overview(State))#{tags => [element(2, Consumer)
                                        || _ := Consumer <- Module:query_consumers(State)]}.
+
+%% Whoever holds a message of a basic.get is a consumer to the queue, without a prefetch.
+-spec read_usage(context(), tuple()) -> usage().
+read_usage(#{machine_version := Version}, State) ->
+    Module = rabbit_fifo:which_module(Version),
+    #{ready => element(1, Module:query_stat(State)),
+      overdue => lists:keymember(spawn_deleter, 3, Module:tick(erlang:system_time(millisecond), State)),
+      consumers => [Arguments
+                    || _ := {_, Tag, _, Prefetch, _, Status, Arguments, _} <- Module:query_consumers(State),
+                       is_integer(Prefetch), Status =/= suspected_down,
+                       Tag =/= warren_replication_expiry:consumer_tag()]}.

@@ -4,7 +4,7 @@
 %% broker has a gate, which is shut before the region opens. While it is open, a message costs one lookup.
 -module(warren_replication_order).
 
--export([install/0, uninstall/0, run/1, intercept/4]).
+-export([run/1, intercept/4]).
 %% Called on the broker of the store's leader.
 -export([read_gate/1]).
 
@@ -18,19 +18,7 @@
 -define(TIMEOUT, 2000).
 %% Milliseconds for which publishers wait for a restore that does not begin, or of which nothing is known.
 -define(PATIENCE, 60_000).
-%% Exchanges of other types may store or draw a route, so they can't be asked beforehand.
--define(PURE, #{direct => rabbit_exchange_type_direct, topic => rabbit_exchange_type_topic,
-                headers => rabbit_exchange_type_headers}).
 
--spec install() -> ok.
-install() ->
-    uninstall(),
-    rabbit_msg_interceptor:add([{?MODULE, #{}}]).
-
--spec uninstall() -> ok.
-uninstall() -> rabbit_msg_interceptor:remove([{?MODULE, #{}}]).
-
-%% The table ends with this process, and the gate is open without it.
 -spec run(config()) -> no_return().
 run(Config) ->
     ?MODULE = ets:new(?MODULE, [named_table, {read_concurrency, true}]),
@@ -92,35 +80,8 @@ has_to_wait(all, Vhost, Message) ->
     warren_replication_config:is_vhost_included(Vhost, Config)
         andalso warren_replication_role:find_server(Region) =:= Region andalso
         lists:any(fun(Queue) -> warren_replication_config:is_ordered(Queue, Config) end,
-                  [Queue || Name <- list_targets(Vhost, Message),
+                  [Queue || Name <- warren_replication_routes:list_targets(Vhost, Message),
                             #{type := quorum} = Queue <- [warren_replication_queues:find(Vhost, Name)]]);
 has_to_wait(Names, Vhost, Message) ->
-    lists:any(fun(Name) -> is_map_key({Vhost, Name}, Names) end, list_targets(Vhost, Message)).
-
-%% Returns the names of the queues that a message may reach.
--spec list_targets(binary(), tuple()) -> [binary()].
-list_targets(Vhost, Message) ->
-    case mc:exchange(Message) of
-        <<>> -> mc:routing_keys(Message);
-        Exchange -> follow_routes([rabbit_misc:r(Vhost, exchange, Exchange)], Message, [])
-    end.
-
--spec follow_routes([tuple()], tuple(), Seen :: [tuple()]) -> [binary()].
-follow_routes([], _, _) -> [];
-follow_routes([{resource, _, queue, Name} | Rest], Message, Seen) ->
-    [Name | follow_routes(Rest, Message, Seen)];
-follow_routes([Name | Rest], Message, Seen) ->
-    Next = [Destination || not lists:member(Name, Seen), {ok, Exchange} <- [rabbit_exchange:lookup(Name)],
-                           Destination <- list_destinations(Name, Exchange, Message)],
-    follow_routes(Next ++ Rest, Message, [Name | Seen]).
-
--spec list_destinations(tuple(), tuple(), tuple()) -> [tuple()].
-list_destinations(Name, Exchange, Message) ->
-    [{type, Type}] = rabbit_exchange:info(Exchange, [type]),
-    Routed = case ?PURE of
-                 #{Type := Module} -> Module:route(Exchange, Message, #{});
-                 _ -> [Destination || {binding, _, _, Destination, _} <- rabbit_binding:list_for_source(Name)]
-             end,
-    Key = <<"alternate-exchange">>,
-    Routed ++ [rabbit_misc:r(Name, exchange, Other)
-               || Routed =:= [], <<Other/binary>> <- [rabbit_policy:get_arg(Key, Key, Exchange)]].
+    lists:any(fun(Name) -> is_map_key({Vhost, Name}, Names) end,
+              warren_replication_routes:list_targets(Vhost, Message)).
