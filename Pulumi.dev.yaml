@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=schema/warren.schema.json
 # Two regions of RabbitMQ on this machine, each with a replica of the other, in the lab that `make up` starts.
 # For Kubernetes clusters of your own (kind, k3d, any cloud), `warren init` writes a stack file:
-# docs/own-clusters.md.
+# docs/own-project.md#your-own-clusters.
 config:
   warren:domain: rabbit.lab
   warren:lab:

@@ -36,50 +36,30 @@ nav:
   - Start:
       - Tutorial: tutorial.md
       - Comparison: comparison.md
-      - Your own clusters: own-clusters.md
-      - Clouds: clouds.md
-      - AWS: aws.md
-      - Azure: azure.md
-      - Google Cloud: gcp.md
-      - Your own network: own-network.md
-      - Import: import.md
-      - Migration: migration.md
       - Your own project: own-project.md
-  - Guides:
-      - Daily tasks: daily-tasks.md
-      - Disaster recovery: disaster-recovery.md
-      - Automatic failover: automatic-failover.md
-      - Replication of queues: replication.md
-      - DNS: dns.md
+      - Clouds: clouds.md
+      - Import: import.md
+  - Set up:
+      - Applications: applications.md
       - Frameworks: frameworks.md
-      - Backup and restore: backup.md
-      - Troubleshooting: troubleshooting.md
-      - Health checks: health.md
-      - Load tests: load.md
-      - Leftovers: leftovers.md
-      - Maintenance: maintenance.md
-      - Leaked secrets: leaked-secrets.md
-      - Upgrading: upgrading.md
-      - RabbitMQ's own settings: rabbitmq.md
-      - External clusters: external.md
-      - Pods: pods.md
-      - Your own certificate: certificates.md
-      - Autoscaling: autoscaling.md
-      - Dashboards: dashboards.md
-      - Service mesh: mesh.md
-      - Component provider: component-provider.md
-  - Reference:
-      - Glossary: glossary.md
-      - Configuration: configuration.md
-      - Alerts: alerts.md
+      - Replication: replication.md
+      - Automatic failover: automatic-failover.md
       - Links: links.md
-      - Guards: guards.md
-      - Checks: checks.md
-      - Benchmarks: benchmarks.md
-  - How it works:
-      - Architecture: architecture.md
-      - Engines: engines.md
-      - Fencing: fencing.md
-      - Standby copies: replay.md
-      - Agent: agent.md
+      - Brokers: rabbitmq.md
       - Security: security.md
+  - Operate:
+      - Changes: changes.md
+      - Monitoring: monitoring.md
+      - Maintenance: maintenance.md
+      - Backup: backup.md
+      - Upgrading: upgrading.md
+  - Repair:
+      - Disaster recovery: disaster-recovery.md
+      - Alerts: alerts.md
+      - Troubleshooting: troubleshooting.md
+  - Look up:
+      - Configuration: configuration.md
+      - Fencing: fencing.md
+      - Architecture: architecture.md
+      - Benchmarks: benchmarks.md
+      - Standby copies: replay.md

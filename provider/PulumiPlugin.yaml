@@ -1,4 +1,4 @@
-# The estate as a component for programs in any Pulumi language: docs/component-provider.md.
+# The estate as a component for programs in any Pulumi language: docs/own-project.md#other-pulumi-languages.
 runtime:
   name: python
   options:

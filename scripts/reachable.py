@@ -15,7 +15,7 @@ import yaml
 
 REMEDY = (
     "give the repository a variable RUNNER with the label of a runner whose addresses api.authorized names "
-    "(docs/clouds.md, Pipelines)"
+    "(docs/changes.md#pipelines)"
 )
 
 

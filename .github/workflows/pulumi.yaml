@@ -76,7 +76,7 @@ jobs:
           role-to-assume: ${{ vars.AWS_ROLE }}
           aws-region: ${{ vars.AWS_REGION }}
           role-session-name: warren-${{ github.run_id }}
-          role-duration-seconds: 7200 # an IAM role allows 3600 unless told (docs/aws.md)
+          role-duration-seconds: 7200 # an IAM role allows 3600 unless told (docs/clouds.md#aws)
 
       - name: Sign in to Azure
         if: vars.AZURE_CLIENT != ''

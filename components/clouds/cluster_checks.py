@@ -19,7 +19,7 @@ from warren.components.settings.models.clouds.versions import (
 )
 
 NETWORK_CHANGE_REMEDY = (
-    "undo the change, and add a region in the other network instead (docs/own-network.md)"
+    "undo the change, and add a region in the other network instead (docs/clouds.md)"
 )
 """The remedy for a change of a cluster's network."""
 

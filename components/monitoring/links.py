@@ -4,7 +4,7 @@ Each region's Prometheus scrapes only its own region, so that it works when the 
 therefore sees one end of a link. An alert names the other end in the label `peer`, and is inhibited by
 the alert that this peer is unreachable.
 
-The metrics come from the agent (docs/agent.md), and from RabbitMQ's counts of federation links and
+The metrics come from the agent (docs/monitoring.md), and from RabbitMQ's counts of federation links and
 shovels.
 """
 

@@ -28,7 +28,7 @@ context = Context(
 )
 refuse_large(context, settings)
 
-# Nothing in this block is deployed if it would lose messages unasked (docs/guards.md).
+# Nothing in this block is deployed if it would lose messages unasked (docs/changes.md#guards).
 with guard_update(context, settings) as guarded:
     # What all regions share.
     authority = CertificateAuthority(

@@ -13,6 +13,36 @@ from warren.cli.common import exit_with_error, print_result
 from warren.runtime.shipped import locate_shipped_folder
 from warren.runtime.suggestions import suggest_command
 
+MOVED_PAGES = {
+    "agent": "architecture",
+    "autoscaling": "maintenance",
+    "aws": "clouds",
+    "azure": "clouds",
+    "certificates": "applications",
+    "checks": "changes",
+    "component-provider": "own-project",
+    "daily-tasks": "README",
+    "dashboards": "monitoring",
+    "dns": "applications",
+    "engines": "own-project",
+    "external": "links",
+    "gcp": "clouds",
+    "glossary": "README",
+    "guards": "changes",
+    "health": "troubleshooting",
+    "leaked-secrets": "security",
+    "leftovers": "replay",
+    "load": "monitoring",
+    "mesh": "rabbitmq",
+    "migration": "import",
+    "own-clusters": "own-project",
+    "own-network": "clouds",
+    "pods": "rabbitmq",
+    "roles": "fencing",
+    "warden": "architecture",
+}
+"""Maps the pages of earlier releases to the pages that have their content now."""
+
 
 def docs(
     page: Annotated[
@@ -31,6 +61,7 @@ def docs(
         )
         return
     name = page.partition("#")[0].removeprefix("docs/").removesuffix(".md")
+    name = MOVED_PAGES.get(name, name)
     if name not in pages:
         near = difflib.get_close_matches(name, pages, 1)
         meant = f" Did you mean '{near[0]}'?" if near else ""

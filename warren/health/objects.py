@@ -16,7 +16,7 @@ Failed = Iterator[tuple[Check, str]]
 RECENT_SECONDS = 3600
 """For so long a container's crash is a finding."""
 
-_PAGE = "health#kubernetes-objects"
+_PAGE = "troubleshooting#health-checks"
 _MISSING = Check(
     "missing",
     "critical",

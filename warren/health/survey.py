@@ -45,7 +45,7 @@ _UNREADABLE = Check(
     "access",
     "warning",
     "Check your rights in the cluster, and run the command again.",
-    "health#rights",
+    "troubleshooting#health-checks",
 )
 _REFUSED = Check(
     "login",
@@ -53,7 +53,7 @@ _REFUSED = Check(
     lambda _: (
         f"Run `{suggest_command('warren up')}`, which restores the administrator and its Secret."
     ),
-    "health#rights",
+    "troubleshooting#health-checks",
 )
 _LOST = Check(
     "lost",

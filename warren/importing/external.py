@@ -104,7 +104,8 @@ def convert_parameters(
             result.setdefault(section, {})[name] = settings
             if rest := [key for key in value if value[key] != _FIXED_VALUES.get(key)]:
                 notes.add_change(
-                    parameter_loc, f"with warren's own {', '.join(rest)}: docs/external.md"
+                    parameter_loc,
+                    f"with warren's own {', '.join(rest)}: docs/links.md#external-clusters",
                 )
             if "external" in settings.get("source", settings):
                 policies = ", with the policies that name it," if section == "upstreams" else ""
@@ -211,7 +212,7 @@ def _convert_uri(
         return settings
     if not uri.username or not uri.password:
         raise _LeftOutError(
-            "its URI has no user and password; declare it with them: docs/external.md"
+            "its URI has no user and password; declare it with them: docs/links.md#external-clusters"
         )
     cluster = {
         "uri": f"{uri.scheme}://{uri.netloc.rpartition('@')[2]}",

@@ -33,7 +33,7 @@ _LEFT_OUT_REASONS = {
         "",
     ),
     "image": "brokers run RabbitMQ's official image; for another one write broker.image",
-    "metrics": "monitoring is under warren:monitoring: docs/alerts.md",
+    "metrics": "monitoring is under warren:monitoring: docs/monitoring.md",
     "networkPolicy": "warren writes the network policies",
     "pdb": "warren makes a PodDisruptionBudget",
     "clustering": "warren sets how brokers find each other",
@@ -50,9 +50,9 @@ _LEFT_OUT_REASONS = {
     "advancedConfiguration": "Erlang terms can't be imported; write them as keys of rabbitmq.conf",
     "ldap": "see broker.authentication in docs/configuration.md",
     "global": "only its storage class is needed",
-    "tls": "for a certificate of your own write broker.certificate: docs/certificates.md",
-    "extraEnvVarsCM": "name each variable under broker.pods.env: docs/pods.md",
-    "extraEnvVarsSecret": "name each variable under broker.pods.env: docs/pods.md",
+    "tls": "for a certificate of your own write broker.certificate: docs/applications.md",
+    "extraEnvVarsCM": "name each variable under broker.pods.env: docs/rabbitmq.md",
+    "extraEnvVarsSecret": "name each variable under broker.pods.env: docs/rabbitmq.md",
 }
 
 
@@ -206,7 +206,7 @@ def _convert_tls(tls: Item, broker: Item, notes: Notes) -> None:
         "failIfNoPeerCert": "clients may also log in with a password alone, as warren's commands do",
         **dict.fromkeys(
             ("serverCertificate", "serverKey"),
-            "put it into a Secret, and write broker.certificate: docs/certificates.md",
+            "put it into a Secret, and write broker.certificate: docs/applications.md",
         ),
     }
     kubernetes_fields.note_unconverted_keys(tls, reasons, "auth.tls.", notes)

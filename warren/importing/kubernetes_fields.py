@@ -131,12 +131,14 @@ def usable_entries(values: Any, path: str, setting: str, notes: Notes) -> Item:
     for name, given in mapping_at(values).items():
         value = json.dumps(given) if isinstance(given, bool | int | float) else given
         if is_credential(str(name), value):
-            reason = "it looks like a secret; put it into a Kubernetes Secret: docs/pods.md"
+            reason = (
+                "it looks like a secret; put it into a Kubernetes Secret: docs/rabbitmq.md#pods"
+            )
         elif "{{" in str(value) or (is_placeholder(value) and "$(" not in value):
             # Kubernetes itself expands $(NAME) in variables.
             reason = f"it is a template; write its value under {setting}"
         elif str(name).startswith("prometheus.io/"):
-            reason = "monitoring is under warren:monitoring: docs/alerts.md"
+            reason = "monitoring is under warren:monitoring: docs/monitoring.md"
         else:
             usable[str(name)] = value
             continue
@@ -168,7 +170,7 @@ def convert_environment(variables: Any, path: str, broker: Item, notes: Notes) -
             )
         else:
             notes.add_omission(
-                f"{path}: {name}", "warren has no such source of variables: docs/pods.md"
+                f"{path}: {name}", "warren has no such source of variables: docs/rabbitmq.md#pods"
             )
     add_pod_entries("env", values, path, broker, notes)
 
@@ -205,7 +207,7 @@ def convert_certificate(secret: Any, broker: Item, notes: Notes) -> None:
     notes.add_change(
         ("broker", "certificate"),
         f"copy the Secret to the brokers' namespace in each region, as {name}; add the host names that "
-        "applications use as names, and a private CA as ca: docs/certificates.md",
+        "applications use as names, and a private CA as ca: docs/applications.md#your-own-certificate",
     )
 
 
@@ -219,7 +221,7 @@ def convert_client_ca(secret: Any, broker: Item, notes: Notes) -> None:
         f"put the CA as ca.crt into the Secret {unreserved_secret_name(secret)} in the brokers' "
         "namespace in each "
         "region. Its certificates are optional, and log in without a password as the application user of "
-        "their common name: docs/certificates.md",
+        "their common name: docs/applications.md#your-own-certificate",
     )
 
 

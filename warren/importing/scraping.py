@@ -35,7 +35,7 @@ def drop_unserved_targets(given: Any, path: str, notes: Notes) -> Any:
                 f"{path}: {key}",
                 f"brokers do not serve port {port}. Metrics are on port {OWN_PORTS['metrics']}, by TLS, for "
                 'namespaces with the label warren/metrics: "true"; see also warren:monitoring in '
-                "docs/alerts.md",
+                "docs/monitoring.md",
             )
         else:
             remaining[key] = value

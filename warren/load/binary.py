@@ -14,7 +14,9 @@ from warren.runtime.progress import Progress
 
 SOURCE = Path(__file__).parent / "go"
 
-_ELSEWHERE = "or give a client that was compiled elsewhere with --client: docs/load.md."
+_ELSEWHERE = (
+    "or give a client that was compiled elsewhere with --client: docs/monitoring.md#load-tests."
+)
 
 
 def build_client(

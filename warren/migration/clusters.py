@@ -49,7 +49,7 @@ class OldCluster:
             raise WarrenError(
                 "The running stack has no migration.",
                 "Write the old cluster under warren:external, its name under warren:migration and its vhosts "
-                f"under warren:topology, then run `{suggest_command('warren up')}`: docs/migration.md.",
+                f"under warren:topology, then run `{suggest_command('warren up')}`: docs/import.md.",
                 2,
             )
         self.name: str = declared["from"]

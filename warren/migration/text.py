@@ -101,7 +101,7 @@ def advise_next_step(state: MigrationState, command: str) -> str:
     advice: list[tuple[object, str]] = [
         (
             any(queue.fault for queue in state.queues),
-            f"some links do not run, and keep trying. Check warren:external.{old}: docs/external.md",
+            f"some links do not run, and keep trying. Check warren:external.{old}: docs/links.md",
         ),
         (state.phase == "stopped", f"to let consumers move: {command} start"),
         (

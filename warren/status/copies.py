@@ -165,7 +165,7 @@ def describe_unlinked_standbys(
     """Yields what `status` says of standbys without any link, whether or not the stack declares queues."""
     for name in standbys:
         if not any(name in (link.from_, link.to) for link in links):
-            yield f"standby {name} protects nothing, since it has no link (docs/links.md)"
+            yield f"standby {name} protects nothing, since it has no link (docs/replay.md)"
 
 
 def _get_depth(copy: CopiedExchange, queue: str, depths: Depths) -> int | None:

@@ -58,5 +58,5 @@ def list_stopped_links(management: Management, document: Item) -> list[str]:
             what = "federation from upstream"
             reports = [link for link in links if (link["vhost"], link["upstream"]) == (vhost, name)]
         if why := next(filter(None, map(explain_fault, reports)), ""):
-            found.append(f"{what} {name} in vhost {vhost} does not run ({why}): docs/external.md")
+            found.append(f"{what} {name} in vhost {vhost} does not run ({why}): docs/links.md")
     return found

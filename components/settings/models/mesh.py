@@ -86,5 +86,5 @@ class Mesh(Model):
 
     istio: Istio | None = Field(
         default=None,
-        description="Istio; `{}` for all defaults. See docs/mesh.md.",
+        description="Istio; `{}` for all defaults. See docs/rabbitmq.md#service-mesh.",
     )

@@ -1,4 +1,4 @@
-"""A RabbitMQ 3.10 moves in under load, by the commands of docs/migration.md; then it stands for a partner's.
+"""A RabbitMQ 3.10 moves in under load, by the commands of docs/import.md; then it stands for a partner's.
 
 The tests build on one another, in their order.
 """

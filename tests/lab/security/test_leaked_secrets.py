@@ -1,4 +1,4 @@
-"""What `docs/leaked-secrets.md` says of passwords: old ones are refused, and who was in is put out.
+"""What `docs/security.md#leaked-secrets` says of passwords: old ones are refused, and who was in is put out.
 
 Links' certificates are tried in `test_link_rights.py`.
 """

@@ -31,7 +31,7 @@ from warren.components.settings.models.clouds.load_balancer import AWS_SUBNETS
 from warren.components.settings.rules.warnings import list_warnings
 from warren.plan import arguments
 
-PAGE = (ROOT / "docs" / "own-network.md").read_text("utf-8")
+PAGE = (ROOT / "docs" / "clouds.md").read_text("utf-8")
 EXAMPLES = re.findall(r"```yaml\n(network:.*?)```", PAGE, re.DOTALL)
 NETWORKS = dict(zip(CLOUDS, map(yaml.safe_load, EXAMPLES), strict=True))
 AWS, AZURE, GCP = (NETWORKS[cloud]["network"]["existing"] for cloud in CLOUDS)

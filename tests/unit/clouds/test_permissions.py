@@ -11,6 +11,7 @@ from functools import cache
 import pytest
 
 from tests.support.environments import tool_environment
+from tests.support.pages import CLOUD_TITLES, read_section
 from tests.unit.clouds.regions import region, values
 from tests.unit.clouds.stacks import ROOT
 from tests.unit.clouds.test_backup_buckets import MANAGED, register_pair
@@ -20,9 +21,8 @@ from warren.components.settings import parse
 from warren.plan.aws_policy import build_aws_policy
 
 ACCOUNT = region("aws")["account"]
-PAGES = {
-    name: (ROOT / "docs" / f"{name}.md").read_text("utf-8")
-    for name in ("clouds", "aws", "azure", "gcp")
+PAGES = {"clouds": read_section("docs/clouds.md", "First deployment")} | {
+    cloud: read_section("docs/clouds.md", title) for cloud, title in CLOUD_TITLES.items()
 }
 KINDS = {
     "AccessPolicyAssociation": ["eks::AccessEntry"],

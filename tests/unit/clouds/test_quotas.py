@@ -5,6 +5,7 @@ from functools import cache
 
 import pytest
 
+from tests.support.pages import CLOUD_TITLES, read_section
 from tests.support.recorder import record
 from tests.unit.clouds.regions import region, values
 from tests.unit.clouds.stacks import ROOT
@@ -34,7 +35,7 @@ def needs(cloud, machine=None):
 
 @pytest.mark.parametrize("cloud", CLOUDS)
 def test_documented_quotas_match_the_plan(cloud: str) -> None:
-    part = (ROOT / "docs" / f"{cloud}.md").read_text("utf-8")
+    part = read_section("docs/clouds.md", CLOUD_TITLES[cloud])
     (quotas,) = re.findall(r"^\d\. (Quotas of the .*(?:\n   .*)*)", part, re.MULTILINE)
     assert len(needs(cloud)) >= 2
     assert [need for need in needs(cloud) if need not in " ".join(quotas.split())] == []

@@ -8,6 +8,7 @@ from pathlib import Path
 import yaml
 
 from examples.finance.budget import AIM, BROKERS, FIRST_CONFIRM, YEAR, away, budget, text
+from tests.support.pages import read_section
 
 ROOT = Path(__file__).parents[3]
 FOLDER = ROOT / "examples" / "finance"
@@ -31,6 +32,7 @@ def test_budget_assumptions_match_the_finance_stack() -> None:
 
 
 def test_budgeted_failover_time_covers_the_benchmark() -> None:
-    measured = re.findall(r"rto_s=([\d.]+)", (ROOT / "docs" / "benchmarks.md").read_text("utf-8"))
+    section = read_section("docs/benchmarks.md", "Failover")
+    measured = re.findall(r"to the first confirm.* to ([\d.]+) s \|", section)
     assert measured
     assert max(float(seconds) for seconds in measured) <= FIRST_CONFIRM

@@ -11,6 +11,7 @@ import pytest
 import yaml
 
 from scripts import schema
+from tests.support.pages import read_section
 from warren.components.settings import SettingsError, parse
 
 ROOT = Path(__file__).parents[3]
@@ -19,8 +20,9 @@ DOCUMENTS = (
     "CONTRIBUTING.md",
     "docs/architecture.md",
     "docs/configuration.md",
-    "docs/engines.md",
-    "docs/own-clusters.md",
+    "docs/changes.md",
+    "docs/clouds.md",
+    "docs/own-project.md",
     "lab/README.md",
 )
 INDEX = "docs/README.md"
@@ -73,6 +75,22 @@ def test_the_index_has_every_page() -> None:
     listed = re.findall(r"^\| \[[^]]+\]\(([^)]+)\)", read(INDEX), re.M)
     assert pages <= set(listed)
     assert len(listed) == len(set(listed))
+
+
+def test_the_readme_links_to_every_page() -> None:
+    pages = {page.name for page in (ROOT / "docs").glob("*.md")}
+    listed = re.findall(r"\(docs/([^)]+)\)", read_section("README.md", "Documentation"))
+    assert set(listed) == pages
+
+
+def test_the_architecture_names_erlang_code_that_exists() -> None:
+    applications = ROOT / "components" / "erlang" / "apps"
+    modules = list(applications.glob("*/src/*.erl"))
+    known = {module.stem for module in modules} | {module.parts[-3] for module in modules}
+    for title in ("Code", "Walks through the code"):
+        names = set(re.findall(r"`(warren_\w+)`", read_section("docs/architecture.md", title)))
+        assert names
+        assert names <= known
 
 
 def test_folders_in_the_picture_exist() -> None:

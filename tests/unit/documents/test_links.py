@@ -7,6 +7,10 @@ import re
 from pathlib import Path
 
 import pytest
+from typer.testing import CliRunner
+
+from warren.cli.app import app
+from warren.cli.docs import MOVED_PAGES
 
 ROOT = Path(__file__).parents[3]
 PAGES = [
@@ -59,3 +63,34 @@ def test_links_resolve_to_files_and_headings(page: Path) -> None:
 def test_broken_link_is_detected() -> None:
     text = "[a](docs/no.md) [b](docs/links.md#no) [c](#no) [d](docs/links.md) [e](https://a.test#b)"
     assert broken(ROOT / "README.md", text) == ["docs/no.md", "docs/links.md#no", "#no"]
+
+
+@pytest.mark.parametrize(
+    "folder",
+    [
+        ".github",
+        "benchmarks",
+        "components",
+        "examples",
+        "policies",
+        "provider",
+        "scripts",
+        "warren",
+    ],
+)
+def test_pages_named_in_source_exist(folder: str) -> None:
+    links = [
+        f"[page]({reference})"
+        for file in (ROOT / folder).rglob("*")
+        if file.suffix in (".py", ".erl", ".yaml")
+        for reference in re.findall(r"docs/[\w-]+\.md(?:#[\w-]+)?", file.read_text("utf-8"))
+    ]
+    assert links
+    assert broken(ROOT / "README.md", " ".join(links)) == []
+
+
+@pytest.mark.parametrize(("old", "new"), MOVED_PAGES.items())
+def test_docs_command_opens_a_moved_page_by_its_old_name(old: str, new: str) -> None:
+    assert not (ROOT / "docs" / f"{old}.md").exists()
+    result = CliRunner().invoke(app, ["docs", f"docs/{old}.md"])
+    assert result.stdout.strip() == (ROOT / "docs" / f"{new}.md").read_text("utf-8").strip()

@@ -3,7 +3,14 @@
 from __future__ import annotations
 
 import re
+import shutil
+import subprocess
+import sys
 from pathlib import Path
+
+import yaml
+
+from tests.support.pages import read_blocks
 
 ROOT = Path(__file__).parents[3]
 README = (ROOT / "README.md").read_text("utf-8")
@@ -23,3 +30,27 @@ def test_the_comment_shown_is_the_golden_one() -> None:
     assert len(shown) > 5
     assert [line for line in shown if line not in golden] == []
     assert shown[0] == golden[0]
+
+
+def plan_stack(directory: Path, stack_file: str) -> str:
+    """Plans a stack file with no other files than the two that the README names."""
+    for name in ("Pulumi.yaml", "__main__.py"):
+        shutil.copy(ROOT / name, directory)
+    (directory / "Pulumi.shop.yaml").write_text(stack_file)
+    command = [sys.executable, "-m", "warren", "plan", "--stack", "shop", "--cwd", directory]
+    done = subprocess.run(
+        [*command, "--json"], cwd=ROOT, capture_output=True, text=True, check=False
+    )
+    assert done.returncode == 0, done.stdout + done.stderr
+    return done.stdout
+
+
+def test_the_first_stack_file_plans_with_a_name_for_applications(tmp_path: Path) -> None:
+    assert "amqp.rabbit.example.com" in plan_stack(tmp_path, read_blocks("README.md", "yaml")[0])
+
+
+def test_the_links_plan_in_the_first_stack_file(tmp_path: Path) -> None:
+    first, links = (yaml.safe_load(block)["config"] for block in read_blocks("README.md", "yaml"))
+    plan = plan_stack(tmp_path, yaml.safe_dump({"config": first | links}))
+    assert "east.west:shop:federation" in plan
+    assert "west.east:shop:shovel" in plan

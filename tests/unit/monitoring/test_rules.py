@@ -112,9 +112,9 @@ def test_every_selector_has_a_job_label() -> None:
             assert "job=" in labels, f"{name} in {expr}"
 
 
-def sections() -> dict[str, str]:
-    """Sections of docs/alerts.md, by title."""
-    page = (ROOT / "docs" / "alerts.md").read_text("utf-8")
+def sections(name: str = "alerts.md") -> dict[str, str]:
+    """Returns the sections of a page, by title."""
+    page = (ROOT / "docs" / name).read_text("utf-8")
     parts = re.split(r"^### (.+)$", page, flags=re.M)[1:]
     titles = parts[::2]
     assert sorted(set(titles)) == sorted(titles), "a section stands there twice"
@@ -128,6 +128,8 @@ def test_every_alert_has_a_section_and_every_section_an_alert() -> None:
 @pytest.mark.parametrize("name", sorted(alerts()))
 def test_alert_links_to_a_section_with_the_same_text(name: str) -> None:
     alert, section = alerts()[name], " ".join(sections()[name].split())
+    if section.startswith(f"See [standby copies](replay.md#{name.lower()})."):
+        section = " ".join(sections("replay.md")[name].split())
     after = "at once" if alert.duration == "0s" else f"after {alert.duration}"
     assert section.startswith(f"*{alert.severity}*, {after}."), section[:60]
     assert alert.meaning in section

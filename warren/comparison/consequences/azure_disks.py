@@ -12,7 +12,7 @@ Resource = Mapping[str, Any]
 CLUSTER_DELETED = (
     "The Kubernetes cluster is deleted with all its brokers, and with every disk in its node resource "
     "group, even with reclaim policy Retain. Only disks in the region's resource group stay, while that "
-    "group does. docs/azure.md, Disks on Azure, shows where yours are."
+    "group does. docs/clouds.md#disks-on-azure shows where yours are."
 )
 
 _GROUP = "resourceGroup"
@@ -42,7 +42,7 @@ def describe_disk_groups(
             yield Consequence(
                 f"{name}: its disks stay in AKS' node resource group, and are deleted with the cluster "
                 "even with reclaim policy Retain. After this update, write storage.resource_group: region "
-                "for new disks (docs/azure.md, Disks on Azure)."
+                "for new disks (docs/clouds.md#disks-on-azure)."
             )
         elif not is_kept and has and (was_kept or not had):
             yield Consequence(

@@ -113,7 +113,7 @@ def _warn_of_subnet_move(change: ResourceChange) -> Iterator[Consequence]:
     if change.changes_matching(path):
         yield Consequence(
             f"It moves to other subnets: {outcome}. Add a region in the other network instead, and "
-            "switch over (docs/own-network.md).",
+            "switch over (docs/clouds.md#your-own-network).",
             is_dangerous=True,
         )
 
@@ -250,7 +250,7 @@ def _warn_of_version_change(change: ResourceChange) -> Iterator[Consequence]:
         elif len(was) == len(now) == 2 and now > was and _has_auto_upgrade(change.old):
             yield Consequence(
                 f"Kubernetes {item.old} -> {item.new}: AKS refuses this while auto-upgrade is on. "
-                "First run an `up` with upgrade_channel: none (docs/azure.md, Upgrades)."
+                "First run an `up` with upgrade_channel: none (docs/clouds.md#upgrades-on-azure)."
             )
 
 
@@ -276,7 +276,7 @@ def _warn_of_aks_limits(change: ResourceChange) -> Iterator[Consequence]:
     if change.changes_matching(r"kubernetesVersion$"):
         yield Consequence(
             "The system node pool keeps its version. Upgrade it afterwards with `az aks nodepool "
-            "upgrade --name system` (docs/azure.md, Upgrades)."
+            "upgrade --name system` (docs/clouds.md#upgrades-on-azure)."
         )
 
 

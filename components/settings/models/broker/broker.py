@@ -132,16 +132,16 @@ class Broker(Model):
     placement: Placement = Field(default_factory=Placement, description="Scheduling.")
     pods: Pods = Field(
         default_factory=Pods,
-        description="Annotations, labels, environment and security context of every pod (docs/pods.md).",
+        description="Annotations, labels, environment and security context of every pod (docs/rabbitmq.md).",
     )
     certificate: OwnCertificate | None = Field(
         default=None,
         description="Server certificate for applications, from your Secret or by cert-manager "
-        "(docs/certificates.md); from the stack's CA by default.",
+        "(docs/applications.md); from the stack's CA by default.",
     )
     client_ca: ClientCa | None = Field(
         default=None,
-        description="Your CA for applications' client certificates (docs/certificates.md); none by default.",
+        description="Your CA for applications' client certificates (docs/applications.md); none by default.",
     )
     service: Service = Field(
         default_factory=Service,

@@ -28,7 +28,7 @@ check_queue(Client, #{<<"vhost">> := Vhost, <<"name">> := Name} = Queue) ->
                     warren_topology_log:info(
                       "KEPT queue ~ts in vhost ~ts, which was made before such queues had one "
                       "consumer at a time: after a short cut of its link, messages may come to the "
-                      "copy behind newer ones. docs/links.md says how it is made anew.", [Name, Vhost])
+                      "copy behind newer ones. docs/replay.md says how it is made anew.", [Name, Vhost])
             end
     end.
 

@@ -1,0 +1,70 @@
+"""The README's first stack file and its three jobs run as written, with the real `pulumi` on a lab."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+import yaml
+
+from tests.pulumi.conftest import REGIONS, needs_pulumi, needs_root
+from tests.pulumi.team import Team
+from tests.support.dev import config_without_monitoring
+from tests.support.pages import read_blocks
+from tests.support.patience import PATIENCE
+from warren.lab.api import Lab
+
+pytestmark = [pytest.mark.engine, needs_pulumi, needs_root]
+
+CLIENT = f"timeout {PATIENCE} .venv/bin/python -m examples.client"
+
+
+def build_stack_file(kubeconfig: Path) -> str:
+    """Returns the README's stack file with the lab's clusters, addresses, images and small brokers."""
+    config = yaml.safe_load(read_blocks("README.md", "yaml")[0])["config"]
+    dev = config_without_monitoring()
+    config["warren:broker"] |= dev["warren:broker"] | {"replicas": 1}
+    config["warren:naming"] = dev["warren:naming"] | config["warren:naming"]
+    for name, region in config["warren:regions"].items():
+        region.update(context=f"lab-{name}", kubeconfig=str(kubeconfig))
+        del region["egress"]
+    return yaml.safe_dump({"config": config})
+
+
+@pytest.fixture
+def team(tmp_path: Path) -> Iterator[Team]:
+    # The test ends with a region cut off, so it can't share the other tests' lab.
+    lab = Lab(tmp_path / "lab")
+    try:
+        lab.up(REGIONS)
+        team = Team(tmp_path, lab)
+        team.environment["PULUMI_SKIP_CONFIRMATIONS"] = "true"
+        (team.directory / "Pulumi.shop.yaml").write_text(build_stack_file(lab.kubeconfig))
+        yield team
+    finally:
+        lab.down()
+
+
+def test_readme_deploys_previews_and_fails_over(team: Team) -> None:
+    deploy, preview, fail_over = read_blocks("README.md", "sh")[0].split("\n\n")
+
+    team.run(deploy)
+    team.run(".venv/bin/warren status --stack shop --wait")
+    team.read_outputs()
+    for user in ("producer", "consumer"):
+        team.run(
+            f".venv/bin/warren client --stack shop --user {user} --json --show-secrets > {user}.json"
+        )
+    assert "amqp.rabbit.example.com" in (team.directory / "consumer.json").read_text()
+    team.run(f"{CLIENT} publish --settings producer.json --count 3")
+
+    assert "east-definitions" in team.run(preview)
+
+    team.wait_until_replicated("west", "east")
+    team.lab.cut("east")
+    team.run(fail_over)
+    consumed = team.run(f"{CLIENT} consume --settings consumer.json --count 3")
+    assert f"connected to {team.outputs.regions['west'].host}" in consumed
+    assert re.findall(r"^\S+ message (\d)$", consumed, re.M) == ["1", "2", "3"]
