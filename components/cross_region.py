@@ -19,7 +19,7 @@ from warren.components.agent import (
     build_agent_configuration,
     certificate_files,
 )
-from warren.components.agent.coverage import list_expiring_queues, list_uncopied_queues
+from warren.components.agent.configuration import list_agent_designs
 from warren.components.backup import BackupArgs, ManagedBucket
 from warren.components.certificates import CertificateAuthority
 from warren.components.client import PUBLIC_CA, ClientOutputs, Endpoint
@@ -52,6 +52,7 @@ from warren.components.settings.models.topology.topology import (
     has_classic_queues,
     topology_in_region,
 )
+from warren.components.settings.rules.protection import list_expiring_queues
 from warren.components.topology import Users
 
 
@@ -126,9 +127,8 @@ class Joined:
         )
 
     def _build_agent_configuration(self, name: str) -> Mapping[str, Any]:
-        """Returns the configuration of a region's agents: what to measure, and the routes for a replay."""
+        """Returns the configuration of a region's agents."""
         links = list_watched_links(self.context, self.settings)
-        copies = [copy for link in links for copy in link.watch.copies if copy.source == name]
         topology = self.settings.narrow_to_region(name).topology
         return build_agent_configuration(
             name,
@@ -140,7 +140,11 @@ class Joined:
             ),
             self._build_fence_configuration(name),
             backup=self.settings.backup is not None,
-            left_out=list_uncopied_queues(name, topology, self.settings.dr, copies),
+            left_out=[
+                item
+                for design in list_agent_designs()
+                for item in design.list_left_out(name, topology, self.settings.dr, links)
+            ],
             expiring=list_expiring_queues(name, topology),
             exclusions=list_exclusions(self.settings.dr, self.settings.topology),
         )

@@ -1,4 +1,4 @@
-"""The configuration of a region's agents: what to measure, and how to fence and replay.
+"""The configuration of a region's agents: what to measure, and how to fence.
 
 `warren_agent_config.erl` reads this format, version 1. Both are tested against the examples in
 `tests/golden/erlang`.
@@ -8,10 +8,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass
-from typing import Any
+from typing import Any, Protocol
 
-from warren.components.agent.coverage import find_entry_exchanges
-from warren.components.agent.replay_routes import build_replay_routes
 from warren.components.broker.names import (
     DIST_DIRECTORY,
     LINKS_DIRECTORY,
@@ -19,8 +17,10 @@ from warren.components.broker.names import (
     PRIMARY_PORT,
     TLS_DIRECTORY,
 )
-from warren.components.link_monitoring import REPLICATION, CopiedExchange, LinkMonitoring
+from warren.components.designs import import_design_modules
+from warren.components.link_monitoring import REPLICATION, LinkMonitoring
 from warren.components.settings.models.automatic import AutomaticFailover
+from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.values import duration_ms
 
@@ -94,6 +94,27 @@ class FenceConfiguration:
         }
 
 
+class DesignAgents(Protocol):
+    """The module `agent` of a design in `components/designs.py`."""
+
+    def serialize_links(
+        self, region: str, topology: Topology, links: Sequence[WatchedLink]
+    ) -> list[dict[str, Any]]:
+        """Returns what a region's agents need to deliver the messages of the design's links."""
+        ...
+
+    def list_left_out(
+        self, region: str, topology: Topology, dr: Dr, links: Sequence[WatchedLink]
+    ) -> list[dict[str, Any]]:
+        """Returns the vhosts and queues of a region that the stack keeps from a standby on purpose."""
+        ...
+
+
+def list_agent_designs() -> list[DesignAgents]:
+    """Returns the module `agent` of each design."""
+    return import_design_modules("warren.components.{}.agent")
+
+
 def build_agent_configuration(
     region: str,
     topology: Topology,
@@ -114,7 +135,7 @@ def build_agent_configuration(
         certificates: certificate files in a broker's pod, by purpose; the agent reports when they expire.
         fence: the configuration of fencing; None without it.
         backup: whether the stack has backups, for which heartbeats also tell the queues' lengths.
-        left_out: the vhosts and queues that the stack leaves out of the copies on purpose.
+        left_out: the vhosts and queues that the stack keeps from a standby on purpose.
         expiring: vhost and name of the queues that a standby deletes, since they have no consumers there.
         exclusions: what the replication of queues leaves out (`warren.components.settings.models.dr`).
     """
@@ -122,10 +143,6 @@ def build_agent_configuration(
     region_links = sorted(
         (link for link in links if region in (link.source, link.target)), key=lambda link: link.name
     )
-    outgoing = [
-        copy for link in region_links for copy in link.watch.copies if copy.source == region
-    ]
-    via = find_entry_exchanges(topology, outgoing)
     sources = {
         link.source: link.name
         for link in region_links
@@ -166,15 +183,9 @@ def build_agent_configuration(
             if region in (beat.source, beat.target)
         ],
         "copies": [
-            {
-                "link": link.name,
-                **_serialize_copy(copy),
-                "routes": _build_copy_routes(region, topology, copy, region_links),
-                **({"via": via[copy]} if via.get(copy) else {}),
-            }
-            for link in region_links
-            for copy in link.watch.copies
-            if region in (copy.source, copy.target)
+            item
+            for design in list_agent_designs()
+            for item in design.serialize_links(region, topology, region_links)
         ],
         "certificates": [
             {"name": name, "file": file} for name, file in sorted((certificates or {}).items())
@@ -198,34 +209,12 @@ def certificate_files(links: Iterable[str], *, has_own_certificate: bool = False
     }
 
 
-def _build_copy_routes(
-    region: str, topology: Topology, copy: CopiedExchange, links: Sequence[WatchedLink]
-) -> list[dict[str, Any]]:
-    """Returns the routes of a copy's messages into this region's queues, if the region has the copy."""
-    if copy.target != region or copy.vhost not in topology.vhosts:
-        return []
-    copied = {
-        other.exchange
-        for link in links
-        for other in link.watch.copies
-        if (other.source, other.target, other.vhost) == (copy.source, region, copy.vhost)
-    }
-    return build_replay_routes(
-        copy.source, copy.exchange, copy.queues, topology.vhosts[copy.vhost], copied
-    )
-
-
 def _list_quorum_queues(topology: Topology) -> Iterator[tuple[str, str]]:
     """Yields vhost and name of the quorum queues, the only ones whose log has the messages' age."""
     for vhost, declared in topology.vhosts.items():
         for name, queue in declared.queues.items():
             if queue.type == "quorum":
                 yield vhost, name
-
-
-def _serialize_copy(item: CopiedExchange) -> dict[str, Any]:
-    """Returns a copy for the agent's configuration, without its retention, which RabbitMQ applies."""
-    return {key: value for key, value in asdict(item).items() if key != "max_age"}
 
 
 def _queue_reference(vhost: str, queue: str) -> dict[str, str]:

@@ -142,7 +142,7 @@ def _find_region_loss(
         name = read_property(outputs, "metadata", "name")
         what = {
             NAMESPACE: f"namespace {name} would be {destruction} (warren:regions, warren:namespace). All its "
-            "messages, quarantines and volumes would be lost",
+            "messages and volumes would be lost",
             PROVIDER: "it would leave its cluster (warren:regions), and all its messages would be lost",
             STATEFUL_SET: f"the brokers' StatefulSet would be {destruction}. All brokers would stop at once",
         }

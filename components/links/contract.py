@@ -29,6 +29,11 @@ CONNECT_TIMEOUT_MS = 10_000
 """Connection timeout of a link. It is short, so that a link reconnects soon after a network failure."""
 
 
+SEGMENT_BYTES = 500_000_000
+"""Size of a stream's segment, RabbitMQ's default. A stream deletes whole segments, so a small stream has
+smaller ones."""
+
+
 @dataclass(frozen=True)
 class Upstream:
     """How other regions reach a region.

@@ -14,8 +14,12 @@ import re
 from collections.abc import Sequence
 
 from warren.components.link_monitoring import LinkMonitoring
-from warren.components.links.contract import DefinitionAdditions, LinkContext, LinkPermission
-from warren.components.links.copy import SEGMENT_BYTES
+from warren.components.links.contract import (
+    SEGMENT_BYTES,
+    DefinitionAdditions,
+    LinkContext,
+    LinkPermission,
+)
 from warren.components.links.outbound_queues import define_queue_binding
 from warren.components.links.roles import define_latest_only_queue
 from warren.components.settings.models.links.replication import VHOST, ReplicationLink

@@ -27,7 +27,7 @@ from warren.components.settings.models.topology.users import (
     config_name,
     detect_hash_algorithm,
 )
-from warren.components.settings.rules.protection import list_copy_caveats
+from warren.components.settings.rules.designs import list_settings_designs
 from warren.components.settings.rules.warnings import list_warnings
 from warren.components.settings.validation.credentials import suggest_secret_command
 from warren.components.settings.validation.model import Finding
@@ -87,8 +87,13 @@ def read_live_role() -> tuple[int, str] | None:
 
 
 def log_warnings(settings: Settings) -> None:
-    """Logs warnings about valid settings that should be changed, and about what standby copies miss."""
-    for text in (*list_warnings(settings), *list_copy_caveats(settings.dr, settings.links)):
+    """Logs warnings about valid settings that should be changed, and about a deprecated design."""
+    caveats = [
+        text
+        for design in list_settings_designs()
+        for text in design.list_caveats(settings.dr, settings.links)
+    ]
+    for text in (*list_warnings(settings), *caveats):
         pulumi.log.warn(f"{PREFIX}:{text}")
 
 

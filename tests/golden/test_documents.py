@@ -4,6 +4,7 @@ import json
 
 from tests.golden.documents import answers, read
 from tests.golden.test_against import REWRITE
+from warren.copies.replay.request import parse_progress
 from warren.recovery.detection.agent_reports import Lag, parse_agent_report, read_link_lag
 from warren.recovery.detection.roles import parse_role
 from warren.recovery.detection.unprotected import (
@@ -13,7 +14,6 @@ from warren.recovery.detection.unprotected import (
     read_received_inventory,
 )
 from warren.recovery.journal.records import read_records
-from warren.recovery.replay.request import parse_progress
 
 
 def test_documents_for_erlang_match_the_golden_files():

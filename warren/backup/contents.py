@@ -2,16 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
+from typing import Protocol
 
 from warren.backup.history import SavedQueue, SavedRegion, download_region
-from warren.backup.point_in_time import Selection, download_selection
 from warren.backup.repository import Repository
-from warren.backup.routing import Route
 from warren.backup.storage import BackupStorage
 from warren.backup.times import format_time
+from warren.components.designs import import_design_modules
 from warren.errors import WarrenError
+from warren.running.region import LiveRegion
+from warren.runtime.progress import Progress
 from warren.runtime.suggestions import suggest_command
 from warren.status.drift import Document
 
@@ -68,6 +70,24 @@ class QueueCount:
         return None if self.unacknowledged is None else max(0, coming - self.unacknowledged)
 
 
+class SavedMessages(Protocol):
+    """Messages of a vhost that a design of `components/designs.py` has backed up."""
+
+    vhost: str
+
+    def list_redirect_obstacles(self) -> Iterator[str]:
+        """Yields why they can't be restored with `--into`."""
+        ...
+
+    def restore(self, region: LiveRegion, into: str | None, progress: Progress) -> None:
+        """Restores them, and adds them to the counts."""
+        ...
+
+    def verify(self, region: LiveRegion, scratch: str, progress: Progress) -> Iterator[str]:
+        """Restores them in a scratch vhost, and yields the differences from the backup."""
+        ...
+
+
 @dataclass
 class BackupContents:
     """What the backups have of a region at a point in time.
@@ -75,7 +95,7 @@ class BackupContents:
     Attributes:
         definitions: the region's, if they are wanted.
         declared: what its stack declared then.
-        selections: the messages from standby copies.
+        selections: the messages that another design has backed up.
         queues: those from a replica.
         counts: by vhost and queues.
         notes: what is worth knowing.
@@ -86,18 +106,12 @@ class BackupContents:
     time: int = 0
     definitions: Document | None = None
     declared: Document = field(default_factory=dict[str, object])
-    selections: list[Selection] = field(default_factory=list[Selection])
+    selections: list[SavedMessages] = field(default_factory=list[SavedMessages])
     queues: list[SavedQueue] = field(default_factory=list[SavedQueue])
     counts: dict[tuple[str, tuple[str, ...]], QueueCount] = field(default_factory=dict)
     notes: list[str] = field(default_factory=list[str])
     gaps: list[str] = field(default_factory=list[str])
     repositories: list[Repository] = field(default_factory=list[Repository])
-
-    def record_selection(self, selection: Selection, routed: Mapping[Route, int]) -> None:
-        """Adds the messages that were restored from a selection to the counts."""
-        for route, number in routed.items():
-            count = self.counts[selection.vhost, route.queues]
-            count.restored = (count.restored or 0) + number
 
     def record_queue(self, queue: SavedQueue, confirmed: int) -> None:
         """Adds the messages that were restored from a replica's queue to the counts."""
@@ -159,26 +173,22 @@ def _add_saved_messages(
         _choose_queues(found, saved, wanted)
         return
     snapshot = next(item for item in repository.snapshots if item.time >= time)
-    copies = [
-        (copy, [Route(item) for item in copy["routes"]])
-        for copy in repository.read_document(snapshot, "copies.json")["copies"]
-        if copy["source"] == wanted.source and wanted.vhost in (None, copy["vhost"])
-    ]
-    if not copies and repository.read_manifest(snapshot).get("replicas"):
+    for design in import_design_modules("warren.{}.backup.messages"):
+        if design.add_saved_messages(found, repository, snapshot, wanted):
+            return
+    if repository.read_manifest(snapshot).get("replicas"):
         raise WarrenError(
             f"No backup with the queues of {wanted.source} had ended by {format_time(time)}.",
             f"Choose a later time: `{suggest_command('warren backup list')}`. A backup has them only "
             "while their replica is up to date.",
             2,
         )
-    known = {(copy["vhost"], route.queues) for copy, routes in copies for route in routes}
-    for message, remedy in _list_choice_errors(wanted, known):
-        raise WarrenError(message, remedy, 2)
-    for copy, routes in copies:
-        chosen = [item for item in routes if not wanted.queues or item.queues[0] in wanted.queues]
-        if chosen:
-            _add_selection(found, download_selection(repository, copy, chosen, time, wanted.margin))
-    found.gaps += _describe_shortfalls(list(found.counts.values()))
+    if wanted.queues or not wanted.definitions:
+        raise WarrenError(
+            "The backups have no messages of such queues.",
+            "docs/backup.md says which queues they have.",
+            2,
+        )
 
 
 def _choose_queues(found: BackupContents, saved: SavedRegion, wanted: RestoreRequest) -> None:
@@ -207,50 +217,3 @@ def _choose_queues(found: BackupContents, saved: SavedRegion, wanted: RestoreReq
         found.notes.append("No queue that is backed up held messages then.")
     found.notes += saved.notes
     found.gaps += saved.gaps
-
-
-def _list_choice_errors(
-    wanted: RestoreRequest, available: set[tuple[str, tuple[str, ...]]]
-) -> Iterator[tuple[str, str]]:
-    """Yields what is wrong with the choice of queues, and the remedy."""
-    which = "They have those of quorum queues behind an exchange with a standby copy"
-    if not available and not wanted.definitions:
-        yield "The backups have no messages of such queues.", f"{which}."
-    for name in wanted.queues:
-        having = [(vhost, queues) for vhost, queues in available if name in queues]
-        if not having:
-            some = ", ".join(sorted({queue for _, queues in available for queue in queues})[:10])
-            yield f"The backups have no messages of queue '{name}'.", f"{which}, such as: {some}."
-        if len({vhost for vhost, _ in having}) > 1:
-            yield f"Several vhosts have a queue '{name}'.", "Choose one with --vhost."
-        if others := {queue for _, queues in having for queue in queues} - set(wanted.queues):
-            yield (
-                f"An exchange distributes messages among '{name}' and other queues.",
-                f"Add --queue for each: {', '.join(sorted(others))}.",
-            )
-
-
-def _add_selection(found: BackupContents, selection: Selection) -> None:
-    for route in selection.starts:
-        lengths = [selection.lengths.get(queue) for queue in route.queues]
-        held = None if None in lengths else sum(length or 0 for length in lengths)
-        key = (selection.vhost, route.queues)
-        found.counts.setdefault(key, QueueCount(*key, held))
-    for route, message in selection.read_messages():
-        count = found.counts[selection.vhost, route.queues]
-        count.selected += 1
-        count.bytes += len(message.body)
-    found.selections.append(selection)
-    found.notes += selection.notes
-    found.gaps += selection.gaps
-
-
-def _describe_shortfalls(counts: Sequence[QueueCount]) -> Iterator[str]:
-    """Yields the queues that held more than the backups have for them."""
-    for count in counts:
-        if count.selected < (count.unacknowledged or 0):
-            yield (
-                f"Queue {', '.join(count.queues)} held {count.unacknowledged:,} messages, and the backups "
-                f"have {count.selected:,}: they lack what was replayed, restored, or published past the "
-                "backed-up exchanges."
-            )

@@ -1,46 +1,25 @@
-"""Publishes a backup's messages to a region's queues, by AMQP through its Kubernetes API."""
+"""Reaches a region's queues by AMQP, through its Kubernetes API."""
 
 from __future__ import annotations
 
 import contextlib
 import secrets
 import ssl
-import time
-from collections import Counter
-from collections.abc import Callable, Generator
-from typing import Any
+from collections.abc import Generator
 
 import pika
 from pika.adapters.blocking_connection import BlockingChannel
 from pika.adapters.utils.connection_workflow import AMQPConnectorException
 from pika.exceptions import AMQPError, ChannelClosedByBroker
 
-from warren.backup.definitions import import_objects
-from warren.backup.point_in_time import Selection
-from warren.backup.routing import Route
 from warren.clients.streams import forward_local_port
 from warren.errors import WarrenError
 from warren.running.region import LiveRegion, api_path, translate_failures
 from warren.running.temporary import create_user, delete_afterwards
-from warren.runtime.progress import Progress
 
 AGAIN = "Some messages may be restored already: run the command again with --replace."
 
 _PORT = 5671
-_MESSAGES, _BYTES = 500, 8 * 2**20
-"""Of one transaction. Its commit waits until the queues have all of it."""
-_PROGRESS_SECONDS = 5
-
-
-class _EncodedProperties(pika.BasicProperties):
-    """Properties that are sent as they were received, since decoding loses the types of headers."""
-
-    def __init__(self, encoded: bytes) -> None:
-        super().__init__()
-        self._encoded = encoded
-
-    def encode(self) -> list[bytes]:
-        return [self._encoded]
 
 
 def make_scratch_name(purpose: str) -> str:
@@ -93,69 +72,9 @@ def open_channel(region: LiveRegion, vhost: str) -> Generator[BlockingChannel]:
                 ) from None
 
 
-def deliver_selection(
-    region: LiveRegion,
-    vhost: str,
-    selection: Selection,
-    into: Callable[[Route], str | None],
-    progress: Progress,
-) -> Counter[Route]:
-    """Publishes the selected messages through temporary exchanges, so that they keep their routing keys and
-    reach no other queue. Returns how many RabbitMQ has routed and confirmed.
-
-    Args:
-        region: the region to restore in.
-        vhost: the vhost with the queues.
-        selection: the selection of one copy.
-        into: another queue for a route than its own, or None.
-    """
-    entries = {route: make_scratch_name("restore") for route in selection.starts}
-    objects = [
-        (section, item)
-        for route, entry in entries.items()
-        for section, items in route.build_definitions(entry, vhost, into(route)).items()
-        for item in items
-    ]
-    made = [api_path(section, vhost, item["name"]) for section, item in objects if "name" in item]
-    with delete_afterwards(region, made):
-        with region.management() as management:
-            import_objects(management, objects)
-        with open_channel(region, vhost) as channel:
-            routed = _publish_in_transactions(channel, selection, entries, progress)
-    return Counter({route: routed[entry] for route, entry in entries.items()})
-
-
-def _publish_in_transactions(
-    channel: BlockingChannel, selection: Selection, entries: dict[Route, str], progress: Progress
-) -> Counter[str]:
-    routed: Counter[str] = Counter()
-
-    def returned(_channel: object, method: Any, *_: object) -> None:
-        routed[method.exchange] -= 1
-
-    def commit() -> None:
-        channel.tx_commit()
-        channel.connection.process_data_events()
-
-    channel.add_on_return_callback(returned)
-    channel.tx_select()
-    size, said = 0, time.monotonic()
-    for number, (route, message) in enumerate(selection.read_messages(), 1):
-        key: Any = message.key  # need not be text
-        channel.basic_publish(
-            entries[route],
-            key,
-            message.body,
-            _EncodedProperties(message.properties),
-            mandatory=True,
-        )
-        routed[entries[route]] += 1
-        size += len(message.body)
-        if number % _MESSAGES == 0 or size > _BYTES:
-            commit()
-            size = 0
-            if time.monotonic() - said > _PROGRESS_SECONDS:
-                said = time.monotonic()
-                progress(f"{number:,} messages of exchange {selection.exchange} restored")
-    commit()
-    return routed
+def decode_properties(encoded: bytes) -> pika.BasicProperties:
+    """Decodes the properties of a message, as far as Python has types for them."""
+    properties = pika.BasicProperties()
+    with contextlib.suppress(ValueError, OverflowError, AMQPError):
+        properties.decode(encoded)
+    return properties

@@ -9,7 +9,6 @@ from dataclasses import dataclass
 
 from warren.backup import definitions
 from warren.backup.contents import BackupContents, QueueCount
-from warren.backup.delivery import deliver_selection
 from warren.backup.replica_delivery import deliver_queue
 from warren.clients.rabbitmq import Management
 from warren.components.settings.models.links.replication import VHOST
@@ -100,7 +99,6 @@ class Restore:
 
     def _list_region_obstacles(self) -> Iterator[str]:
         into, region = self.options.into, self.region
-        routes = [route for item in self.contents.selections for route in item.starts]
         vhosts = region.declared.document.get("vhosts", ())
         if self.contents.queues and not any(item["name"] == VHOST for item in vhosts):
             yield (
@@ -119,8 +117,10 @@ class Restore:
             yield f"'{into}' is not a name for an application's queue. Choose another for --into."
         elif len(self.contents.counts) != 1:
             yield "--into takes the messages of one queue. Name it with --queue."
-        elif any(route.ends_at_alternate for route in routes):
-            yield "An alternate exchange distributes these messages. Restore them without --into."
+        else:
+            yield from {
+                text for item in self.contents.selections for text in item.list_redirect_obstacles()
+            }
 
     def _list_queue_obstacles(self) -> Iterator[str]:
         for vhost, name in self._queues:
@@ -224,13 +224,7 @@ class Restore:
             for key in self.held if self.options.replace else ():
                 management.delete(api_path("queues", *key, "contents"))
         for selection in self.contents.selections:
-            progress(
-                f"restoring messages of exchange {selection.exchange} in vhost {selection.vhost}"
-            )
-            routed = deliver_selection(
-                self.region, selection.vhost, selection, lambda _: self.options.into, progress
-            )
-            self.contents.record_selection(selection, routed)
+            selection.restore(self.region, self.options.into, progress)
         for queue in self.contents.queues:
             progress(f"restoring messages of queue {queue.name} in vhost {queue.vhost}")
             target = (queue.vhost, self.options.into or queue.name)

@@ -11,10 +11,8 @@ from pika.adapters.blocking_connection import BlockingChannel
 
 from warren.backup import definitions
 from warren.backup.contents import BackupContents
-from warren.backup.delivery import deliver_selection, make_scratch_name, open_channel
+from warren.backup.delivery import decode_properties, make_scratch_name, open_channel
 from warren.backup.history import SavedQueue
-from warren.backup.point_in_time import Selection
-from warren.backup.records import CopyRecord
 from warren.backup.replica_delivery import deliver_queue
 from warren.backup.replica_records import AMQP_091
 from warren.backup.restore import list_brokers_without_room
@@ -57,9 +55,7 @@ def verify_backup(region: LiveRegion, contents: BackupContents, progress: Progre
             found += _restore_and_compare_definitions(region, scratch, saved)
             for selection in contents.selections:
                 if selection.vhost == vhost:
-                    found += _restore_and_compare_messages(
-                        region, scratch, selection, contents, progress
-                    )
+                    found += selection.verify(region, scratch, progress)
             for queue in contents.queues:
                 if queue.vhost == vhost:
                     found += _restore_and_compare_queue(region, scratch, queue, contents, progress)
@@ -84,36 +80,6 @@ def _restore_and_compare_definitions(
             yield f"After a restore, {drift}."
 
 
-def _restore_and_compare_messages(
-    region: LiveRegion,
-    scratch: str,
-    selection: Selection,
-    contents: BackupContents,
-    progress: Progress,
-) -> Iterator[str]:
-    queues = {route: make_scratch_name("verify") for route in selection.starts}
-    with region.management() as management:
-        for name in queues.values():
-            management.put(api_path("queues", scratch, name), {"durable": True})
-    routed = deliver_selection(region, scratch, selection, queues.get, progress)
-    contents.record_selection(selection, routed)
-    saved = {route: Counter[bytes]() for route in queues}
-    for route, message in selection.read_messages():
-        # One with a time to live may be gone before it is read.
-        if message.decoded_properties.expiration is None:
-            saved[route][
-                _digest_message(message.key, message.decoded_properties, message.body)
-            ] += 1
-    with open_channel(region, scratch) as channel:
-        channel.basic_qos(prefetch_count=200)
-        for route, name in queues.items():
-            if missing := saved[route] - Counter(_consume_digests(channel, name, routed[route])):
-                yield (
-                    f"After a restore, {missing.total():,} messages of queue {', '.join(route.queues)} "
-                    "are missing or differ."
-                )
-
-
 def _restore_and_compare_queue(
     region: LiveRegion,
     scratch: str,
@@ -132,29 +98,28 @@ def _restore_and_compare_queue(
         if message.kind != AMQP_091:
             others += 1
             continue
-        properties = CopyRecord(
-            False, 0, message.key, message.properties, message.body
-        ).decoded_properties
+        properties = decode_properties(message.properties)
         if properties.expiration is None:
-            saved[_digest_message(message.key, properties, message.body)] += 1
+            saved[digest_message(message.key, properties, message.body)] += 1
     with open_channel(region, scratch) as channel:
         channel.basic_qos(prefetch_count=200)
-        consumed = Counter(_consume_digests(channel, name, confirmed))
+        consumed = Counter(consume_digests(channel, name, confirmed))
     if missing := (saved - consumed).total() + max(0, others - (consumed - saved).total()):
         yield f"After a restore, {missing:,} messages of queue {queue.name} are missing or differ."
 
 
-def _consume_digests(channel: BlockingChannel, queue: str, count: int) -> Iterable[bytes]:
+def consume_digests(channel: BlockingChannel, queue: str, count: int) -> Iterable[bytes]:
+    """Consumes up to `count` messages, and yields the digest of each."""
     deliveries = channel.consume(queue, inactivity_timeout=_SILENT_SECONDS)
     for _, (method, properties, body) in zip(range(count), deliveries, strict=False):
         if method is None or properties is None or body is None:
             break
         channel.basic_ack(method.delivery_tag)
-        yield _digest_message(method.routing_key, properties, body)
+        yield digest_message(method.routing_key, properties, body)
     channel.cancel()
 
 
-def _digest_message(key: str | bytes, properties: pika.BasicProperties, body: bytes) -> bytes:
+def digest_message(key: str | bytes, properties: pika.BasicProperties, body: bytes) -> bytes:
     """Ignores the order of headers, which RabbitMQ may sort."""
     fields = {**vars(properties), "headers": sorted(map(repr, (properties.headers or {}).items()))}
     encoded = key.encode() if isinstance(key, str) else key

@@ -6,6 +6,7 @@ import os
 import sys
 import threading
 import traceback
+from collections.abc import Callable
 from functools import partial
 from pathlib import Path
 from typing import Annotated
@@ -28,7 +29,6 @@ from warren.cli.health import health
 from warren.cli.history import history
 from warren.cli.import_ import import_
 from warren.cli.init import init
-from warren.cli.leftovers import leftovers
 from warren.cli.load import load
 from warren.cli.migrate import migrate
 from warren.cli.old_names import current_flag
@@ -36,7 +36,6 @@ from warren.cli.outputs import outputs
 from warren.cli.pause import pause, resume
 from warren.cli.plan import plan, preview
 from warren.cli.recording import RecordingCommand
-from warren.cli.replay import replay
 from warren.cli.restart import restart
 from warren.cli.restore import restore
 from warren.cli.rotate import rotate
@@ -46,6 +45,7 @@ from warren.cli.switchover import switchover
 from warren.cli.up import up
 from warren.cli.upgrade import upgrade
 from warren.components import __version__
+from warren.components.designs import import_design_modules
 from warren.errors import WarrenError, read_program_fault
 from warren.runtime.stopping import INTERRUPTED
 
@@ -84,19 +84,29 @@ GROUPS = {
     "Deploy": (plan, preview, up, outputs, client, down),
     "Observe": (status, health, dashboard, history, load),
     "Maintain": (scale, upgrade, restart, rotate, forget, disconnect, backup),
-    "Recover": (failover, switchover, failback, pause, resume, drill, replay, leftovers, restore),
+    "Recover": (failover, switchover, failback, pause, resume, drill, restore),
 }
 """The commands under the headings of `--help`."""
 
+
+def _add_command(command: Callable[..., None], heading: str | None) -> None:
+    name = command.__name__.strip("_").replace("_", "-")
+    app.command(
+        name,
+        cls=RecordingCommand,
+        rich_help_panel=heading,
+        hidden=heading is None,
+        context_settings={"token_normalize_func": partial(current_flag, name)},
+    )(command)
+
+
 for _heading, _commands in GROUPS.items():
     for _command in _commands:
-        _name = _command.__name__.strip("_").replace("_", "-")
-        app.command(
-            _name,
-            cls=RecordingCommand,
-            rich_help_panel=_heading,
-            context_settings={"token_normalize_func": partial(current_flag, _name)},
-        )(_command)
+        _add_command(_command, _heading)
+# `--help` knows no stack, so it lists only what applies to all.
+for _design in import_design_modules("warren.{}.commands"):
+    for _command in _design.COMMANDS:
+        _add_command(_command, None)
 
 
 def _settings_error_text(error: Exception) -> str | None:

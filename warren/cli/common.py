@@ -40,13 +40,8 @@ Rebuilt = Annotated[
         help="A cluster was rebuilt: create the resources again in the one that its context points to.",
     ),
 ]
-Margin = Annotated[
-    float,
-    duration_option(
-        "Start the replay this long before each queue's acknowledgement watermark. The longer, the more "
-        "duplicates."
-    ),
-]
+Margin = Annotated[float, duration_option(None)]
+"""It has an effect only with standby copies, and docs/replay.md describes it."""
 KeepFile = Annotated[
     bool,
     typer.Option("--keep-file", help="Print the change to the stack file instead of writing it."),

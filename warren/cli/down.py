@@ -86,7 +86,7 @@ def down(
 
 def _messages(engine: Engine, project: Project) -> Iterable[str]:
     """Messages that would be deleted with the queues."""
-    from warren.recovery.undelivered.removal import describe_held_messages
+    from warren.deployment.removal import describe_held_messages
     from warren.running.outputs import parse_outputs_or_none
 
     outputs = parse_outputs_or_none(engine.outputs())

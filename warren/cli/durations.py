@@ -14,12 +14,12 @@ _DURATION = re.compile(r"(?P<number>.*?)(?P<unit>ms|[smhd])?", re.DOTALL)
 
 
 def duration_option(
-    text: str, *, minimum: float = 0, maximum: float = _LONGEST_SECONDS, whole: bool = False
+    text: str | None, *, minimum: float = 0, maximum: float = _LONGEST_SECONDS, whole: bool = False
 ) -> Any:
     """An option whose value reaches the command as seconds.
 
     Args:
-        text: the option's help.
+        text: the option's help; None leaves the option out of `--help`.
         minimum: the fewest seconds that it accepts.
         maximum: the most seconds that it accepts.
         whole: whether it refuses fractions of a second, and returns an `int`.
@@ -39,7 +39,7 @@ def duration_option(
             raise typer.BadParameter(f"'{value}' is not a whole number of seconds.")
         return int(seconds) if whole else seconds
 
-    return typer.Option(parser=parse_option, metavar=METAVAR, help=text)
+    return typer.Option(parser=parse_option, metavar=METAVAR, help=text, hidden=text is None)
 
 
 def parse_duration(text: str) -> float:

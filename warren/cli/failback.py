@@ -8,10 +8,16 @@ from typing import Annotated
 import typer
 
 from warren.cli.common import Cwd, DryRun, EngineName, Json, KeepFile, Margin, StackName, Yes
-from warren.cli.promotion import Force, PromotionOptions, Without, run_planned_promotion
+from warren.cli.promotion import (
+    Force,
+    KeepLeftovers,
+    PromotionOptions,
+    Without,
+    run_planned_promotion,
+)
 from warren.cli.recovery import BreakGlass, Kubeconfig
 from warren.deployment.outputs import load_outputs
-from warren.recovery.failback.failback import Failback
+from warren.recovery.promotion.failback import Failback
 
 
 def failback(
@@ -22,14 +28,7 @@ def failback(
     without: Without = None,
     margin: Margin = 0.1,
     force: Force = False,
-    keep_leftovers: Annotated[
-        bool,
-        typer.Option(
-            "--keep-leftovers",
-            help="Do not quarantine undelivered messages in either region's queues. They block the failback "
-            "then.",
-        ),
-    ] = False,
+    keep_leftovers: KeepLeftovers = False,
     keep_file: KeepFile = False,
     dry_run: DryRun = False,
     yes: Yes = False,
@@ -41,8 +40,8 @@ def failback(
 ) -> None:
     """Make a former primary that is back the primary again.
 
-    First, the current primary delivers the region's unreplicated messages, each once, and the messages in the
-    region's queues are quarantined, since they were delivered. Then follows a switchover, and the region is
+    First, the current primary delivers the region's unreplicated messages, each once, and they are taken out
+    of the region's queues. Then follows a switchover, and the region is
     removed from dr.lost. You can run the command again at any time. Exit codes: 0 success; 1 failed or
     blocked; 2 invalid arguments, or not confirmed. Example: warren failback --to east
     """

@@ -23,13 +23,12 @@ from warren.cli.common import (
 )
 from warren.cli.procedure import Proposal
 from warren.cli.promotion import PromotionOptions, report_done_and_write_roles, run_promotion
-from warren.cli.recovery import BreakGlass, Kubeconfig, ReplayProgressPrinter
+from warren.cli.recovery import BreakGlass, Kubeconfig
 from warren.cli.roles_file import write_roles
 from warren.deployment.outputs import load_outputs
 from warren.errors import WarrenError
 from warren.recovery.decision.readiness import MARGIN_SECONDS
 from warren.recovery.promotion.failover import Failover
-from warren.recovery.promotion.preflight import FailoverPreflight
 from warren.recovery.promotion.text import format_failover_plan, format_failover_result
 from warren.running.region import retry_while_silent
 from warren.runtime.suggestions import suggest_command
@@ -75,7 +74,7 @@ def failover(
     """Promote a standby when the primary is lost.
 
     Contacts only the surviving regions, and needs neither Pulumi nor DNS. It raises the epoch, opens the
-    standby to applications, replays unacknowledged messages from its copies, and writes the new roles into
+    standby to applications, delivers the primary's unacknowledged messages, and writes the new roles into
     the stack file. Run it again if it stops: it continues where it was. Exit codes: 0 success; 1 failed; 2
     invalid arguments, not confirmed, or the region is not lost. Example: warren failover --to west --lost
     east
@@ -96,9 +95,7 @@ def failover(
     alive = preflight.heard and preflight.taken is None and promotion.wait_for_source_heartbeats()
     write_file = partial(write_roles, file, to, "" if alive else lost, preflight.epoch)
     if preflight.done and not unfinished:
-        report_done_and_write_roles(
-            options, _describe_done(to, lost, preflight), document, write_file
-        )
+        report_done_and_write_roles(options, procedure.describe_done(), document, write_file)
         return
 
     def refuse_healthy_primary() -> None:
@@ -114,7 +111,7 @@ def failover(
         to,
         f"'failover' {effect}",
         aim,
-        run=lambda: procedure.run(print_progress, ReplayProgressPrinter(to, promotion.log_command)),
+        run=lambda: procedure.run(print_progress, print_progress),
         guard=refuse_healthy_primary,
     )
     run_promotion(
@@ -123,19 +120,8 @@ def failover(
         proposal,
         document,
         write_file,
-        lambda result: format_failover_result(
-            result, to, lost, has_replica=preflight.replica is not None
-        ),
+        format_failover_result,
     )
-
-
-def _describe_done(to: str, lost: str, preflight: FailoverPreflight) -> str:
-    role = "is primary" if preflight.taken is None else f"serves the traffic of {lost} too"
-    text = f"{to} {role} at epoch {preflight.epoch} already: nothing to do."
-    if preflight.replica:
-        return text
-    replay = suggest_command(f"warren replay --of {lost} --region {to}")
-    return f"{text} To deliver messages that arrived from {lost} since: {replay}"
 
 
 def _refuse_live_primary(to: str, lost: str, switchover_command: str, *, ask: bool) -> None:

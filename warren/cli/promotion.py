@@ -12,7 +12,6 @@ import typer
 
 from warren.cli.common import print_json, print_progress, print_result
 from warren.cli.procedure import Proposal, confirm_and_run
-from warren.cli.recovery import ReplayProgressPrinter
 from warren.cli.roles_file import StackFileChange, write_roles
 from warren.errors import WarrenError
 from warren.recovery.promotion.procedure import Promotion, Result
@@ -36,6 +35,10 @@ Force = Annotated[
 ]
 
 
+KeepLeftovers = Annotated[bool, typer.Option("--keep-leftovers", hidden=True)]
+"""It has an effect only with standby copies, and docs/replay.md describes it."""
+
+
 @dataclass(frozen=True)
 class PromotionOptions:
     """The options of a promotion.
@@ -43,7 +46,7 @@ class PromotionOptions:
     Attributes:
         to: the new primary.
         file: the stack file; None without a project.
-        margin: seconds before each queue's acknowledgement watermark.
+        margin: the value of `--margin`, in seconds.
         force: ignore what blocks the change.
         keep_file: do not write the stack file.
         dry_run: only show what would be done.
@@ -69,7 +72,7 @@ def run_planned_promotion(switchover: Switchover, options: PromotionOptions) -> 
     """
     to, preflight = options.to, retry_while_silent(switchover.run_preflight, print_progress)
     procedure = switchover.plan(preflight, round(options.margin * 1000), force=options.force)
-    document = {"schema": f"warren.{procedure.kind}/1", "to": to, **procedure.to_json()}
+    document = {"schema": f"warren.{procedure.scope.kind}/1", "to": to, **procedure.to_json()}
     write_file = partial(write_roles, options.file, to, "", preflight.epoch)
     is_active_active = preflight.taken is not None
     if preflight.done and not switchover.has_unfinished_run(preflight):
@@ -83,11 +86,9 @@ def run_planned_promotion(switchover: Switchover, options: PromotionOptions) -> 
     proposal = Proposal(
         format_switchover_plan(procedure),
         to,
-        f"'{procedure.kind}' {effect}",
+        f"'{procedure.scope.kind}' {effect}",
         aim,
-        run=lambda: procedure.run(
-            print_progress, ReplayProgressPrinter(to, switchover.log_command)
-        ),
+        run=lambda: procedure.run(print_progress, print_progress),
         guard=lambda: refuse_blocked(preflight.reasons, force=options.force),
     )
     run_promotion(

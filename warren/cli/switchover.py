@@ -8,7 +8,13 @@ from typing import Annotated
 import typer
 
 from warren.cli.common import Cwd, DryRun, EngineName, Json, KeepFile, Margin, StackName, Yes
-from warren.cli.promotion import Force, PromotionOptions, Without, run_planned_promotion
+from warren.cli.promotion import (
+    Force,
+    KeepLeftovers,
+    PromotionOptions,
+    Without,
+    run_planned_promotion,
+)
 from warren.cli.recovery import BreakGlass, Kubeconfig
 from warren.deployment.outputs import load_outputs
 from warren.recovery.promotion.switchover import Switchover
@@ -20,13 +26,7 @@ def switchover(
     without: Without = None,
     margin: Margin = 0.1,
     force: Force = False,
-    keep_leftovers: Annotated[
-        bool,
-        typer.Option(
-            "--keep-leftovers",
-            help="Do not quarantine undelivered messages in the old primary.",
-        ),
-    ] = False,
+    keep_leftovers: KeepLeftovers = False,
     keep_file: KeepFile = False,
     dry_run: DryRun = False,
     yes: Yes = False,
@@ -39,7 +39,7 @@ def switchover(
     """Planned switchover: make another region primary, without losing messages.
 
     The old primary closes to applications and the new one opens. When everything is replicated, the new
-    primary delivers the unacknowledged messages, and those in the old primary's queues are quarantined. Run
+    primary delivers the unacknowledged messages, and they are taken out of the old primary's queues. Run
     it again if it stops: it continues where it was. Exit codes: 0 success; 1 failed or blocked; 2 invalid
     arguments, or not confirmed. Example: warren switchover --to west
     """

@@ -45,8 +45,8 @@ def up(
 ) -> None:
     """Create or update the stack: its lab if it has one, its regions and links.
 
-    Waits until the stack is healthy, except for problems that waiting does not solve, such as an incomplete
-    standby copy; these are reported. Exit codes: 0 success; 1 failed, or not healthy in time; 2 invalid
+    Waits until the stack is healthy, except for problems that waiting does not solve, such as messages that
+    no standby has; these are reported. Exit codes: 0 success; 1 failed, or not healthy in time; 2 invalid
     settings; 130 interrupted: run it again. Example: warren up --stack dev
     """
     from warren.deployment.deploy import Deployment

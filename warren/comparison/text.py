@@ -159,7 +159,7 @@ def _title(comparison: Comparison, quote: str = "") -> str:
 
 def _group_dangers(comparison: Comparison) -> list[tuple[str, list[str]]]:
     """Returns the dangers, most severe first. Resources with the same consequences are grouped."""
-    dangers = [("the estate", list(comparison.dangers))] if comparison.dangers else []
+    dangers = [("the stack", list(comparison.dangers))] if comparison.dangers else []
     dangers += [
         (
             f"removed: region {region.name} ({region.cloud}, {region.role})",

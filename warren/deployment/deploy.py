@@ -16,7 +16,7 @@ from warren.engines import select
 from warren.engines.base import Engine, EngineOptions, EngineResult
 from warren.errors import WarrenError
 from warren.operations import volumes
-from warren.recovery.journal import history
+from warren.recovery.promotion import by_update
 from warren.running.outputs import apply_declared_roles, parse_outputs_or_none
 from warren.runtime import labs, settings
 from warren.runtime.declared_roles import read_declared_roles, read_lost_regions
@@ -187,7 +187,7 @@ class Deployment:
         fenced = declared is None or (
             bool(declared.dr.fence) and declared.dr.shape != "active-active"
         )
-        return history.ensure_promotion_journaled(
+        return by_update.ensure_promotion_journaled(
             result.previous_primary, outputs, self.directory, self.progress, fenced=fenced
         )
 

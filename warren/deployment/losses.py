@@ -6,7 +6,7 @@ from collections.abc import Collection
 
 from warren.components.outputs import StackOutputs
 from warren.components.settings import Settings
-from warren.recovery.undelivered import removal
+from warren.deployment import removal
 from warren.runtime.project import Project
 
 

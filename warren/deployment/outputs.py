@@ -80,13 +80,13 @@ def _suggest_break_glass(error: WarrenError, stack: str, contexts: Sequence[str]
     again = suggest_command(shlex.join(["warren", *sys.argv[1:]]))
     which = f" ({'; '.join(contexts)})" if contexts else ""
     glass = (
-        "If the estate is running and only its state is missing here, read it from a region that answers: "
+        "If the stack is running and only its state is missing here, read it from a region that answers: "
         f"{again} --break-glass CONTEXT, with the region's Kubernetes context{which}."
     )
     if error.exit_code != NOT_UP:
         return WarrenError(error.message, f"{error.remedy} {glass}", error.exit_code)
     return WarrenError(
-        f"There is no state of stack '{stack}' on this machine.",
+        f"This machine has no state for stack '{stack}'.",
         f"{glass} Only if it was never deployed: {suggest_command('warren up')}",
         NOT_UP,
     )

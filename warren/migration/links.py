@@ -12,7 +12,7 @@ from typing import Literal
 from warren.clients.rabbitmq import Management
 from warren.components.external_names import MIGRATION_UPSTREAM, fenced_local_uri
 from warren.migration.clusters import MigrationClusters
-from warren.recovery.undelivered import shovels
+from warren.running.queues import delete_shovel, list_shovels
 from warren.running.region import Item, api_path
 
 Direction = Literal["in", "back"]
@@ -89,9 +89,9 @@ def remove_shovels_and_exchanges(clusters: MigrationClusters, direction: Directi
     """Deletes the shovels of one direction in all regions, and their exchanges there."""
     for region in clusters.regions.values():
         with region.management() as management:
-            for vhost, name in shovels.list_shovels(management):
+            for vhost, name in list_shovels(management):
                 if name.startswith(f"{MIGRATION_UPSTREAM}.{direction}."):
-                    shovels.delete_shovel(management, vhost, name)
+                    delete_shovel(management, vhost, name)
             remove_exchanges(management, direction)
 
 

@@ -17,7 +17,7 @@ from warren.migration.links import (
     list_federated_vhosts,
     shovel_name,
 )
-from warren.recovery.undelivered.shovels import list_shovels
+from warren.running.queues import list_shovels
 from warren.running.region import Item, read_parameter
 from warren.status.parameters import explain_fault
 

@@ -2,10 +2,7 @@
 
 1. `detection`: which region is lost, and who is primary?
 2. `decision`: can a standby take over, and what would that lose or deliver again?
-3. `promotion`: a failover or a switchover makes it the primary.
-4. `replay`: it delivers the messages that consumers had not acknowledged.
-5. `undelivered`: what the old primary's queues still hold is quarantined.
-6. `failback`: the region is back, and becomes primary again.
+3. `promotion`: a failover or a switchover makes it the primary, and a failback undoes that.
 
 Each region keeps a `journal` of all that, and a `drill` rehearses it.
 """

@@ -66,7 +66,7 @@ def read_outputs_from_region(
         outputs = decode_outputs_copy(record)
     except (KeyError, ValueError, OutputsError):
         raise WarrenError(
-            f"The estate in context '{context}' is from another version of warren.",
+            f"The stack in context '{context}' is from another version of warren.",
             "Use the version that deployed it.",
         ) from None
     if user is not None:

@@ -14,7 +14,7 @@ from typing import Protocol
 from warren.lab import COMMAND as LAB_COMMAND
 
 CARRIED = ("--stack", "--cwd", "--engine", "--break-glass", "--kubeconfig")
-"""The options that say which estate is meant, and how it is reached."""
+"""The options that say which stack is meant, and how it is reached."""
 
 UNKNOWN_STACK = "STACK"
 """Stands for the stack of a run with --break-glass alone, so that a pasted command is refused rather than

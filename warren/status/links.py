@@ -21,8 +21,7 @@ from warren.components.link_monitoring import (
 from warren.components.outputs import LinkOutputs
 from warren.recovery.detection import agent_reports
 from warren.recovery.detection.replicas import read_replica
-from warren.status import copies
-from warren.status.copies import CopyStatus, Depths
+from warren.status.designs import Depths, list_status_designs
 
 Report = Mapping[str, Any]
 """A list item of RabbitMQ's management API: one node's report on one part of a link, or a binding."""
@@ -95,7 +94,7 @@ class LinkStatus:
     problems: list[str] = field(default_factory=list[str])
     restarts: list[LinkRestart] = field(default_factory=list[LinkRestart])
     rivals: list[RivalConsumer] = field(default_factory=list[RivalConsumer])
-    copies: list[CopyStatus] = field(default_factory=list[CopyStatus])
+    copies: list[Any] = field(default_factory=list[Any])
     lag_seconds: float | None = None
     lag_at_least: bool = False
     waits: bool = True
@@ -144,10 +143,11 @@ def assess_link(
     lag = agent_reports.read_link_lag(spec.name, spec.from_, spec.to, states or {})
     if lag is not None:
         status.lag_seconds, status.lag_at_least = lag.seconds, lag.at_least
-    status.copies = copies.assess_copies(watch, depths)
-    lacking = dict.fromkeys(
-        copies.describe_copy_problems(watch, status.copies), False
-    ) or agent_reports.describe_incomplete_copies(spec.name, spec.to, states or {})
+    lacking: dict[str, bool] = {}
+    for design in list_status_designs():
+        details, problems = design.inspect_link(spec, depths, states or {})
+        status.copies += details
+        lacking |= problems
     if lacking and status.state == "running":
         status.state = "incomplete"
     status.problems += lacking

@@ -27,10 +27,12 @@ from warren.running.region import (
     is_fenced,
 )
 from warren.runtime.suggestions import suggest_command, suggest_kubectl
-from warren.status import copies, drift, parameters, separation
+from warren.status import drift, parameters, separation
 from warren.status import undeclared as kept
+from warren.status.designs import list_status_designs
 from warren.status.links import Report
 from warren.status.status_model import RegionStatus
+from warren.status.unprotected import list_uncopied_queues
 
 LOST = "skipped, since it is in dr.lost"
 
@@ -267,7 +269,7 @@ def _compare_definitions(
         wanted = brokers.declared
         region.fenced = is_fenced(wanted.document)
         if any(spec.role == "standby" for spec in outputs.regions.values()):
-            region.uncopied = copies.list_uncopied_queues(wanted.document, name, outputs.links)
+            region.uncopied = list_uncopied_queues(wanted.document, name, outputs.links)
         region.drift = drift.fetch_drift(management, wanted)
         answers.administrator_password = "" if drift.LOCKED_OUT in region.drift else wanted.password
     except NotDeclaredError as error:
@@ -315,7 +317,11 @@ def _add_link_answers(
         if item.region == name
     }
     for vhost, queue in asked.union(
-        *(copies.list_counted_queues(watch, name) for watch in watched)
+        *(
+            design.list_counted_queues(watch, name)
+            for design in list_status_designs()
+            for watch in watched
+        )
     ):
         if counts:
             answer = management.get(api_path("queues", vhost, queue))

@@ -10,16 +10,16 @@ from pathlib import Path
 
 from warren.components.outputs import StackOutputs
 from warren.recovery.decision import unfinished
-from warren.recovery.decision.readiness import assess_readiness
 from warren.recovery.decision.stack_file import compare_declared_roles
 from warren.recovery.detection import roles
-from warren.recovery.detection.replicas import describe_notices, select_replica
+from warren.recovery.detection.replicas import describe_notices
 from warren.recovery.detection.trouble import collect_signals, diagnose_regions
 from warren.recovery.detection.voters import list_voter_problems, parse_voters
-from warren.recovery.failback import unreplicated
+from warren.recovery.promotion.design import assess_readiness
 from warren.runtime.declared_roles import DeclaredRoles
 from warren.runtime.suggestions import suggest_command
-from warren.status import copies, region_query
+from warren.status import region_query, unprotected
+from warren.status.designs import list_status_designs
 from warren.status.links import assess_link, assess_link_of_lost_region
 from warren.status.region_query import RegionAnswers
 from warren.status.status_model import RegionStatus, StackStatus
@@ -125,14 +125,14 @@ def fetch_status(
             *([differs.text] if differs is not None and not differs.wrong else []),
             *(text for journal in journals for text in unfinished.describe_gaps(journal, epoch)),
             *describe_notices(outputs.links, states),
-            *copies.describe_unlinked_standbys(
+            *unprotected.describe_unlinked_standbys(
                 (name for name, spec in outputs.regions.items() if spec.role == "standby"),
                 outputs.links,
             ),
-            *copies.describe_uncopied_queues(
+            *unprotected.describe_uncopied_queues(
                 regions[primary].uncopied if primary in regions else [], primary
             ),
-            *copies.describe_inventories(serving, standbys, states),
+            *unprotected.describe_inventories(serving, standbys, outputs.links, states),
         ],
         voters=voters,
     )
@@ -211,16 +211,13 @@ def _flag_unreplicated_regions(
     """Finds regions that are back with undelivered messages, and adds that to their problems."""
     if primary not in found:
         return set()
-    back = unreplicated.find_undelivered_regions(found[primary].journal) - {primary}
-    left = {
-        name
-        for name in back & set(found)
-        if found[name].region.fence is not None
-        # A replica's are restored by themselves.
-        and select_replica(outputs.links, name, primary, found[primary].measured) is None
-    }
-    for name in left:
-        found[name].region.add_lasting_problem(
-            unreplicated.describe_returned_region(name, primary, outputs.links)
+    left: set[str] = set()
+    for design in list_status_designs():
+        problems = design.describe_undelivered_regions(
+            primary, outputs.links, found[primary].journal, found[primary].measured
         )
+        for name, problem in problems.items():
+            if name in found and found[name].region.fence is not None:
+                found[name].region.add_lasting_problem(problem)
+                left.add(name)
     return left

@@ -9,6 +9,7 @@ from warren.recovery.detection import roles
 from warren.recovery.detection.agent_reports import format_clock_time
 from warren.recovery.detection.voters import summarize_voters
 from warren.runtime.suggestions import suggest_command
+from warren.status.designs import list_status_designs
 from warren.status.links import LinkStatus
 from warren.status.status_model import StackStatus
 
@@ -50,7 +51,7 @@ def _describe_span(seconds: float | None) -> str:
 
 
 def _describe_loss(ready: Readiness) -> str:
-    """Returns the lag of the copies, and the messages that no copy has."""
+    """Returns a standby's lag, and the unprotected messages."""
     span = _describe_span(ready.lost_seconds)
     if ready.unprotected is None:
         return span if ready.lost_seconds is None else f"{span} + unknown"
@@ -81,7 +82,7 @@ def _describe_standbys(status: StackStatus) -> list[str]:
 
 
 def _suggest_failover(status: StackStatus) -> Iterator[str]:
-    """Yields the failover command, if the primary is lost and a standby's copies are ready."""
+    """Yields the failover command, if the primary is lost and a standby is ready."""
     region = status.regions.get(status.primary)
     if region is None or region.trouble is None or region.trouble.kind != "lost":
         return
@@ -92,7 +93,7 @@ def _suggest_failover(status: StackStatus) -> Iterator[str]:
 
 
 def _describe_silent_primary(status: StackStatus) -> Iterator[str]:
-    """Yields how complete the copies of a silent primary are. This does not change while somebody decides."""
+    """Yields until when each standby has the messages of a silent primary."""
     for name, ready in sorted(status.failover.items()):
         if not ready.silent_seconds or ready.copied_until is None:
             continue
@@ -101,14 +102,9 @@ def _describe_silent_primary(status: StackStatus) -> Iterator[str]:
                 f"The replica in {name} has {ready.replica.messages} messages: all that {status.primary} "
                 f"confirmed until {format_clock_time(ready.copied_until)}, and that were not acknowledged."
             )
-            continue
-        behind = "how far they were behind is unknown"
-        if ready.lost_seconds is not None:
-            behind = f"they were {ready.lost_seconds:.1f} s behind at its last heartbeat"
-        yield (
-            f"The copies in {name} have all messages that {status.primary} confirmed until "
-            f"{format_clock_time(ready.copied_until)}; {behind}."
-        )
+
+        for design in list_status_designs():
+            yield from design.describe_completeness(name, status.primary, ready)
 
 
 def _describe_unfinished_promotion(status: StackStatus) -> list[str]:

@@ -11,13 +11,14 @@ from warren.runtime.polling import poll, skip_repeats
 from warren.runtime.progress import Progress
 from warren.runtime.project import Project
 from warren.status import link_repairs, reconcile
+from warren.status.designs import list_status_designs
 from warren.status.link_repairs import OrphanCloser
 from warren.status.status import fetch_status
 from warren.status.status_model import StackStatus
 from warren.values import Properties
 
 SETTLE_SECONDS = 180
-"""Time limit for the estate to become healthy."""
+"""Time limit for the stack to become healthy."""
 
 LINK_START_SECONDS = 10
 """Seconds that a link needs to start. If it takes longer, orphaned connections may block it."""
@@ -106,6 +107,9 @@ def wait_until_healthy(
 def _list_starting_links(status: StackStatus) -> list[str]:
     """Returns the links whose copies may be too new to be judged. Those of lost regions get no heartbeats."""
     found = {
-        name for region in status.regions.values() for name in region.warden.list_starting_links()
+        name
+        for region in status.regions.values()
+        for design in list_status_designs()
+        for name in design.list_starting_links(region.warden)
     }
     return [link.name for link in status.links if link.name in found and link.state != "unknown"]

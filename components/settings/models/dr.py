@@ -66,7 +66,7 @@ class Dr(Model):
         default_factory=list,
         description="Regions that are unavailable. `up`, `down` and `status` do not connect to them and "
         "leave their resources unchanged. Keep such a region declared, usually as a standby, "
-        "so that its links and copies stay. Remove it from this list when it is back: the next "
+        "so that its links stay. Remove it from this list when it is back: the next "
         "`up` applies what it missed.",
     )
     epoch: Annotated[int, Field(ge=1, le=1_000_000_000)] = Field(
@@ -90,7 +90,7 @@ class Dr(Model):
         "link. both: the two together, for the change from one to the other. By default both, since a "
         "running stack may have copies; exchanges if the stack chooses its copies, or can't have both. "
         "Turning the replication of queues on or off restarts the brokers one by one. See "
-        "docs/replication.md.",
+        "docs/replication.md. Standby copies are deprecated for RabbitMQ 4.3 and later: docs/replay.md.",
     )
     exclude: list[Exclusion] = Field(
         default_factory=list[Exclusion], description="Queues and streams that are not replicated."
@@ -104,7 +104,8 @@ class Dr(Model):
     )
     copies: list[DrCopies] = Field(
         default_factory=list[DrCopies],
-        description="Which vhosts get standby copies, and how; all vhosts by default.",
+        description="Which vhosts get standby copies, and how; all vhosts by default. Deprecated for "
+        "RabbitMQ 4.3 and later: write dr.replicate: queues (docs/replay.md).",
     )
 
     fence: bool | None = Field(

@@ -81,7 +81,7 @@ class Thresholds(Model):
     )
     clock_difference: Seconds = Field(
         default="1s",
-        description="Difference between the clocks of two regions: a replay begins earlier by this time.",
+        description="Difference between the clocks of two regions: the lag of links is wrong by as much.",
     )
     queue_age: Seconds = Field(
         default="15m",

@@ -105,3 +105,15 @@ def validate_namespace(settings: Settings) -> Iterator[Finding]:
             "namespace",
             f"'{name}' is used by other workloads, which network policies would block; {remedy}",
         )
+
+
+def validate_shape(settings: Settings) -> Iterator[Finding]:
+    """Reports a shape that lacks regions."""
+    dr = settings.dr
+    if dr.shape == "active-passive" and not dr.standby:
+        yield ("dr", "shape"), "active-passive needs a standby; add a region to dr.standby"
+    if dr.shape == "active-active" and len(settings.regions) < 2:
+        yield (
+            ("dr", "shape"),
+            "active-active needs two or more regions; declare another, or write none",
+        )

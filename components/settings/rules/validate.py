@@ -6,7 +6,7 @@ yields a key's path and what to write. It ends by itself when it reads a value w
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from typing import Any
 
@@ -20,7 +20,6 @@ from warren.components.settings.rules import (
     links,
     ranges,
     regions,
-    standby_copies,
     topology,
 )
 from warren.components.settings.rules.automatic import (
@@ -36,6 +35,7 @@ from warren.components.settings.rules.certificates import (
     validate_standby_certificates,
     validate_standby_client_ca,
 )
+from warren.components.settings.rules.designs import Rule, list_settings_designs
 from warren.components.settings.rules.disk_budget import validate_disk_budget
 from warren.components.settings.rules.fence import is_fenced_by_default, validate_fence
 from warren.components.settings.rules.replication import (
@@ -53,8 +53,6 @@ from warren.components.settings.validation.model import (
     chain_findings,
     report_and_drop_invalid,
 )
-
-Rule = Callable[[Settings], Iterator[Finding]]
 
 
 def validate_settings(values: Mapping[str, Any]) -> tuple[Settings, list[Finding]]:
@@ -100,7 +98,7 @@ def _add_derived_settings(settings: Settings) -> Settings:
             raise InvalidValueError("links")
     all_links = [
         *settings.links,
-        *standby_copies.make_copy_links(settings),
+        *(link for design in list_settings_designs() for link in design.make_links(settings)),
         *make_replication_links(settings.dr, settings.backup),
         *make_witness_links(settings.dr),
     ]
@@ -113,6 +111,12 @@ def _add_derived_settings(settings: Settings) -> Settings:
         if naming is not None and dr.automatic is not None:
             naming = naming.with_fast_defaults()
     return settings.model_copy(update={"links": all_links, "dr": dr, "naming": naming})
+
+
+def _validate_designs(settings: Settings) -> Iterator[Finding]:
+    yield from chain_findings(
+        *(rule(settings) for design in list_settings_designs() for rule in design.RULES)
+    )
 
 
 def _validate_lab_monitoring_image(settings: Settings) -> Iterator[Finding]:
@@ -136,8 +140,8 @@ _RULES: tuple[Rule, ...] = (
     validate_witness,
     validate_automatic_failover,
     regions.find_shared_clusters,
-    standby_copies.validate_copies,
-    standby_copies.find_uncopyable_exchanges,
+    regions.validate_shape,
+    _validate_designs,
     validate_replication,
     links.validate_links,
     ranges.find_overlapping_ranges,

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from warren.components.settings.models.links import CopyLink, LinkBase
+from warren.components.settings.models.links import LinkBase
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.models.topology.vhost import Vhost
 from warren.components.settings.rabbitmq.arguments import QUEUE_ARGUMENTS
 from warren.components.settings.rules.automatic import list_automatic_failover_warnings
 from warren.components.settings.rules.backup import list_identity_warnings
+from warren.components.settings.rules.designs import list_settings_designs
 from warren.components.settings.rules.maintenance_windows import list_window_warnings
 from warren.components.settings.rules.protection import list_protection_warnings
 from warren.components.settings.validation.model import format_key_path, prefix_findings
@@ -54,16 +55,13 @@ def _list_backup_warnings(settings: Settings) -> Iterator[str]:
         yield f"{format_key_path(loc)}: {text}"
     if backup.exchanges is None or (settings.dr.replicates_queues and backup.queue_pattern):
         return
-    copied = (
-        exchange
-        for link in settings.links
-        if isinstance(link, CopyLink)
-        for exchange in link.copied_exchanges(settings.topology.vhosts[link.vhost])
-    )
-    if not any(map(backup.includes_exchange, copied)):
+
+    if not any(
+        design.has_backed_up_messages(settings, backup) for design in list_settings_designs()
+    ):
         remedy = "backup.queues" if settings.dr.replicates_queues else "dr.shape"
         yield (
-            "backup.exchanges: matches no exchange with a standby copy, so backups have no messages; "
+            "backup.exchanges: matches no exchange that a standby keeps, so backups have no messages; "
             f"write {remedy}, or null"
         )
 

@@ -17,7 +17,7 @@ from tests.lab.copies.estate import Unfenced
 from tests.lab.kube import kill_agent_in_pod, messages_in
 from tests.lab.messaging import EXCHANGE, QUEUE, Estate, Lost, Stream
 from tests.lab.waiting import poll_until
-from warren.recovery.replay.request import progress_parameter_name
+from warren.copies.replay.request import progress_parameter_name
 from warren.running.region import LiveRegion, read_parameter
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]

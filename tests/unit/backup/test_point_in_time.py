@@ -8,13 +8,13 @@ import pytest
 
 from tests.unit.backup.backups import beat
 from warren.backup import times
-from warren.backup.records import CopyRecord, read_records
 from warren.clients.streams import ExecResult
+from warren.copies.backup.records import CopyRecord, read_records
 from warren.errors import WarrenError
 
 
 def taken(contents, queue):
-    (selection,) = contents.selections
+    (selection,) = (saved.selection for saved in contents.selections)
     return [
         item.body.decode() for route, item in selection.read_messages() if queue in route.queues
     ]

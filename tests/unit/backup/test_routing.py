@@ -3,10 +3,10 @@
 import pika
 import pytest
 
-from warren.backup.records import CopyRecord
-from warren.backup.routing import Route
-from warren.components.agent.replay_routes import build_replay_routes
+from warren.components.copies.replay_routes import build_replay_routes
 from warren.components.settings.models.topology.vhost import Vhost
+from warren.copies.backup.records import CopyRecord
+from warren.copies.backup.routing import Route
 
 
 def route(exchanges, *bindings):

@@ -11,11 +11,12 @@ from tests.unit.recovery.estate import KNOWN
 from tests.unit.status.regions import estate
 from warren.cli import recovery as module
 from warren.cli.app import app
-from warren.cli.recovery import ReplayProgressPrinter
+from warren.cli.common import print_progress
 from warren.components.outputs import serialize_outputs
+from warren.copies.replay.request import ReplayJob, ReplayProgress
+from warren.copies.replay.text import ReplayProgressPrinter
 from warren.deployment.outputs import load_outputs
 from warren.errors import WarrenError
-from warren.recovery.replay.request import ReplayJob, ReplayProgress
 from warren.running.outputs import parse_outputs
 from warren.status.status import fetch_status
 
@@ -90,7 +91,7 @@ def test_a_stalled_replay_is_reported_once_a_minute_until_it_moves(monkeypatch) 
     clock, lines = [0.0], []
     monkeypatch.setattr(module, "monotonic", lambda: clock[0])
     monkeypatch.setattr(module, "print_progress", lines.append)
-    teller = ReplayProgressPrinter("west", "kubectl logs rabbitmq-0")
+    teller = ReplayProgressPrinter("west", "kubectl logs rabbitmq-0", print_progress)
 
     def printed(second, read):
         clock[0] = second

@@ -16,7 +16,7 @@ LIGHT = [
     *("warren.cli.status", "warren.cli.outputs", "warren.cli.client", "warren.cli.app"),
     *("warren.cli.failover", "warren.cli.switchover", "warren.cli.history"),
     *("warren.cli.failback", "warren.cli.drill", "warren.cli.dashboard"),
-    *("warren.cli.replay", "warren.cli.leftovers", "warren.cli.disconnect"),
+    *("warren.copies.commands.replay", "warren.copies.commands.leftovers", "warren.cli.disconnect"),
     "warren.status.status",
 ]
 
@@ -72,7 +72,15 @@ def loaded(script: str, argument: str) -> list[str]:
 
 def heavy(modules: list[str]) -> list[str]:
     """Modules that have no business in a command that only looks."""
-    small = ("engine_protocol", "client", "outputs", "link_monitoring", "packing", "external_names")
+    small = (
+        "designs",
+        "engine_protocol",
+        "client",
+        "outputs",
+        "link_monitoring",
+        "packing",
+        "external_names",
+    )
     allowed = {"warren.components", *(f"warren.components.{name}" for name in small)}
     # pydantic is not among them: the command line's own library loads it to read arguments.
     roots = ["pulumi", "kubernetes", "google", "grpc", "cryptography", "grafana"]

@@ -80,4 +80,4 @@ def test_the_help_lists_every_command_in_one_of_five_groups():
     text = read_help()
     assert re.findall(r"─ (\w[\w ]*) ─", text) == ["Options", *GROUPS]
     assert len(GROUPS) == 5
-    assert sum(map(len, GROUPS.values())) == len(GROUP.commands)
+    assert sum(map(len, GROUPS.values())) == sum(not one.hidden for one in GROUP.commands.values())

@@ -72,7 +72,7 @@ def test_up_journals_a_change_of_primary(run_up, monkeypatch, was, written):
     )
     found = []
     monkeypatch.setattr(
-        "warren.recovery.journal.history.ensure_promotion_journaled",
+        "warren.recovery.promotion.by_update.ensure_promotion_journaled",
         lambda before, *_, **__: found.append(before),
     )
     result = EngineResult({}, (), {"primary": "east"}, previous_primary=was)

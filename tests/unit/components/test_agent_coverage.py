@@ -1,13 +1,10 @@
 """What agents are told of the stack, to count the messages that a failover would not carry."""
 
-from warren.components.agent.coverage import (
-    find_entry_exchanges,
-    list_expiring_queues,
-    list_uncopied_queues,
-)
+from warren.components.copies.agent import find_entry_exchanges, list_uncopied_queues
 from warren.components.link_monitoring import CopiedExchange
 from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.topology.topology import Topology
+from warren.components.settings.rules.protection import list_expiring_queues
 
 SHOP = {
     "exchanges": {name: {"type": "fanout"} for name in ("front", "both", "orders", "audit")},

@@ -26,8 +26,8 @@ from warren.components.settings.models.links import register_link_kind_temporari
 from warren.components.settings.models.links.transports import SHOVEL
 from warren.components.settings.models.monitoring import ALERTS, AlertChange, Thresholds
 from warren.components.settings.values import duration_seconds
+from warren.copies.preflight import CLOCK_TOLERANCE_SECONDS
 from warren.recovery.decision.readiness import MARGIN_SECONDS
-from warren.recovery.promotion.failover import CLOCK_TOLERANCE_SECONDS
 
 ROOT = Path(__file__).parents[3]
 REGIONS = ("east", "west", "lone")

@@ -10,8 +10,7 @@ from typing import Any
 
 import pytest
 
-from warren.recovery.decision import blocking
-from warren.recovery.promotion import closed_region
+from warren.copies import blocking, closed_region
 
 
 class Queues:

@@ -13,6 +13,7 @@ from typer.testing import CliRunner
 from tests.unit.recovery.fake_stack import Estate, fake_stack
 from warren.cli import recovery
 from warren.cli.app import app
+from warren.copies.replay.text import ReplayProgressPrinter
 from warren.errors import WarrenError
 from warren.recovery.promotion import actions, failover
 from warren.runtime.suggestions import UNKNOWN_STACK
@@ -83,11 +84,11 @@ def test_stalled_replay_suggests_the_agents_log_command(
 ) -> None:
     given: list[tuple[str, str]] = []
 
-    def make_teller(region: str, logs: str) -> recovery.ReplayProgressPrinter:
+    def make_teller(region: str, logs: str, _progress: object) -> recovery.ReplayProgressPrinter:
         given.append((region, logs))
-        return recovery.ReplayProgressPrinter(region, logs)
+        return ReplayProgressPrinter(region, logs, print)
 
-    monkeypatch.setattr("warren.cli.failover.ReplayProgressPrinter", make_teller)
+    monkeypatch.setattr("warren.copies.procedure.ReplayProgressPrinter", make_teller)
     assert lost_primary.type(OVER).exit_code == 0
     logs = "kubectl --context west --namespace rabbitmq logs rabbitmq-0 --container warden"
     assert given == [("west", logs)]

@@ -68,7 +68,7 @@ def test_an_old_count_and_queues_without_names_are_obstacles():
     ("queues", "before", "after"),
     [
         (TUTORIAL, "shop/tasks: 100 messages", "120 messages of shop/tasks, shop/work"),
-        (None, "west has no recent count from east", "an unknown number of messages"),
+        (None, "west has no recent count from east", "an unknown number of unprotected messages"),
     ],
 )
 def test_failover_reports_unprotected_messages(fake_stack, queues, before, after):

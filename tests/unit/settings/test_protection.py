@@ -3,8 +3,9 @@
 import pytest
 
 from tests.unit.settings.stacks import dev, stack_with_shape
+from warren.components.copies.settings import list_caveats
 from warren.components.settings import parse
-from warren.components.settings.rules.protection import judge_protection, list_copy_caveats
+from warren.components.settings.rules.protection import judge_protection
 from warren.components.settings.rules.warnings import list_warnings
 
 
@@ -78,7 +79,7 @@ def test_an_unprotected_queue_is_named_with_its_cause(cause, objects):
     assert (gap.cause, gap.queues, gap.partial) == (cause, ("q",), False)
     assert judged.protected == {"shop": ["orders.work"]}
     (warning,) = list_warnings(parse(stack(**objects)))
-    assert f"a copy of queue 'q' in vhost 'shop': {gap.reason}. {gap.remedy}" in warning
+    assert f"the messages of queue 'q' in vhost 'shop': {gap.reason}. {gap.remedy}" in warning
 
 
 @pytest.mark.parametrize("objects", [DEAD, ALTERNATE, OTHER])
@@ -91,7 +92,7 @@ def test_a_queue_with_one_uncopied_route_is_not_called_protected():
     values = stack(exchanges={"x": {}}, bindings=[("x", "orders.work")], copies="^orders$")
     assert judge(values).protected == {}
     (warning,) = list_warnings(parse(values))
-    assert "a complete copy of queue 'orders.work'" in warning
+    assert "all messages of queue 'orders.work'" in warning
     assert "dr.copies leaves out exchange 'x'" in warning
 
 
@@ -108,7 +109,7 @@ def test_many_queues_share_one_warning():
 
 def test_only_a_stack_with_copies_is_warned_of_the_default_exchange():
     copied, federated = parse(stack_with_shape()), parse(dev())
-    (caveat,) = list_copy_caveats(copied.dr, copied.links)
+    (caveat,) = list_caveats(copied.dr, copied.links)
     assert "default exchange" in caveat
     assert "only applications declare" in caveat
-    assert [*list_copy_caveats(federated.dr, federated.links), *list_warnings(federated)] == []
+    assert [*list_caveats(federated.dr, federated.links), *list_warnings(federated)] == []

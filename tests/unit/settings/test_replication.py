@@ -6,10 +6,11 @@ import pytest
 
 from tests.support.recorder import record
 from tests.unit.settings.stacks import FEDERATION, collect_errors, stack_with_shape
+from warren.components.copies.settings import list_caveats
 from warren.components.program import build
 from warren.components.settings import parse
 from warren.components.settings.models.dr import list_exclusions
-from warren.components.settings.rules.protection import judge_protection, list_copy_caveats
+from warren.components.settings.rules.protection import judge_protection
 from warren.components.settings.rules.warnings import list_warnings
 
 EVERYTHING = {"configure": ".*", "write": ".*", "read": ".*"}
@@ -31,7 +32,7 @@ def test_a_stack_without_topology_is_replicated_and_fenced():
     assert kinds(values) == [("replication", "east", "west"), ("replication", "west", "east")]
     settings = parse(values, "dev")
     assert settings.dr.fence is True
-    assert [*list_warnings(settings), *list_copy_caveats(settings.dr, settings.links)] == []
+    assert [*list_warnings(settings), *list_caveats(settings.dr, settings.links)] == []
 
 
 def without_the_key(**dr):
@@ -44,7 +45,7 @@ def test_default_replicate_keeps_copies_and_warns_of_replicated_queues():
     values = without_the_key()
     assert [kind for kind, *_ in kinds(values)] == ["copy", "copy", "replication", "replication"]
     settings = parse(values, "dev")
-    [caveat] = list_copy_caveats(settings.dr, settings.links)
+    [caveat] = list_caveats(settings.dr, settings.links)
     assert "all quorum queues and streams" in caveat
     assert "write dr.replicate: queues" in caveat
 

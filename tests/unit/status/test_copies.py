@@ -13,10 +13,11 @@ from warren.components.links import LinkContext, describe_link_monitoring
 from warren.components.outputs import LinkOutputs
 from warren.components.settings.models.links import CopyLink
 from warren.components.settings.models.topology.topology import Topology
-from warren.status import copies
+from warren.copies.status import list_counted_queues
 from warren.status.links import LinkStatus, assess_link
 from warren.status.status_model import RegionStatus, StackStatus
 from warren.status.text import format_status
+from warren.status.unprotected import describe_uncopied_queues, list_uncopied_queues
 
 LINK = CopyLink.model_validate(
     {"from": "east", "to": "west", "vhost": "shop", "exchanges": ".*", "max_age": "12h"}
@@ -102,13 +103,13 @@ def test_stopped_shovel_sets_the_link_state(state: str) -> None:
 
 
 def test_outbound_and_gap_queues_are_queried_only_upstream() -> None:
-    asked = set(copies.list_counted_queues(SPEC.watch, "east"))
+    asked = set(list_counted_queues(SPEC.watch, "east"))
     assert asked == {
         ("shop", f"warren.{sort}.west.{exchange}")
         for sort in ("tee", "holes")
         for exchange in ("orders", "audit")
     }
-    assert set(copies.list_counted_queues(SPEC.watch, "west")) == set()
+    assert set(list_counted_queues(SPEC.watch, "west")) == set()
 
 
 def test_queues_without_a_copy_are_named() -> None:
@@ -128,10 +129,10 @@ def test_queues_without_a_copy_are_named() -> None:
     }
     copy = replace(SPEC.watch.copies[0], queues=("work",))
     copied = replace(SPEC, watch=replace(SPEC.watch, copies=(copy,)))
-    assert copies.list_uncopied_queues(document, "east", [copied]) == ["shop/jobs"]
-    assert copies.list_uncopied_queues(document, "east", []) == ["shop/jobs", "shop/work"]
+    assert list_uncopied_queues(document, "east", [copied]) == ["shop/jobs"]
+    assert list_uncopied_queues(document, "east", []) == ["shop/jobs", "shop/work"]
     other = replace(SPEC, kind="federation", watch=replace(SPEC.watch, copies=()))
-    assert copies.list_uncopied_queues(document, "east", [other]) == [], "it may carry them"
-    (told,) = copies.describe_uncopied_queues([f"shop/{number}" for number in range(7)], "east")
+    assert list_uncopied_queues(document, "east", [other]) == [], "it may carry them"
+    (told,) = describe_uncopied_queues([f"shop/{number}" for number in range(7)], "east")
     assert "shop/4 and 2 more: messages there are lost with east" in told
-    assert list(copies.describe_uncopied_queues([], "east")) == []
+    assert list(describe_uncopied_queues([], "east")) == []

@@ -42,10 +42,10 @@ def test_plan_and_up_warn_before_contacting_a_cluster(tmp_path):
     engine.preview(said.append)
     with pytest.raises(WarrenError, match="Cannot read the kubeconfig"):
         engine.up(said.append)
-    assert sum("no standby gets a copy of queue 'jobs0'" in line for line in said) == 2
+    assert sum("no standby gets the messages of queue 'jobs0'" in line for line in said) == 2
 
 
 def test_status_notes_a_standby_that_protects_nothing(estate):
     text = format_status(estate.status())
     assert "NOTE: standby west protects nothing" in text
-    assert "NOTE: no standby gets a copy of " in text
+    assert "NOTE: no standby protects " in text

@@ -116,7 +116,7 @@ _RULES: Mapping[str, ValueRule] = {
         "after a network partition both sides of a cluster continue separately, and diverge.",
     ),
     r"cluster_name": lambda was, now: (
-        "links and copies identify the cluster by its name, and start over." if was and now else ""
+        "links identify the cluster by its name, and start over." if was and now else ""
     ),
     # With fencing it is 0, and the agent raises it once it has applied the region's role.
     r"connection_max": lambda was, now: (

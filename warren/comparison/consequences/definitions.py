@@ -207,7 +207,7 @@ def _describe_vhost_change(
     if not new:
         yield Consequence(
             f"Vhost '{name}' is no longer declared. It is deleted once all its queues are empty and unused. "
-            "Until then its users keep their permissions, but its links and standby copies stop.",
+            "Until then its users keep their permissions, but its links stop.",
             is_dangerous=True,
         )
 

@@ -57,7 +57,7 @@ def describe_running(entries: Sequence[Entry]) -> list[str]:
     return [
         f"{entry.to} has not delivered all unacknowledged messages of {entry.lost} yet: "
         + (
-            "its agents are replaying them"
+            "its agents are delivering them"
             if entry.given
             else f"its agents wait for {entry.lost} to close, and for its last messages"
         )

@@ -1,29 +1,16 @@
-"""What the regions' agents report about links, copies and regions. Pure functions."""
+"""What the regions' agents report about links and regions. Pure functions."""
 
 from __future__ import annotations
 
 import time
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, cast
-
-from warren.components.link_monitoring import CopiedExchange
-from warren.components.outputs import LinkOutputs
 
 States = Mapping[str, Mapping[str, Any] | None]
 """By region; None if no agent answered."""
 
 Item = Mapping[str, Any]
-
-BETWEEN_BEATS = 1000
-"""Milliseconds between two heartbeats, which do not count as lag (`warren_agent_lag.erl`)."""
-
-NO_MARK = "no mark of queue "
-"""Begins a reason of an agent that goes away by waiting."""
-
-BEGINS_LATE = "it begins "
-"""Begins a reason that every new copy has at first: its first heartbeat is younger than the watermarks in it.
-It lasts only while a message from before the copy is unacknowledged."""
 
 
 @dataclass(frozen=True)
@@ -51,36 +38,6 @@ class AgentReport:
     ahead: Mapping[str, float] = field(default_factory=dict[str, float])
     unfenced: str = ""
 
-    def list_gaps(self, source: str) -> list[str]:
-        """Returns the copies of a region that may be incomplete, with the reasons."""
-        return [
-            f"the copy of {item.get('exchange')} in vhost {item.get('vhost')}: "
-            + "; ".join(str(text) for text in item.get("why") or ["not known to be complete"])
-            for item in self.copies
-            if item.get("source") == source and item.get("complete") is not True
-        ]
-
-    def list_starting_links(self) -> set[str]:
-        """Returns the links with a copy that looks as a new one does until its second heartbeat."""
-        return {
-            str(item.get("link"))
-            for item in self.copies
-            if not isinstance(item.get("complete"), bool)
-            or any(str(text).startswith(BEGINS_LATE) for text in item.get("why") or [""])
-        }
-
-    def select_watermarks(self, source: str) -> dict[tuple[str, str], tuple[int, float]]:
-        """Returns the watermark of each queue of a region, and seconds since it arrived. If several copies
-        have one, the earliest is the safe one."""
-        found: dict[tuple[str, str], tuple[int, float]] = {}
-        for item in self.marks:
-            mark, age = item.get("mark"), item.get("age_seconds")
-            if item.get("source") == source and isinstance(mark, int):
-                key = (str(item.get("vhost")), str(item.get("queue")))
-                told = (mark, float(age) if isinstance(age, int | float) else 0.0)
-                found[key] = min(found.get(key, told), told)
-        return found
-
 
 @dataclass(frozen=True)
 class Lag:
@@ -93,63 +50,6 @@ class Lag:
 
     seconds: float
     at_least: bool = False
-
-
-@dataclass(frozen=True)
-class CopyProgress:
-    """How complete a region's copies in another one are.
-
-    Attributes:
-        until: they have all messages until then; milliseconds since 1970, by the clock of the region that
-            published them.
-        behind: seconds by which they are behind, or were at that region's last heartbeat; None if unknown.
-        silent: seconds since that heartbeat; 0 while they arrive.
-    """
-
-    until: int
-    behind: float | None
-    silent: float
-
-
-def list_copies(
-    links: Iterable[LinkOutputs], source: str, target: str
-) -> list[tuple[LinkOutputs, CopiedExchange]]:
-    """Returns the standby copies of a region in another one, each with its link."""
-    return [
-        (link, copy)
-        for link in links
-        for copy in link.watch.copies
-        if (copy.source, copy.target) == (source, target)
-    ]
-
-
-def read_copy_progress(
-    links: Iterable[LinkOutputs], source: str, target: str, state: Mapping[str, Any]
-) -> CopyProgress | None:
-    """Returns how complete the copies of `source` in `target` are, as the agents there report; None if
-    unknown.
-
-    Compares the last heartbeat that came through the copies with the last one that was sent directly. So the
-    result does not grow with the time since the region was lost.
-    """
-    names = {link.name for link, _ in list_copies(links, source, target)}
-    late = [
-        item for name in names if (item := read_link_lag(name, source, target, {target: state}))
-    ]
-    now = state.get("now")
-    if not late or not isinstance(now, int) or any(item.at_least for item in late):
-        return None
-    seconds = max(item.seconds for item in late)
-    until = now - round(seconds * 1000) - BETWEEN_BEATS
-    told = cast("Mapping[str, Any]", state.get("told") or {}).get(source)
-    if isinstance(told, int):
-        last = min(now, max(told, until) + BETWEEN_BEATS)
-        return CopyProgress(until, (last - until - BETWEEN_BEATS) / 1000, (now - last) / 1000)
-    role = cast("Mapping[str, Any]", state.get("role") or {})
-    peer = cast("Mapping[str, Any]", (role.get("peers") or {}).get(source) or {})
-    if parse_agent_report(state).peers.get(source) is False and peer.get("heard") is not True:
-        return CopyProgress(until, None, seconds)
-    return CopyProgress(until, seconds, 0.0)
 
 
 def format_clock_time(milliseconds: int) -> str:
@@ -204,21 +104,6 @@ def read_link_lag(link: str, source: str, target: str, states: States) -> Lag | 
         if item.get("link") == link and isinstance(item.get("lag_seconds"), int | float)
     ]
     return max(found, key=lambda item: item.seconds, default=None)
-
-
-def describe_incomplete_copies(link: str, target: str, states: States) -> dict[str, bool]:
-    """Returns the problems of a link's incomplete copies. A copy without a report does not count.
-
-    Returns:
-        Each problem, and whether it may go away by itself, as a watermark that has not arrived yet.
-    """
-    found: dict[str, bool] = {}
-    for item in _list_items(states.get(target) or {}, "copies"):
-        if item.get("link") == link and item.get("complete") is False:
-            why = [str(text) for text in cast("list[object]", item.get("why") or [])]
-            text = f"the copy of {item.get('exchange')} is not complete: {'; '.join(why)}"
-            found[text] = bool(why) and all(reason.startswith(NO_MARK) for reason in why)
-    return found
 
 
 def _list_items(state: Mapping[str, Any], key: str) -> Iterator[Item]:

@@ -8,7 +8,7 @@ from typing import Any, cast
 
 from warren.components.link_monitoring import REPLICATION
 from warren.components.outputs import LinkOutputs
-from warren.recovery.detection.agent_reports import Item, format_clock_time, list_copies
+from warren.recovery.detection.agent_reports import Item, format_clock_time
 
 BEHIND_SECONDS = 10.0
 """Lag above which a replica is a problem."""
@@ -151,21 +151,6 @@ def read_replica(state: Item | None, source: str) -> Replica:
         return Replica(str(report.get("failure") or "the agents have no report on it yet"))
     return Replica(
         **{item.name: found[item.name] for item in fields(Replica) if item.name in found}
-    )
-
-
-def select_replica(
-    links: Sequence[LinkOutputs], source: str, target: str, state: Item | None
-) -> Replica | None:
-    """Returns the replica that a promotion of `target` restores; None if it replays standby copies.
-
-    With both, the copies serve until the replica has been complete, as in `warren_agent_handover.erl`.
-    """
-    if not is_replicated(links, source, target):
-        return None
-    replica = read_replica(state, source)
-    return (
-        None if replica.complete_until is None and list_copies(links, source, target) else replica
     )
 
 

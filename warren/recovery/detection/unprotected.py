@@ -24,11 +24,6 @@ CAUSES = {
     LEFT_OUT: "left out by the stack file",
 }
 
-REMEDY = (
-    "dr.replicate: queues protects every quorum queue and stream, whoever declared it and however its "
-    "messages came; make classic queues quorum queues "
-    "(docs/disaster-recovery.md#messages-that-no-standby-has)"
-)
 
 SHOWN = 5
 """Queues that are named in one sentence."""
@@ -158,16 +153,16 @@ def list_obstacles(
     """
     if inventory is None:
         return [
-            f"which messages of {source} have no copy is unknown: its agents have not reported a count "
+            f"which messages of {source} are unprotected is unknown: its agents have not reported a count "
             "(they have just started, or are of an earlier release)"
         ]
     found = [item for item in inventory.nonempty_queues if item.reason not in accepted]
-    reasons = [f"not copied: {item.describe()}" for item in found[:SHOWN]]
+    reasons = [f"unprotected: {item.describe()}" for item in found[:SHOWN]]
     if len(found) > SHOWN:
-        reasons.append(f"not copied: {describe_total(found[SHOWN:])}")
+        reasons.append(f"unprotected: {describe_total(found[SHOWN:])}")
     if inventory.is_stale:
         reasons.append(
-            f"the last count of the messages of {source} that have no copy is "
+            f"the last count of the messages of {source} that are unprotected is "
             f"{inventory.age_seconds:.0f} s old"
         )
     return reasons
@@ -198,25 +193,18 @@ def list_notes(inventory: Inventory, source: str, standby: str) -> Iterator[str]
         )
     if empty := [item for item in inventory.queues if item.is_empty and item.reason != LEFT_OUT]:
         yield (
-            f"{standby} gets no copy of these queues of {source}, which are empty now: {_join_names(empty)}"
+            f"{standby} does not protect these queues of {source}, which are empty now: {_join_names(empty)}"
         )
 
 
-def select_undelivered(
-    state: Item | None, *, unexamined: bool
-) -> dict[str, UnprotectedQueue] | None:
-    """Returns the queues of a region with messages that none of its standbys has; None if that was not
-    counted.
-
-    Args:
-        state: reported by its agent.
-        unexamined: also those that only may have such messages.
-    """
-    counts = [
-        {item.name: item for item in inventory.nonempty_queues if unexamined or item.messages}
-        for standby in list_standbys(state)
-        if (inventory := read_own_inventory(state, standby)) is not None
-    ]
-    if not counts:
-        return None
-    return {name: item for name, item in counts[0].items() if all(name in one for one in counts)}
+def suggest_protection(*, is_replicated: bool) -> str:
+    """Returns the remedy for messages that a failover would not carry."""
+    remedy = (
+        "Make classic queues quorum queues (docs/disaster-recovery.md#messages-that-no-standby-has)"
+    )
+    if is_replicated:
+        return remedy
+    return (
+        "dr.replicate: queues protects every quorum queue and stream, whoever declared it and however its "
+        f"messages came. {remedy}"
+    )

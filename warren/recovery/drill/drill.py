@@ -15,12 +15,11 @@ from pathlib import Path
 from warren.components.client import build_client_document
 from warren.components.outputs import StackOutputs
 from warren.errors import WarrenError
-from warren.recovery.detection.agent_reports import list_copies
-from warren.recovery.detection.replicas import is_replicated
 from warren.recovery.drill.measurements import DrillFigures, ProbeLog, TimelineStep, compute_figures
 from warren.recovery.drill.probe import Probe, ProbeRoute
 from warren.recovery.journal.journal import create_entry, format_utc_now, open_journals
 from warren.recovery.journal.run import acquire_promotion
+from warren.recovery.promotion.design import list_designs
 from warren.recovery.promotion.preflight import SwitchoverPreflight
 from warren.recovery.promotion.switchover import Switchover
 from warren.recovery.promotion.switchover_steps import SwitchoverProcedure
@@ -165,16 +164,15 @@ class Drill:
         return self._switchover.plan(preflight, MARGIN_MS)
 
     def _check_probe_queue(self, source: str) -> None:
-        """Refuses a queue that an application uses, or an exchange that is not copied."""
+        """Refuses a queue that an application uses, or an exchange that is not protected."""
         place, to = self._options.place, self._options.to
+        links, route = self._outputs.links, (place.vhost, place.exchange, place.queue)
         for one, other in ((source, to), (to, source)):
-            if not is_replicated(self._outputs.links, one, other) and not any(
-                (copy.vhost, copy.exchange) == (place.vhost, place.exchange)
-                and place.queue in copy.queues
-                for _, copy in list_copies(self._outputs.links, one, other)
+            if not any(
+                design.is_route_protected(links, one, other, route) for design in list_designs()
             ):
                 raise WarrenError(
-                    f"Exchange {place.exchange} in vhost {place.vhost} of {one} is not copied to {other} for "
+                    f"Exchange {place.exchange} in vhost {place.vhost} of {one} does not reach {other} for "
                     f"queue {place.queue}, so the probe could not detect lost messages.",
                     "Declare an exchange and a queue for the drill only (docs/disaster-recovery.md), or "
                     "choose others with --vhost, --exchange and --queue.",

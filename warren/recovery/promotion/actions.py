@@ -5,21 +5,14 @@ Each can be repeated, and returns at once if an earlier run has done it.
 
 from __future__ import annotations
 
-import contextlib
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from typing import Any, cast
 
-from warren.components.outputs import LinkOutputs
 from warren.errors import WarrenError
 from warren.recovery.detection import roles
-from warren.recovery.detection.agent_reports import list_copies
 from warren.recovery.detection.roles import Role
-from warren.recovery.replay.request import ReplayProgress
-from warren.recovery.undelivered.queues import index_message_counts
 from warren.running.region import (
     LiveRegion,
-    SilentRegionError,
-    list_queues,
     read_parameter,
     set_parameter,
 )
@@ -35,8 +28,6 @@ OPEN_SECONDS = 60.0
 """Time limit for a region to open or to close."""
 SERVE_SECONDS = 60.0
 """Time limit for its brokers to confirm a message after that."""
-DRAIN_SECONDS = 300.0
-"""Time limit for the copies to receive all messages of the old primary."""
 
 
 def fetch_roles(regions: Mapping[str, LiveRegion]) -> dict[str, Role | None]:
@@ -159,34 +150,6 @@ def wait_until_closed(region: LiveRegion, epoch: int) -> str:
         f"Run the command again to continue. If {region.name} is lost now, run "
         f"{suggest_command(f'warren failover --to REGION --lost {region.name}')}.",
     )
-
-
-def wait_until_drained(links: Sequence[LinkOutputs], source: LiveRegion, to: str) -> str:
-    """Waits until a closed region's copies in another one are complete. Returns the step's output.
-
-    Raises:
-        WarrenError: Messages are left after `DRAIN_SECONDS`.
-    """
-    outbound_queues = {(copy.vhost, copy.tee) for _, copy in list_copies(links, source.name, to)}
-    waiting: int | None = None
-    for _ in poll(DRAIN_SECONDS, every=POLL_SECONDS):
-        waiting = None
-        with contextlib.suppress(SilentRegionError), source.management() as management:
-            message_counts = index_message_counts(list_queues(management))
-            numbers = [message_counts.get(queue) for queue in outbound_queues]
-            waiting = None if None in numbers else sum(number or 0 for number in numbers)
-        if waiting == 0:
-            return f"{to} has received all messages of {source.name}"
-    left = "an unknown number of" if waiting is None else waiting
-    raise WarrenError(
-        f"{to} has not received {left} messages of {source.name} after {DRAIN_SECONDS:.0f} s.",
-        f"Check the links with {suggest_command('warren status')}, then run the command again.",
-    )
-
-
-def describe_replayed(*replays: ReplayProgress) -> str:
-    """Returns the output of a replay step. Earlier releases read the count from it, so its form stays."""
-    return f"{sum(one.delivered for one in replays)} messages replayed"
 
 
 def describe_stored_role(role: Mapping[str, Any]) -> str:

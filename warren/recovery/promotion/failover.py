@@ -4,33 +4,25 @@ from __future__ import annotations
 
 import time
 from collections.abc import Mapping, Sequence
-from dataclasses import replace
-from functools import cached_property
 from pathlib import Path
-from typing import Any
 
 from warren.components.outputs import StackOutputs
 from warren.errors import WarrenError
-from warren.recovery.decision.received import find_earlier_sources, list_held_messages
 from warren.recovery.detection import roles
-from warren.recovery.detection.agent_reports import parse_agent_report, read_copy_progress
-from warren.recovery.detection.replicas import is_replicated, select_replica
 from warren.recovery.detection.unprotected import read_received_inventory
 from warren.recovery.journal.journal import (
-    Journal,
     create_entry,
     has_unfinished_entry,
-    open_journals,
-    read_merged_entries,
 )
 from warren.recovery.promotion import actions
-from warren.recovery.promotion.failover_steps import (
-    CopiesFailover,
-    FailoverProcedure,
-    ReplicaFailover,
+from warren.recovery.promotion.design import (
+    find_design,
+    list_designs,
+    refuse_unprotected_region,
+    select_design,
 )
-from warren.recovery.promotion.preflight import FailoverPreflight
-from warren.recovery.replay.target import ReplayTarget, check_has_copies
+from warren.recovery.promotion.failover_steps import FailoverProcedure
+from warren.recovery.promotion.preflight import FailoverPreflight, PromotionScope
 from warren.running.region import LiveRegion, ask_regions, refuse_unknown_regions
 from warren.runtime.polling import poll
 from warren.runtime.suggestions import suggest_command
@@ -40,8 +32,6 @@ HEARTBEAT_SILENCE_SECONDS = 2.5
 ALIVE_MS = 2000
 """A region is alive if the time of its last heartbeat advances by more than this. One that was just lost may
 still have a heartbeat in flight, and a lag below a second is reported as none."""
-CLOCK_TOLERANCE_SECONDS = 1.0
-"""Clock difference of two regions above which a replay starts that much earlier."""
 
 
 class Failover:
@@ -50,7 +40,7 @@ class Failover:
     It contacts neither `lost`, nor the regions in `without` or in `dr.lost`.
 
     Raises:
-        WarrenError: There are no such regions, `to` has no copies of `lost`, or it does not answer.
+        WarrenError: There are no such regions, `to` keeps no messages of `lost`, or it does not answer.
     """
 
     def __init__(
@@ -66,9 +56,8 @@ class Failover:
             raise WarrenError(
                 f"'{to}' cannot be both lost and promoted.", "Correct --to or --lost.", 2
             )
-        if not is_replicated(outputs.links, lost, to):
-            check_has_copies(outputs, lost, to)
-        self._outputs, self._to, self._lost, self._directory = outputs, to, lost, directory
+        refuse_unprotected_region(outputs.links, lost, to)
+        self._outputs, self._to, self._lost = outputs, to, lost
         excluded = {to, lost, *without, *outputs.lost}
         names = [to, *(name for name in outputs.regions if name not in excluded)]
         self._regions, silent = ask_regions(
@@ -78,15 +67,7 @@ class Failover:
             raise silent[to]
         self._silent = [f"{name}: {error.message}" for name, error in silent.items()]
         self._region = self._regions[to]
-
-    @cached_property
-    def _copies(self) -> ReplayTarget:
-        return ReplayTarget(self._outputs, self._lost, self._to, self._directory, self._region)
-
-    @property
-    def log_command(self) -> str:
-        """The command that shows the log of the new primary's agent."""
-        return self._region.agent_log_command
+        self._scope = PromotionScope("failover", outputs, directory, to, lost, self._regions)
 
     def run_preflight(self) -> FailoverPreflight:
         """Checks the regions, and what a failover would do.
@@ -96,16 +77,19 @@ class Failover:
         """
         region = self._region
         state = region.require_agent_state()
+        design = select_design(self._outputs.links, self._lost, self._to, state)
         own_role = roles.parse_role(state)
         if own_role is None:
+            remedy = "If dr.fence is on, its agent has just started: try again in a few seconds."
+            if command := design.suggest_delivery(self._lost, self._to):
+                remedy += (
+                    f" Otherwise deliver the messages with {command}, and point the applications "
+                    f"at {self._to}."
+                )
             raise WarrenError(
                 f"Fencing is inactive in {self._to}, so applications could still connect to "
                 f"{self._lost} when it comes back.",
-                "If dr.fence is on, its agent has just started: try again in a few seconds. Otherwise "
-                "deliver the messages with "
-                f"{suggest_command(f'warren replay --of {self._lost} --region {self._to}')}, "
-                "and point "
-                f"the applications at {self._to}.",
+                remedy,
             )
         others = {name: region for name, region in self._regions.items() if name != self._to}
         region_roles = {self._to: own_role, **actions.fetch_roles(others)}
@@ -128,58 +112,20 @@ class Failover:
             inventory.nonempty_queues or not inventory.is_stale
         )
         preflight = FailoverPreflight(
+            design=design.name,
             role=own_role,
             epoch=epoch
             if primary == self._to
             else roles.next_epoch(region_roles, self._outputs.epoch),
             done=primary == self._to,
             heard=own_role.heard.get(self._lost, False),
-            behind_seconds=None,
-            queues=[],
-            lacking=[],
             silent=self._silent,
             taken=None if taken is None else self._add_takeover(taken),
             unprotected=inventory.nonempty_queues if inventory and is_counted else None,
             counted_at=None if inventory is None else inventory.at,
         )
-        if (replica := select_replica(self._outputs.links, self._lost, self._to, state)) is None:
-            is_open = taken is not None and self._to not in taken
-            if is_replicated(self._outputs.links, self._lost, self._to):
-                preflight = replace(
-                    preflight, unprotected=None
-                )  # counted as if the replica were complete
-            return self._add_copies(preflight, state, is_open=is_open)
-        return replace(
-            preflight,
-            replica=replica,
-            behind_seconds=replica.behind_seconds,
-            lacking=list(replica.list_gaps(self._lost)),
-            copied_until=replica.complete_until,
-            silent_seconds=replica.silent_seconds or 0.0,
-        )
-
-    def _add_copies(
-        self, preflight: FailoverPreflight, state: Mapping[str, Any], *, is_open: bool
-    ) -> FailoverPreflight:
-        """Adds what a replay of the lost region's copies would do."""
-        ahead = parse_agent_report(state).ahead.get(self._lost, 0.0)
-        target = self._copies.run_preflight()
-        copied = read_copy_progress(self._outputs.links, self._lost, self._to, state)
-        entries, unread = read_merged_entries(self._open_journals(), self._to)
-        earlier_sources, lacking = find_earlier_sources(self._copies, entries, target.queues)
-        return replace(
-            preflight,
-            behind_seconds=None if copied is None else copied.behind,
-            queues=target.queues,
-            lacking=[*target.lacking, *lacking],
-            silent=[*preflight.silent, *unread],
-            earlier=earlier_sources,
-            # An open region's queues hold traffic of its own.
-            holds=[] if is_open else list(list_held_messages(self._copies, entries, target.queues)),
-            clock_ahead_seconds=ahead if ahead > CLOCK_TOLERANCE_SECONDS else 0.0,
-            copied_until=None if copied is None else copied.until,
-            silent_seconds=0.0 if copied is None else copied.silent,
-        )
+        is_open = taken is not None and self._to not in taken
+        return design.check_failover(self._scope, preflight, state, is_open=is_open)
 
     def _refuse_conflicting_takeover(self, taken: Mapping[str, str]) -> None:
         """Refuses a region that is closed itself, and traffic that another region has taken over."""
@@ -216,9 +162,9 @@ class Failover:
             role = roles.parse_role(state)
             if role is not None and not role.heard.get(self._lost, False):
                 return False
-            copied = read_copy_progress(self._outputs.links, self._lost, self._to, state)
-            last_heartbeat = (state.get("told") or {}).get(self._lost, 0)
-            sign_of_life = max(last_heartbeat, 0 if copied is None else copied.until)
+            sign_of_life = max(
+                design.read_last_heartbeat(self._scope, state) for design in list_designs()
+            )
             if sign_of_life > last:
                 quiet, first, last = time.monotonic(), first or sign_of_life, sign_of_life
             if last - first > ALIVE_MS:
@@ -227,7 +173,9 @@ class Failover:
 
     def has_unfinished_run(self) -> bool:
         """Whether an earlier run of this failover is unfinished."""
-        return has_unfinished_entry(self._open_journals(), create_entry(self._to, self._lost, 0))
+        return has_unfinished_entry(
+            self._scope.open_journals(), create_entry(self._to, self._lost, 0)
+        )
 
     def plan(
         self, preflight: FailoverPreflight, margin_ms: int, *, order: bool
@@ -236,21 +184,9 @@ class Failover:
 
         Args:
             preflight: The result of `run_preflight`.
-            margin_ms: How long before each watermark the replay starts.
+            margin_ms: The value of `--margin`.
             order: Deliver old messages before the region opens to new ones.
         """
-        arguments = (
-            self._to,
-            self._lost,
-            self._regions,
-            self._open_journals(),
-            preflight,
-            margin_ms,
+        return find_design(preflight.design).plan_failover(
+            self._scope, preflight, margin_ms, order=order
         )
-        if preflight.replica is not None:
-            return ReplicaFailover(*arguments, order=order).plan_steps()
-        return CopiesFailover(*arguments, order=order).plan_steps(self._copies)
-
-    def _open_journals(self) -> list[Journal]:
-        # The promoted region's agents have observed all promotions, and no other region may delay this one.
-        return open_journals(self._regions, agents_of=self._to)

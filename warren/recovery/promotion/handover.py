@@ -150,9 +150,9 @@ def wait_until_handed_over(closed: LiveRegion, serving: LiveRegion, progress: Pr
         while (left := read_unreleased(report := closed.require_agent_state(), since)) != 0:
             # A count that began earlier proves nothing, but it shows progress.
             latest = read_unreleased(report)
-            count = f"{latest} messages left" if latest else "not counted yet"
+            count = f"{latest} messages left" if latest else "counting them"
             stopwatch.wait_for_next_poll(
-                f"{closed.name} deletes what {serving.name} has restored: {count}",
+                f"{closed.name} removes its duplicates of what {serving.name} has restored: {count}",
                 (left, latest),
                 UNCOUNTED_SECONDS if left is None else STALLED_SECONDS,
             )

@@ -4,13 +4,50 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass
+from pathlib import Path
 from typing import Any
 
-from warren.recovery.decision.received import EarlierSource, HeldMessages
+from warren.components.outputs import StackOutputs
 from warren.recovery.detection.replicas import Replica
 from warren.recovery.detection.roles import Role
 from warren.recovery.detection.unprotected import UnprotectedQueue
-from warren.recovery.replay.request import ReplayQueue
+from warren.recovery.journal.entry import Entry, PromotionKind
+from warren.recovery.journal.journal import Journal, open_journals
+from warren.running.region import LiveRegion
+
+
+@dataclass(frozen=True)
+class PromotionScope:
+    """What a promotion acts on.
+
+    Attributes:
+        kind: The command, as journals name it.
+        directory: The project's directory, against which relative kubeconfigs are resolved.
+        to: The region that is promoted.
+        source: The region that it replaces.
+        regions: The regions that answer.
+        keeps_leftovers: Whether `--keep-leftovers` was given.
+    """
+
+    kind: PromotionKind
+    outputs: StackOutputs[str]
+    directory: Path
+    to: str
+    source: str
+    regions: Mapping[str, LiveRegion]
+    keeps_leftovers: bool = False
+
+    def open_journals(self) -> list[Journal]:
+        """Opens the journals of the regions that answer."""
+        if self.kind == "failover":
+            # The promoted region's agents have observed all promotions, and no other region may delay this.
+            return open_journals(self.regions, agents_of=self.to)
+        return open_journals(self.regions)
+
+    def has_been_primary(self, entries: Sequence[Entry]) -> bool:
+        """Whether the region to promote was primary before, and so may have unreplicated messages."""
+        declared = (self.outputs.primary, *self.outputs.lost)
+        return self.to in declared or any(one.lost == self.to for one in entries)
 
 
 @dataclass(frozen=True)
@@ -18,54 +55,45 @@ class FailoverPreflight:
     """The state before a failover.
 
     Attributes:
+        design: The name of the design that delivers the messages.
         role: The present role of the region that is promoted.
         epoch: The new epoch.
         done: Whether the region is primary already.
         heard: Whether it still receives heartbeats from the lost region.
-        behind_seconds: The lag of its copies, now or at the last heartbeat; None if unknown.
-        queues: The queues that are filled from its copies.
-        lacking: Copies that may be incomplete, with the reasons.
+        behind_seconds: Its lag, now or at the last heartbeat; None if unknown.
+        lacking: Why it may lack more messages.
         silent: Other surviving regions that do not answer, with the reasons.
-        earlier: Regions whose messages the lost one received by an earlier failover, and may not have
-            acknowledged.
-        holds: Messages that are in the promoted region's queues already.
         taken: In an active-active stack, who serves each closed region's traffic afterwards.
-        clock_ahead_seconds: How far the lost region's clock was ahead; 0 within the tolerance.
-        copied_until: The copies have everything that the lost region confirmed until then, in milliseconds
+        copied_until: It has everything that the lost region confirmed until then, in milliseconds
             since 1970; None if unknown.
         silent_seconds: The time since the lost region's last heartbeat; 0 while they arrive.
-        unprotected: The lost region's queues with messages that no copy has; None if unknown.
+        unprotected: The lost region's queues with unprotected messages; None if unknown.
         counted_at: When it counted them last, in milliseconds since 1970; None if unknown.
-        replica: The replica that is restored; None if copies are replayed.
+        replica: The replica that is restored; None with another design.
     """
 
+    design: str
     role: Role
     epoch: int
     done: bool
     heard: bool
-    behind_seconds: float | None
-    queues: Sequence[ReplayQueue]
-    lacking: Sequence[str]
     silent: Sequence[str]
-    earlier: Sequence[EarlierSource] = ()
-    holds: Sequence[HeldMessages] = ()
+    behind_seconds: float | None = None
+    lacking: Sequence[str] = ()
     taken: Mapping[str, str] | None = None
-    clock_ahead_seconds: float = 0.0
     copied_until: int | None = None
     silent_seconds: float = 0.0
     unprotected: Sequence[UnprotectedQueue] | None = None
     counted_at: int | None = None
     replica: Replica | None = None
 
-    def add_clock_difference(self, requested_ms: int) -> int:
-        """Returns the margin before each watermark, widened if the lost region's clock was ahead."""
-        return requested_ms + round(self.clock_ahead_seconds * 1000)
-
     def to_json(self) -> dict[str, Any]:
+        # The schema has the fields of every design.
+        document = {"queues": [], "earlier": [], "holds": [], "clock_ahead_seconds": 0.0} | asdict(
+            self
+        )
         return {
-            key: value
-            for key, value in asdict(self).items()
-            if key not in ("role", "done", "taken")
+            key: document[key] for key in document if key not in ("design", "role", "done", "taken")
         }
 
 
@@ -74,18 +102,20 @@ class SwitchoverPreflight:
     """The state before a switchover or a failback.
 
     Attributes:
+        design: The name of the design that delivers the messages.
         source: The current primary.
         roles: The roles of the regions that answer.
         epoch: The new epoch.
         done: Whether the region is primary already.
         reasons: What blocks the change, unless it is forced.
         taken: In an active-active stack, who serves each region that stays closed.
-        unprotected: The primary's queues with messages that no copy has; None if unknown.
+        unprotected: The primary's queues with unprotected messages; None if unknown.
         unprotected_reasons: The `reasons` that are about unprotected messages.
-        replica: The new primary's replica of the old one; None if it replays copies.
+        replica: The new primary's replica of the old one; None with another design.
         recovered_queues: The number of queues whose unreplicated messages a failback delivers first.
     """
 
+    design: str
     source: str
     roles: Mapping[str, Role | None]
     epoch: int

@@ -5,19 +5,35 @@ from __future__ import annotations
 import time
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import asdict, dataclass
+from dataclasses import dataclass, field
 from typing import Any, Generic, TypeVar
 
 from warren.recovery.detection import roles
 from warren.recovery.detection.roles import Role
 from warren.recovery.journal.entry import Entry
-from warren.recovery.journal.journal import Journal, format_utc_now
+from warren.recovery.journal.journal import format_utc_now
 from warren.recovery.journal.run import PromotionRun, acquire_promotion
 from warren.recovery.promotion import actions, handover
-from warren.recovery.replay.request import ReplayProgress
+from warren.recovery.promotion.preflight import PromotionScope
 from warren.running.region import LiveRegion
 from warren.runtime.procedure import Procedure, Step, do_nothing
 from warren.runtime.progress import Progress
+
+
+@dataclass(frozen=True)
+class Delivery:
+    """What a design has delivered in the new primary.
+
+    Attributes:
+        lines: The details, as the command prints them.
+        advice: What to do next.
+        json_fields: The details for `--json`.
+    """
+
+    messages: int
+    lines: Sequence[str] = ()
+    advice: str = ""
+    json_fields: Mapping[str, Any] = field(default_factory=dict[str, Any])
 
 
 @dataclass(frozen=True)
@@ -27,14 +43,13 @@ class PromotionResult:
     Attributes:
         seconds: The time until the region confirmed messages; in a planned change, the time in which nobody
             could publish. A resumed run counts only its own part.
-        replayed: Messages delivered in the new primary.
         roles: The roles of the regions that answer, after the promotion.
         journal_errors: Why some journals lack the result.
         resumed: Whether an earlier run had started it.
     """
 
     seconds: float
-    replayed: ReplayProgress
+    delivery: Delivery
     roles: Mapping[str, Role | None]
     journal_errors: Sequence[str]
     resumed: bool
@@ -42,8 +57,9 @@ class PromotionResult:
 
     def to_json(self) -> dict[str, Any]:
         return {
-            "replayed": self.replayed.delivered,
-            "jobs": [asdict(job) for job in self.replayed.jobs],
+            "replayed": self.delivery.messages,
+            "jobs": [],
+            **self.delivery.json_fields,
             "roles": roles.roles_to_json(self.roles),
             "resumed": self.resumed,
             "summary": self.summary,
@@ -67,27 +83,27 @@ class Promotion(Procedure, ABC, Generic[Result]):
     # These are set by `run`, before the first step.
     _run: PromotionRun
     _progress: Progress
-    _report_replay: Callable[[ReplayProgress], None]
+    _report_details: Progress
     _started_at: float
 
-    def __init__(
-        self, to: str, source: str, regions: Mapping[str, LiveRegion], journals: Sequence[Journal]
-    ) -> None:
+    def __init__(self, scope: PromotionScope) -> None:
         super().__init__()
-        self.to, self.source = to, source
-        self._regions, self._journals = regions, journals
-        self._new_primary = regions[to]
+        self.scope, self.to, self.source = scope, scope.to, scope.source
+        self._regions, self._journals = scope.regions, scope.open_journals()
+        self._new_primary = scope.regions[scope.to]
         self._serving_since, self._seconds_until_serving = "", 0.0
         self._restored = 0
         self._restore_gaps: list[str] = []
 
-    def run(self, progress: Progress, report_replay: Callable[[ReplayProgress], None]) -> Result:
+    def run(self, progress: Progress, report_details: Progress) -> Result:
         """Acquires the promotion in the regions' journals, and runs, prints and journals each step.
+
+        `report_details` gets the running counts of a long step.
 
         Raises:
             WarrenError: Another promotion is running, or a step failed; the next run continues from there.
         """
-        self._progress, self._report_replay = progress, report_replay
+        self._progress, self._report_details = progress, report_details
         self._started_at = time.monotonic()
         with acquire_promotion(self._journals, self._create_entry(), progress) as self._run:
             self._announce_start()
@@ -162,17 +178,12 @@ class Promotion(Procedure, ABC, Generic[Result]):
         self._restore_gaps += gaps
         return f"{self._restored} messages restored"
 
-    def _count_replayed(self, *replays: ReplayProgress) -> str:
-        """Notes the number of replayed messages in the journal entry, and returns the step's output."""
-        self._run.record_replayed(sum(replay.delivered for replay in replays))
-        return actions.describe_replayed(*replays)
-
-    def _close_journals(self, summary: str, replayed: ReplayProgress | None) -> PromotionResult:
-        """Journals the summary and returns the result; `replayed` is None if a replica was restored."""
+    def _close_journals(self, summary: str, delivery: Delivery) -> PromotionResult:
+        """Journals the summary and returns the result."""
         unwritten = self._run.close(summary)
         return PromotionResult(
             seconds=self._seconds_until_serving,
-            replayed=replayed or ReplayProgress(self._run.entry.identity, restored=self._restored),
+            delivery=delivery,
             roles=actions.fetch_roles(self._regions),
             journal_errors=unwritten,
             resumed=self._run.resumed,

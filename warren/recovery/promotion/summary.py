@@ -30,10 +30,10 @@ def describe_temporary_loss(
 ) -> str:
     """Describes the messages that are lost until a region is back.
 
-    Its copies are complete until `copied_until`, in milliseconds since 1970.
+    The standby is complete until `copied_until`, in milliseconds since 1970.
     """
     if copied_until is None:
-        return f"lost until {lost} is back: messages that its copies had not received"
+        return f"lost until {lost} is back: messages that the standby had not received"
     # Heartbeats are sent each second: messages since the last one may have arrived or not.
     late = "" if behind_seconds is None else f", at most its last {math.ceil(behind_seconds + 1)} s"
     return (
@@ -42,11 +42,11 @@ def describe_temporary_loss(
     )
 
 
-def describe_uncopied(queues: Sequence[UnprotectedQueue] | None) -> str:
+def describe_unprotected(queues: Sequence[UnprotectedQueue] | None) -> str:
     """Returns the clause about unprotected messages in a failover's summary; None means not counted."""
     if queues is None:
-        return ", and an unknown number of messages that no copy has"
-    return f", and {describe_total(queues)}, which no copy has" if queues else ""
+        return ", and an unknown number of unprotected messages"
+    return f", and {describe_total(queues)}, which are unprotected" if queues else ""
 
 
 def describe_planned_loss(
@@ -56,21 +56,15 @@ def describe_planned_loss(
 
     Args:
         source: The region that closed.
-        stranded: Its queues with messages that no copy has; None if they were not counted.
+        stranded: Its queues with unprotected messages; None if they were not counted.
         forced: Whether the user overrode an obstacle other than such messages.
     """
     parts = ["messages may be lost, since the change was forced"] if forced else []
     if stranded is None:
-        parts.append(f"messages that no copy has were not counted, and stay in {source}")
+        parts.append(f"unprotected messages were not counted, and stay in {source}")
     elif stranded:
         parts.append(f"not delivered, and still in {source}: {describe_total(stranded)}")
     return "; ".join(parts) or NONE_LOST
-
-
-def summarize_replay(lost: str, duplicates: int, since: str) -> str:
-    """Summarizes a promotion from copies; `since` says who serves applications, and since when."""
-    again = f"at most {duplicates} delivered again" if duplicates else "none delivered again"
-    return f"{lost[0].upper()}{lost[1:]}; {again}; {since}."
 
 
 def summarize_restore(lost: str, restored: int, lacking: Sequence[str], since: str) -> str:

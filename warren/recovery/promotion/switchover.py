@@ -2,17 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from pathlib import Path
-from typing import Any
 
 from warren.components.outputs import StackOutputs
 from warren.errors import WarrenError
-from warren.recovery.decision import blocking
-from warren.recovery.decision.readiness import assess_readiness
 from warren.recovery.decision.unfinished import describe_running
 from warren.recovery.detection import roles
-from warren.recovery.detection.replicas import Replica, select_replica
 from warren.recovery.detection.roles import Role
 from warren.recovery.detection.unprotected import (
     LEFT_OUT,
@@ -21,7 +17,7 @@ from warren.recovery.detection.unprotected import (
     list_obstacles,
     read_own_inventory,
 )
-from warren.recovery.journal.entry import PLANNED_KINDS, Entry
+from warren.recovery.journal.entry import PLANNED_KINDS, Entry, PromotionKind
 from warren.recovery.journal.journal import (
     Journal,
     create_entry,
@@ -30,27 +26,30 @@ from warren.recovery.journal.journal import (
     read_merged_entries,
 )
 from warren.recovery.promotion.closed_region import describe_undelivered
-from warren.recovery.promotion.preflight import SwitchoverPreflight
+from warren.recovery.promotion.design import (
+    find_design,
+    refuse_unprotected_region,
+    select_design,
+)
+from warren.recovery.promotion.preflight import PromotionScope, SwitchoverPreflight
 from warren.recovery.promotion.switchover_steps import SwitchoverProcedure
-from warren.recovery.replay.target import ReplayTarget
 from warren.running.region import LiveRegion, ask_regions, refuse_unknown_regions
 from warren.runtime.suggestions import suggest_command
 
 NON_BLOCKING_REASONS = (LEFT_OUT, STREAM)
-"""Messages without a copy that are named, and do not block: nobody can empty a stream by consuming it."""
+"""Unprotected messages that are named, and do not block: nobody can empty a stream by consuming it."""
 
 
 class Switchover:
     """Checks and plans a switchover to the region `to`.
 
-    It does not contact the regions in `without` or in `dr.lost`. With `keep_leftovers` it quarantines
-    nothing.
+    It does not contact the regions in `without` or in `dr.lost`.
 
     Raises:
         WarrenError: There is no such region, or it does not answer.
     """
 
-    _procedure: type[SwitchoverProcedure] = SwitchoverProcedure
+    _kind: PromotionKind = "switchover"
 
     def __init__(
         self,
@@ -70,11 +69,6 @@ class Switchover:
         self._connect_regions([name for name in outputs.regions if name not in excluded])
         if to in self._silent:
             raise self._silent[to]
-
-    @property
-    def log_command(self) -> str:
-        """The command that shows the log of the new primary's agent."""
-        return self._regions[self._to].agent_log_command
 
     def _connect_regions(self, names: Sequence[str]) -> None:
         regions, silent = ask_regions(
@@ -106,14 +100,18 @@ class Switchover:
         if primary == self._to:
             source = self._find_old_primary(epoch)
             left = find_inventory(source, self._to, states)
+            design = select_design(self._outputs.links, source, self._to, states[self._to])
             return SwitchoverPreflight(
+                design.name,
                 source,
                 region_roles,
                 epoch,
                 True,
                 [],
                 unprotected=left and left.nonempty_queues,
-                replica=self._select_replica(source, states[self._to]),
+                replica=design.find_replica(
+                    self._outputs.links, source, self._to, states[self._to]
+                ),
             )
         if primary not in {*self._regions, *self._silent, *self._without}:
             # In dr.lost, but primary according to the regions, which are right.
@@ -126,37 +124,24 @@ class Switchover:
                 f"A switchover needs the old primary. If {primary} is lost: "
                 f"{suggest_command(f'warren failover --to {self._to} --lost {primary}')}.",
             )
-        ready = assess_readiness(
+        refuse_unprotected_region(self._outputs.links, primary, self._to)
+        design = select_design(self._outputs.links, primary, self._to, states[self._to])
+        ready = design.assess_readiness(
             self._to, primary, self._outputs.links, states, NON_BLOCKING_REASONS
         )
-        if ready is None:
-            raise WarrenError(
-                f"{self._to} has no copies of {primary}.",
-                "Declare them with dr.shape, or as links of kind copy.",
-                2,
-            )
         entries, unread = self._read_entries()
         inventory = find_inventory(primary, self._to, states)
         own = read_own_inventory(states[self._to], primary)
-        waiting = [item for item in own.nonempty_queues if item.messages] if own else []
         reasons = [
             *ready.reasons,
-            *(
-                []
-                if ready.replica
-                else self._describe_stale_queues(entries, {item.name for item in waiting})
-            ),
+            *design.list_switchover_obstacles(self._build_scope(primary), entries, own),
             *describe_running(entries),
-            *(
-                []
-                if ready.replica
-                else blocking.describe_unacknowledged_replays(self._open_copies(primary), entries)
-            ),
             *(error.message for error in self._silent.values()),
             *unread,
         ]
         next_epoch = roles.next_epoch(region_roles, self._outputs.epoch)
         return SwitchoverPreflight(
+            design.name,
             primary,
             region_roles,
             next_epoch,
@@ -168,9 +153,6 @@ class Switchover:
             replica=ready.replica,
         )
 
-    def _select_replica(self, source: str, state: Mapping[str, Any] | None) -> Replica | None:
-        return select_replica(self._outputs.links, source, self._to, state)
-
     def _check_active_active(
         self, region_roles: Mapping[str, Role | None], taken: Mapping[str, str], epoch: int
     ) -> SwitchoverPreflight:
@@ -181,7 +163,7 @@ class Switchover:
         """
         del region_roles, taken, epoch
         raise WarrenError(
-            "An active-active estate has no primary to change: each region serves its own traffic.",
+            "An active-active stack has no primary to change: each region serves its own traffic.",
             f"To make {self._to} take over another region's traffic: "
             f"{suggest_command(f'warren failover --to {self._to} --lost REGION')}. To return it: "
             f"{suggest_command('warren failback --to REGION')}.",
@@ -191,31 +173,30 @@ class Switchover:
     def has_unfinished_run(self, preflight: SwitchoverPreflight) -> bool:
         """Whether an earlier run of this switchover is unfinished."""
         return has_unfinished_entry(
-            self._open_journals(), create_entry(self._to, preflight.source, 0, self._procedure.kind)
+            self._open_journals(), create_entry(self._to, preflight.source, 0, self._kind)
         )
 
     def plan(
         self, preflight: SwitchoverPreflight, margin_ms: int, *, force: bool = False
     ) -> SwitchoverProcedure:
-        """Returns the steps; `margin_ms` is how long before each watermark the replay starts.
+        """Returns the steps; `margin_ms` is the value of `--margin`.
 
         With `force`, the new primary opens even if it still holds messages that the old one has restored.
         """
-        return self._procedure(
+        scope = self._build_scope(preflight.source)
+        return find_design(preflight.design).plan_switchover(
+            scope, preflight, margin_ms, force=force
+        )
+
+    def _build_scope(self, source: str) -> PromotionScope:
+        return PromotionScope(
+            self._kind,
             self._outputs,
             self._directory,
             self._to,
+            source,
             self._regions,
-            preflight,
-            margin_ms,
-            keep_leftovers=self._keeps_leftovers,
-            force=force,
-        )
-
-    def _open_copies(self, source: str) -> ReplayTarget:
-        """The new primary, with its copies of another region."""
-        return ReplayTarget(
-            self._outputs, source, self._to, self._directory, self._regions[self._to]
+            self._keeps_leftovers,
         )
 
     def _open_journals(self) -> list[Journal]:
@@ -224,24 +205,9 @@ class Switchover:
     def _read_entries(self) -> tuple[list[Entry], list[str]]:
         return read_merged_entries(self._open_journals(), self._to)
 
-    def _has_been_primary(self, entries: Sequence[Entry]) -> bool:
-        """Whether the region was primary before, and so may have unreplicated messages."""
-        declared = (self._outputs.primary, *self._outputs.lost)
-        return self._to in declared or any(one.lost == self._to for one in entries)
-
     def _find_old_primary(self, epoch: int) -> str:
         """The old primary of the switchover to this epoch; the declared primary if unknown."""
         for one in reversed(self._read_entries()[0]):
             if (one.to, one.epoch) == (self._to, epoch) and one.kind in (*PLANNED_KINDS, "up"):
                 return one.lost
         return self._outputs.primary
-
-    def _describe_stale_queues(
-        self, entries: Sequence[Entry], waiting: Collection[str]
-    ) -> list[str]:
-        """Describes old messages in the new primary, but not those in `waiting`, which only it has."""
-        full = blocking.list_nonempty_queues(self._outputs, self._to, self._directory)
-        full = [item for item in full if item.name not in waiting]
-        return blocking.describe_stale_queues(
-            full, self._to, was_primary=self._has_been_primary(entries)
-        )

@@ -140,7 +140,8 @@ class CopyLink(CopyTerms, LinkBase):
 
     Nothing consumes the stream until a replay. `to` runs a shovel that consumes an outbound queue bound to
     the exchange in `from`, over AMQPS with a client certificate, and acknowledges what the stream has
-    confirmed. `dr.shape` creates all copies that a failover needs.
+    confirmed. `dr.shape` creates all copies that a failover needs. Deprecated for RabbitMQ 4.3 and later:
+    write `dr.replicate: queues` (docs/replay.md).
     """
 
     kind: Literal["copy"] = "copy"  # pyright: ignore[reportIncompatibleVariableOverride]

@@ -77,7 +77,7 @@ _kinds: dict[str, LinkKind] = {
     "copy": LinkKind(
         "copy",
         CopyLink,
-        "warren.components.links.copy",
+        "warren.components.copies.link",
         transports=(SHOVEL,),
         declared_prefixes=("warren.tee.", "warren.copy."),
         readable_prefixes=("warren.tee.",),

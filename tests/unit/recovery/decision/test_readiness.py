@@ -9,7 +9,8 @@ import pytest
 
 from tests.unit.recovery.brokers import CLOSED
 from tests.unit.recovery.estate import KNOWN
-from warren.recovery.decision.readiness import Readiness, assess_readiness
+from warren.recovery.decision.readiness import Readiness
+from warren.recovery.promotion.design import assess_readiness
 from warren.status.status_model import StackStatus
 from warren.status.text import format_status
 

@@ -16,10 +16,10 @@ from warren.clients import agent
 from warren.clients.rabbitmq import Login
 from warren.components.link_monitoring import BacklogQueue, LinkMonitoring
 from warren.components.outputs import LinkOutputs
+from warren.copies.reports import describe_incomplete_copies
 from warren.recovery.detection.agent_reports import (
     AgentReport,
     Lag,
-    describe_incomplete_copies,
     parse_agent_report,
     read_link_lag,
 )

@@ -32,7 +32,7 @@ from warren.recovery.drill.drill import (
 from warren.recovery.drill.measurements import ProbeLog, compute_figures, count_per_bin
 from warren.recovery.drill.probe import ProbeRoute
 from warren.recovery.drill.report import drill_to_json, format_drill_report, render_drill_page
-from warren.recovery.promotion import actions, switchover
+from warren.recovery.promotion import switchover
 
 PLACE = ProbeRoute("shop", "orders", "work", "drill", "drill")
 WANTED = DrillOptions("west", PLACE, 100, 0, stay=False, max_pause=3)
@@ -138,7 +138,7 @@ def test_probe_uses_the_global_name_if_there_is_one(
 def test_a_stopped_drill_names_the_primary_and_can_be_resumed(
     places: dict[str, Region], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(actions, "DRAIN_SECONDS", 0)
+    monkeypatch.setattr("warren.copies.closed_region.DRAIN_SECONDS", 0)
     places["east"].tees = [9]
     found, _ = _run_drill()
     assert (found.verdict, found.unfinished_target, found.primary, found.epoch) == (
@@ -170,7 +170,7 @@ def test_the_drill_switches_back_once_nothing_blocks(
     def reasons(*_: object) -> list[str]:
         return left.pop(0) if left else []
 
-    monkeypatch.setattr(switchover.blocking, "describe_unacknowledged_replays", reasons)
+    monkeypatch.setattr("warren.copies.design.describe_unacknowledged_replays", reasons)
     found, said = _run_drill()
     assert (found.verdict, found.primary) == (verdict, primary)
     told = [
@@ -216,7 +216,7 @@ def test_failing_probe_changes_nothing(
         ({"messages": 0, "consumers": 2}, PLACE, "has 2 consumers"),
         ({"messages": 5, "consumers": 0}, PLACE, "holds 5 messages"),
         (None, PLACE, "has no queue work"),
-        ({}, replace(PLACE, queue="other"), "is not copied"),
+        ({}, replace(PLACE, queue="other"), "does not reach"),
         ({}, replace(PLACE, user="nobody"), "There is no user 'nobody'"),
     ],
 )

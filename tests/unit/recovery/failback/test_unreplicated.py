@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from tests.unit.status.regions import Estate, estate
-from warren.recovery.failback import unreplicated
+from warren.copies import unreplicated
 from warren.recovery.journal.entry import (
     Entry,
     PromotionKind,

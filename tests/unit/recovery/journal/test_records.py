@@ -12,21 +12,22 @@ import pytest
 from tests.golden.documents import read
 from tests.unit.recovery.estate import BOTH, with_north
 from tests.unit.recovery.places import Place, answering, journal, quiet
+from warren.copies.received import list_received_replays
+from warren.copies.replay.target import ReplayTarget
+from warren.copies.unreplicated import refuse_undelivered
 from warren.errors import WarrenError
-from warren.recovery.decision.received import list_received_replays
 from warren.recovery.decision.unfinished import (
     describe_gaps,
     describe_running,
     find_unfinished_promotion,
 )
-from warren.recovery.failback.failback import Failback
-from warren.recovery.failback.unreplicated import refuse_undelivered
-from warren.recovery.journal.history import ensure_promotion_journaled, format_history, read_history
+from warren.recovery.journal.history import format_history, read_history
 from warren.recovery.journal.journal import create_entry, format_utc_now
 from warren.recovery.journal.records import read_records
+from warren.recovery.promotion.by_update import ensure_promotion_journaled
+from warren.recovery.promotion.failback import Failback
 from warren.recovery.promotion.failover import Failover
 from warren.recovery.promotion.switchover import Switchover
-from warren.recovery.replay.target import ReplayTarget
 
 PROMOTED = replace(BOTH, primary="west", epoch=2)
 (DONE,) = read("promotions")["promotions"]
@@ -104,7 +105,7 @@ def test_a_running_planned_change_blocks_leftovers_and_the_next_change(regions) 
 def test_status_asks_for_no_command_while_the_agents_work() -> None:
     entries = read_records("west", {"promotions": [{**RUNNING, "lacking": ["a hole"]}]})
     assert find_unfinished_promotion([entries]) is None
-    assert "its agents are replaying them" in describe_running(entries)[0]
+    assert "its agents are delivering them" in describe_running(entries)[0]
     assert describe_gaps(entries, 2) == ["the promotion of west may have missed messages: a hole"]
     assert describe_gaps(entries, 3) == []
 

@@ -9,10 +9,9 @@ import pytest
 from tests.unit.recovery.estate import BOTH, with_north
 from tests.unit.recovery.places import Place, answering, killed, quiet, steps_of
 from tests.unit.recovery.queues import faked
+from warren.copies.received import HeldMessages
 from warren.errors import WarrenError
-from warren.recovery.decision.received import HeldMessages
-from warren.recovery.failback.failback import Failback
-from warren.recovery.promotion import failover
+from warren.recovery.promotion.failback import Failback
 from warren.recovery.promotion.failover import Failover
 from warren.recovery.promotion.switchover import Switchover
 from warren.recovery.promotion.text import format_failover_plan, format_switchover_plan
@@ -46,7 +45,7 @@ def test_failover_takes_over_a_lost_regions_traffic(places: dict[str, Place]) ->
     assert west.parameters["warren_role"] == {"epoch": 2, "taken": {"east": "west"}}
     assert steps_of(west) == ["epoch", "replay ordered", "open", "serves", "replayed"]
     assert said[0] == "1. epoch: west has taken over the traffic of east at epoch 2"
-    assert result.replayed.delivered == 7
+    assert result.delivery.messages == 7
     again = Failover(BOTH, "west", "east", Path())
     assert (
         again.run_preflight().done,
@@ -59,7 +58,7 @@ def test_an_open_regions_messages_do_not_count_as_duplicates(
     places: dict[str, Place], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     there = [HeldMessages("shop/work", 3, 0)]
-    monkeypatch.setattr(failover, "list_held_messages", lambda *_: there)
+    monkeypatch.setattr("warren.copies.preflight.list_held_messages", lambda *_: there)
     assert Failover(BOTH, "west", "east", Path()).run_preflight().holds == []
     _set_roles(places, 2, west="east")
     assert Failover(BOTH, "west", "east", Path()).run_preflight().holds == there, "it was closed"

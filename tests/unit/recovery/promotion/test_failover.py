@@ -90,7 +90,7 @@ def test_the_epoch_is_raised_the_copies_replayed_and_the_region_opens(
     assert (told["replayed"], told["resumed"], told["earlier"]) == (7, False, {})
     assert told["roles"]["west"]["open"] is True
     assert told["open_seconds"] == round(result.seconds, 2)
-    text = format_failover_result(result, "west", "east")
+    text = format_failover_result(result)
     assert "replayed into shop/work: 7" in text
     short = "shop/work lacks 12.3 s of messages, since the copy of orders starts too late"
     assert f"INCOMPLETE: {short}" in text
@@ -196,7 +196,7 @@ def test_briefly_silent_region_is_retried(
     result, said = _run(failover, before)
     assert said[0] == retries
     assert said.count(retries) == 1
-    assert result.replayed.delivered == 7
+    assert result.delivery.messages == 7
     assert steps_of(places["west"]) == STEPS
     monkeypatch.setattr(region, "SILENT_SECONDS", 0)
     places["west"].silent = 10_000

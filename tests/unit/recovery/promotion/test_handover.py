@@ -48,8 +48,8 @@ def test_a_late_count_and_a_slow_release_are_awaited(hand_over):
     result, printed = hand_over(lambda now: None if now < 300 else 15 - now // 100)
     assert (result.left, result.stall) == (0, "")
     assert printed[:2] == [
-        "east deletes what west has restored: not counted yet",
-        "east deletes what west has restored: 12 messages left",
+        "east removes its duplicates of what west has restored: counting them",
+        "east removes its duplicates of what west has restored: 12 messages left",
     ]
 
 

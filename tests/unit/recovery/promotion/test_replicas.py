@@ -11,9 +11,9 @@ from tests.unit.recovery.places import Place, answering, killed, quiet, steps_of
 from warren.components.link_monitoring import LinkMonitoring
 from warren.components.outputs import LinkOutputs
 from warren.errors import WarrenError
-from warren.recovery.decision.readiness import assess_readiness
 from warren.recovery.detection.replicas import describe_notices
 from warren.recovery.promotion import handover
+from warren.recovery.promotion.design import assess_readiness
 from warren.recovery.promotion.failover import Failover
 from warren.recovery.promotion.switchover import Switchover
 from warren.recovery.promotion.text import format_failover_plan, format_switchover_plan
@@ -75,7 +75,7 @@ def test_a_failover_raises_the_epoch_and_orders_no_replay(places):
     assert "acknowledged in its last 0.6 s" in text
     assert "replay" not in text
     result = fail_over()
-    assert (result.replayed.delivered, steps_of(places["west"])) == (
+    assert (result.delivery.messages, steps_of(places["west"])) == (
         7,
         ["epoch", "open", "serves", "restored"],
     )
@@ -111,7 +111,7 @@ def test_copies_serve_until_the_replica_has_been_complete(places):
     both = replace(KNOWN, links=[*KNOWN.links, *LINKS])
     ready = assess_readiness("west", "east", both.links, {"west": places["west"].state})
     assert "its replica of east is not complete yet" in ready.reasons[-1]
-    assert "an unknown number of messages that no copy has" in fail_over(known=both).summary
+    assert "an unknown number of unprotected messages" in fail_over(known=both).summary
     assert "replayed" in steps_of(places["west"])
 
 

@@ -82,8 +82,8 @@ def test_messages_from_an_earlier_failover_are_replayed_too(north: Place) -> Non
     assert _read_requested_watermarks(north, "east") == {"work": 30_000}
     assert json.loads(north.parameters["warren_replay_east"])["again"] is False
     assert _read_requested_watermarks(north, "west") == {"work": 79_000, "audit": 90_000}
-    assert result.earlier["east"].delivered == 7
-    told = format_failover_result(result, "north", "west")
+    assert sum(job["delivered"] for job in result.to_json()["earlier"]["east"]) == 7
+    told = format_failover_result(result)
     assert "messages of east from west: replayed into shop/work: 7" in told
     (_, last) = journal(north).read_entries()
     assert set(last.given) == {"east", "west"}, "a third loss knows of all before"

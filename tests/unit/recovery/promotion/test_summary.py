@@ -9,6 +9,7 @@ from dataclasses import replace
 import pytest
 
 from tests.unit.recovery.fake_stack import Estate, fake_stack
+from warren.copies.replay.text import summarize_replay
 from warren.recovery.journal.entry import (
     Entry,
     PromotionKind,
@@ -17,11 +18,7 @@ from warren.recovery.journal.entry import (
     serialize_newest_entries,
 )
 from warren.recovery.journal.journal import create_entry
-from warren.recovery.promotion.summary import (
-    describe_temporary_loss,
-    list_incident_entries,
-    summarize_replay,
-)
+from warren.recovery.promotion.summary import describe_temporary_loss, list_incident_entries
 
 __all__ = ["fake_stack"]
 
@@ -75,7 +72,7 @@ def test_an_incident_lasts_until_the_lost_region_is_primary_again() -> None:
 def test_the_summary_omits_unknown_figures() -> None:
     assert (
         describe_temporary_loss("east", None, None)
-        == "lost until east is back: messages that its copies had not received"
+        == "lost until east is back: messages that the standby had not received"
     )
     told = "lost until east is back: messages that it confirmed after 00:01:38 UTC"
     assert describe_temporary_loss("east", 98_600, None) == told

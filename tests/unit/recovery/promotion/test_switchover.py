@@ -16,7 +16,7 @@ from tests.unit.recovery.queues import Queues, faked
 from warren.errors import WarrenError
 from warren.recovery.journal.entry import Entry, StepRecord, step_title
 from warren.recovery.journal.journal import Journal, SilentJournalError, create_entry
-from warren.recovery.promotion import actions, closed_region
+from warren.recovery.promotion import actions
 from warren.recovery.promotion.preflight import SwitchoverPreflight
 from warren.recovery.promotion.switchover import Switchover
 from warren.recovery.promotion.switchover_steps import SwitchoverResult
@@ -125,7 +125,7 @@ def test_a_briefly_silent_region_is_retried(places: dict[str, Place], name: str)
     places[name].silent = 6
     result, said = _run(switchover_check, before)
     assert f"Cannot access {name}: no answer; retrying for 60 s" in said
-    assert result.replayed.delivered == 7
+    assert result.delivery.messages == 7
     assert steps_of(places["west"]) == ALL
 
 
@@ -164,18 +164,18 @@ def test_messages_from_just_before_the_close_are_quarantined_too(
     places: dict[str, Place], queues: Queues, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Brokers count some seconds late, and a change may be made by then."""
-    monkeypatch.setattr(closed_region, "SETTLED_SECONDS", 0.5)
+    monkeypatch.setattr("warren.copies.closed_region.SETTLED_SECONDS", 0.5)
     switchover_check = _switchover()
     before = switchover_check.run_preflight()
     queues.told = time.monotonic() + 0.4
     result, _ = _run(switchover_check, before)
-    assert (queues.held["east"], result.quarantined) == (0, {"shop/work": 3})
+    assert (queues.held["east"], result.to_json()["aside"]) == (0, {"shop/work": 3})
     assert steps_of(places["west"]) == ALL
 
 
 def test_keep_leftovers_skips_the_quarantine(places: dict[str, Place], queues: Queues) -> None:
     result, _ = _run(_switchover(keep=True))
-    assert (queues.held["east"], result.quarantined) == (3, {})
+    assert (queues.held["east"], result.to_json()["aside"]) == (3, {})
     assert steps_of(places["west"]) == ALL[:-1]
 
 
@@ -245,7 +245,7 @@ def test_an_old_primary_that_stays_open_stops_the_switchover(
 def test_stale_watermarks_are_reported_and_do_not_block(
     places: dict[str, Place], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(closed_region, "WATERMARK_SECONDS", 0)
+    monkeypatch.setattr("warren.copies.closed_region.WATERMARK_SECONDS", 0)
     state = Place.state.fget
     assert state is not None
     switchover_check = _switchover()

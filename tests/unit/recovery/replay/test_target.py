@@ -10,9 +10,9 @@ import pytest
 
 from tests.unit.recovery.estate import KNOWN
 from tests.unit.recovery.places import Place, answering, quiet
+from warren.copies.replay import target as module
+from warren.copies.replay.target import ReplayTarget
 from warren.errors import WarrenError
-from warren.recovery.replay import target as module
-from warren.recovery.replay.target import ReplayTarget
 from warren.running import region
 
 

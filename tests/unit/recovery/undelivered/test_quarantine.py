@@ -10,10 +10,10 @@ import pytest
 from tests.unit.recovery.brokers import East, answering
 from tests.unit.recovery.estate import KNOWN
 from tests.unit.recovery.places import unprotected
+from warren.copies.leftovers.quarantine import Quarantine
+from warren.copies.leftovers.queues import Leftover, expired_queue_name, quarantine_queue_name
+from warren.copies.leftovers.text import format_result
 from warren.errors import WarrenError
-from warren.recovery.undelivered.quarantine import Quarantine
-from warren.recovery.undelivered.queues import Leftover, expired_queue_name, quarantine_queue_name
-from warren.recovery.undelivered.text import format_result
 
 ASIDE, EXPIRED = quarantine_queue_name("work"), expired_queue_name("work")
 

@@ -13,9 +13,9 @@ from tests.unit.clouds.regions import values
 from tests.unit.recovery.brokers import East, answering
 from tests.unit.recovery.estate import KNOWN
 from warren.components.settings import parse
+from warren.deployment import removal
 from warren.deployment.losses import check_losses
 from warren.errors import WarrenError
-from warren.recovery.undelivered import removal
 from warren.running import region
 
 

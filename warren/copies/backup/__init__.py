@@ -1,0 +1,1 @@
+"""Restores messages from the backups of standby copies."""
