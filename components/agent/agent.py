@@ -14,7 +14,13 @@ from warren.components.agent.container import build_agent_sidecar
 from warren.components.agent.image_check import MODULE, create_image_check_job
 from warren.components.broker.names import BrokerNames
 from warren.components.context import Context
-from warren.components.kubernetes import Sidecar, SourcePlugin, Workload, read_erlang_program
+from warren.components.kubernetes import (
+    Sidecar,
+    SourcePlugin,
+    Workload,
+    read_copies_modules,
+    read_erlang_program,
+)
 from warren.components.packing import MAX_OBJECT_BYTES, pack_document
 from warren.components.settings.models.broker.broker import Broker as BrokerSettings
 
@@ -55,7 +61,9 @@ class Agent(pulumi.ComponentResource):
     ) -> None:
         super().__init__("warren:warden:Warden", name, None, opts)
         code, orders = f"{args.names.name}-warden", f"{args.names.name}-warden-orders"
-        program = read_erlang_program("warren_agent")
+        program = dict(read_erlang_program("warren_agent"))
+        if args.orders.get("copies"):
+            program.update(read_copies_modules("warren_agent"))
         document = json.dumps(args.orders, sort_keys=True)
         contents: Mapping[str, Mapping[str, str]] = {
             code: program,

@@ -23,6 +23,7 @@ from warren.components.kubernetes import (
     NetworkPolicyArgs,
     Workload,
     create_network_policy,
+    read_copies_modules,
     read_erlang_program,
 )
 from warren.components.packing import pack_document
@@ -188,6 +189,7 @@ def _render_files(args: BackupArgs, names: BrokerNames) -> dict[str, str]:
     }
     return {
         **read_erlang_program("warren_backup"),
+        **(read_copies_modules("warren_backup") if args.copies else {}),
         **{module: topology_program()[module] for module in SHARED_MODULES},
         "backup.json": json.dumps(configuration, sort_keys=True),
         STORAGE_KEY: json.dumps(repositories, sort_keys=True),

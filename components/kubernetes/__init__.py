@@ -6,6 +6,7 @@ Each workload describes itself by a `Workload`.
 from warren.components.kubernetes.erlang_program import (
     ERLANG,
     LOW_CPU_FLAGS,
+    read_copies_modules,
     read_erlang_program,
     render_restart_loop,
 )
@@ -32,6 +33,7 @@ __all__ = [
     "load_balancer_address",
     "pod_security",
     "project_config_map",
+    "read_copies_modules",
     "read_erlang_program",
     "render_restart_loop",
 ]

@@ -25,6 +25,7 @@ from warren.components.kubernetes import (
     Workload,
     container_security,
     pod_security,
+    read_copies_modules,
     read_erlang_program,
 )
 from warren.components.packing import pack_document
@@ -44,7 +45,8 @@ def read_topology_program() -> Mapping[str, str]:
     """Returns the Job's program by file name: an escript, and the Erlang modules that it compiles when it
     starts.
     """
-    return read_erlang_program("warren_topology")
+    # Also without copies: the brokers may still have the streams of earlier ones.
+    return {**read_erlang_program("warren_topology"), **read_copies_modules("warren_topology")}
 
 
 @dataclass(frozen=True)

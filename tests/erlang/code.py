@@ -9,6 +9,7 @@ from pathlib import Path
 from tests.erlang.toolchain import PLT, Erlang, Finished
 from warren.components.backup.backup import SHARED_MODULES
 from warren.components.kubernetes import ERLANG
+from warren.components.kubernetes.erlang_program import list_copies_files
 
 APPS = ERLANG / "apps"
 
@@ -36,11 +37,16 @@ class Application:
     behaviours: Sequence[str] = field(default_factory=tuple)
     shared: Sequence[Path] = field(default_factory=tuple)
 
+    def list_files(self, folder: str) -> list[Path]:
+        """Returns the modules in `src` or `test`, with those that standby copies add."""
+        return [*self.folder.glob(f"{folder}/*.erl"), *list_copies_files(self.folder.name, folder)]
+
     def files(self, **changed: str) -> dict[str, str]:
         """Its files; a keyword replaces the text of `src/<keyword>.erl`, or adds such a module."""
         modules = {
-            str(file.relative_to(self.folder)): file.read_text()
-            for file in self.folder.rglob("*.erl")
+            f"{folder}/{file.name}": file.read_text()
+            for folder in ("src", "test")
+            for file in self.list_files(folder)
         }
         modules |= {f"src/{file.name}": file.read_text() for file in self.shared}
         compilers = list(self.folder.glob("priv/*.escript")) or [COMPILER]
@@ -69,7 +75,7 @@ class Application:
 
     def modules(self) -> set[str]:
         """Names of its modules."""
-        return {file.stem for file in self.folder.glob("src/*.erl")}
+        return {file.stem for file in self.list_files("src")}
 
     def tested_modules(self) -> set[str]:
         """Names of the modules that have tests."""

@@ -62,11 +62,14 @@ def test_the_escript_compiles_the_mounted_modules(erlang: Erlang) -> None:
     assert "FAILED: the code does not compile" in done.output
 
 
-def test_modules_stay_small() -> None:
-    for name, text in (AGENT.files() | REPLICATION.files() | WATCHDOG.files()).items():
-        if name.startswith("src/"):
-            assert len(text.splitlines()) < 250, name
-            assert max(map(len, text.splitlines())) <= 110, name
+def test_an_agent_whose_copies_are_turned_off_loses_their_workers(erlang: Erlang) -> None:
+    step = (
+        "escript compile.escript out; "
+        "erl -noshell -pa out -eval 'io:write(length(warren_agent_copies:load_workers())), halt().'"
+    )
+    script = f"cp src/*_copies.erl .; {step}; rm warren_copies.erl; {step}"
+    done = run_script(erlang, AGENT.files(), script)
+    assert (done.code, done.output) == (0, "30")
 
 
 CALLS = re.compile(

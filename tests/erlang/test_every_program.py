@@ -31,7 +31,7 @@ PROGRAMS = {
 DEFECTS = {
     "backup": [
         ("warren_backup_retention", "lists:min([Since", "lists:max([Since"),
-        ("warren_backup_stream", "digest(Last) =:= Digest", "is_binary(Digest)"),
+        ("warren_copies_backup_stream", "digest(Last) =:= Digest", "is_binary(Digest)"),
     ],
     "dns": [
         ("warren_dns_choice", "{-Epoch,", "{Epoch,"),
@@ -65,11 +65,11 @@ DEFECTS = {
         ("warren_agent_watermark", "Last =< Applied]", "Last =< Applied + 3]"),
         ("warren_agent_lag", "Now - Time - ?INTERVAL", "Now - Time - 30 * ?INTERVAL"),
         ("warren_agent_clock_skew", "lists:max(All)", "lists:min(All)"),
-        ("warren_agent_copies", "Watermark < First]", "Watermark > First]"),
+        ("warren_copies_completeness", "Watermark < First]", "Watermark > First]"),
         ("warren_agent_watermark_poller", "#{state := leader} = Log}", "Log}"),
         ("warren_agent_watermark_poller", "Oldest - There + Here", "Oldest + There - Here"),
         ("warren_agent_certificates", "lists:min([parse_expiry", "lists:max([parse_expiry"),
-        ("warren_agent_copy_sizes", "=> Bound + if", "=> if"),
+        ("warren_copies_sizes", "=> Bound + if", "=> if"),
         ("warren_agent_link_bindings", "andalso is_bound(", "orelse is_bound("),
         ("warren_agent_heartbeat_consumer", "when Time >= Before ->", "when Time < Before ->"),
         ("warren_agent_lease", "Length - max(?MIN_MARGIN, Length div 10)", "Length"),
@@ -85,19 +85,19 @@ DEFECTS = {
         ("warren_agent_role_sync", "=:= Boot", "=< Boot"),
         ("warren_agent_broker_store", "memory(Life, {Life, Memory})", "memory(_, {_, Memory})"),
         ("warren_agent_heartbeat_consumer", "Times =< length(?LOOKBACKS), Now", "Times < 1, Now"),
-        ("warren_agent_replay_position", "Time =< Wanted of", "Time > Wanted of"),
+        ("warren_copies_replay_position", "Time =< Wanted of", "Time > Wanted of"),
         (
-            "warren_agent_replay_window",
+            "warren_copies_replay_window",
             "Deliveries)), true} || {Tag",
             "Deliveries)), false} || {Tag",
         ),
-        ("warren_agent_replay_window", "#{Low := {Offset, true}} ->", "#{Low := {Offset, _}} ->"),
-        ("warren_agent_replay_order", "lists:min(Watermarks)", "lists:max(Watermarks)"),
-        ("warren_agent_replay_order", "End + 1;\nfloor", "0;\nfloor"),
-        ("warren_agent_replay_job", "Offset < Next -> Passed;", "Offset =< Next -> Passed;"),
-        ("warren_agent_replay_job", "Key, true}, Message)", "Key, false}, Message)"),
-        ("warren_agent_replay_stream", "[none, StreamId]", "[none, Expected]"),
-        ("warren_agent_replay", "{offset, Next}, known", "{offset, Next + 1}, known"),
+        ("warren_copies_replay_window", "#{Low := {Offset, true}} ->", "#{Low := {Offset, _}} ->"),
+        ("warren_copies_replay_order", "lists:min(Watermarks)", "lists:max(Watermarks)"),
+        ("warren_copies_replay_order", "End + 1;\nfloor", "0;\nfloor"),
+        ("warren_copies_replay_job", "Offset < Next -> Passed;", "Offset =< Next -> Passed;"),
+        ("warren_copies_replay_job", "Key, true}, Message)", "Key, false}, Message)"),
+        ("warren_copies_replay_stream", "[none, StreamId]", "[none, Expected]"),
+        ("warren_copies_replay", "{offset, Next}, known", "{offset, Next + 1}, known"),
     ],
 }
 """By program: a module, a piece of its code, and a defect in its place that its tests must find."""
@@ -154,10 +154,14 @@ def test_eunit_finds_an_injected_defect(
 
 @every_program
 def test_every_module_has_tests(program: Application) -> None:
-    # The logs' functions print and throw; other modules' tests go through them.
+    # The tests of their callers go through these.
     assert program.modules() - program.tested_modules() <= {
         "warden",
         "warren_agent_log",
+        "warren_agent_enforcement",
+        "warren_agent_takeover",
+        "warren_copies",
+        *(f"warren_copies_{name}" for name in ("backup", "promotion", "scans")),
         "warren_replication_clock",
         "warren_topology_log",
         *IN_A_BROKER,

@@ -13,6 +13,8 @@
 main([Into]) ->
     Beside = filename:join(filename:dirname(escript:script_name()), "*.erl"),
     ok = filelib:ensure_path(Into),
+    %% The directory outlives a change of the code, which may have taken an optional application away.
+    [ok = file:delete(Old) || Old <- filelib:wildcard(filename:join(Into, "warren_*.beam"))],
     case [File || File <- filelib:wildcard(Beside),
                   compile:file(File, [report_errors, {outdir, Into} | ?QUICKLY]) =:= error] of
         [] -> ok;

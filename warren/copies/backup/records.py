@@ -1,4 +1,4 @@
-"""The records in a backup's file of messages, as `warren_backup_stream.erl` writes them."""
+"""The records in a backup's file of messages, as `warren_copies_backup_stream.erl` writes them."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 """The request for a replay, and its progress. Pure functions.
 
 Both are JSON texts in global parameters of the target's brokers. Its agents read the request and write the
-progress (`warren_agent_replay_order.erl`). Version 1.
+progress (`warren_copies_replay_order.erl`). Version 1.
 """
 
 from __future__ import annotations

@@ -1,5 +1,5 @@
-%% The agent beside each broker: measures what RabbitMQ's APIs do not report, fences the region, carries
-%% out promotions and replays copies. This module starts and supervises its workers.
+%% The agent beside each broker: measures what RabbitMQ's APIs do not report, fences the region, and
+%% carries out promotions. This module starts and supervises its workers.
 %%
 %% Arguments of erl after -extra: the broker's node, the directory of this code, the configuration file, the
 %% directory with the server's certificate, and the port of the pages.
@@ -55,13 +55,12 @@ init(Context) ->
 -spec workers() -> [{module(), pos_integer()}].
 workers() ->
     [{warren_agent_config, 2000}, {warren_agent_code, 5000}, {warren_agent_node, 1000},
-     {warren_agent_watermark_poller, 500},
-     {warren_agent_heartbeat_publisher, 1000}, {warren_agent_heartbeat_consumer, 1000},
-     {warren_agent_copies, 1000},
-     {warren_agent_replay, 500}, {warren_agent_certificates, 15_000}, {warren_agent_quorum_members, 15_000},
-     {warren_agent_copy_sizes, 30_000}, {warren_agent_link_bindings, 30_000}, {warren_agent_drills, 30_000},
-     {warren_agent_role_sync, 1000}, {warren_agent_fence, 1000}, {warren_agent_publish_counter, 1000},
-     {warren_agent_probe, 1000},
-     {warren_agent_primary_endpoint, 1000}, {warren_agent_backups, 30_000}, {warren_agent_promotion, 500},
-     {warren_agent_inventory, 2000}, {warren_agent_replication, 250}, {warren_agent_voter, 250},
-     {warren_agent_role_fallback, 250}, {warren_agent_tick_time, 2000}].
+     {warren_agent_watermark_poller, 500}, {warren_agent_heartbeat_publisher, 1000},
+     {warren_agent_heartbeat_consumer, 1000}, {warren_agent_certificates, 15_000},
+     {warren_agent_quorum_members, 15_000}, {warren_agent_link_bindings, 30_000},
+     {warren_agent_drills, 30_000}, {warren_agent_role_sync, 1000}, {warren_agent_fence, 1000},
+     {warren_agent_publish_counter, 1000}, {warren_agent_probe, 1000}, {warren_agent_primary_endpoint, 1000},
+     {warren_agent_backups, 30_000}, {warren_agent_promotion, 500}, {warren_agent_inventory, 2000},
+     {warren_agent_replication, 250}, {warren_agent_voter, 250}, {warren_agent_role_fallback, 250},
+     {warren_agent_tick_time, 2000}
+     | warren_agent_copies:load_workers()].

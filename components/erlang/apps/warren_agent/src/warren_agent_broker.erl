@@ -6,7 +6,7 @@
 
 -export([call/4, call_within/5, cast/4, call_on/5, multicall/5, collect_answers/5, call_each/3,
          call_each_on/4, external_fun/2, find_raft_servers/2]).
--export([nest_call/3, run_nested/3, expect/2, run_parallel/1, exit_with_result/1, format_error/1]).
+-export([nest_call/3, run_nested/3, expect/2, unwrap/1, run_parallel/1, exit_with_result/1, format_error/1]).
 
 -export_type([broker/0, answer/1, nested/0]).
 
@@ -138,6 +138,12 @@ find_raft_servers(Broker, Queues) ->
 expect(Expected, {ok, Expected}) -> ok;
 expect(_, {ok, Other}) -> {error, Other};
 expect(_, {error, Reason}) -> {error, Reason}.
+
+%% Returns an answer's value, or throws {failed, Reason}.
+-spec unwrap(ok | answer(Value)) -> ok | Value.
+unwrap(ok) -> ok;
+unwrap({ok, Value}) -> Value;
+unwrap({error, Reason}) -> throw({failed, Reason}).
 
 %% Runs these functions at once. The results, or an error for each that failed or took too long.
 -spec run_parallel([fun(() -> Value)]) -> [answer(Value)].

@@ -5,7 +5,7 @@
 %% configuration is a persistent term instead: it can have megabytes, which ETS would copy for each reader.
 -module(warren_agent_cache).
 
--export([new/0, put/2, get/2, entries_of_kind/1, delete/1, increment/1]).
+-export([new/0, put/2, get/2, entries_of_kind/1, entries_of_kinds/1, delete/1, increment/1]).
 
 -export_type([key/0]).
 
@@ -36,11 +36,13 @@ get(Key, Default) ->
 entries_of_kind(Kind) ->
     maps:from_list(ets:select(?MODULE, [{{'$1', '_'}, [{'=:=', {element, 1, '$1'}, Kind}], ['$_']}])).
 
+-spec entries_of_kinds([atom()]) -> #{key() => term()}.
+entries_of_kinds(Kinds) -> #{Key => Value || Kind <- Kinds, Key := Value <- entries_of_kind(Kind)}.
+
 %% Deletes the entries of these kinds.
 -spec delete([atom()]) -> ok.
 delete(Kinds) ->
-    lists:foreach(fun(Key) -> true = ets:delete(?MODULE, Key) end,
-                  [Key || Kind <- Kinds, Key <- maps:keys(entries_of_kind(Kind))]).
+    lists:foreach(fun(Key) -> true = ets:delete(?MODULE, Key) end, maps:keys(entries_of_kinds(Kinds))).
 
 -spec increment(key()) -> ok.
 increment(Key) ->

@@ -116,9 +116,9 @@ unpack_and_decode(Text) ->
 -spec activate({ok, config()} | {error, term()}) -> ok.
 activate({ok, #{region := Region} = Config}) ->
     warren_agent_cache:put(config, Config),
-    warren_agent_log:info("configuration for ~ts: ~b queues, ~b links, ~b heartbeats, ~b copies",
+    warren_agent_log:info("configuration for ~ts: ~b queues, ~b links, ~b heartbeats",
                           [Region
-                           | [length(maps:get(Key, Config)) || Key <- [queues, links, beats, copies]]]);
+                           | [length(maps:get(Key, Config)) || Key <- [queues, links, beats]]]);
 activate({error, Reason}) ->
     warren_agent_cache:increment({failures, ?MODULE}),
     warren_agent_log:info("the configuration is not of this version, the last one stays: ~tp", [Reason]).

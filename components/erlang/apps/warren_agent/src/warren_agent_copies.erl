@@ -1,87 +1,72 @@
-%% Whether a standby copy has all messages that a failover would deliver again, as far as its region can know.
-%%
-%% The first heartbeat in the stream says since when the copy is complete, by the source's clock: all messages
-%% that were published later came after it. If a queue's watermark is older, the copy may lack a message that
-%% nobody has acknowledged.
+%% The agent's only way into the application warren_copies, which a region has only with standby copies.
+%% Each function has the answer for a region without them.
 -module(warren_agent_copies).
 
--behaviour(warren_agent_worker).
+-export([load_workers/0, describe/3, list_sizes/0, fill_heartbeat/3, scan_logs/5]).
+-export([assess_source/2, last_watermarks/2, plan_replays/3, order_replays/2, finish_replay/3]).
 
--export([assess_copies/2]).
--export([start/1, tick/2, handle_message/3, stop/2]).
+-type broker() :: warren_agent_broker:broker().
+-type config() :: warren_agent_config:config().
+-type promotion() :: warren_agent_journal:promotion().
+-type view() :: warren_agent_takeover:view().
 
-%% complete: unknown until a heartbeat and the stream's first one were read; why: what is missing.
--type assessment() :: #{link := binary(), source := binary(), vhost := binary(), exchange := binary(),
-                        stream := binary(), complete := boolean() | unknown, why := [binary()]}.
+%% Looks for the application, once at the agent's start, and returns its workers.
+-spec load_workers() -> [{module(), pos_integer()}].
+load_workers() ->
+    _ = code:ensure_loaded(warren_copies),
+    call(warren_copies, list_workers, [], []).
 
-%% Milliseconds after which a stream's beginning is read again: retention moves it.
--define(REREAD_INTERVAL, 30_000).
+%% Returns the copies that this region keeps, and the watermarks that came through them, for the pages.
+-spec describe(config(), Cached :: map(), integer()) -> #{copies := [map()], marks := [map()]}.
+describe(Config, Cached, Now) ->
+    call(warren_copies, describe, [Config, Cached, Now], #{copies => [], marks => []}).
 
--spec start(warren_agent_worker:context()) -> warren_agent_channels:channels().
-start(_) -> warren_agent_channels:new(?MODULE).
+-spec list_sizes() -> [map()].
+list_sizes() -> call(warren_copies, list_sizes, [], []).
 
--spec tick(warren_agent_channels:channels(), warren_agent_worker:context()) ->
-          warren_agent_channels:channels().
-tick(Channels, #{broker := Broker, clock := Clock}) ->
-    case warren_agent_node:is_active() of
-        false ->
-            warren_agent_cache:delete([first]),
-            warren_agent_channels:close_all(Broker, Channels);
-        true ->
-            Due = streams_due(warren_agent_config:current(), Clock()),
-            lists:foldl(fun(Stream, Open) ->
-                                element(2, warren_agent_channels:consume(Stream, Stream, first, Broker, Open))
-                        end, warren_agent_channels:close_all_except(Due, Broker, Channels), Due)
+%% Returns what a heartbeat says of the copies that take its route.
+-spec fill_heartbeat({binary(), binary(), binary()}, config(), Watermarks :: map()) -> map().
+fill_heartbeat(Route, Config, Watermarks) ->
+    call(warren_copies, fill_heartbeat, [Route, Config, Watermarks], #{marks => #{}, holes => []}).
+
+%% Counts the messages of copied queues that passed no copied exchange, going on from the last scans.
+-spec scan_logs(broker(), [tuple()], map(), map(), integer()) -> map().
+scan_logs(Broker, Subjects, Queues, Before, Now) ->
+    call(warren_copies_scans, scan_logs, [Broker, Subjects, Queues, Before, Now], #{}).
+
+%% When copies are turned on, the configuration may arrive before the code. A promotion waits for it then.
+-spec assess_source(promotion(), view()) -> warren_agent_takeover:readiness().
+assess_source(Promotion, #{config := Config} = View) ->
+    Default = case {warren_agent_config:local_copies(Config), Promotion} of
+                  {[], #{closed := _}} -> caught_up;
+                  {[], _} -> behind;
+                  _ -> unknown
+              end,
+    call(warren_copies_takeover, assess_source, [Promotion, View], Default).
+
+-spec last_watermarks(binary(), view()) -> warren_agent_journal:watermarks().
+last_watermarks(Source, View) -> call(warren_copies_takeover, last_watermarks, [Source, View], #{}).
+
+%% Returns the promotion as it is journaled during its replay, and the orders for that by source.
+-spec plan_replays(promotion(), none | promotion(), view()) -> {promotion(), map()}.
+plan_replays(#{from := From} = Promotion, Previous, #{now := Now} = View) ->
+    Empty = Promotion#{state := <<"replaying">>, ordered => Now, marks => #{},
+                       lacking => [<<"no messages of ", From/binary, " are replicated to this region">>]},
+    call(warren_copies_takeover, plan_replays, [Promotion, Previous, View], {Empty, #{}}).
+
+-spec order_replays(map(), broker()) -> ok.
+order_replays(Orders, Broker) -> call(warren_copies_promotion, order_replays, [Orders, Broker], ok).
+
+%% A replay whose copies were turned off never counts as done.
+-spec finish_replay(promotion(), integer(), broker()) -> promotion().
+finish_replay(#{marks := Watermarks} = Promotion, Now, _) when map_size(Watermarks) =:= 0 ->
+    Promotion#{state := <<"done">>, delivered => 0, ended => Now, clock => Now};
+finish_replay(Promotion, Now, Broker) ->
+    call(warren_copies_promotion, finish_replay, [Promotion, Now, Broker], Promotion).
+
+-spec call(module(), atom(), [term()], term()) -> term().
+call(Module, Function, Arguments, Default) ->
+    case erlang:module_loaded(warren_copies) of
+        true -> apply(Module, Function, Arguments);
+        false -> Default
     end.
-
--spec streams_due(warren_agent_config:config(), integer()) -> [warren_agent_config:queue()].
-streams_due(Config, Now) ->
-    lists:usort([{Vhost, Stream}
-                 || #{vhost := Vhost, stream := Stream} <- warren_agent_config:local_copies(Config),
-                    #{at := At} <- [warren_agent_cache:get({first, {Vhost, Stream}}, #{at => 0})],
-                    Now - At >= ?REREAD_INTERVAL]).
-
--spec handle_message(term(), warren_agent_channels:channels(), warren_agent_worker:context()) ->
-          warren_agent_channels:channels().
-handle_message({{'basic.deliver', Consumer, Tag, _, _, _}, {amqp_msg, Properties, Body}}, Channels,
-               #{broker := Broker, clock := Clock}) ->
-    case {warren_agent_channels:find_consumer(Consumer, Channels),
-          warren_agent_heartbeat:from_message(Properties, Body)} of
-        {none, _} -> Channels;
-        {{ok, Stream, _}, {ok, #{time := Time}}} ->
-            warren_agent_cache:put({first, Stream}, #{time => Time, at => Clock()}),
-            warren_agent_channels:close_channel(Stream, Broker, Channels);
-        {{ok, _, Channel}, _} ->
-            warren_agent_amqp:ack(Broker, Channel, Tag),
-            Channels
-    end;
-handle_message(Message, Channels, #{broker := Broker}) ->
-    warren_agent_channels:handle_closure(Message, Broker, Channels).
-
--spec stop(warren_agent_channels:channels(), warren_agent_worker:context()) ->
-          warren_agent_channels:channels().
-stop(Channels, #{broker := Broker}) -> warren_agent_channels:close_all(Broker, Channels).
-
-%% Assesses all copies that this region keeps. Cached: the cache's entries of heartbeats and of streams' first
-%% heartbeats. Pure.
--spec assess_copies(warren_agent_config:config(), map()) -> [assessment()].
-assess_copies(Config, Cached) ->
-    [assess_copy(Copy, Cached) || Copy <- warren_agent_config:local_copies(Config)].
-
--spec assess_copy(warren_agent_config:copy(), map()) -> assessment().
-assess_copy(#{source := Source, vhost := Vhost, stream := Stream} = Copy, Cached) ->
-    Identity = maps:with([link, source, vhost, exchange, stream], Copy),
-    case Cached of
-        #{{beat, {Vhost, Stream}, Source} := Heartbeat, {first, {Vhost, Stream}} := #{time := First}} ->
-            Why = list_gaps(Copy, Heartbeat, First),
-            Identity#{complete => Why =:= [], why => Why};
-        _ -> Identity#{complete => unknown, why => [<<"no heartbeat has come by it yet">>]}
-    end.
-
--spec list_gaps(warren_agent_config:copy(), map(), integer()) -> [binary()].
-list_gaps(#{exchange := Exchange, queues := Queues}, #{marks := Watermarks, holes := Holes}, First) ->
-    [<<"a hole: messages were dropped before they were copied">> || lists:member(Exchange, Holes)]
-        ++ [unicode:characters_to_binary(io_lib:format("it begins ~.1f s after the mark of queue ~ts",
-                                                       [(First - Watermark) / 1000, Queue]))
-                || Queue <- Queues, #{Queue := Watermark} <- [Watermarks], Watermark < First]
-        ++ [<<"no mark of queue ", Queue/binary>> || Queue <- Queues, not is_map_key(Queue, Watermarks)].

@@ -48,22 +48,11 @@ publish_heartbeat({Vhost, Exchange, Key} = Route, Heartbeat, Broker, Channels) -
             Open
     end.
 
-%% The heartbeat for a route. On the route of a standby copy it has the watermarks of the queues that the
-%% copied messages may be for, and the exchanges whose copy has a gap. Watermarks: the cache's entries.
+%% Watermarks: the cache's entries.
 -spec build_heartbeat(route(), warren_agent_config:config(), map(), integer()) ->
           warren_agent_heartbeat:heartbeat().
-build_heartbeat({Vhost, Exchange, Key}, #{region := Region, copies := Copies}, Watermarks, Now) ->
-    Carried = [Copy || #{source := Source, vhost := V, tee := Outbound} = Copy <- Copies,
-                       {Source, V, Outbound, <<>>} =:= {Region, Vhost, Key, Exchange}],
-    Lengths = #{Queue => Length || #{queues := Queues} <- Carried, Queue <- Queues,
-                                   #{{mark, {Vhost, Queue}} := #{length := Length}} <- [Watermarks]},
-    (#{lengths => Lengths || map_size(Lengths) > 0})#{
-      source => Region, time => Now,
-      marks => #{Queue => Time || #{queues := Queues} <- Carried, Queue <- Queues,
-                                  #{{mark, {Vhost, Queue}} := #{time := Time}} <- [Watermarks],
-                                  is_integer(Time)},
-      holes => [X || #{exchange := X, holes := Holes} <- Carried,
-                     #{{mark, {Vhost, Holes}} := #{empty := false}} <- [Watermarks]]}.
+build_heartbeat(Route, #{region := Region} = Config, Watermarks, Now) ->
+    (warren_agent_copies:fill_heartbeat(Route, Config, Watermarks))#{source => Region, time => Now}.
 
 -spec handle_message(term(), warren_agent_channels:channels(), warren_agent_worker:context()) ->
           warren_agent_channels:channels().

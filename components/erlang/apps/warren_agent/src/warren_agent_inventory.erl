@@ -8,7 +8,7 @@
 
 -export([start/1, tick/2, current/0, summaries/1, received_summaries/0]).
 
--export_type([inventory/0]).
+-export_type([inventory/0, subject/0, described/0]).
 
 -type queue() :: warren_agent_config:queue().
 %% By standby. carried: queues whose messages were all examined, and would all be carried.
@@ -16,17 +16,13 @@
                                      carried := [queue()]}}.
 %% A queue that is copied, and the exchanges whose messages are.
 -type subject() :: {queue(), [binary()]}.
-%% applied: the log's last applied index then; at: when the cursor was last known to be true.
--type scan() :: #{cursor := warren_agent_queue_log:cursor(), applied := integer(), at := integer()}.
 -type described() :: #{queue() => {warren_agent_coverage:kind(), Server :: term()}}.
--type state() :: #{queues := described(), described := integer(), scans := #{subject() => scan()}}.
+-type state() :: #{queues := described(), described := integer(), scans := #{subject() => map()}}.
 
 %% Milliseconds after which known queues are looked up again: one may have been declared anew.
 -define(DESCRIBE_EVERY, 60_000).
 %% Queues that are looked up in one request.
 -define(CHUNK, 250).
-%% Milliseconds of a turn in which logs are read.
--define(BUDGET, 500).
 %% A key of the environment of RabbitMQ's application.
 -define(MEMORY, warren_inventories).
 
@@ -97,7 +93,7 @@ take_inventory(Broker, Indexes, Now, #{queues := Cached, scans := Before} = Stat
             Subjects = lists:usort([{Queue, Exchanges}
                                     || _ := All <- Decisions, {Queue, {exchanges, Exchanges}} <- All]),
             Depths = read_depths(Broker),
-            Scans = scan_logs(Broker, Subjects, Queues, Before, Now),
+            Scans = warren_agent_copies:scan_logs(Broker, Subjects, Queues, Before, Now),
             warren_agent_cache:put({inventory, own},
                                    #{Standby => count_unprotected(All, Depths, Scans, Now)
                                      || Standby := All <- Decisions}),
@@ -108,7 +104,7 @@ take_inventory(Broker, Indexes, Now, #{queues := Cached, scans := Before} = Stat
     end.
 
 -spec count_unprotected([{queue(), warren_agent_coverage:decision()}], #{queue() => non_neg_integer()},
-                        #{subject() => scan()}, integer()) -> map().
+                        #{subject() => map()}, integer()) -> map().
 count_unprotected(Decisions, Depths, Scans, Now) ->
     Rows = [case {Decision, Depths} of
                 {{none, Reason}, #{Queue := Depth}} -> build_row(Queue, Reason, Depth, 0);
@@ -182,45 +178,3 @@ read_depths(Broker) ->
                          <- [warren_agent_broker:call_on(Broker, Node, ets, tab2list,
                                                          [queue_coarse_metrics])],
                      {{resource, Vhost, queue, Name}, _, _, Depth, _} <- Rows, is_integer(Depth)])).
-
-%% Those that have waited longest come first, so that a deep queue does not take every turn. A queue without
-%% a leader, or whose log can't be read, is left out.
--spec scan_logs(warren_agent_broker:broker(), [subject()], described(), #{subject() => scan()}, integer()) ->
-          #{subject() => scan()}.
-scan_logs(Broker, Subjects, Queues, Before, Now) ->
-    Leaders = find_leaders(Broker, maps:with([Queue || {Queue, _} <- Subjects], Queues)),
-    Deadline = erlang:monotonic_time(millisecond) + ?BUDGET,
-    New = #{cursor => warren_agent_queue_log:new(), applied => -1, at => 0},
-    Waiting = lists:sort([{At, Subject, Leader, Scan}
-                          || {Queue, _} = Subject <- Subjects, #{Queue := Leader} <- [Leaders],
-                             #{at := At} = Scan <- [maps:get(Subject, Before, New)]]),
-    #{Subject => Next || {_, {_, Exchanges} = Subject, Leader, Scan} <- Waiting,
-                         {ok, #{at := At} = Next}
-                             <- [scan_log(Broker, Leader, Exchanges, Scan, {Now, Deadline})],
-                         At > 0}.
-
--spec scan_log(warren_agent_broker:broker(), {{atom(), node()}, integer()}, [binary()], scan(),
-               {integer(), integer()}) -> warren_agent_broker:answer(scan()).
-scan_log(_, {_, Applied}, _, #{applied := Applied, cursor := #{unexamined := 0}} = Scan, {Now, _}) ->
-    {ok, Scan#{at := Now}};
-%% The queue was deleted and declared again.
-scan_log(Broker, {_, Applied} = Leader, Exchanges, #{applied := Last}, Times) when Applied < Last ->
-    scan_log(Broker, Leader, Exchanges, #{cursor => warren_agent_queue_log:new(), applied => -1, at => 0},
-             Times);
-scan_log(Broker, {Server, Applied}, Exchanges, #{cursor := Cursor} = Scan, {Now, Deadline}) ->
-    case erlang:monotonic_time(millisecond) < Deadline
-        andalso warren_agent_queue_log:examine(Broker, Server, Exchanges, Cursor, Deadline) of
-        false -> {ok, Scan};
-        {ok, Next} -> {ok, #{cursor => Next, applied => Applied, at => Now}};
-        Error -> Error
-    end.
-
-%% The leader of each queue that has one, and its last applied index.
--spec find_leaders(warren_agent_broker:broker(), described()) -> #{queue() => {{atom(), node()}, integer()}}.
-find_leaders(Broker, Queues) ->
-    Servers = #{Queue => Server || Queue := {_, {_, _} = Server} <- Queues},
-    #{Queue => {Server, Applied}
-      || Node := Led <- warren_agent_watermark_poller:group_by_leader(Servers, Broker),
-         {ok, Logs}
-             <- [warren_agent_broker:call_each_on(Broker, Node, {ra, key_metrics}, [One || {_, One} <- Led])],
-         {{Queue, Server}, #{state := leader, last_applied := Applied}} <- lists:zip(Led, Logs)}.

@@ -113,7 +113,7 @@ new_promotion(Epoch, {How, From, To}, #{region := Region, now := Now, boot := Bo
         _ when To =/= Region ->
             Lost = From =/= Region andalso not warren_agent_takeover:is_heard(From, View),
             New#{kind := if Lost -> <<"failover">>; true -> <<"planned">> end,
-                 marks => #{From => warren_agent_takeover:last_watermarks(From, View)}};
+                 marks => #{From => warren_agent_copies:last_watermarks(From, View)}};
         %% The command asked all regions who is primary, which this one may have missed.
         #{request := #{epoch := Epoch, id := Id, from := Named, kind := Kind, margin_ms := Margin}
               = Request} ->

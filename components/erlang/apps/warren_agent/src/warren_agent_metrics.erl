@@ -8,7 +8,7 @@
 
 -define(COPY_LABELS, [link, source, vhost, exchange]).
 %% Values of the label `part` that do not follow from their modules' names.
--define(PARTS, #{"config" => "orders", "copy_sizes" => "sizes", "heartbeat_consumer" => "beats_in",
+-define(PARTS, #{"config" => "orders", "completeness" => "copies", "heartbeat_consumer" => "beats_in",
                  "heartbeat_publisher" => "beats_out", "link_bindings" => "feeds",
                  "primary_endpoint" => "entry", "publish_counter" => "intake", "quorum_members" => "members",
                  "role_sync" => "role_beats", "watermark_poller" => "marks"}).

@@ -1,5 +1,5 @@
-%% Carries out a promotion of this region, whoever raised the epoch: journals it, orders the replay of the old
-%% primary's copies, and journals the result. Other regions' promotions are only journaled.
+%% Carries out a promotion of this region, whoever raised the epoch: journals it, has the old primary's
+%% messages delivered, and journals the result. Other regions' promotions are only journaled.
 %%
 %% Each step can be repeated, so that another agent can go on from the journal.
 -module(warren_agent_promotion).
@@ -7,6 +7,8 @@
 -behaviour(warren_agent_worker).
 
 -export([start/1, tick/2, promotions/0, journal/0, last_replay/0, hold_for_restore/3]).
+
+-import(warren_agent_broker, [unwrap/1]).
 
 %% The journal as the brokers have it, and since when this agent is the active one.
 -type state() :: #{journal => warren_agent_journal:journal(), since => integer()}.
@@ -114,8 +116,7 @@ collect_view(#{role := Role, region := Region, boot := Boot}, #{now := Now, sinc
       replicas => warren_agent_handover:select_replicas(Config,
                                                         maps:get(replicas,
                                                                  warren_agent_replication:last_report())),
-      found => lists:foldl(fun(Kind, All) -> maps:merge(All, warren_agent_cache:entries_of_kind(Kind)) end,
-                           #{}, [beat, told, first]),
+      found => warren_agent_cache:entries_of_kinds([beat, told, first]),
       lost => unwrap(warren_agent_broker_store:read_lost_regions(Broker, Role)),
       request => warren_agent_journal:decode_request(read_parameter(Broker, ?REQUEST))}.
 
@@ -127,7 +128,7 @@ advance_all(Journal, #{role := {_, Whose} = Role} = Status, View, Broker) ->
     vouch_for_boot(Promotions, Status, View, Broker),
     {Advanced, _} =
         lists:mapfoldl(fun(Promotion, Previous) ->
-                               %% With active-active, each region's copies have a promotion of their own.
+                               %% With active-active, each region's messages have a promotion of their own.
                                {advance(Promotion, Previous, View, Broker),
                                 if is_binary(Whose) -> Promotion; true -> none end}
                        end, none, Promotions),
@@ -147,63 +148,16 @@ vouch_for_boot(_, _, _, _) -> ok.
           promotion().
 advance(#{state := <<"waiting">>} = Waiting, Previous, View, Broker) ->
     {Promotion, Orders} = warren_agent_takeover:advance(Waiting, Previous, View),
-    maps:foreach(fun(Source, Order) -> order_replay(Source, Order, Broker) end, Orders),
+    warren_agent_copies:order_replays(Orders, Broker),
     Promotion;
 advance(#{state := <<"replaying">>, method := <<"replica">>, from := From} = Promotion, _,
         #{now := Now, replicas := Replicas, config := Config}, _) ->
     %% While the plugin does not answer, a replica beside copies is not among those that are used.
-    Unknown = #{From => unknown || is_map_key(replication, Config)},
+    Unknown = case Config of #{replication := _} -> #{From => unknown}; _ -> #{} end,
     warren_agent_handover:finish_restore(Promotion, maps:merge(Unknown, Replicas), Now);
-advance(#{state := <<"replaying">>, id := Id, marks := Watermarks, lacking := Lacking} = Promotion, _,
-        #{now := Now}, Broker) ->
-    Results = [read_result(Source, Id, Broker) || Source := _ <- maps:iterator(Watermarks, ordered)],
-    case lists:member(running, Results) of
-        true -> Promotion;
-        false ->
-            Delivered = lists:sum([Count || {Count, _} <- Results]),
-            warren_agent_log:info("promotion ~ts: ~b messages replayed", [Id, Delivered]),
-            Promotion#{state := <<"done">>, delivered => Delivered, ended => Now, clock => Now,
-                       lacking := Lacking ++ lists:append([Why || {_, Why} <- Results])}
-    end;
+advance(#{state := <<"replaying">>} = Promotion, _, #{now := Now}, Broker) ->
+    warren_agent_copies:finish_replay(Promotion, Now, Broker);
 advance(Promotion, _, _, _) -> Promotion.
-
-%% An order with the same id is that of an earlier agent, or of the command that requested the promotion.
--spec order_replay(binary(), warren_agent_replay_order:order(), warren_agent_broker:broker()) -> ok.
-order_replay(Source, #{id := Id} = Order, Broker) ->
-    _ = is_ordered(Source, Id, Broker)
-        orelse write_parameter(Broker, warren_agent_replay_order:order_parameter(Source),
-                               warren_agent_replay_order:encode_order(Order)),
-    warren_agent_worker:wake(warren_agent_replay).
-
--spec is_ordered(binary(), binary(), warren_agent_broker:broker()) -> boolean().
-is_ordered(Source, Id, Broker) ->
-    case warren_agent_replay_order:decode_order(
-           read_parameter(Broker,
-                          warren_agent_replay_order:order_parameter(Source))) of
-        {ok, #{id := Id}} -> true;
-        _ -> false
-    end.
-
-%% The number of messages that a finished replay delivered, and why some may be missing.
--spec read_result(binary(), binary(), warren_agent_broker:broker()) ->
-          running | {non_neg_integer(), [binary()]}.
-read_result(Source, Id, Broker) ->
-    Text = read_parameter(Broker, warren_agent_replay_order:progress_parameter(Source)),
-    {Of, Progress} =
-        warren_agent_replay_order:decode_progress(Text),
-    Jobs = maps:values(Progress),
-    case Of =:= Id andalso lists:all(fun(Job) -> maps:get(state, Job, none) =:= <<"done">> end, Jobs) of
-        true ->
-            {lists:sum([maps:get(delivered, Job, 0) || Job <- Jobs]),
-             [<<"the copy of ", Exchange/binary, " starts too late for ", Queue/binary>>
-              || #{short_ms := Short, exchange := Exchange, queues := [Queue | _]} <- Jobs,
-                 is_integer(Short)]};
-        false ->
-            case is_ordered(Source, Id, Broker) of
-                true -> running;
-                false -> {0, [<<"another replay of ", Source/binary, " replaced this one">>]}
-            end
-    end.
 
 %% The promoted region reports when its replay ended.
 -spec record_replay_end(promotion(), #{binary() => map()}) -> promotion().
@@ -218,12 +172,4 @@ record_replay_end(Promotion, _) -> Promotion.
 read_parameter(Broker, Name) -> unwrap(warren_agent_parameter:read(Broker, Name)).
 
 -spec write_parameter(warren_agent_broker:broker(), atom(), term()) -> ok.
-write_parameter(Broker, Name, Value) ->
-    case warren_agent_parameter:write(Broker, Name, Value) of
-        ok -> ok;
-        {error, Reason} -> throw({failed, Reason})
-    end.
-
--spec unwrap(warren_agent_broker:answer(Value)) -> Value.
-unwrap({ok, Value}) -> Value;
-unwrap({error, Reason}) -> throw({failed, Reason}).
+write_parameter(Broker, Name, Value) -> unwrap(warren_agent_parameter:write(Broker, Name, Value)).

@@ -14,15 +14,14 @@
 collect(Name, Now) ->
     %% A page has lines for each queue.
     warren_agent_worker:limit_heap(),
-    Cached = lists:foldl(fun(Kind, All) -> maps:merge(All, warren_agent_cache:entries_of_kind(Kind)) end, #{},
-                         [mark, beat, told, listening, first]),
+    Cached = warren_agent_cache:entries_of_kinds([mark, beat, told, listening, first]),
     Config = warren_agent_config:current(),
     Built = build(Config, warren_agent_node:status(), Cached, Now),
     (add_replicas(Built, Config, warren_agent_replication:last_report(), Cached))
         #{name => Name,
           %% Every agent reports those of its own broker.
           certificates => warren_agent_cache:get({measured, warren_agent_certificates}, []),
-          sizes => warren_agent_worker:last_measurement(warren_agent_copy_sizes, []),
+          sizes => warren_agent_copies:list_sizes(),
           members => warren_agent_worker:last_measurement(warren_agent_quorum_members, #{}),
           feeds => warren_agent_worker:last_measurement(warren_agent_link_bindings, []),
           drilled => warren_agent_worker:last_measurement(warren_agent_drills, unknown),
@@ -46,11 +45,11 @@ build(#{region := Region}, #{active := false} = Node, _, Now) ->
     #{region => Region, now => Now, node => Node, links => [], queues => [], marks => [], copies => [],
       peers => #{}, clocks => #{}, last_clocks => #{}, told => #{}};
 build(#{region := Region} = Config, Node, Cached, Now) ->
-    #{region => Region, now => Now, node => Node,
+    Copies = warren_agent_copies:describe(Config, Cached, Now),
+    Copies#{
+      region => Region, now => Now, node => Node,
       links => warren_agent_lag:link_lags(Config, Cached, Now),
       queues => queue_rows(Cached, Now),
-      marks => watermark_rows(Config, Cached, Now),
-      copies => warren_agent_copies:assess_copies(Config, Cached),
       peers => warren_agent_lag:peer_liveness(Config, Cached, Now),
       clocks => warren_agent_clock_skew:recent_skews(Cached, Now),
       last_clocks => warren_agent_clock_skew:last_skews(Cached),
@@ -80,17 +79,6 @@ queue_rows(Cached, Now) ->
      || {mark, {Vhost, Queue}} := #{time := Time, at := At, empty := Empty} = Watermark
             <- maps:iterator(Cached, ordered),
         is_integer(Time)].
-
-%% The watermarks of other regions' queues, as heartbeats brought them.
--spec watermark_rows(warren_agent_config:config(), map(), integer()) -> [map()].
-watermark_rows(Config, Cached, Now) ->
-    lists:usort([#{source => Source, vhost => Vhost, queue => Queue, mark => Watermark,
-                   age => max(0, Now - maps:get(Queue, SentAt))}
-                 || #{source := Source, vhost := Vhost, stream := Stream, queues := Queues}
-                        <- warren_agent_config:local_copies(Config),
-                    #{{beat, {Vhost, Stream}, Source} := #{marks := Watermarks, marked := SentAt}}
-                        <- [Cached],
-                    Queue <- Queues, #{Queue := Watermark} <- [Watermarks]]).
 
 %% The page /state: JSON. Durations are in seconds, times in milliseconds since 1970. `warren status` ignores
 %% `warden`, `connected`, `sizes` and `feeds`, which are for people.

@@ -8,6 +8,8 @@
 
 -export([start/1, tick/2, statement/0, last_report/0]).
 
+-import(warren_agent_broker, [unwrap/1]).
+
 %% stored: the ballot's text as the brokers have it; unknown if it has to be read.
 -type state() :: #{memory := warren_agent_voting:memory(), stored := unknown | not_found | binary()}.
 -type broker() :: warren_agent_broker:broker().
@@ -158,8 +160,3 @@ publish(Statement, Report) ->
 -spec write_json(broker(), atom(), map()) -> ok.
 write_json(Broker, Name, Value) ->
     unwrap(warren_agent_parameter:write(Broker, Name, iolist_to_binary(json:encode(Value)))).
-
--spec unwrap(ok | warren_agent_broker:answer(Value)) -> ok | Value.
-unwrap(ok) -> ok;
-unwrap({ok, Value}) -> Value;
-unwrap({error, Reason}) -> throw({failed, Reason}).

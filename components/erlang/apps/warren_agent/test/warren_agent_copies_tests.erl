@@ -2,56 +2,44 @@
 
 -include_lib("eunit/include/eunit.hrl").
 
--import(warren_agent_fake, [got/1, delivery/4, heartbeat/2]).
+%% Runs a test with west's view, in an agent that lacks the application warren_copies.
+without_the_application(Changed, Test) ->
+    warren_agent_fake:agent(west, Changed),
+    _ = code:purge(warren_copies),
+    _ = code:delete(warren_copies),
+    try
+        Test(#{now => 1_000_000, since => 0, lost => [], found => #{},
+               config => warren_agent_config:current()})
+    after
+        code:purge(warren_copies),
+        warren_agent_copies:load_workers()
+    end.
 
-%% East's copy in west.
--define(STREAM, {<<"shop">>, <<"warren.copy.east.orders">>}).
+advance(Changed, View) ->
+    Waiting = #{id => <<"id">>, epoch => 2, from => <<"east">>, to => <<"west">>, kind => <<"planned">>,
+                state => <<"waiting">>, began => 0},
+    {Promotion, Orders} = warren_agent_takeover:advance(maps:merge(Waiting, Changed), none, View),
+    ?assertEqual(#{}, Orders),
+    Promotion.
 
-judged(Heartbeat, First) ->
-    Found = maps:filter(fun(_, Value) -> Value =/= none end,
-                        #{{beat, ?STREAM, <<"east">>} => Heartbeat, {first, ?STREAM} => First}),
-    [#{complete := Complete, why := Why}] =
-        warren_agent_copies:assess_copies(warren_agent_fake:config(west), Found),
-    {Complete, Why}.
+a_promotion_with_nothing_to_deliver_ends_test_() ->
+    [?_assertMatch(#{state := <<"done">>, kind := Kind, delivered := 0, lacking := [_]},
+                   without_the_application(
+                     #{copies => []},
+                     fun(View) -> warren_agent_copies:finish_replay(advance(Changed, View), 1, none) end))
+     || {Kind, Changed} <- [{<<"failover">>, #{}}, {<<"planned">>, #{closed => 1}}]].
 
-copy_completeness_is_assessed_test_() ->
-    Told = fun(Watermark, Holes) -> #{marks => #{<<"orders.work">> => Watermark}, holes => Holes} end,
-    [?_assertEqual({true, []}, judged(Told(500, []), #{time => 400})),
-     %% A hole of another exchange's copy.
-     ?_assertEqual({true, []}, judged(Told(500, [<<"other">>]), #{time => 400})),
-     ?_assertMatch({false, [<<"a hole", _/binary>>]}, judged(Told(500, [<<"orders">>]), #{time => 400})),
-     ?_assertEqual({false, [<<"it begins 0.5 s after the mark of queue orders.work">>]},
-                   judged(Told(399, []), #{time => 899})),
-     ?_assertEqual({false, [<<"no mark of queue orders.work">>]},
-                   judged(#{marks => #{}, holes => []}, #{time => 400}))]
-        ++ [?_assertMatch({unknown, [_]}, judged(Heartbeat, First))
-            || {Heartbeat, First} <- [{none, #{time => 1}}, {Told(5, []), none}]].
+a_promotion_waits_for_the_code_of_its_copies_test() ->
+    ?assertMatch(#{state := <<"waiting">>},
+                 without_the_application(#{}, fun(View) -> advance(#{asked => <<"failover">>}, View) end)).
 
-%% A name with letters of any kind is told as it is.
-queue_names_may_have_any_characters_test() ->
-    Name = <<"Gr\x{f6}\x{df}e \x{65e5}"/utf8>>,
-    #{copies := Copies} = Config = warren_agent_fake:config(west),
-    Found = #{{beat, ?STREAM, <<"east">>} => #{marks => #{Name => 399}, holes => []},
-              {first, ?STREAM} => #{time => 899}},
-    [#{why := [Why]}] =
-        warren_agent_copies:assess_copies(Config#{copies := [Copy#{queues := [Name]} || Copy <- Copies]},
-                                          Found),
-    ?assertEqual(<<"it begins 0.5 s after the mark of queue ", Name/binary>>, Why).
+a_replay_that_was_cut_off_is_not_done_test() ->
+    Replaying = #{state => <<"replaying">>, marks => #{<<"east">> => #{}}},
+    Finish = fun(_) -> warren_agent_copies:finish_replay(Replaying, 1, none) end,
+    ?assertEqual(Replaying, without_the_application(#{copies => []}, Finish)).
 
-first_heartbeat_is_reread_periodically_test() ->
-    warren_agent_fake:agent(west),
-    Context = warren_agent_fake:context(warren_agent_fake:amqp()),
-    Open = warren_agent_copies:tick(warren_agent_copies:start(Context), Context),
-    Consume = got(consumes),
-    ?assertEqual({<<"x-stream-offset">>, longstr, <<"first">>}, hd(element(9, Consume))),
-    Skipped =
-        warren_agent_copies:handle_message(delivery(Consume, 1, undefined, <<"an order">>), Open, Context),
-    ?assertEqual({1, none}, {got(acked), warren_agent_cache:get({first, ?STREAM}, none)}),
-    Beat = delivery(Consume, 2, warren_agent_heartbeat:message_type(), heartbeat(77, #{})),
-    Read = warren_agent_copies:handle_message(Beat, Skipped, Context),
-    ?assertEqual(channel, got(closed)),
-    ?assertMatch(#{time := 77}, warren_agent_cache:get({first, ?STREAM}, none)),
-    ?assertEqual(Read, warren_agent_copies:tick(Read, Context)),
-    warren_agent_fake:active(false),
-    _ = warren_agent_copies:tick(Read, Context),
-    ?assertEqual(none, warren_agent_cache:get({first, ?STREAM}, none)).
+the_pages_keep_their_fields_test() ->
+    Report = without_the_application(#{}, fun(_) -> warren_agent_report:collect(n, 1) end),
+    ?assertMatch(#{<<"copies">> := [], <<"marks">> := [], <<"sizes">> := []},
+                 json:decode(iolist_to_binary(warren_agent_report:render_state(Report)))),
+    ?assertNotEqual(nomatch, string:find(warren_agent_metrics:render(Report), "warren_warden_active 1")).

@@ -101,6 +101,7 @@ active(Active) ->
                                    running => ['rabbit@a'], absent => [], unresponsive => []}).
 
 config(Region) ->
+    _ = warren_agent_copies:load_workers(),
     {ok, Config} = warren_agent_config:decode(document("configuration-" ++ atom_to_list(Region))),
     Config.
 

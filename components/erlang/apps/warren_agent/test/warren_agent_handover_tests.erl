@@ -63,7 +63,7 @@ with_active_active_only_taken_regions_are_restored_test() ->
 a_planned_change_waits_for_the_acknowledgements_from_before_the_close_test() ->
     Advance = fun(Replica) ->
                       Closed = {{told, ?E}, #{role => {2, ?W}, open => false, time => 1, arrived => 999_900}},
-                      View = (warren_agent_takeover_tests:view([Closed]))#{replicas => #{?E => Replica}},
+                      View = (warren_copies_takeover_tests:view([Closed]))#{replicas => #{?E => Replica}},
                       Waiting = #{id => <<"id">>, epoch => 2, from => ?E, to => ?W, kind => <<"planned">>,
                                   state => <<"waiting">>, began => 998_000, closed => 1, noticed => 998_500},
                       {#{state := State}, Orders} = warren_agent_takeover:advance(Waiting, none, View),

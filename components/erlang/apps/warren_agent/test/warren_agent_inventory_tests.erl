@@ -27,7 +27,7 @@ context(Log, Applied, Changed) ->
                                   ([_, application, set_env, [_, _, New], _]) -> put(memory, New), [{ok, ok}]
                                end},
     warren_agent_fake:context(
-      warren_agent_fake:broker(maps:merge(maps:merge(Answers, warren_agent_queue_log_tests:answers(Log)),
+      warren_agent_fake:broker(maps:merge(maps:merge(Answers, warren_copies_queue_log_tests:answers(Log)),
                                           Changed))).
 
 begun() ->

@@ -10,7 +10,7 @@
 record(Roles) -> record(Roles, #{}).
 
 record(Roles, Changed) ->
-    View = maps:merge(warren_agent_takeover_tests:view([]), Changed),
+    View = maps:merge(warren_copies_takeover_tests:view([]), Changed),
     {ok, Empty} = warren_agent_journal:decode(not_found),
     lists:foldl(fun(Role, Journal) -> warren_agent_journal:record_role(Role, View, Journal) end, Empty,
                 Roles).
@@ -48,7 +48,7 @@ a_journal_is_read_as_it_was_written_test() ->
 a_journal_does_not_grow_without_bound_test() ->
     Many = [#{epoch => Epoch, from => ?E, to => ?W, state => <<"done">>, marks => #{?E => #{<<"a/b">> => 1}}}
             || Epoch <- lists:seq(1, 50)],
-    #{promotions := Kept} = warren_agent_journal:record_role({51, ?W}, warren_agent_takeover_tests:view([]),
+    #{promotions := Kept} = warren_agent_journal:record_role({51, ?W}, warren_copies_takeover_tests:view([]),
                                                              #{role => {50, ?W}, promotions => Many}),
     ?assertEqual(lists:seq(21, 50), [Epoch || #{epoch := Epoch} <- Kept]),
     ?assertEqual([47, 48, 49, 50],

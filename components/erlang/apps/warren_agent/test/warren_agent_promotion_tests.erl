@@ -43,12 +43,12 @@ promotions() ->
     {ok, #{promotions := Promotions}} = warren_agent_journal:decode(parameter(warren_promotions)),
     Promotions.
 
-order() -> warren_agent_replay_order:decode_order(parameter(warren_replay_east)).
+order() -> warren_copies_replay_order:decode_order(parameter(warren_replay_east)).
 
 report(Id, State) ->
     Job = #{vhost => <<"shop">>, exchange => <<"orders">>, queues => [<<"orders.work">>], state => State,
             delivered => 200},
-    put({parameter, warren_replayed_east}, warren_agent_replay_order:encode_progress(Id, #{job => Job})).
+    put({parameter, warren_replayed_east}, warren_copies_replay_order:encode_progress(Id, #{job => Job})).
 
 fail_over(State) ->
     declare(2, [?E]),

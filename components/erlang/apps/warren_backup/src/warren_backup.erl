@@ -7,11 +7,17 @@
 
 -export([main/1, run/1]).
 
+-export_type([exporter/0]).
+
+%% Writes what is new in the copies since their last parts into a directory, up to a number of bytes. Returns
+%% the new parts, and the bytes that are left.
+-type exporter() :: fun(([map()], string(), integer()) -> {[map()], integer()}).
+
 %% given: directory with the configuration; work: where a snapshot's files are collected; reading: runs a
 %% function with access to the brokers' streams.
 -type job() :: #{config := map(), given := string(), work := string(),
                  restic := warren_backup_restic:restic(), http := warren_topology_http:client(),
-                 reading := fun((fun((warren_backup_stream:open()) -> ok)) -> ok)}.
+                 reading := fun((fun((exporter()) -> ok)) -> ok)}.
 
 %% Bytes of messages in one snapshot. It bounds the disk space, and what an interrupted backup does again.
 -define(SNAPSHOT_BYTES, 256 * 1024 * 1024).
@@ -38,20 +44,22 @@ main([ConfigDir, WorkDir, Restic]) ->
 
 -spec build_job(string(), string(), string()) -> job().
 build_job(ConfigDir, WorkDir, Restic) ->
-    #{<<"host">> := Host, <<"amqps_port">> := Amqps, <<"management_port">> := Port, <<"admin">> := Admin,
-      <<"copies">> := Copies} = Config = json:decode(read_file(ConfigDir, "backup.json")),
+    #{<<"host">> := Host, <<"management_port">> := Port, <<"admin">> := Admin} = Config =
+        json:decode(read_file(ConfigDir, "backup.json")),
     Ca = filename:join(ConfigDir, "ca.crt"),
     Http = warren_topology_http:connect(lists:flatten(io_lib:format("https://~s:~b", [Host, Port])),
                                         binary_to_list(Admin), read_file(ConfigDir, "admin-password"), Ca),
-    Vhosts = lists:usort([Vhost || #{<<"vhost">> := Vhost} <- Copies]),
     ok = filelib:ensure_path(WorkDir),
     #{config => Config, given => ConfigDir, work => WorkDir, http => Http,
       restic => warren_backup_restic:new_runner(Restic, WorkDir),
-      reading => fun(Read) ->
-                         warren_backup_user:with_temporary_user(
-                           Http, Vhosts,
-                           fun(Login) -> Read(warren_backup_amqp:stream_opener({Host, Amqps, Ca}, Login)) end)
-                 end}.
+      reading => fun(Use) -> with_exporter(Http, Config, Ca, Use) end}.
+
+%% Only a region with standby copies has the application warren_copies.
+-spec with_exporter(warren_topology_http:client(), map(), string(), fun((exporter()) -> ok)) -> ok.
+with_exporter(Http, #{<<"copies">> := []}, _, Use) ->
+    warren_backup_user:remove_abandoned(Http),
+    Use(fun(_, _, Room) -> {[], Room} end);
+with_exporter(Http, Config, Ca, Use) -> warren_copies_backup:with_exporter(Http, Config, Ca, Use).
 
 -spec run(job()) -> ok.
 run(#{config := #{<<"keep_ms">> := Keep} = Config, restic := Restic, http := Http,
@@ -64,7 +72,7 @@ run(#{config := #{<<"keep_ms">> := Keep} = Config, restic := Restic, http := Htt
     warren_topology_http:wait_until_up(Http),
     Replicas = [warren_backup_replica:begin_backup(Http, Source, Parts)
                 || Source <- maps:get(<<"replicas">>, Config, [])],
-    Reading(fun(Open) -> take_snapshots(Job, Open, {Copies, Replicas}) end),
+    Reading(fun(Export) -> take_snapshots(Job, Export, {Copies, Replicas}) end),
     Now = erlang:system_time(millisecond),
     Stored = warren_backup_restic:list_snapshots(Restic),
     warren_backup_restic:forget_snapshots(Restic, warren_backup_retention:list_expired(Stored, Now - Keep)),
@@ -83,49 +91,39 @@ list_parts(_) ->
 
 %% Takes snapshots until all streams are read to their ends. A stream or a replica that can't be read fails
 %% the backup only after the others are stored.
--spec take_snapshots(job(), warren_backup_stream:open(), {[map()], [warren_backup_replica:progress()]}) -> ok.
-take_snapshots(#{config := #{<<"region">> := Region, <<"copies">> := Wanted}, work := WorkDir,
-                 restic := Restic, http := Http} = Job, Open, {Before, Replicas}) ->
+-spec take_snapshots(job(), exporter(), {[map()], [warren_backup_replica:progress()]}) -> ok.
+take_snapshots(#{work := WorkDir, http := Http} = Job, Export, {Before, Replicas}) ->
     _ = [ok = file:delete(File) || File <- filelib:wildcard(filename:join(WorkDir, "*"))],
     Documents = write_documents(Job),
-    {Copies, Left} =
-        lists:mapfoldl(fun({Number, Copy}, Room) ->
-                               File = filename:join(WorkDir, integer_to_list(Number) ++ ".messages"),
-                               Part =
-                                   warren_backup_stream:export(Open, add_position(Copy, Before), File, Room),
-                               {Part, Room - maps:get(<<"bytes">>, Part)}
-                       end, ?SNAPSHOT_BYTES, lists:enumerate(Wanted)),
+    {Copies, Left} = Export(Before, WorkDir, ?SNAPSHOT_BYTES),
     {Parts, Progress} = warren_backup_replica:export(Http, Replicas, WorkDir, Left),
-    Time = erlang:system_time(millisecond),
     %% Without replicas, earlier releases can read it.
-    Format = if Replicas =:= [] -> #{format => 1}; true -> #{format => 2, replicas => Parts} end,
-    Manifest = Format#{region => Region, time => Time, documents => Documents, copies => Copies},
-    ok = file:write_file(filename:join(WorkDir, "manifest.json"), json:encode(Manifest)),
-    Messages = lists:sum([Count || #{<<"messages">> := Count} <- Copies ++ Parts]),
-    Needs = lists:min([Time | [Mark || #{<<"oldest">> := Mark} <- Copies ++ Parts, is_integer(Mark)]]),
-    Gap = #{gap => 1 || #{<<"gap">> := true} <- Copies ++ Parts},
-    warren_backup_restic:store_snapshot(Restic, Region,
-                                        Gap#{time => Time, needs => Needs, messages => Messages}),
-    warren_topology_log:info("stored the definitions and ~b messages", [Messages]),
-    _ = [warren_topology_log:info(
-           "WARNING: ~ts no longer has the last message of the previous backup: messages in "
-           "between are missing", [Stream])
+    Format = case Replicas of [] -> #{format => 1}; _ -> #{format => 2, replicas => Parts} end,
+    store_snapshot(Job, Format#{documents => Documents, copies => Copies}, Copies ++ Parts),
+    _ = [warren_topology_log:info("WARNING: ~ts no longer has the last message of the previous backup: "
+                                  "messages in between are missing", [Stream])
          || #{<<"stream">> := Stream, <<"gap">> := true} <- Copies],
-    case {[more || #{<<"more">> := true} <- Copies]
-          ++ [more || #{phase := Phase} <- Progress, Phase =/= done],
-          [[Stream, ": ", Why] || #{<<"stream">> := Stream, <<"error">> := Why} <- Copies]
-          ++ [["the replica of ", Source, ": ", Why] || #{source := Source, error := Why} <- Progress]} of
+    Unfinished = [Copy || #{<<"more">> := true} = Copy <- Copies]
+        ++ [Replica || #{phase := Phase} = Replica <- Progress, Phase =/= done],
+    Errors = [[Stream, ": ", Why] || #{<<"stream">> := Stream, <<"error">> := Why} <- Copies]
+        ++ [["the replica of ", Source, ": ", Why] || #{source := Source, error := Why} <- Progress],
+    case {Unfinished, Errors} of
         {[], []} -> ok;
-        {[], Errors} -> warren_topology_log:fail("could not read ~ts", [lists:join("; ", Errors)]);
-        _ -> take_snapshots(Job, Open, {Copies, Progress})
+        {[], _} -> warren_topology_log:fail("could not read ~ts", [lists:join("; ", Errors)]);
+        _ -> take_snapshots(Job, Export, {Copies, Progress})
     end.
 
-%% Adds to a copy the position that the last snapshot has reached.
--spec add_position(map(), [map()]) -> map().
-add_position(#{<<"vhost">> := Vhost, <<"stream">> := Stream} = Copy, Before) ->
-    Positions = [Position || #{<<"vhost">> := V, <<"stream">> := S, <<"position">> := Position} <- Before,
-                             {V, S} =:= {Vhost, Stream}],
-    Copy#{<<"position">> => hd(Positions ++ [null])}.
+-spec store_snapshot(job(), map(), [map()]) -> ok.
+store_snapshot(#{config := #{<<"region">> := Region}, work := WorkDir, restic := Restic}, Contents, Parts) ->
+    Time = erlang:system_time(millisecond),
+    Manifest = Contents#{region => Region, time => Time},
+    ok = file:write_file(filename:join(WorkDir, "manifest.json"), json:encode(Manifest)),
+    Messages = lists:sum([Count || #{<<"messages">> := Count} <- Parts]),
+    Needs = lists:min([Time | [Mark || #{<<"oldest">> := Mark} <- Parts, is_integer(Mark)]]),
+    Gap = #{gap => 1 || #{<<"gap">> := true} <- Parts},
+    warren_backup_restic:store_snapshot(Restic, Region,
+                                        Gap#{time => Time, needs => Needs, messages => Messages}),
+    warren_topology_log:info("stored the definitions and ~b messages", [Messages]).
 
 %% Writes the definitions and the configuration, and returns the SHA-256 of each file by name.
 -spec write_documents(job()) -> #{binary() => binary()}.

@@ -2,7 +2,7 @@
 %% by AMQP, and this way there is no further password to keep.
 -module(warren_backup_user).
 
--export([with_temporary_user/3]).
+-export([with_temporary_user/3, remove_abandoned/1]).
 
 -define(PREFIX, "warren.backup.").
 %% Milliseconds after which a user is one that an interrupted backup has left. Nobody knows its password.
@@ -12,12 +12,8 @@
 -spec with_temporary_user(warren_topology_http:client(), [binary()], fun(({binary(), binary()}) -> Result)) ->
           Result.
 with_temporary_user(Http, Vhosts, Use) ->
-    Now = erlang:system_time(millisecond),
-    _ = [warren_topology_http:remove(Http, ["/api/users/", Old])
-         || #{<<"name">> := <<?PREFIX, Made/binary>> = Old}
-                <- warren_topology_http:read(Http, "/api/users", []),
-            {Time, <<>>} <- [string:to_integer(Made)], Time < Now - ?ABANDONED_AFTER],
-    Name = <<?PREFIX, (integer_to_binary(Now))/binary>>,
+    remove_abandoned(Http),
+    Name = <<?PREFIX, (integer_to_binary(erlang:system_time(millisecond)))/binary>>,
     Password = binary:encode_hex(crypto:strong_rand_bytes(24)),
     warren_topology_http:write(Http, ["/api/users/", Name], #{password => Password, tags => <<>>}),
     try
@@ -30,3 +26,12 @@ with_temporary_user(Http, Vhosts, Use) ->
     after
         warren_topology_http:delete(Http, ["/api/users/", Name])
     end.
+
+-spec remove_abandoned(warren_topology_http:client()) -> ok.
+remove_abandoned(Http) ->
+    Now = erlang:system_time(millisecond),
+    _ = [warren_topology_http:remove(Http, ["/api/users/", Old])
+         || #{<<"name">> := <<?PREFIX, Made/binary>> = Old}
+                <- warren_topology_http:read(Http, "/api/users", []),
+            {Time, <<>>} <- [string:to_integer(Made)], Time < Now - ?ABANDONED_AFTER],
+    ok.

@@ -8,13 +8,15 @@ run(Open, Answers, Config) ->
     ok = filelib:ensure_path("work"),
     [ok = file:write_file(Name, "{}") || Name <- ["declared.json", "copies.json"]],
     Exchanges = [#{name => inner, internal => true}, #{name => outer, internal => false}],
-    warren_backup:run(#{config => Config#{<<"region">> => <<"west">>, <<"keep_ms">> => 1000,
-                                          <<"copies">> => [warren_backup_fake:copy()]},
-                        given => ".", work => "work", restic => warren_backup_fake:restic(Answers),
-                        http => warren_backup_fake:http(#{"/api/definitions" => #{exchanges => []},
-                                                          "/api/exchanges" => Exchanges,
-                                                          "/api/warren/replicas/east" => unavailable}),
-                        reading => fun(Read) -> Read(Open) end}).
+    warren_backup:run(
+      #{config => Config#{<<"region">> => <<"west">>, <<"keep_ms">> => 1000,
+                          <<"copies">> => [warren_backup_fake:copy()]},
+        given => ".", work => "work", restic => warren_backup_fake:restic(Answers),
+        http => warren_backup_fake:http(#{"/api/definitions" => #{exchanges => []},
+                                          "/api/exchanges" => Exchanges,
+                                          "/api/warren/replicas/east" => unavailable}),
+        reading => fun(Read) ->
+                           Read(warren_copies_backup:build_exporter(Open, [warren_backup_fake:copy()])) end}).
 
 stored() -> [Arguments || [<<"backup">> | Arguments] <- warren_backup_fake:asked(restic)].
 

@@ -41,14 +41,23 @@ plan_removals(Client, Document, Before) ->
     Policies =
         warren_topology_own_policies:build_document(Layouts, Leaving, Before -- all_dependencies(Vhosts)),
     Kept = warren_topology_kept:read(Client),
-    Now = os:system_time(second),
     #{stale => lists:usort(Stale ++ warren_topology_document:list_items(Policies)), queues => Queues,
       vhosts => Vhosts, policies => Policies, kept => Kept,
-      deadlines => #{Item => Time
-                     || Item <- InGoneVhosts, [Vhost, Name] <- [warren_topology_document:path_parts(Item)],
-                        Time <- [warren_topology_copy_expiry:deadline(maps:get(Vhost, Layouts), Name,
-                                                                      Document, Kept, Now)],
-                        Time =/= never}}.
+      deadlines => find_deadlines(InGoneVhosts, Layouts, Document, Kept)}.
+
+%% Without the application warren_copies, the stream of a copy is kept like any other.
+-spec find_deadlines([item()], #{binary() => warren_topology_layout:layout()},
+                     warren_topology_document:document(), warren_topology_kept:kept()) ->
+          #{item() => integer()}.
+find_deadlines(Queues, Layouts, Document, Kept) ->
+    Now = os:system_time(second),
+    case code:ensure_loaded(warren_copies_topology) of
+        {module, Copies} ->
+            #{Item => Time || Item <- Queues, [Vhost, Name] <- [warren_topology_document:path_parts(Item)],
+                              Time <- [Copies:deadline(maps:get(Vhost, Layouts), Name, Document, Kept, Now)],
+                              Time =/= never};
+        {error, _} -> #{}
+    end.
 
 -spec queue_dependencies(#{binary() => warren_topology_layout:layout()}, item(),
                          warren_topology_document:document()) ->

@@ -2,7 +2,7 @@
 %%
 %% A position has the offset and the digest of the last message that was read. If the stream no longer has
 %% that message, it was truncated or created again: then it is read from its beginning, as a new series.
--module(warren_backup_stream).
+-module(warren_copies_backup_stream).
 
 -export([export/4]).
 

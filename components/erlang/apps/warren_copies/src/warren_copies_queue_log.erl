@@ -1,7 +1,7 @@
 %% Counts the messages of a quorum queue that were not published to given exchanges, from its Raft log.
 %%
 %% Each message is read once, inside the broker: only the name of its exchange comes here. Needs RabbitMQ 4.3.
--module(warren_agent_queue_log).
+-module(warren_copies_queue_log).
 
 -export([new/0, examine/5]).
 

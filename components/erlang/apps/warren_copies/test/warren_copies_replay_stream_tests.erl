@@ -1,4 +1,4 @@
--module(warren_agent_replay_stream_tests).
+-module(warren_copies_replay_stream_tests).
 
 -include_lib("eunit/include/eunit.hrl").
 
@@ -9,7 +9,7 @@ broker(Log) ->
 
 found(Known, From) ->
     Job = #{vhost => <<"shop">>, stream => <<"copy">>, known => Known, from => From, floor => 25},
-    {ok, {<<"copy_2">>, Found}} = warren_agent_replay_stream:identify(Job, broker(#{name => "copy_2"})),
+    {ok, {<<"copy_2">>, Found}} = warren_copies_replay_stream:identify(Job, broker(#{name => "copy_2"})),
     {maps:get(from, Found), maps:get(floor, Found)}.
 
 offsets_apply_to_the_same_stream_only_test_() ->
@@ -22,6 +22,6 @@ offsets_apply_to_the_same_stream_only_test_() ->
 a_stream_that_is_not_there_is_an_error_test() ->
     Job = #{vhost => <<"shop">>, stream => <<"copy">>, known => none, from => first, floor => 0},
     Gone = warren_agent_fake:broker(#{{rabbit_amqqueue, lookup} => {error, not_found}}),
-    ?assertEqual({error, {error, not_found}}, warren_agent_replay_stream:identify(Job, Gone)),
-    ?assertMatch({error, _}, warren_agent_replay_stream:identify(Job, broker(#{}))),
-    ?assertMatch({error, _}, warren_agent_replay_stream:identify(Job, warren_agent_fake:broker(#{}))).
+    ?assertEqual({error, {error, not_found}}, warren_copies_replay_stream:identify(Job, Gone)),
+    ?assertMatch({error, _}, warren_copies_replay_stream:identify(Job, broker(#{}))),
+    ?assertMatch({error, _}, warren_copies_replay_stream:identify(Job, warren_agent_fake:broker(#{}))).

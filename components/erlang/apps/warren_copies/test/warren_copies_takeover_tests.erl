@@ -1,4 +1,4 @@
--module(warren_agent_takeover_tests).
+-module(warren_copies_takeover_tests).
 
 -include_lib("eunit/include/eunit.hrl").
 

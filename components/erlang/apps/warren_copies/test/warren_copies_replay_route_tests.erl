@@ -1,4 +1,4 @@
--module(warren_agent_replay_route_tests).
+-module(warren_copies_replay_route_tests).
 
 -include_lib("eunit/include/eunit.hrl").
 
@@ -25,7 +25,7 @@ ok('exchange.bind') -> {'exchange.bind_ok'};
 ok('queue.bind') -> {'queue.bind_ok'}.
 
 exchanges_are_declared_before_bindings_test() ->
-    ok = warren_agent_replay_route:declare(broker(fun ok/1), self(), route()),
+    ok = warren_copies_replay_route:declare(broker(fun ok/1), self(), route()),
     ?assertEqual(
        [{'exchange.declare', 0, <<"inner">>, <<"headers">>, false, true, false, false, false,
          [{<<"a">>, 1}]},
@@ -35,10 +35,10 @@ exchanges_are_declared_before_bindings_test() ->
        asked()).
 
 refused_declaration_ends_the_job_test() ->
-    ?assertExit({route, closing}, warren_agent_replay_route:declare(broker(fun(_) -> closing end), self(),
-                                                                    route())),
+    ?assertExit({route, closing}, warren_copies_replay_route:declare(broker(fun(_) -> closing end), self(),
+                                                                     route())),
     _ = asked().
 
 exchanges_are_removed_test() ->
-    ok = warren_agent_replay_route:remove(broker(fun(_) -> closing end), self(), route()),
+    ok = warren_copies_replay_route:remove(broker(fun(_) -> closing end), self(), route()),
     ?assertEqual([{'exchange.delete', 0, Name, false, false} || Name <- [<<"inner">>, <<"twin">>]], asked()).

@@ -2,7 +2,7 @@
 %%
 %% Each broker of the region has a member of each copy, and all members are nearly alike. So only the broker
 %% beside the active agent is asked.
--module(warren_agent_copy_sizes).
+-module(warren_copies_sizes).
 
 -behaviour(warren_agent_worker).
 

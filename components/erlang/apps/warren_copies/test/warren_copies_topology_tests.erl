@@ -1,4 +1,4 @@
--module(warren_topology_copy_expiry_tests).
+-module(warren_copies_topology_tests).
 
 -include_lib("eunit/include/eunit.hrl").
 
@@ -10,7 +10,7 @@
 deadline(Name, Keys, Fences, Kept) ->
     Layout = layout(#{queues => [queue(Name)], policies => [policy(p, '.*', 1, Keys)]}),
     Document = json(#{global_parameters => [#{name => warren_fence, value => Fence} || Fence <- Fences]}),
-    warren_topology_copy_expiry:deadline(Layout, Name, Document, Kept, ?NOW).
+    warren_copies_topology:deadline(Layout, Name, Document, Kept, ?NOW).
 
 only_the_copy_of_a_region_that_never_served_goes_at_once_test_() ->
     [?_assertEqual(Time, deadline(?COPY, #{'max-age' => '60s'}, Fences, #{}))

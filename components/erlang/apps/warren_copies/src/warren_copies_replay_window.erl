@@ -1,7 +1,7 @@
 %% The messages that a replay has read from the stream, and that the queue has not confirmed yet. Pure.
 %%
 %% A delivery can be acknowledged, and the next offset reported, when it and all before it are done.
--module(warren_agent_replay_window).
+-module(warren_copies_replay_window).
 
 -export([new/1, add_skipped/3, add_published/4, record_confirm/3, record_nack/3, take_settled/1,
          unconfirmed_count/1]).

@@ -3,7 +3,7 @@
 %% It is never empty, since heartbeats pass through it. And a standby can't tell whether the source still has
 %% the messages in its queues. So the stream stays for its `max-age`, after which the copy would have ended
 %% anyway.
--module(warren_topology_copy_expiry).
+-module(warren_copies_topology).
 
 -export([deadline/5]).
 

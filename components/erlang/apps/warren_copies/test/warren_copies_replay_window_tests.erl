@@ -1,9 +1,9 @@
--module(warren_agent_replay_window_tests).
+-module(warren_copies_replay_window_tests).
 
 -include_lib("eunit/include/eunit.hrl").
 
--import(warren_agent_replay_window, [new/1, add_skipped/3, add_published/4, record_confirm/3, record_nack/3,
-                                     take_settled/1, unconfirmed_count/1]).
+-import(warren_copies_replay_window, [new/1, add_skipped/3, add_published/4, record_confirm/3, record_nack/3,
+                                      take_settled/1, unconfirmed_count/1]).
 
 %% Deliveries 1 to 3 at offsets 100 to 102, published as 2 to 4.
 three() ->

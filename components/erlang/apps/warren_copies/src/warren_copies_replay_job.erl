@@ -3,7 +3,7 @@
 %%
 %% Each job is a process. It reports its progress, and ends when all messages are confirmed. If it is
 %% restarted, it goes on from the offset that it reported last, and delivers unconfirmed messages again.
--module(warren_agent_replay_job).
+-module(warren_copies_replay_job).
 
 -export([start/3, run/3]).
 
@@ -21,7 +21,7 @@
 %% were last acknowledged, up to `acked`.
 -record(state, {broker :: warren_agent_broker:broker(), job :: job(), report :: fun((map()) -> term()),
                 reader :: pid(), writer :: pid(), marker :: binary(),
-                window :: warren_agent_replay_window:window(),
+                window :: warren_copies_replay_window:window(),
                 progress :: map(), next = none :: integer() | none, reported_at = 0 :: integer(),
                 acked_at = 0 :: integer(), acked = 0 :: non_neg_integer()}).
 
@@ -44,10 +44,10 @@ start(Job, Broker, Worker) ->
 
 -spec run(job(), warren_agent_broker:broker(), fun((map()) -> term())) -> ok.
 run(#{vhost := Vhost, stream := Stream, route := Route, before := Before} = Planned, Broker, Report) ->
-    {Made, Job} = unwrap(warren_agent_replay_stream:identify(Planned, Broker), stream),
+    {Made, Job} = unwrap(warren_copies_replay_stream:identify(Planned, Broker), stream),
     Connection = unwrap(warren_agent_amqp:connect(Broker, Vhost), connect),
     Writer = open_channel(Broker, Connection),
-    ok = warren_agent_replay_route:declare(Broker, Writer, Route),
+    ok = warren_copies_replay_route:declare(Broker, Writer, Route),
     ok = unwrap(warren_agent_amqp:subscribe_to_confirms(Broker, Writer), confirms),
     Marker =
         iolist_to_binary(json:encode(#{v => 1, 'end' => binary:encode_hex(crypto:strong_rand_bytes(16))})),
@@ -60,7 +60,7 @@ run(#{vhost := Vhost, stream := Stream, route := Route, before := Before} = Plan
     Progress = maps:merge(#{read => 0, delivered => 0, refused => 0},
                           maps:with([read, delivered, refused, short_ms], Before)),
     State = #state{broker = Broker, job = Job, report = Report, reader = Reader, writer = Writer,
-                   marker = Marker, window = warren_agent_replay_window:new(2),
+                   marker = Marker, window = warren_copies_replay_window:new(2),
                    progress = maps:merge(maps:with([vhost, exchange, queues], Job),
                                          Progress#{made => Made, state => <<"locating">>})},
     finish(replay_loop(start_consuming(locate_start(0, Connection, State))), Connection).
@@ -94,13 +94,13 @@ locate_start(_, _, #state{job = #{from := {offset, Offset}}} = State) -> State#s
 locate_start(_, _, #state{job = #{from := first}} = State) -> State#state{next = 0};
 locate_start(Attempt, Connection, #state{broker = Broker, job = #{from := {time, Time}, stream := Stream},
                                          reader = Reader, progress = Progress} = State) ->
-    From = case warren_agent_replay_position:lookback_ms(Attempt) of
+    From = case warren_copies_replay_position:lookback_ms(Attempt) of
                first -> first;
                Back -> {timestamp, max(0, Time - Back) div 1000}
            end,
     Tag = <<"locate-", (integer_to_binary(Attempt))/binary>>,
     _ = unwrap(warren_agent_amqp:subscribe(Broker, Reader, Stream, Tag, From), consume),
-    Position = search_heartbeats(Tag, warren_agent_replay_position:new(Time), State),
+    Position = search_heartbeats(Tag, warren_copies_replay_position:new(Time), State),
     _ = warren_agent_broker:call(Broker, amqp_channel, close, [Reader]),
     Next = State#state{reader = open_channel(Broker, Connection)},
     case Position of
@@ -112,16 +112,16 @@ locate_start(Attempt, Connection, #state{broker = Broker, job = #{from := {time,
         {later, _} -> locate_start(Attempt + 1, Connection, Next)
     end.
 
--spec search_heartbeats(binary(), warren_agent_replay_position:search(), #state{}) ->
-          warren_agent_replay_position:result().
+-spec search_heartbeats(binary(), warren_copies_replay_position:search(), #state{}) ->
+          warren_copies_replay_position:result().
 search_heartbeats(Consumer, Search, #state{broker = Broker, reader = Reader, marker = Marker} = State) ->
     receive
         {{'basic.deliver', Consumer, Tag, _, _, _}, {amqp_msg, Properties, Body}} ->
             warren_agent_amqp:ack(Broker, Reader, Tag),
             Next = case warren_agent_heartbeat:from_message(Properties, Body) of
-                       _ when Body =:= Marker -> warren_agent_replay_position:finish_search(Search);
+                       _ when Body =:= Marker -> warren_copies_replay_position:finish_search(Search);
                        {ok, #{time := Time}} ->
-                           warren_agent_replay_position:add_heartbeat(
+                           warren_copies_replay_position:add_heartbeat(
                              Time, warren_agent_amqp:stream_offset(Properties),
                              Search);
                        _ -> Search
@@ -149,7 +149,7 @@ replay_loop(#state{reader = Reader, writer = Writer, window = Window, progress =
                    reported_at = Reported} = State) ->
     Ended = is_map_key('end', Progress),
     Due = Reported + ?REPORT_INTERVAL_MS - now_ms(),
-    case Ended andalso warren_agent_replay_window:unconfirmed_count(Window) =:= 0 of
+    case Ended andalso warren_copies_replay_window:unconfirmed_count(Window) =:= 0 of
         true -> State;
         %% Before the next message: on a busy machine there always is one.
         false when Due =< 0 -> replay_loop(report_progress(State));
@@ -173,7 +173,7 @@ replay_loop(#state{reader = Reader, writer = Writer, window = Window, progress =
 
 -spec check_silence(#state{}) -> #state{}.
 check_silence(#state{window = Window, acked_at = Since} = State) ->
-    case warren_agent_replay_window:unconfirmed_count(Window) =:= 0 andalso now_ms() - Since > ?SILENCE of
+    case warren_copies_replay_window:unconfirmed_count(Window) =:= 0 andalso now_ms() - Since > ?SILENCE of
         true -> exit({carry, silence});
         false -> State
     end.
@@ -184,7 +184,7 @@ handle_delivery(Tag, Key, {amqp_msg, Properties, Body},
     Offset = warren_agent_amqp:stream_offset(Properties),
     Type = warren_agent_amqp:message_type(Properties),
     Own = Type =:= warren_agent_heartbeat:message_type() orelse Type =:= marker_type(),
-    Passed = State#state{window = warren_agent_replay_window:add_skipped(Tag, Offset, Window)},
+    Passed = State#state{window = warren_copies_replay_window:add_skipped(Tag, Offset, Window)},
     case {Body, Own} of
         {Marker, true} -> Passed#state{progress = (State#state.progress)#{'end' => Offset}};
         {_, true} -> Passed;
@@ -194,8 +194,8 @@ handle_delivery(Tag, Key, {amqp_msg, Properties, Body},
             Message = {Key, {amqp_msg, warren_agent_amqp:remove_offset(Properties), Body}},
             publish(Message, State),
             add_count(read, 1,
-                      State#state{window = warren_agent_replay_window:add_published(Tag, Offset, Message,
-                                                                                    Window)})
+                      State#state{window = warren_copies_replay_window:add_published(Tag, Offset, Message,
+                                                                                     Window)})
     end.
 
 -spec publish({binary(), tuple()}, #state{}) -> ok.
@@ -205,14 +205,14 @@ publish({Key, Message}, #state{broker = Broker, writer = Writer, job = #{route :
 
 -spec handle_confirm(pos_integer(), boolean(), #state{}) -> #state{}.
 handle_confirm(Seq, Multiple, #state{window = Window} = State) ->
-    {Count, Left} = warren_agent_replay_window:record_confirm(Seq, Multiple, Window),
+    {Count, Left} = warren_copies_replay_window:record_confirm(Seq, Multiple, Window),
     add_count(delivered, Count, State#state{window = Left}).
 
 %% Publishes messages again that a queue refused, since it is full or has no leader. A shovel would drop them.
 -spec republish(pos_integer(), boolean(), #state{}) -> #state{}.
 republish(Seq, Multiple, #state{window = Window} = State) ->
     timer:sleep(?REPUBLISH_DELAY),
-    {Messages, Left} = warren_agent_replay_window:record_nack(Seq, Multiple, Window),
+    {Messages, Left} = warren_copies_replay_window:record_nack(Seq, Multiple, Window),
     lists:foreach(fun(Message) -> publish(Message, State) end, Messages),
     report_progress(add_count(refused, length(Messages), State#state{window = Left})).
 
@@ -220,11 +220,11 @@ republish(Seq, Multiple, #state{window = Window} = State) ->
 -spec ack_confirmed(#state{}) -> #state{}.
 ack_confirmed(#state{broker = Broker, reader = Reader, window = Window, progress = Progress,
                      acked = Acked} = State) ->
-    case warren_agent_replay_window:take_settled(Window) of
+    case warren_copies_replay_window:take_settled(Window) of
         {none, _} -> State;
         {{Tag, Next}, Left} ->
             Now = State#state{window = Left, progress = Progress#{next => Next}, acked_at = now_ms()},
-            case Tag - Acked >= ?ACK_BATCH orelse warren_agent_replay_window:unconfirmed_count(Left) =:= 0 of
+            case Tag - Acked >= ?ACK_BATCH orelse warren_copies_replay_window:unconfirmed_count(Left) =:= 0 of
                 true ->
                     warren_agent_amqp:ack(Broker, Reader, Tag),
                     Now#state{acked = Tag};
@@ -244,7 +244,7 @@ report_progress(#state{report = Report, progress = Progress} = State) ->
 -spec finish(#state{}, pid()) -> ok.
 finish(#state{broker = Broker, writer = Writer, job = #{route := Route}, progress = Progress} = State,
        Connection) ->
-    ok = warren_agent_replay_route:remove(Broker, Writer, Route),
+    ok = warren_copies_replay_route:remove(Broker, Writer, Route),
     _ = report_progress(State#state{progress = Progress#{state => <<"done">>}}),
     warren_agent_amqp:close(Broker, Connection).
 

@@ -3,7 +3,7 @@
 %% Heartbeats take the same route as messages, and have the time by the clock of the region that sent both. So
 %% two regions' clocks need not agree, and a message that was delayed on its way still comes after that
 %% heartbeat.
--module(warren_agent_replay_position).
+-module(warren_copies_replay_position).
 
 -export([new/1, add_heartbeat/3, finish_search/1, lookback_ms/1]).
 

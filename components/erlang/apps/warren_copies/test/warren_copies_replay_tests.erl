@@ -1,4 +1,4 @@
--module(warren_agent_replay_tests).
+-module(warren_copies_replay_tests).
 
 -include_lib("eunit/include/eunit.hrl").
 
@@ -35,9 +35,10 @@ west(Test) ->
                                   fun([Name, Value, <<"warren">>]) -> ask(Parameters, {set, Name, Value}) end,
                               {rabbit_amqqueue, lookup} => fun(_) -> timer:sleep(infinity) end})),
               Order = fun(Value) -> ok = ask(Parameters, {set, warren_replay_east, Value}) end,
-              Kept = fun() -> warren_agent_replay_order:decode_progress(ask(Parameters,
-                                                                            {get, warren_replayed_east})) end,
-              Test(Order, Kept, fun(State) -> warren_agent_replay:tick(State, Context) end, Parameters)
+              Kept =
+                  fun() -> warren_copies_replay_order:decode_progress(ask(Parameters,
+                                                                          {get, warren_replayed_east})) end,
+              Test(Order, Kept, fun(State) -> warren_copies_replay:tick(State, Context) end, Parameters)
       end).
 
 order(Id) ->
@@ -45,7 +46,7 @@ order(Id) ->
 
 running(#{<<"east">> := #{running := Running}}) -> maps:to_list(Running).
 
-heard(Message, State) -> warren_agent_replay:handle_message(Message, State, none).
+heard(Message, State) -> warren_copies_replay:handle_message(Message, State, none).
 
 order_starts_jobs_and_saves_progress_test_() ->
     west(fun(Order, Kept, Tick) ->
@@ -87,7 +88,8 @@ a_late_report_of_the_agent_before_does_not_hide_the_end_test_() ->
                  Told = heard({replayed, Pid, done(<<"done">>, 9)}, State),
                  Ended = Tick(heard({'DOWN', make_ref(), process, Pid, normal}, Told)),
                  Late =
-                     warren_agent_replay_order:encode_progress(<<"one">>, #{?KEY => done(<<"carrying">>, 7)}),
+                     warren_copies_replay_order:encode_progress(<<"one">>,
+                                                                #{?KEY => done(<<"carrying">>, 7)}),
                  ok = ask(Parameters, {set, warren_replayed_east, Late}),
                  _ = Tick(Ended),
                  ?assertMatch({_, #{?KEY := #{state := <<"done">>}}}, Kept())
@@ -97,8 +99,8 @@ another_agent_leaves_out_what_an_earlier_replay_delivered_test_() ->
     west(fun(Order, _, Tick, Parameters) ->
                  Earlier = (done(<<"done">>, 9))#{'end' => 8, made => <<"copy_1">>},
                  ok = ask(Parameters, {set, warren_replayed_east,
-                                       warren_agent_replay_order:encode_progress(<<"earlier">>,
-                                                                                 #{?KEY => Earlier})}),
+                                       warren_copies_replay_order:encode_progress(<<"earlier">>,
+                                                                                  #{?KEY => Earlier})}),
                  Order(order(<<"one">>)),
                  [?assertMatch(#{<<"east">> := #{jobs := #{?KEY := #{floor := 9, known := <<"copy_1">>}}}},
                                Tick(#{})) || _ <- [first, second]]

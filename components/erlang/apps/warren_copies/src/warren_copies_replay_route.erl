@@ -1,6 +1,6 @@
 %% The route into one queue for replayed messages: twins of the exchanges that lead to it, with only the
 %% bindings that lead to it (replay_routes.py).
--module(warren_agent_replay_route).
+-module(warren_copies_replay_route).
 
 -export([declare/3, remove/3]).
 

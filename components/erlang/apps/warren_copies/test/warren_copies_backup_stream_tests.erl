@@ -1,4 +1,4 @@
--module(warren_backup_stream_tests).
+-module(warren_copies_backup_stream_tests).
 
 -include_lib("eunit/include/eunit.hrl").
 
@@ -6,7 +6,7 @@ export(Items, Before) -> export(Items, Before, 1000).
 
 export(Items, Before, Room) ->
     Copy = maps:merge(warren_backup_fake:copy(), maps:with([<<"position">>], Before)),
-    warren_backup_stream:export(warren_backup_fake:stream(Items), Copy, "1.messages", Room).
+    warren_copies_backup_stream:export(warren_backup_fake:stream(Items), Copy, "1.messages", Room).
 
 records_are_as_python_reads_them_test() ->
     #{<<"sha256">> := Sum} = export([<<"one">>, replay], #{}),

@@ -1,5 +1,5 @@
 %% Reads streams over TLS, by the AMQP 0-9-1 client that comes with RabbitMQ.
--module(warren_backup_amqp).
+-module(warren_copies_backup_amqp).
 
 -export([stream_opener/2, build_uri/3, split_offset/1]).
 
@@ -16,12 +16,12 @@
 -define(HEADERS, 4).
 -define(TYPE, 12).
 
--spec stream_opener(server(), login()) -> warren_backup_stream:open().
+-spec stream_opener(server(), login()) -> warren_copies_backup_stream:open().
 stream_opener(Server, Login) ->
     fun(Vhost, Stream, From, Read) -> consume(build_uri(Server, Login, Vhost), {Stream, From}, Read, 20) end.
 
 %% Several attempts: only a broker with a replica of the stream takes a consumer, and any broker may answer.
--spec consume(string(), {binary(), warren_backup_stream:from()}, function(), pos_integer()) -> term().
+-spec consume(string(), {binary(), warren_copies_backup_stream:from()}, function(), pos_integer()) -> term().
 consume(Uri, {Stream, From}, Read, Attempts) ->
     Connection = connect(Uri, 5),
     try
@@ -69,11 +69,11 @@ close(Connection) ->
 -spec flush() -> ok.
 flush() -> receive {_, {amqp_msg, _, _}} -> flush() after 0 -> ok end.
 
--spec offset_argument(warren_backup_stream:from()) -> tuple().
+-spec offset_argument(warren_copies_backup_stream:from()) -> tuple().
 offset_argument(From) when is_atom(From) -> {<<"x-stream-offset">>, longstr, atom_to_binary(From)};
 offset_argument(From) -> {<<"x-stream-offset">>, long, From}.
 
--spec next_message(pid(), binary(), reference(), timeout()) -> warren_backup_stream:message() | idle.
+-spec next_message(pid(), binary(), reference(), timeout()) -> warren_copies_backup_stream:message() | idle.
 next_message(Channel, Consumer, Monitor, Wait) ->
     receive
         {{'basic.deliver', Consumer, Tag, _, _, Key}, {amqp_msg, Streamed, Body}} ->

@@ -1,6 +1,6 @@
 %% The order to replay a region's copies, and the progress: JSON texts that the brokers keep as global
-%% parameters. warren_agent_promotion and `warren replay` write the one and read the other. Pure.
--module(warren_agent_replay_order).
+%% parameters. warren_copies_promotion and `warren replay` write the one and read the other. Pure.
+-module(warren_copies_replay_order).
 
 -export([order_parameter/1, progress_parameter/1, decode_order/1, encode_order/1, plan_jobs/4,
          initial_progress/1, decode_progress/1, encode_progress/2]).
@@ -55,7 +55,7 @@ encode_order(#{id := Id, again := Again, margin := Margin, marks := Watermarks})
 %% the last progress, and of which order.
 -spec plan_jobs(binary(), order(), warren_agent_config:config(),
                 Progress :: {binary(), #{key() => progress()}}) ->
-          [{key(), warren_agent_replay_job:job()}].
+          [{key(), warren_copies_replay_job:job()}].
 plan_jobs(Source, #{id := Id, marks := Watermarks} = Order, Config, {Last, Progress}) ->
     Same = Id =:= Last,
     [{Key, #{vhost => Vhost, exchange => Exchange, stream => Stream, queues => Queues, route => Route,
@@ -71,7 +71,7 @@ plan_jobs(Source, #{id := Id, marks := Watermarks} = Order, Config, {Last, Progr
 
 %% Where a job starts: where it stopped, or a margin before the earliest watermark.
 -spec start_position(order(), boolean(), progress(), [integer() | none]) ->
-          warren_agent_replay_job:start_position().
+          warren_copies_replay_job:start_position().
 start_position(_, true, #{next := Next}, _) when is_integer(Next) -> {offset, Next};
 start_position(#{margin := Margin}, _, _, Watermarks) ->
     case lists:member(none, Watermarks) of
@@ -86,7 +86,7 @@ floor_offset(_, true, #{floor := Floor}) when is_integer(Floor) -> Floor;
 floor_offset(_, _, _) -> 0.
 
 %% The progress of a job before its first report. It replaces that of the earlier replay, so it has the floor.
--spec initial_progress(warren_agent_replay_job:job()) -> progress().
+-spec initial_progress(warren_copies_replay_job:job()) -> progress().
 initial_progress(#{floor := Floor, known := StreamId} = Job) ->
     Floors = [{floor, Floor} || Floor > 0] ++ [{made, StreamId} || Floor > 0, StreamId =/= none],
     maps:merge(maps:with([vhost, exchange, queues], Job),

@@ -1,4 +1,4 @@
--module(warren_agent_replay_job_tests).
+-module(warren_copies_replay_job_tests).
 
 -include_lib("eunit/include/eunit.hrl").
 
@@ -27,7 +27,7 @@ job(From) ->
 %% A job that has published the message that marks the stream's end.
 begun(From) when not is_map(From) -> begun(job(From));
 begun(Job) ->
-    {Pid, _} = warren_agent_replay_job:start(Job, broker(self()), self()),
+    {Pid, _} = warren_copies_replay_job:start(Job, broker(self()), self()),
     {{_, _, <<"copy">>, <<>>, false, _}, {amqp_msg, _, Watermark}} = published(),
     Pid ! {'basic.ack', 1, false},
     {Pid, Watermark}.
@@ -226,7 +226,7 @@ failure_ends_the_job_test_() ->
        end),
      warren_agent_fake:isolated(
        fun() ->
-               {Pid, _} = warren_agent_replay_job:start(job(first), broker(self()), self()),
+               {Pid, _} = warren_copies_replay_job:start(job(first), broker(self()), self()),
                _ = published(),
                Pid ! {'basic.nack', 1, false, false},
                ?assertMatch({{'end', refused}, none}, ended(Pid))

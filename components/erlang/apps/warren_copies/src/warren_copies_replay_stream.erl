@@ -1,12 +1,12 @@
 %% Identifies the stream that a replay reads. If it was deleted and created again under the same name, it has
 %% other offsets, and the progress of the old one does not apply.
--module(warren_agent_replay_stream).
+-module(warren_copies_replay_stream).
 
 -export([identify/2]).
 
 %% The brokers' unique name of the stream, and the job as it applies to this stream.
--spec identify(warren_agent_replay_job:job(), warren_agent_broker:broker()) ->
-          warren_agent_broker:answer({binary(), warren_agent_replay_job:job()}).
+-spec identify(warren_copies_replay_job:job(), warren_agent_broker:broker()) ->
+          warren_agent_broker:answer({binary(), warren_copies_replay_job:job()}).
 identify(#{vhost := Vhost, stream := Stream, known := Expected, from := From} = Job, Broker) ->
     Name = {resource, Vhost, queue, Stream},
     maybe

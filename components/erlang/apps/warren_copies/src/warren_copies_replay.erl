@@ -2,7 +2,7 @@
 %%
 %% The order and the progress are global parameters, so that another agent can go on. Whoever writes the order
 %% decides what to replay, and from when.
--module(warren_agent_replay).
+-module(warren_copies_replay).
 
 -behaviour(warren_agent_worker).
 
@@ -11,10 +11,10 @@
 %% The replay of one region's copies. id: of the order; running: processes of jobs; resting: when failed jobs
 %% are started again; told: the progress of each job.
 -type source() :: #{id := binary(),
-                    jobs := #{warren_agent_replay_order:key() => warren_agent_replay_job:job()},
-                    running := #{pid() => warren_agent_replay_order:key()},
-                    resting := #{warren_agent_replay_order:key() => integer()},
-                    told := #{warren_agent_replay_order:key() => warren_agent_replay_order:progress()}}.
+                    jobs := #{warren_copies_replay_order:key() => warren_copies_replay_job:job()},
+                    running := #{pid() => warren_copies_replay_order:key()},
+                    resting := #{warren_copies_replay_order:key() => integer()},
+                    told := #{warren_copies_replay_order:key() => warren_copies_replay_order:progress()}}.
 -type state() :: #{binary() => source()}.
 
 %% Jobs of a source at a time: each reads a stream by itself.
@@ -44,12 +44,12 @@ idle_source() -> #{id => <<>>, jobs => #{}, running => #{}, resting => #{}, told
 follow_order(Source, State, Config, Broker) ->
     #{id := Id} = Current = maps:get(Source, State, idle_source()),
     maybe
-        {ok, Value} ?= read_parameter(Broker, warren_agent_replay_order:order_parameter(Source)),
-        {ok, #{id := Other} = Order} ?= warren_agent_replay_order:decode_order(Value),
+        {ok, Value} ?= read_parameter(Broker, warren_copies_replay_order:order_parameter(Source)),
+        {ok, #{id := Other} = Order} ?= warren_copies_replay_order:decode_order(Value),
         true ?= Other =/= Id,
-        {ok, Text} ?= read_parameter(Broker, warren_agent_replay_order:progress_parameter(Source)),
+        {ok, Text} ?= read_parameter(Broker, warren_copies_replay_order:progress_parameter(Source)),
         kill_jobs(Current),
-        begin_replay(Source, Order, Config, warren_agent_replay_order:decode_progress(Text))
+        begin_replay(Source, Order, Config, warren_copies_replay_order:decode_progress(Text))
     else
         false -> Current;
         none ->
@@ -65,12 +65,13 @@ follow_order(Source, State, Config, Broker) ->
 read_parameter(Broker, Name) ->
     warren_agent_broker:call(Broker, rabbit_runtime_parameters, value_global, [Name]).
 
--spec begin_replay(binary(), warren_agent_replay_order:order(), warren_agent_config:config(),
-                   {binary(), #{warren_agent_replay_order:key() => warren_agent_replay_order:progress()}}) ->
+-spec begin_replay(binary(), warren_copies_replay_order:order(), warren_agent_config:config(),
+                   {binary(),
+                    #{warren_copies_replay_order:key() => warren_copies_replay_order:progress()}}) ->
           source().
 begin_replay(Source, #{id := Id} = Order, Config, {Last, Before} = Progress) ->
-    Jobs = maps:from_list(warren_agent_replay_order:plan_jobs(Source, Order, Config, Progress)),
-    Waiting = #{Key => warren_agent_replay_order:initial_progress(Job) || Key := Job <- Jobs},
+    Jobs = maps:from_list(warren_copies_replay_order:plan_jobs(Source, Order, Config, Progress)),
+    Waiting = #{Key => warren_copies_replay_order:initial_progress(Job) || Key := Job <- Jobs},
     warren_agent_log:info("replay ~ts of ~ts: ~b jobs", [Id, Source, map_size(Jobs)]),
     (idle_source())#{id := Id, jobs := Jobs,
                      told := case Last of Id -> maps:merge(Waiting, Before); _ -> Waiting end}.
@@ -81,7 +82,7 @@ start_waiting_jobs(#{jobs := Jobs, running := Running, resting := Resting} = Sou
     Ready = [Key || Key <- lists:sort(maps:keys(Jobs)) -- maps:values(Running),
                     maps:get(Key, Resting, Now) =< Now],
     Chosen = lists:sublist(Ready, max(0, ?MAX_JOBS - map_size(Running))),
-    Started = #{element(1, warren_agent_replay_job:start(maps:get(Key, Jobs), Broker, self())) => Key
+    Started = #{element(1, warren_copies_replay_job:start(maps:get(Key, Jobs), Broker, self())) => Key
                 || Key <- Chosen},
     Source#{running := maps:merge(Running, Started)}.
 
@@ -90,8 +91,8 @@ start_waiting_jobs(#{jobs := Jobs, running := Running, resting := Resting} = Sou
 -spec save_progress(binary(), source(), warren_agent_broker:broker()) -> source().
 save_progress(_, #{id := <<>>} = Source, _) -> Source;
 save_progress(Name, #{id := Id, told := Progress} = Source, Broker) ->
-    Parameter = warren_agent_replay_order:progress_parameter(Name),
-    Text = warren_agent_replay_order:encode_progress(Id, Progress),
+    Parameter = warren_copies_replay_order:progress_parameter(Name),
+    Text = warren_copies_replay_order:encode_progress(Id, Progress),
     case read_parameter(Broker, Parameter) =:= {ok, Text} orelse
         warren_agent_broker:call(Broker, rabbit_runtime_parameters, set_global, [Parameter, Text, ?USER]) of
         true -> ok;
@@ -113,7 +114,7 @@ handle_message({'DOWN', _, process, Pid, Why}, State, _) ->
     update_job_source(Pid, fun(Key, Source) -> handle_job_exit(Pid, Key, Why, Source) end, State);
 handle_message(_, State, _) -> State.
 
--spec update_job_source(pid(), fun((warren_agent_replay_order:key(), source()) -> source()), state()) ->
+-spec update_job_source(pid(), fun((warren_copies_replay_order:key(), source()) -> source()), state()) ->
           state().
 update_job_source(Pid, Change, State) ->
     maps:map(fun(_, #{running := #{Pid := Key}} = Source) -> Change(Key, Source);
@@ -121,15 +122,15 @@ update_job_source(Pid, Change, State) ->
              end, State).
 
 %% A job that is restarted goes on from here.
--spec record_resume_point(warren_agent_replay_order:key(), map(),
-                          #{warren_agent_replay_order:key() => warren_agent_replay_job:job()}) ->
-          #{warren_agent_replay_order:key() => warren_agent_replay_job:job()}.
+-spec record_resume_point(warren_copies_replay_order:key(), map(),
+                          #{warren_copies_replay_order:key() => warren_copies_replay_job:job()}) ->
+          #{warren_copies_replay_order:key() => warren_copies_replay_job:job()}.
 record_resume_point(Key, #{next := Next} = Report, Jobs) ->
     #{Key := Job} = Jobs,
     Jobs#{Key := Job#{from := {offset, Next}, known := maps:get(made, Report, none), before := Report}};
 record_resume_point(_, _, Jobs) -> Jobs.
 
--spec handle_job_exit(pid(), warren_agent_replay_order:key(), term(), source()) -> source().
+-spec handle_job_exit(pid(), warren_copies_replay_order:key(), term(), source()) -> source().
 handle_job_exit(Pid, Key, normal, #{jobs := Jobs, running := Running} = Source) ->
     Source#{jobs := maps:remove(Key, Jobs), running := maps:remove(Pid, Running)};
 handle_job_exit(Pid, Key, Why, #{running := Running, resting := Resting, told := Progress} = Source) ->

@@ -1,4 +1,4 @@
--module(warren_agent_copy_sizes_tests).
+-module(warren_copies_sizes_tests).
 
 -include_lib("eunit/include/eunit.hrl").
 
@@ -17,7 +17,7 @@ answers() ->
 measured(Active, Answers) ->
     warren_agent_fake:agent(west),
     warren_agent_fake:active(Active),
-    warren_agent_copy_sizes:measure(warren_agent_fake:context(warren_agent_fake:broker(Answers))).
+    warren_copies_sizes:measure(warren_agent_fake:context(warren_agent_fake:broker(Answers))).
 
 a_copy_has_the_size_of_its_segments_test_() ->
     Unlimited = fun([<<"max-length-bytes">>, _]) -> 5000; ([_, _]) -> undefined end,
@@ -30,7 +30,7 @@ a_copy_has_the_size_of_its_segments_test_() ->
 unreadable_copy_is_not_reported_test_() ->
     [?_test(begin
                 ?assertEqual([], measured(true, maps:merge(answers(), Changed))),
-                ?assertEqual(1, warren_agent_cache:get({failures, warren_agent_copy_sizes}, 0))
+                ?assertEqual(1, warren_agent_cache:get({failures, warren_copies_sizes}, 0))
             end)
      || Changed <- [#{{rabbit_amqqueue, lookup} => {error, not_found}},
                     %% The broker has no member.

@@ -1,4 +1,4 @@
--module(warren_agent_replay_order_tests).
+-module(warren_copies_replay_order_tests).
 
 -include_lib("eunit/include/eunit.hrl").
 
@@ -8,15 +8,16 @@
 %% The order as Python writes it, changed.
 decode(Changed) ->
     Order = maps:merge(json:decode(warren_agent_fake:document("replay-order")), Changed),
-    warren_agent_replay_order:decode_order(iolist_to_binary(json:encode(Order))).
+    warren_copies_replay_order:decode_order(iolist_to_binary(json:encode(Order))).
 
 %% The jobs in west. Groups: queues that share a route.
 jobs(Source, Changed, Groups, Told) ->
     {ok, Order} = decode(Changed),
     #{copies := Copies} = Config = warren_agent_fake:config(west),
     Routes = [#{queues => Queues, entry => <<"e">>, exchanges => [], bindings => []} || Queues <- Groups],
-    warren_agent_replay_order:plan_jobs(Source, Order,
-                                        Config#{copies := [Copy#{routes := Routes} || Copy <- Copies]}, Told).
+    warren_copies_replay_order:plan_jobs(Source, Order,
+                                         Config#{copies := [Copy#{routes := Routes} || Copy <- Copies]},
+                                         Told).
 
 %% The only job, after an order with this progress.
 job(Changed, Last, Done) ->
@@ -25,13 +26,13 @@ job(Changed, Last, Done) ->
 
 parameters_are_told_apart_by_region_test() ->
     ?assertEqual({warren_replay_east, warren_replayed_east},
-                 {warren_agent_replay_order:order_parameter(<<"east">>),
-                  warren_agent_replay_order:progress_parameter(<<"east">>)}).
+                 {warren_copies_replay_order:order_parameter(<<"east">>),
+                  warren_copies_replay_order:progress_parameter(<<"east">>)}).
 
 invalid_order_is_rejected_test_() ->
-    [?_assertEqual(none, warren_agent_replay_order:decode_order(not_found)),
-     ?_assertEqual(error, warren_agent_replay_order:decode_order(<<"{">>)),
-     ?_assertEqual(error, warren_agent_replay_order:decode_order([{<<"v">>, 1}]))]
+    [?_assertEqual(none, warren_copies_replay_order:decode_order(not_found)),
+     ?_assertEqual(error, warren_copies_replay_order:decode_order(<<"{">>)),
+     ?_assertEqual(error, warren_copies_replay_order:decode_order([{<<"v">>, 1}]))]
         ++ [?_assertEqual(error, decode(Changed))
             || Changed <- [#{<<"v">> => 2}, #{<<"margin_ms">> => -1}, #{<<"queues">> => [#{vhost => 1}]}]].
 
@@ -70,7 +71,7 @@ earliest_watermark_of_a_route_counts_test_() ->
 progress_matches_the_shared_document_test_() ->
     Text = warren_agent_fake:document("replay-progress"),
     {Id, #{?KEY := #{next := 17, made := <<"copy_1">>, why := _}} = Jobs} =
-        warren_agent_replay_order:decode_progress(Text),
-    [?_assertEqual(json:decode(Text), json:decode(warren_agent_replay_order:encode_progress(Id, Jobs)))]
-        ++ [?_assertEqual({<<>>, #{}}, warren_agent_replay_order:decode_progress(Told))
+        warren_copies_replay_order:decode_progress(Text),
+    [?_assertEqual(json:decode(Text), json:decode(warren_copies_replay_order:encode_progress(Id, Jobs)))]
+        ++ [?_assertEqual({<<>>, #{}}, warren_copies_replay_order:decode_progress(Told))
             || Told <- [not_found, <<"{">>, <<"{\"v\":2}">>]].
