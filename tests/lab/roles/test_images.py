@@ -59,7 +59,7 @@ def test_image_that_would_break_fencing_is_refused(stack: Roles, incomplete_imag
     finally:
         file.write_text(stack_file)
     assert done.returncode == 1, done.stderr[-2000:]
-    assert f"lacks functions that wardens call: {MODULE}:" in done.stderr
+    assert f"lacks functions that agents call: {MODULE}:" in done.stderr
     after = region_cluster(stack, "east").get(brokers)
     assert after is not None
     assert after["metadata"]["uid"] == before["metadata"]["uid"], "no broker was touched"

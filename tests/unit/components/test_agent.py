@@ -66,6 +66,20 @@ def recording():
     return record(lambda: build(stack))
 
 
+@pytest.mark.parametrize("replicate", ["queues", "exchanges", "both"])
+def test_only_agents_with_copies_get_their_code(replicate):
+    shop = {"exchanges": {"orders": {}}, "queues": {"work": {}}}
+    bindings = [{"exchange": "orders", "queue": "work"}]
+    regions = {name: region("existing", context=name) for name in ("east", "west")}
+    dr = {"shape": "active-passive", "primary": "east", "standby": ["west"], "replicate": replicate}
+    stack = parse(
+        values(regions, topology={"vhosts": {"shop": shop | {"bindings": bindings}}}, dr=dr)
+    )
+    code = record(lambda: build(stack)).one("ConfigMap", "west-warden").inputs["data"]
+    assert ("warren_copies.erl" in code) == (replicate != "queues")
+    assert sum(map(len, code.values())) < 500_000, "a ConfigMap holds a MiB"
+
+
 def orders(recording, region):
     told = recording.one("ConfigMap", f"{region}-warden-orders").inputs["data"]["orders.json"]
     return json.loads(told)

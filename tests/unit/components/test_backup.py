@@ -42,6 +42,7 @@ def test_each_region_backs_up_the_others_messages_under_its_own_identity(recordi
     assert [copy["stream"] for copy in json.loads(files["backup.json"])["copies"]] == [
         "warren.copy.east.orders"
     ]
+    assert "warren_copies_backup.erl" in files
     assert json.loads(files["storage.json"])["east"]["sources"] == ["west"]
     east, west = (
         recording.one("CronJob", f"{name}-backup").inputs["spec"] for name in ("east", "west")

@@ -94,7 +94,10 @@ publish(Broker, Channel, {Exchange, Key, Mandatory}, Message) ->
 -spec subscribe(warren_agent_broker:broker(), pid(), binary(), binary(), start_position()) ->
           warren_agent_broker:answer(term()).
 subscribe(Broker, Channel, Queue, Consumer, From) ->
-    Filter = [{<<"x-stream-filter">>, longstr, warren_agent_heartbeat:message_type()} || From =/= none],
+    Filter = case From of
+                 none -> [];
+                 _ -> [{<<"x-stream-filter">>, longstr, warren_agent_heartbeat:message_type()}]
+             end,
     consume(Broker, Channel, {Queue, Consumer}, ?PREFETCH, offset_arguments(From) ++ Filter).
 
 %% Prefetch: number of deliveries that may be unacknowledged.

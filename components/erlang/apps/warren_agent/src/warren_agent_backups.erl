@@ -15,6 +15,7 @@ measure(#{broker := Broker}) ->
         false -> unknown;
         {ok, Times} -> Times;
         {error, Reason} ->
-            warren_agent_log:failure(?MODULE, unknown, "the last backup's time is unknown: ~tp", [Reason]),
+            warren_agent_log:failure(?MODULE, unknown, "the last backup's time is unknown: ~ts",
+                                     [warren_agent_reasons:describe(Reason)]),
             unknown
     end.

@@ -6,7 +6,7 @@
 
 -export([call/4, call_within/5, cast/4, call_on/5, multicall/5, collect_answers/5, call_each/3,
          call_each_on/4, external_fun/2, find_raft_servers/2]).
--export([nest_call/3, run_nested/3, expect/2, unwrap/1, run_parallel/1, exit_with_result/1, format_error/1]).
+-export([nest_call/3, run_nested/3, expect/2, unwrap/1, run_parallel/1, exit_with_result/1]).
 
 -export_type([broker/0, answer/1, nested/0]).
 
@@ -21,7 +21,6 @@
 -define(REMOTE_TIMEOUT, 1000).
 %% Milliseconds for all functions of run_parallel/1 together.
 -define(PARALLEL_TIMEOUT, 2000).
--define(MAX_ERROR_LENGTH, 300).
 
 -spec call(broker(), module(), atom(), [term()]) -> answer(term()).
 call(Broker, Module, Function, Arguments) -> call_within(?TIMEOUT, Broker, Module, Function, Arguments).
@@ -167,18 +166,3 @@ await_result({Process, Monitor}, Deadline) ->
             true = exit(Process, kill),
             {error, timeout}
     end.
-
-%% `silent` comes with the brokers that did not answer, or with the results of multicall/5.
--spec format_error(term()) -> binary().
-format_error({silent, []}) -> <<"no broker answers">>;
-format_error({silent, [Node]}) when is_atom(Node) -> <<(atom_to_binary(Node))/binary, " does not answer">>;
-format_error({silent, [Node | _] = Nodes}) when is_atom(Node) ->
-    iolist_to_binary([lists:join(", ", lists:map(fun atom_to_binary/1, Nodes)), " do not answer"]);
-format_error({silent, Results}) when is_list(Results) ->
-    case [Result || {Class, Why} = Result <- Results, Class =/= ok,
-                    not lists:member(Why, [{erpc, timeout}, {erpc, noconnection}])] of
-        [] -> <<"a broker does not answer">>;
-        [Failure | _] -> <<"a broker failed with ", (format_error(Failure))/binary>>
-    end;
-format_error(Reason) ->
-    unicode:characters_to_binary(io_lib:format("~0tp", [Reason], [{chars_limit, ?MAX_ERROR_LENGTH}])).

@@ -49,7 +49,8 @@ open_channel(Purpose, Vhost, Broker, #{connections := Connections, channels := C
         {new, Channel, Connected#{channels := Channels#{Purpose => {Channel, monitor(process, Channel)}}}}
     else
         {error, Reason} ->
-            {none, record_failure(Purpose, "vhost ~ts can't be used: ~tp", [Vhost, Reason], Connected)}
+            {none, record_failure(Purpose, "vhost ~ts can't be used: ~ts",
+                                  [Vhost, warren_agent_reasons:describe(Reason)], Connected)}
     end.
 
 -spec record_failure(purpose(), string(), [term()], channels()) -> channels().
@@ -74,8 +75,9 @@ consume(Purpose, {Vhost, Queue}, From, Broker, Channels) ->
             case warren_agent_amqp:subscribe(Broker, Channel, Queue, consumer_tag(Purpose), From) of
                 {ok, _} -> {new, Open};
                 {error, Reason} ->
-                    {none, record_failure(Purpose, "queue ~ts in vhost ~ts can't be consumed: ~tp",
-                                          [Queue, Vhost, Reason], close_channel(Purpose, Broker, Open))}
+                    {none, record_failure(Purpose, "queue ~ts in vhost ~ts can't be consumed: ~ts",
+                                          [Queue, Vhost, warren_agent_reasons:describe(Reason)],
+                                          close_channel(Purpose, Broker, Open))}
             end;
         {open, _, Open} -> {open, Open};
         {none, Left} -> {none, Left}

@@ -100,7 +100,8 @@ tick(Last, #{files := #{config := File}}) ->
             true = garbage_collect(),
             Text;
         {error, Reason} ->
-            warren_agent_log:throttled(config, "the configuration can't be read: ~ts: ~tp", [File, Reason]),
+            warren_agent_log:throttled(config, "the configuration can't be read: ~ts: ~ts",
+                                       [File, warren_agent_reasons:describe(Reason)]),
             Last
     end.
 
@@ -121,7 +122,8 @@ activate({ok, #{region := Region} = Config}) ->
                            | [length(maps:get(Key, Config)) || Key <- [queues, links, beats]]]);
 activate({error, Reason}) ->
     warren_agent_cache:increment({failures, ?MODULE}),
-    warren_agent_log:info("the configuration is not of this version, the last one stays: ~tp", [Reason]).
+    warren_agent_log:info("the configuration is not of this version, the last one stays: ~ts",
+                          [warren_agent_reasons:describe(Reason)]).
 
 -spec decode(binary()) -> {ok, config()} | {error, term()}.
 decode(Text) -> try {ok, parse_config(json:decode(Text))} catch _:Reason -> {error, Reason} end.

@@ -14,6 +14,7 @@ measure(#{broker := Broker}) ->
         false -> unknown;
         {ok, Time} -> Time;
         {error, Reason} ->
-            warren_agent_log:failure(?MODULE, unknown, "the last drill's time is unknown: ~tp", [Reason]),
+            warren_agent_log:failure(?MODULE, unknown, "the last drill's time is unknown: ~ts",
+                                     [warren_agent_reasons:describe(Reason)]),
             unknown
     end.

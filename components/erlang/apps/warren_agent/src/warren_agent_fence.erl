@@ -1,5 +1,5 @@
-%% Keeps the region closed to applications unless it should be open: reads the brokers, decides
-%% (warren_agent_role) and applies the decision.
+%% Keeps the region closed to applications unless it should be open (warren_agent_enforcement), and
+%% reports its status.
 %%
 %% Only the active agent does it. The others report what the broker beside them remembers.
 -module(warren_agent_fence).
@@ -83,94 +83,32 @@ lift_fence(State, #{broker := Broker, clock := Clock}) ->
     end.
 
 -spec enforce_fence(warren_agent_config:fence(), state(), warren_agent_worker:context()) -> state().
-enforce_fence(#{region := Region} = Fence, State, #{broker := Broker, clock := Clock}) ->
-    Now = Clock(),
-    maybe
-        {ok, Nodes} ?= name_step("reach a majority of the brokers", warren_agent_node:list_majority()),
-        {ok, Brokers} ?= name_step("ask the brokers what they remember",
-                                   warren_agent_broker_store:read_brokers(Broker, Nodes)),
-        {ok, Stored} ?= name_step("read the region's role", warren_agent_broker_store:read_role(Broker)),
-        {ok, #{ordered := Declared, users := Fenced}} ?=
-            name_step("read what the stack declares", warren_agent_broker_store:read_declared(Broker)),
-        Memories = [Remembered || #{memory := Remembered} <- Brokers, is_map(Remembered)],
-        %% A new name for this run of the brokers, in case none of them remembers one.
-        Memory = warren_agent_role:cluster_memory(Memories,
-                                                  binary:encode_hex(crypto:strong_rand_bytes(8), lowercase),
-                                                  Now),
-        {ok, Vouched} ?= name_step("read what a failover said", read_vouched_boot(Broker, Memory)),
-        {ok, Serves} ?= name_step("read users' limits",
-                                  is_already_serving(Broker, Memories, {Stored, Declared}, Fenced)),
-        Peers = warren_agent_role_sync:peers(Fence, maps:get(boot, Memory), Now),
-        #{role := Role, settled := Settled} = Verdict =
-            warren_agent_role:decide((maps:with([region, alone], Fence))
-                                     #{members => warren_agent_config:list_voters(Fence),
-                                       ordered => Declared, kept => Stored, now => Now,
-                                       memory => Memory#{settled := Serves orelse maps:get(settled, Memory)},
-                                       vouched => Vouched, peers => Peers}),
-        Watchdogs = warren_agent_watchdog:describe(Broker, Nodes),
-        Leased = warren_agent_watchdog:require_lease(Verdict, Fence, Watchdogs, Nodes),
-        {ok, #{open := Open, why := Why}} ?=
-            name_step("read a command's request",
-                      warren_agent_promotion:hold_for_restore(Broker, Leased, Memory)),
-        ok ?= name_step("write the region's role",
-                        if Role =:= Stored -> ok;
-                           true -> warren_agent_broker_store:raise_role(Broker, Stored, Role)
-                        end),
-        ok ?= name_step("tell the watchdogs", warren_agent_watchdog:direct(Broker, Watchdogs, Open, Fence)),
-        %% These users are not fenced any more.
-        ok ?= name_step("give users their limits back",
-                        warren_agent_broker_store:set_user_limits(Broker,
-                                                                  maps:without(maps:keys(Fenced), State),
-                                                                  open)),
-        Wanted = if Open -> open; true -> closed end,
-        ok ?= name_step("set users' limits",
-                        warren_agent_broker_store:set_user_limits(Broker, Fenced, Wanted)),
-        {ok, Followed} ?= name_step("set other users' limits",
-                                    warren_agent_replication:fence_users(Broker, Wanted)),
-        Users = maps:keys(Fenced) ++ Followed,
-        ok ?= name_step("tell the brokers their role",
-                        warren_agent_broker_store:write_memory(Broker, Brokers,
-                                                               Memory#{settled := Settled, role := Role,
-                                                                       why := Why,
-                                                                       opened := opened_epoch(Open, Role)})),
-        ok ?= name_step("open the brokers' gates", warren_agent_broker_store:open_gates(Broker, Brokers)),
-        {ok, Connected} ?= name_step("count users' connections",
-                                     warren_agent_connections:count_tracked(Broker, Nodes, Users)),
-        Suspects = if Open orelse Connected =/= #{} -> []; true -> Users end,
-        {ok, Untracked} ?= name_step("look for connections that are not tracked",
-                                     warren_agent_connections:find_untracked(Broker, Nodes, Suspects)),
-        Count = lists:sum(maps:values(Connected)) + length(Untracked),
-        Since = last_change_time(Open, status(), Now),
-        Closing = not Open andalso Count > 0 andalso Now - Since < ?CLOSING,
-        _ = Closing andalso warren_agent_worker:wake(?MODULE),
-        %% Connections that were just asked to close need the CPU for it.
-        Open orelse (Closing andalso Now > Since) orelse
-            warren_agent_connection_closer:close_connections(Broker, maps:keys(Connected), Untracked, Now),
-        warren_agent_cache:put(fence_failure, none),
-        Reachable = Open orelse (may_have_clients(Count) andalso Now - Since < ?CLOSED_AFTER),
-        publish_status(#{region => Region, role => Role, open => Open, why => Why, at => Now, peers => Peers,
-                         reachable => Reachable, boot => maps:get(boot, Memory), settled => Settled,
-                         since => Since, connections => Count, declared => Declared}),
-        Fenced
-    else
-        {error, Reason} -> record_failure(Reason, State)
+enforce_fence(Fence, State, #{broker := Broker, clock := Clock}) ->
+    try warren_agent_enforcement:enforce(Broker, Fence, State, Clock()) of
+        {Status, Clients, Fenced} ->
+            Closed = close_clients(Broker, Clients, Status),
+            warren_agent_cache:put(fence_failure, none),
+            publish_status(Closed),
+            Fenced
+    catch
+        throw:{failed, Reason} -> record_failure(Reason, State)
     end.
 
-%% Whether the region gets its first role while it serves applications. It need not wait for other regions
-%% then: before there were roles, no region was promoted. In a new region no fenced user may connect yet.
--spec is_already_serving(warren_agent_broker:broker(), [warren_agent_role:memory()],
-                         {none | warren_agent_role:role(), none | warren_agent_role:role()},
-                         warren_agent_broker_store:limits()) ->
-          warren_agent_broker:answer(boolean()).
-is_already_serving(Broker, [#{role := none} | _], {none, {_, _}}, Fenced) ->
-    warren_agent_broker_store:can_any_user_connect(Broker, Fenced);
-is_already_serving(_, _, _, _) -> {ok, false}.
-
-%% A region that has had its quorum does not need it, which saves the read.
--spec read_vouched_boot(warren_agent_broker:broker(), warren_agent_role:memory()) ->
-          warren_agent_broker:answer(none | warren_agent_role:vouched()).
-read_vouched_boot(_, #{settled := true}) -> {ok, none};
-read_vouched_boot(Broker, _) -> warren_agent_broker_store:read_vouched_boot(Broker).
+%% Closes the connections of a closed region, and adds to its status whether applications may still publish.
+-spec close_clients(warren_agent_broker:broker(), warren_agent_enforcement:clients(), map()) -> map().
+close_clients(Broker, {Connected, Untracked}, #{open := Open, at := Now} = Status) ->
+    Count = lists:sum(maps:values(Connected)) + length(Untracked),
+    Since = last_change_time(Open, status(), Now),
+    Closing = not Open andalso Count > 0 andalso Now - Since < ?CLOSING,
+    _ = Closing andalso warren_agent_worker:wake(?MODULE),
+    %% Connections that were just asked to close need the CPU for it.
+    case Open orelse (Closing andalso Now > Since) of
+        true -> ok;
+        false ->
+            warren_agent_connection_closer:close_connections(Broker, maps:keys(Connected), Untracked, Now)
+    end,
+    Status#{since => Since, connections => Count,
+            reachable => Open orelse (may_have_clients(Count) andalso Now - Since < ?CLOSED_AFTER)}.
 
 %% The connections of a broker that is only slow are not in the count, and have not been closed.
 -spec may_have_clients(non_neg_integer()) -> boolean().
@@ -180,30 +118,21 @@ may_have_clients(Count) ->
         _ -> Count > 0
     end.
 
--spec opened_epoch(boolean(), none | warren_agent_role:role()) -> none | non_neg_integer().
-opened_epoch(true, {Epoch, _}) -> Epoch;
-opened_epoch(_, _) -> none.
-
 -spec last_change_time(boolean(), status(), integer()) -> integer().
 last_change_time(Open, #{open := Open, since := Since}, _) -> Since;
 last_change_time(_, _, Now) -> Now.
-
-%% Adds the name of a step to its error.
--spec name_step(string(), Answer) -> Answer | {error, {string(), term()}}.
-name_step(Name, {error, Reason}) -> {error, {Name, Reason}};
-name_step(_, Answer) -> Answer.
 
 -spec record_failure(term(), state()) -> state().
 record_failure(Reason, State) ->
     Text = format_failure(Reason),
     warren_agent_cache:put(fence_failure, Text),
-    warren_agent_log:failure(?MODULE, fence, "the fence could not be looked after: ~ts", [Text]),
+    warren_agent_log:failure(?MODULE, fence, "the fence is not up to date: ~ts", [Text]),
     State.
 
 -spec format_failure(term()) -> binary().
 format_failure({Step, Reason}) when is_list(Step) ->
     unicode:characters_to_binary(["could not ", Step, ": ", format_failure(Reason)]);
-format_failure(Reason) -> warren_agent_broker:format_error(Reason).
+format_failure(Reason) -> warren_agent_reasons:describe(Reason).
 
 %% The step that failed at the last turn, in words.
 -spec last_failure() -> none | binary().
@@ -219,7 +148,7 @@ gate_response(Broker) ->
            end,
     case {Shut, last_failure()} of
         {{ok, false}, _} -> {200, <<"open">>};
-        {{ok, true}, none} -> {503, <<"shut: the region's warden has not looked after it yet">>};
+        {{ok, true}, none} -> {503, <<"shut: the region's agent has not opened it yet">>};
         {{ok, true}, Why} -> {503, <<"shut: ", Why/binary>>};
         _ -> {503, <<"the broker does not run yet">>}
     end.

@@ -66,8 +66,11 @@ has_caught_up(_, _) -> false.
 -spec begin_restore(promotion(), replicas(), integer()) -> promotion().
 begin_restore(#{from := From} = Promotion, Replicas, Now) ->
     Replica = maps:get(From, Replicas),
-    Lacking = [<<"the replica of ", From/binary, " has never been complete">>
-               || not has_been_complete(Replica)]
+    Incomplete = case has_been_complete(Replica) of
+                     true -> [];
+                     false -> [<<"the replica of ", From/binary, " has never been complete">>]
+                 end,
+    Lacking = Incomplete
         ++ [<<"queue ", Queue/binary, " of ", From/binary, " had no leader, or could not be read">>
             || Queue <- maps:get(unreadable, Replica, [])],
     Promotion#{state := <<"replaying">>, method => <<"replica">>, ordered => Now, marks => #{From => #{}},

@@ -99,7 +99,8 @@ take_inventory(Broker, Indexes, Now, #{queues := Cached, scans := Before} = Stat
                                      || Standby := All <- Decisions}),
             State#{queues := Queues, scans := Scans};
         {error, Reason} ->
-            warren_agent_log:failure(?MODULE, list, "the queues could not be listed: ~tp", [Reason]),
+            warren_agent_log:failure(?MODULE, list, "the queues could not be listed: ~ts",
+                                     [warren_agent_reasons:describe(Reason)]),
             State
     end.
 

@@ -35,8 +35,8 @@ has_route(Broker, Vhost, Exchange, Queue) ->
     catch
         throw:{unknown, Why} ->
             warren_agent_log:failure(?MODULE, {Vhost, Queue},
-                                     "whether exchange ~ts of vhost ~ts leads into ~ts is unknown: ~tp",
-                                     [Exchange, Vhost, Queue, Why]),
+                                     "whether exchange ~ts of vhost ~ts leads into ~ts is unknown: ~ts",
+                                     [Exchange, Vhost, Queue, warren_agent_reasons:describe(Why)]),
             error
     end.
 

@@ -15,9 +15,9 @@
 
 -spec render(warren_agent_report:report()) -> iodata().
 render(Report) ->
-    [format_family(Family) || {_, _, _, [_ | _]} = Family <- fence_families(Report)
-         ++ measurement_families(Report) ++ replica_families(Report) ++ voter_families(Report)
-                                  ++ agent_families(Report)].
+    Families = fence_families(Report) ++ measurement_families(Report) ++ replica_families(Report)
+        ++ voter_families(Report) ++ agent_families(Report),
+    [format_family(Family) || {_, _, _, [_ | _]} = Family <- Families].
 
 -spec measurement_families(warren_agent_report:report()) -> [family()].
 measurement_families(#{links := Links, queues := Queues, marks := Watermarks, copies := Copies,
@@ -107,7 +107,7 @@ fence_families(#{node := #{active := true}, intake := Intake, drilled := Drilled
       [{[], Intake}]},
      {<<"warren_drill_timestamp_seconds">>, gauge,
       <<"When a drill was last passed, since the epoch; 0 before there was one.">>,
-      [{[], Drilled} || is_integer(Drilled)]},
+      case Drilled of unknown -> []; _ -> [{[], Drilled}] end},
      {<<"warren_peer_epoch">>, gauge,
       <<"The epoch that another region told of late: the same as this one's, unless one does not hear the "
         "other.">>,
@@ -130,7 +130,7 @@ voter_families(#{automatic := #{armed := Armed, pause := #{paused := Paused}, vo
       [{[{peer, Voter}], to_number(Heard)}
        || Voter := Heard <- maps:iterator(Voters, ordered), Voter =/= Region]},
      {<<"warren_election_blocked">>, gauge, <<"Why no standby replaces a primary that seems lost.">>,
-      [{[{reason, Obstacle}], 1} || Obstacle =/= null]},
+      case Obstacle of null -> []; _ -> [{[{reason, Obstacle}], 1}] end},
      {<<"warren_automatic_promotion_lag_seconds">>, gauge,
       <<"How far this region was behind when it was elected; only until the stack declares its role.">>,
       [{[{from, From}, {epoch, integer_to_binary(Epoch)}, {votes, iolist_to_binary(lists:join(", ", Votes))}],
@@ -143,25 +143,25 @@ voter_families(_) -> [].
 agent_families(#{node := #{active := Active, connected := Connected}, certificates := Certificates,
                  sent := Sent, received := Received, failures := Failures, turns := Turns,
                  memory := Memory, processor := Processor}) ->
-               [{<<"warren_warden_active">>, gauge,
-                 <<"Whether this warden is the one of its region that measures.">>,
-                 [{[], to_number(Active)}]},
-                {<<"warren_warden_connected">>, gauge,
-                 <<"Whether this warden reaches the broker beside it.">>, [{[], to_number(Connected)}]},
-                {<<"warren_certificate_expiry_timestamp_seconds">>, gauge,
-                 <<"When a certificate of the broker beside this warden ends, since the epoch.">>,
-                 [{[{certificate, Name}], End} || {Name, End} <- Certificates]},
-                {<<"warren_warden_heartbeats_sent_total">>, counter, <<"Heartbeats sent.">>, [{[], Sent}]},
-                {<<"warren_warden_heartbeats_received_total">>, counter, <<"Heartbeats received.">>,
-                 [{[], Received}]},
-                {<<"warren_warden_failures_total">>, counter, <<"What a part could not do.">>,
-                 samples_by_worker(Failures)},
-                {<<"warren_warden_turn_duration_seconds">>, gauge, <<"How long a part's last turn took.">>,
-                 samples_by_worker(#{Worker => Took / 1000 || Worker := Took <- Turns})},
-                {<<"warren_warden_memory_bytes">>, gauge, <<"Memory that the warden's Erlang uses.">>,
-                 [{[], Memory}]},
-                {<<"warren_warden_cpu_seconds_total">>, counter, <<"Processor time that it has used.">>,
-                 [{[], Processor / 1000}]}].
+    [{<<"warren_warden_active">>, gauge,
+      <<"Whether this warden is the one of its region that measures.">>,
+      [{[], to_number(Active)}]},
+     {<<"warren_warden_connected">>, gauge,
+      <<"Whether this warden reaches the broker beside it.">>, [{[], to_number(Connected)}]},
+     {<<"warren_certificate_expiry_timestamp_seconds">>, gauge,
+      <<"When a certificate of the broker beside this warden ends, since the epoch.">>,
+      [{[{certificate, Name}], End} || {Name, End} <- Certificates]},
+     {<<"warren_warden_heartbeats_sent_total">>, counter, <<"Heartbeats sent.">>, [{[], Sent}]},
+     {<<"warren_warden_heartbeats_received_total">>, counter, <<"Heartbeats received.">>,
+      [{[], Received}]},
+     {<<"warren_warden_failures_total">>, counter, <<"What a part could not do.">>,
+      samples_by_worker(Failures)},
+     {<<"warren_warden_turn_duration_seconds">>, gauge, <<"How long a part's last turn took.">>,
+      samples_by_worker(#{Worker => Took / 1000 || Worker := Took <- Turns})},
+     {<<"warren_warden_memory_bytes">>, gauge, <<"Memory that the warden's Erlang uses.">>,
+      [{[], Memory}]},
+     {<<"warren_warden_cpu_seconds_total">>, counter, <<"Processor time that it has used.">>,
+      [{[], Processor / 1000}]}].
 
 -spec samples_by_worker(#{module() => number()}) -> [{labels(), number()}].
 samples_by_worker(Values) -> lists:sort([{[{part, name_part(Worker)}], Value} || Worker := Value <- Values]).

@@ -92,4 +92,5 @@ agent_node(Node) ->
 log_change(#{connected := C, active := A}, #{connected := C, active := A}) -> ok;
 log_change(_, #{connected := false}) -> warren_agent_log:info("the broker's node can't be reached", []);
 log_change(_, #{active := true}) -> warren_agent_log:info("this agent measures and sends heartbeats", []);
+log_change(_, #{active_node := none}) -> warren_agent_log:info("this agent waits for a broker to start", []);
 log_change(_, #{active_node := Node}) -> warren_agent_log:info("~ts measures; this agent waits", [Node]).

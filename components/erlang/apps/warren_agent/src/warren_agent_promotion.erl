@@ -31,8 +31,8 @@ tick(State, #{broker := Broker, clock := Clock}) ->
                                                             #{now => Clock(), since => Since}, Broker)}
             catch
                 throw:{failed, Reason} ->
-                    warren_agent_log:failure(?MODULE, journal, "the promotion can't go on yet: ~tp",
-                                             [Reason]),
+                    warren_agent_log:failure(?MODULE, journal, "the promotion can't go on yet: ~ts",
+                                             [warren_agent_reasons:describe(Reason)]),
                     #{since => Since}
             end;
         _ ->

@@ -47,7 +47,8 @@ count_publishes(Before, Exchanges, Broker) ->
             log_publishes(More),
             maps:merge(Before, Now);
         Other ->
-            warren_agent_log:failure(?MODULE, unknown, "what exchanges take is unknown: ~tp", [Other]),
+            warren_agent_log:failure(?MODULE, unknown, "what exchanges take is unknown: ~ts",
+                                     [warren_agent_reasons:describe(Other)]),
             Before
     end.
 

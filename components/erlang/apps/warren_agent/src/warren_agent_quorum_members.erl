@@ -19,8 +19,8 @@ measure(#{broker := Broker}) ->
             #{Queue => length([1 || Members <- Running, is_map_key(Name, Members)])
               || Queue := {Name, _} <- Servers};
         {error, Reason} ->
-            warren_agent_log:failure(?MODULE, unknown, "how many members of queues run is unknown: ~tp",
-                                     [Reason]),
+            warren_agent_log:failure(?MODULE, unknown, "how many members of queues run is unknown: ~ts",
+                                     [warren_agent_reasons:describe(Reason)]),
             #{}
     end.
 

@@ -10,10 +10,10 @@
 check() ->
     try list_missing(required_functions()) of
         [] ->
-            print_line("it has all that wardens call", []),
+            print_line("it has all that agents call", []),
             halt(0);
         Missing ->
-            print_line("FAILED: this image lacks functions that wardens call: ~ts. Its brokers would take no "
+            print_line("FAILED: this image lacks functions that agents call: ~ts. Its brokers would take no "
                        "clients. Stay with the image before it (broker.version, broker.image), or use a "
                        "release of warren that knows this one.",
                        [lists:join(", ", [io_lib:format("~ts:~ts/~b", [M, F, A]) || {M, F, A} <- Missing])]),

@@ -15,7 +15,6 @@
 %% Milliseconds for which a region that could open waits for definitions at most.
 -define(HOLD, 2000).
 -define(TIMES, [complete_until, acknowledged_until, followed_until, answered, counted, time]).
--define(MAX_ERROR_LENGTH, 200).
 
 %% The state is the time of the last report.
 -spec start(warren_agent_worker:context()) -> integer().
@@ -58,15 +57,17 @@ keep_report({ok, #{now := There, replicas := Replicas, unreleased := Unreleased}
                            #{replicas => #{Source => shift_times(Replica, Now - There)
                                            || Source := Replica <- Replicas},
                              unreleased => shift_times(Unreleased, Now - There)}),
-    _ = [warren_agent_worker:wake(warren_agent_fence)
-         || {_, Since} <- [warren_agent_cache:get({replication, hold}, none)], abs(Now - Since) < ?HOLD],
+    case warren_agent_cache:get({replication, hold}, none) of
+        {_, Since} when abs(Now - Since) < ?HOLD -> warren_agent_worker:wake(warren_agent_fence);
+        _ -> ok
+    end,
     Now;
 keep_report(_, Last, Now) when Now - Last < ?STALE -> Last;
 keep_report({_, Reason}, Last, _) ->
     Text = case Reason of
                {exit, {exception, no_leader}} -> "its store has no leader";
                {error, {exception, undef, _}} -> "the broker does not run the plugin yet";
-               _ -> io_lib:format("~0tp", [Reason], [{chars_limit, ?MAX_ERROR_LENGTH}])
+               _ -> warren_agent_reasons:describe(Reason)
            end,
     warren_agent_log:throttled(?MODULE, "the replication of queues does not answer: ~ts", [Text]),
     warren_agent_cache:put({replication, report},

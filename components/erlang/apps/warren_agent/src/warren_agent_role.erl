@@ -154,8 +154,8 @@ cluster_memory([One | Others], _, _) -> lists:foldl(fun merge_memories/2, One, O
 -spec merge_memories(memory(), memory()) -> memory().
 merge_memories(#{boot := Boot, settled := Settled, opened := Opened},
                #{boot := Other, settled := OtherSettled, opened := Before} = Memory) ->
-              Memory#{boot := min(Boot, Other), settled := Settled orelse OtherSettled,
-                      opened := later_epoch(Opened, Before)}.
+    Memory#{boot := min(Boot, Other), settled := Settled orelse OtherSettled,
+            opened := later_epoch(Opened, Before)}.
 
 -spec later_epoch(none | non_neg_integer(), none | non_neg_integer()) -> none | non_neg_integer().
 later_epoch(none, Other) -> Other;

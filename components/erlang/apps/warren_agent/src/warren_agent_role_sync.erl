@@ -72,8 +72,10 @@ send_or_consume({out, Vhost, Queue} = RoleQueue, Message, Broker, Channels) ->
 handle_message({{'basic.deliver', Consumer, Tag, _, _, _}, {amqp_msg, _, Body}}, Channels,
                #{broker := Broker, clock := Clock}) ->
     receive_message(Body, shovel, Clock()),
-    _ = [warren_agent_amqp:ack(Broker, Channel, Tag)
-         || {ok, _, Channel} <- [warren_agent_channels:find_consumer(Consumer, Channels)]],
+    case warren_agent_channels:find_consumer(Consumer, Channels) of
+        {ok, _, Channel} -> warren_agent_amqp:ack(Broker, Channel, Tag);
+        none -> ok
+    end,
     Channels;
 handle_message({fetched, Fetcher, Body}, Channels, #{clock := Clock}) ->
     receive_message(Body, Fetcher, Clock()),

@@ -40,8 +40,8 @@ tick(State, Context) ->
                 take_turn(State, Fence, Status, Context)
             catch
                 throw:{failed, Reason} ->
-                    warren_agent_log:failure(?MODULE, ballot, "the region can't vote at the moment: ~tp",
-                                             [Reason]),
+                    warren_agent_log:failure(?MODULE, ballot, "the region can't vote at the moment: ~ts",
+                                             [warren_agent_reasons:describe(Reason)]),
                     publish(none, none),
                     State#{stored := unknown}
             end;

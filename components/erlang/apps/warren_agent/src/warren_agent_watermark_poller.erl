@@ -90,8 +90,8 @@ poll_node(Broker, Clock, Node, Queues) ->
                                                        {Queue, Server, _} <- Leading])
     else
         {error, Reason} ->
-            warren_agent_log:failure(?MODULE, Node, "~ts did not tell its queues' oldest messages: ~tp",
-                                     [Node, Reason])
+            warren_agent_log:failure(?MODULE, Node, "~ts did not tell its queues' oldest messages: ~ts",
+                                     [Node, warren_agent_reasons:describe(Reason)])
     end.
 
 %% Records the numbers of unacknowledged messages, from which a restore estimates its duplicates.

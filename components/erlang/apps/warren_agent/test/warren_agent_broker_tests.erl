@@ -27,9 +27,3 @@ parallel_test() ->
                  warren_agent_broker:run_parallel([fun() -> 1 end, fun() -> timer:sleep(60_000) end,
                                                    fun() -> erlang:error(no) end, fun() -> 4 end])),
     ?assert(erlang:monotonic_time(millisecond) - Before < 4000).
-
-silent_brokers_are_described_in_words_test_() ->
-    [?_assertEqual(Text, warren_agent_broker:format_error({silent, Silent}))
-     || {Text, Silent} <- [{<<"no broker answers">>, []}, {<<"rabbit@b does not answer">>, ['rabbit@b']},
-                           {<<"a broker does not answer">>, [{ok, 1}, {error, {erpc, timeout}}]},
-                           {<<"a broker failed with {error,undef}">>, [{ok, 1}, {error, undef}]}]].

@@ -4,7 +4,7 @@
 
 changed_code_changes_the_digest_test() ->
     Directory = "code-" ++ integer_to_list(erlang:unique_integer([positive])),
-    File = filename:join(Directory, "warden_x.erl"),
+    File = filename:join(Directory, "warren_agent_x.erl"),
     ok = filelib:ensure_path(Directory),
     Empty = warren_agent_code:code_digest(Directory),
     ok = file:write_file(File, "one"),

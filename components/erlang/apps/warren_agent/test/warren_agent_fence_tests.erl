@@ -249,7 +249,7 @@ a_gate_that_stays_shut_says_why_test() ->
     Beside = fun(erlang, whereis, [rabbit_sup]) -> self();
                 (application, get_env, [rabbit, connection_max, _]) -> held(Table, gate)
              end,
-    ?assertMatch({503, <<"shut: the region's warden has not looked", _/binary>>},
+    ?assertMatch({503, <<"shut: the region's agent has not opened", _/binary>>},
                  warren_agent_fence:gate_response(Beside)),
     Without = fun(lists, map, [Function, Items]) ->
                       {module, Module} = erlang:fun_info(Function, module),

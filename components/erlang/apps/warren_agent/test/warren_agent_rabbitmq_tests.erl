@@ -4,7 +4,7 @@
 
 missing_functions_are_listed_test() ->
     There = {lists, map, 2},
-    Gone = [{lists, map, 7}, {warden_no_such_module, f, 0}],
+    Gone = [{lists, map, 7}, {no_such_module, f, 0}],
     ?assertEqual(Gone, warren_agent_rabbitmq:list_missing([There | Gone])).
 
 %% None of RabbitMQ is here, so that all of it is missing.

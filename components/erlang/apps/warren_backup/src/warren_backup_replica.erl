@@ -124,9 +124,12 @@ export_history(Http, #{source := Source, phase := Phase, position := {Series, Of
             Goal = maps:get(goal, Progress),
             {File, #{<<"series">> := Reached, <<"next">> := Next, <<"more">> := More} = Part} =
                 write_pages(Path, fun(Before) -> fetch_history(Http, Source, Goal, Before) end, Empty, Room),
-            _ = [warren_topology_log:info("WARNING: the history of ~ts has a gap since the previous backup",
-                                          [Source])
-                 || #{<<"gap">> := true} <- [Part]],
+            case Part of
+                #{<<"gap">> := true} ->
+                    warren_topology_log:info(
+                      "WARNING: the history of ~ts has a gap since the previous backup", [Source]);
+                _ -> ok
+            end,
             {maps:merge(maps:remove(<<"more">>, Part), File),
              Progress#{position := {Reached, Next}, phase := if More -> history; true -> done end}}
     end.
@@ -137,7 +140,10 @@ fetch_history(Http, Source, Goal, #{<<"series">> := Series, <<"next">> := Offset
     {#{<<"series">> := Current, <<"from">> := From, <<"next">> := Next, <<"gap">> := Gap}, Records} =
         fetch_page(Http, Source, "/history", [{"series", Series}, {"offset", Offset}]),
     More = Next =< Goal andalso Next > From,
-    Gaps = #{<<"gap">> => true || Series =/= <<>>, Gap orelse {Current, From} =/= {Series, Offset}},
+    Gaps = case Series =/= <<>> andalso (Gap orelse {Current, From} =/= {Series, Offset}) of
+               true -> #{<<"gap">> => true};
+               false -> #{}
+           end,
     {if More -> continue; true -> stop end,
      maps:merge(Part#{<<"series">> := Current, <<"next">> := Next, <<"more">> => More}, Gaps), Records}.
 

@@ -27,9 +27,9 @@
 new_runner(Program, Directory) ->
     fun(Arguments, Seconds) ->
             All = [integer_to_list(Seconds), Program | lists:map(fun iolist_to_binary/1, Arguments)],
+            Errors = case Arguments of ["unlock"] -> [stderr_to_stdout]; _ -> [] end,
             collect_output(open_port({spawn_executable, "/usr/bin/timeout"},
-                                     [{args, All}, {cd, Directory}, binary, exit_status
-                                      | [stderr_to_stdout || Arguments =:= ["unlock"]]]), [])
+                                     [{args, All}, {cd, Directory}, binary, exit_status | Errors]), [])
     end.
 
 -spec collect_output(port(), iodata()) -> {integer(), binary()}.

@@ -54,7 +54,10 @@ connect(Uri, Attempts) ->
     {ok, Parameters} = amqp_uri:parse(Uri),
     case amqp_connection:start(Parameters, <<"warren backup">>) of
         {ok, Connection} -> Connection;
-        {error, Why} when Attempts =:= 1 -> warren_topology_log:fail("no connection: ~0tP", [Why, 10]);
+        {error, Why}
+          when Attempts =:= 1 ->
+              warren_topology_log:fail("no connection: ~ts",
+                                       [warren_topology_log:describe_answer({error, Why})]);
         {error, _} ->
             timer:sleep(2000),
             connect(Uri, Attempts - 1)

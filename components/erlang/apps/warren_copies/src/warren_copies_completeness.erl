@@ -80,7 +80,11 @@ assess_copy(#{source := Source, vhost := Vhost, stream := Stream} = Copy, Cached
 
 -spec list_gaps(warren_agent_config:copy(), map(), integer()) -> [binary()].
 list_gaps(#{exchange := Exchange, queues := Queues}, #{marks := Watermarks, holes := Holes}, First) ->
-    [<<"a hole: messages were dropped before they were copied">> || lists:member(Exchange, Holes)]
+    Dropped = case lists:member(Exchange, Holes) of
+                  true -> [<<"a hole: messages were dropped before they were copied">>];
+                  false -> []
+              end,
+    Dropped
         ++ [unicode:characters_to_binary(io_lib:format("it begins ~.1f s after the mark of queue ~ts",
                                                        [(First - Watermark) / 1000, Queue]))
                 || Queue <- Queues, #{Queue := Watermark} <- [Watermarks], Watermark < First]

@@ -93,7 +93,8 @@ read_batches({Broker, Server, Exchanges, Size, Deadline} = Job, New, Cursor) ->
         %% One was acknowledged and compacted meanwhile. The next turn does not ask for it.
         {ok, _} -> Cursor;
         {error, Reason} ->
-            warren_agent_log:throttled(?MODULE, "the log of ~tp was not read: ~tp", [Server, Reason]),
+            warren_agent_log:throttled(?MODULE, "the log of ~ts was not read: ~ts",
+                                       [element(1, Server), warren_agent_reasons:describe(Reason)]),
             Cursor
     end.
 
@@ -141,6 +142,12 @@ count_indexes(Ranges) -> lists:sum([High - Low + 1 || {Low, High} <- Ranges]).
 %% Each run with each part of it that is live. Both lists begin with the oldest.
 -spec intersect_runs([range()], [range()]) -> [{range(), range()}].
 intersect_runs([{Low, High} = Run | Runs] = AllRuns, [{From, To} | Live] = AllLive) ->
-    [{Run, {max(Low, From), min(High, To)}} || max(Low, From) =< min(High, To)]
-        ++ if High < To -> intersect_runs(Runs, AllLive); true -> intersect_runs(AllRuns, Live) end;
+    Later = case High < To of
+                true -> intersect_runs(Runs, AllLive);
+                false -> intersect_runs(AllRuns, Live)
+            end,
+    case {max(Low, From), min(High, To)} of
+        {First, Last} when First =< Last -> [{Run, {First, Last}} | Later];
+        _ -> Later
+    end;
 intersect_runs(_, _) -> [].

@@ -21,7 +21,6 @@
 -define(MAX_JOBS, 4).
 %% Milliseconds before a failed job is started again.
 -define(BACKOFF, 2000).
--define(USER, <<"warren">>).
 
 -spec start(warren_agent_worker:context()) -> state().
 start(_) -> #{}.
@@ -44,10 +43,12 @@ idle_source() -> #{id => <<>>, jobs => #{}, running => #{}, resting => #{}, told
 follow_order(Source, State, Config, Broker) ->
     #{id := Id} = Current = maps:get(Source, State, idle_source()),
     maybe
-        {ok, Value} ?= read_parameter(Broker, warren_copies_replay_order:order_parameter(Source)),
+        {ok, Value} ?=
+            warren_agent_parameter:read(Broker, warren_copies_replay_order:order_parameter(Source)),
         {ok, #{id := Other} = Order} ?= warren_copies_replay_order:decode_order(Value),
         true ?= Other =/= Id,
-        {ok, Text} ?= read_parameter(Broker, warren_copies_replay_order:progress_parameter(Source)),
+        {ok, Text} ?=
+            warren_agent_parameter:read(Broker, warren_copies_replay_order:progress_parameter(Source)),
         kill_jobs(Current),
         begin_replay(Source, Order, Config, warren_copies_replay_order:decode_progress(Text))
     else
@@ -56,14 +57,10 @@ follow_order(Source, State, Config, Broker) ->
             kill_jobs(Current),
             idle_source();
         Error ->
-            warren_agent_log:throttled({?MODULE, Source}, "the order to replay ~ts can't be read: ~tp",
-                                       [Source, Error]),
+            warren_agent_log:throttled({?MODULE, Source}, "the order to replay ~ts can't be read: ~ts",
+                                       [Source, warren_agent_reasons:describe(Error)]),
             Current
     end.
-
--spec read_parameter(warren_agent_broker:broker(), atom()) -> warren_agent_broker:answer(term()).
-read_parameter(Broker, Name) ->
-    warren_agent_broker:call(Broker, rabbit_runtime_parameters, value_global, [Name]).
 
 -spec begin_replay(binary(), warren_copies_replay_order:order(), warren_agent_config:config(),
                    {binary(),
@@ -93,12 +90,13 @@ save_progress(_, #{id := <<>>} = Source, _) -> Source;
 save_progress(Name, #{id := Id, told := Progress} = Source, Broker) ->
     Parameter = warren_copies_replay_order:progress_parameter(Name),
     Text = warren_copies_replay_order:encode_progress(Id, Progress),
-    case read_parameter(Broker, Parameter) =:= {ok, Text} orelse
-        warren_agent_broker:call(Broker, rabbit_runtime_parameters, set_global, [Parameter, Text, ?USER]) of
+    case warren_agent_parameter:read(Broker, Parameter) =:= {ok, Text} orelse
+        warren_agent_parameter:write(Broker, Parameter, Text) of
         true -> ok;
-        {ok, ok} -> ok;
+        ok -> ok;
         Other ->
-            warren_agent_log:throttled({?MODULE, kept}, "how far a replay is can't be kept: ~tp", [Other])
+            warren_agent_log:throttled({?MODULE, kept}, "how far a replay is can't be kept: ~ts",
+                                       [warren_agent_reasons:describe(Other)])
     end,
     Source.
 
@@ -134,8 +132,9 @@ record_resume_point(_, _, Jobs) -> Jobs.
 handle_job_exit(Pid, Key, normal, #{jobs := Jobs, running := Running} = Source) ->
     Source#{jobs := maps:remove(Key, Jobs), running := maps:remove(Pid, Running)};
 handle_job_exit(Pid, Key, Why, #{running := Running, resting := Resting, told := Progress} = Source) ->
-    warren_agent_log:failure(?MODULE, Key, "the replay into ~tp failed and begins again: ~tp", [Key, Why]),
-    Reason = unicode:characters_to_binary(io_lib:format("~tp", [Why], [{chars_limit, 300}])),
+    Reason = warren_agent_reasons:describe(Why),
+    warren_agent_log:failure(?MODULE, Key, "the replay into ~ts failed and begins again: ~ts",
+                             [element(3, Key), Reason]),
     Source#{running := maps:remove(Pid, Running),
             resting := Resting#{Key => erlang:monotonic_time(millisecond) + ?BACKOFF},
             told := Progress#{Key => (maps:get(Key, Progress, #{}))#{why => Reason}}}.

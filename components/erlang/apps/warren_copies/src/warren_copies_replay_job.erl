@@ -100,7 +100,8 @@ locate_start(Attempt, Connection, #state{broker = Broker, job = #{from := {time,
            end,
     Tag = <<"locate-", (integer_to_binary(Attempt))/binary>>,
     _ = unwrap(warren_agent_amqp:subscribe(Broker, Reader, Stream, Tag, From), consume),
-    Position = search_heartbeats(Tag, warren_copies_replay_position:new(Time), State),
+    Position = warren_copies_replay_stream:search_heartbeats(Tag, warren_copies_replay_position:new(Time),
+                                                             {Broker, Reader, State#state.marker}),
     _ = warren_agent_broker:call(Broker, amqp_channel, close, [Reader]),
     Next = State#state{reader = open_channel(Broker, Connection)},
     case Position of
@@ -110,28 +111,6 @@ locate_start(Attempt, Connection, #state{broker = Broker, job = #{from := {time,
         {later, First} when From =:= first ->
             Next#state{next = 0, progress = Progress#{short_ms => First - Time}};
         {later, _} -> locate_start(Attempt + 1, Connection, Next)
-    end.
-
--spec search_heartbeats(binary(), warren_copies_replay_position:search(), #state{}) ->
-          warren_copies_replay_position:result().
-search_heartbeats(Consumer, Search, #state{broker = Broker, reader = Reader, marker = Marker} = State) ->
-    receive
-        {{'basic.deliver', Consumer, Tag, _, _, _}, {amqp_msg, Properties, Body}} ->
-            warren_agent_amqp:ack(Broker, Reader, Tag),
-            Next = case warren_agent_heartbeat:from_message(Properties, Body) of
-                       _ when Body =:= Marker -> warren_copies_replay_position:finish_search(Search);
-                       {ok, #{time := Time}} ->
-                           warren_copies_replay_position:add_heartbeat(
-                             Time, warren_agent_amqp:stream_offset(Properties),
-                             Search);
-                       _ -> Search
-                   end,
-            case Next of
-                {_, _} -> Next;
-                _ -> search_heartbeats(Consumer, Next, State)
-            end;
-        {'DOWN', _, process, Reader, Why} -> exit({channel, Why})
-    after ?SILENCE -> exit({locate, silence})
     end.
 
 -spec start_consuming(#state{}) -> #state{}.

@@ -88,9 +88,12 @@ floor_offset(_, _, _) -> 0.
 %% The progress of a job before its first report. It replaces that of the earlier replay, so it has the floor.
 -spec initial_progress(warren_copies_replay_job:job()) -> progress().
 initial_progress(#{floor := Floor, known := StreamId} = Job) ->
-    Floors = [{floor, Floor} || Floor > 0] ++ [{made, StreamId} || Floor > 0, StreamId =/= none],
-    maps:merge(maps:with([vhost, exchange, queues], Job),
-               maps:from_list([{state, <<"waiting">>}, {read, 0}, {delivered, 0} | Floors])).
+    Waiting = (maps:with([vhost, exchange, queues], Job))#{state => <<"waiting">>, read => 0, delivered => 0},
+    case {Floor, StreamId} of
+        {0, _} -> Waiting;
+        {_, none} -> Waiting#{floor => Floor};
+        _ -> Waiting#{floor => Floor, made => StreamId}
+    end.
 
 %% The progress that was written last, and of which order.
 -spec decode_progress(term()) -> {binary(), #{key() => progress()}}.

@@ -41,8 +41,8 @@ read_size(#{vhost := Vhost, stream := Stream} = Copy, Broker) ->
     else
         Other ->
             warren_agent_log:failure(?MODULE, {Vhost, Stream},
-                                     "the size of stream ~ts in vhost ~ts is unknown: ~tp",
-                                     [Stream, Vhost, Other]),
+                                     "the size of stream ~ts in vhost ~ts is unknown: ~ts",
+                                     [Stream, Vhost, warren_agent_reasons:describe(Other)]),
             error
     end.
 

@@ -117,10 +117,10 @@ failed_job_resumes_after_a_backoff_test_() ->
                                                               {channel, gone}}, Told)),
                  ?assertEqual([], running(Failed)),
                  ?assertMatch(#{jobs := #{?KEY := #{from := {offset, 4}}}}, East),
-                 ?assertMatch({_, #{?KEY := #{why := <<"{channel,gone}">>}}}, Kept()),
+                 ?assertMatch({_, #{?KEY := #{why := <<"channel: gone">>}}}, Kept()),
                  %% The reason stays in the progress while the job goes on.
                  Going = Failed#{<<"east">> := East#{running := #{self() => ?KEY}}},
-                 ?assertMatch(#{<<"east">> := #{told := #{?KEY := #{why := <<"{channel,gone}">>,
+                 ?assertMatch(#{<<"east">> := #{told := #{?KEY := #{why := <<"channel: gone">>,
                                                                     next := 5}}}},
                               heard({replayed, self(), done(<<"carrying">>, 5)}, Going))
          end).

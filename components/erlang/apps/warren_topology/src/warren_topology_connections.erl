@@ -79,6 +79,8 @@ await_close(Name, {Process, Monitor}, Deadline) ->
             warren_topology_log:info("ended connection ~ts of a user that is gone", [Name]),
             true;
         {'DOWN', Monitor, process, Process, {told, {404, _}}} -> true;
+        {'DOWN', Monitor, process, Process, {told, Answer}} ->
+            warren_topology_log:fail_on_answer(connection_path(Name), Answer);
         {'DOWN', Monitor, process, Process, Other} ->
             warren_topology_log:fail_on_answer(connection_path(Name), Other)
     after max(0, Deadline - erlang:monotonic_time(millisecond)) ->

@@ -105,7 +105,7 @@ object_path(<<"global_parameters">>, #{<<"name">> := N}) -> api_path(["global-pa
 %% A binding's path ends with a key that the broker computes from its routing key and arguments.
 object_path(<<"bindings">>, #{<<"vhost">> := V, <<"source">> := S, <<"destination">> := D,
                               <<"destination_type">> := T, <<"routing_key">> := K} = Binding) ->
-           iolist_to_binary(json:encode([V, S, D, T, K, maps:get(<<"arguments">>, Binding, #{})]));
+    iolist_to_binary(json:encode([V, S, D, T, K, maps:get(<<"arguments">>, Binding, #{})]));
 object_path(Kind, #{<<"vhost">> := V, <<"name">> := N}) -> api_path([Kind, V, N]);
 object_path(Kind, #{<<"name">> := N}) -> api_path([Kind, N]).
 

@@ -95,8 +95,8 @@ wait_until_up(Client) -> wait_until_up(Client, ?STARTUP_ATTEMPTS, none).
 
 -spec wait_until_up(client(), non_neg_integer(), none | answer()) -> ok.
 wait_until_up(#client{base = Base}, 0, Last) ->
-    warren_topology_log:fail("the management API at ~s did not answer within two minutes: ~tp",
-                             [Base, Last]);
+    warren_topology_log:fail("the management API at ~s did not answer within two minutes: ~ts",
+                             [Base, warren_topology_log:describe_answer(Last)]);
 wait_until_up(Client, Left, _) ->
     case request_once(Client, get, "/api/overview", <<>>) of
         {200, _} -> ok;

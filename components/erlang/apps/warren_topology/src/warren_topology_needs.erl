@@ -33,8 +33,8 @@ visit(#{vhost := Vhost} = Layout, {queue, Name} = Queue) ->
          none -> [];
          Exchange -> [{exchange, Exchange, Key}]
      end};
-visit(_, {exchange, <<>>, Key}) ->
-    {[], [{queue, Key} || is_binary(Key)]};
+visit(_, {exchange, <<>>, any}) -> {[], []};
+visit(_, {exchange, <<>>, Key}) -> {[], [{queue, Key}]};
 visit(#{vhost := Vhost, exchange := Exchanges, bindings := Bindings} = Layout, {exchange, Name, Key}) ->
     Type = maps:get(<<"type">>, maps:get(Name, Exchanges, #{}), none),
     Passed = [Binding || #{<<"destination">> := To, <<"routing_key">> := Bound} = Binding
@@ -47,7 +47,7 @@ visit(#{vhost := Vhost, exchange := Exchanges, bindings := Bindings} = Layout, {
     {[warren_topology_document:build_item(<<"exchanges">>, Vhost, Name)
       | own_policies(Layout, {exchange, Name})]
      ++ warren_topology_document:list_items(#{<<"bindings">> => Passed}),
-     [{exchange, Alternate, Key} || is_binary(Alternate)]
+     case Alternate of none -> []; _ -> [{exchange, Alternate, Key}] end
      ++ [case Kind of <<"queue">> -> {queue, To}; _ -> {exchange, To, Key} end
          || #{<<"destination">> := To, <<"destination_type">> := Kind} <- Passed]}.
 

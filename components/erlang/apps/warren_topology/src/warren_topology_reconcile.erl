@@ -93,7 +93,8 @@ import_definitions(Client, Body, Wanted) ->
         {Code, _} when Code =:= 200; Code =:= 204 ->
             warren_topology_log:info("imported ~ts", [warren_topology_document:summarize(Wanted)]);
         {error, Reason} ->
-            warren_topology_log:fail("the broker did not answer to the definitions: ~tp", [Reason]);
+            warren_topology_log:fail("the broker did not answer to the definitions: ~ts",
+                                     [warren_topology_log:describe_answer({error, Reason})]);
         {Code, Reason} ->
             warren_topology_log:fail("the broker refused the definitions (HTTP ~b): ~ts", [Code, Reason])
     end.

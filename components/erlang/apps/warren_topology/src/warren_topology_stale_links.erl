@@ -104,8 +104,8 @@ delete_policy_on_node(Client, Node, Exchange, Path) ->
             warren_topology_log:info("node ~ts was told that a link of exchange ~ts is gone",
                                      [Node, Exchange]);
         Other ->
-            warren_topology_log:info("node ~ts could not be told that a link of exchange ~ts is gone: ~tp",
-                                     [Node, Exchange, Other])
+            warren_topology_log:info("node ~ts could not be told that a link of exchange ~ts is gone: ~ts",
+                                     [Node, Exchange, warren_topology_log:describe_answer(Other)])
     end.
 
 %% The policy that applies to the exchange, with a set of upstreams that does not exist. Only one policy
@@ -135,7 +135,8 @@ put_policy(Client, Path, Policy) ->
     case warren_topology_http:put(Client, Path, json:encode(Policy)) of
         {Code, _} when Code =:= 201; Code =:= 204 -> ok;
         Other ->
-            warren_topology_log:info("~ts was refused: ~tp", [Path, Other]),
+            warren_topology_log:info("~ts was refused: ~ts",
+                                     [Path, warren_topology_log:describe_answer(Other)]),
             refused
     end.
 

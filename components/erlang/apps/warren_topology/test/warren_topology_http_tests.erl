@@ -25,7 +25,7 @@ not_found_is_no_failure_test_() ->
     {Client, _} = warren_topology_fake:client(#{{get, "/x"} => {200, <<"[1]">>}, {get, "/y"} => {400, <<>>}}),
     [?_assertEqual([1], warren_topology_http:read(Client, "/x", none)),
      ?_assertEqual(none, warren_topology_http:read(Client, "/z", none)),
-     ?_assertThrow({failed, <<"/y: unexpected answer {400,", _/binary>>},
+     ?_assertThrow({failed, <<"/y: unexpected answer 400: ", _/binary>>},
                    warren_topology_http:read(Client, "/y", none))].
 
 a_node_is_asked_by_its_own_name_test() ->

@@ -8,3 +8,10 @@ a_shell_reads_a_name_as_it_is_test_() ->
                           {<<"Dead letters">>, <<"'Dead letters'">>}, {<<"$x">>, <<"'$x'">>},
                           {<<"it's">>, <<"'it'\"'\"'s'">>},
                           {<<"\x{e9}"/utf8>>, <<"'\x{e9}'"/utf8>>}]].
+
+a_failed_request_is_described_in_words_test_() ->
+    Failed = fun(Why) -> {failed_connect, [{to_address, {"broker", 15671}}, {inet, [inet], Why}]} end,
+    [?_assertEqual(Text, iolist_to_binary(warren_topology_log:describe_answer({error, Reason})))
+     || {Text, Reason} <- [{<<"connection refused">>, Failed(econnrefused)},
+                           {<<"TLS failed: unknown ca">>, Failed({tls_alert, {unknown_ca, "x"}})},
+                           {<<"socket closed remotely">>, socket_closed_remotely}]].
