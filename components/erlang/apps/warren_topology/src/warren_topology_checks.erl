@@ -20,7 +20,7 @@ check_queue(Client, #{<<"vhost">> := Vhost, <<"name">> := Name} = Queue) ->
         none -> ok;
         Live ->
             warn_of_differences("queue", Live, Queue, [<<"durable">>, <<"auto_delete">>]),
-            case arguments(Live) of
+            case drop_conversion_arguments(arguments(Live), Wanted) of
                 Wanted -> ok;
                 Actual ->
                     is_legacy_outbound_queue(Name, Actual, Wanted)
@@ -31,6 +31,15 @@ check_queue(Client, #{<<"vhost">> := Vhost, <<"name">> := Name} = Queue) ->
                       "copy behind newer ones. docs/replay.md says how it is made anew.", [Name, Vhost])
             end
     end.
+
+%% An application may have declared the queue first (warren_replication_conversion).
+-spec drop_conversion_arguments(warren_topology_document:object(), warren_topology_document:object()) ->
+          warren_topology_document:object().
+drop_conversion_arguments(#{<<"x-warren-converted">> := true} = Actual, Wanted) ->
+    Added = [<<"x-warren-converted">>, <<"x-warren-max-priority">>
+             | [Key || <<"x-delivery-limit">> = Key := -1 <- Actual]],
+    maps:without(Added -- maps:keys(Wanted), Actual);
+drop_conversion_arguments(Actual, _) -> Actual.
 
 %% Whether this is the outbound queue of a standby copy, and lacks only x-single-active-consumer. The queue
 %% works without it, so `up` goes on. If the queue was created again, it would miss the messages that are

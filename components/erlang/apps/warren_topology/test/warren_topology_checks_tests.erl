@@ -27,6 +27,17 @@ matching_objects_pass_test_() ->
      ?_assertEqual(ok, check({200, <<"{\"arguments\":[]}">>}, ?NOT_THERE,
                              document(#{}, <<"topic">>)))].
 
+arguments_that_a_conversion_adds_pass_test_() ->
+    Converted = maps:put(<<"x-warren-converted">>, true, ?QUORUM),
+    Check = fun(Limit, Wanted) ->
+                    Live = json:encode(#{arguments => Converted#{<<"x-delivery-limit">> => Limit}}),
+                    check({200, iolist_to_binary(Live)}, ?NOT_THERE, document(Wanted, <<"topic">>))
+            end,
+    [?_assertEqual(ok, Check(-1, ?QUORUM)),
+     ?_assertEqual(ok, Check(-1, Converted)),
+     ?_assertThrow({failed, _}, Check(5, Converted)),
+     ?_assertThrow({failed, _}, Check(-1, Converted#{<<"x-warren-max-priority">> => 5}))].
+
 queue_with_other_arguments_is_refused_test_() ->
     Document = document(?QUORUM, <<"topic">>),
     [?_assertThrow({failed, <<"queue q in vhost shop exists with arguments ", _/binary>>},
