@@ -63,6 +63,10 @@ def build_additions(
         "vhost": VHOST,
         "peers": {link.from_: stack.upstream_uris(link, HEARTBEAT) for link in incoming},
         "excluded": stack.exclusions,
+        # Also when empty: the key tells the plugin that all brokers know converted queues.
+        "converting": sorted(
+            name for name, vhost in stack.topology.vhosts.items() if vhost.convert_classic_queues
+        ),
     }
     if stack.ordered:
         configuration["ordered"] = stack.ordered

@@ -12,6 +12,7 @@ from warren.components.settings.models.topology.queues import Queue
 from warren.components.settings.models.topology.topology import Topology, vhost_limits
 from warren.components.settings.models.topology.users import User, detect_hash_algorithm
 from warren.components.settings.models.topology.vhost import Exchange, Vhost, effective_policy
+from warren.components.settings.rabbitmq.arguments import CONVERTED, CONVERTED_MAX_PRIORITY
 from warren.components.settings.values import duration_ms
 from warren.components.topology.passwords import ALGORITHM, NO_CONNECTIONS, hash_password
 from warren.components.topology.permissions import (
@@ -281,8 +282,12 @@ def _define_queue(vhost: str, name: str, queue: Queue) -> Item:
     arguments: Item = {"x-queue-type": queue.type, **queue.arguments}
     if queue.single_active_consumer:
         arguments["x-single-active-consumer"] = True
+    if queue.converted:
+        arguments[CONVERTED] = True
     if queue.max_priority is not None:
-        arguments["x-max-priority"] = queue.max_priority
+        arguments[CONVERTED_MAX_PRIORITY if queue.converted else "x-max-priority"] = (
+            queue.max_priority
+        )
     return {
         "vhost": vhost,
         "name": name,

@@ -121,7 +121,7 @@ def describe_project(
 
 def _describe_failover(project: Project) -> dict[str, Any]:
     """Returns what a failover protects, and keeps in order; None if the version's program can't tell."""
-    unknown = {"protection": None, "ordered": None}
+    unknown = {"protection": None, "ordered": None, "converting": None}
     module = import_settings_module("rules.protection")
     if module is None:
         return unknown
@@ -132,9 +132,14 @@ def _describe_failover(project: Project) -> dict[str, Any]:
     if settings is None:
         return unknown
     protection = module.judge_protection(settings.dr, settings.links, settings.topology)
-    # An earlier release's settings have no such key.
+    # An earlier release's settings lack these keys.
     ordered = [[item.vhost, item.queues or ""] for item in getattr(settings.dr, "ordered", ())]
-    return {"protection": protection.to_json(), "ordered": ordered}
+    converting = {
+        name: vhost.convert_classic_queues
+        for name, vhost in settings.topology.vhosts.items()
+        if hasattr(vhost, "convert_classic_queues") and settings.dr.replicates_queues
+    }
+    return {"protection": protection.to_json(), "ordered": ordered, "converting": converting}
 
 
 def describe_run(result: ProgramRun, salt: str) -> dict[str, Any]:

@@ -19,6 +19,7 @@ from dataclasses import dataclass
 from typing import Any, Literal, cast
 
 from warren.clients.rabbitmq import Management, ManagementError
+from warren.components.settings.rabbitmq.arguments import drop_conversion_arguments
 from warren.running.region import ADMIN, FENCE_PARAMETER, DeclaredDefinitions, api_path
 from warren.status import transient
 
@@ -303,6 +304,8 @@ def _describe_field_differences(kind: _Section, key: str, wanted: Any, live: Ite
     has: Any = live.get(key, _LEFT_OUT.get(key))
     if key == "tags":
         wanted, has = _parse_tags(wanted), _parse_tags(has)
+    if (kind.section, key) == ("queues", "arguments") and has:
+        has = drop_conversion_arguments(has, wanted)
     if key == "metadata":
         # The broker adds a description and tags of its own.
         has = {name: (has or {}).get(name) for name in wanted}

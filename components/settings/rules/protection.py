@@ -42,7 +42,9 @@ Cause = Literal[
 _TEXTS: Mapping[Cause, tuple[str, str]] = {
     "classic": (
         "a failover fills only quorum queues, not classic ones",
-        "Use type: quorum, without the arguments that only classic queues have, such as x-max-priority",
+        "Use type: quorum, without the arguments that only classic queues have, such as x-max-priority; "
+        "an existing queue has to be drained and deleted first. With dr.replicate: queues, the vhost's "
+        "convert_classic_queues lets applications declare it as before (docs/frameworks.md)",
     ),
     "regional": (
         "`regions` leaves out a standby",

@@ -35,6 +35,7 @@ from warren.components.settings.rules.certificates import (
     validate_standby_certificates,
     validate_standby_client_ca,
 )
+from warren.components.settings.rules.converted_queues import validate_conversion
 from warren.components.settings.rules.designs import Rule, list_settings_designs
 from warren.components.settings.rules.disk_budget import validate_disk_budget
 from warren.components.settings.rules.fence import is_fenced_by_default, validate_fence
@@ -143,6 +144,7 @@ _RULES: tuple[Rule, ...] = (
     regions.validate_shape,
     _validate_designs,
     validate_replication,
+    validate_conversion,
     links.validate_links,
     ranges.find_overlapping_ranges,
     topology.validate_object_regions,

@@ -11,6 +11,7 @@ from warren.components.settings.models.topology.vhost import Vhost
 from warren.components.settings.rabbitmq.arguments import QUEUE_ARGUMENTS
 from warren.components.settings.rules.automatic import list_automatic_failover_warnings
 from warren.components.settings.rules.backup import list_identity_warnings
+from warren.components.settings.rules.converted_queues import list_quorum_default_warnings
 from warren.components.settings.rules.designs import list_settings_designs
 from warren.components.settings.rules.maintenance_windows import list_window_warnings
 from warren.components.settings.rules.protection import list_protection_warnings
@@ -26,6 +27,7 @@ def list_warnings(settings: Settings) -> list[str]:
         *list_automatic_failover_warnings(settings),
         *_list_broker_warnings(settings),
         *list_unknown_argument_warnings(settings.topology.vhosts),
+        *list_quorum_default_warnings(settings),
         *_list_backup_warnings(settings),
         *list_window_warnings(settings),
         *(

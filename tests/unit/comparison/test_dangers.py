@@ -70,3 +70,18 @@ def test_a_change_of_ordered_queues_is_explained_and_restarts_nothing():
     assert "no longer names all quorum queues of vhost 'audit'" in text
     assert "restart" not in text
     assert sentences(found) == []
+
+
+def test_a_change_of_converting_vhosts_is_explained_and_restarts_nothing():
+    def convert(**vhosts):
+        keys = {name: {"convert_classic_queues": value} for name, value in vhosts.items()}
+        return {"warren:topology": {"vhosts": keys}}
+
+    base = {"warren:dr": {"shape": "active-passive", "replicate": "queues"}, "warren:links": []}
+    found = planned("shop", convert(shop=True, jobs=False), base | convert(jobs=True))
+    text = comparison.render_text(found)
+    assert "'shop' gets convert_classic_queues" in text
+    assert "restart" not in text
+    assert "'jobs' loses convert_classic_queues" in str(sentences(found))
+    found = planned("shop", {"warren:dr": {"replicate": "exchanges"}}, base)
+    assert "declarations of converted queues" in str(sentences(found))

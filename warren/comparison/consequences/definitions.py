@@ -17,6 +17,7 @@ from warren.comparison.consequences.limits import (
 )
 from warren.comparison.consequences.model import Consequence, ResourceChange
 from warren.components.settings.models.links.registry import link_policy_keys
+from warren.components.settings.rabbitmq.arguments import drop_conversion_arguments
 
 
 def describe_definitions_change(change: ResourceChange) -> Iterator[Consequence]:
@@ -67,7 +68,8 @@ def _describe_queue_change(
             is_dangerous=True,
         )
     elif old:
-        yield from _warn_of_immutable_properties("Queue", name, old, new)
+        compared = drop_conversion_arguments(old.get("arguments") or {}, new.get("arguments") or {})
+        yield from _warn_of_immutable_properties("Queue", name, {**old, "arguments": compared}, new)
 
 
 def _is_standby_copy_object(name: str, *sorts: str) -> bool:

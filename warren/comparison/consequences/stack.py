@@ -28,6 +28,7 @@ def describe_stack_changes(before: Spec, after: Spec) -> Iterator[Consequence]:
     yield from _describe_link_changes(before["links"], after)
     yield from compare_protection(before.get("protection"), after.get("protection"))
     yield from _describe_order_changes(before.get("ordered") or (), after.get("ordered") or ())
+    yield from _describe_conversion_changes(before.get("converting") or {}, after)
     yield from describe_disk_groups(before.get("resources", ()), after.get("resources", ()))
     if _has_tcp_check_warning(after) and not _has_tcp_check_warning(before):
         yield Consequence(
@@ -64,6 +65,29 @@ def _describe_promotion(before: Spec, after: Spec) -> Iterator[Consequence]:
         )
     elif now > was:
         yield Consequence(f"dr.epoch is raised, {was} -> {now}, and {new} stays primary.")
+
+
+def _describe_conversion_changes(before: Mapping[str, bool], after: Spec) -> Iterator[Consequence]:
+    """Compares `convert_classic_queues` by vhost. A stack without the plugin lists no vhost."""
+    if before and not _replicated_pairs(after["links"]):
+        yield Consequence(
+            "The brokers lose the plugin that converts queues: RabbitMQ then refuses applications' "
+            "declarations of converted queues (PRECONDITION_FAILED) until these are drained and deleted. See "
+            "docs/frameworks.md.",
+            is_dangerous=True,
+        )
+    for name, is_converting in (after.get("converting") or {}).items():
+        if is_converting and not before.get(name):
+            yield Consequence(
+                f"Vhost '{name}' gets convert_classic_queues: new durable queues that ask for classic become "
+                "quorum queues, and are replicated. Existing ones stay classic until drained and deleted."
+            )
+        elif before.get(name) and not is_converting:
+            yield Consequence(
+                f"Vhost '{name}' loses convert_classic_queues: new queues that ask for classic are not "
+                "replicated, and a failover loses their messages. Converted queues stay as they are.",
+                is_dangerous=True,
+            )
 
 
 def _describe_order_changes(

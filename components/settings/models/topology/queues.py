@@ -18,6 +18,12 @@ class Queue(Model):
     type: Literal["quorum", "classic", "stream"] = Field(
         default="quorum", description="Queue type: replicated, not replicated, or a log."
     )
+    converted: bool = Field(
+        default=False,
+        description="Applications may declare and use this quorum queue as a classic one. Write "
+        "`delivery_limit: -1` too, unless a policy sets it. Needs `dr.replicate: queues`, and can't be "
+        "turned on once the queue exists. See docs/frameworks.md.",
+    )
     durable: bool = Field(
         default=True,
         description="Whether it survives a restart of the broker. Only classic queues can be transient, and "
@@ -57,7 +63,8 @@ class Queue(Model):
     # The maximum is RabbitMQ's. Its 0 means the same as no key.
     max_priority: Annotated[int, Field(ge=1, le=255)] | None = Field(
         default=None,
-        description="Number of priorities of a classic queue. Quorum queues have two without it.",
+        description="Number of priorities of a classic or converted queue. Other quorum queues have "
+        "a fixed number.",
     )
     single_active_consumer: bool = Field(
         default=False, description="Only one consumer at a time gets messages; others wait."
@@ -72,12 +79,17 @@ class Queue(Model):
 
     def find_errors(self) -> Iterator[Finding]:
         """Reports keys and arguments that its type does not support."""
+        if self.converted and self.type != "quorum":
+            yield (
+                "converted",
+                "a converted queue is a quorum queue; write type: quorum, or remove it",
+            )
         for key in Queue.model_fields:
             argument, given = f"x-{key.replace('_', '-')}", getattr(self, key)
             if argument not in QUEUE_ARGUMENTS or given is None or given is False:
                 continue
             takers = QUEUE_ARGUMENTS[argument].types
-            if self.type not in takers:
+            if self.type not in takers and not (key == "max_priority" and self.converted):
                 which = " and ".join(f"{item} queues" for item in takers)
                 yield key, f"not supported by {self.type} queues, only by {which}"
             if argument in self.arguments:

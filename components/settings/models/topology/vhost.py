@@ -121,6 +121,11 @@ class Vhost(Model):
     default_queue_type: Literal["quorum", "classic", "stream"] = Field(
         default="quorum", description="Type of queues that clients declare without a type."
     )
+    convert_classic_queues: bool = Field(
+        default=False,
+        description="New durable queues that applications declare as classic become quorum queues, and are "
+        "replicated. Existing queues keep their type. Needs `dr.replicate: queues`. See docs/frameworks.md.",
+    )
     exchanges: dict[ObjectName, Exchange] = Field(default_factory=dict, description="By name.")
     queues: dict[ObjectName, Queue] = Field(default_factory=dict, description="By name.")
     bindings: list[Binding] = Field(default_factory=list, description="Bindings.")
