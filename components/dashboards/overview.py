@@ -7,7 +7,7 @@ from warren.components.dashboards.model import Dashboard, Row
 
 OVERVIEW = Dashboard(
     "warren-estate",
-    "RabbitMQ: estate",
+    "RabbitMQ: all regions",
     "All regions, each with data from its own Prometheus.",
     [
         Row(
@@ -19,8 +19,7 @@ OVERVIEW = Dashboard(
                 panels.region_open_panel(),
                 panels.epoch_panel(),
                 panels.active_agent_panel(),
-                panels.peers_panel(12),
-                panels.copies_panel(12),
+                panels.peers_panel(24),
                 panels.link_lag_panel(),
                 panels.message_rate_panel(),
             ],

@@ -19,7 +19,6 @@ from warren.components.prometheus_names import AGENT_JOB, BROKER_JOB
 
 NO_FENCE = "fencing is off"
 """Shown for roles if `dr.fence` is off."""
-NO_COPY = "no copies"
 
 
 def broker_metric(metric: str) -> str:
@@ -84,7 +83,7 @@ def active_agent_panel() -> Panel:
     return stat_panel(
         "Warden",
         Query("warren:measured", "warden"),
-        "Whether the region has an active agent. Without one, lag, ages and copies are unknown.",
+        "Whether the region has an active agent. Without one, lag and ages are unknown.",
         value_texts={0: "no active agent", 1: "active"},
         levels=GOOD_IF_ONE,
     )
@@ -102,18 +101,6 @@ def peers_panel(width: int = 8) -> Panel:
     )
 
 
-def copies_panel(width: int = 8) -> Panel:
-    return stat_panel(
-        "Copies",
-        Query("warren:copy_complete", "{{exchange}} of {{source}}, {{vhost}}"),
-        "Whether the standby copy in this region has all messages that a failover needs.",
-        width=width,
-        value_texts={0: "incomplete", 1: "complete"},
-        levels=GOOD_IF_ONE,
-        no_data_text=NO_COPY,
-    )
-
-
 def link_lag_panel(width: int = 12) -> Panel:
     return Panel(
         "Lag of links",
@@ -123,18 +110,6 @@ def link_lag_panel(width: int = 12) -> Panel:
         unit=Unit.SECONDS,
         width=width,
         no_data_text="no links",
-    )
-
-
-def watermark_age_panel(width: int = 12) -> Panel:
-    return Panel(
-        "Age of watermarks",
-        [Query("warren:mark_age_seconds", "{{queue}} of {{source}}, {{vhost}}")],
-        "Time since this region received another region's acknowledgement watermark: a failover "
-        "delivers messages again that were acknowledged since.",
-        unit=Unit.SECONDS,
-        width=width,
-        no_data_text=NO_COPY,
     )
 
 

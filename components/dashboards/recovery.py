@@ -18,27 +18,21 @@ from warren.components.prometheus_names import AGENT_JOB, LINK_QUEUE_PATTERN
 RECOVERY = Dashboard(
     "warren-recovery",
     "RabbitMQ: readiness for a failover",
-    "Messages that a failover to this region would lose, and deliver again. `warren status` shows "
-    "the reasons.",
+    "Messages that a failover to this region would lose. `warren status` shows the reasons.",
     [
         Row(
             "Failover to this region",
             [
                 stat_panel(
                     "Would lose the last",
-                    Query('max(warren:link_lag_seconds{kind="copy",by="heartbeat"})', "lost"),
-                    "Messages published since then are not in the copies.",
+                    Query(
+                        'max(warren:link_lag_seconds{kind=~"replication|copy",by="heartbeat"})',
+                        "lost",
+                    ),
+                    "Messages published since then have not arrived here.",
                     unit=Unit.SECONDS,
-                    no_data_text=panels.NO_COPY,
+                    no_data_text="no standby",
                 ),
-                stat_panel(
-                    "Would deliver again the last",
-                    Query("max(warren:mark_age_seconds)", "twice"),
-                    "Messages acknowledged since then would be delivered again.",
-                    unit=Unit.SECONDS,
-                    no_data_text=panels.NO_COPY,
-                ),
-                panels.copies_panel(16),
             ],
         ),
         Row(
@@ -66,14 +60,17 @@ RECOVERY = Dashboard(
             "Over time",
             [
                 Panel(
-                    "Lag of copies",
-                    [Query('warren:link_lag_seconds{kind="copy"}', "{{link}} by {{by}}")],
-                    "By heartbeat: copies in this region. By backlog: copies of this region "
-                    "elsewhere.",
+                    "Lag of standbys",
+                    [
+                        Query(
+                            'warren:link_lag_seconds{kind=~"replication|copy"}',
+                            "{{link}} by {{by}}",
+                        )
+                    ],
+                    "By heartbeat: the lag of this region. By backlog: that of its standbys.",
                     unit=Unit.SECONDS,
-                    no_data_text=panels.NO_COPY,
+                    no_data_text="no standby",
                 ),
-                panels.watermark_age_panel(),
                 Panel(
                     "Age of the oldest message",
                     [
@@ -83,13 +80,13 @@ RECOVERY = Dashboard(
                             "{{queue}} of {{vhost}}",
                         )
                     ],
-                    "In the primary's queues. A failover delivers all messages from there on again.",
+                    "In the primary's queues.",
                     unit=Unit.SECONDS,
                 ),
                 Panel(
-                    "Free disk space for copies",
+                    "Free disk space",
                     [Query(broker_metric("rabbitmq_disk_space_available_bytes"), "{{pod}}")],
-                    "Standby copies are on the brokers' volumes.",
+                    "Other regions' messages are on the brokers' volumes.",
                     unit=Unit.BYTES,
                 ),
             ],

@@ -10,6 +10,7 @@ from typing import Any
 
 import yaml
 
+from warren.components.designs import DESIGNS
 from warren.components.monitoring.model import Alert, Severity
 
 _LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
@@ -17,8 +18,11 @@ _LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 
 @functools.cache
 def load_alert_templates() -> Mapping[str, Mapping[str, Any]]:
-    """Returns the alerts of `alerts.yaml`, by name."""
-    text = files("warren.components.monitoring").joinpath("alerts.yaml").read_text("utf-8")
+    """Returns the alerts of `alerts.yaml` here and in each design, by name."""
+    text = "".join(
+        files(f"warren.components.{package}").joinpath("alerts.yaml").read_text("utf-8")
+        for package in ("monitoring", *DESIGNS)
+    )
     templates: list[dict[str, Any]] = yaml.load(text, Loader=_LOADER)  # noqa: S506 - the safe one
     return {item["alert"]: item for item in templates}
 

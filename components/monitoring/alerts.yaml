@@ -81,7 +81,7 @@
   severity: warning
   summary: At this rate the volume of {{ $labels.pod }} is full within a day
   description: Then publishers are blocked.
-  remedy: "Look at what grows: queues without consumers, streams, standby copies."
+  remedy: "Look at what grows: queues without consumers, streams, replicas."
 
 - alert: ConnectionsNearLimit
   expr: sum(rabbitmq_connections{job="warren-broker"}) > CONNECTIONS_NEAR_LIMIT
@@ -112,7 +112,7 @@
   for: 0s
   severity: warning
   summary: No backup has succeeded for BACKUP_AGE
-  description: Messages that a standby copy deletes before the next backup can't be restored.
+  description: Messages that a standby deletes before the next backup can't be restored.
   remedy: Run `warren backup`, which shows why it fails.
 
 - alert: BackupGap
@@ -239,8 +239,7 @@
   severity: warning
   summary: The region's agent is down
   description: >-
-    Lag of links, ages of queues and the state of copies are unknown. Messages flow as before, but without watermarks from here
-    a failover delivers more messages again.
+    Lag of links, ages of queues and the readiness for a failover are unknown.
   remedy: Look at the log of the container `warden` in each broker's pod.
 
 - alert: RegionUnreachable
@@ -259,8 +258,7 @@
   severity: warning
   summary: The clock of region {{ $labels.peer }} is at least {{ $value | humanizeDuration }} ahead of this region's
   description: >-
-    The lag of links and the age of watermarks compare the two clocks, and are wrong by as much. If only one node's clock is
-    wrong, a replay of queues that it led needs a longer margin.
+    The lag of links compares the two clocks, and is wrong by as much.
   remedy: Find out which region's clock is wrong, and look at the time service of its nodes.
 
 - alert: LinkLagging
@@ -303,17 +301,6 @@
     The link is declared, but the region's agent has no figure of it: it never transferred anything, or its source is gone.
   remedy: "`warren status` says what is missing; `warren up` makes it again."
 
-- alert: CopyIncomplete
-  expr: warren:copy_complete == 0
-  for: 2m
-  severity: warning
-  summary: >-
-    The copy of {{ $labels.source }}'s exchange {{ $labels.exchange }} of vhost {{ $labels.vhost }} has a gap
-  description: >-
-    A failover to this region would lose messages now: some were dropped before they were copied, or are older than the
-    copy's retention.
-  remedy: "`warren status` says which of the two."
-
 - alert: ReplicaFailing
   expr: warren:replica_failing == 1
   for: 5m
@@ -352,35 +339,8 @@
   severity: warning
   summary: A failover to {{ $labels.standby }} would leave {{ $value }} messages behind
   description: >-
-    Queues of this region hold messages of which that standby has no copy, so it is not ready.
-  remedy: "`warren status` names the queues, and says why each is not copied."
-
-- alert: CopiesShortOfDisk
-  expr: >-
-    rabbitmq_disk_space_available_bytes{job="warren-broker"} -
-    rabbitmq_disk_space_available_limit_bytes{job="warren-broker"} < on () group_left () warren:copies_may_grow_bytes
-  for: 15m
-  severity: warning
-  summary: >-
-    {{ $labels.pod }} has {{ $value | humanize1024 }}B left before its disk alarm, and its copies may grow by more
-  description: >-
-    Something else uses the space that the copies may take. When they grow to their limits, the disk alarm blocks publishers
-    and copies, and a failover to this region would lose messages.
-  remedy: >-
-    Look at what else grows: queues without consumers, streams, the backlog of links. Enlarge the volume, or lower
-    `max_bytes` of the copies.
-
-- alert: MarkStale
-  expr: warren:mark_age_seconds > MARK_AGE
-  for: 1m
-  severity: warning
-  labels:
-    peer: "{{ $labels.source }}"
-  summary: >-
-    The acknowledgement watermark of {{ $labels.source }}'s queue {{ $labels.queue }} of vhost {{ $labels.vhost }} is
-    {{ $value | humanizeDuration }} old
-  description: A failover to this region would deliver again what consumers have acknowledged since.
-  remedy: Look at the other region's agent, and at whether the queue has a leader.
+    Queues of this region hold messages that the standby lacks, so it is not ready.
+  remedy: "`warren status` names the queues, and says why each is unprotected."
 
 - alert: LinkDown
   expr: >-
@@ -425,7 +385,7 @@
   description: "A client gets past the fence: its messages are confirmed, and no region delivers them."
   remedy: >-
     Look at who is connected (`rabbitmqctl list_connections user peer_host`): most often a user that the stack does not
-    declare. Delete the user, and see `warren leftovers`.
+    declare. Delete the user.
 
 - alert: EpochsDiffer
   expr: warren:peer_epoch != on () group_left () warren:region_epoch
@@ -484,20 +444,6 @@
   summary: The voter {{ $labels.peer }} is not heard in this region
   description: Applications are not affected while a majority is left. Without one, the primary closes.
   remedy: "`warren status` shows whether the region is lost, or only the network between the two."
-
-- alert: StandbyNotReady
-  expr: >-
-    (min(warren:copy_complete{source="PRIMARY"}) == 0) or (max(absent(warren:copy_complete{source="PRIMARY"}))) or
-    (max(warren:link_lag_seconds{from="PRIMARY",kind="copy",by="heartbeat"}) > LINK_LAG) or
-    (max(warren:mark_age_seconds{source="PRIMARY"}) > MARK_AGE)
-  for: 5m
-  severity: warning
-  labels:
-    peer: PRIMARY
-  summary: A failover from PRIMARY to THIS_REGION would lose messages
-  description: >-
-    It would lose messages now, or deliver very many again. If every standby says so, none is ready.
-  remedy: "`warren status` says for each standby what is in the way."
 
 - alert: DrillOld
   expr: time() - max(warren_drill_timestamp_seconds{job="warren-warden"}) > DRILL_SECONDS

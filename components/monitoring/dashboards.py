@@ -25,6 +25,6 @@ def create_dashboards_config_map(
             namespace=args.scope.namespace,
             labels={**DASHBOARDS.labels(args.context, name), **SIDECAR_LABEL},
         ),
-        data=dict(render_dashboards()),
+        data=dict(render_dashboards(frozenset(link.kind for link in args.scope.links))),
         opts=opts,
     )

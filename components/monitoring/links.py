@@ -1,4 +1,4 @@
-"""Prometheus rules about links, standby copies and peer regions.
+"""Prometheus rules about links, replicas and peer regions.
 
 Each region's Prometheus scrapes only its own region, so that it works when the others are down. It
 therefore sees one end of a link. An alert names the other end in the label `peer`, and is inhibited by
@@ -17,6 +17,7 @@ from warren.components.agent import WatchedLink
 from warren.components.link_monitoring import REPLICATION
 from warren.components.monitoring.alerts import build_alert
 from warren.components.monitoring.brokers import no_majority_expression
+from warren.components.monitoring.designs import list_monitoring_designs
 from warren.components.monitoring.model import RecordingRule, Rule, RuleGroup
 from warren.components.monitoring.scope import RegionScope
 from warren.components.prometheus_names import AGENT_JOB
@@ -31,7 +32,6 @@ COMPLETE, _PEER_REACHABLE = "warren:copy_complete", "warren:peer_reachable"
 _PEER_UNREACHABLE, _LINKS_WANTED = "warren:peer_unreachable", "warren:links_wanted"
 _AGENT_ACTIVE = "warren:measured"
 _AHEAD = "warren:peer_clock_ahead_seconds"
-_GROWTH = "warren:copies_may_grow_bytes"
 _UNPROTECTED = "warren:unprotected_messages"
 _FAILING = "warren:replica_failing"
 _NOTICE_AGE = "warren:replica_notice_age_seconds"
@@ -42,7 +42,7 @@ _MAX_BACKLOG_SECONDS = 15
 
 
 def build_link_rules(scope: RegionScope) -> RuleGroup:
-    """Returns the rules about the state and lag of links, the completeness of copies, and reachable peers."""
+    """Returns the rules about the state and lag of links, replicas, and reachable peers."""
     rules: list[Rule] = [*_build_agent_rules()]
     if scope.live_links():
         rules += [
@@ -53,7 +53,11 @@ def build_link_rules(scope: RegionScope) -> RuleGroup:
             *_build_lag_rules(scope),
         ]
         rules += [
-            *_build_copy_rules(scope),
+            *(
+                rule
+                for design in list_monitoring_designs()
+                for rule in design.build_link_alerts(scope)
+            ),
             *_build_replica_rules(scope),
             *_build_coverage_rules(),
             *_build_link_down_alerts(scope),
@@ -170,17 +174,6 @@ def _absent_links_expression(expected: Sequence[tuple[WatchedLink, str]]) -> str
 def _quote_promql(text: str) -> str:
     """Returns a PromQL string literal, whose escapes are JSON's. A link's name may contain any character."""
     return json.dumps(text, ensure_ascii=False)
-
-
-def _build_copy_rules(scope: RegionScope) -> Iterator[Rule]:
-    if not any(link.watch.copies for link in scope.incoming_links()):
-        return
-    yield build_alert("CopyIncomplete")
-    copy = "by (link, source, vhost, exchange)"
-    most, now = _agent_metric("warren_copy_max_bytes"), _agent_metric("warren_copy_bytes")
-    yield RecordingRule(_GROWTH, f"sum(clamp_min(max {copy} ({most}) - max {copy} ({now}), 0))")
-    yield build_alert("CopiesShortOfDisk")
-    yield build_alert("MarkStale", MARK_AGE=duration_seconds(scope.thresholds.mark_age))
 
 
 def _build_replica_rules(scope: RegionScope) -> Iterator[Rule]:

@@ -9,10 +9,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from warren.components.monitoring.alerts import build_alert
+from warren.components.monitoring.designs import list_monitoring_designs
 from warren.components.monitoring.model import Alert, RecordingRule, Rule, RuleGroup
 from warren.components.monitoring.scope import RegionScope
 from warren.components.prometheus_names import AGENT_JOB
-from warren.components.settings.values import duration_ms, duration_seconds
+from warren.components.settings.values import duration_ms
 
 _OPEN, _PRIMARY = "warren:region_open", "warren:region_primary"
 _EPOCH, _PEER_EPOCH = "warren:region_epoch", "warren:peer_epoch"
@@ -42,7 +43,11 @@ def build_role_rules(scope: RegionScope) -> RuleGroup:
                 ("PrimaryClosed", "FenceUnattended", "ClosedRegionReached", "EpochsDiffer"),
             ),
             *_build_voter_rules(scope),
-            *_build_standby_alerts(scope),
+            *(
+                rule
+                for design in list_monitoring_designs()
+                for rule in design.build_standby_alerts(scope)
+            ),
             *_build_drill_alerts(scope),
         ],
     )
@@ -59,21 +64,6 @@ def _build_voter_rules(scope: RegionScope) -> Iterator[Rule]:
         build_alert, ("FailoverNeedsPerson", "AutomaticFailoverPaused", "AutomaticFailoverUnarmed")
     )
     yield build_alert("VoterSilent", LOST_REGIONS="|".join(scope.lost))
-
-
-def _build_standby_alerts(scope: RegionScope) -> Iterator[Alert]:
-    """Yields one alert for everything that keeps a standby from being ready for a failover. Each cause
-    also has its own alert, which does not name this consequence.
-    """
-    primary, limits = scope.primary, scope.thresholds
-    if any(copy.source == primary for link in scope.incoming_links() for copy in link.watch.copies):
-        yield build_alert(
-            "StandbyNotReady",
-            PRIMARY=primary,
-            THIS_REGION=scope.region,
-            LINK_LAG=duration_seconds(limits.link_lag),
-            MARK_AGE=duration_seconds(limits.mark_age),
-        )
 
 
 def _build_drill_alerts(scope: RegionScope) -> Iterator[Alert]:

@@ -12,7 +12,7 @@ import yaml
 from tests.monitoring.cases import CASES, with_
 from tests.monitoring.estate import CONTEXT, after_a_loss, scope
 from warren.components.cross_region import list_watched_links
-from warren.components.dashboards import DASHBOARDS
+from warren.components.dashboards import list_dashboards
 from warren.components.monitoring import build_region_scope, build_rules, render_rule_file
 from warren.components.monitoring.model import Alert
 from warren.components.monitoring.rules import EVALUATION_INTERVAL, common_alert_labels
@@ -168,7 +168,9 @@ def test_alert_cases_detect_a_broken_rule(tools, alert, right, wrong):
     assert alert in done.output
 
 
-EXPRS = sorted({x.expr for item in DASHBOARDS for panel in item.panels() for x in panel.queries})
+EXPRS = sorted(
+    {x.expr for item in list_dashboards() for panel in item.panels() for x in panel.queries}
+)
 
 
 @pytest.mark.parametrize("wrong", [None, 0, len(EXPRS) // 2, len(EXPRS) - 1])

@@ -35,6 +35,7 @@ SCHEMA = "warren.comparison/3"
 DiffStatus = Literal["same", "added", "removed", "changed"]
 
 STACK_WIDE = "estate"
+"""The place of resources that belong to no region, as `--json` names it."""
 """The `place` of resources without a region: the CA, users, links' certificates, DNS names."""
 
 _OPTIONS = {"protect": "protected from deletion", "retain": "kept when it is deleted"}

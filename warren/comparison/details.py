@@ -72,7 +72,7 @@ def _build_section(
     lines = _format_differences(shown)
     if len(places) == 1:
         alone = " alone" if places[0] in common else ""
-        return Section(f"{places[0]}{alone}: {format_counts(shown)}", lines)
+        return Section(f"{name_place(places[0])}{alone}: {format_counts(shown)}", lines)
     meanings = {REGION: "its name", DIGEST: "a digest of its own"}
     legend = ", ".join(f"{x}: {y}" for x, y in meanings.items() if any(x in line for line in lines))
     remark = f"the same in each ({legend})" if legend else "the same in each"
@@ -178,3 +178,8 @@ def format_short_value(value: object) -> str:
     flat = value if isinstance(value, str) else json.dumps(value, default=str)
     flat = flat.replace("\n", "\\n")
     return flat if len(flat) <= 90 else f"{flat[:87]}..."
+
+
+def name_place(place: str) -> str:
+    """Returns the heading of a region, or of the resources that belong to none."""
+    return "whole stack" if place == STACK_WIDE else place

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Sequence
 
 from warren.comparison import violations as policies
 from warren.comparison.compare import STACK_WIDE, Comparison, Difference, RegionDiff
-from warren.comparison.details import build_sections, format_short_value
+from warren.comparison.details import build_sections, format_short_value, name_place
 from warren.comparison.diagram import SYMBOLS, format_place_counts, render_diagram
 from warren.components.settings.models.clouds import registry
 from warren.components.settings.models.links.registry import find_link_kind
@@ -70,7 +70,7 @@ def _unchanged_lines(comparison: Comparison) -> list[str]:
             if item.place == place:
                 names.setdefault(item.type, []).append(item.name)
         lines += [
-            f"  {place}",
+            f"  {name_place(place)}",
             *(f"    {kind}  {', '.join(x)}" for kind, x in sorted(names.items())),
         ]
     return lines

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from html import escape
 
 from warren.clients.prometheus import Series
-from warren.components.dashboards import DASHBOARDS
+from warren.components.dashboards import list_dashboards
 from warren.components.dashboards.model import Dashboard, Level, Panel, PanelKind
 from warren.pictures.chart import render_chart
 from warren.pictures.formatting import expand_legend, format_with_unit
@@ -34,16 +34,22 @@ class TimeSpan:
     since: int
 
 
-def render_dashboards_page(stack: str, figures: Sequence[RegionMetrics], span: TimeSpan) -> str:
+def render_dashboards_page(
+    stack: str,
+    figures: Sequence[RegionMetrics],
+    span: TimeSpan,
+    link_kinds: frozenset[str] | None = None,
+) -> str:
     """Returns the HTML page with the `figures` of each region."""
+    dashboards = list_dashboards(link_kinds)
     end = datetime.datetime.fromtimestamp(span.moment, datetime.UTC)
     begin = end - datetime.timedelta(seconds=span.since)
-    links = "".join(f'<a href="#{item.name}">{escape(_title(item))}</a>\n' for item in DASHBOARDS)
+    links = "".join(f'<a href="#{item.name}">{escape(_title(item))}</a>\n' for item in dashboards)
     return (
         render_page_head(f"{stack}: RabbitMQ across regions")
         + f"<p>From {begin:%d %b %Y %H:%M} to {end:%d %b %Y %H:%M} UTC, as each region's own Prometheus "
         f"knows it.</p>\n<nav>\n{links}</nav>\n"
-        + "".join(part for item in DASHBOARDS for part in _render_dashboard(item, figures, span))
+        + "".join(part for item in dashboards for part in _render_dashboard(item, figures, span))
         + "</body>\n</html>\n"
     )
 

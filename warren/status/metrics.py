@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from warren.clients.prometheus import PrometheusError, Series, open_prometheus
-from warren.components.dashboards import DASHBOARDS
+from warren.components.dashboards import list_dashboards
 from warren.components.dashboards.model import PanelKind
 from warren.components.outputs import StackOutputs
 from warren.errors import WarrenError
@@ -70,7 +70,7 @@ def _fetch_region_metrics(
         with open_prometheus(
             open_cluster(outputs, name, directory), outputs.namespace, outputs.ca
         ) as prometheus:
-            for panel in (panel for item in DASHBOARDS for panel in item.panels()):
+            for panel in (panel for item in list_dashboards() for panel in item.panels()):
                 for query in panel.queries:
                     answers[panel.kind, query.expr] = (
                         prometheus.query_instant(query.expr, moment)

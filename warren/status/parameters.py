@@ -12,6 +12,19 @@ from warren.running.region import Item
 _LONGEST = 200
 """Characters of RabbitMQ's reason that are shown."""
 
+_REASONS = {
+    "econnrefused": "the other broker refused the connection",
+    "nxdomain": "the other broker's name is not in DNS",
+    "unknown_host": "the other broker's name is not in DNS",
+    "unreach": "there is no route to the other broker",
+    "etimedout": "the other broker does not answer",
+    "timeout": "the other broker does not answer",
+    "auth_failure": "the other broker refused the login",
+    "not_allowed": "the vhost does not exist, or the user may not use it",
+    "tls_alert": "the TLS handshake failed",
+}
+"""By a part of the Erlang term that RabbitMQ reports."""
+
 
 def get_declared_parameter(document: Item, name: str) -> Item:
     """Returns the value of a global parameter in a region's declared definitions; empty without it."""
@@ -31,8 +44,20 @@ def explain_fault(report: Item | None) -> str:
     state = str(report.get("state") or report.get("status"))
     if state in ("running", "flow"):
         return ""
-    why = " ".join(str(report.get("error") or report.get("reason") or "").split())
+    why = _translate_reason(
+        " ".join(str(report.get("error") or report.get("reason") or "").split())
+    )
     return f"{state}: {re.sub(r'://[^/@ ]*@', '://', why)[:_LONGEST]}" if why else state
+
+
+def _translate_reason(reason: str) -> str:
+    """Puts an Erlang term into words, and leaves a sentence as it is."""
+    if not re.fullmatch(r"[{\[].*|\w+", reason):
+        return reason
+    if reply := re.search(r'"[A-Z_]+ - ([^"]+)"', reason):
+        return reply[1]
+    known = (text for term, text in _REASONS.items() if term in reason)
+    return next(known, "the broker's log has the reason")
 
 
 def list_stopped_links(management: Management, document: Item) -> list[str]:

@@ -37,7 +37,7 @@ from tests.lab.watching import (
 from tests.unit.monitoring.metrics import DRAWN, SOURCES
 from warren.clients.objects import ObjectRef
 from warren.clients.streams import exec_in_pod
-from warren.components.dashboards import DASHBOARDS
+from warren.components.dashboards import list_dashboards
 from warren.lab.monitoring import MONITORING
 from warren.running.region import LiveRegion
 
@@ -307,7 +307,10 @@ def test_every_series_of_rules_and_dashboards_was_scraped(stack: Watched) -> Non
     assert (set(SOURCES) | set(DRAWN)) - names == set()
     assert silent == set()
     drawn = {
-        query.expr for item in DASHBOARDS for panel in item.panels() for query in panel.queries
+        query.expr
+        for item in list_dashboards()
+        for panel in item.panels()
+        for query in panel.queries
     }
     assert len(drawn) > 30
     regions = list(stack.outputs.regions)

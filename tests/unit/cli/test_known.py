@@ -9,10 +9,9 @@ from typer.main import get_command
 
 from tests.unit.recovery.estate import KNOWN
 from tests.unit.status.regions import estate
-from warren.cli import recovery as module
 from warren.cli.app import app
-from warren.cli.common import print_progress
 from warren.components.outputs import serialize_outputs
+from warren.copies.replay import text as module
 from warren.copies.replay.request import ReplayJob, ReplayProgress
 from warren.copies.replay.text import ReplayProgressPrinter
 from warren.deployment.outputs import load_outputs
@@ -90,8 +89,7 @@ def test_status_reads_the_monitoring_password_from_the_region(estate):
 def test_a_stalled_replay_is_reported_once_a_minute_until_it_moves(monkeypatch) -> None:
     clock, lines = [0.0], []
     monkeypatch.setattr(module, "monotonic", lambda: clock[0])
-    monkeypatch.setattr(module, "print_progress", lines.append)
-    teller = ReplayProgressPrinter("west", "kubectl logs rabbitmq-0", print_progress)
+    teller = ReplayProgressPrinter("west", "kubectl logs rabbitmq-0", lines.append)
 
     def printed(second, read):
         clock[0] = second

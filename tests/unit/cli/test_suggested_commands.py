@@ -58,7 +58,7 @@ SAMPLES = {
     "stays": "3",
     "series": " --series 4.2",
     "self._command": "up",
-    "self.kind": "failback",
+    "self.scope.kind": "failback",
     "entry.command_line": "failover --to west --lost east",
     "left.command": "warren failback --to east",
     "self.command": "warren failback --to east",

@@ -15,7 +15,7 @@ from tests.unit.monitoring.metrics import DRAWN, SOURCES
 from tests.unit.monitoring.stacks import registered, stack
 from tests.unit.monitoring.test_rules import every, read
 from warren.cli.app import app
-from warren.components.dashboards import DASHBOARDS, SIDECAR_LABEL, render_dashboards
+from warren.components.dashboards import SIDECAR_LABEL, list_dashboards, render_dashboards
 from warren.components.dashboards.model import Level, Panel
 from warren.components.monitoring.model import RecordingRule
 
@@ -23,7 +23,7 @@ SCHEMA = json.loads(Path(__file__).with_name("grafana_schema.json").read_text("u
 NAMES = sorted(render_dashboards())
 
 
-PANELS = [panel for item in DASHBOARDS for panel in item.panels()]
+PANELS = [panel for item in list_dashboards() for panel in item.panels()]
 QUERIES = [query for panel in PANELS for query in panel.queries]
 
 
@@ -47,13 +47,13 @@ def test_legends_distinguish_series() -> None:
 
 
 def test_the_five_expected_dashboards_exist() -> None:
-    names = [item.name.removeprefix("warren-") for item in DASHBOARDS]
+    names = [item.name.removeprefix("warren-") for item in list_dashboards()]
     assert names == ["estate", "cluster", "queues", "links", "recovery"]
-    assert [item.name for item in DASHBOARDS if item.every_region] == ["warren-estate"]
+    assert [item.name for item in list_dashboards() if item.every_region] == ["warren-estate"]
 
 
 def test_panels_have_unique_titles_and_a_description() -> None:
-    for item in DASHBOARDS:
+    for item in list_dashboards():
         titles = [(row.title, panel.title) for row in item.rows for panel in row.panels]
         assert len(set(titles)) == len(titles)
     for panel in PANELS:
@@ -131,7 +131,7 @@ def test_panels_do_not_overlap_in_the_grid(name: str) -> None:
     assert len(set(taken)) == len(taken)
 
 
-@pytest.mark.parametrize("item", DASHBOARDS, ids=lambda item: item.name)
+@pytest.mark.parametrize("item", list_dashboards(), ids=lambda item: item.name)
 def test_every_query_is_in_its_file(item):
     shown = [panel for panel in parsed(f"{item.name}.json")["panels"] if panel["type"] != "row"]
     asked = [target["expr"] for panel in shown for target in panel["targets"]]

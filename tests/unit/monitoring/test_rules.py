@@ -12,7 +12,7 @@ from tests.monitoring.estate import scope
 from tests.unit.components.made_up_kind import KIND
 from tests.unit.monitoring.metrics import DRAWN, SOURCES, WARDEN
 from warren.components.agent import WatchedLink
-from warren.components.dashboards import DASHBOARDS
+from warren.components.dashboards import list_dashboards
 from warren.components.link_monitoring import LinkMonitoring, LinkStateProbe
 from warren.components.monitoring import (
     RegionScope,
@@ -106,7 +106,7 @@ def test_every_alert_has_a_test_case() -> None:
 
 def test_every_selector_has_a_job_label() -> None:
     """Another RabbitMQ of the same Prometheus has series of the same names."""
-    shown = [query.expr for item in DASHBOARDS for x in item.panels() for query in x.queries]
+    shown = [query.expr for item in list_dashboards() for x in item.panels() for query in x.queries]
     for expr in exprs() + shown:
         for name, labels in re.findall(r"\b(up|rabbitmq_\w+|warren_\w+)(\{[^}]*\})?", expr):
             assert "job=" in labels, f"{name} in {expr}"

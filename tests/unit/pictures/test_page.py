@@ -9,7 +9,7 @@ from xml.etree import ElementTree
 import pytest
 
 from warren.clients.prometheus import Series
-from warren.components.dashboards import DASHBOARDS
+from warren.components.dashboards import list_dashboards
 from warren.components.dashboards.model import PanelKind, Unit
 from warren.pictures.chart import render_chart
 from warren.pictures.formatting import expand_legend, format_with_unit
@@ -39,7 +39,7 @@ def known(region: str, value: float = 1.0, count: int = 1) -> RegionMetrics:
         region,
         {
             (panel.kind, query.expr): answers(panel.kind, value, count)
-            for item in DASHBOARDS
+            for item in list_dashboards()
             for panel in item.panels()
             for query in panel.queries
         },
@@ -71,7 +71,7 @@ class Tags(HTMLParser):
 
 def test_every_panel_is_there_for_every_region() -> None:
     text = made(known("east"), known("west"))
-    panels = [panel for item in DASHBOARDS for panel in item.panels()]
+    panels = [panel for item in list_dashboards() for panel in item.panels()]
     assert text.count("<h4>") == 2 * len(panels)
     assert text.count("<svg") == 2 * sum(panel.kind is PanelKind.LINES for panel in panels)
     assert "no data" not in text
@@ -92,7 +92,7 @@ def test_page_is_well_formed_and_self_contained() -> None:
 
 def test_silent_region_is_named_once_per_dashboard() -> None:
     text = made(known("east"), RegionMetrics("west", silent="its API <did> not answer"))
-    assert text.count("No figures: its API &lt;did&gt; not answer.") == len(DASHBOARDS)
+    assert text.count("No figures: its API &lt;did&gt; not answer.") == len(list_dashboards())
 
 
 def test_label_values_are_html_escaped() -> None:

@@ -110,6 +110,7 @@ def test_many_queues_share_one_warning():
 def test_only_a_stack_with_copies_is_warned_of_the_default_exchange():
     copied, federated = parse(stack_with_shape()), parse(dev())
     (caveat,) = list_caveats(copied.dr, copied.links)
+    assert "deprecated for RabbitMQ 4.3 and later" in caveat
     assert "default exchange" in caveat
     assert "only applications declare" in caveat
     assert [*list_caveats(federated.dr, federated.links), *list_warnings(federated)] == []

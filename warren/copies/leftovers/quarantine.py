@@ -11,24 +11,24 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Any
 
-from warren.clients.rabbitmq import Management
 from warren.components.outputs import StackOutputs
+from warren.copies.leftovers.declarations import (
+    bind_exchange,
+    declare_queues,
+    delete_empty_queues,
+    delete_quarantine_queues,
+    refuse_overflow,
+    refuse_readers,
+)
 from warren.copies.leftovers.queues import (
-    LONGEST,
     MOVED,
     NO_AGENT,
-    POLICY,
-    POLICY_VALUE,
-    QUEUE,
     Leftover,
     UndeliveredMessages,
     check_closed,
     expired_queue_name,
     expired_restore_route_name,
-    explain_overflow,
-    explain_policy_limits,
     find_undelivered,
-    list_readers,
     quarantine_queue_name,
     quarantine_route_name,
     restore_route_name,
@@ -38,7 +38,7 @@ from warren.copies.leftovers.reading import message_to_json, open_reader, peek_m
 from warren.copies.leftovers.shovels import Move, run_moves
 from warren.errors import WarrenError
 from warren.running.queues import delete_shovel, list_shovels
-from warren.running.region import Item, LiveRegion, api_path, list_queues, make_silent_error
+from warren.running.region import LiveRegion, api_path, list_queues
 from warren.runtime.suggestions import suggest_command
 
 GUARD_SECONDS = 5.0
@@ -151,8 +151,8 @@ class Quarantine:
         ]
         with self._region.management() as management:
             for move in moves:
-                self._refuse_readers(move.vhost, move.queue)
-                self._declare_queues(management, move.vhost, move.queue)
+                refuse_readers(self._region, move.vhost, move.queue)
+                declare_queues(self._region, management, move.vhost, move.queue)
 
         def guard() -> None:
             if time.monotonic() - self._looked >= GUARD_SECONDS:
@@ -190,16 +190,16 @@ class Quarantine:
         ]
         with self._region.management() as management:
             for item in wanted:
-                self._refuse_overflow(management, item)
+                refuse_overflow(self._region, management, item)
             for item in wanted:
                 # Shovels fail if a source queue does not exist.
-                self._declare_queues(management, item.vhost, item.queue)
-                self._bind_exchange(
-                    management, item.vhost, restore_route_name(item.queue), item.queue
+                declare_queues(self._region, management, item.vhost, item.queue)
+                bind_exchange(
+                    self._region, management, item.vhost, restore_route_name(item.queue), item.queue
                 )
         run_moves(self._region, moves, report_progress, lambda: None)
         done = self._summarize_moves(chosen, moves, back=True)
-        self._delete_empty_queues(wanted)
+        delete_empty_queues(self._region, wanted)
         return done
 
     def discard_messages(self, chosen: Sequence[Leftover]) -> list[dict[str, Any]]:
@@ -226,7 +226,7 @@ class Quarantine:
                 )
         with self._region.management() as management:
             for item in chosen:
-                _delete_quarantine_queues(management, item)
+                delete_quarantine_queues(management, item)
         return [{"name": item.name, "discarded": item.aside} for item in chosen]
 
     def peek_messages(
@@ -275,77 +275,6 @@ class Quarantine:
             f"{suggest_command(f'warren leftovers --region {self.name}')}.",
         )
 
-    def _refuse_readers(self, vhost: str, queue: str) -> None:
-        if len(queue.encode()) > LONGEST:
-            raise WarrenError(
-                f"The name of {vhost}/{queue} is too long for its quarantine queue "
-                f"({len(queue.encode())} bytes, at most {LONGEST}).",
-                "Select the other queues with --queue, and move the messages of this one with your own "
-                "shovel.",
-                2,
-            )
-        who = [
-            text
-            for name in (quarantine_queue_name(queue), expired_queue_name(queue))
-            for text in list_readers(self._document, vhost, name)
-        ]
-        if who:
-            raise WarrenError(
-                f"Applications have permissions on {quarantine_queue_name(queue)}: "
-                f"{', '.join(dict.fromkeys(who))}.",
-                f"Narrow their permissions in the stack file, and run {suggest_command('warren up')}.",
-                2,
-            )
-
-    def _refuse_overflow(self, management: Management, item: Leftover) -> None:
-        queue = management.get(api_path("queues", item.vhost, item.queue))
-        if queue is None:
-            raise WarrenError(
-                f"Queue {item.name} no longer exists in {self.name}.",
-                f"Declare it and run {suggest_command('warren up')}, or select other queues with --queue.",
-            )
-        waiting: list[Item] = [
-            management.get(api_path("queues", item.vhost, name)) or {}
-            for name in (quarantine_queue_name(item.queue), expired_queue_name(item.queue))
-        ]
-        bodies = sum(int(one.get("message_bytes") or 0) for one in waiting)
-        full = explain_overflow(item.name, queue, item.aside or 0, bodies)
-        if full is not None:
-            raise WarrenError(full, "Make room in it, or select other queues with --queue.")
-
-    def _declare_queues(self, management: Management, vhost: str, queue: str) -> None:
-        """Declares the quarantine queues of a queue, with their exchanges and bindings."""
-        management.put(api_path("policies", vhost, POLICY), POLICY_VALUE)
-        letters = {
-            "x-dead-letter-exchange": expired_queue_name(queue),
-            "x-dead-letter-strategy": "at-least-once",
-        }
-        for name, exchange, arguments in (
-            (expired_queue_name(queue), expired_queue_name(queue), QUEUE),
-            (quarantine_queue_name(queue), quarantine_route_name(queue), {**QUEUE, **letters}),
-        ):
-            value = {"durable": True, "auto_delete": False, "arguments": arguments}
-            management.put(api_path("queues", vhost, name), value)
-            self._bind_exchange(management, vhost, exchange, name)
-        for name in (quarantine_queue_name(queue), expired_queue_name(queue)):
-            eaten = explain_policy_limits(
-                self.name, management.get(api_path("queues", vhost, name)) or {}
-            )
-            if eaten is not None:
-                raise WarrenError(eaten, "Narrow the policy's pattern, then run the command again.")
-
-    def _bind_exchange(self, management: Management, vhost: str, exchange: str, queue: str) -> None:
-        """Declares an exchange for a queue, and verifies the binding: an exchange confirms messages that it
-        cannot route, and drops them."""
-        value = {"type": "fanout", "durable": True, "auto_delete": False, "arguments": {}}
-        management.put(api_path("exchanges", vhost, exchange), value)
-        between = api_path("bindings", vhost, "e", exchange, "q", queue)
-        if not management.get(between):
-            management.post(between, {"routing_key": "", "arguments": {}})
-            if not management.get(between):
-                why = f"the binding of exchange {exchange} to {queue} is missing after its declaration"
-                raise make_silent_error(self.name, why)
-
     def _summarize_moves(
         self, chosen: Sequence[Leftover], moves: Sequence[Move], *, back: bool
     ) -> list[dict[str, Any]]:
@@ -372,37 +301,3 @@ class Quarantine:
                 }
             )
         return found
-
-    def _delete_empty_queues(self, wanted: Sequence[Leftover]) -> None:
-        """Deletes empty quarantine queues. Reads from them to be sure, since counts are some seconds old."""
-        with open_reader(self._region, {item.vhost for item in wanted}) as management:
-            empty = [
-                item
-                for item in wanted
-                if not peek_messages(management, item.vhost, quarantine_queue_name(item.queue), 1)
-                and not peek_messages(management, item.vhost, expired_queue_name(item.queue), 1)
-            ]
-        with self._region.management() as management:
-            moving = list_shovels(management)
-            for item in empty:
-                if (item.vhost, quarantine_route_name(item.queue)) not in moving:
-                    _delete_quarantine_queues(management, item)
-
-
-def _delete_quarantine_queues(management: Management, item: Leftover) -> None:
-    """Deletes the quarantine queues of a queue, and after the last of a vhost the policy."""
-    # The exchanges first: publishing to a missing exchange is an error, to an unbound one a silent loss.
-    for kind, name in (
-        ("exchanges", quarantine_route_name(item.queue)),
-        ("exchanges", restore_route_name(item.queue)),
-        ("queues", quarantine_queue_name(item.queue)),
-        ("exchanges", expired_queue_name(item.queue)),
-        ("queues", expired_queue_name(item.queue)),
-    ):
-        management.delete(api_path(kind, item.vhost, name))
-    rest = management.get(f"{api_path('queues', item.vhost)}?disable_stats=true") or []
-    if not any(
-        str(one["name"]).startswith((quarantine_queue_name(""), expired_queue_name("")))
-        for one in rest
-    ):
-        management.delete(api_path("policies", item.vhost, POLICY))

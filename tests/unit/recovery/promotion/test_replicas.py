@@ -6,18 +6,26 @@ from pathlib import Path
 
 import pytest
 
+from tests.support.words import COPY_WORDS
 from tests.unit.recovery.estate import KNOWN
 from tests.unit.recovery.places import Place, answering, killed, quiet, steps_of
 from warren.components.link_monitoring import LinkMonitoring
 from warren.components.outputs import LinkOutputs
 from warren.errors import WarrenError
 from warren.recovery.detection.replicas import describe_notices
+from warren.recovery.detection.unprotected import UnprotectedQueue
 from warren.recovery.promotion import handover
 from warren.recovery.promotion.design import assess_readiness
 from warren.recovery.promotion.failover import Failover
 from warren.recovery.promotion.switchover import Switchover
-from warren.recovery.promotion.text import format_failover_plan, format_switchover_plan
+from warren.recovery.promotion.text import (
+    format_failover_plan,
+    format_failover_result,
+    format_switchover_plan,
+    format_switchover_result,
+)
 from warren.status.links import assess_link
+from warren.status.unprotected import describe_inventories
 
 LINKS = [
     LinkOutputs(
@@ -235,3 +243,47 @@ def test_a_notice_says_only_what_was_counted(notice, said):
     west.replica["notices"] = [empty | notice, empty | {"kind": "of a later release"}]
     (sentence,) = describe_notices(LINKS, {"west": west.state})
     assert sentence.endswith(said)
+
+
+def test_a_failover_from_a_replica_says_nothing_of_copies(places):
+    failover, said = Failover(REPLICATED, "west", "east", Path()), []
+    procedure = failover.plan(failover.run_preflight(), 1500, order=True)
+    result = procedure.run(said.append, said.append)
+    said += [
+        format_failover_plan(procedure),
+        format_failover_result(result),
+        result.summary,
+        procedure.describe_done(),
+    ]
+    assert COPY_WORDS.findall(" ".join(said)) == []
+
+
+def test_a_switchover_from_a_replica_says_nothing_of_copies(places):
+    switchover, said = Switchover(REPLICATED, "west", Path()), []
+    preflight = replace(
+        switchover.run_preflight(), unprotected=[UnprotectedQueue("shop/old", "classic", 3)]
+    )
+    procedure = switchover.plan(preflight, 100)
+    result = procedure.run(said.append, said.append)
+    said += [
+        format_switchover_plan(procedure),
+        format_switchover_result(result, "east"),
+        result.summary,
+    ]
+    assert COPY_WORDS.findall(" ".join(said)) == []
+    assert "dr.replicate" not in " ".join(said)
+
+
+def test_status_does_not_advise_the_replication_to_a_stack_that_has_it(places):
+    queues = [
+        {"vhost": "shop", "queue": name, "reason": "classic", "messages": count, "unexamined": 0}
+        for name, count in (("full", 3), ("empty", 0))
+    ]
+    states = {name: place.state for name, place in places.items()}
+    states["east"]["inventory"] = {"west": {"at": 1, "queues": queues, "more": []}}
+    ready = assess_readiness("west", "east", LINKS, states)
+    assert ready is not None
+    said = " ".join([*ready.reasons, *describe_inventories(["east"], [], LINKS, states)])
+    assert "unprotected: shop/full: 3 messages" in said
+    assert COPY_WORDS.findall(said) == []
+    assert "dr.replicate" not in said
