@@ -40,7 +40,7 @@ class Replicated(Roles):
         }
         config["warren:dr"]["exclude"] = [{"vhost": VHOST, "queues": "^local[.]"}]
         config["warren:topology"] = {
-            "vhosts": {VHOST: {}},
+            "vhosts": {VHOST: {"convert_classic_queues": True}},
             "users": {USER: {"role": "application", "permissions": {VHOST: EVERYTHING}}},
         }
 

@@ -27,21 +27,30 @@ SOURCE = Path(__file__).with_name("frameworks")
 JAVA = ("java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", "jars/*:.", "Applications")
 COMMANDS = {
     "tutorial": ("venv/bin/python", "tutorial.py"),
-    "celery": ("venv/bin/python", "celery_tasks.py"),
+    "celery": ("venv/bin/python", "celery_tasks.py", "quorum"),
+    "celery-priorities": ("venv/bin/python", "celery_tasks.py", "priorities"),
     "dramatiq": ("venv/bin/python", "dramatiq_actors.py"),
+    "faststream": ("venv/bin/python", "faststream_app.py"),
     "mqtt": ("venv/bin/python", "mqtt_device.py"),
     "node": ("node", "node_client.js"),
+    "nest": ("node", "nest_service.mjs"),
     "spring": (*JAVA, "spring"),
     "amqp10": (*JAVA, "amqp10"),
+    "symfony": ("php", "symfony_messenger.php"),
 }
+PHP_PACKAGES = ("php-cli", "php-amqp", "php-symfony-amqp-messenger", "php-symfony-event-dispatcher")
 COUNT = 20
 
 
 @pytest.fixture(scope="module")
 def installed() -> Path:
     """A directory with the applications and their libraries from the registries, kept for the next run."""
-    if missing := [tool for tool in ("npm", "mvn", "javac") if shutil.which(tool) is None]:
+    if missing := [tool for tool in ("npm", "mvn", "javac", "dpkg") if shutil.which(tool) is None]:
         pytest.skip(f"skipped: the frameworks need {', '.join(missing)} on PATH")
+    if subprocess.run(
+        ["dpkg", "--status", *PHP_PACKAGES], capture_output=True, check=False
+    ).returncode:
+        pytest.skip(f"skipped: the frameworks need Debian's {', '.join(PHP_PACKAGES)}")
     files = sorted(file for file in SOURCE.iterdir() if file.is_file())
     digest = hashlib.sha256(b"".join(file.read_bytes() for file in files)).hexdigest()[:16]
     directory = cache_root() / f"frameworks-{digest}"
@@ -125,8 +134,11 @@ class Applications:
 
 def test_no_framework_loses_a_confirmed_message(stack, installed, tmp_path):
     applications = Applications(stack, installed, tmp_path)
-    with applications.working("east", ["mqtt", "celery"]) as wait_until:
+    classic = ["celery-priorities", "dramatiq", "faststream", "nest", "symfony"]
+    with applications.working("east", ["mqtt", "celery", *classic]) as wait_until:
         wait_until(lambda: applications.read("mqtt", "subscribed"))
+        applications.publish("east", "steady", classic)
+        wait_until(lambda: not applications.list_missing())
         applications.publish("east", "retried", ["celery"])
         wait_until(lambda: len(applications.read("celery", "failed")) == COUNT)
     applications.publish("east", "replicated")

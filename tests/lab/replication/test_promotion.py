@@ -154,7 +154,7 @@ def test_the_tail_of_a_lost_region_is_restored_by_itself_and_nothing_comes_twice
 def test_queues_that_are_not_replicated_are_named_and_keep_their_messages(stack):
     with stack.channel("east") as channel:
         channel.queue_declare("local.cache", durable=True, arguments=QUORUM)
-        channel.queue_declare("old", durable=True, arguments={"x-queue-type": "classic"})
+        channel.queue_declare("old", durable=True, arguments={"x-overflow": "reject-publish-dlx"})
         publish(channel, "local.cache", make_bodies("kept", 3))
         publish(channel, "old", make_bodies("kept", 4))
 

@@ -1,4 +1,7 @@
-"""Celery with quorum queues. Each task fails once, and waits for its retry in Celery's delay queues."""
+"""Celery with `priorities` or with `quorum` queues, as the first argument says.
+
+Each task fails once. Its retry waits in the worker, or with quorum queues in Celery's delay queues.
+"""
 
 import ssl
 import sys
@@ -6,14 +9,17 @@ import sys
 from celery import Celery
 from ledger import CA, URL, record
 
+kind, *identities = sys.argv[1:]
 app = Celery("celery_tasks", broker=URL)
 app.conf.update(
     broker_use_ssl={"ca_certs": CA, "cert_reqs": ssl.CERT_REQUIRED},
     broker_transport_options={"confirm_publish": True},
-    task_default_queue_type="quorum",
-    task_default_exchange_type="topic",
     task_acks_late=True,
 )
+if kind == "priorities":
+    app.conf.update(task_default_queue="ranked", task_queue_max_priority=10)
+else:
+    app.conf.update(task_default_queue_type="quorum", task_default_exchange_type="topic")
 
 
 @app.task(bind=True, name="work")
@@ -25,8 +31,10 @@ def work(self, identity):
 
 
 if __name__ == "__main__":
-    for identity in sys.argv[1:]:
-        work.delay(identity)
+    for number, identity in enumerate(identities):
+        work.apply_async([identity], priority=number % 10)
         record("confirmed", identity)
-    if not sys.argv[1:]:
-        app.worker_main(["worker", "--pool", "solo", "--without-mingle", "--without-gossip"])
+    if not identities:
+        app.worker_main(
+            ["worker", "--pool", "solo", "-n", kind, "--without-mingle", "--without-gossip"]
+        )

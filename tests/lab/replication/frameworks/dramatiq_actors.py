@@ -1,4 +1,4 @@
-"""Dramatiq, whose queues get the vhost's default type."""
+"""Dramatiq with priorities and delays."""
 
 import sys
 import threading
@@ -15,6 +15,7 @@ broker = RabbitmqBroker(
     credentials=pika.PlainCredentials("app", PASSWORD),
     ssl_options=pika.SSLOptions(tls(), HOST),
     confirm_delivery=True,
+    max_priority=10,
 )
 dramatiq.set_broker(broker)
 
@@ -25,7 +26,9 @@ def work(identity):
 
 
 for number, identity in enumerate(sys.argv[1:]):
-    work.send_with_options(args=(identity,), delay=1000 if number % 2 else None)
+    work.send_with_options(
+        args=(identity,), delay=1000 if number % 2 else None, broker_priority=number % 10
+    )
     record("confirmed", identity)
 if not sys.argv[1:]:
     dramatiq.Worker(broker, worker_threads=1).start()

@@ -8,7 +8,7 @@ from ledger import HOST, URL, record, tls
 parameters = pika.URLParameters(URL)
 parameters.ssl_options = pika.SSLOptions(tls(), HOST)
 channel = pika.BlockingConnection(parameters).channel()
-channel.queue_declare(queue="task_queue", durable=True, arguments={"x-queue-type": "quorum"})
+channel.queue_declare(queue="task_queue", durable=True)
 channel.exchange_declare(exchange="topic_logs", exchange_type="topic")
 channel.queue_bind(exchange="topic_logs", queue="task_queue", routing_key="kern.*")
 
