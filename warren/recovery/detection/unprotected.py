@@ -200,7 +200,8 @@ def list_notes(inventory: Inventory, source: str, standby: str) -> Iterator[str]
 def suggest_protection(*, is_replicated: bool) -> str:
     """Returns the remedy for messages that a failover would not carry."""
     remedy = (
-        "Make classic queues quorum queues (docs/disaster-recovery.md#messages-that-no-standby-has)"
+        "Make classic queues quorum queues: write convert_classic_queues: true for their vhost. Existing "
+        "ones keep their type until they are drained and deleted (docs/frameworks.md)"
     )
     if is_replicated:
         return remedy
