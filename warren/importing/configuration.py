@@ -75,7 +75,7 @@ _LEFT_OUT_REASONS: Mapping[str, str] = {
     "log.syslog": "brokers log to the console only",
     "log.exchange": "brokers log to the console only",
     "queue_master_locator": "it is deprecated; write broker.configuration.queue_leader_locator",
-    "default_queue_type": "write default_queue_type for a vhost under topology.vhosts",
+    "default_queue_type": "each vhost has its own default_queue_type under topology.vhosts",
 }
 """Why a key and all keys below it are left out, and what to write instead."""
 

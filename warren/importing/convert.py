@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Mapping
+from collections.abc import Generator, Mapping
+from contextlib import contextmanager
+from copy import deepcopy
 from dataclasses import dataclass
 from typing import Any
 
@@ -19,7 +21,7 @@ from warren.importing import applications, configuration, definitions, files, in
 from warren.importing.invalid_settings import drop_invalid_settings
 from warren.importing.logins import PRIVATE_RANGES
 from warren.importing.notes import Notes
-from warren.importing.queues import RELAXED_REDECLARATION_KEY
+from warren.importing.queues import MASTER_LOCATOR, RELAXED_REDECLARATION_KEY
 from warren.importing.series_defaults import drop_global_qos_permit, keep_old_defaults
 from warren.importing.source import ImportSource
 from warren.importing.users import Credential
@@ -65,41 +67,28 @@ def convert_to_stack(
     files.load_definitions(source, notes)
     mqtt.drop_sessions(source, notes)
     broker = configuration.convert_rabbitmq_conf(source, notes)
-    topology, secrets = definitions.convert_topology(source.definitions, notes, source.clusters)
-    vhosts = topology.get("vhosts", {})
-    _add_topology_requirements(vhosts, broker, notes)
-    _raise_small_storage(broker, notes)
-    _drop_service_type(broker, target, notes)
-    values, remarks = build_base_settings(target, broker, source.storage_class, PRIVATE_RANGES)
-    for loc, texts in remarks.items():
-        for remark in texts:
-            notes.add_change(loc, remark)
-    drop_global_qos_permit(values["broker"], notes)
-    keep_old_defaults(source.version, values["broker"], notes)
-    applications.note_application_needs(topology, notes)
-    if source.management:
-        ingress.add_ingress_to_regions(source.management, values, notes)
-    if topology:
-        values["topology"] = {key: value for key, value in topology.items() if value}
-    if source.clusters.settings:
-        values["external"] = source.clusters.settings
-    if source.migrate_from:
-        values["migration"] = {"from": source.migrate_from}
-    sizes = f"{_count_objects(values)['queues']} queues and {_count_objects(values)['bindings']} bindings"
-    if has_more_values(values, yaml_file.MAX_VALUES):
-        raise standby.too_large_error(
-            f"{sizes} exceed the {yaml_file.MAX_VALUES} values of a stack file."
+    # The topology decides whether queues can be replicated, and that decides their types.
+    has_plugin, noted, clusters = (
+        len(target.contexts) > 1,
+        len(notes.entries),
+        deepcopy(source.clusters),
+    )
+    while True:
+        topology, secrets = definitions.convert_topology(
+            source.definitions,
+            notes,
+            source.clusters,
+            source.configuration.get("default_queue_type"),
+            has_plugin=has_plugin,
         )
-    # First without links, whose rules would remove what the standby can't copy or fence.
-    values["dr"].pop("shape", None)
-    values["dr"].pop("replicate", None)
-    drop_invalid_settings(values, stack, notes)
-    settings = parse(values, stack)
-    standby.restrict_feeders_to_primary(values, settings, notes)
-    obstacles = standby.find_replication_obstacles(values, settings, stack)
-    values["dr"] |= standby.choose_dr_settings(settings, notes, replicated=not obstacles)
-    if values["dr"].get("shape") == "active-passive" and obstacles:
-        drop_invalid_settings(values, stack, notes)
+        values = _assemble_values(source, target, topology, deepcopy(broker), notes)
+        with _without_conversion(topology):
+            obstacles = _add_dr_settings(values, stack, notes)
+            is_settled = not (has_plugin and obstacles) or parse(values, stack).dr.replicates_queues
+        if is_settled:
+            break
+        has_plugin, source.clusters = False, clusters
+        del notes.entries[noted:]
     final = parse(values, stack)
     outcome = "standby copies too" if final.dr.replicates_queues else "queues are not replicated"
     for obstacle in obstacles:
@@ -107,7 +96,7 @@ def convert_to_stack(
     text = stack_text.format_stack_file(values, notes.comments_by_path(), head)
     if len(text.encode()) > yaml_file.MAX_BYTES:
         raise standby.too_large_error(
-            f"{sizes} exceed the {yaml_file.MAX_BYTES} bytes of a stack file."
+            f"{_describe_size(values)} exceed the {yaml_file.MAX_BYTES} bytes of a stack file."
         )
     users = values.get("topology", {}).get("users", {})
     logins = values["broker"].get("authentication", {}).get("secrets", ())
@@ -121,6 +110,73 @@ def convert_to_stack(
         protection,
         standby.describe_protection(final, protection, obstacles),
     )
+
+
+def _assemble_values(
+    source: ImportSource, target: NewStackOptions, topology: Item, broker: Item, notes: Notes
+) -> Item:
+    """Returns the stack's values, not yet validated."""
+    vhosts = topology.get("vhosts", {})
+    _add_topology_requirements(vhosts, broker, notes)
+    _permit_master_locator(source, vhosts, broker, notes)
+    _raise_small_storage(broker, notes)
+    _drop_service_type(broker, target, notes)
+    values, remarks = build_base_settings(target, broker, source.storage_class, PRIVATE_RANGES)
+    for loc, texts in remarks.items():
+        for remark in texts:
+            notes.add_change(loc, remark)
+    drop_global_qos_permit(values["broker"], notes)
+    keep_old_defaults(source.version, values["broker"], notes)
+    applications.note_application_needs(topology, notes)
+    if source.management:
+        ingress.add_ingress_to_regions(deepcopy(source.management), values, notes)
+    if topology:
+        values["topology"] = {key: value for key, value in topology.items() if value}
+    if source.clusters.settings:
+        values["external"] = source.clusters.settings
+    if source.migrate_from:
+        values["migration"] = {"from": source.migrate_from}
+    if has_more_values(values, yaml_file.MAX_VALUES):
+        raise standby.too_large_error(
+            f"{_describe_size(values)} exceed the {yaml_file.MAX_VALUES} values of a stack file."
+        )
+    return values
+
+
+def _add_dr_settings(values: Item, stack: str, notes: Notes) -> list[str]:
+    """Drops invalid values and chooses what standbys get. Returns why queues can't be replicated."""
+    # First without links, whose rules would remove what the standby can't copy or fence.
+    values["dr"].pop("shape", None)
+    values["dr"].pop("replicate", None)
+    drop_invalid_settings(values, stack, notes)
+    settings = parse(values, stack)
+    standby.restrict_feeders_to_primary(values, settings, notes)
+    obstacles = standby.find_replication_obstacles(values, settings, stack)
+    values["dr"] |= standby.choose_dr_settings(settings, notes, replicated=not obstacles)
+    if values["dr"].get("shape") == "active-passive" and obstacles:
+        drop_invalid_settings(values, stack, notes)
+    return obstacles
+
+
+@contextmanager
+def _without_conversion(topology: Item) -> Generator[None]:
+    """Turns off, for a while, the keys that are invalid until `dr.replicate` is chosen."""
+    defaults = {"convert_classic_queues": False, "converted": False, "max_priority": None}
+    chosen = [
+        (item, key, item[key])
+        for vhost in topology.get("vhosts", {}).values()
+        for item in (vhost, *vhost.get("queues", {}).values())
+        for key in defaults.keys() & item.keys()
+    ]
+    for item, key, _ in chosen:
+        item[key] = defaults[key]
+    yield
+    for item, key, value in chosen:
+        item[key] = value
+
+
+def _describe_size(values: Item) -> str:
+    return "{queues} queues and {bindings} bindings".format_map(_count_objects(values))
 
 
 def _count_objects(values: Item) -> dict[str, int]:
@@ -150,6 +206,23 @@ def _add_topology_requirements(vhosts: Mapping[str, Item], broker: Item, notes: 
         plugin for kind in kinds if (plugin := find_missing_exchange_plugin(kind, default))
     }:
         broker["plugins"] = sorted({*broker.get("plugins", ()), *needed})
+
+
+def _permit_master_locator(
+    source: ImportSource, vhosts: Mapping[str, Item], broker: Item, notes: Notes
+) -> None:
+    """Permits the deprecated argument, unless the plugin drops it from all declarations that have it."""
+    if any(
+        "converted" not in vhosts[item.get("vhost", "/")]["queues"][item["name"]]
+        for item in definitions.section_items(source.definitions, "queues")
+        if MASTER_LOCATOR in item.get("arguments", ())
+    ):
+        key = "deprecated_features.permit.queue_master_locator"
+        broker.setdefault("configuration", {}).setdefault("additional", {})[key] = True
+        notes.add_change(
+            ("broker", "configuration", "additional", key),
+            f"RabbitMQ 4.3 refuses {MASTER_LOCATOR} without it",
+        )
 
 
 def _raise_small_storage(broker: Item, notes: Notes) -> None:

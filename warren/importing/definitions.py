@@ -10,7 +10,7 @@ from warren.errors import WarrenError
 from warren.importing import external
 from warren.importing.notes import Notes
 from warren.importing.policies import convert_policies
-from warren.importing.queues import convert_queue, is_classic_default_needed
+from warren.importing.queues import choose_queue_defaults, convert_queues
 from warren.importing.references import declare_missing_exchanges
 from warren.importing.users import Credential, convert_limits, convert_users, parse_tags
 
@@ -42,19 +42,26 @@ def section_items(document: Mapping[str, Any], section: str) -> Iterator[Item]:
 
 
 def convert_topology(
-    document: Mapping[str, Any], notes: Notes, clusters: external.ExternalClusters | None = None
+    document: Mapping[str, Any],
+    notes: Notes,
+    clusters: external.ExternalClusters,
+    default_type: str | None,
+    *,
+    has_plugin: bool,
 ) -> tuple[Item, dict[str, Credential]]:
     """Returns the settings under `warren:topology`, and the users' credentials by name.
 
     Args:
         document: definitions of a cluster, or of one vhost; the latter become those of the vhost `/`.
         clusters: collects the external clusters that shovels and upstreams connect to.
+        default_type: the `default_queue_type` of rabbitmq.conf.
+        has_plugin: whether the brokers will have the plugin that replicates and converts queues.
     """
-    clusters = clusters or external.ExternalClusters()
     _note_unexpected_content(document, notes)
     old = str(document.get("rabbitmq_version") or document.get("rabbit_version") or "")
     vhosts: dict[str, Item] = {
-        str(item.get("name")): {} for item in section_items(document, "vhosts")
+        str(item.get("name")): _convert_vhost_metadata(item)
+        for item in section_items(document, "vhosts")
     }
     for section in ("exchanges", "queues", "bindings", "policies", "permissions", "parameters"):
         for item in section_items(document, section):
@@ -66,27 +73,19 @@ def convert_topology(
     for name, vhost in vhosts.items():
         sections = {section: grouped.get(name, []) for section, grouped in by_vhost.items()}
         loc = ("topology", "vhosts", name)
+        kind = vhost.pop("default_queue_type", default_type)
+        vhost.update(
+            choose_queue_defaults(kind, sections["queues"], loc, notes, has_plugin=has_plugin)
+        )
         if exchanges := {
             str(item.get("name")): _convert_exchange(item)
             for item in sections["exchanges"]
             if item["name"] not in ("", *BUILT_IN_EXCHANGE_TYPES)
         }:
             vhost["exchanges"] = exchanges
-        converted: list[str] = []
-        if queues := {
-            str(item.get("name")): convert_queue(
-                item, (*loc, "queues", str(item.get("name"))), notes, converted
-            )
-            for item in sections["queues"]
-        }:
+        queues, converted = convert_queues(sections, (*loc, "queues"), notes, has_plugin=has_plugin)
+        if queues:
             vhost["queues"] = queues
-            if is_classic_default_needed(sections["queues"], queues):
-                vhost["default_queue_type"] = "classic"
-                notes.add_change(
-                    (*loc, "default_queue_type"),
-                    "some applications declare classic queues without a type, and RabbitMQ compares the "
-                    "types",
-                )
         if bindings := [
             _convert_binding(item) for item in sections["bindings"] if item.get("source")
         ]:
@@ -100,10 +99,12 @@ def convert_topology(
             external.rewrite_federation_keys(x, sections["parameters"], upstreams, notes)
             for x in sections["policies"]
         ]
-        vhost.update(convert_policies(given, sections["parameters"], converted, loc, queues, notes))
+        vhost.update(
+            convert_policies(
+                given, sections["parameters"], converted, loc, queues, notes, has_plugin=has_plugin
+            )
+        )
         _note_unsupported_parameters(sections["parameters"], name, notes)
-    for item in section_items(document, "vhosts"):
-        _add_vhost_metadata(vhosts[str(item.get("name"))], item, notes)
     for name, vhost in vhosts.items():
         _add_vhost_limits(vhost, by_vhost["parameters"].get(name, []))
         declare_missing_exchanges(name, vhost, notes)
@@ -197,25 +198,20 @@ def _convert_binding(item: Item) -> Item:
         to: item.get("destination"),
         "routing_key": item.get("routing_key", ""),
     }
-    return settings | ({"arguments": item["arguments"]} if item.get("arguments") else {})
+    return settings | ({"arguments": dict(item["arguments"])} if item.get("arguments") else {})
 
 
-def _add_vhost_metadata(vhost: Item, item: Item, notes: Notes) -> None:
-    """Adds a vhost's description, tags and default queue type. Older exports have them outside `metadata`."""
+def _convert_vhost_metadata(item: Item) -> Item:
+    """Returns a vhost's description, tags and default queue type. Old exports have them beside `metadata`."""
+    vhost: Item = {}
     metadata = {**item, **(item.get("metadata") or {})}
     if metadata.get("description"):
         vhost["description"] = metadata["description"]
     if metadata.get("tags"):
         vhost["tags"] = parse_tags(metadata["tags"])
-    kind = metadata.get("default_queue_type")
-    if kind == "stream":
-        vhost.setdefault("default_queue_type", kind)
-    elif kind != "quorum" and "default_queue_type" not in vhost:
-        notes.add_change(
-            ("topology", "vhosts", item["name"]),
-            "new durable queues without a type are quorum queues; default_queue_type: classic undoes "
-            "that, but classic queues are not replicated",
-        )
+    if metadata.get("default_queue_type") in ("classic", "quorum", "stream"):
+        vhost["default_queue_type"] = metadata["default_queue_type"]
+    return vhost
 
 
 def _add_vhost_limits(vhost: Item, parameters: list[Item]) -> None:

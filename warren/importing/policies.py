@@ -21,11 +21,30 @@ Item = dict[str, Any]
 
 _MAX_PRIORITY = 99
 
+_APPLY_TO_CLASSIC = ("all", "queues", "classic_queues")
+
 NO_DELIVERY_LIMIT_POLICY = "no-delivery-limit"
 """Name of the policy for queues that no other policy matches."""
 
 _OBSOLETE_KEYS = ("queue-mode", "queue-version", "queue-master-locator")
 """Keys that no longer change anything in RabbitMQ 4, where all queues are on disk."""
+
+
+def find_classic_policy_keys(
+    policies: Sequence[Item], parameters: Sequence[Item], queues: Collection[str]
+) -> dict[str, Item]:
+    """Returns by queue the keys of the exported policy and operator policy that apply if it is classic."""
+    operators = [item["value"] for item in parameters if item["component"] == "operator_policy"]
+    own, imposed = (
+        {
+            name: item["definition"]
+            for item in sorted(items, key=lambda item: item.get("priority", 0))
+            if (item.get("apply-to") or "all") in _APPLY_TO_CLASSIC
+            for name in _matching_names(item["pattern"] or ".*", queues)
+        }
+        for items in (policies, operators)
+    )
+    return {name: own.get(name, {}) | imposed.get(name, {}) for name in own | imposed}
 
 
 def convert_policies(
@@ -35,6 +54,8 @@ def convert_policies(
     loc: Loc,
     queues: Collection[str],
     notes: Notes,
+    *,
+    has_plugin: bool,
 ) -> Item:
     """Returns a vhost's settings `policies` and `operator_policies`.
 
@@ -51,12 +72,16 @@ def convert_policies(
             policy := _convert_policy({**item["value"], "name": item["name"]}, policy_loc, notes)
         ):
             operators[item["name"]] = policy
+            if policy["apply_to"] == "classic_queues" and (has_plugin or converted):
+                notes.add_change(
+                    policy_loc, "does not apply to the classic queues that become quorum queues"
+                )
             if _matching_names(policy["pattern"], LINK_OBJECT_EXAMPLES):
                 policy["pattern"] = exclude_link_queues(policy["pattern"])
                 notes.add_change(policy_loc, "a narrower pattern, without the queues of links")
     _renumber_priorities(operators, (), (*loc, "operator_policies"), notes)
     user_policies = _convert_policies_and_lift_delivery_limit(
-        vhost_policies, converted, queues, (*loc, "policies"), notes
+        vhost_policies, converted, queues, (*loc, "policies"), notes, has_plugin=has_plugin
     )
     return {
         key: settings
@@ -71,6 +96,8 @@ def _convert_policies_and_lift_delivery_limit(
     queues: Collection[str],
     loc: Loc,
     notes: Notes,
+    *,
+    has_plugin: bool,
 ) -> dict[str, Item]:
     """Converts policies, and adds those that keep converted queues from dropping a message after 20
     redeliveries.
@@ -95,11 +122,16 @@ def _convert_policies_and_lift_delivery_limit(
                 "matched",
             )
         definition = policy["definition"] if policy else {}
-        if "delivery-limit" in definition or not _matching_names(pattern, converted):
+        is_for_later_queues = (
+            has_plugin and applied == "classic_queues" and not _matching_names(pattern, queues)
+        )
+        if "delivery-limit" in definition or not (
+            is_for_later_queues or _matching_names(pattern, converted)
+        ):
             continue
         if applied == "quorum_queues":
             definition["delivery-limit"] = -1
-        elif applied in ("all", "queues", "classic_queues"):
+        elif applied in _APPLY_TO_CLASSIC:
             # Also for a policy with no key left: it kept those of lower priority from its queues.
             settings[f"{name} (quorum)"] = _no_delivery_limit_policy(
                 pattern, item.get("priority", 0), definition

@@ -36,7 +36,7 @@ _REPLICATED = {"shape": "active-passive", "replicate": "queues"}
 _RETAINED = "retained MQTT messages, which stay on the broker that got them: publish them again"
 
 _CLASSIC = (
-    "classic queues that applications declare: `warren status` names them (docs/frameworks.md)"
+    "classic queues that applications declare as exclusive or auto-delete (docs/frameworks.md)"
 )
 
 
@@ -132,7 +132,7 @@ def describe_protection(settings: Settings, verdict: Protection, obstacles: Sequ
         for vhost, queues in verdict.protected.items()
     ]
     if dr.replicates_queues:
-        sentences.append("quorum queues and streams that applications declare")
+        sentences.append("durable queues and streams that applications declare")
     lines += [f"  {_format_sentence(text)}" for text in sentences or ["no queue"]]
     sentences = [
         *(gap.describe() for gap in verdict.gaps),

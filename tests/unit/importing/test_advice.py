@@ -38,7 +38,13 @@ EDITS = {
     "add the host names": {"broker/certificate/names": ["mq.example.com"]},
     "remove the key to use it": {"topology/limits": None},
     "write topology.vhosts and topology.users": {SHOP: {}, "topology/users/app/role": "producer"},
-    "default_queue_type: classic undoes that": {f"{SHOP}/default_queue_type": "classic"},
+    "Use type: quorum, without the arguments": {f"{SHOP}/queues/archive": {"type": "quorum"}},
+    "With dr.replicate: queues, the vhost's convert_classic_queues": {
+        "broker/image": "rabbitmq:4.3-management",
+        "broker/version": "4.3",
+        "dr/replicate": "queues",
+        f"{SHOP}/convert_classic_queues": True,
+    },
     "write 100000": {f"{SHOP}/policies/no-delivery-limit/definition/delivery-limit": 100000},
     "make them durable": {f"{PIDBOX}/durable": True},
     "Use a quorum queue": {PIDBOX: {"type": "quorum"}},
@@ -50,7 +56,12 @@ EDITS = {
         f"{SHOP}/bindings": [{"exchange": "submit-order_delay", "to_exchange": "submit-order"}],
     },
     "Add a binding from an exchange": {
-        f"{SHOP}/bindings": [{"exchange": "orders", "queue": "mail"}]
+        f"{SHOP}/exchanges/orders/type": "topic",
+        f"{SHOP}/bindings": [{"exchange": "orders", "queue": "mail"}],
+    },
+    "or a declared exchange with a bound queue": {
+        f"{SHOP}/exchanges/orders/type": "topic",
+        f"{SHOP}/bindings": [{"exchange": "orders", "queue": "mail"}],
     },
     "comment this one out": {f"{SHOP}/upstreams": None},
     "with the policies that name it": {f"{SHOP}/policies/fed": None},
@@ -98,9 +109,12 @@ def apply_edits(values, edits):
                 "celery-global-qos.json",
                 "claim-template.yaml",
                 "cluster-alone.yaml",
+                "delay-queue-that-expires.json",
+                "export-4.1-priority.json",
                 "external-secret.yaml",
                 "federated-dr.json",
                 "masstransit-redelivery.json",
+                "master-locator.json",
                 "metrics-port.yaml",
                 "mqtt-sessions.json",
                 "own-chart.yaml",
@@ -108,6 +122,7 @@ def apply_edits(values, edits):
             )
         ),
         ("federated-dr.json", OLD_SERIES),
+        ("one-lazy-queue.json", OLD_SERIES),
     ],
 )
 def test_no_advice_of_a_report_is_refused(file, target):

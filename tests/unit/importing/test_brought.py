@@ -185,7 +185,10 @@ def test_values_of_cloudpirates_are_read():
 
 def test_unloaded_chart_definitions_are_reported(write):
     found = Import(write({**VALUES, "definitions": {"queues": [{"name": "work"}]}}))
-    assert (found.vhosts, [*found.left_out]) == ({"/": {}}, ["definitions"])
+    assert (found.vhosts, [*found.left_out]) == (
+        {"/": {"convert_classic_queues": True}},
+        ["definitions"],
+    )
 
 
 def test_unknown_chart_key_is_reported(write):

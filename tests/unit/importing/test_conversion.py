@@ -57,7 +57,6 @@ def policy(name, priority, definition, applied="all"):
         ([policy("ttl", 0, {"message-ttl": 5}), policy("ha", 1, {"ha-mode": "all"})], {}),
         ([policy("a", 0, {"max-length": 1}), policy("b", 0, {"expires": 2})], {"expires": 2}),
         ([policy("a", -5, {"max-length": 1}, "classic_queues")], {"max-length": 1}),
-        ([policy("a", 0, {"overflow": "reject-publish-dlx"})], {"overflow": "reject-publish"}),
     ],
 )
 def test_a_converted_queue_keeps_the_policy_that_applied(policies, effective):

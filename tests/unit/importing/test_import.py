@@ -50,8 +50,7 @@ def test_definitions_become_a_topology(tmp_path):
     settings, answer = imported(tmp_path, FILES / "definitions-3.13.json", *REGIONS)
     shop = settings.topology.vhosts["shop"]
     assert {name: queue.type for name, queue in shop.queues.items()} == {
-        **dict.fromkeys(("orders", "archive"), "quorum"),
-        "urgent": "classic",
+        **dict.fromkeys(("orders", "archive", "urgent"), "quorum"),
         "log": "stream",
     }
     # Applications declare their queues with the arguments that they had.

@@ -20,7 +20,8 @@ BROUGHT = FILES.with_name("brought")
     [
         ("celery-default.json", ["celery"], {}),
         ("retry-into-work-exchange.json", ["delay_messages__60000_delay", "messages"], {}),
-        ("priority-queue.json", [], {"classic": ["jobs"]}),
+        ("priority-queue.json", ["jobs"], {}),
+        ("rejects-to-dead-letters.json", [], {"classic": ["jobs"]}),
         ("queue-that-expires.json", ["events"], {}),
         ("copies-hide-warnings.json", ["mail", "orders.work", "shard.1"], {}),
         ("dramatiq.json", ["default", "default.DQ", "default.XQ"], {}),
@@ -38,7 +39,7 @@ def test_the_report_names_what_applications_declare(tmp_path):
     _, text, _ = run(BROUGHT / "dramatiq.json", *REGIONS, "--dry-run", "--cwd", tmp_path)
     protected, _, missed = text.partition("would protect:\n")[2].partition("What it would not:")
     assert "All messages of queues 'default', 'default.DQ', 'default.XQ'" in protected
-    assert "Quorum queues and streams that applications declare" in protected
+    assert "Durable queues and streams that applications declare" in protected
     assert "Classic queues that applications declare" in missed
 
 
