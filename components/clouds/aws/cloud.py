@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import partial
 
 import pulumi
-import pulumi_kubernetes as kubernetes
 from pulumi_aws import Provider
 
 from warren.components.clouds.aws.backup_bucket import AwsBackupBucket, AwsBackupBucketArgs
@@ -20,8 +19,7 @@ from warren.components.clouds.aws.network import AwsNetwork, AwsNetworkArgs
 from warren.components.clouds.aws.node_pools import AwsNodePools, AwsNodePoolsArgs
 from warren.components.clouds.aws.reserved_addresses import AwsEntry, AwsEntryArgs
 from warren.components.clouds.aws.storage_class import TAG_PARAMETERS, storage_class_spec
-from warren.components.clouds.provider import create_kubernetes_provider
-from warren.components.clouds.volumes import CLASS_NAME, VOLUMES, create_storage_class
+from warren.components.clouds.managed import ManagedCloud
 from warren.components.context import Context
 from warren.components.settings.models.backup import PlannedBucket
 from warren.components.settings.models.clouds.aws import AwsRegion
@@ -42,19 +40,8 @@ class AwsCloudArgs:
     settings: AwsRegion
 
 
-class AwsCloud(pulumi.ComponentResource):
-    """VPC, keys, roles, EKS cluster, nodes and storage class; implements `Cloud`."""
-
-    provider: kubernetes.Provider
-    storage_class: pulumi.Input[str] | None
-    volumes_after: Sequence[pulumi.Resource]
-    egress: Sequence[pulumi.Input[str]]
-    pods: Sequence[str]
-    addresses: Sequence[pulumi.Input[str]]
-    service_annotations: Mapping[str, pulumi.Input[str]]
-    fixed_annotations: Sequence[str]
-    kubeconfig: pulumi.Input[str] | None
-    kube_context: str
+class AwsCloud(ManagedCloud):
+    """VPC, keys, roles, EKS cluster, nodes and storage class."""
 
     def __init__(
         self, name: str, args: AwsCloudArgs, opts: pulumi.ResourceOptions | None = None
@@ -175,33 +162,24 @@ class AwsCloud(pulumi.ComponentResource):
             ),
             inside,
         )
-        self.provider = create_kubernetes_provider(
+        self._connect_cluster(
             name,
-            context=cluster_name,
-            kubeconfig=cluster.kubeconfig,
-            cluster_identifier=args.context.cluster_name(name),
-            opts=pulumi.ResourceOptions(parent=self, depends_on=[*cluster.access, *nodes.ready]),
-        )
-        volume_class = create_storage_class(
-            name,
-            storage_class_spec(settings.storage, keys.volumes.arn, tags),
-            VOLUMES.labels(args.context, name),
-            pulumi.ResourceOptions(parent=self, provider=self.provider),
+            args.context,
+            cluster_name,
+            cluster.kubeconfig,
+            after=[*cluster.access, *nodes.ready],
+            storage=storage_class_spec(settings.storage, keys.volumes.arn, tags),
             ignored_parameters=TAG_PARAMETERS if settings.has_tags_key() else (),
         )
-        self.storage_class, self.volumes_after = CLASS_NAME, [volume_class]
         self.addresses = reserved_addresses.addresses if reserved_addresses else []
         self.service_annotations = service_annotations(
             tags,
             reserved_addresses.allocations if reserved_addresses else None,
             _load_balancer_subnets(settings),
         )
-        self.pods = ()
         self.fixed_annotations = tuple(
             key for key in (ALLOCATIONS, AWS_SUBNETS) if key in self.service_annotations
         )
-        self.kubeconfig = cluster.kubeconfig
-        self.kube_context = cluster_name
         self._region, self._inside = name, inside
         self._bucket_args = partial(
             AwsBackupBucketArgs,
@@ -213,7 +191,6 @@ class AwsCloud(pulumi.ComponentResource):
             protect=settings.protect,
             tags=tags,
         )
-        self.register_outputs({"cluster": cluster_name, "egress": self.egress})
 
     def create_bucket(self, bucket: PlannedBucket) -> AwsBackupBucket:
         """Registers the bucket and the identity of the region's backups; implements `BucketHost`."""

@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 
 import pulumi
-import pulumi_kubernetes as kubernetes
 from pulumi_azure_native import Provider, resources
 
 from warren.components.clouds.azure.backup_bucket import AzureBackupBucket, AzureBackupBucketArgs
@@ -24,8 +22,7 @@ from warren.components.clouds.azure.network import AzureNetwork, AzureNetworkArg
 from warren.components.clouds.azure.node_pools import AzureNodePools, AzureNodePoolsArgs
 from warren.components.clouds.azure.reserved_addresses import AzureEntry, AzureEntryArgs
 from warren.components.clouds.azure.storage_class import list_ignored_parameters, storage_class_spec
-from warren.components.clouds.provider import create_kubernetes_provider
-from warren.components.clouds.volumes import CLASS_NAME, VOLUMES, create_storage_class
+from warren.components.clouds.managed import ManagedCloud
 from warren.components.context import Context
 from warren.components.settings.models.backup import PlannedBucket
 from warren.components.settings.models.clouds.azure import AzureRegion
@@ -41,19 +38,8 @@ class AzureCloudArgs:
     settings: AzureRegion
 
 
-class AzureCloud(pulumi.ComponentResource):
-    """Resource group, network, keys, identities, AKS cluster, nodes, storage class; implements `Cloud`."""
-
-    provider: kubernetes.Provider
-    storage_class: pulumi.Input[str] | None
-    volumes_after: Sequence[pulumi.Resource]
-    egress: Sequence[pulumi.Input[str]]
-    pods: Sequence[str]
-    addresses: Sequence[pulumi.Input[str]]
-    service_annotations: Mapping[str, pulumi.Input[str]]
-    fixed_annotations: Sequence[str]
-    kubeconfig: pulumi.Input[str] | None
-    kube_context: str
+class AzureCloud(ManagedCloud):
+    """Resource group, network, keys, identities, AKS cluster, nodes, storage class."""
 
     def __init__(
         self, name: str, args: AzureCloudArgs, opts: pulumi.ResourceOptions | None = None
@@ -221,29 +207,19 @@ class AzureCloud(pulumi.ComponentResource):
             ),
             inside,
         )
-        self.provider = create_kubernetes_provider(
+        self._connect_cluster(
             name,
-            context=cluster_name,
-            kubeconfig=cluster.kubeconfig,
-            cluster_identifier=args.context.cluster_name(name),
-            opts=pulumi.ResourceOptions(parent=self, depends_on=[*nodes.pools]),
-        )
-        volume_class = create_storage_class(
-            name,
-            storage_class_spec(settings.storage, keys.disks.id, tags, group.name),
-            VOLUMES.labels(args.context, name),
-            pulumi.ResourceOptions(parent=self, provider=self.provider),
+            args.context,
+            cluster_name,
+            cluster.kubeconfig,
+            after=nodes.pools,
+            storage=storage_class_spec(settings.storage, keys.disks.id, tags, group.name),
             ignored_parameters=list_ignored_parameters(settings),
         )
-        self.storage_class, self.volumes_after = CLASS_NAME, [volume_class]
         self.addresses = [reserved_address.ip] if reserved_address else []
-        self.pods = ()
-        self.fixed_annotations = ()
         self.service_annotations = service_annotations(
             tags, (reserved_address.group, reserved_address.address) if reserved_address else None
         )
-        self.kubeconfig = cluster.kubeconfig
-        self.kube_context = cluster_name
         self._region, self._inside = name, inside
         self._bucket_args = partial(
             AzureBackupBucketArgs,
@@ -254,7 +230,6 @@ class AzureCloud(pulumi.ComponentResource):
             protect=settings.protect,
             tags=tags,
         )
-        self.register_outputs({"cluster": cluster_name, "egress": self.egress})
 
     def create_bucket(self, bucket: PlannedBucket) -> AzureBackupBucket:
         """Registers the bucket and the identity of the region's backups; implements `BucketHost`."""

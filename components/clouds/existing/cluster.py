@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 
 import pulumi
-import pulumi_kubernetes as kubernetes
 
+from warren.components.clouds.contract import Cloud
 from warren.components.clouds.provider import create_kubernetes_provider
 
 
@@ -30,19 +30,8 @@ class ExistingClusterArgs:
     egress: Sequence[str] = field(default_factory=tuple)
 
 
-class ExistingCluster(pulumi.ComponentResource):
+class ExistingCluster(pulumi.ComponentResource, Cloud):
     """An existing cluster."""
-
-    provider: kubernetes.Provider
-    storage_class: pulumi.Input[str] | None
-    volumes_after: Sequence[pulumi.Resource]
-    egress: Sequence[pulumi.Input[str]]
-    pods: Sequence[str]
-    addresses: Sequence[pulumi.Input[str]]
-    service_annotations: Mapping[str, pulumi.Input[str]]
-    fixed_annotations: Sequence[str]
-    kubeconfig: pulumi.Input[str] | None
-    kube_context: str
 
     def __init__(
         self, name: str, args: ExistingClusterArgs, opts: pulumi.ResourceOptions | None = None

@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 
 import pulumi
-import pulumi_kubernetes as kubernetes
 from pulumi_gcp import Provider, compute
 
 from warren.components.clouds.gcp.backup_bucket import GcpBackupBucket, GcpBackupBucketArgs
@@ -20,8 +18,7 @@ from warren.components.clouds.gcp.logs import GcpLogs, GcpLogsArgs
 from warren.components.clouds.gcp.network import GcpNetwork, GcpNetworkArgs
 from warren.components.clouds.gcp.node_pools import GcpNodePools, GcpNodePoolsArgs
 from warren.components.clouds.gcp.storage_class import TAG_PARAMETERS, storage_class_spec
-from warren.components.clouds.provider import create_kubernetes_provider
-from warren.components.clouds.volumes import CLASS_NAME, VOLUMES, create_storage_class
+from warren.components.clouds.managed import ManagedCloud
 from warren.components.context import Context
 from warren.components.settings.models.backup import PlannedBucket
 from warren.components.settings.models.clouds.gcp import GcpRegion
@@ -40,19 +37,8 @@ class GcpCloudArgs:
     settings: GcpRegion
 
 
-class GcpCloud(pulumi.ComponentResource):
-    """Network, keys, account, GKE cluster, nodes and storage class; implements `Cloud`."""
-
-    provider: kubernetes.Provider
-    storage_class: pulumi.Input[str] | None
-    volumes_after: Sequence[pulumi.Resource]
-    egress: Sequence[pulumi.Input[str]]
-    pods: Sequence[str]
-    addresses: Sequence[pulumi.Input[str]]
-    service_annotations: Mapping[str, pulumi.Input[str]]
-    fixed_annotations: Sequence[str]
-    kubeconfig: pulumi.Input[str] | None
-    kube_context: str
+class GcpCloud(ManagedCloud):
+    """Network, keys, account, GKE cluster, nodes and storage class."""
 
     def __init__(
         self, name: str, args: GcpCloudArgs, opts: pulumi.ResourceOptions | None = None
@@ -182,28 +168,19 @@ class GcpCloud(pulumi.ComponentResource):
             ),
             inside,
         )
-        self.provider = create_kubernetes_provider(
+        self._connect_cluster(
             name,
-            context=cluster_name,
-            kubeconfig=cluster.kubeconfig,
-            cluster_identifier=args.context.cluster_name(name),
-            opts=pulumi.ResourceOptions(parent=self, depends_on=[*nodes.pools]),
-        )
-        volume_class = create_storage_class(
-            name,
-            storage_class_spec(settings.storage, keys.volumes.id, labels),
-            VOLUMES.labels(args.context, name),
-            pulumi.ResourceOptions(parent=self, provider=self.provider),
+            args.context,
+            cluster_name,
+            cluster.kubeconfig,
+            after=nodes.pools,
+            storage=storage_class_spec(settings.storage, keys.volumes.id, labels),
             ignored_parameters=TAG_PARAMETERS if settings.has_tags_key() else (),
         )
-        self.storage_class, self.volumes_after = CLASS_NAME, [volume_class]
         self.addresses = [reserved_address.address] if reserved_address else []
         self.service_annotations = service_annotations(
             reserved_address.name if reserved_address else None
         )
-        self.fixed_annotations = ()
-        self.kubeconfig = cluster.kubeconfig
-        self.kube_context = cluster_name
         self._region, self._inside = name, inside
         self._bucket_args = partial(
             GcpBackupBucketArgs,
@@ -214,7 +191,6 @@ class GcpCloud(pulumi.ComponentResource):
             protect=settings.protect,
             labels=labels,
         )
-        self.register_outputs({"cluster": cluster_name, "egress": self.egress})
 
     def create_bucket(self, bucket: PlannedBucket) -> GcpBackupBucket:
         """Registers the bucket and the identity of the region's backups; implements `BucketHost`."""
