@@ -174,6 +174,7 @@ def test_errors_name_the_labs_command_that_is_installed(python, tmp_path):
 def test_locked_versions_satisfy_the_declared_ranges():
     extras = (item for items in PROJECT["optional-dependencies"].values() for item in items)
     wanted = [Requirement(text) for text in (*PROJECT["dependencies"], *extras)]
-    locked = dict(pin.split("==") for pin in PYPROJECT["dependency-groups"]["runtime"])
-    assert {item.name for item in wanted} == locked.keys() - {"pytest"}
-    assert [str(item) for item in wanted if not item.specifier.contains(locked[item.name])] == []
+    ranges = {item.name: item.specifier for item in wanted}
+    pins = [pin.partition(";")[0].split("==") for pin in PYPROJECT["dependency-groups"]["runtime"]]
+    assert ranges.keys() == {name for name, _ in pins} - {"pytest", "hypothesis", "jsonschema"}
+    assert [name for name, version in pins if name in ranges and version not in ranges[name]] == []
