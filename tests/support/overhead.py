@@ -1,5 +1,6 @@
 """A pytest plugin that spares the test process work that no test looks at."""
 
+import functools
 import gc
 import sys
 
@@ -8,6 +9,7 @@ from hypothesis import is_hypothesis_test
 from hypothesis.internal.conjecture import providers
 from pulumi import _types
 from pulumi.runtime.proto import alias_pb2, source_pb2
+from typer.main import get_command
 
 WITHIN_A_TEST, BETWEEN_TESTS = 1_000_000, 20_000
 """New objects that start a garbage collection."""
@@ -25,6 +27,8 @@ def pytest_configure(config: pytest.Config) -> None:
     patch.setattr("pulumi.runtime.resource.prepare_aliases", _prepare_former_names)
     # The SDK takes a property's annotation apart again for each value.
     patch.setattr(_types, "unwrap_type", _cache_by_identity(_types.unwrap_type))
+    # Typer's runner builds all commands from their annotations again for each call.
+    patch.setattr("typer.testing._get_command", functools.cache(get_command))
     config.add_cleanup(patch.undo)
 
 
