@@ -40,7 +40,7 @@ test: venv ## lint, the tests without a lab, some histories beside plain RabbitM
 	@$(VENV)/bin/python -m scripts.stages lint test-unit test-oracle test-walk
 
 test-unit: venv ## the tests without a lab
-	@$(PYTEST) --ignore tests/lab --ignore tests/brokers --ignore tests/clouds -m "not soak and not engine" --numprocesses auto
+	@$(PYTEST) tests --ignore tests/lab --ignore tests/brokers --ignore tests/clouds -m "not soak and not engine" --numprocesses auto
 
 test-oracle: venv
 	@$(PYTEST) tests/brokers/oracle -m "not soak"
@@ -86,7 +86,7 @@ test-clouds: venv ## the clouds' resources through the real providers, without a
 soak: venv ## what takes longer: tests of tests, linters that are compiled, random stack files (SEED=... for the same again); on the lab marks in 50 random runs, every alert fired, more faults
 	@echo "seed $(SEED)"
 	@WARREN_SOAK=$(or $(EXAMPLES),5000) $(PYTEST) -q -s --hypothesis-seed=$(SEED) tests/unit/settings/test_fuzz.py
-	@$(PYTEST) --ignore tests/lab --ignore tests/brokers --ignore tests/clouds --ignore tests/unit/settings/test_fuzz.py -m soak --numprocesses auto
+	@$(PYTEST) tests --ignore tests/lab --ignore tests/brokers --ignore tests/clouds --ignore tests/unit/settings/test_fuzz.py -m soak --numprocesses auto
 	@$(PYTEST) tests/brokers -m soak
 	@WARREN_MARKS=$(or $(MARKS),50) $(PYTEST) -q tests/lab/monitoring/test_marks.py
 	@$(PYTEST) tests/lab -m soak

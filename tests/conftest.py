@@ -1,4 +1,4 @@
-"""What all tests begin with, and how those without a lab are dealt to processes."""
+"""What all tests begin with."""
 
 from __future__ import annotations
 
@@ -7,32 +7,8 @@ import signal
 
 import hypothesis
 import pytest
-from xdist.scheduler import LoadFileScheduling
 
-pytest_plugins = ["tests.support.overhead"]
-
-TOGETHER = {
-    "the clouds' SDKs and plans": (
-        "tests/golden/test_against.py",
-        "tests/releases/",
-        "tests/unit/clouds/",
-        "tests/unit/comparison/test_dangers.py",
-        "tests/unit/guards/test_every_key.py",
-        "tests/unit/policies/test_stack.py",
-        "tests/unit/rendered/",
-    ),
-    "models of custom resources": ("tests/unit/mesh/", "tests/unit/monitoring/test_operator.py"),
-}
-"""Files that need the same slow imports or look at the same plans, which each process would pay for."""
-
-
-class Scheduling(LoadFileScheduling):
-    """A file's tests go to one process, and so do those of files that belong together."""
-
-    def _split_scope(self, nodeid: str) -> str:
-        file = nodeid.partition("::")[0]
-        return next((name for name, files in TOGETHER.items() if file.startswith(files)), file)
-
+pytest_plugins = ["tests.support.default_run", "tests.support.overhead"]
 
 # A busy machine is no fault, and what is tried is the same each time; `make soak` looks further.
 hypothesis.settings.register_profile("warren", deadline=None, derandomize=True)
@@ -55,5 +31,7 @@ def pytest_configure() -> None:
 
 
 @pytest.hookimpl(optionalhook=True)
-def pytest_xdist_make_scheduler(config: pytest.Config, log: object) -> Scheduling:
+def pytest_xdist_make_scheduler(config: pytest.Config, log: object) -> object:
+    from tests.support.scheduling import Scheduling  # requirements.txt has no xdist
+
     return Scheduling(config, log)

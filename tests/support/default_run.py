@@ -1,0 +1,31 @@
+"""A pytest plugin for a run that names no path: it takes `testpaths`, and says what that leaves out."""
+
+import pytest
+
+LEFT_OUT = {
+    "make test-unit": "the other tests without brokers: commands, recovery, clouds, Erlang, alerts",
+    "make test": "those, lint, and one walk on real brokers",
+    "make test-lab": "the other tests on real brokers, and those with the Pulumi CLI",
+    "make test-clouds": "the clouds' resources through their real providers",
+    "make soak": "the long variants",
+}
+
+
+def _is_default_run(config: pytest.Config) -> bool:
+    return config.args_source is pytest.Config.ArgsSource.TESTPATHS
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    if _is_default_run(config) and not config.option.markexpr:
+        config.option.markexpr = "not soak"
+
+
+def pytest_terminal_summary(
+    terminalreporter: pytest.TerminalReporter, config: pytest.Config
+) -> None:
+    if _is_default_run(config):
+        terminalreporter.section("left out")
+        terminalreporter.line(f"Without a path, pytest runs only {', '.join(config.args)}.")
+        for command, tests in LEFT_OUT.items():
+            terminalreporter.line(f"  {command:<18}{tests}")
+        terminalreporter.line("These install tools. Brokers, Erlang and alerts need root on Linux.")
