@@ -82,17 +82,18 @@ def only_read(test, document):
     return {**test, "input_series": read}
 
 
-def run(tools, tests, document):
-    tests = [only_read(test, document) for test in tests]
-    told = {
-        "rule_files": ["rules.yaml"],
-        "evaluation_interval": EVALUATION_INTERVAL,
-        "tests": tests,
-    }
-    texts = {"rules.yaml": document, "tests.yaml": told}
-    files = {name: json.dumps(x) for name, x in texts.items()}
-    with tools.workspace(files) as space:
-        return space.run("promtool test rules tests.yaml")
+def run(tools, *suites):
+    """Runs pairs of tests and their rule file in one promtool, which takes longer to start than to test."""
+    files = {}
+    for number, (tests, document) in enumerate(suites):
+        files[f"rules-{number}.yaml"] = document
+        files[f"tests-{number}.yaml"] = {
+            "rule_files": [f"rules-{number}.yaml"],
+            "evaluation_interval": EVALUATION_INTERVAL,
+            "tests": [only_read(test, document) for test in tests],
+        }
+    with tools.workspace({name: json.dumps(content) for name, content in files.items()}) as space:
+        return space.run("promtool test rules tests-*.yaml")
 
 
 @pytest.mark.parametrize("region", ["east", "west", "lone"])
@@ -103,18 +104,17 @@ def test_rule_file_passes_promtool_lint(tools, region):
     assert "SUCCESS" in done.output
 
 
-@pytest.mark.parametrize("case", CASES, ids=lambda case: case.alert)
-def test_alert_fires_and_stays_quiet_as_its_cases_expect(tools, case):
+def test_alerts_fire_and_stay_quiet_as_their_cases_expect(tools):
     west = scope("west")
-    done = run(tools, trials(west, case), rules_of(case.alert))
-    assert done.code == 0, done.output
+    done = run(tools, *((trials(west, case), rules_of(case.alert)) for case in CASES))
+    assert (done.code, done.output.count("SUCCESS")) == (0, len(CASES)), done.output
 
 
 def nothing_fires(tools, west, given, *times):
     quiet = {name: [] for name in alerts(west) if name != "Watchdog"}
     assert len(quiet) > 25
     test = trial("all is well", given, dict.fromkeys(times, quiet))
-    done = run(tools, [test], yaml.safe_load(render_rule_file(west)))
+    done = run(tools, ([test], yaml.safe_load(render_rule_file(west))))
     assert done.code == 0, done.output
 
 
@@ -163,7 +163,7 @@ def test_alert_cases_detect_a_broken_rule(tools, alert, right, wrong):
         assert right in rule["expr"]
         rule["expr"] = rule["expr"].replace(right, wrong)
     tests = [item for case in CASES if case.alert == alert for item in trials(west, case)]
-    done = run(tools, tests, document)
+    done = run(tools, (tests, document))
     assert done.code == 1, done.output
     assert alert in done.output
 

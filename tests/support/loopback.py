@@ -13,6 +13,10 @@ class BurstServer(ThreadingHTTPServer):
     # With the default of 5, Linux resets some of the connections that an engine's threads open together.
     request_queue_size = socket.SOMAXCONN
 
+    def serve_forever(self, poll_interval=0.02):
+        """`shutdown` waits for the next poll, by default for half a second."""
+        super().serve_forever(poll_interval)
+
 
 class JsonHandler(BaseHTTPRequestHandler):
     """Has `answer` say a status and bytes to each request's JSON."""

@@ -19,6 +19,8 @@ from warren.errors import WarrenError
 from warren.running.outputs import parse_outputs
 from warren.status.status import fetch_status
 
+GROUP = get_command(app)
+
 __all__ = ["estate"]
 LOST = ["failover", "--to", "west", "--lost", "east"]
 
@@ -70,7 +72,7 @@ def test_break_glass_works_without_a_project(clone, monkeypatch, tmp_path_factor
     ],
 )
 def test_recovery_commands_accept_break_glass(command: str) -> None:
-    options = {name for item in get_command(app).commands[command].params for name in item.opts}
+    options = {name for item in GROUP.commands[command].params for name in item.opts}
     assert {"--break-glass", "--kubeconfig"} <= options
 
 

@@ -6,8 +6,6 @@ import sys
 from importlib.util import find_spec
 from pathlib import Path
 
-import pytest
-
 from tests.support.api_server import ApiServer
 
 ROOT = Path(__file__).parents[3]
@@ -22,7 +20,8 @@ LIGHT = [
 
 SCRIPT = """
 import importlib, json, sys
-importlib.import_module(sys.argv[1])
+for name in sys.argv[1].split():
+    importlib.import_module(name)
 print(json.dumps(sorted(sys.modules)))
 """
 
@@ -105,10 +104,9 @@ def packages(modules: list[str]) -> set[str]:
     }
 
 
-@pytest.mark.parametrize("module", LIGHT)
-def test_read_only_command_imports_no_sdk_or_component(module: str) -> None:
-    found = loaded(SCRIPT, module)
-    assert module in found
+def test_read_only_commands_import_no_sdk_or_component() -> None:
+    found = loaded(SCRIPT, " ".join(LIGHT))
+    assert set(LIGHT) <= set(found)
     assert heavy(found) == []
     # Time is what this is about; modules can be counted on a busy machine. Today they are about 330.
     assert len(found) < 400
@@ -126,15 +124,19 @@ class Answering(ApiServer):
         return super().handle(method, path, body)
 
 
-def test_querying_a_stack_imports_no_sdk(tmp_path: Path) -> None:
-    (tmp_path / "Pulumi.yaml").write_text("name: warren\nruntime: python\n")
-    (tmp_path / "Pulumi.test.yaml").write_text("config: {}\n")
-    state = tmp_path / ".warren" / "test"
+def write_deployed_project(directory: Path) -> None:
+    (directory / "Pulumi.yaml").write_text("name: warren\nruntime: python\n")
+    (directory / "Pulumi.test.yaml").write_text("config: {}\n")
+    state = directory / ".warren" / "test"
     state.mkdir(parents=True, mode=0o700)
     (state / "state.json").write_text(
         json.dumps({"version": 1, "outputs": OUTPUTS, "resources": []})
     )
     (state / "state.json").chmod(0o600)
+
+
+def test_querying_a_stack_imports_no_sdk(tmp_path: Path) -> None:
+    write_deployed_project(tmp_path)
     server = Answering()
     (tmp_path / "kubeconfig").write_text(server.kubeconfig())
     try:

@@ -23,10 +23,11 @@ ROOT = Path(__file__).parents[3]
 
 
 @pytest.fixture
-def repository(tmp_path: Path) -> Path:
+def repository(tmp_path: Path, request: pytest.FixtureRequest) -> Path:
     """A repository with the program and a stack `t` of two regions, committed."""
-    for name in ("components", "lab", "warren", "policies"):
-        shutil.copytree(ROOT / name, tmp_path / name, symlinks=True)
+    if "same_program" not in request.fixturenames:
+        for name in ("components", "lab", "warren", "policies"):
+            shutil.copytree(ROOT / name, tmp_path / name, symlinks=True)
     for name in ("__main__.py", "Pulumi.yaml"):
         shutil.copy(ROOT / name, tmp_path / name)
     shutil.copy(GOLDEN / "stacks" / "shop.yaml", tmp_path / "Pulumi.t.yaml")
@@ -156,6 +157,7 @@ def test_wrong_settings_end_with_2_also_in_a_comparison(repository: Path) -> Non
     assert "Error" not in str(refused.value), "no name of a class"
 
 
+@pytest.mark.usefixtures("same_program")
 def test_json_is_the_same_in_every_run_and_has_the_violations(repository: Path) -> None:
     edit(repository, "[10.0.0.0/8]", "[0.0.0.0/0]")
     first, second = (warren(repository, "--policies", "--json") for _ in range(2))

@@ -133,10 +133,12 @@ SUGGESTED = sorted(
 
 def suggest_all(commands: list[str], arguments: list[str]) -> list[str]:
     """What a run of `warren status` with these arguments would suggest."""
-    group: Any = get_command(app)
+    group = GROUPS["warren"]
     found: list[str] = []
-    group.commands["status"].callback = lambda **_: found.extend(map(suggest_command, commands))
-    group.main(["status", *arguments], standalone_mode=False)
+    with pytest.MonkeyPatch.context() as patch:
+        status = group.commands["status"]
+        patch.setattr(status, "callback", lambda **_: found.extend(map(suggest_command, commands)))
+        group.main(["status", *arguments], standalone_mode=False)
     return found
 
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import signal
 import subprocess
 import sys
@@ -12,7 +11,7 @@ from pathlib import Path
 import pytest
 from typer.testing import CliRunner
 
-from tests.unit.cli.test_loading import OUTPUTS, ROOT
+from tests.unit.cli.test_loading import ROOT, write_deployed_project
 from tests.unit.cli.test_up import estate
 from warren.cli.app import app
 from warren.cli.status import CURSOR_HOME, ERASE_BELOW, ERASE_LINE, watch_text
@@ -56,14 +55,7 @@ def test_watch_with_json_is_refused() -> None:
 
 
 def test_watch_survives_a_failing_region_and_ends_on_ctrl_c(tmp_path: Path) -> None:
-    (tmp_path / "Pulumi.yaml").write_text("name: warren\nruntime: python\n")
-    (tmp_path / "Pulumi.test.yaml").write_text("config: {}\n")
-    state = tmp_path / ".warren" / "test"
-    state.mkdir(parents=True, mode=0o700)
-    (state / "state.json").write_text(
-        json.dumps({"version": 1, "outputs": OUTPUTS, "resources": []})
-    )
-    (state / "state.json").chmod(0o600)
+    write_deployed_project(tmp_path)
     command = [sys.executable, "-m", "warren", "status", "--watch", "--every", "0.5"]
     process = subprocess.Popen(
         [*command, "--stack", "test", "--engine", "embedded", "--cwd", str(tmp_path)],

@@ -5,7 +5,6 @@ A key is planned in full only if it changes a plain input of a guarded resource.
 
 from __future__ import annotations
 
-import gc
 import importlib
 import json
 from collections.abc import Iterator
@@ -13,7 +12,6 @@ from dataclasses import dataclass
 from functools import cache
 
 import pytest
-from pulumi.runtime.proto.source_pb2 import StackTrace
 
 from tests.unit.guards.constructed import (
     AUTHORITY,
@@ -46,16 +44,6 @@ from warren.values import reveal_secrets
 KEYS = [name for name in list_keys() if not has_one_value(name)]
 SETBACKS = ("older than the last upgrade", "older than the last rotation", "would not be promoted")
 """Refusals of a lower series or generation, and of another primary at the same epoch."""
-
-
-@pytest.fixture(autouse=True)
-def less_bookkeeping(monkeypatch):
-    """Source positions and the garbage collector would take most of a construction's time."""
-    monkeypatch.setattr("pulumi.runtime.resource._get_stack_trace", StackTrace)
-    thresholds = gc.get_threshold()
-    gc.set_threshold(200_000)
-    yield
-    gc.set_threshold(*thresholds)
 
 
 @dataclass(frozen=True)

@@ -10,12 +10,14 @@ from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
 from typing import Any
+from unittest.mock import patch
 
 from tests.unit.clouds import stacks
 from warren.lab.parts import KUBERNETES as LAB_KUBERNETES
 from warren.plan import offline
 from warren.plan.state import StackState
 from warren.runtime.project import Project
+from warren.sdk import monitor
 from warren.values import is_unknown, reveal_secrets
 
 STACKS = [name for name in stacks.VARIANTS if name not in ("everything", "own-program")]
@@ -54,11 +56,24 @@ class Manifest:
 
 
 @cache
-def steps(stack):
-    """The stack's offline plan from nothing, planned once in a test run."""
-    with tempfile.TemporaryDirectory(prefix="warren-") as empty:
+def _plan_once(stack):
+    with (
+        tempfile.TemporaryDirectory(prefix="warren-") as empty,
+        patch.object(monitor, "_parse_registration", wraps=monitor._parse_registration) as spy,
+    ):
         project = Project(stacks.ROOT, "warren", stack, stacks.config(stack))
-        return offline.make_plan(project, StackState(Path(empty))).steps
+        plan = offline.make_plan(project, StackState(Path(empty)))
+    return plan.steps, dict(call.args for call in spy.call_args_list)
+
+
+def steps(stack):
+    """Returns the stack's offline plan from nothing."""
+    return _plan_once(stack)[0]
+
+
+def requests_by_urn(stack: str) -> dict[str, Any]:
+    """Returns the stack's registrations as Pulumi's engine gets them, in their order."""
+    return _plan_once(stack)[1]
 
 
 @cache

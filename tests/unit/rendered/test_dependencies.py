@@ -1,31 +1,17 @@
 """What Pulumi's engine and Kubernetes provider would delete or wait for, by the registered options."""
 
-from functools import cache
 from typing import Any
-from unittest.mock import patch
 
 import pytest
 
-from tests.unit.clouds import stacks
-from warren.comparison.description import PlaceholderHandler
+from tests.unit.rendered.manifests import requests_by_urn
 from warren.components.broker.names import STORAGE_ANNOTATION
 from warren.components.settings.models.clouds import registry
-from warren.runtime.project import Project
 from warren.sdk import monitor
-from warren.sdk.program import run_program
 
 CLASS = "kubernetes:storage.k8s.io/v1:StorageClass"
 SET = "kubernetes:apps/v1:StatefulSet"
 STACKS = ("dev", "prod", "everything")
-
-
-@cache
-def requests_by_urn(stack: str) -> dict[str, Any]:
-    """The stack's registrations as Pulumi's engine gets them, in their order."""
-    project = Project(stacks.ROOT, "warren", stack, stacks.config(stack))
-    with patch.object(monitor, "_parse_registration", wraps=monitor._parse_registration) as spy:
-        run_program(project, PlaceholderHandler(registry.address_types()), dry_run=True)
-    return dict(call.args for call in spy.call_args_list)
 
 
 def deletion_causes(requests: dict[str, Any], urn: str) -> set[str]:

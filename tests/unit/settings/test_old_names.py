@@ -13,6 +13,8 @@ from warren.cli.old_names import FLAGS
 from warren.components.settings import SettingsError, parse
 from warren.components.settings.load import RENAMED_KEYS
 
+GROUP = get_command(app)
+
 REGIONS = {name: region("existing", context=name) for name in ("east", "west")}
 
 
@@ -41,10 +43,9 @@ def test_old_key_is_in_the_schema_but_not_in_the_reference() -> None:
 @pytest.mark.parametrize("old", FLAGS)
 @pytest.mark.parametrize("command", ["switchover", "failback", "drill", "leftovers"])
 def test_old_flag_name_is_accepted(command: str, old: str) -> None:
-    group = get_command(app)
-    above = group.make_context("warren", [command])
+    above = GROUP.make_context("warren", [command])
     where = ["--in" if command == "leftovers" else "--to", "east"]
-    found = group.get_command(above, command).make_context(
+    found = GROUP.get_command(above, command).make_context(
         command, [*where, f"--{old}"], parent=above
     )
     assert found.params[FLAGS[old]] is True
