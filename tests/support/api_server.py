@@ -107,6 +107,9 @@ class ApiServer:
         self.objects[path] = new
         return 200, new
 
+    def copy_objects(self, source):
+        self.objects, self._version = copy.deepcopy(source.objects), source._version
+
     def written(self, path, **more):
         """Somebody else writes to an object."""
         self._version += 1

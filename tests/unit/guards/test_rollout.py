@@ -3,6 +3,7 @@
 import json
 import shutil
 import threading
+from contextlib import contextmanager
 
 import pytest
 
@@ -83,18 +84,34 @@ def in_turn(*regions):
     return [f"{region} {event}" for region in regions for event in ("begins", "ends")]
 
 
-@pytest.fixture
-def new_stack(tmp_path, monkeypatch):
-    stack = Voters(tmp_path)
-    monkeypatch.setattr(objects, "wait_until_ready", stack.wait_until_ready)
-    yield stack
+@contextmanager
+def serve_voters(directory):
+    stack = Voters(directory)
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(objects, "wait_until_ready", stack.wait_until_ready)
+        yield stack
     for server in stack.servers.values():
         server.close()
 
 
 @pytest.fixture
-def voters(new_stack):
-    new_stack.up({})
+def new_stack(tmp_path):
+    with serve_voters(tmp_path) as stack:
+        yield stack
+
+
+@pytest.fixture(scope="module")
+def first_deployment(tmp_path_factory):
+    with serve_voters(tmp_path_factory.mktemp("voters")) as stack:
+        stack.up({})
+    return stack
+
+
+@pytest.fixture
+def voters(new_stack, first_deployment):
+    shutil.copytree(first_deployment.directory / ".warren", new_stack.directory / ".warren")
+    for name, server in new_stack.servers.items():
+        server.copy_objects(first_deployment.servers[name])
     return new_stack
 
 
