@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from warren.components.dashboards.model import GOOD_IF_ONE, Panel, Query, Row, Unit, stat_panel
+from warren.components.dashboards.model import GOOD_IF_ONE, Panel, Query, Unit, stat_panel
 
 LINK_KIND = "copy"
 
 NO_COPY = "no copies"
 
 
-def copies_panel(width: int = 8) -> Panel:
+def copies_panel(width: int) -> Panel:
     return stat_panel(
         "Copies",
         Query("warren:copy_complete", "{{exchange}} of {{source}}, {{vhost}}"),
@@ -21,7 +21,7 @@ def copies_panel(width: int = 8) -> Panel:
     )
 
 
-def watermark_age_panel(width: int = 12) -> Panel:
+def watermark_age_panel(width: int) -> Panel:
     return Panel(
         "Age of watermarks",
         [Query("warren:mark_age_seconds", "{{queue}} of {{source}}, {{vhost}}")],
@@ -33,23 +33,18 @@ def watermark_age_panel(width: int = 12) -> Panel:
     )
 
 
-ROWS = {
-    "warren-estate": [Row("Standby copies", [copies_panel(24)])],
+PANELS = {
+    "warren-estate": [copies_panel(24)],
     "warren-recovery": [
-        Row(
-            "Standby copies",
-            [
-                stat_panel(
-                    "Would deliver again the last",
-                    Query("max(warren:mark_age_seconds)", "twice"),
-                    "Messages acknowledged since then would be delivered again.",
-                    unit=Unit.SECONDS,
-                    no_data_text=NO_COPY,
-                ),
-                copies_panel(20),
-                watermark_age_panel(24),
-            ],
-        )
+        stat_panel(
+            "Would deliver again the last",
+            Query("max(warren:mark_age_seconds)", "twice"),
+            "Messages acknowledged since then would be delivered again.",
+            unit=Unit.SECONDS,
+            no_data_text=NO_COPY,
+        ),
+        copies_panel(16),
+        watermark_age_panel(24),
     ],
 }
 """By the name of the dashboard."""

@@ -24,19 +24,21 @@ from warren.components.designs import import_design_modules
 def list_dashboards(link_kinds: frozenset[str] | None = None) -> list[Dashboard]:
     """Returns the dashboards in order, for a stack with these kinds of links; by default for any stack.
 
-    A design of `components/designs.py` adds its `ROWS` where there are links of its `LINK_KIND`.
+    A design of `components/designs.py` adds its `PANELS` to the first rows, for links of its `LINK_KIND`.
     """
     additions = [
-        design.ROWS
+        design.PANELS
         for design in import_design_modules("warren.components.{}.dashboards")
         if link_kinds is None or design.LINK_KIND in link_kinds
     ]
-    return [
-        replace(
-            item, rows=[*item.rows, *(row for rows in additions for row in rows.get(item.name, ()))]
+    dashboards: list[Dashboard] = []
+    for item in (OVERVIEW, CLUSTER, QUEUES_, LINKS, RECOVERY):
+        first, *others = item.rows
+        added = [panel for by_name in additions for panel in by_name.get(item.name, ())]
+        dashboards.append(
+            replace(item, rows=[replace(first, panels=[*first.panels, *added]), *others])
         )
-        for item in (OVERVIEW, CLUSTER, QUEUES_, LINKS, RECOVERY)
-    ]
+    return dashboards
 
 
 @cache

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from warren.migration.state import MigratingQueue, MigrationState, QueueCounts
 from warren.runtime.suggestions import suggest_command
+from warren.status.parameters import WRONG_HOST
 
 _NAMED = 5
 _ROWS = 30
@@ -72,7 +73,7 @@ def list_migration_notes(state: MigrationState) -> Iterator[str]:
             yield f"{sentence.format(old=state.old, primary=state.primary)}: {join_first_names(queues)}"
     if state.delayed:
         yield warn_of_delays(state)
-    if any("hostname_check_failed" in queue.fault for queue in state.queues):
+    if any(WRONG_HOST in queue.fault for queue in state.queues):
         yield (
             f"The certificate of {state.old} does not match its name. A wildcard certificate needs "
             "RabbitMQ 4.3.6 or later in the stack"

@@ -12,7 +12,12 @@ from warren.running.region import Item
 _LONGEST = 200
 """Characters of RabbitMQ's reason that are shown."""
 
+WRONG_HOST = "the other broker's certificate did not pass the check of its host name"
+
 _REASONS = {
+    "hostname_check_failed": WRONG_HOST,
+    "unknown_ca": "a certificate is from an unknown CA",
+    "certificate_expired": "a certificate has expired",
     "econnrefused": "the other broker refused the connection",
     "nxdomain": "the other broker's name is not in DNS",
     "unknown_host": "the other broker's name is not in DNS",
