@@ -19,7 +19,7 @@ from warren.components.mesh import IstioMesh, IstioMeshArgs
 from warren.components.monitoring import MonitoringArgs, build_monitoring
 from warren.components.outputs import parse_client_outputs, serialize_outputs
 from warren.components.settings import Settings
-from warren.components.settings.models.dr import list_exclusions, list_ordered_queues
+from warren.components.settings.models.dr import group_queue_patterns, list_exclusions
 from warren.components.settings.models.fence import build_fence, fenced_regions, fenced_users
 from warren.components.settings.models.links import LinkBase
 from warren.components.settings.models.topology.topology import topology_in_region
@@ -128,7 +128,8 @@ def build_link_context(
         generations=settings.tls.link_generations,
         fence=build_fence(settings.dr, links),
         exclusions=list_exclusions(settings.dr, settings.topology),
-        ordered=list_ordered_queues(settings.dr),
+        ordered=group_queue_patterns(settings.dr.ordered),
+        synchronous=settings.dr.synchronous,
     )
 
 

@@ -15,6 +15,7 @@ from urllib.parse import quote, urlencode
 from warren.components.broker.configuration import link_file_path
 from warren.components.broker.names import LINKS_DIRECTORY
 from warren.components.link_monitoring import LinkMonitoring
+from warren.components.settings.models.dr import Synchronous
 from warren.components.settings.models.fence import Fence
 from warren.components.settings.models.links import (
     LinkBase,
@@ -64,6 +65,7 @@ class LinkContext:
         fence: how regions exchange heartbeats about their roles; None without fencing.
         exclusions: what the replication of queues leaves out (`warren.components.settings.models.dr`).
         ordered: the queues that keep their order through a promotion, in the same form.
+        synchronous: `dr.synchronous`.
     """
 
     topology: Topology
@@ -75,6 +77,7 @@ class LinkContext:
     fence: Fence | None = None
     exclusions: Mapping[str, Sequence[str] | None] = field(default_factory=dict)
     ordered: Mapping[str, Sequence[str] | None] = field(default_factory=dict)
+    synchronous: Synchronous | None = None
 
     def link_user(self, link: LinkBase) -> str:
         """Returns the user of a link in its upstream region, and its certificate's common name."""

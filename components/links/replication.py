@@ -22,7 +22,9 @@ from warren.components.links.contract import (
 )
 from warren.components.links.outbound_queues import define_queue_binding
 from warren.components.links.roles import define_latest_only_queue
+from warren.components.settings.models.dr import group_queue_patterns
 from warren.components.settings.models.links.replication import VHOST, ReplicationLink
+from warren.components.settings.values import duration_ms
 from warren.components.topology.definitions import OWN_PRIORITY, Item
 
 PARAMETER = "warren_replication"
@@ -70,6 +72,12 @@ def build_additions(
     }
     if stack.ordered:
         configuration["ordered"] = stack.ordered
+    if stack.synchronous is not None:
+        configuration["synchronous"] = {
+            "queues": group_queue_patterns(stack.synchronous.queues),
+            "without_standby": stack.synchronous.without_standby,
+            "timeout_ms": duration_ms(stack.synchronous.timeout),
+        }
     histories = [history_stream_name(link.from_) for link in incoming if link.backed_up is not None]
     if histories:
         configuration["backed_up"] = incoming[0].backed_up

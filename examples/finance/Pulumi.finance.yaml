@@ -63,4 +63,8 @@ config:
     shape: active-passive
     replicate: queues
     fence: true
+    # A payment is confirmed only when a standby has it too. The audit stream can't be synchronous.
+    synchronous:
+      queues: [{ vhost: payments, queues: "^(instructions[.]|results[.]|rejected$|unroutable$)" }]
+      without_standby: refuse
   warren:naming: { cloud: aws, account: "123456789012" }

@@ -121,7 +121,7 @@ def describe_project(
 
 def _describe_failover(project: Project) -> dict[str, Any]:
     """Returns what a failover protects, and keeps in order; None if the version's program can't tell."""
-    unknown = {"protection": None, "ordered": None, "converting": None}
+    unknown = {"protection": None, "ordered": None, "converting": None, "synchronous": None}
     module = import_settings_module("rules.protection")
     if module is None:
         return unknown
@@ -139,7 +139,13 @@ def _describe_failover(project: Project) -> dict[str, Any]:
         for name, vhost in settings.topology.vhosts.items()
         if hasattr(vhost, "convert_classic_queues") and settings.dr.replicates_queues
     }
-    return {"protection": protection.to_json(), "ordered": ordered, "converting": converting}
+    synchronous = getattr(settings.dr, "synchronous", None)
+    return {
+        "protection": protection.to_json(),
+        "ordered": ordered,
+        "converting": converting,
+        "synchronous": synchronous and synchronous.model_dump(),
+    }
 
 
 def describe_run(result: ProgramRun, salt: str) -> dict[str, Any]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Sequence
 from typing import Annotated, Literal
 
 from pydantic import Field
@@ -16,8 +17,8 @@ from warren.components.settings.models.topology.routing import dead_letter_targe
 from warren.components.settings.models.topology.topology import Topology, is_in_region
 from warren.components.settings.models.topology.users import VhostName
 from warren.components.settings.models.topology.vhost import Vhost
-from warren.components.settings.validation.model import Model
-from warren.components.settings.values import Label, Regex
+from warren.components.settings.validation.model import Finding, Model
+from warren.components.settings.values import Duration, Label, Regex, duration_ms
 
 Shape = Literal["active-passive", "active-active", "none"]
 
@@ -53,6 +54,34 @@ class OrderedQueues(Model):
         default=None,
         description="Regular expression on queue names. By default all quorum queues of the vhost.",
     )
+
+
+class SynchronousQueues(OrderedQueues):
+    """Quorum queues whose confirms wait for a standby."""
+
+
+class Synchronous(Model):
+    """A publisher gets its confirm only when a standby has the message too."""
+
+    queues: list[SynchronousQueues] = Field(
+        min_length=1,
+        description="The quorum queues, also those that applications declare. Other queues don't wait.",
+    )
+    without_standby: Literal["refuse", "continue"] = Field(
+        description="What the primary does while no standby answers, as after a failover between two "
+        "regions. refuse: it nacks publishes to these queues. continue: it confirms them alone, and they "
+        "can be lost with it. Both raise an alert, and end when a standby is back.",
+    )
+    timeout: Duration = Field(
+        default="20s",
+        description="A publish that has waited this long is nacked, though its message stays in the queue. "
+        "A standby is given up after half of it. 5s to 5m.",
+    )
+
+    def find_errors(self) -> Iterator[Finding]:
+        """Reports a timeout outside its range."""
+        if not duration_ms("5s") <= duration_ms(self.timeout) <= duration_ms("5m"):
+            yield "timeout", f"{self.timeout} is out of range; write 5s to 5m"
 
 
 class Dr(Model):
@@ -101,6 +130,12 @@ class Dr(Model):
         "until the queue's old messages are restored. Queues with a single active consumer "
         "do so without being listed; other queues don't wait. The last messages of a lost region "
         "still come late, when it is back. It needs the replication of queues.",
+    )
+    synchronous: Synchronous | None = Field(
+        default=None,
+        description="Quorum queues that lose no confirmed message with their region; off by default. It "
+        "needs active-passive and the replication of queues. Changing it restarts no broker. See "
+        "docs/replication.md#synchronous-queues.",
     )
     copies: list[DrCopies] = Field(
         default_factory=list[DrCopies],
@@ -190,10 +225,10 @@ def list_exclusions(dr: Dr, topology: Topology) -> dict[str, list[str] | None]:
     }
 
 
-def list_ordered_queues(dr: Dr) -> dict[str, list[str] | None]:
-    """Returns by vhost the patterns of `dr.ordered`, or None for all queues of the vhost."""
+def group_queue_patterns(selection: Sequence[OrderedQueues]) -> dict[str, list[str] | None]:
+    """Returns by vhost the patterns of a selection, or None for all queues of the vhost."""
     patterns: dict[str, list[str]] = {}
-    for item in dr.ordered:
+    for item in selection:
         patterns.setdefault(item.vhost, []).extend([] if item.queues is None else [item.queues])
-    whole = {item.vhost for item in dr.ordered if item.queues is None}
+    whole = {item.vhost for item in selection if item.queues is None}
     return {name: None if name in whole else patterns[name] for name in sorted(patterns)}

@@ -7,7 +7,7 @@ from itertools import permutations
 from typing import Any, cast
 
 from warren.components.settings.models.backup import Backup
-from warren.components.settings.models.dr import Dr
+from warren.components.settings.models.dr import Dr, OrderedQueues
 from warren.components.settings.models.links.copy import CopyLink
 from warren.components.settings.models.links.replication import ReplicationLink
 from warren.components.settings.models.stack import Settings
@@ -56,12 +56,16 @@ def make_replication_links(dr: Dr, backup: Backup | None) -> list[ReplicationLin
 def validate_replication(settings: Settings) -> Iterator[Finding]:
     """Finds keys that have no effect with `dr.replicate`, or that contradict it."""
     dr = settings.dr
-    selections = {"exclude": dr.exclude, "ordered": dr.ordered}
+    selections = {
+        ("exclude",): dr.exclude,
+        ("ordered",): dr.ordered,
+        ("synchronous", "queues"): dr.synchronous.queues if dr.synchronous else [],
+    }
     if not dr.replicates_queues:
         for key, items in selections.items():
             if items:
                 yield (
-                    ("dr", key),
+                    ("dr", key[0]),
                     "has no effect without dr.replicate: queues; add that, or remove it",
                 )
         return
@@ -69,6 +73,11 @@ def validate_replication(settings: Settings) -> Iterator[Finding]:
         yield (
             ("dr", "replicate"),
             "has no effect with dr.shape: none; write dr.shape: active-passive",
+        )
+    if dr.synchronous is not None and dr.shape == "active-active":
+        yield (
+            ("dr", "synchronous"),
+            "needs one primary with standbys; write dr.shape: active-passive, or remove it",
         )
     if dr.replicate == "queues" and dr.copies:
         yield (
@@ -80,19 +89,18 @@ def validate_replication(settings: Settings) -> Iterator[Finding]:
         for number, item in enumerate(items):
             vhost = settings.topology.vhosts.get(item.vhost)
             names = ("orders.work", *(vhost.queues if vhost else ()))
-            yield from validate_match_time(("dr", key, number, "queues"), item.queues or "", names)
-    yield from _find_ordered_exclusions(dr)
+            yield from validate_match_time(("dr", *key, number, "queues"), item.queues or "", names)
+            if isinstance(item, OrderedQueues) and _is_excluded(item, dr):
+                yield (
+                    ("dr", *key, number),
+                    "has no effect, since dr.exclude leaves these queues out of the replication; remove them "
+                    "from one of the two",
+                )
     yield from _find_fed_standbys(settings)
 
 
-def _find_ordered_exclusions(dr: Dr) -> Iterator[Finding]:
-    for number, item in enumerate(dr.ordered):
-        if any(one.vhost == item.vhost and one.queues in (None, item.queues) for one in dr.exclude):
-            yield (
-                ("dr", "ordered", number),
-                "has no effect, since dr.exclude leaves these queues out of the replication; remove them "
-                "from one of the two",
-            )
+def _is_excluded(item: OrderedQueues, dr: Dr) -> bool:
+    return any(one.vhost == item.vhost and one.queues in (None, item.queues) for one in dr.exclude)
 
 
 def _find_fed_standbys(settings: Settings) -> Iterator[Finding]:

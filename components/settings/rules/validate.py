@@ -62,7 +62,7 @@ def validate_settings(values: Mapping[str, Any]) -> tuple[Settings, list[Finding
         settings, errors = _validate_as_given(with_replication)
         # Deployed stacks with such a policy have copies alone; the replication would restart their brokers.
         is_default = not errors and not has_federation_policy_in_standby(settings)
-        if is_default or {"exclude", "ordered", "automatic"} & values["dr"].keys():
+        if is_default or {"exclude", "ordered", "synchronous", "automatic"} & values["dr"].keys():
             return settings, errors
     return _validate_as_given(values)
 

@@ -15,6 +15,7 @@ from warren.components.settings.rules.converted_queues import list_quorum_defaul
 from warren.components.settings.rules.designs import list_settings_designs
 from warren.components.settings.rules.maintenance_windows import list_window_warnings
 from warren.components.settings.rules.protection import list_protection_warnings
+from warren.components.settings.rules.synchronous import list_synchronous_warnings
 from warren.components.settings.validation.model import format_key_path, prefix_findings
 from warren.components.settings.validation.suggestions import suggest_similar
 
@@ -25,6 +26,7 @@ def list_warnings(settings: Settings) -> list[str]:
         *list_shared_name_warnings(settings.links, settings.topology),
         *list_protection_warnings(settings.dr, settings.links, settings.topology),
         *list_automatic_failover_warnings(settings),
+        *list_synchronous_warnings(settings),
         *_list_broker_warnings(settings),
         *list_unknown_argument_warnings(settings.topology.vhosts),
         *list_quorum_default_warnings(settings),

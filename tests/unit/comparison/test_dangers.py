@@ -72,6 +72,32 @@ def test_a_change_of_ordered_queues_is_explained_and_restarts_nothing():
     assert sentences(found) == []
 
 
+REFUSING = {"queues": [{"vhost": "shop"}], "without_standby": "refuse"}
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "text", "cautions"),
+    [
+        (None, REFUSING, "their confirms wait for a standby", 0),
+        (REFUSING, None, "no longer names all quorum queues", 1),
+        (REFUSING, {"queues": [{"vhost": "shop", "queues": "^a"}]}, "no longer names all", 1),
+        (REFUSING, {"without_standby": "continue"}, "synchronous queues alone", 1),
+        (REFUSING, {"timeout": "30s"}, "nacked after 30s", 0),
+    ],
+)
+def test_a_change_of_synchronous_queues_is_explained_and_restarts_nothing(
+    before, after, text, cautions
+):
+    dr = {"shape": "active-passive", "replicate": "queues"}
+    dr |= {"synchronous": before} if before else {}
+    found = planned(
+        "shop", {"warren:dr": {"synchronous": after}}, {"warren:dr": dr, "warren:links": []}
+    )
+    assert text in comparison.render_text(found)
+    assert "restart" not in comparison.render_text(found)
+    assert len(sentences(found)) == cautions
+
+
 def test_a_change_of_converting_vhosts_is_explained_and_restarts_nothing():
     def convert(**vhosts):
         keys = {name: {"convert_classic_queues": value} for name, value in vhosts.items()}

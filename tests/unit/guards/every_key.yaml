@@ -135,7 +135,7 @@ stacks:
   replicated:
     regions: *two
     topology: *shop
-    dr: { standby: [west], shape: active-passive, replicate: queues, exclude: [{ vhost: shop, queues: ^jobs$ }], ordered: [{ vhost: shop, queues: ^work$ }] }
+    dr: { standby: [west], shape: active-passive, replicate: queues, exclude: [{ vhost: shop, queues: ^jobs$ }], ordered: [{ vhost: shop, queues: ^work$ }], synchronous: { queues: [{ vhost: shop, queues: ^work$ }], without_standby: refuse, timeout: 20s } }
 
   voted:
     regions: { west: { cloud: existing, context: west }, north: { cloud: existing, context: north } }
@@ -270,7 +270,7 @@ changes:
   Dr.primary: { primary: west, standby: [east] }
   Dr.standby: { standby: [], shape: none, fence: REMOVED, without_quorum: REMOVED, copies: [], STACK: { tls: REMOVED } }
   AutomaticFailover.witness: { witness: REMOVED, STACK: { dr: { standby: [west, north] } } }
-  Dr.replicate: { replicate: exchanges, exclude: REMOVED, ordered: REMOVED }
+  Dr.replicate: { replicate: exchanges, exclude: REMOVED, ordered: REMOVED, synchronous: REMOVED }
   Broker.version: { version: "4.2", image: "rabbitmq:4.2-management" }
   OwnCertificate.issuer: { issuer: REMOVED, secret_name: own }
   Queue.durable: { durable: false, STACK: { broker: { version: "4.2", image: "rabbitmq:4.2-management" } } }

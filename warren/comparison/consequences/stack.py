@@ -28,6 +28,9 @@ def describe_stack_changes(before: Spec, after: Spec) -> Iterator[Consequence]:
     yield from _describe_link_changes(before["links"], after)
     yield from compare_protection(before.get("protection"), after.get("protection"))
     yield from _describe_order_changes(before.get("ordered") or (), after.get("ordered") or ())
+    yield from _describe_synchronous_changes(
+        before.get("synchronous") or {}, after.get("synchronous") or {}
+    )
     yield from _describe_conversion_changes(before.get("converting") or {}, after)
     yield from describe_disk_groups(before.get("resources", ()), after.get("resources", ()))
     if _has_tcp_check_warning(after) and not _has_tcp_check_warning(before):
@@ -101,6 +104,36 @@ def _describe_order_changes(
     for queues in _list_uncovered_queues(before, after):
         yield Consequence(
             f"dr.ordered no longer names {queues}: after a promotion new messages may overtake old ones."
+        )
+
+
+def _describe_synchronous_changes(before: Spec, after: Spec) -> Iterator[Consequence]:
+    old, new = (
+        [(item["vhost"], item["queues"] or "") for item in side.get("queues", ())]
+        for side in (before, after)
+    )
+    for queues in _list_uncovered_queues(new, old):
+        yield Consequence(
+            f"dr.synchronous now names {queues}: their confirms wait for a standby, at least a round trip."
+        )
+    for queues in _list_uncovered_queues(old, new):
+        yield Consequence(
+            f"dr.synchronous no longer names {queues}: their last confirmed messages can be lost with the "
+            "primary.",
+            is_dangerous=True,
+        )
+    if not after or all(before.get(key) == after[key] for key in ("without_standby", "timeout")):
+        return
+    if after["without_standby"] == "refuse":
+        yield Consequence(
+            "Without a standby, as after a failover between two regions, publishes to synchronous queues "
+            f"are nacked after {after['timeout']}."
+        )
+    else:
+        yield Consequence(
+            f"If no standby answers for half of {after['timeout']}, the primary confirms messages of "
+            "synchronous queues alone, and they can be lost with it.",
+            is_dangerous=before.get("without_standby") == "refuse",
         )
 
 

@@ -1,0 +1,45 @@
+"""Warnings about `dr.synchronous`: where it promises less than it seems to."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from warren.components.settings.models.dr import SynchronousQueues, list_exclusions
+from warren.components.settings.models.stack import Settings
+from warren.components.settings.rabbitmq.patterns import matches_pattern
+from warren.components.settings.validation.suggestions import suggest_similar
+
+
+def list_synchronous_warnings(settings: Settings) -> Iterator[str]:
+    """Yields messages that begin with the key's path."""
+    synchronous = settings.dr.synchronous
+    if synchronous is None:
+        return
+    if synchronous.without_standby == "continue" and settings.dr.automatic is None:
+        yield (
+            "dr.synchronous.without_standby: with continue and no third voter, a failover from a lost "
+            "primary can't prove that it had not gone on alone. Write refuse, or add dr.automatic"
+        )
+    for number, item in enumerate(synchronous.queues):
+        key, vhosts = f"dr.synchronous.queues[{number}]", settings.topology.vhosts
+        if item.vhost not in vhosts:
+            yield (
+                f"{key}.vhost: the stack does not declare '{item.vhost}', and a wrong name protects "
+                f"nothing. Correct or declare it{suggest_similar(item.vhost, list(vhosts))}"
+            )
+        elif uncovered := ", ".join(_list_uncovered_queues(item, settings)):
+            yield (
+                f"{key}: matches {uncovered}, whose confirms do not wait for a standby. Write a pattern in "
+                "`queues` that leaves them out, or use replicated quorum queues"
+            )
+
+
+def _list_uncovered_queues(item: SynchronousQueues, settings: Settings) -> Iterator[str]:
+    excluded = list_exclusions(settings.dr, settings.topology).get(item.vhost) or ()
+    for name, queue in settings.topology.vhosts[item.vhost].queues.items():
+        if not matches_pattern(item.queues or "", name):
+            continue
+        if queue.type != "quorum":
+            yield f"{name} ({queue.type})"
+        elif any(matches_pattern(pattern, name) for pattern in excluded):
+            yield f"{name} (not replicated)"
