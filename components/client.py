@@ -89,13 +89,11 @@ class ClientOutputs(Generic[Text]):
 
     Attributes:
         global_: the name that follows the primary.
-        regions: the endpoint of each region, by name.
         vhosts: vhosts that each application's user has permissions in, by user.
         name_servers: addresses of the domain's name servers, if it is not delegated to them.
         connection_timeout: seconds for TCP, TLS and AMQP together. Short, so that the next attempt resolves
             the name again soon.
         retry: backoff for reconnects.
-        publish: how to publish.
         global_ca: CA certificates (PEM) of `global_`, or `PUBLIC_CA`; None for the stack's CA, which the
             regions' endpoints always have.
     """

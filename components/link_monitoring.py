@@ -93,9 +93,6 @@ class CopiedExchange:
     """The standby copy of an exchange.
 
     Attributes:
-        source: region whose exchange is copied.
-        target: region that keeps the copy.
-        exchange: the exchange that is copied.
         tee: outbound queue in the source.
         stream: the stream in the target that holds the copy.
         holes: queue in the source with the latest message that was dropped or expired in the outbound queue;
@@ -126,7 +123,6 @@ class LinkMonitoring:
         states: the states of its parts, which all have to be healthy.
         feeds: the bindings that all have to exist for the link to carry messages.
         beats: heartbeats; the slowest one is the link's lag in seconds.
-        copies: its standby copies.
     """
 
     things: str

@@ -40,7 +40,6 @@ class RegionOutputs(Generic[Text]):
         role: primary, standby, witness or active.
         kubeconfig: path or content; None for the user's default.
         cluster_name: RabbitMQ's `cluster_name`.
-        replicas: number of declared brokers.
         host: address of the AMQPS load balancer.
         server_name: name in the brokers' certificate.
         amqps: the URI that clients connect to.
@@ -98,7 +97,6 @@ class StackOutputs(Generic[Text]):
 
     Attributes:
         namespace: Kubernetes namespace of the brokers in every region.
-        primary: the primary region.
         epoch: number of the present role assignment.
         names: the DNS zone, or None.
         ca: the stack's CA certificate (PEM).

@@ -316,7 +316,6 @@ class Lab:
         pods.cut_pod(self.state().place(region).namespace_name, pod)
 
     def heal_pod(self, region: str, pod: str) -> None:
-        """Ends the cut of one pod."""
         pods.heal_pod(self.state().place(region).namespace_name, pod)
 
     @contextlib.contextmanager

@@ -79,7 +79,6 @@ class ApiServer:
 
 
 def object_path(item: Mapping[str, Any]) -> str:
-    """Returns an object's path in the Kubernetes API."""
     version, meta = item["apiVersion"], item["metadata"]
     kind = item["kind"].lower()
     namespace_path = f"/namespaces/{meta['namespace']}" if "namespace" in meta else ""

@@ -22,7 +22,6 @@ class RegionAddresses:
 
     Attributes:
         index: the region's number, from 0.
-        lab: the lab's identity.
         wan: the network that joins the regions; the host has its first address.
     """
 
@@ -63,7 +62,6 @@ class RegionAddresses:
 
     @property
     def dns_ip(self) -> str:
-        """ClusterIP of the cluster DNS."""
         return f"10.{96 + self.index}.0.10"
 
     @property

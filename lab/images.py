@@ -57,7 +57,6 @@ def mmdebstrap_command(
     """The command that makes the root file system.
 
     Args:
-        distribution: what is made.
         hook: the script that makes the user.
         output: the archive.
         stale: take an index that is older than it says it lives. Its signature still counts.

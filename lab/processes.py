@@ -30,8 +30,6 @@ class Processes:
     """The processes of one region (or of the lab), with their pid files and logs.
 
     Attributes:
-        pids: the directory of the pid files.
-        logs: the directory of the logs.
         namespace: network namespace that they are started in; None for the host's.
     """
 

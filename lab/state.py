@@ -24,7 +24,6 @@ class LabState:
     """The content of `lab.json`.
 
     Attributes:
-        lab: the lab's identity.
         wan: the network between the regions, as a CIDR.
         regions: the regions' names, in the order of their addresses.
         round_trips: milliseconds between two regions, by "a|b" with a before b.

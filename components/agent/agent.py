@@ -48,11 +48,7 @@ class AgentArgs:
 
 
 class Agent(pulumi.ComponentResource):
-    """The agent's ConfigMaps. The process runs as a sidecar of the broker.
-
-    Attributes:
-        sidecar: the sidecar.
-    """
+    """The agent's ConfigMaps. The process runs as a sidecar of the broker."""
 
     sidecar: Sidecar
 

@@ -95,8 +95,6 @@ class FenceConfiguration:
 
 
 class DesignAgents(Protocol):
-    """The module `agent` of a design in `components/designs.py`."""
-
     def serialize_links(
         self, region: str, topology: Topology, links: Sequence[WatchedLink]
     ) -> list[dict[str, Any]]:
@@ -111,7 +109,6 @@ class DesignAgents(Protocol):
 
 
 def list_agent_designs() -> list[DesignAgents]:
-    """Returns the module `agent` of each design."""
     return import_design_modules("warren.components.{}.agent")
 
 
@@ -130,7 +127,6 @@ def build_agent_configuration(
     """Returns the configuration of the agents of `region`.
 
     Args:
-        topology: the region's topology.
         links: the links of the whole stack; those of other regions are ignored.
         certificates: certificate files in a broker's pod, by purpose; the agent reports when they expire.
         fence: the configuration of fencing; None without it.

@@ -81,8 +81,6 @@ def build_agent_sidecar(
 
     Args:
         broker: the broker settings, for the image and its pull policy.
-        code_config_map: name of the ConfigMap with the program.
-        configuration_config_map: name of the ConfigMap with the agent's configuration.
         fenced: whether the pod is ready only once the broker accepts connections.
         large: whether the configuration has more than a MiB, for which the agent needs more memory.
     """

@@ -51,7 +51,6 @@ def create_image_check_job(
     """Creates the Job that checks the image, and the ConfigMap that it reads.
 
     Args:
-        settings: the region's broker settings, with the image.
         source: text of `warren_agent_rabbitmq.erl`.
         plugin: a plugin that has to compile in the image, and whose calls the image has to provide.
     """

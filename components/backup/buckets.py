@@ -47,7 +47,6 @@ class ManagedBucket:
     """A region's bucket, ready for backups.
 
     Attributes:
-        planned: the bucket's name and location.
         client_id: the client ID of the region's identity, on Azure.
         readers: the regions that may read it, with its own.
         ready: what must exist before the first backup.

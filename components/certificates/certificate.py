@@ -16,7 +16,6 @@ class CertificateArgs:
     """Arguments of a certificate.
 
     Attributes:
-        authority: the CA that signs.
         common_name: the subject; for a link it is the RabbitMQ user that it logs in as.
         uses: key usages, as pulumi-tls names them ("server_auth", "client_auth").
         renewal_hours: an `up` renews it if it expires within this many hours. RabbitMQ reloads the files

@@ -51,9 +51,6 @@ def find_entry_exchanges(
 
     A message records only the exchange that it was published to. An exchange that is not copied is left
     out if it also reaches a queue without passing a copied one, since a message's route is then unknown.
-
-    Args:
-        topology: the region's topology.
     """
     groups: defaultdict[tuple[str, str], dict[str, CopiedExchange]] = defaultdict(dict)
     for copy in copies:

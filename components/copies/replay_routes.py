@@ -40,7 +40,6 @@ def build_replay_routes(
 
     Args:
         source: region whose exchange is copied; part of the twins' names.
-        exchange: the exchange that is copied.
         queues: queues to replay into; those that are not in the region are ignored.
         vhost: the vhost in the region with the copy.
         copied: exchanges of the same source that have their own copies there, which contain all messages that
@@ -73,10 +72,6 @@ class _ExchangeGraph:
     Attributes:
         visited: exchanges that it may pass, in order; it stops at those that distribute messages.
         sharing: exchanges that distribute messages among their queues, or keep them.
-        alternates: the alternate exchange of each exchange.
-        bindings: the bindings of each exchange.
-        to_queue: the bindings to each queue.
-        to_exchange: the bindings to each exchange.
         predecessors: exchanges that lead to an exchange, by a binding or as its alternate.
     """
 

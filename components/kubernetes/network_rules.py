@@ -47,12 +47,10 @@ def select_pods(labels: Mapping[str, str], *, namespace: str | None = None) -> P
 
 
 def select_namespaces(labels: Mapping[str, str]) -> Peer:
-    """Selects all pods of the namespaces with these labels."""
     return Peer(namespace_selector=meta.v1.LabelSelectorArgs(match_labels=dict(labels)))
 
 
 def select_namespace(name: str) -> Peer:
-    """Selects all pods of one namespace."""
     return select_namespaces({NAMESPACE_NAME: name})
 
 
@@ -99,12 +97,10 @@ def select_ports(*numbers: int | tuple[int, int], protocol: str = "TCP") -> list
 
 
 def allow_from(peers: list[Peer], allowed: list[Port]) -> Ingress:
-    """Allows incoming connections from these peers to these ports."""
     return Ingress(from_=_require_non_empty(peers), ports=_require_non_empty(allowed))
 
 
 def allow_to(peers: list[Peer], allowed: list[Port]) -> Egress:
-    """Allows outgoing connections to these peers at these ports."""
     return Egress(to=_require_non_empty(peers), ports=_require_non_empty(allowed))
 
 

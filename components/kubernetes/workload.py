@@ -39,5 +39,4 @@ class Workload:
         }
 
     def selector(self) -> dict[str, str]:
-        """Returns the labels that select its pods."""
         return {NAME: self.name, COMPONENT: self.component}

@@ -53,7 +53,6 @@ def build_link_definitions(
 
 
 def describe_link_monitoring(link: LinkBase, stack: LinkContext) -> LinkMonitoring:
-    """Returns the monitoring data of a link."""
     return import_link_module(link).describe_monitoring(link, stack)
 
 

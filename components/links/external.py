@@ -46,11 +46,7 @@ _Uri = Callable[[str, str], str]
 def add_external_definitions(
     links: LinkDefinitions, region: str, settings: Settings, passwords: Mapping[str, str]
 ) -> LinkDefinitions:
-    """Adds the definitions for external clusters and a migration to those of a region's links.
-
-    Args:
-        passwords: the passwords for the external clusters, by cluster.
-    """
+    """Adds the definitions for external clusters and a migration to those of a region's links."""
 
     def uri(name: str, vhost: str) -> str:
         return _build_external_uri(name, settings.external[name], passwords[name], vhost)

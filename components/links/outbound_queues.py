@@ -20,7 +20,6 @@ def define_outbound_bindings(vhost: str, exchange: str, queue: str, upstream: Vh
     has an alternate exchange, which would get no more messages.
 
     Args:
-        vhost: name of the vhost.
         exchange: a declared exchange of the vhost, or one of RabbitMQ's own.
         queue: the outbound queue.
         upstream: the vhost in the upstream region.

@@ -36,7 +36,6 @@ def outbound_queue_name(link: ShovelLink) -> str:
 
 
 def shovel_name(link: ShovelLink) -> str:
-    """Returns the shovel's name in RabbitMQ."""
     return f"warren.shovel.{link.from_}.{link.name_}"
 
 

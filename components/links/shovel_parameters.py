@@ -24,7 +24,6 @@ class SourceEndpoint:
 
     Attributes:
         uri: the upstream's URI, or one for each of its addresses.
-        queue: the name of an existing queue.
         prefetch: unacknowledged messages in transit; limits the rate to prefetch / round trip time. A stream
             needs more than 0.
         offset: where to start in a stream: "first", "last", "next", an age such as "37s", or a numeric

@@ -105,8 +105,6 @@ class IstioMeshArgs:
 
 
 class IstioMesh(pulumi.ComponentResource):
-    """A region's objects for Istio."""
-
     def __init__(
         self, name: str, args: IstioMeshArgs, opts: pulumi.ResourceOptions | None = None
     ) -> None:

@@ -32,11 +32,7 @@ BACKLOG_PRIORITY = OWN_PRIORITY + 1
 
 @dataclass(frozen=True)
 class QueuePolicy:
-    """Policy keys that a link needs on a declared queue, to which only one policy can apply.
-
-    Attributes:
-        definition: the policy's keys and values.
-    """
+    """Policy keys that a link needs on a declared queue, to which only one policy can apply."""
 
     vhost: str
     queue: str
@@ -76,7 +72,6 @@ class DeclaredFence:
     """The declared roles, for a fenced region.
 
     Attributes:
-        primary: the primary region.
         epoch: number of the present role assignment.
         users: users that the region refuses while it is closed.
         taken: with active-active: the regions whose traffic was taken over, and by which region; None with
@@ -106,7 +101,6 @@ def build_definitions(
         roles: all users with a password.
         passwords: the users' plaintext passwords, except for those in `hashes`. The document contains
             only hashes.
-        links: what the region's links add.
         fence: the declared roles for the region's agents; None without fencing.
         hashes: password hashes of users with `password: hashed`.
 

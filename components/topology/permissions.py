@@ -36,7 +36,6 @@ def build_names_pattern(names: Sequence[str]) -> str:
 
 
 def define_permissions(name: str, user: User, vhosts: Mapping[str, Vhost]) -> list[Item]:
-    """Returns the user's permissions, one for each of its vhosts."""
     if user.role == "application":
         return [
             {"user": name, "vhost": vhost, **permission.model_dump()}

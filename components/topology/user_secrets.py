@@ -37,7 +37,6 @@ class UserSecretsArgs:
         heartbeat: the brokers' heartbeat timeout in seconds.
         passwords: the users' passwords, by user; secret.
         certificate_authority: the stack's CA certificate (PEM).
-        vhosts: names of the declared vhosts.
         applications: vhosts that each application's user has permissions in; without operators' users.
         client: connection settings for clients.
         hashed: other users, whose password is not known.

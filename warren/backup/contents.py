@@ -98,9 +98,7 @@ class BackupContents:
         selections: the messages that another design has backed up.
         queues: those from a replica.
         counts: by vhost and queues.
-        notes: what is worth knowing.
         gaps: why messages may be missing.
-        repositories: the repositories that were read.
     """
 
     time: int = 0

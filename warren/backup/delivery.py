@@ -23,7 +23,6 @@ _PORT = 5671
 
 
 def make_scratch_name(purpose: str) -> str:
-    """Returns a name for a temporary object."""
     return f"warren.{purpose}.{secrets.token_hex(4)}"
 
 

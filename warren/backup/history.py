@@ -75,7 +75,6 @@ class SavedRegion:
     Attributes:
         time: the time of the last complete round that was read, up to the wanted time.
         queues: by their id. A queue that was declared again may have two for a moment.
-        notes: what is worth knowing.
         gaps: why messages may be missing.
     """
 

@@ -25,7 +25,6 @@ def deliver_queue(
     """Restores messages with their exchange and routing key. Returns how many the queue has confirmed.
 
     Args:
-        region: the region to restore in.
         saved: has the messages.
         target: vhost and name of the queue that gets them.
 

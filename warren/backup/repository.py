@@ -53,7 +53,6 @@ class Snapshot:
     """One backup.
 
     Attributes:
-        time: when it was taken.
         id: restic's.
         messages: the number of messages that are new in the backup.
         gap: whether messages between it and the one before are missing.

@@ -51,7 +51,6 @@ class Restore:
     """A restore that is prepared, and has changed nothing yet.
 
     Attributes:
-        changes: the changes of definitions.
         held: number of messages in each queue to fill, by vhost and name; None if it does not answer.
         reasons: what blocks it, each with its remedy.
         missing: after the run, queues that hold fewer messages than were restored, and have no consumer.

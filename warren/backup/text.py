@@ -33,7 +33,6 @@ def format_snapshots(region: str, snapshots: Sequence[Snapshot]) -> str:
 
 
 def contents_to_json(contents: BackupContents) -> dict[str, Any]:
-    """Returns what the backups have, and what was restored of it."""
     return {
         "time": format_time(contents.time),
         "queues": [{**asdict(item), "besides": item.besides} for item in contents.counts.values()],
@@ -61,7 +60,6 @@ def _format_count(count: QueueCount) -> str:
 
 
 def describe_restore(source: str, restore: Restore) -> str:
-    """Returns what a restore will do."""
     contents, options = restore.contents, restore.options
     into = f", into queue {options.into}" if options.into else ""
     lines = [

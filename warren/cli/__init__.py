@@ -9,7 +9,6 @@ RESEND_DELAY_SECONDS = 0.01
 
 
 def main() -> None:
-    """Entry point of `warren`."""
     sys.unraisablehook = _resend_dropped_interrupt
     interrupted = _watch_for_interrupt()
     try:

@@ -73,7 +73,6 @@ def print_error(message: str) -> None:
 
 
 def exit_with_error(message: str, code: int) -> NoReturn:
-    """Exits with an error message and a code."""
     print_error(message)
     raise typer.Exit(code)
 

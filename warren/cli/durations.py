@@ -20,8 +20,6 @@ def duration_option(
 
     Args:
         text: the option's help; None leaves the option out of `--help`.
-        minimum: the fewest seconds that it accepts.
-        maximum: the most seconds that it accepts.
         whole: whether it refuses fractions of a second, and returns an `int`.
     """
 

@@ -42,7 +42,6 @@ DOMAIN = "rabbit.example.com"
 
 
 def print_written_files(written: Mapping[str, bool]) -> None:
-    """Prints which files were written, and which were kept."""
     for name, new in written.items():
         print_result(f"{name}: {'written' if new else 'kept, it exists'}")
 

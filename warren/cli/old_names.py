@@ -28,7 +28,6 @@ REGION_ARGUMENTS: Mapping[str, slice] = {
 
 
 def current_flag(command: str, name: str) -> str:
-    """The current name of a command's option."""
     return {**FLAGS, **COMMAND_FLAGS.get(command, {})}.get(name, name)
 
 

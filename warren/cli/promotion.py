@@ -51,7 +51,6 @@ class PromotionOptions:
         keep_file: do not write the stack file.
         dry_run: only show what would be done.
         yes: do not ask for confirmation.
-        as_json: print JSON.
     """
 
     to: str

@@ -32,7 +32,6 @@ class RecordingCommand(TyperCommand):
 
     # typer does not export the class of this context.
     def invoke(self, ctx: Any) -> Any:
-        """Runs the command."""
         commands = cast("TyperGroup", ctx.find_root().command).commands
         accepted = {
             name: {flag for param in command.params for flag in param.opts}

@@ -17,8 +17,6 @@ class StackFileChange:
 
     Attributes:
         change: as a diff, or what to write by hand; "" if the file was up to date.
-        done: whether it was written.
-        text: what is printed.
     """
 
     change: str

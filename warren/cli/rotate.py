@@ -14,8 +14,6 @@ from warren.cli.up import TIMEOUT_SECONDS
 
 
 class Secret(StrEnum):
-    """What can be rotated."""
-
     PASSWORDS = "passwords"
     COOKIE = "cookie"
     CERTIFICATES = "certificates"

@@ -121,11 +121,8 @@ def watch_text(
     """Prints the text that `read_text` returns at an interval, until Ctrl-C (`KeyboardInterrupt`).
 
     Args:
-        read_text: returns the text.
-        show: writes a text.
         every: seconds from one call to the next; a call that takes longer is followed at once.
         terminal: overwrite the old text; otherwise a text is only written if it has changed.
-        wait: sleeps.
     """
     last, first = "", True
     while True:

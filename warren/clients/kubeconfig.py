@@ -67,7 +67,6 @@ def load_access(kubeconfig: str | None, context: str, directory: Path) -> ApiAcc
 
     Args:
         kubeconfig: path (relative to `directory`) or content; None for the user's.
-        context: name in it.
 
     Raises:
         WarrenError: the file can't be read, or has no such context.

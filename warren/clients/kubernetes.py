@@ -40,8 +40,6 @@ METADATA_ONLY = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v
 
 
 class ApiError(Exception):
-    """An error status of the API server."""
-
     def __init__(self, status: int, reason: str, message: str) -> None:
         super().__init__(f"{message} (HTTP {status} {reason})")
         self.status = status
@@ -96,7 +94,6 @@ class Cluster:
 
     Args:
         kubeconfig: path (relative to `directory`) or content; None for the user's.
-        context: name in it.
         stop: ends the waits on this cluster.
     """
 
@@ -197,7 +194,6 @@ class Cluster:
         read_seconds: float | None = None,
         accept: str = "application/json",
     ) -> str:
-        """Sends a request, and returns the answer as text."""
         patience = READ_SECONDS if read_seconds is None else read_seconds
         from urllib3.exceptions import HTTPError, ProtocolError
         from urllib3.util import Timeout

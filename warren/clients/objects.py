@@ -64,7 +64,6 @@ class ObjectRef:
         return f"{self.kind} {place}{self.name}"
 
     def path(self, *, with_name: bool = True) -> str:
-        """Returns the path at the API server."""
         base = (
             f"/api/{self.api_version}"
             if "/" not in self.api_version

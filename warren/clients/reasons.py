@@ -36,7 +36,6 @@ class UnansweredError(OSError):
 
     Attributes:
         who: the server, with its address.
-        reason: why it did not answer.
     """
 
     def __init__(self, who: str, reason: Reason) -> None:
@@ -90,8 +89,6 @@ def explain_error(
 
     Args:
         error: the error of urllib3, http.client, ssl, socket, websocket or the Kubernetes client.
-        connect_seconds: timeout of the connection.
-        read_seconds: timeout of the answer.
         handshake_seconds: timeout of the TLS handshake; by default that of the connection.
     """
     chain = list(_list_causes(error))
@@ -112,7 +109,6 @@ def explain_error(
 
 
 def explain_status(status: int) -> Reason:
-    """Returns the reason for an HTTP error status."""
     if status == 401:
         return Reason(
             "rejected the credentials (401)",

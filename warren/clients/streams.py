@@ -105,7 +105,6 @@ def exec_in_pod(
 
 
 def _write_stdin(stream: websocket.WebSocket, data: bytes) -> None:
-    """Writes to standard input."""
     import websocket
 
     try:

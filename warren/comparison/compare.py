@@ -153,7 +153,6 @@ class Comparison:
 
     @property
     def is_empty(self) -> bool:
-        """Whether nothing differs."""
         changes = self.differences or self.facts or self.dangers or self.notes
         return not changes and all(item.fate == "same" for item in (*self.regions, *self.links))
 

@@ -28,7 +28,6 @@ NO_CHANGES = "No resource changes."
 
 
 def format_change_counts(comparison: Comparison) -> str:
-    """Returns the number of changes by kind."""
     counted = Counter(item.kind for item in comparison.differences)
     none = "no resource changes" if comparison.facts else "no change"
     return ", ".join(f"{counted[kind]} {kind}" for kind in SYMBOLS if counted[kind]) or none

@@ -29,8 +29,6 @@ MARGIN_MS = round(MARGIN_SECONDS * 1000)
 
 
 class CopiesFailback(CopiesSwitchover):
-    """The steps of a failback from standby copies."""
-
     _recovery_began_at = 0.0
     _recovered = 0
     _recovered_at = 0

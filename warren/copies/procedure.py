@@ -21,13 +21,10 @@ def open_copies(scope: PromotionScope, source: str, target: str) -> ReplayTarget
 
 
 def jobs_to_json(replay: ReplayProgress) -> list[dict[str, Any]]:
-    """Converts the jobs of a replay for `--json`."""
     return [asdict(job) for job in replay.jobs]
 
 
 class CopiesPromotion(Promotion[Result], ABC):
-    """A promotion that replays copies."""
-
     @cached_property
     def _copies(self) -> ReplayTarget:
         """The new primary, with its copies of the old one."""

@@ -27,7 +27,6 @@ class CopyStatus:
     """The state of a copy.
 
     Attributes:
-        exchange: the copied exchange.
         stream: the copy, in the link's target region.
         complete: whether no message was dropped or expired before it was copied; None if the source does not
             answer.
@@ -92,7 +91,6 @@ def describe_completeness(standby: str, primary: str, ready: Readiness) -> Itera
 
 
 def assess_copies(watch: LinkMonitoring, depths: Depths) -> list[CopyStatus]:
-    """Returns the state of each copy of a link."""
     return [
         CopyStatus(
             exchange=copy.exchange,
@@ -107,7 +105,6 @@ def assess_copies(watch: LinkMonitoring, depths: Depths) -> list[CopyStatus]:
 
 
 def describe_copy_problems(watch: LinkMonitoring, copies: list[CopyStatus]) -> Iterator[str]:
-    """Yields the problems of the copies."""
     spans = {copy.exchange: copy for copy in watch.copies}
     for copy in copies:
         if copy.complete is False:

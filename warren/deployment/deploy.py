@@ -129,7 +129,6 @@ class Deployment:
         return apply_declared_roles(outputs, read_declared_roles(project))
 
     def list_changed_types(self) -> list[str]:
-        """Returns the types of the resources that a deployment would change."""
         plan = select.select_engine(self._read_project(), self.engine).preview(self.progress)
         return [step.type for step in plan.steps if step.op not in ("same", "kept")]
 

@@ -65,7 +65,6 @@ def is_pulumi_on_path() -> bool:
 
 
 def has_embedded_state(project: Project) -> bool:
-    """Whether the embedded engine has state for the stack."""
     state = _read_embedded_state(project)
     return bool(state.entries) or state.outputs is not None
 

@@ -32,7 +32,6 @@ def format_next_steps(stack: str, *, lab_region: str = "") -> str:
     """Commands to try after `up`.
 
     Args:
-        stack: its name.
         lab_region: a region of a lab on this machine whose network can be cut; "" if there is none.
     """
     lines = [

@@ -60,7 +60,6 @@ def build_bundle(
     """Returns the archive (tar.gz). It is made in memory, so nothing reaches a disk before it is redacted.
 
     Args:
-        health: the findings.
         surveys: the surveys that produced the findings.
         status: what `warren status --json` prints.
         progress: is told what is left out.

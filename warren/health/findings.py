@@ -38,7 +38,6 @@ class Finding:
 
     @property
     def remedy(self) -> str:
-        """What to do about it."""
         remedy = self.check.remedy
         return remedy if isinstance(remedy, str) else remedy(self.kubectl)
 

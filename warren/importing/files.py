@@ -166,7 +166,6 @@ def _is_configuration(text: str, file: Path) -> bool:
 
 @contextmanager
 def _errors_naming_file(name: str) -> Generator[None]:
-    """Makes errors of a conversion name the file."""
     try:
         yield
     except WarrenError as error:
@@ -222,7 +221,6 @@ def _add_file_content(
 
 
 def _parse_values(text: str, file: Path) -> Item:
-    """Returns the Helm values in a text of YAML."""
     return reduce(
         releases.merge_values, _normalize_documents(_parse_yaml_mappings(text, file), file), {}
     )
@@ -332,7 +330,6 @@ def _parse_json(text: str, file: Path) -> dict[str, Any]:
 
 
 def _parse_yaml_mappings(text: str, file: Path) -> list[Any]:
-    """Returns the documents of a YAML file that are mappings."""
     if len(text) > _MAX_YAML_BYTES:
         raise WarrenError(
             f"{file} has more than {_MAX_YAML_BYTES // 2**20} MiB, the most for YAML.",

@@ -48,7 +48,6 @@ class Notes:
         )
 
     def add_omission(self, what: str, text: str) -> None:
-        """Notes that something is not imported."""
         self.entries.append(
             Note("left out", escape_control_characters(what), escape_control_characters(text))
         )

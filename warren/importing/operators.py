@@ -35,7 +35,6 @@ _CLUSTER_KEY_REASONS = {
 
 
 def is_operator_object(document: Any) -> bool:
-    """Returns whether a YAML document is an object of these operators."""
     return isinstance(document, dict) and str(document.get("apiVersion", "")).startswith(GROUP)
 
 

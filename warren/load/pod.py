@@ -109,7 +109,6 @@ class ClientPod:
         return _ARCHITECTURES.get(machine, machine)
 
     def install_client(self, binary: Path) -> None:
-        """Copies the client into the pod."""
         packed = base64.b64encode(gzip.compress(binary.read_bytes(), 1)).decode()
         self._run_shell(
             f"head -c {len(packed)} | base64 -d | gzip -d >{_PROGRAM} && chmod +x {_PROGRAM}",

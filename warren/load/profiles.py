@@ -21,8 +21,6 @@ class Profile:
         rate: messages a second of all publishers; 0 for as many as are confirmed.
         sharded: a message goes to one of the queues, which are of one type; otherwise to all.
         ordered: quorum queues have a single active consumer.
-        publishers: connections that publish.
-        consumers: connections that consume, for each queue.
         seconds: how long is published.
     """
 
@@ -44,7 +42,6 @@ class Profile:
 
     @property
     def routing_keys(self) -> list[str]:
-        """The routing key of each queue."""
         return [f"load.{number if self.sharded else 'all'}" for number in range(len(self.queues))]
 
     @property

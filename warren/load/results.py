@@ -31,7 +31,6 @@ class LatencySummary:
         return dict(zip(("p50", "p95", "p99", "p99.9", "max"), values, strict=True))
 
     def format_latencies(self) -> str:
-        """Returns the latencies as text."""
         return ", ".join(f"{name} {value:.1f} ms" for name, value in self.percentiles().items())
 
 

@@ -104,7 +104,6 @@ class MaintainedStack:
         return checked_settings
 
     def edit_and_deploy(self, edits: Edits) -> None:
-        """Edits the stack file, and deploys it."""
         self.check_leases()
         self.read_settings(edits)
         stack_file.replace_file(self.file, apply_edits(self.read_text(), edits))

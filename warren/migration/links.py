@@ -28,7 +28,6 @@ def shovel_name(direction: Direction, queue: str) -> str:
 
 
 def list_federated_vhosts(management: Management) -> set[str]:
-    """Vhosts of a region in which federation is on."""
     parameters: Sequence[Item] = management.get(api_path("parameters", UPSTREAM_SET)) or ()
     return {item["vhost"] for item in parameters if item["name"] == MIGRATION_UPSTREAM}
 

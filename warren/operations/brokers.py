@@ -75,7 +75,6 @@ class Brokers:
         return ObjectRef("apps/v1" if kind == "StatefulSet" else "v1", kind, self.namespace, name)
 
     def claim_ref(self, broker: str) -> ObjectRef:
-        """A broker's PersistentVolumeClaim."""
         return self.object_ref("PersistentVolumeClaim", f"data-{broker}")
 
     def node_name(self, broker: str) -> str:
@@ -224,5 +223,4 @@ def _read_script(script: str) -> str:
 
 
 def has_annotation(live: dict[str, Any] | None, annotation: str) -> bool:
-    """Whether an object exists, and has an annotation."""
     return live is not None and annotation in (live["metadata"].get("annotations") or {})

@@ -13,7 +13,6 @@ _SHOWN = 5
 
 
 def broker_names(count: int) -> list[str]:
-    """The brokers of a cluster of this size."""
     return [f"rabbitmq-{number}" for number in range(count)]
 
 

@@ -40,7 +40,6 @@ def render_dashboards_page(
     span: TimeSpan,
     link_kinds: frozenset[str] | None = None,
 ) -> str:
-    """Returns the HTML page with the `figures` of each region."""
     dashboards = list_dashboards(link_kinds)
     end = datetime.datetime.fromtimestamp(span.moment, datetime.UTC)
     begin = end - datetime.timedelta(seconds=span.since)

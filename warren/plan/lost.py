@@ -19,9 +19,7 @@ class Resource(Protocol):
     """The attributes that tell which region a resource is in."""
 
     @property
-    def urn(self) -> str:
-        """The resource's URN."""
-        ...
+    def urn(self) -> str: ...
 
     @property
     def type(self) -> str:

@@ -86,7 +86,6 @@ def check_plan(plan: Plan, project: Project) -> PolicyReport:
 
 
 def check_steps(steps: Sequence[Step], *, production: bool) -> PolicyReport:
-    """Checks registered resources."""
     resources = [
         resource_from_registration(
             step.urn, step.type, step.name, step.parent, step.inputs, step.protect

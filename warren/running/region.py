@@ -132,7 +132,6 @@ def list_broker_pods(cluster: Cluster, namespace: str) -> list[dict[str, Any]]:
 
 
 def list_ready_pods(cluster: Cluster, namespace: str) -> list[str]:
-    """Returns the names of the ready broker pods."""
     return [
         pod["metadata"]["name"]
         for pod in list_broker_pods(cluster, namespace)
@@ -262,7 +261,6 @@ class LiveRegion(RegionBrokers):
 
     @property
     def agent_log_command(self) -> str:
-        """The command that shows the agent's log."""
         return suggest_kubectl(
             self.cluster, self.namespace, f"logs {self.pods[0]} --container warden"
         )
@@ -366,5 +364,4 @@ def read_parameter(management: Management, name: str) -> object:
 
 
 def set_parameter(management: Management, name: str, value: object) -> None:
-    """Sets a global parameter."""
     management.put(api_path("global-parameters", name), {"name": name, "value": value})

@@ -17,8 +17,6 @@ class DeclaredRoles:
 
     Attributes:
         file: name of the stack file.
-        primary: the region.
-        epoch: the primary's epoch.
         lost: regions to skip.
         own_traffic: whether each region serves its own traffic (`shape: active-active`).
     """

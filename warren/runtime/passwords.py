@@ -23,7 +23,6 @@ HASH = "hash-"
 
 
 def password_variable(user: str) -> str:
-    """Returns the name of the environment variable with a user's password."""
     return f"WARREN_PASSWORD_{re.sub(r'[^A-Za-z0-9]', '_', _user_names(user)[0]).upper()}"
 
 
@@ -38,7 +37,6 @@ def login_variable(key: str) -> str:
 
 
 def external_variable(name: str) -> str:
-    """Returns the name of the environment variable with the password for an external cluster."""
     return f"WARREN_EXTERNAL_{re.sub(r'[^A-Za-z0-9]', '_', name).upper()}"
 
 
@@ -151,7 +149,6 @@ def _list_login_keys(project: Project) -> list[str]:
 
 
 def _list_external_clusters(project: Project) -> list[str]:
-    """Returns the names of the external clusters."""
     found: Any = project.section("external")
     return sorted(map(str, cast("dict[Any, Any]", found))) if isinstance(found, dict) else []
 

@@ -44,8 +44,6 @@ class Project:
 
     Attributes:
         directory: where Pulumi.yaml is.
-        name: the name of the project.
-        stack: name of the stack.
         config: values by full key, as written; without the encrypted ones.
         encrypted: keys whose values only the pulumi CLI can read.
         secrets_provider: what encrypts the stack's secrets, as pulumi names it; empty for its default.

@@ -22,9 +22,7 @@ def edit_roles(text: str, primary: str, lost: str, epoch: int, *, returned: str 
 
     Args:
         text: the old text.
-        primary: the new primary.
         lost: the old primary, to be added to `dr.lost`; "" for none.
-        epoch: the new epoch.
         returned: a region that took part in a planned change, to be removed from `dr.lost`; "" for none.
 
     Raises:

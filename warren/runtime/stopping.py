@@ -30,7 +30,6 @@ class Stop:
         self._event = threading.Event()
 
     def set(self) -> None:
-        """Stops the run."""
         self._event.set()
 
     def raise_if_stopped(self) -> None:

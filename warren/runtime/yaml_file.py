@@ -153,7 +153,6 @@ class _ValueBuilder:
         return self._result
 
     def _current_path(self) -> str:
-        """Returns the path of the value that is being read."""
         path = ""
         for node in self._open:
             if isinstance(node.value, list):

@@ -45,7 +45,6 @@ def choose_contexts(
         given: arguments of the form `NAME=CONTEXT`. Without any, the contexts of kind and k3d are used, or
             all if there are none of these.
         kubeconfig: None for the files in $KUBECONFIG, or ~/.kube/config.
-        directory: the project's directory.
         command: the command that errors show as an example.
 
     Raises:

@@ -82,7 +82,6 @@ def resource_properties(token: str) -> Mapping[str, Property] | None:
 
 @cache
 def argument_properties(arguments: type) -> Mapping[str, Property]:
-    """Properties of an argument class of an SDK."""
     by_name: dict[str, Property] = {}
     for attribute in vars(arguments).values():
         getter = attribute.fget if isinstance(attribute, property) else None

@@ -84,14 +84,12 @@ class Monitor:
     Args:
         handler: answers registrations and function calls.
         project: the project's name, as it is in URNs.
-        stack: the stack's name.
 
     Attributes:
         failure: the error of the first registration that failed, which causes the later ones.
         refusals: the errors of refused requests, which the program may have caught.
         registrations: the resources registered so far, by URN.
         outputs: the stack's outputs, once the program has ended.
-        warnings: the warnings that the program logged.
     """
 
     # The methods are named by Pulumi's protocol.

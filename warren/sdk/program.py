@@ -40,7 +40,6 @@ def run_program(project: Project, handler: Handler, *, dry_run: bool) -> Program
     """Runs the project's `__main__.py`.
 
     Args:
-        project: which program, and the stack's config.
         handler: answers the registrations.
         dry_run: whether outputs may be unknown.
 

@@ -16,7 +16,6 @@ def from_struct(struct: struct_pb2.Struct) -> Properties:
 
 
 def to_struct(properties: Mapping[str, Any]) -> struct_pb2.Struct:
-    """Properties as a protocol message."""
     struct = struct_pb2.Struct()
     json_format.ParseDict(dict(properties), struct)
     return struct

@@ -22,11 +22,7 @@ class AwsBackupBucketArgs:
     """Arguments of the bucket.
 
     Attributes:
-        bucket: its name and region.
-        account: the account of bucket and cluster.
-        cluster: the name of the cluster whose backups it takes.
         namespace: the namespace of the backups' ServiceAccount.
-        protect: refuse to remove the bucket from the stack.
     """
 
     bucket: PlannedBucket

@@ -44,7 +44,6 @@ class AwsClusterArgs:
         secrets_key: ARN of the key that encrypts secrets and logs.
         log_retention_days: how long control-plane logs are kept.
         admins: ARNs of roles that administer the cluster.
-        protect: whether to protect the cluster from deletion.
         keeps_version: whether `version` applies to a new cluster only.
         outlived_by: resources to delete after the cluster: the addresses of its load balancer, whose network
             interfaces use them for minutes after the Service is deleted.

@@ -32,7 +32,6 @@ def build_log_group_error_hook(name: str, group: str, region: str) -> pulumi.Err
 
     Args:
         name: the hook's name, which must be unique in the program.
-        group: name of the log group.
     """
 
     def log_remedy(failed: pulumi.ErrorHookArgs) -> bool:

@@ -22,7 +22,6 @@ class AwsKeysArgs:
     Attributes:
         account: account of the keys, whose IAM policies control access to them.
         region: the region whose CloudWatch Logs may encrypt with the cluster's key.
-        protect: whether to protect the keys from deletion.
     """
 
     partition: str

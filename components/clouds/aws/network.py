@@ -22,11 +22,9 @@ class AwsNetworkArgs:
 
     Attributes:
         cluster_name: the cluster that load balancers of these subnets belong to.
-        cidr: range of the VPC.
         zones: three zone identifiers.
         account: the account whose flow logs may assume the role.
         log_key: ARN of the key that encrypts flow logs.
-        log_retention_days: how long flow logs are kept.
     """
 
     cluster_name: str

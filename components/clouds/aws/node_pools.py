@@ -28,13 +28,10 @@ class AwsNodePoolsArgs:
         network_driver_role: ARN of the VPC CNI's role.
         volume_driver_role: ARN of the EBS CSI driver's role.
         subnets: private subnets, one a zone.
-        machine_type: EC2 instance type.
-        per_zone: nodes in each zone.
         disk_gb: root volume in GiB.
         disk_key: ARN of the key that encrypts the root volume.
         tags: the tags of all resources, including instances and volumes.
         keeps_version: whether existing nodes keep their Kubernetes version.
-        spot: whether they are spot instances.
         node_labels: Kubernetes labels of the nodes, which have stricter rules; `tags` by default.
         lost: whether the region is unavailable. A lookup would fail the whole `up`, so there is none.
     """

@@ -19,7 +19,6 @@ class AwsEntryArgs:
 
     Attributes:
         zones: number of zones, each with a public subnet.
-        protect: whether to protect the reserved addresses from deletion.
     """
 
     zones: int
@@ -32,8 +31,6 @@ class AwsEntry(pulumi.ComponentResource):
 
     Attributes:
         allocations: their allocation IDs, joined by commas for the Service's annotation.
-        addresses: their IP addresses.
-        resources: the Elastic IP resources.
     """
 
     allocations: pulumi.Output[str]

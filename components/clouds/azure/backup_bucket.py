@@ -25,12 +25,8 @@ class AzureBackupBucketArgs:
     """Arguments of the storage account.
 
     Attributes:
-        bucket: its name and location.
-        subscription: the subscription of account and cluster.
         resource_group: the region's own group, for the identity.
-        cluster: the cluster whose backups it takes.
         namespace: the namespace of the backups' ServiceAccount.
-        protect: refuse to remove the account from the stack.
     """
 
     bucket: PlannedBucket

@@ -71,9 +71,7 @@ class AzureClusterArgs:
         admin_groups: Entra groups that administer the cluster.
         login: how kubelogin gets a token.
         environment: the Azure cloud that kubelogin gets its token from, by kubelogin's name for it.
-        nodes: the size and number of nodes.
         log_retention_days: how long control-plane logs are kept.
-        protect: whether to protect the cluster from deletion.
         keeps_version: whether `version` applies to a new cluster only.
         outbound_type: how the subnets reach the internet.
         lost: whether the region is unavailable. A lookup would fail the whole `up`, so there is none.

@@ -40,7 +40,6 @@ class AzureKeysArgs:
         tenant: the Entra tenant of the vaults.
         owner: the strings from which the vaults' globally unique names are derived.
         identity: the identities that use the keys.
-        protect: whether to protect the keys from deletion.
         key_tags: the tags of the keys; `tags` by default. Resource Manager refuses to change them
             (KeyCreationParametersDidNotMatchExistingKey).
         group: the resource group, if disks are in it too.

@@ -30,13 +30,9 @@ class AzureNetworkArgs:
     """Arguments of the network.
 
     Attributes:
-        cidr: range of the virtual network.
         public_ports: TCP ports let through from the Internet to load balancers.
         owner: the strings from which the globally unique name of the flow logs' storage account is
             derived.
-        watcher_group: resource group of the subscription's Network Watcher.
-        watcher: the name of the Network Watcher.
-        log_retention_days: how long flow logs are kept.
         private_api: whether the cluster's API has no public address.
     """
 

@@ -33,7 +33,6 @@ class AzureNodePoolsArgs:
     Attributes:
         version: Kubernetes minor version.
         subnets: the nodes' subnets, one for each zone.
-        nodes: the size and number of nodes.
         keeps_version: whether existing nodes keep their Kubernetes version.
         node_labels: Kubernetes labels of the nodes, which have stricter rules; `tags` by default.
     """

@@ -23,7 +23,6 @@ class AzureEntryArgs:
 
     Attributes:
         identity: the region's identities, of which the control plane's uses the address.
-        protect: whether to protect the reserved addresses from deletion.
     """
 
     location: str
@@ -38,9 +37,7 @@ class AzureEntry(pulumi.ComponentResource):
     Attributes:
         group: name of its resource group.
         address: the name of the address resource.
-        ip: the IP address.
-        ready: the role assignment that lets the cluster use it.
-        resource: the address resource.
+        ready: the role assignment that lets the cluster use the address.
     """
 
     group: pulumi.Output[str]

@@ -36,7 +36,6 @@ def deployment_spec(
     """Returns the Deployment's spec for a region's name servers.
 
     Args:
-        selector: the labels that select the pods.
         checksum: a digest of the files that a running server does not reload.
         following: the region's cluster if the global name follows the primary; None if it points to the
             declared one.

@@ -16,7 +16,6 @@ class ExistingClusterArgs:
     """Arguments of the cluster.
 
     Attributes:
-        context: context in the kubeconfig.
         kubeconfig: path or content; None for the user's own.
         cluster_identifier: stable name of the cluster in this stack.
         storage_class: existing class for broker volumes; None for the cluster's default.
@@ -31,8 +30,6 @@ class ExistingClusterArgs:
 
 
 class ExistingCluster(pulumi.ComponentResource, Cloud):
-    """An existing cluster."""
-
     def __init__(
         self, name: str, args: ExistingClusterArgs, opts: pulumi.ResourceOptions | None = None
     ) -> None:

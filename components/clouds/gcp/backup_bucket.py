@@ -20,12 +20,8 @@ class GcpBackupBucketArgs:
     """Arguments of the bucket.
 
     Attributes:
-        bucket: its name and region.
-        project: the project of bucket and cluster.
-        project_number: the number of that project.
         cluster: the cluster whose backups it takes. A project has no identity pool before its first cluster.
         namespace: the namespace of the backups' ServiceAccount.
-        protect: refuse to remove the bucket from the stack.
     """
 
     bucket: PlannedBucket

@@ -39,7 +39,6 @@ class GcpClusterArgs:
 
     Attributes:
         region: the Google Cloud region; a regional control plane survives the loss of a zone.
-        zones: the zones that nodes may run in.
         release_channel: which versions GKE upgrades to.
         maintenance: the weekly window for upgrades.
         authorized: ranges that reach the API's public address.
@@ -48,7 +47,6 @@ class GcpClusterArgs:
         disk_key: the key that encrypts boot disks, also those of GKE's temporary default pool.
         node_account: the email of the nodes' service account, also for GKE's temporary default pool.
         ready: grants and routes that must be in place first.
-        protect: whether to protect the cluster from deletion.
         waits: a hook that delays the cluster's creation.
     """
 

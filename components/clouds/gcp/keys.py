@@ -25,7 +25,6 @@ class GcpKeysArgs:
 
     Attributes:
         project_number: the number in the names of Google's service agents.
-        protect: whether to protect the keys from deletion.
     """
 
     project: str
@@ -103,7 +102,6 @@ class GcpKeys(pulumi.ComponentResource):
 
 
 def gke_service_agent(project_number: str) -> str:
-    """Returns the email of the service agent that runs GKE in a project."""
     return f"service-{project_number}@container-engine-robot.iam.gserviceaccount.com"
 
 

@@ -24,7 +24,6 @@ class GcpLogsArgs:
         cluster_name: the cluster whose nodes, pods and control plane are logged.
         subnet: name of the subnet whose flows and refused packets are logged; None in an existing network.
         nat: name of the gateway whose errors are logged; None in an existing network.
-        days: how long logs are kept.
     """
 
     project: str

@@ -22,10 +22,7 @@ class GcpNodePoolsArgs:
     Attributes:
         zones: the region's three zones.
         account: email of the nodes' account.
-        machine_type: Google's machine type.
-        per_zone: nodes in each zone.
         disk_gb: boot disk in GiB.
-        disk_key: the key that encrypts the boot disk.
         tag: network tag of every node.
         spot: whether they are Spot VMs, which GKE does not taint in pools like these.
         node_labels: Kubernetes labels of the nodes, which have stricter rules; `labels` by default.

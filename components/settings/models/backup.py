@@ -267,7 +267,6 @@ class PlannedBucket:
     Attributes:
         cloud: the key of the region's cloud.
         name: the bucket's name; on Azure that of the storage account and of its resource group.
-        location: the cloud's region or location that it is in.
         realm: regions with the same realm can read each other's buckets.
         exists: whether an earlier stack has left it, so that it is not created.
     """

@@ -67,7 +67,6 @@ class KeySpec:
     """An argument or a policy's key.
 
     Attributes:
-        check: validates its value.
         types: the queue types that it applies to; empty for a key of exchanges.
         since: the first series that supports it.
     """

@@ -34,5 +34,4 @@ class DesignSettings(Protocol):
 
 
 def list_settings_designs() -> list[DesignSettings]:
-    """Returns the module `settings` of each design."""
     return import_design_modules("warren.components.{}.settings")

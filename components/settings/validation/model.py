@@ -163,7 +163,6 @@ def format_key_path(loc: Loc) -> str:
 
 
 def _field_names_by_key(model: type[Model]) -> dict[str, str]:
-    """Returns the names of a model's fields, by their keys in the stack file."""
     return {field.alias or name: name for name, field in model.model_fields.items()}
 
 
@@ -178,7 +177,6 @@ def _stringify_booleans(value: Any) -> Any:
 
 
 def _list_plain_types(annotation: Any) -> set[type]:
-    """Returns the plain types in an annotation."""
     if get_origin(annotation) is Literal:
         return {type(item) for item in get_args(annotation)}
     if isinstance(annotation, type) and not get_args(annotation):

@@ -45,7 +45,6 @@ def _subtract_ranges(some: list[str] | None, others: list[str] | None) -> list[s
 
 
 def is_open_to_internet(values: Iterable[Any]) -> bool:
-    """Returns whether the ranges are open to the public internet."""
     return _has_public_range([str(value) for value in values])
 
 

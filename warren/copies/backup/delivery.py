@@ -46,8 +46,6 @@ def deliver_selection(
     reach no other queue. Returns how many RabbitMQ has routed and confirmed.
 
     Args:
-        region: the region to restore in.
-        vhost: the vhost with the queues.
         selection: the selection of one copy.
         into: another queue for a route than its own, or None.
     """

@@ -41,7 +41,6 @@ class Selection:
         vhost: the vhost of the copied exchange.
         watermarks: the watermarks of each queue, at the time.
         lengths: unacknowledged messages of each queue then, if its heartbeat tells.
-        notes: what is worth knowing.
         gaps: why messages may be missing.
     """
 
@@ -85,7 +84,6 @@ def download_selection(
         repository: the repository of a region that keeps the copy.
         copy: its vhost, exchange and stream.
         routes: the routes to the queues to restore.
-        time: the time to restore to.
         margin: milliseconds to start before each watermark.
 
     Raises:

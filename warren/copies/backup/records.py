@@ -23,7 +23,6 @@ class CopyRecord:
 
     Attributes:
         heartbeat: whether it is the agent's, with JSON as its body; otherwise an application's.
-        offset: the message's offset in the stream.
         properties: the properties with its headers, as AMQP 0-9-1 encodes them.
     """
 

@@ -59,8 +59,7 @@ class Route:
 
         Args:
             entry: name for its first exchange, and the beginning of the others' names.
-            vhost: the vhost in which to create the route.
-            into: a queue that it ends at instead of its own.
+            into: a queue that the route ends at instead of its own.
         """
         names = {name: f"{entry}.{number}" for number, name in enumerate(self._exchanges)}
         names[self._entry] = entry

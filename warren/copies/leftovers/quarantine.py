@@ -80,7 +80,6 @@ class Quarantine:
         Args:
             found: the result of `count_messages`.
             chosen: queues.
-            report_progress: prints the notes.
         """
         # Brokers of a region without fencing may be too old to examine any message.
         undelivered = select_undelivered(

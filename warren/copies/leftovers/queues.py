@@ -74,7 +74,6 @@ def restore_route_name(queue: str) -> str:
 
 
 def expired_restore_route_name(queue: str) -> str:
-    """Returns the name of the shovel that restores expired messages."""
     return f"{_OUT_EXPIRED}{queue}"
 
 

@@ -42,11 +42,9 @@ class Move:
     """The work of one shovel.
 
     Attributes:
-        vhost: the vhost of the queues and the exchange.
         queue: the application's queue.
         source: queue from which messages are moved.
-        shovel: the shovel's name.
-        exchange: the exchange to which it publishes.
+        exchange: the exchange to which the shovel publishes.
     """
 
     vhost: str
@@ -79,7 +77,6 @@ def run_moves(
     """Creates the shovels, some at a time, and waits until all have finished.
 
     Args:
-        region: the region with the queues.
         moves: the moves whose exchanges are bound already.
         report_progress: prints the progress when it changes.
         guard: called regularly; raises to stop the move.

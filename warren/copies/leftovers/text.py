@@ -70,7 +70,6 @@ def format_messages(name: str, messages: Sequence[Mapping[str, Any]]) -> str:
 
 
 def format_result(item: Mapping[str, Any]) -> str:
-    """Returns the result for one queue."""
     if "discarded" in item:
         return f"{item['name']}: {item['discarded']} deleted"
     if "stopped" in item:

@@ -24,7 +24,6 @@ def request_parameter_name(source: str) -> str:
 
 
 def progress_parameter_name(source: str) -> str:
-    """Returns the global parameter with the progress."""
     return f"warren_replayed_{source}"
 
 
@@ -33,7 +32,6 @@ class ReplayQueue:
     """A queue to be filled.
 
     Attributes:
-        vhost: the vhost of the queue.
         exchanges: the exchanges whose copies may have messages for it.
         mark: its acknowledgement watermark: all older messages are acknowledged. In milliseconds since 1970,
             by the lost region's clock. None if unknown: then everything in the copies is delivered again.
@@ -87,7 +85,6 @@ def encode_request(
     """Returns the text of a request.
 
     Args:
-        queues: the queues to be filled.
         margin_ms: milliseconds before each watermark from which it starts.
         again: also deliver what an earlier replay delivered.
     """
@@ -109,8 +106,6 @@ class ReplayJob:
     """The replay of one exchange's copy into a queue.
 
     Attributes:
-        vhost: the vhost of the exchange and the queues.
-        exchange: the exchange whose copy is read.
         queues: the queues that are filled; several if the exchange distributes its messages among them.
         state: waiting, locating, carrying or done.
         read: messages that were read from the copy.
@@ -151,12 +146,10 @@ class ReplayProgress:
 
     @property
     def is_done(self) -> bool:
-        """Whether it has finished."""
         return all(job.state == "done" for job in self.jobs)
 
     @property
     def delivered(self) -> int:
-        """Number of delivered messages."""
         return sum(job.delivered for job in self.jobs)
 
 

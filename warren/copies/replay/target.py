@@ -131,7 +131,6 @@ class ReplayTarget:
         """Requests a replay, unless it was requested before. Returns its identity.
 
         Args:
-            queues: the queues to be filled.
             margin_ms: milliseconds before each watermark from which it starts.
             again: also deliver what an earlier replay delivered.
             identity: the identity of the replay; a new one by default.
@@ -150,9 +149,6 @@ class ReplayTarget:
         self, identity: str, report_progress: Callable[[ReplayProgress], None]
     ) -> ReplayProgress:
         """Waits until a replay has finished.
-
-        Args:
-            report_progress: receives the progress.
 
         Raises:
             WarrenError: the target does not answer, or another replay has replaced this one.

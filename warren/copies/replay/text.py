@@ -36,7 +36,6 @@ def format_replay_plan(
 
 
 def format_replay_result(replay: ReplayProgress) -> str:
-    """Returns what was delivered."""
     lines = [f"{'queue':<32}{'copy of':<20}{'read':>10}{'delivered':>12}"]
     lines += [
         f"{job.name:<32}{job.exchange:<20}{job.read:>10}{job.delivered:>12}" for job in replay.jobs
@@ -109,8 +108,7 @@ class ReplayProgressPrinter:
     """Prints the progress of a replay when it changes, and a warning for each minute without any.
 
     Args:
-        region: the region in which the replay runs.
-        logs: the command that shows the log of its agent.
+        logs: the command that shows the log of the region's agent.
     """
 
     def __init__(self, region: str, logs: str, progress: Progress) -> None:

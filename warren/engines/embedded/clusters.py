@@ -158,7 +158,6 @@ class Clusters:
         return cluster, identity
 
     def provider_cluster(self, provider: str, name: str) -> Cluster:
-        """The cluster of a resource's provider."""
         with self._lock:
             cluster = self._known.get(provider)
         if cluster is None:

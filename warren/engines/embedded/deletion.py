@@ -27,7 +27,6 @@ class Deletion:
     Attributes:
         clusters: the run's connections.
         state: deleted entries are removed from it.
-        progress: prints progress.
         on_deleted: called with each deleted entry.
         stop: stops the run between two entries.
         skip_unreachable: only remove objects from the state if their cluster does not answer, or is another

@@ -27,7 +27,6 @@ class EmbeddedEngine:
     """Runs a project's program without the pulumi CLI.
 
     Args:
-        project: program and stack.
         options: what to do about clusters that are not as remembered.
     """
 

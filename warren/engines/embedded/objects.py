@@ -74,9 +74,7 @@ def apply_object(
     """Applies an object and waits until it is ready; what is ignored of it stays as it is.
 
     Args:
-        cluster: the object's cluster.
-        body: the object.
-        replace: whether it cannot be changed in place.
+        replace: whether the object cannot be changed in place.
         seconds: time limit to become ready.
         progress: prints what it waits for.
         ignored: paths of ignored fields.

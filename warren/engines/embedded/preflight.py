@@ -25,7 +25,6 @@ def refuse_unknown_types(plan: Plan) -> None:
 
 
 def refuse_protected_deletes(plan: Plan) -> None:
-    """Refuses a plan that would delete what is protected."""
     _refuse_protected_urns(step.urn for step in plan.steps if step.op == "delete" and step.protect)
 
 
@@ -46,7 +45,6 @@ def refuse_undeployed_lost_regions(plan: Plan, entries: Mapping[str, StateEntry]
 
 
 def refuse_protected_entries(entries: Iterable[StateEntry]) -> None:
-    """Refuses to delete entries of which one is protected."""
     _refuse_protected_urns(entry.urn for entry in entries if entry.protect)
 
 

@@ -31,7 +31,6 @@ class PulumiEngine:
     """Runs the project by the `pulumi` on PATH.
 
     Args:
-        project: program and stack.
         options: `rebuilt` refreshes the state first; `skip_unreachable` lets `down` remove resources of
             clusters that do not answer from the state.
     """

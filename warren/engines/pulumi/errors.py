@@ -72,7 +72,6 @@ class OperationEvents:
 
     @property
     def errors(self) -> list[str]:
-        """Errors that pulumi reported."""
         return self._told.errors if self._told is not None else []
 
 

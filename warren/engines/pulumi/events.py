@@ -45,7 +45,6 @@ class EventCollector:
 
     Args:
         progress: prints changed resources, waits and warnings.
-        preview_collector: whether it is a preview.
     """
 
     def __init__(self, progress: Progress, *, planning: bool = False) -> None:

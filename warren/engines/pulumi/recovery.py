@@ -79,7 +79,6 @@ class StateSummary:
 
 
 def read_state_summary(stack: automation.Stack) -> StateSummary:
-    """Exports the stack's state from pulumi, and summarises it."""
     workspace = cast("automation.LocalWorkspace", stack.workspace)
     result = workspace.pulumi_command.run(
         ["stack", "export", "--stack", stack.name], workspace.work_dir, workspace.env_vars

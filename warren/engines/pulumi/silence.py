@@ -20,7 +20,6 @@ def report_during_silence(
     """Yields a progress callback, and prints a line whenever it has not been called for a while.
 
     Args:
-        progress: prints everything.
         doing: what pulumi does before its first output.
         seconds: the length of the silence after which a line is printed.
     """

@@ -356,7 +356,6 @@ def enabled_protocols(broker: Broker) -> tuple[Protocol, ...]:
 
 
 def enabled_protocol_ports(broker: Broker) -> dict[str, int]:
-    """Returns the ports of the enabled protocols, by name."""
     return {protocol.name: protocol.port for protocol in enabled_protocols(broker)}
 
 

@@ -34,7 +34,6 @@ class ExtraPort(Model):
 
     @property
     def listener_port(self) -> int:
-        """The port that brokers listen on."""
         return self.target_port or self.port
 
 

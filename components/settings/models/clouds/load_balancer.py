@@ -57,7 +57,6 @@ def is_public_load_balancer(service: Service) -> bool:
 
 
 def is_internal_load_balancer(annotations: Mapping[str, str]) -> bool:
-    """Returns whether a Service's annotations ask for an internal load balancer."""
     return any(
         annotations[key].lower() == value if value else annotations[key] not in ("", "false")
         for key, value in INTERNAL_ANNOTATIONS.items()

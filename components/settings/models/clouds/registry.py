@@ -90,7 +90,6 @@ def register_cloud(facts: CloudFacts) -> None:
 
 @contextmanager
 def register_cloud_temporarily(facts: CloudFacts) -> Generator[None]:
-    """Registers a cloud temporarily."""
     register_cloud(facts)
     try:
         yield

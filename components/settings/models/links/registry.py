@@ -28,7 +28,6 @@ class LinkKind:
 
     Attributes:
         key: value of a link's `kind`.
-        model: its settings.
         component: module with `additions` and `watch` (`warren.components.links.contract.LinkModule`).
         transports: RabbitMQ's runtime parameters that carry its messages.
         policy_keys: keys of RabbitMQ's policies that link an exchange or queue.
@@ -143,7 +142,6 @@ def register_link_kind(kind: LinkKind) -> None:
 
 @contextmanager
 def register_link_kind_temporarily(kind: LinkKind) -> Generator[None]:
-    """Registers a kind temporarily."""
     register_link_kind(kind)
     try:
         yield

@@ -14,7 +14,6 @@ RoutingNode = tuple[str, str]
 
 
 def bindings_from(vhost: Vhost, exchange: str) -> Sequence[Binding]:
-    """Returns the bindings whose source is an exchange."""
     return _index_by_source(_BindingsCacheKey(vhost.bindings)).get(exchange, ())
 
 

@@ -131,7 +131,6 @@ def vhost_limits(topology: Topology, name: str) -> VhostLimits:
 
 
 def is_in_region(item: VhostObject, region: str) -> bool:
-    """Returns whether an object is declared in a region."""
     return item.regions is None or region in item.regions
 
 

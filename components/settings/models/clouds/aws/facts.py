@@ -52,7 +52,6 @@ def default_zone_ids(region: str) -> tuple[str, ...]:
 
 
 def arn_partition(region: str) -> str:
-    """Returns the partition in the ARNs of a region."""
     if region.startswith("cn-"):
         return "aws-cn"
     if region.startswith("us-gov-"):
