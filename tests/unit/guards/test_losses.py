@@ -19,14 +19,14 @@ THREE = {"metadata": {"labels": LABELS}, "spec": {"replicas": 3.0}}
 
 
 def name_losses(
-    deployed_stack: dict[ResourceKey, Any], planned: dict[ResourceKey, Any]
+    deployed: dict[ResourceKey, Any], planned: dict[ResourceKey, Any]
 ) -> list[str | None]:
     resource: Any = None
     plan = {
         key: PlannedResource(resource, inputs, ["parameters.tag"])
         for key, inputs in planned.items()
     }
-    return [loss.name for loss in find_losses(deployed_stack, plan, "prod")]
+    return [loss.name for loss in find_losses(deployed, plan, "prod")]
 
 
 @pytest.mark.parametrize(

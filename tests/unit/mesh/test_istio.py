@@ -57,8 +57,9 @@ def test_no_mesh_objects_by_default() -> None:
     def urns(settings: Settings) -> set[str]:
         return {item.urn for item in record(lambda: build(settings)).resources}
 
-    assert not {urn for urn in urns(stack(None)) if "istio" in urn or "warren:mesh" in urn}
-    assert urns(stack(None)) < urns(stack({}))
+    without_mesh = urns(stack(None))
+    assert not {urn for urn in without_mesh if "istio" in urn or "warren:mesh" in urn}
+    assert without_mesh < urns(stack({}))
     labels = registered(None).of(NAMESPACE)[0].inputs["metadata"]["labels"]
     assert "istio-injection" not in labels
 

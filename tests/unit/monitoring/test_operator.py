@@ -145,8 +145,9 @@ def test_kind_none_registers_no_monitoring() -> None:
         settings = stack(**monitoring)
         return {item.urn for item in record(lambda: build(settings)).resources}
 
-    assert urns() == urns(kind="none") < urns(kind="operator")
-    assert not {urn for urn in urns() if "warren:monitoring" in urn}
+    by_default = urns()
+    assert by_default == urns(kind="none") < urns(kind="operator")
+    assert not {urn for urn in by_default if "warren:monitoring" in urn}
 
 
 def test_no_alertmanager_config_without_receivers() -> None:

@@ -12,6 +12,7 @@ import yaml
 from warren.components.settings import SettingsError, parse
 
 FILE = Path(__file__).parents[3] / "Pulumi.dev.yaml"
+_CONFIG = yaml.safe_load(FILE.read_text("utf-8"))["config"]
 
 
 FEDERATION = {
@@ -25,9 +26,9 @@ FEDERATION = {
 
 def stack_with_shape() -> dict[str, Any]:
     """The stack `dev`, with standby copies in place of the replication of queues."""
-    content = yaml.safe_load(FILE.read_text("utf-8"))["config"]
+    content = copy.deepcopy(_CONFIG)
     content["warren:dr"]["replicate"] = "exchanges"
-    return {key.removeprefix("warren:"): copy.deepcopy(value) for key, value in content.items()}
+    return {key.removeprefix("warren:"): value for key, value in content.items()}
 
 
 def dev() -> dict[str, Any]:
