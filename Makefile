@@ -8,7 +8,7 @@ WARREN := $(VENV)/bin/warren
 STARTED := $(shell date +%s.%N)
 
 .PHONY: up down status test test-unit test-oracle test-brokers test-walk test-lab test-lab-shared test-lab-own test-lab-area \
-	test-pulumi test-clouds soak bench bench-replication bench-automatic bench-lost-broker bench-failover lint docs venv lock clean
+	test-pulumi test-clouds soak bench bench-replication bench-synchronous bench-automatic bench-lost-broker bench-failover lint docs venv lock clean
 
 venv: $(VENV)/.made
 
@@ -54,7 +54,7 @@ test-walk: venv
 AREAS := $(sort $(patsubst tests/lab/%/__init__.py,%,$(wildcard tests/lab/*/__init__.py)))
 OWN_LABS = $(foreach area,$(AREAS),$(if $(shell grep -l own_lab tests/lab/$(area)/*.py),test-lab-own-$(area)))
 # Seven brokers, or 1,000 messages a second, keep two cores busy.
-UNDER_LOAD := automatic lost_broker maintenance scaling upgrade
+UNDER_LOAD := automatic lost_broker maintenance scaling synchronous upgrade
 PULUMI = $(shell command -v pulumi)
 
 test-lab: venv ## all other tests on real brokers (JOBS=2: two labs at a time), or one part: AREA=pulumi, or a folder of tests/lab
@@ -96,6 +96,9 @@ bench: venv ## figures, printed, in a lab of its own (about 10 minutes); see doc
 
 bench-replication: venv ## the cost and the lag of replicated queues, in a lab of its own
 	@$(VENV)/bin/python -m benchmarks.replication
+
+bench-synchronous: venv ## how long the confirms of synchronous queues wait, and their rate, in a lab of its own
+	@$(VENV)/bin/python -m benchmarks.synchronous
 
 bench-automatic: venv ## five automatic failovers, and an hour of a bad network, in a lab of its own
 	@$(VENV)/bin/python -m benchmarks.automatic

@@ -82,6 +82,7 @@ class LoadClient:
 
     binary: Path
     outputs: StackOutputs[str]
+    window: int = WINDOW
 
     def url(self, region: str, user: str, password: str) -> str:
         """Returns the AMQPS URL with the region's exported address, which its certificate contains."""
@@ -100,7 +101,7 @@ class LoadClient:
             "publishers": 1,
             "seconds": seconds,
             "rate": rate,
-            "window": WINDOW,
+            "window": self.window,
             "size": SIZE,
         }
         read = [self._queue_request(reading)] if reading else []

@@ -13,6 +13,8 @@ import subprocess
 from pathlib import Path
 from typing import Any
 
+import pika
+
 from tests.brokers.image import build_command, compile_plugin, unpack_image
 from tests.brokers.waiting import SECONDS, wait_until
 
@@ -70,6 +72,10 @@ class Broker:
     @property
     def is_running(self) -> bool:
         return self._process is not None and self._process.poll() is None
+
+    def describe_client(self, vhost="/") -> pika.ConnectionParameters:
+        patience = {"socket_timeout": SECONDS, "stack_timeout": SECONDS}
+        return pika.ConnectionParameters(HOST, self.ports["amqp"], vhost, heartbeat=0, **patience)
 
     def start(self) -> None:
         shutil.rmtree(self.directory / "plugins", ignore_errors=True)

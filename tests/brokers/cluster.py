@@ -119,11 +119,7 @@ class Cluster:
         assert status < 300, answer
 
     def connect(self, vhost="/") -> pika.BlockingConnection:
-        port = self.broker.ports["amqp"]
-        patience = {"socket_timeout": SECONDS, "stack_timeout": SECONDS}
-        return pika.BlockingConnection(
-            pika.ConnectionParameters(HOST, port, vhost, heartbeat=0, **patience)
-        )
+        return pika.BlockingConnection(self.broker.describe_client(vhost))
 
     @contextlib.contextmanager
     def channel(self, vhost="/"):

@@ -33,6 +33,7 @@ def pair(shared_pair):
     yield shared_pair
     for region in shared_pair.all:
         shared_pair.restart(region)
+        shared_pair.configure(region)
     shared_pair.heal()
     for region in (shared_pair.primary, shared_pair.standby):
         region.evaluate(_DELETE_QUEUES)

@@ -32,6 +32,12 @@ warren_bed:direct(#{binary_to_atom(Key) => case Value of null -> none; _ -> Valu
 """
 
 
+_FORGET_SYNCHRONIZER = """
+whereis(warren_replication_synchronizer) =:= undefined
+    andalso warren_replication_status:update(synchronous, #{state => refusing})
+"""
+
+
 def now_ms() -> int:
     return int(time.time() * 1000)
 
@@ -62,6 +68,19 @@ class Region(Cluster):
                 replica.get("acknowledged_until", 0) > since and not replica["unreadable"]
             ),
         )
+
+    def wait_for_confirms(self, state: str, **record: str) -> dict[str, Any]:
+        """Waits for a state of the synchronous queues, and for fields of their sync record."""
+
+        def read() -> dict[str, Any] | None:
+            report = self.direct()["synchronous"]
+            if report == "off" or report["state"] != state:
+                return None
+            proposal = {} if report["proposal"] == "none" else report["proposal"]
+            is_current = proposal.get("epoch") in (None, self.directive["epoch"])
+            return report if is_current and record.items() <= proposal.items() else None
+
+        return wait_until(read, lambda: self.direct()["synchronous"])
 
     def read_notice(self, source: Cluster, kind: str) -> dict[str, Any]:
         found = [
@@ -110,6 +129,15 @@ class Regions:
         configuration["converting"] = [CONVERTING]
         region.set_parameter("warren_replication", json.dumps(configuration | more))
 
+    def synchronize(self, without_standby="refuse", seconds=120.0, queues=None) -> None:
+        """Makes the queues `sync.*` synchronous, and waits until a standby is named."""
+        setting = {"without_standby": without_standby, "timeout_ms": int(seconds * 1000)}
+        # The report of an earlier synchronizer would pass for the new one's.
+        wait_until(lambda: self.primary.evaluate(_FORGET_SYNCHRONIZER))
+        for region in self.all:
+            self.configure(region, synchronous=setting | {"queues": queues or {"/": ["^sync[.]"]}})
+        self.primary.wait_for_confirms("synchronous", without_standby=without_standby)
+
     def tell_role(self, region: Region, **directive: Any) -> None:
         serves = region is self.primary
         region.set_parameter("warren_role", {"epoch": self.epoch, "primary": self.primary.name})
@@ -120,6 +148,7 @@ class Regions:
             "follow": None if serves else self.primary.name,
             "release": not serves,
             "open": serves,
+            "recording": True,
         }
         region.direct(epoch=self.epoch, **directive)
         region.evaluate(f"warren_replication:fence_users({'open' if serves else 'closed'})")

@@ -50,7 +50,23 @@ repeat(Directive) ->
             repeat(Directive)
     end.
 
-try_direct(Directive) -> try warren_replication:direct(Directive) catch _:_ -> null end.
+try_direct(Directive) ->
+    try
+        Report = warren_replication:direct(add_sync_record(Directive)),
+        case Report of
+            #{synchronous := #{proposal := #{} = Proposal}} -> put(sync_record, Proposal);
+            _ -> ok
+        end,
+        Report
+    catch
+        _:_ -> null
+    end.
+
+%% With `recording`, the test says whether other regions take the plugin's proposals.
+add_sync_record(#{recording := Recorded} = Directive) ->
+    Latest = case get(sync_record) of undefined -> none; Record -> Record end,
+    Directive#{sync_record => #{latest => Latest, recorded => Recorded}};
+add_sync_record(Directive) -> Directive.
 
 watch_memory() ->
     [garbage_collect(Process) || Process <- processes()],

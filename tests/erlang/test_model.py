@@ -14,6 +14,7 @@ from warren.lab.locks import hold_lock
 from warren.lab.parts import cache_root
 
 MODEL = AGENT.folder / "model" / "automatic_failover.pml"
+SYNCHRONOUS = MODEL.with_name("synchronous.pml")
 TWO_OPEN, TWO_WINNERS = "assertion violated 0", "assertion violated ((primary["
 
 
@@ -26,11 +27,11 @@ def _spin(erlang, tmp_path_factory):
             prerequisites.install_packages(packages, tmp_path_factory.mktemp("spin"), print)
 
 
-def check_model(directory: Path, *definitions: str) -> str:
+def check_model(directory: Path, *definitions: str, model=MODEL) -> str:
     flags = [f"-D{item}" for item in definitions]
-    shutil.copy(MODEL, directory)
+    shutil.copy(model, directory)
     for command in (
-        ["spin", *flags, "-a", MODEL.name],
+        ["spin", *flags, "-a", model.name],
         ["gcc", "-O1", "-DSAFETY", "-o", "pan", "pan.c"],
     ):
         subprocess.run(command, cwd=directory, check=True)
@@ -47,7 +48,27 @@ def check_model(directory: Path, *definitions: str) -> str:
     "half", ["ELECTION", "RENEWALS=2", pytest.param("RENEWALS=3", marks=pytest.mark.soak)]
 )
 def test_no_state_has_two_open_regions_or_two_winners_of_an_epoch(tmp_path, half):
-    output = check_model(tmp_path, half)
+    assert_proven(check_model(tmp_path, half))
+
+
+@pytest.mark.parametrize("elections", [1, pytest.param(2, marks=pytest.mark.soak)])
+def test_no_elected_standby_lacks_a_confirmed_message(tmp_path, elections):
+    assert_proven(check_model(tmp_path, f"ELECTIONS={elections}", model=SYNCHRONOUS))
+
+
+@pytest.mark.parametrize(
+    "fault",
+    [
+        "RECORD_AFTER_VOTE",
+        pytest.param("ALONE_BEFORE_RECORDED", marks=pytest.mark.soak),
+        pytest.param("NAMED_BEFORE_CAUGHT_UP", marks=pytest.mark.soak),
+    ],
+)
+def test_the_checker_finds_a_broken_rule_of_synchronous_queues(tmp_path, fault):
+    assert "assertion violated  !(lacks[" in check_model(tmp_path, fault, model=SYNCHRONOUS)
+
+
+def assert_proven(output: str) -> None:
     assert "errors: 0" in output, output
     assert "Search not completed" not in output, output
     assert "depth too small" not in output, output

@@ -16,7 +16,10 @@ SOAK_SEEDS = [seed for seed in range(204) if seed not in QUICK_SEEDS]
     "seed", [*QUICK_SEEDS, *(pytest.param(seed, marks=pytest.mark.soak) for seed in SOAK_SEEDS)]
 )
 def test_promotions_change_nothing_that_applications_see(plain, pair, seed):
-    with contextlib.closing(Comparison(draw_history(seed), plain, pair)) as comparison:
+    history = draw_history(seed)
+    if seed % 10 == 5:
+        pair.synchronize("continue", 30, {history.vhost: None})
+    with contextlib.closing(Comparison(history, plain, pair)) as comparison:
         try:
             comparison.run_history()
         except Exception as error:

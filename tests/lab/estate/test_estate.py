@@ -112,8 +112,8 @@ def test_link_user_cannot_log_in_with_a_password(estate: Estate) -> None:
             )
 
 
-@pytest.mark.parametrize("port", [5672, 15671, 15672, 15681, 15682, 15691, 15692, 4369, 25672])
-def test_load_balancer_keeps_ports_other_than_amqps_closed(estate: Estate, port: int) -> None:
+@pytest.mark.parametrize("port", [5672, 15671, 15672, 15681, 15691, 15692, 4369, 25672])
+def test_load_balancer_keeps_internal_ports_closed(estate: Estate, port: int) -> None:
     with (
         pytest.raises(OSError),
         socket.create_connection((estate.outputs.regions["east"].host, port), timeout=1),

@@ -11,10 +11,13 @@
 %% epoch: the highest that the voter has acted in. armed: whether the primary closes without a lease; nobody
 %% is elected before that. leased: the highest epoch at which this region has had a majority's lease.
 %% complete: the primary's clock until which this region's replica has its messages.
+%% sync, inherited: see warren_agent_sync_record. sync_epoch: the region takes no record of a lower epoch.
 -type ballot() :: #{epoch := non_neg_integer(), armed := boolean(), leased := non_neg_integer(),
                     grant => grant(), vote => #{epoch := non_neg_integer(), for := binary()},
                     complete => #{epoch := non_neg_integer(), clock := non_neg_integer()},
-                    elected => elected()}.
+                    elected => elected(), sync => warren_agent_sync_record:sync_record(),
+                    sync_epoch => non_neg_integer(),
+                    inherited => #{epoch := non_neg_integer(), from := binary()}}.
 %% The last renewal of a lease that the voter has granted; the primary's own grant is its request.
 %% clock: milliseconds for which the holder has renewed it at this epoch. ms: the lease's length.
 %% healthy: whether the holder could confirm messages.
@@ -28,9 +31,11 @@
 %% A ballot, and what holds at the moment. suspects: no healthy renewal came for a lease's length.
 %% prevote: it would also vote. standing: it asks for votes at the epoch of its own.
 %% released: none of its brokers has a lease of a lower epoch.
+%% A region that is no voter only tells its sync record.
 -type statement() :: #{epoch := non_neg_integer(), armed := boolean(), suspects := boolean(),
                        prevote := boolean(), standing := boolean(), released := non_neg_integer(),
-                       pause => pause(), atom() => term()}.
+                       pause => pause(), atom() => term()}
+                   | #{sync_epoch => non_neg_integer(), sync => warren_agent_sync_record:sync_record()}.
 -type form() :: number | boolean | name | names | #{atom() => form()}.
 
 -define(BALLOT,
@@ -38,7 +43,10 @@
           grant => #{holder => name, epoch => number, clock => number, ms => number, healthy => boolean},
           vote => #{epoch => number, for => name}, complete => #{epoch => number, clock => number},
           elected => #{epoch => number, from => name, to => name, votes => names, lag_ms => number,
-                       at => number}}).
+                       at => number},
+          sync => #{epoch => number, serial => number, id => name, primary => name, standby => name,
+                    without_standby => name},
+          sync_epoch => number, inherited => #{epoch => number, from => name}}).
 -define(PAUSE, #{serial => number, paused => boolean, by => name}).
 -define(MAX_NAME_BYTES, 256).
 -define(MAX_NAMES, 100).
@@ -59,6 +67,8 @@ decode(Text) ->
     end.
 
 -spec parse_statement(map()) -> statement().
+parse_statement(#{<<"sync_epoch">> := _} = Json) when not is_map_key(<<"epoch">>, Json) ->
+    take_fields(maps:with([sync, sync_epoch], ?BALLOT), Json);
 parse_statement(Json) ->
     Forms = #{suspects => boolean, prevote => boolean, standing => boolean, released => number,
               pause => ?PAUSE},

@@ -13,7 +13,7 @@
 -type view() :: warren_agent_voting:view().
 %% stood_at: when this region last asked for votes at a new epoch; none unless it is standing.
 -type stance() :: #{suspects := boolean(), prevote := boolean(), stood_at := none | integer()}.
--type obstacle() :: paused | hold_down | no_majority | lag | undecided.
+-type obstacle() :: paused | hold_down | no_majority | lag | unsynchronized | undecided.
 
 %% Milliseconds before a candidate whose votes were split stands again.
 -define(ELECTION_TIMEOUT, 3000).
@@ -59,7 +59,8 @@ select_current_peers(#{role := {Epoch, _}, peers := Peers}) ->
 list_candidates(Ballot, #{region := Region, role := {_, Primary}, members := Members,
                           automatic := #{max_lag_ms := MaxLag}} = View) ->
     Lags = [{lag_ms(Name, Ballot, View), Name}
-            || Name <- [Region | list_voters(prevote, View)], Name =/= Primary, lists:member(Name, Members)],
+            || Name <- [Region | list_voters(prevote, View)], Name =/= Primary, lists:member(Name, Members),
+               warren_agent_sync_record:is_eligible(Name, Ballot, View)],
     [Name || {Lag, Name} <- lists:sort(Lags), is_integer(Lag), Lag =< MaxLag].
 
 %% Returns how far a standby's replica is behind the last renewal that any voter has granted, by the
@@ -77,8 +78,11 @@ lag_ms(Standby, Ballot, #{region := Region, role := {Epoch, _}, peers := Peers})
 -spec vote_for_other(ballot(), [binary()], view()) -> ballot().
 vote_for_other(Ballot, Candidates, #{region := Region, role := {Epoch, _}, peers := Peers} = View) ->
     Voted = max(Epoch, voted_epoch(Ballot)),
-    %% A number is less than an atom.
-    Own = lag_ms(Region, Ballot, View),
+    %% A number is less than an atom. The synchronous standby need not be the most complete one.
+    Own = case warren_agent_sync_record:is_in_force(Ballot, View) of
+              true -> unknown;
+              false -> lag_ms(Region, Ballot, View)
+          end,
     case [Vote || Name <- Candidates,
                   #{Name := #{standing := true, vote := #{epoch := At, for := For} = Vote}} <- [Peers],
                   For =:= Name, At > Voted, lag_ms(Name, Ballot, View) =< Own] of
@@ -127,8 +131,15 @@ find_obstacle(Ballot, #{region := Region} = View) ->
             case {warren_agent_lease:is_majority(Willing, View), list_candidates(Ballot, View)} of
                 %% A pause reaches all voters that hear each other.
                 {false, _} -> hold_down;
-                {_, []} -> lag;
+                {_, []} -> explain_no_candidate(Willing, Ballot, View);
                 _ -> undecided
             end;
         {_, _, Own} -> Own
+    end.
+
+-spec explain_no_candidate([binary()], ballot(), view()) -> lag | unsynchronized.
+explain_no_candidate(Willing, Ballot, View) ->
+    case lists:any(fun(Name) -> warren_agent_sync_record:is_eligible(Name, Ballot, View) end, Willing) of
+        true -> lag;
+        false -> unsynchronized
     end.

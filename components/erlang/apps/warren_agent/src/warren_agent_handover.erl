@@ -86,15 +86,22 @@ finish_restore(#{id := Id, from := From, restored_before := Before, lacking := L
             case maps:get(messages, Replica, 0) =< maps:get(blocked, Replica, 0) of
                 true ->
                     Dropped = count_dropped(Replicas),
-                    Promotion#{state := <<"done">>, ended => Now, clock => Now, dropped => Dropped,
-                               delivered => max(0, count_restored(Replicas) - Before),
-                               lacking := Lacking ++ describe_unrestored(From, Replica)
-                                   ++ describe_drops(maps:get(dropped, Promotion, #{}), Dropped)};
+                    Drops = describe_drops(maps:get(dropped, Promotion, #{}), Dropped),
+                    (add_proof(Promotion, Replica, Drops))
+                        #{state := <<"done">>, ended => Now, clock => Now, dropped => Dropped,
+                          delivered => max(0, count_restored(Replicas) - Before),
+                          lacking := Lacking ++ describe_unrestored(From, Replica) ++ Drops};
                 false -> Promotion
             end;
         #{From := _} -> Promotion;
         _ -> Promotion#{state := <<"cancelled">>, ended => Now}
     end.
+
+-spec add_proof(promotion(), map(), Drops :: [binary()]) -> promotion().
+add_proof(Promotion, #{inherited := Inherited} = Replica, Drops) ->
+    Promotion#{synchronous => Inherited andalso has_been_complete(Replica) andalso Drops =:= []
+                   andalso maps:get(messages, Replica, 0) =:= 0};
+add_proof(Promotion, _, _) -> Promotion.
 
 -spec describe_unrestored(binary(), map()) -> [binary()].
 describe_unrestored(From, #{errors := Errors} = Replica) ->

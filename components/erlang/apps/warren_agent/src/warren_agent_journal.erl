@@ -19,6 +19,7 @@
 %% marks: by replayed region, the watermarks that the replay started from.
 %% clock: the end of the replay, by the clock of `to`; lacking: why messages may be missing.
 %% votes: the voters that elected `to`, if no person did; lag_ms: of its replica then.
+%% synchronous: with such queues, whether all that they had confirmed is proven to be restored.
 -type promotion() :: #{id := binary(), epoch := non_neg_integer(), from := binary(), to := binary(),
                        kind := binary(), state := binary(), began := integer(), atom() => term()}.
 %% Watermarks by "vhost/queue".
@@ -28,7 +29,8 @@
                      lag_ms => non_neg_integer()}.
 
 -define(KEYS, [id, epoch, from, to, kind, asked, state, began, boot, closed, margin_ms, marks, ordered,
-               delivered, lacking, clock, ended, noticed, method, restored_before, dropped, votes, lag_ms]).
+               delivered, lacking, clock, ended, noticed, method, restored_before, dropped, votes, lag_ms,
+               synchronous]).
 %% Promotions that are kept, and how many of the newest keep their watermarks.
 -define(MAX_PROMOTIONS, 30).
 -define(WITH_WATERMARKS, 4).

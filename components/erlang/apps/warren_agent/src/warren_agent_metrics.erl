@@ -16,7 +16,7 @@
 -spec render(warren_agent_report:report()) -> iodata().
 render(Report) ->
     Families = fence_families(Report) ++ measurement_families(Report) ++ replica_families(Report)
-        ++ voter_families(Report) ++ agent_families(Report),
+        ++ synchronous_families(Report) ++ voter_families(Report) ++ agent_families(Report),
     [format_family(Family) || {_, _, _, [_ | _]} = Family <- Families].
 
 -spec measurement_families(warren_agent_report:report()) -> [family()].
@@ -84,6 +84,18 @@ replica_families(#{replication := #{replicas := Replicas}, now := Now}) ->
       [{[{source, Source}, {kind, Kind}], max(0, Now - Time) / 1000}
        || {Source, #{notices := Notices}} <- Sorted, #{kind := Kind, time := Time} <- Notices]}];
 replica_families(_) -> [].
+
+-spec synchronous_families(warren_agent_report:report()) -> [family()].
+synchronous_families(#{replication := #{synchronous := #{state := State, wait_ms := Wait} = Report},
+                       fence := #{open := true}}) ->
+    [{<<"warren_synchronous_state">>, gauge, <<"Whom the confirms of synchronous queues wait for.">>,
+      [{[{state, One}], to_number(One =:= State)} || One <- [synchronous, joining, alone, refusing]]},
+     {<<"warren_synchronous_wait_seconds">>, gauge,
+      <<"The longest that a confirm of the last 30 seconds has waited for a standby.">>, [{[], Wait / 1000}]},
+     {<<"warren_synchronous_uncovered_queues">>, gauge,
+      <<"Queues in dr.synchronous that can't be synchronous, up to 20.">>,
+      [{[], length(maps:get(uncovered, Report))}]}];
+synchronous_families(_) -> [].
 
 %% Only the active agent reports these: the others know less about the fence.
 -spec fence_families(warren_agent_report:report()) -> [family()].

@@ -8,7 +8,8 @@
 -export_type([report/0]).
 
 %% As warren_replication_status has it, with all times by this agent's clock. failure: why there is none.
--type report() :: #{replicas := #{binary() => map()}, unreleased => map(), failure => binary()}.
+-type report() :: #{replicas := #{binary() => map()}, unreleased => map(), failure => binary(),
+                    synchronous => off | map()}.
 
 %% Milliseconds for which a report counts when no new one can be had, as during an election.
 -define(STALE, 3000).
@@ -44,19 +45,23 @@ tick(Last, #{broker := Broker, clock := Clock}) ->
             Directive = warren_agent_handover:build_directive(
                           warren_agent_fence:status(), warren_agent_promotion:journal(),
                           warren_agent_handover:select_replicas(Config, Replicas)),
-            keep_report(warren_agent_broker:call(Broker, warren_replication, direct, [Directive]), Last,
-                        Clock());
+            Whole = case warren_agent_voter:last_sync_report() of
+                        none -> Directive;
+                        Record -> Directive#{sync_record => maps:with([latest, recorded], Record)}
+                    end,
+            keep_report(warren_agent_broker:call(Broker, warren_replication, direct, [Whole]), Last, Clock());
         _ ->
             warren_agent_cache:delete([replication]),
             0
     end.
 
 -spec keep_report(warren_agent_broker:answer(term()), integer(), integer()) -> integer().
-keep_report({ok, #{now := There, replicas := Replicas, unreleased := Unreleased}}, _, Now) ->
+keep_report({ok, #{now := There, replicas := Replicas, unreleased := Unreleased} = Report}, _, Now) ->
+    Shifted = #{replicas => #{Source => shift_times(Replica, Now - There) || Source := Replica <- Replicas},
+                unreleased => shift_times(Unreleased, Now - There)},
     warren_agent_cache:put({replication, report},
-                           #{replicas => #{Source => shift_times(Replica, Now - There)
-                                           || Source := Replica <- Replicas},
-                             unreleased => shift_times(Unreleased, Now - There)}),
+                           add_sync_report(maps:merge(maps:with([synchronous], Report), Shifted),
+                                           warren_agent_voter:last_sync_report())),
     case warren_agent_cache:get({replication, hold}, none) of
         {_, Since} when abs(Now - Since) < ?HOLD -> warren_agent_worker:wake(warren_agent_fence);
         _ -> ok
@@ -73,6 +78,21 @@ keep_report({_, Reason}, Last, _) ->
     warren_agent_cache:put({replication, report},
                            #{replicas => #{}, failure => unicode:characters_to_binary(Text)}),
     Last.
+
+%% A replica's `inherited` says that it had all of its region's synchronous queues at the promotion.
+-spec add_sync_report(report(), none | warren_agent_sync_record:report()) -> report().
+add_sync_report(#{synchronous := #{}} = Report, none) ->
+    add_sync_report(Report, #{latest => none, recorded => false, proven => false, inherited => none});
+add_sync_report(#{synchronous := #{} = Plugin, replicas := Replicas} = Report,
+                #{latest := Latest, recorded := Recorded, proven := Proven, inherited := From}) ->
+    Standby = case Latest of #{standby := Name} when Name =/= <<>> -> Name; _ -> null end,
+    State = case Plugin of
+                #{state := synchronous, proposal := Own} when Own =/= Latest; not Recorded -> joining;
+                #{state := Reported} -> Reported
+            end,
+    Report#{synchronous := Plugin#{state := State, standby => Standby, proven => Proven},
+            replicas := #{Source => Replica#{inherited => Source =:= From} || Source := Replica <- Replicas}};
+add_sync_report(Report, _) -> Report.
 
 %% The plugin may run on a node with another clock.
 -spec shift_times(map(), integer()) -> map().

@@ -6,7 +6,7 @@
 
 -behaviour(warren_agent_worker).
 
--export([start/1, tick/2, statement/0, last_report/0]).
+-export([start/1, tick/2, statement/0, last_report/0, last_sync_report/0]).
 
 -import(warren_agent_broker, [unwrap/1]).
 
@@ -27,9 +27,13 @@ statement() -> warren_agent_cache:get(statement, none).
 -spec last_report() -> none | map().
 last_report() -> warren_agent_cache:get(voter, none).
 
+%% Returns none unless the last turn has stored the ballot.
+-spec last_sync_report() -> none | warren_agent_sync_record:report().
+last_sync_report() -> warren_agent_cache:get(sync_record, none).
+
 -spec start(warren_agent_worker:context()) -> state().
 start(_) ->
-    publish(none, none),
+    publish(none, none, none),
     #{memory => warren_agent_voting:new_memory(), stored => unknown}.
 
 -spec tick(state(), warren_agent_worker:context()) -> state().
@@ -42,7 +46,7 @@ tick(State, Context) ->
                 throw:{failed, Reason} ->
                     warren_agent_log:failure(?MODULE, ballot, "the region can't vote at the moment: ~ts",
                                              [warren_agent_reasons:describe(Reason)]),
-                    publish(none, none),
+                    publish(none, none, none),
                     State#{stored := unknown}
             end;
         _ -> start(Context)
@@ -50,8 +54,10 @@ tick(State, Context) ->
 
 -spec take_turn(state(), warren_agent_config:fence(), map(), warren_agent_worker:context()) -> state().
 take_turn(#{memory := Memory, stored := Known}, Fence, Status, #{broker := Broker} = Context) ->
-    Text = if Known
-               =:= unknown -> unwrap(warren_agent_parameter:read_latest(Broker, ?BALLOT)); true -> Known end,
+    Text = case Known of
+               unknown -> unwrap(warren_agent_parameter:read_latest(Broker, ?BALLOT));
+               _ -> Known
+           end,
     Stored = case warren_agent_ballot:decode(Text) of
                  {ok, Decoded} -> Decoded;
                  error -> throw({failed, {?BALLOT, "is of another version"}})
@@ -63,7 +69,8 @@ take_turn(#{memory := Memory, stored := Known}, Fence, Status, #{broker := Broke
     lists:foreach(fun(Action) -> carry_out(Action, View, Broker) end, Actions),
     Released = release_lease(Ballot, Next, View, Broker),
     publish(warren_agent_voting:build_statement(Ballot, Released, View),
-            warren_agent_voting:describe(Ballot, Released, View)),
+            warren_agent_voting:describe(Ballot, Released, View),
+            warren_agent_sync_record:describe(Ballot, View)),
     #{memory => Released, stored => Written}.
 
 -spec collect_view(warren_agent_config:fence(), map(), warren_agent_worker:context()) ->
@@ -72,9 +79,10 @@ collect_view(#{region := Region, members := Members} = Fence, #{role := {_, Prim
              #{broker := Broker, clock := Clock}) ->
     Automatic = maps:get(automatic, Fence, off),
     Peers = warren_agent_role_sync:statements(Fence, Clock()),
-    Replica = maps:get(Primary, map_get(replicas, warren_agent_replication:last_report()), #{}),
+    #{replicas := Replicas} = Replication = warren_agent_replication:last_report(),
+    Replica = maps:get(Primary, Replicas, #{}),
     #{region => Region, members => Members, role => Role, open => Open, automatic => Automatic,
-      peers => Peers,
+      peers => Peers, synchronous => maps:get(synchronous, Replication, unknown),
       pause => if Automatic =:= off -> warren_agent_ballot:decode_pause(not_found);
                   true -> synchronize_pause(Peers, Broker)
                end,
@@ -149,11 +157,12 @@ release_lease(#{epoch := Epoch, grant := #{holder := Region}}, #{released := Rel
     end;
 release_lease(_, Memory, _, _) -> Memory.
 
--spec publish(none | warren_agent_ballot:statement(), none | map()) -> ok.
-publish(Statement, Report) ->
+-spec publish(none | warren_agent_ballot:statement(), none | map(), none | map()) -> ok.
+publish(Statement, Report, SyncReport) ->
     Last = statement(),
     warren_agent_cache:put(statement, Statement),
     warren_agent_cache:put(voter, Report),
+    warren_agent_cache:put(sync_record, SyncReport),
     _ = Statement =:= Last orelse warren_agent_worker:wake(warren_agent_role_sync),
     ok.
 

@@ -10,12 +10,13 @@
 %% members: the regions that can be primary. open: whether this one is. now: monotonic milliseconds, read
 %% after the ballot and the peers; wall: milliseconds since 1970. peers: the other voters' statements, each
 %% with `heard` and `open`. complete_until: of the replica of the primary, by `wall`.
+%% synchronous: what the plugin reports of synchronous queues.
 %% brokers: only when a renewal is due. tokens: by broker (warren_watchdog_state); healthy: whether they can
 %% confirm; limited: whether each closes when its lease ends; vouched: see warren_agent_lease:is_enforced/3.
 -type view() :: #{region := binary(), members := [binary()], role := {non_neg_integer(), binary()},
                   open := boolean(), now := integer(), wall := integer(), peers := #{binary() => map()},
                   automatic := off | warren_agent_config:automatic(), pause := warren_agent_ballot:pause(),
-                  complete_until := none | integer(),
+                  complete_until := none | integer(), synchronous => unknown | off | map(),
                   brokers => #{tokens := term(), healthy := boolean(), limited := boolean(),
                                vouched := boolean()}}.
 %% What an agent forgets when it restarts. granted_at: since when it has seen the ballot's grant.
@@ -51,10 +52,12 @@ advance(#{epoch := Later} = Ballot, #{released := Released}, #{role := {Epoch, _
 %% Grants go on, since the regions get a new configuration at different times.
 advance(Stored, Memory, #{automatic := off} = View) ->
     {Ballot, Next} = follow_primary(Stored#{armed := false}, observe(Stored, Memory, View), View),
-    {Ballot, Next#{suspects := false, prevote := false, stood_at := none}, []};
+    {warren_agent_sync_record:advance(Ballot, false, View),
+     Next#{suspects := false, prevote := false, stood_at := none}, []};
 advance(Stored, Memory, #{region := Region, role := {Epoch, Primary}} = View) ->
     Observed = observe(Stored, Memory, View),
-    Learned = learn_from_peers(Stored#{epoch := Epoch}, View),
+    Learned = warren_agent_sync_record:advance(learn_from_peers(Stored#{epoch := Epoch}, View),
+                                               map_get(stood_at, Observed) =/= none, View),
     {Granted, Noted, Extensions} =
         if Primary =:= Region -> renew_lease(Learned, Observed, View);
            true -> erlang:append_element(follow_primary(Learned, Observed, View), [])
@@ -171,6 +174,7 @@ build_statement(Ballot,
     case Automatic =/= off orelse is_map_key(epoch, maps:get(Primary, Peers, #{})) of
         true -> Ballot#{suspects => Suspects, prevote => Prevote, standing => StoodAt =/= none,
                         released => Released, pause => Pause};
+        false when is_map_key(sync_epoch, Ballot) -> maps:with([sync, sync_epoch], Ballot);
         false -> none
     end;
 build_statement(_, _, _) -> none.

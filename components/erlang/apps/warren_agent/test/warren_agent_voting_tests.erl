@@ -65,6 +65,7 @@ view(Name, #{role := {_, Primary} = Role, heard := Heard, memory := Memory} = Re
     Now = clock(Region, World),
     Open = lists:member(Name, list_open(World)),
     View = #{region => Name, members => Members, role => Role, open => Open, now => Now, wall => Time,
+             synchronous => maps:get(synchronous, World, off),
              pause => #{serial => 0, paused => false, by => <<>>},
              peers => #{Peer => Told#{heard => Time - At < 5000} || Peer := {At, Told} <- Heard},
              complete_until => case {lists:member(Name, Members), Heard} of
@@ -142,6 +143,21 @@ the_loss_of_one_voter_or_link_never_closes_the_primary_test_() ->
 a_primary_that_cannot_confirm_is_replaced_once_within_the_hold_down_test() ->
     World = run(55_000, (settled())#{unhealthy := [?EAST, ?WEST]}),
     ?assertEqual({[?WEST], {2, ?WEST}}, {list_open(World), role(?WITNESS, World)}).
+
+propose_standby(Serial, Standby, World) ->
+    Record = #{epoch => 1, serial => Serial, id => <<>>, primary => ?EAST, standby => Standby,
+               without_standby => <<"continue">>},
+    run(2000, World#{synchronous => #{proposal => Record}}).
+
+only_the_synchronous_standby_is_elected_test_() ->
+    Three = [?EAST, <<"north">>, ?WEST],
+    [?_assertEqual([Named],
+                   list_open(run(30_000, cut(?EAST, propose_standby(1, Named, settled(Three, Three))))))
+     || Named <- tl(Three)].
+
+a_standby_that_has_missed_its_dismissal_is_not_elected_test() ->
+    Alone = propose_standby(2, <<>>, cut(?WEST, propose_standby(1, ?WEST, settled()))),
+    ?assertEqual([], list_open(run(60_000, cut(?EAST, Alone)))).
 
 a_primary_that_hears_nobody_is_replaced_test() ->
     ?assertEqual([?WEST],

@@ -8,11 +8,17 @@
 -behaviour(application).
 -behaviour(supervisor).
 
--export([start/2, stop/1, init/1, direct/1, fence_users/1]).
+-export([start/2, stop/1, init/1, direct/1, fence_users/1, install_interceptors/0]).
+
+%% Other plugins' listeners may open before this one starts.
+-rabbit_boot_step({?MODULE, [{description, "warren's interceptors"},
+                             {mfa, {?MODULE, install_interceptors, []}}, {requires, recovery},
+                             {enables, routing_ready}]}).
 
 %% Milliseconds; less than the agent waits.
 -define(TIMEOUT, 1200).
--define(INTERCEPTORS, [warren_replication_order, warren_replication_priorities]).
+-define(INTERCEPTORS,
+        [warren_replication_order, warren_replication_priorities, warren_replication_publishers]).
 
 -spec start(application:start_type(), term()) -> {ok, pid()} | {error, term()}.
 start(_, _) ->
@@ -26,14 +32,18 @@ start(_, _) ->
 
 -spec stop(term()) -> ok.
 stop(_) ->
-    uninstall_interceptors(),
+    %% A broker that shuts down stops its plugins before its connections, which must not confirm at once then.
+    case warren_replication_publishers:read_config() of
+        none -> uninstall_interceptors();
+        _ -> ok
+    end,
     warren_replication_members:stop_system().
 
 -spec install_interceptors() -> ok.
 install_interceptors() ->
-    uninstall_interceptors(),
     ok = code:ensure_modules_loaded(?INTERCEPTORS),
-    rabbit_msg_interceptor:add([{Module, #{}} || Module <- ?INTERCEPTORS]),
+    Installed = persistent_term:get(message_interceptors, []),
+    rabbit_msg_interceptor:add([{Module, #{}} || Module <- ?INTERCEPTORS] -- Installed),
     warren_replication_methods:install().
 
 -spec uninstall_interceptors() -> ok.

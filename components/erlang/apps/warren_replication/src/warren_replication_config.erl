@@ -3,7 +3,7 @@
 -module(warren_replication_config).
 
 -export([read/0, decode/1, is_vhost_included/2, is_queue_included/3, is_ordered/2, is_backed_up/2,
-         is_reserved/1]).
+         is_reserved/1, read_text/0, is_synchronous/2, is_selected/3]).
 
 -export_type([config/0]).
 
@@ -13,11 +13,16 @@
 %% none until all brokers know converted queues.
 -type config() :: #{region := binary(), vhost := binary(), peers := #{binary() => [binary()]},
                     excluded := selection(), ordered := selection(), backed_up := none | binary(),
-                    converting := none | [binary()]}.
+                    converting := none | [binary()], synchronous := none | synchronous()}.
+%% without_standby: `refuse` or `continue`. timeout: milliseconds after which a publish is rejected.
+-type synchronous() :: #{queues := selection(), without_standby := binary(), timeout := pos_integer()}.
 -type selection() :: #{binary() => all | [binary()]}.
 
 -spec read() -> none | config().
-read() -> decode(rabbit_runtime_parameters:value_global(warren_replication)).
+read() -> decode(read_text()).
+
+-spec read_text() -> not_found | binary().
+read_text() -> rabbit_runtime_parameters:value_global(warren_replication).
 
 -spec decode(not_found | binary()) -> none | config().
 decode(not_found) -> none;
@@ -26,7 +31,13 @@ decode(Text) ->
       <<"excluded">> := Excluded} = Json = json:decode(Text),
     #{region => Region, vhost => Vhost, peers => Peers, backed_up => maps:get(<<"backed_up">>, Json, none),
       excluded => decode_selection(Excluded), converting => maps:get(<<"converting">>, Json, none),
+      synchronous => decode_synchronous(maps:get(<<"synchronous">>, Json, none)),
       ordered => decode_selection(maps:get(<<"ordered">>, Json, #{}))}.
+
+-spec decode_synchronous(none | map()) -> none | synchronous().
+decode_synchronous(none) -> none;
+decode_synchronous(#{<<"queues">> := Queues, <<"without_standby">> := Choice, <<"timeout_ms">> := Timeout}) ->
+    #{queues => decode_selection(Queues), without_standby => Choice, timeout => Timeout}.
 
 -spec decode_selection(map()) -> selection().
 decode_selection(Json) ->
@@ -48,6 +59,10 @@ is_ordered(#{vhost := Vhost, name := Name, arguments := Arguments}, #{ordered :=
     (lists:member({<<"x-single-active-consumer">>, bool, true}, Arguments)
      orelse is_selected(Vhost, Name, Ordered))
         andalso is_queue_included(Vhost, Name, Config).
+
+-spec is_synchronous(QuorumQueue :: tuple(), config()) -> boolean().
+is_synchronous({resource, Vhost, queue, Name}, #{synchronous := #{queues := Selection}} = Config) ->
+    is_selected(Vhost, Name, Selection) andalso is_queue_included(Vhost, Name, Config).
 
 -spec is_selected(binary(), binary(), selection()) -> boolean().
 is_selected(Vhost, Name, Selection) ->

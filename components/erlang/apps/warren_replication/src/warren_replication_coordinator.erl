@@ -40,6 +40,11 @@ list_workers(Config, false) ->
      {{parameters, none}, {warren_replication_parameters, run, []}}];
 list_workers(#{peers := Peers} = Config, true) ->
     list_workers(Config, false)
+        ++ case Config of
+               #{synchronous := #{}} ->
+                   [{{synchronizer, none}, {warren_replication_synchronizer, run, [Config]}}];
+               _ -> []
+           end
         ++ [{{Kind, none}, {Module, run, [Config]}}
             || {Kind, Module} <- [{release, warren_replication_release}, {alarms, warren_replication_alarms},
                                   {compaction, warren_replication_compaction},
@@ -54,6 +59,7 @@ list_workers(#{peers := Peers} = Config, true) ->
 -spec handle_info(term(), state()) -> {noreply, state()}.
 handle_info(tick, #{running := Running, failed := Failed} = State) ->
     _ = erlang:send_after(?INTERVAL, self(), tick),
+    _ = warren_replication_publishers:read_config(),
     Wanted = try list_workers(warren_replication_config:read(), warren_replication_store:is_leader())
              catch _:_ -> maps:keys(Running)
              end,
@@ -79,17 +85,27 @@ work({Module, Function, Arguments}) ->
     end.
 
 -spec record_failure(job(), term(), state()) -> state().
-record_failure({{Kind, Peer} = Worker, _} = Job, Reason, #{running := Running, failed := Failed}) ->
+record_failure({Worker, _} = Job, Reason, #{running := Running, failed := Failed}) ->
     warren_replication_status:record_error(Worker, Reason),
     Now = erlang:monotonic_time(millisecond),
     Logged = case Failed of
                  #{Worker := {_, Last}} when Now - Last < ?LOG_EVERY -> Last;
                  _ ->
-                     logger:warning("warren_replication: ~ts (region: ~ts) starts again after: ~ts",
-                                    [Kind, Peer, warren_replication_reasons:format_term(Reason)]),
+                     log_failure(Worker, Reason),
                      Now
              end,
     #{running => maps:remove(Job, Running), failed => Failed#{Worker => {Now, Logged}}}.
+
+%% Regions start at different times, and the other one's absence is the agent's to report.
+-spec log_failure(worker(), term()) -> ok.
+log_failure({receiver, Peer}, Reason)
+  when Reason =:= no_reply; element(1, Reason) =:= cannot_connect; element(1, Reason) =:= shutdown ->
+    logger:info("warren_replication: waiting for ~ts: ~ts",
+                [Peer, warren_replication_reasons:describe(Reason)]);
+log_failure({Kind, Peer}, Reason) ->
+    Name = case Peer of none -> atom_to_list(Kind); _ -> [atom_to_list(Kind), " for ", Peer] end,
+    logger:warning("warren_replication: its worker \"~ts\" starts again: ~ts",
+                   [Name, warren_replication_reasons:describe_for_log(Reason)]).
 
 -spec stop_workers(#{job() => pid()}) -> ok.
 stop_workers(Running) -> maps:foreach(fun(_, Pid) -> exit(Pid, shutdown) end, Running).

@@ -5,7 +5,7 @@
 -module(warren_replication_cursor).
 
 -export([new/2, ask/2, observe/3, plan_read/2, record_sent/2, take_marks/1, find_position/1, needs_page/1,
-         count_waiting/1, has_sent/1]).
+         count_waiting/1, has_sent/1, plan_reads/2, find_sent/1]).
 
 -export_type([cursor/0, observation/0, read/0, stamp/0]).
 
@@ -35,6 +35,8 @@
 -define(OVERHEAD, 200).
 %% The most dates that are kept for loose messages.
 -define(DATES, 8).
+%% Bytes that a queue gets at least when it has its turn.
+-define(SHARE, 65_536).
 
 -spec new(index(), stamp()) -> cursor().
 new(Sent, Stamp) -> #cursor{sent = Sent, stamp = Stamp, applied = Sent}.
@@ -138,6 +140,19 @@ drop_sent(Sent, {First, Last}) when Last > Sent, Last >= First -> {max(First, Se
 drop_sent(_, {_, _}) -> [];
 drop_sent(Sent, Entries) -> lists:dropwhile(fun({Index, _, _}) -> Index =< Sent end, Entries).
 
+%% Gives each queue an equal share of the bytes that those before it have left.
+-spec plan_reads(integer(), [{Queue, cursor()}]) -> [{Queue, {read(), Share :: pos_integer()}}].
+plan_reads(Budget, Turns) -> plan_reads(Budget, Turns, length(Turns)).
+
+-spec plan_reads(integer(), [{Queue, cursor()}], non_neg_integer()) -> [{Queue, {read(), pos_integer()}}].
+plan_reads(Budget, [{Queue, Cursor} | Rest], Count) when Budget > 0 ->
+    Share = max(?SHARE, Budget div Count),
+    case plan_read(Share, Cursor) of
+        {[], _} -> plan_reads(Budget, Rest, Count - 1);
+        {Wanted, Bytes} -> [{Queue, {Wanted, Share}} | plan_reads(Budget - Bytes, Rest, Count - 1)]
+    end;
+plan_reads(_, _, _) -> [].
+
 %% Returns the next messages, up to the one that reaches so many bytes, and the bytes that they count as.
 -spec plan_read(pos_integer(), cursor()) -> {[] | read(), non_neg_integer()}.
 plan_read(Budget, #cursor{backlog = {First, Last}}) ->
@@ -168,6 +183,14 @@ take_marks(#cursor{sent = Sent, dead = Dead, marked = Marked} = Cursor) ->
 -spec find_position(cursor()) -> caught_up | {index(), index()}.
 find_position(#cursor{backlog = [], listed = Listed, newest = Newest}) when Listed >= Newest -> caught_up;
 find_position(#cursor{sent = Sent, listed = Listed, newest = Newest}) -> {min(Sent, Listed), Newest}.
+
+%% Returns the index of the log up to which each message is sent or has left the queue.
+-spec find_sent(cursor()) -> index().
+find_sent(#cursor{applied = Applied} = Cursor) ->
+    case find_position(Cursor) of
+        caught_up -> Applied;
+        {Sent, _} -> Sent
+    end.
 
 -spec needs_page(cursor()) -> boolean().
 needs_page(#cursor{backlog = Backlog, listed = Listed, newest = Newest}) ->

@@ -4,7 +4,7 @@
 %% it is given, so a receiver that is slow, full or lost costs this region nothing.
 -module(warren_replication_feed).
 
--export([new/4, run_pass/2, list_unverified/1, stop/1]).
+-export([new/4, run_pass/2, list_unverified/1, find_sent/2, stop/1]).
 
 -export_type([feed/0, pass/0]).
 
@@ -37,8 +37,6 @@
 -define(PAGE, 16_384).
 -define(SMALLEST_PAGE, 64).
 -define(PAGES, 65_536).
-%% Bytes that a queue gets at least when it has its turn.
--define(SHARE, 65_536).
 %% Queues that a part names.
 -define(NAMED, 20).
 
@@ -61,6 +59,14 @@ stop(#feed{watchers = Watchers}) -> warren_replication_watcher:stop(Watchers).
 
 -spec list_unverified(feed()) -> [id()].
 list_unverified(#feed{unverified = Unverified}) -> maps:keys(Unverified).
+
+%% Returns the index up to which the passes so far have all that a queue still holds; -1 if that is unknown.
+-spec find_sent(id(), feed()) -> integer().
+find_sent(Id, #feed{cursors = Cursors, changed = Changed}) ->
+    case Cursors of
+        #{Id := Cursor} when not is_map_key(Id, Changed) -> warren_replication_cursor:find_sent(Cursor);
+        _ -> -1
+    end.
 
 %% Reads up to the batch that reaches a budget of bytes. A receiver without one has a full disk, which only
 %% removals can free, so it gets them all.
@@ -175,26 +181,17 @@ record_silence(Id, #feed{silent = Silent, changed = Changed, progress = Progress
     Feed#feed{silent = maps:merge(#{Id => now_ms()}, Silent),
               changed = maps:merge(#{Id => warren_replication_progress:last_pass(Progress)}, Changed)}.
 
-%% Queues take turns, and each gets an equal share of what those before it have left.
+%% Queues take turns.
 -spec read_backlogs(non_neg_integer(), feed()) -> {[map()], feed()}.
 read_backlogs(Budget, #feed{behind = Behind, changed = Changed, catalog = Catalog} = Feed) ->
     Ids = sort_by_time(maps:without(maps:keys(Changed), Behind)),
     Reader = (warren_replication_catalog:describe_region(Catalog))#{cluster := Feed#feed.reader},
-    Results = warren_replication_logs:read(plan_reads(Ids, length(Ids), Budget, Feed), Budget, Reader),
+    Turns = [{find_queue(Id, Feed), maps:get(Id, Feed#feed.cursors)} || Id <- Ids],
+    Reads = warren_replication_cursor:plan_reads(Budget, Turns),
+    Results = warren_replication_logs:read(Reads, Budget, Reader),
     {[maps:merge(maps:with([id, vhost, name, arguments], find_queue(Id, Feed)), Batch)
       || Id := {_, Batches} <- Results, Batch <- Batches],
      maps:fold(fun record_read/3, Feed, Results)}.
-
--spec plan_reads([id()], non_neg_integer(), integer(), feed()) -> list().
-plan_reads([Id | Rest], Count, Budget, #feed{cursors = Cursors} = Feed) when Budget > 0 ->
-    Share = max(?SHARE, Budget div Count),
-    {Wanted, Bytes} = warren_replication_cursor:plan_read(Share, maps:get(Id, Cursors)),
-    Others = plan_reads(Rest, Count - 1, Budget - Bytes, Feed),
-    case Wanted of
-        [] -> Others;
-        _ -> [{find_queue(Id, Feed), {Wanted, Share}} | Others]
-    end;
-plan_reads(_, _, _, _) -> [].
 
 -spec record_read(id(), warren_replication_logs:result(), feed()) -> feed().
 record_read(Id, {interrupted, []}, Feed) -> record_silence(Id, Feed);

@@ -7,6 +7,7 @@
 %% rabbit_registry insists on it, and the compiler does not see RabbitMQ.
 -behaviour(rabbit_channel_interceptor).
 -compile(nowarn_undefined_behaviour).
+-dialyzer(no_undefined_callbacks).
 
 -export([install/0, uninstall/0, description/0, applies_to/0, init/1, intercept/3]).
 
@@ -83,6 +84,10 @@ change_method(#'basic.consume'{queue = Name, exclusive = IsExclusive, arguments 
     else
         _ -> Method
     end;
+%% A transaction's messages are delivered only now.
+change_method({'tx.commit'} = Method, {Vhost, _}) ->
+    warren_replication_publishers:prepare(Vhost, amqp091),
+    Method;
 change_method(Method, _) -> Method.
 
 -spec change_arguments(binary(), arguments(), client()) -> arguments().
@@ -96,11 +101,13 @@ change_arguments(Name, Arguments, {Vhost, _} = Client) ->
     case find_queue(Name, Client) of
         {rabbit_quorum_queue, Record} ->
             Stored = amqqueue:get_arguments(Record),
-            case warren_replication_conversion:is_converted(Stored) orelse is_converting(Intent, Vhost, Name) of
+            case warren_replication_conversion:is_converted(Stored)
+                orelse is_converting(Intent, Vhost, Name) of
                 true -> warren_replication_conversion:match_queue(Arguments, Stored);
                 false -> Arguments
             end;
-        {rabbit_classic_queue, _} when Intent =:= untyped -> warren_replication_conversion:keep_classic(Arguments);
+        {rabbit_classic_queue, _} when Intent =:= untyped ->
+            warren_replication_conversion:keep_classic(Arguments);
         none ->
             case is_converting(Intent, Vhost, Name) of
                 true -> convert_new_queue(Vhost, Name, Arguments);
@@ -120,7 +127,8 @@ is_converting(Intent, Vhost, Name) ->
         _ when Intent =:= untyped, Default =:= rabbit_quorum_queue ->
             Name =:= <<>> orelse not warren_replication_config:is_reserved(Name);
         #{converting := Vhosts} = Config ->
-            lists:member(Vhost, Vhosts) andalso warren_replication_config:is_queue_included(Vhost, Name, Config)
+            lists:member(Vhost, Vhosts)
+                andalso warren_replication_config:is_queue_included(Vhost, Name, Config)
     end.
 
 %% The broker names no quorum queue, and one would take reject-publish-dlx for drop-head.

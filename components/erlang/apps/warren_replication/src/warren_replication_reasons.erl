@@ -1,7 +1,7 @@
 %% Says in words why something has failed, with the remedy where there is one. Pure.
 -module(warren_replication_reasons).
 
--export([describe/1, describe_object/1, format_term/1]).
+-export([describe/1, describe_object/1, describe_for_log/1, format_term/1]).
 
 -define(LONGEST, 300).
 
@@ -35,6 +35,7 @@ explain(Reason) when Reason =:= no_leader; Reason =:= no_confirms ->
 explain({store_unavailable, _}) ->
     "the replica's store does not answer. Check that a majority of the brokers runs";
 explain(no_reply) -> "the other region's plugin does not answer";
+explain({cannot_connect, not_allowed}) -> "the other region has not set up its end of the link yet";
 explain({cannot_connect, Reason}) -> ["the other region can't be reached", name_cause(Reason)];
 explain({shutdown, Reason}) -> ["the connection has ended", name_cause(Reason)];
 explain({invalid, Field}) when is_atom(Field) ->
@@ -60,6 +61,15 @@ name_cause(_) -> "".
 %% Returns a definition's path in the management API.
 -spec describe_object(warren_replication_definitions:key()) -> iodata().
 describe_object(Key) -> lists:join("/", [Part || Part <- Key, is_binary(Part)]).
+
+%% Only what has no words, and so is a fault of the plugin or of RabbitMQ, is given as a term.
+-spec describe_for_log(term()) -> unicode:chardata().
+describe_for_log({_, [{_, _} | _]} = Crash) -> format_term(Crash);
+describe_for_log(Reason) ->
+    case describe(Reason) of
+        <<"RabbitMQ reports an error", _/binary>> -> format_term(Reason);
+        Text -> Text
+    end.
 
 %% For logs. A term is cut off at a depth that shows what failed, and not the data that it failed on.
 -spec format_term(term()) -> unicode:chardata().

@@ -14,7 +14,7 @@
 -record(receiver, {source :: binary(), config :: warren_replication_config:config(),
                    channel :: warren_replication_amqp:channel(), session :: binary(),
                    intake :: warren_replication_intake:intake(), version = none :: none | 1 | 2,
-                   upgraded :: boolean(), number = 1 :: pos_integer(),
+                   upgraded :: boolean(), number = 1 :: pos_integer(), stored = 0 :: non_neg_integer(),
                    credit :: warren_replication_credit:credit(), heard :: integer(), asked = 0 :: integer(),
                    chunks = {[], 0} :: {[binary()], non_neg_integer()},
                    parts = {[], 0} :: {[map()], non_neg_integer()}}).
@@ -113,8 +113,12 @@ add_part(Binary, #receiver{number = Number, parts = {Parts, Bytes}, upgraded = U
 
 -spec store_parts(#receiver{}) -> #receiver{}.
 store_parts(#receiver{parts = {Parts, _}, intake = Intake} = Receiver) ->
-    Receiver#receiver{intake = warren_replication_intake:store(lists:reverse(Parts), Intake),
-                      parts = {[], 0}}.
+    Stored = Receiver#receiver{intake = warren_replication_intake:store(lists:reverse(Parts), Intake),
+                               parts = {[], 0}, stored = Receiver#receiver.number - 1},
+    case lists:any(fun(Part) -> maps:get(awaited, Part, false) end, Parts) of
+        true -> send_request(#{}, Stored);
+        false -> Stored
+    end.
 
 -spec give_credit(#receiver{}) -> #receiver{}.
 give_credit(#receiver{version = Version, credit = Credit} = Receiver) ->
@@ -129,7 +133,8 @@ send_request(Fields, #receiver{source = Source, session = Session, number = Numb
     warren_replication_status:update({replica, Source}, #{paused => Budget =:= 0}),
     {Granted, Credit} = warren_replication_credit:grant(now_ms(), Receiver#receiver.credit),
     Clock = os:system_time(millisecond),
-    Request = maps:merge(Fields#{session => Session, number => Number, budget => Budget, clock => Clock},
+    Request = maps:merge(Fields#{session => Session, number => Number, budget => Budget, clock => Clock,
+                                 stored => Receiver#receiver.stored},
                          case Receiver#receiver.upgraded of true -> #{credit => Granted}; false -> #{} end),
     publish(name_request(Receiver), warren_replication_wire:encode_request(Request), Receiver),
     Receiver#receiver{credit = Credit, asked = Clock}.

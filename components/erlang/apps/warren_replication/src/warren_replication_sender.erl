@@ -3,7 +3,7 @@
 %% Parts go by direct reply-to, and pass no queue. A receiver of version 1 gets one part for each request.
 -module(warren_replication_sender).
 
--export([run/2]).
+-export([run/2, demand/2]).
 
 -import(warren_replication_clock, [now_ms/0]).
 
@@ -11,10 +11,11 @@
 -type request() :: warren_replication_wire:request().
 
 %% request: the last one, which came at `asked`. parts, bytes: all that were sent, the last at `sent`.
-%% busy: when there last was news. resume: the start of the next pass.
+%% busy: when there last was news. resume: the start of the next pass; rested: of one that a demand asks for.
 -record(stream, {session :: warren_replication_session:session(), version :: 1 | 2, address :: tuple(),
                  request :: request(), asked :: time(), parts = 0 :: non_neg_integer(),
-                 bytes = 0 :: non_neg_integer(), sent :: time(), busy :: time(), resume :: time()}).
+                 bytes = 0 :: non_neg_integer(), sent :: time(), busy :: time(), resume :: time(),
+                 rested :: time(), demands :: warren_replication_demands:demands()}).
 -record(sender, {peer :: binary(), config :: warren_replication_config:config(),
                  channel :: warren_replication_amqp:channel(), stream = none :: none | #stream{}}).
 
@@ -35,7 +36,16 @@
 run(Peer, #{vhost := Vhost} = Config) ->
     Channel = warren_replication_amqp:connect_locally(Vhost),
     _ = warren_replication_amqp:consume(Channel, <<"warren.replication.", Peer/binary>>, {prefetch, 1}),
+    warren_replication_status:update({sender, Peer}, #{process => self()}),
     serve(#sender{peer = Peer, config = Config, channel = Channel}).
+
+%% Has the synchronizer told when the receiver has met a demand. One ends with the receiver's session.
+-spec demand(binary(), warren_replication_demands:demand()) -> ok.
+demand(Peer, Demand) ->
+    case warren_replication_status:read_field({sender, Peer}, process) of
+        none -> ok;
+        Process -> Process ! {demand, Demand}, ok
+    end.
 
 -spec serve(#sender{}) -> no_return().
 serve(#sender{channel = Channel, stream = Stream} = Sender) ->
@@ -46,10 +56,23 @@ serve(#sender{channel = Channel, stream = Stream} = Sender) ->
                       catch error:{invalid, _} -> invalid
                       end,
             serve(handle_request(Request, Properties, Sender));
+        {demand, Demand} -> serve(add_demand(Demand, Sender));
         {'basic.cancel', _, _} -> exit(request_queue_deleted)
     after find_pause(Stream) ->
             serve(case has_credit(Stream) of true -> run_pass(Sender); false -> close_stream(Sender) end)
     end.
+
+%% A receiver without a budget stores no message.
+-spec add_demand(warren_replication_demands:demand(), #sender{}) -> #sender{}.
+add_demand(Demand, #sender{stream = #stream{version = 2, request = #{budget := Budget}} = Stream} = Sender) ->
+    case now_ms() - Stream#stream.asked < ?ABANDONED of
+        false -> close_stream(Sender);
+        true when Budget =:= 0 -> Sender;
+        true ->
+            Demands = warren_replication_demands:add(Demand, Stream#stream.demands),
+            Sender#sender{stream = Stream#stream{demands = Demands, resume = Stream#stream.rested}}
+    end;
+add_demand(_, Sender) -> Sender.
 
 -spec find_pause(none | #stream{}) -> non_neg_integer().
 find_pause(Stream) ->
@@ -73,7 +96,9 @@ handle_request(#{number := 1, cursors := _} = Request, Address, Sender) ->
     end;
 handle_request(#{session := Id, credit := _} = Request, _,
                #sender{stream = #stream{version = 2, request = #{session := Id}} = Stream} = Sender) ->
-    Sender#sender{stream = Stream#stream{request = Request, asked = now_ms()}};
+    {Met, Open} = warren_replication_demands:take_stored(maps:get(stored, Request, 0), Stream#stream.demands),
+    warren_replication_synchronizer:report_stored(Sender#sender.peer, Met),
+    Sender#sender{stream = Stream#stream{request = Request, asked = now_ms(), demands = Open}};
 handle_request(#{session := Id, number := Number} = Request, Address,
                #sender{stream = #stream{version = 1, request = #{session := Id}} = Stream} = Sender)
   when Number =:= Stream#stream.parts + 1 ->
@@ -95,7 +120,7 @@ open_stream(Version, Request, Address, #sender{peer = Peer, config = Config} = S
     Now = now_ms(),
     Stream = #stream{session = warren_replication_session:open(Peer, Version, Request, Config),
                      version = Version, address = Address, request = Request, asked = Now, sent = Now,
-                     busy = Now, resume = Now},
+                     busy = Now, resume = Now, rested = Now, demands = warren_replication_demands:new()},
     answer(Sender#sender{stream = Stream}).
 
 -spec close_stream(#sender{}) -> #sender{}.
@@ -122,10 +147,15 @@ run_pass(#sender{channel = Channel, stream = #stream{bytes = Bytes, sent = Sent}
     {Part, Session} = warren_replication_session:make_part(find_budget(Stream), Stream#stream.session),
     HasNews = warren_replication_wire:has_news(Part),
     Busy = case HasNews of true -> Began; false -> Stream#stream.busy end,
-    Passed = Stream#stream{session = Session, busy = Busy,
-                           resume = Began + choose_interval(Part, Began - Busy)},
-    Next = case HasNews orelse Began - Sent >= ?KEEPALIVE of
-               true -> send_part(Part, Channel, Passed#stream{sent = Began});
+    FindSent = fun(Id) -> warren_replication_session:find_sent(Id, Session) end,
+    {IsAwaited, Demands} =
+        warren_replication_demands:record_part(Stream#stream.parts + 1, FindSent, Began,
+                                               Stream#stream.demands),
+    Rested = Began + min(?LONGEST_PAUSE, maps:get(effort, Part) div ?EFFORT),
+    Passed = Stream#stream{session = Session, busy = Busy, demands = Demands, rested = Rested,
+                           resume = max(Rested, Began + choose_interval(Part, Began - Busy))},
+    Next = case HasNews orelse IsAwaited orelse Began - Sent >= ?KEEPALIVE of
+               true -> send_part(Part#{awaited => IsAwaited}, Channel, Passed#stream{sent = Began});
                false -> Passed
            end,
     _ = Next#stream.bytes - Bytes > ?PART div 2 andalso garbage_collect(),
@@ -137,13 +167,9 @@ find_budget(#stream{request = #{budget := Budget, credit := Credit}, bytes = Byt
     lists:min([Budget, ?PART, max(1, Credit - Bytes)]).
 
 -spec choose_interval(map(), Quiet :: integer()) -> non_neg_integer().
-choose_interval(#{more := More, effort := Effort}, Quiet) ->
-    max(min(?LONGEST_PAUSE, Effort div ?EFFORT),
-        case More of
-            true -> 0;
-            false when Quiet < 1000 -> ?INTERVAL;
-            false -> ?IDLE_INTERVAL
-        end).
+choose_interval(#{more := true}, _) -> 0;
+choose_interval(_, Quiet) when Quiet < 1000 -> ?INTERVAL;
+choose_interval(_, _) -> ?IDLE_INTERVAL.
 
 %% Its times count from the last request, which tells the receiver what they are by its own clock.
 -spec send_part(map(), warren_replication_amqp:channel(), #stream{}) -> #stream{}.

@@ -1,7 +1,7 @@
 %% Makes the parts of one receiver's session: its feed's messages, with what else has changed in the region.
 -module(warren_replication_session).
 
--export([open/4, make_part/2, close/1]).
+-export([open/4, make_part/2, find_sent/2, close/1]).
 
 -export_type([session/0]).
 
@@ -48,6 +48,9 @@ make_part(Budget, #session{peer = Peer, feed = Before} = Session) ->
     Unverified = warren_replication_feed:list_unverified(Feed),
     warren_replication_status:update({sender, Peer}, #{unverified => Unverified}),
     add_checkpoint(Unverified, add_claims(add_definitions({Pass, Read#session{feed = Feed}}))).
+
+-spec find_sent(warren_replication_wire:id(), session()) -> integer().
+find_sent(Id, #session{feed = Feed}) -> warren_replication_feed:find_sent(Id, Feed).
 
 -spec read_claims(session()) -> session().
 read_claims(#session{due = Due, claims = Known} = Session) ->

@@ -11,15 +11,16 @@
 %% repeats.
 %% follow: the primary, if this region is a standby. release: whether it is closed and serves nobody.
 %% open: whether applications can use it. promoting: the regions whose traffic it is taking over. Both are
-%% missing while that is unknown.
+%% missing while that is unknown. sync_record: what the primary's agent knows (warren_replication_sync_state).
 -type directive() :: #{epoch := non_neg_integer(), restore := [binary()], adopt := #{binary() => binary()},
                        follow := none | binary(), release := boolean(), open => boolean(),
-                       promoting => [binary()]}.
+                       promoting => [binary()], sync_record => #{latest := _, recorded := boolean()}}.
 %% replicas: by region; warren_replication_machine:summarize/1, and what its workers have added.
 %% unreleased: how many messages that another region has restored are still in this one's queues, and when
 %% they were counted.
--type report() :: #{now := integer(), replicas := #{binary() => map()}, unreleased := map()}.
--type part() :: unreleased | claims | drained |
+-type report() :: #{now := integer(), replicas := #{binary() => map()}, unreleased := map(),
+                    synchronous := off | map()}.
+-type part() :: unreleased | synchronous | claims | drained |
                 {replica | history | definitions | restore | sender, binary()}.
 
 %% Milliseconds for which a directive holds. Without an agent nobody knows whether it is still right.
@@ -39,14 +40,26 @@ new() ->
 -spec direct(directive()) -> report().
 direct(Directive) ->
     true = ets:insert(?MODULE, {directive, {erlang:monotonic_time(millisecond), Directive}}),
-    #{peers := Peers} = warren_replication_config:read(),
+    #{peers := Peers} = Config = warren_replication_config:read(),
     %% First what the workers say: the store then has at least what they speak of.
     Reports = #{Peer => (read_fields({replica, Peer}))#{errors => list_errors(Peer)} || Peer := _ <- Peers},
     Unreleased = read_fields(unreleased),
     Stored = warren_replication_store:query(summarize, []),
-    #{now => os:system_time(millisecond), unreleased => Unreleased,
+    #{now => os:system_time(millisecond), unreleased => Unreleased, synchronous => describe_confirms(Config),
       replicas => #{Peer => describe_replica(Peer, maps:get(Peer, Stored, #{}), Reported)
                     || Peer := Reported <- Reports}}.
+
+%% Without a synchronizer no confirm is released.
+-spec describe_confirms(warren_replication_config:config()) -> off | map().
+describe_confirms(#{synchronous := none}) -> off;
+describe_confirms(#{synchronous := #{without_standby := Choice}}) ->
+    Now = warren_replication_clock:now_ms(),
+    Stopped = #{state => refusing, proposal => none, wait_ms => 0, queues => null, uncovered => [],
+                without_standby => Choice},
+    case maps:take(reported, read_fields(synchronous)) of
+        {Time, Fields} when Now - Time < ?LEASE -> maps:merge(Stopped, Fields);
+        _ -> Stopped
+    end.
 
 %% blocked: how many of its messages can't be restored for now.
 -spec describe_replica(binary(), map(), map()) -> map().

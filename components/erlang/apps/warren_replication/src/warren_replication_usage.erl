@@ -40,14 +40,14 @@ renew(Record) ->
              end,
     case Result of
         ok -> ok;
-        _ -> retry_renewal(Record, Touch, erlang:monotonic_time(millisecond) + ?TIMEOUT)
+        _ -> retry_renewal(Record, Touch, warren_replication_clock:now_ms() + ?TIMEOUT)
     end.
 
 %% The queue is being deleted, or elects a leader.
 -spec retry_renewal(tuple(), fun(() -> atom()), Until :: integer()) -> ok.
 retry_renewal(Record, Touch, Until) ->
     timer:sleep(?GRACE),
-    case erlang:monotonic_time(millisecond) < Until andalso rabbit_amqqueue:exists(amqqueue:get_name(Record))
+    case warren_replication_clock:now_ms() < Until andalso rabbit_amqqueue:exists(amqqueue:get_name(Record))
         andalso run_apart(Touch) =/= ok of
         true -> retry_renewal(Record, Touch, Until);
         false -> ok
@@ -96,8 +96,6 @@ query_usage(Record) ->
 %% A message that it does not expect, such as a late answer, would end the channel.
 -spec run_apart(fun(() -> Result)) -> none | Result.
 run_apart(Function) ->
-    {_, Monitor} = spawn_monitor(fun() -> exit({done, try Function() catch _:_ -> none end}) end),
-    receive
-        {'DOWN', Monitor, _, _, {done, Result}} -> Result;
-        {'DOWN', Monitor, _, _, _} -> none
-    end.
+    Caller = self(),
+    Process = spawn(fun() -> Caller ! {self(), try Function() catch _:_ -> none end} end),
+    receive {Process, Result} -> Result end.

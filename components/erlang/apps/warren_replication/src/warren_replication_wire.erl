@@ -20,10 +20,12 @@
                    payload := binary(), stamp => stamp()}.
 %% budget: bytes of messages that a part may have. credit: bytes that all parts of the session may have; the
 %% last one may go beyond it. clock: the receiver's. The first request says what is stored: cursors, stamps
-%% and checkpoint; its cluster identifies the receiver's data.
+%% and checkpoint; its cluster identifies the receiver's data. stored: the last part that a majority of its
+%% brokers has on disk.
 -type request() :: #{session := binary(), number := pos_integer(), budget := non_neg_integer(),
                      cursors => last_indexes(), cluster => binary(), credit => non_neg_integer(),
-                     clock => integer(), stamps => #{id() => stamp()}, checkpoint => none | checkpoint()}.
+                     clock => integer(), stamps => #{id() => stamp()}, checkpoint => none | checkpoint(),
+                     stored => non_neg_integer()}.
 %% extent: whether these are the changes, or all objects; rewound: all, and what is missing was not deleted.
 %% Version 1 always has all. An object that this region can't decode has the value `undecodable`.
 -type definitions() :: #{serving := none | integer(), objects := map(), extent => changes | whole | rewound,
@@ -35,14 +37,14 @@
 %% marks: messages that have become dead letters. orphaned: queues that have gone back in time, each with the
 %% index up to which a stream is still the same. opaque: streams with entries that can't be replicated.
 %% ended: streams that were deleted during the session. taken, drained: the claims
-%% (warren_replication_claims).
+%% (warren_replication_claims). awaited: a request has to follow as soon as it is stored.
 -type part() :: #{version := 1 | 2, number => pos_integer(), clock => integer(), cluster := binary(),
                   now := integer(), epoch := integer(), complete := boolean(), complete_until := integer(),
                   acknowledged_until := integer(), waiting := non_neg_integer(), unreadable := [binary()],
                   opaque := [binary()], batches := [batch()], removed := #{id() => all | ranges()},
                   marks := #{id() => #{atom() => ranges()}}, orphaned := last_indexes(),
                   taken => last_indexes(), drained => [binary()], definitions => definitions(),
-                  checkpoint => checkpoint(), ended := [id()]}.
+                  checkpoint => checkpoint(), ended := [id()], awaited => boolean()}.
 
 -define(SECOND, <<"v2">>).
 -define(REQUEST, [session, number, budget]).
@@ -68,7 +70,7 @@ decode_request(Binary) ->
     case decode(Binary) of
         {1, #{?SECOND := Second} = Request} ->
             maps:merge(select_fields(?REQUEST, [cursors, cluster], Request),
-                       select_fields([credit, clock], [stamps, checkpoint], decode(Second)));
+                       select_fields([credit, clock], [stamps, checkpoint, stored], decode(Second)));
         {1, Request} -> select_fields(?REQUEST, [cursors, cluster], Request);
         _ -> error({invalid, version})
     end.
@@ -84,7 +86,7 @@ encode_part(1, #{complete_until := Until, acknowledged_until := Acknowledged, ba
     term_to_binary({1, Fields#{held => max(0, Until), interval => max(0, Until) - Acknowledged,
                                batches := lists:map(fun downgrade_batch/1, Batches)}});
 encode_part(2, Part) ->
-    term_to_binary({2, map_objects(fun term_to_binary/1, maps:with(?OPTIONAL ++ ?PART, Part))}).
+    term_to_binary({2, map_objects(fun term_to_binary/1, maps:with([awaited | ?OPTIONAL] ++ ?PART, Part))}).
 
 -spec downgrade_batch(map()) -> map().
 downgrade_batch(#{payload := Payload} = Batch) ->
@@ -96,7 +98,9 @@ decode_part(Binary) ->
         {1, reset} -> reset;
         {1, Reply} ->
             upgrade_reply(select_fields([held, interval | ?COMMON], [opaque, taken, definitions], Reply));
-        {2, Part} -> map_objects(fun decode_object/1, (select_fields(?PART, ?OPTIONAL, Part))#{version => 2});
+        {2, Part} ->
+            map_objects(fun decode_object/1,
+                        (select_fields(?PART, [awaited | ?OPTIONAL], Part))#{version => 2});
         _ -> error({invalid, version})
     end.
 
@@ -146,7 +150,7 @@ is_valid(Key, Value) when Key =:= unreadable; Key =:= opaque; Key =:= drained; K
 is_valid(Key, Value) when Key =:= cursors; Key =:= taken; Key =:= orphaned -> is_by_id(fun is_index/1, Value);
 is_valid(Key, Value) when Key =:= complete_until; Key =:= acknowledged_until ->
     is_integer(Value) andalso is_index(abs(Value));
-is_valid(complete, Value) -> is_boolean(Value);
+is_valid(Key, Value) when Key =:= complete; Key =:= awaited -> is_boolean(Value);
 is_valid(batches, Value) -> lists:all(fun is_batch/1, Value);
 is_valid(stamps, Value) -> is_by_id(fun is_stamp/1, Value);
 is_valid(removed, Value) ->

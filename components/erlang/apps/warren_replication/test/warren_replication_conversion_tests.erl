@@ -13,5 +13,5 @@ ranks_keep_the_order_of_priorities_and_fit_a_quorum_queue_test() ->
 an_own_delivery_limit_is_not_lifted_test() ->
     Limited = [{<<"x-delivery-limit">>, long, 3}],
     ?assertEqual(other, warren_replication_conversion:read_intent(Limited)),
-    ?assertEqual(Limited,
-                 warren_replication_conversion:match_queue(Limited, warren_replication_conversion:convert([]))).
+    Stored = warren_replication_conversion:convert([]),
+    ?assertEqual(Limited, warren_replication_conversion:match_queue(Limited, Stored)).

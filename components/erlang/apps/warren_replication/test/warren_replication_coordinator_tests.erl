@@ -7,7 +7,8 @@ kinds(Config, IsLeader) ->
 
 only_the_stores_leader_replicates_and_nobody_before_the_stack_says_so_test() ->
     Config = warren_replication_config_tests:config(),
-    ?assertEqual({[], [members, order, parameters]}, {kinds(none, true), kinds(Config, false)}),
-    ?assertEqual([alarms, compaction, definitions, expiry, members, order, parameters, receiver, release,
-                  restore, sender],
+    ?assertEqual({[], [members, order, parameters, priorities]},
+                 {kinds(none, true), kinds(Config, false)}),
+    ?assertEqual([alarms, compaction, definitions, expiry, members, order, parameters, priorities, receiver,
+                  release, restore, sender],
                  kinds(Config, true)).

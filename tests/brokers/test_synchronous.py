@@ -1,0 +1,229 @@
+"""A confirm of a synchronous queue means that a standby has the message."""
+
+import contextlib
+import shutil
+from types import SimpleNamespace
+
+import pika
+import pytest
+
+from tests.brokers.ledger import Ledger
+from tests.brokers.oracle.amqp10 import consume_amqp10
+from tests.brokers.oracle.publishers import PUBLISHERS
+from tests.brokers.regions import run_regions
+from tests.brokers.waiting import wait_for_value, wait_until
+
+BRIEF = 6
+"""The timeout in seconds, where a test waits for it."""
+
+
+def is_confirmed(region, key, exchange="") -> bool:
+    with region.channel() as channel:
+        channel.confirm_delivery()
+        try:
+            channel.basic_publish(exchange, key, b"")
+        except pika.exceptions.NackError:
+            return False
+    return True
+
+
+def is_committed(region, key) -> bool:
+    try:
+        region.publish(key, [b""], "amq.topic")
+    except pika.exceptions.ChannelClosedByBroker:
+        return False
+    return True
+
+
+def is_accepted(region, protocol) -> bool:
+    """Publishes the first message of a new connection to the topic with the protocol's name."""
+    if protocol == "amqp091":
+        return is_confirmed(region, protocol, "amq.topic")
+    if protocol == "transaction":
+        return is_committed(region, protocol)
+    fields = {"body": "data", "header": {}, "properties": {}} if protocol == "amqp10" else {}
+    message = SimpleNamespace(protocol=protocol, word="w", body=b"x", size=1, fields=fields)
+    try:
+        answer = PUBLISHERS[protocol](region, "/", protocol, message)
+    except AssertionError:
+        assert protocol == "stomp", "only STOMP has no answer but to close the connection"
+        return False
+    return answer in ("accepted", "Success", "confirmed")
+
+
+def declare_subscriber(region, protocol) -> None:
+    region.declare(f"sync.{protocol}")
+    with region.channel() as channel:
+        channel.queue_bind(f"sync.{protocol}", "amq.topic", protocol)
+
+
+def test_the_standby_has_a_new_queues_first_message_when_any_protocol_confirms_it(pair):
+    pair.synchronize()
+    pair.links[pair.primary, pair.standby].delay = 0.3
+    protocols = ("amqp091", "transaction", "amqp10", "mqtt3", "mqtt5", "stomp")
+    pair.standby.catch_up(pair.primary)
+    before = pair.standby.replica(pair.primary)["messages"]
+    for count, protocol in enumerate(protocols, before + 1):
+        declare_subscriber(pair.primary, protocol)
+        assert is_accepted(pair.primary, protocol)
+        assert (protocol, pair.standby.replica(pair.primary)["messages"]) == (protocol, count)
+
+
+def test_without_a_standby_every_protocol_is_refused_and_other_queues_are_not(pair):
+    pair.synchronize(seconds=BRIEF)
+    pair.cut(pair.standby)
+    for protocol in ("amqp091", "transaction", "amqp10", "mqtt5", "stomp"):
+        declare_subscriber(pair.primary, protocol)
+        assert not is_accepted(pair.primary, protocol), protocol
+    pair.primary.declare("other")
+    assert is_confirmed(pair.primary, "other")
+    pair.primary.wait_for_confirms("refusing", standby=pair.standby.name)
+    pair.heal()
+    wait_until(lambda: is_confirmed(pair.primary, "sync.amqp091"))
+
+
+def test_the_primary_goes_on_alone_only_after_that_is_recorded_and_comes_back_by_itself(pair):
+    pair.synchronize("continue", BRIEF)
+    pair.primary.declare("sync.alone")
+    pair.primary.direct(recording=False)
+    pair.cut(pair.standby)
+    pair.primary.wait_for_confirms("refusing", standby="")
+    assert not is_confirmed(pair.primary, "sync.alone")
+    pair.primary.direct(recording=True)
+    pair.primary.wait_for_confirms("alone", standby="")
+    assert is_confirmed(pair.primary, "sync.alone")
+    pair.heal()
+    pair.primary.wait_for_confirms("synchronous", standby=pair.standby.name)
+    pair.fail_over()
+    assert pair.primary.count("sync.alone") == 2
+    pair.primary.wait_for_confirms("alone", primary=pair.primary.name)
+
+
+def test_a_standby_with_a_full_disk_confirms_nothing(pair):
+    pair.synchronize(seconds=BRIEF)
+    pair.primary.declare("sync.full")
+    pair.standby.evaluate("rabbit_disk_monitor:set_disk_free_limit(1 bsl 60)")
+    try:
+        pair.primary.wait_for_confirms("refusing")
+        assert not is_confirmed(pair.primary, "sync.full")
+    finally:
+        pair.standby.evaluate("rabbit_disk_monitor:set_disk_free_limit(50000000)")
+
+
+@pytest.mark.parametrize(
+    "fault",
+    [
+        'rabbit_runtime_parameters:clear_global(warren_replication, <<"test">>)',
+        "exit(whereis(warren_replication_synchronizer), kill)",
+        "Process = whereis(warren_replication_synchronizer), "
+        "spawn(fun() -> erlang:suspend_process(Process), timer:sleep(infinity) end)",
+        "application:stop(warren_replication)",
+    ],
+    ids=["configuration deleted", "synchronizer killed", "synchronizer frozen", "plugin stopped"],
+)
+def test_no_fault_of_the_plugin_makes_a_queue_asynchronous(pair, fault):
+    pair.synchronize(seconds=BRIEF)
+    pair.primary.declare("sync.fault")
+    pair.cut(pair.standby)
+    pair.primary.evaluate(fault)
+    try:
+        assert not is_confirmed(pair.primary, "sync.fault")
+    finally:
+        pair.primary.evaluate("application:start(warren_replication)")
+        pair.configure(pair.primary)
+
+
+def test_a_primary_that_restarts_without_its_standby_confirms_nothing(pair):
+    pair.synchronize(seconds=BRIEF)
+    pair.primary.declare("sync.restarted")
+    pair.cut(pair.standby)
+    pair.primary.kill()
+    pair.restart(pair.primary)
+    wait_for_value(lambda: pair.primary.count("sync.restarted"), 0)
+    assert not is_confirmed(pair.primary, "sync.restarted")
+    assert pair.primary.count("sync.restarted") == 1
+
+
+def test_it_is_turned_on_and_off_under_a_running_publisher(pair):
+    pair.primary.declare("sync.running")
+    with contextlib.closing(
+        Ledger(pair.primary.broker.describe_client(), "sync.running", window=1)
+    ) as ledger:
+        ledger.wait_for_more(10)
+        pair.synchronize(seconds=BRIEF)
+        ledger.wait_for_more(10)
+        pair.cut(pair.standby)
+        wait_until(lambda: ledger.rejected)
+        pair.configure(pair.primary)
+        ledger.wait_for_more(10)
+
+
+def test_a_channel_consumes_deletes_and_declares_the_queue_that_it_publishes_to(pair):
+    pair.synchronize()
+    with pair.primary.channel() as channel:
+        channel.confirm_delivery()
+        for _ in range(2):
+            pair.primary.declare("sync.both")
+            for body in (b"1", b"2", b"3"):
+                channel.basic_publish("", "sync.both", body)
+            assert len(consume_amqp10(pair.primary, "/", "sync.both", 1)) == 1
+            assert channel.basic_get("sync.both", auto_ack=True)[2] == b"2"
+            method, _, body = next(channel.consume("sync.both"))
+            channel.basic_ack(method.delivery_tag)
+            channel.cancel()
+            wait_for_value(lambda: pair.primary.count("sync.both"), 0)
+            channel.queue_delete("sync.both")
+
+
+def test_selected_queues_that_cannot_be_synchronous_are_named(pair):
+    for kind in ("classic", "stream", "quorum"):
+        pair.primary.declare(f"sync.{kind}", queue_type=kind)
+    pair.primary.declare("local.sync")
+    pair.synchronize(queues={"/": ["sync"]})
+    expected = ["//local.sync", "//sync.classic", "//sync.stream"]
+    wait_for_value(lambda: pair.primary.direct()["synchronous"]["uncovered"], expected)
+
+
+def test_one_of_two_standbys_suffices_and_the_other_takes_its_place(tmp_path):
+    with run_regions(tmp_path, east=1, west=1, north=1) as regions:
+        regions.synchronize(seconds=BRIEF)
+        east = regions.primary
+        named = east.wait_for_confirms("synchronous")["proposal"]["standby"]
+        second, first = sorted(regions.list_others(east), key=lambda region: region.name == named)
+        east.declare("sync.two")
+        with contextlib.closing(
+            Ledger(east.broker.describe_client(), "sync.two", window=5)
+        ) as ledger:
+            regions.cut(second)
+            ledger.wait_for_more(100)
+            regions.heal()
+            regions.cut(first)
+            east.wait_for_confirms("synchronous", standby=second.name)
+            ledger.wait_for_more(100)
+            regions.fail_over(second)
+        assert ledger.confirmed <= set(second.consume("sync.two"))
+
+
+@pytest.mark.parametrize(
+    "run", [0, *(pytest.param(run, marks=pytest.mark.soak) for run in range(1, 10))]
+)
+def test_no_confirmed_message_is_lost_with_the_primarys_disks(tmp_path, run):
+    """The other queue shows that the test can fail."""
+    with run_regions(tmp_path, east=1, west=1) as regions:
+        regions.synchronize()
+        east, west = regions.all
+        regions.links[east, west].delay = 0.03
+        east.declare("sync.payments", "other")
+        payments, other = (
+            Ledger(east.broker.describe_client(), name) for name in ("sync.payments", "other")
+        )
+        payments.wait_for_more(2000 + 500 * run)
+        regions.cut(east)
+        other.wait_for_more(2000)
+        east.kill()
+        shutil.rmtree(east.broker.directory / "data")
+        payments.close()
+        other.close()
+        regions.fail_over()
+        assert payments.confirmed - set(west.consume("sync.payments")) == set()
+        assert other.confirmed - set(west.consume("other"))

@@ -1,0 +1,1 @@
+"""Synchronous queues under the automatic failover."""
