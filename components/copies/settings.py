@@ -32,7 +32,7 @@ _BOTH = (
     "other regions get the messages of all quorum queues and streams, and the definitions that applications "
     "make, except what dr.exclude names. They also get standby copies, which slow publishers down: write "
     "dr.replicate: queues in a new stack, or once `warren status` shows the links of kind replication "
-    "running (docs/replication.md)"
+    "running (docs/replay.md)"
 )
 
 

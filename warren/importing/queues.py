@@ -9,11 +9,13 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from warren.components.settings.rabbitmq.arguments import (
+from warren.components.converted_arguments import (
     CONVERTED,
     CONVERTED_MAX_PRIORITY,
-    QUEUE_ARGUMENTS,
     drop_conversion_arguments,
+)
+from warren.components.settings.rabbitmq.arguments import (
+    QUEUE_ARGUMENTS,
 )
 from warren.components.settings.validation.model import Loc
 from warren.importing.notes import Notes
@@ -116,7 +118,7 @@ def _find_obstacle(arguments: Item, policy: Item, *, has_plugin: bool) -> str | 
         return "quorum queues have no overflow reject-publish-dlx"
     if has_plugin:
         return None
-    unless = "unless the stack replicates queues to a standby (docs/frameworks.md)"
+    unless = "unless the stack replicates queues to a standby (docs/replication.md)"
     if "x-expires" in arguments or "expires" in policy:
         return f"a quorum queue expires although it is declared again, {unless}"
     for name in arguments:

@@ -36,7 +36,7 @@ _REPLICATED = {"shape": "active-passive", "replicate": "queues"}
 _RETAINED = "retained MQTT messages, which stay on the broker that got them: publish them again"
 
 _CLASSIC = (
-    "classic queues that applications declare as exclusive or auto-delete (docs/frameworks.md)"
+    "classic queues that applications declare as exclusive or auto-delete (docs/replication.md)"
 )
 
 

@@ -115,8 +115,6 @@ QUEUE_ARGUMENTS: Mapping[str, KeySpec] = {
 }
 """Arguments of queues, but for x-queue-type, which is `type`."""
 
-CONVERTED, CONVERTED_MAX_PRIORITY = "x-warren-converted", "x-warren-max-priority"
-"""Arguments of a converted queue, which `warren_replication_conversion.erl` reads."""
 
 _KEYS_LIKE_ARGUMENTS = (
     *("dead-letter-exchange", "dead-letter-routing-key", "dead-letter-strategy", "max-length"),
@@ -150,18 +148,6 @@ QUEUE_TYPES_BY_APPLY_TO: Mapping[str, tuple[str, ...]] = {
 
 APPLY_TO_EXCHANGES = ("exchanges", "all")
 """Values of `apply_to` that match exchanges."""
-
-
-def drop_conversion_arguments(
-    live: Mapping[str, object], declared: Mapping[str, object]
-) -> dict[str, object]:
-    """Returns a queue's arguments without those that its conversion has added, unless they are declared."""
-    if live.get(CONVERTED) is not True:
-        return dict(live)
-    added = [CONVERTED, CONVERTED_MAX_PRIORITY]
-    if live.get("x-delivery-limit") == -1:
-        added.append("x-delivery-limit")
-    return {name: value for name, value in live.items() if name in declared or name not in added}
 
 
 def validate_queue_arguments(kind: str, arguments: Mapping[str, object]) -> Iterator[Finding]:

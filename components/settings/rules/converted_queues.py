@@ -1,4 +1,4 @@
-"""Rules of converted queues: quorum queues that applications declare as classic ones (docs/frameworks.md)."""
+"""Rules of converted queues: quorum queues that applications declare as classic ones."""
 
 from __future__ import annotations
 
@@ -45,5 +45,5 @@ def list_quorum_default_warnings(settings: Settings) -> Iterator[str]:
                 "queue. Declaring it again does not renew x-expires, so delayed jobs of Symfony and Laravel "
                 "vanish; priority and lazy queues are refused; and a message is dropped after 20 "
                 "redeliveries. Write classic, which keeps each new queue on one broker, or quorum to accept "
-                "this (docs/frameworks.md)"
+                "this (docs/replication.md)"
             )

@@ -254,4 +254,4 @@ DIFFERENT = [
     declare_another_maximum,
     declare_again_over_http,
 ]
-"""The table in docs/frameworks.md."""
+"""The table in docs/replication.md."""

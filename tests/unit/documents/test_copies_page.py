@@ -17,7 +17,6 @@ EXEMPT = {
     "replay.md": "It is their page.",
     "configuration.md": "It has every key, also the deprecated ones.",
     "upgrading.md": "It has the steps for releases that had nothing else.",
-    "replication.md": "It explains the values of dr.replicate.",
 }
 PAGES = [
     "README.md",

@@ -16,6 +16,7 @@ SMALL = {
     "components/backup_names.py",
     "components/client.py",
     "components/context.py",
+    "components/converted_arguments.py",
     "components/designs.py",
     "components/engine_protocol.py",
     "components/outputs.py",

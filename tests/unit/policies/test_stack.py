@@ -263,7 +263,8 @@ def test_no_kind_of_links_is_named_by_policies_or_comparison() -> None:
     root = Path(__file__).parents[3]
     files = [*(root / "policies").rglob("*.py"), *(root / "warren").rglob("*.py")]
     # These are about RabbitMQ's own parameters, and not about links between regions.
-    others = [root / "warren" / name for name in ("importing", "migration", "status/parameters.py")]
+    names = ("importing", "migration", "status/parameters.py", "running/queues.py")
+    others = [root / "warren" / name for name in names]
     files = [file for file in files if not any(map(file.is_relative_to, others))]
     words = ("federation-upstream", '"shovel"', "^federation: ", "warren.tee.", "warren.copy.")
     assert len(files) > 100

@@ -1,5 +1,5 @@
 %% The arguments of converted queues: quorum queues that an application has declared as classic ones.
-%% docs/frameworks.md has what they promise. Pure.
+%% docs/replication.md has what they promise. Pure.
 -module(warren_replication_conversion).
 
 -export([read_intent/1, convert/1, keep_classic/1, match_queue/2, is_converted/1, find_max_priority/1,
