@@ -72,6 +72,17 @@ RECOVERY = Dashboard(
                     no_data_text="no standby",
                 ),
                 Panel(
+                    "Wait of synchronous confirms",
+                    [
+                        Query(
+                            f'max(warren_synchronous_wait_seconds{{job="{AGENT_JOB}"}})', "longest"
+                        )
+                    ],
+                    "In the primary: the longest that a confirm of the last 30 s has waited for a standby.",
+                    unit=Unit.SECONDS,
+                    no_data_text="no synchronous queues",
+                ),
+                Panel(
                     "Age of the oldest message",
                     [
                         Query(

@@ -417,8 +417,8 @@
   severity: critical
   summary: The primary seems lost from this region, and no standby is promoted
   description: >-
-    The automatic failover is paused or held down, no standby is within dr.automatic.max_lag, or this region hears no
-    majority of the voters. Applications may have no region.
+    The automatic failover is paused or held down, no standby is within dr.automatic.max_lag or, with dr.synchronous,
+    recorded as synchronous, or this region hears no majority of the voters. Applications may have no region.
   remedy: "`warren status` says which, and what a failover would lose. Decide, and run `warren failover`."
 
 - alert: AutomaticFailoverPaused
@@ -444,6 +444,33 @@
   summary: The voter {{ $labels.peer }} is not heard in this region
   description: Applications are not affected while a majority is left. Without one, the primary closes.
   remedy: "`warren status` shows whether the region is lost, or only the network between the two."
+
+# Synchronous queues
+- alert: SynchronousStandbyMissing
+  expr: warren:synchronous_state{state=~"alone|refusing"} == 1
+  for: 0s
+  severity: critical
+  summary: Synchronous queues have no standby, and the primary is {{ $labels.state }}
+  description: >-
+    If it is refusing, publishes to these queues are nacked. If it is alone, they are confirmed, and can be lost with
+    the region.
+  remedy: >-
+    Bring a standby back; `warren status` says what it lacks. To confirm without one, add it to `dr.lost`, set
+    `dr.synchronous.without_standby` to `continue`, and run `up`.
+
+- alert: QueuesNotSynchronous
+  expr: >-
+    (warren:region_open == 1 unless on () warren:synchronous_state{state="synchronous"} == 1)
+    or warren:synchronous_uncovered_queues > 0
+  for: 5m
+  severity: warning
+  summary: Queues in dr.synchronous are not synchronous
+  description: >-
+    No standby is recorded as synchronous, the brokers lack the setting, or it matches classic queues, streams or
+    excluded queues. A failover may lose confirmed messages.
+  remedy: >-
+    `warren status` says which, and names such queues. Bring a standby back, run `up`, or leave the queues out of
+    `dr.synchronous.queues`.
 
 - alert: DrillOld
   expr: time() - max(warren_drill_timestamp_seconds{job="warren-warden"}) > DRILL_SECONDS

@@ -43,6 +43,7 @@ def build_role_rules(scope: RegionScope) -> RuleGroup:
                 ("PrimaryClosed", "FenceUnattended", "ClosedRegionReached", "EpochsDiffer"),
             ),
             *_build_voter_rules(scope),
+            *_build_synchronous_rules(scope),
             *(
                 rule
                 for design in list_monitoring_designs()
@@ -64,6 +65,17 @@ def _build_voter_rules(scope: RegionScope) -> Iterator[Rule]:
         build_alert, ("FailoverNeedsPerson", "AutomaticFailoverPaused", "AutomaticFailoverUnarmed")
     )
     yield build_alert("VoterSilent", LOST_REGIONS="|".join(scope.lost))
+
+
+def _build_synchronous_rules(scope: RegionScope) -> Iterator[Rule]:
+    if not scope.synchronous:
+        return
+    for name, labels in (
+        ("synchronous_state", " by (state) "),
+        ("synchronous_uncovered_queues", ""),
+    ):
+        yield RecordingRule(f"warren:{name}", f'max{labels}(warren_{name}{{job="{AGENT_JOB}"}})')
+    yield from map(build_alert, ("SynchronousStandbyMissing", "QueuesNotSynchronous"))
 
 
 def _build_drill_alerts(scope: RegionScope) -> Iterator[Alert]:

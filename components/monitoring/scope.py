@@ -71,6 +71,7 @@ class RegionScope:
         shovels: number of the vhosts' own shovels that run here.
         backed_up: whether it takes backups on a schedule.
         votes: whether it is a voter of the automatic failover.
+        synchronous: whether it has synchronous queues while it is primary.
     """
 
     stack: str
@@ -92,6 +93,7 @@ class RegionScope:
     shovels: int = 0
     backed_up: bool = False
     votes: bool = False
+    synchronous: bool = False
 
     @property
     def default_members(self) -> int:
@@ -182,6 +184,7 @@ def build_region_scope(
         runbooks=settings.monitoring.runbooks,
         fenced=region in fenced_regions(settings.dr),
         votes=settings.dr.automatic is not None and region in settings.dr.voters,
+        synchronous=settings.dr.synchronous is not None and region in settings.dr.candidates,
         role_sources=sorted(set(fence.inbound_links(region)) - set(settings.dr.lost))
         if fence
         else (),

@@ -14,6 +14,7 @@ names:
   dropped ago: warren_replica_notice_age_seconds source=east,kind=dropped
   forwarded ago: warren_replica_notice_age_seconds source=east,kind=forwarded
   news in: warren_link_lag_seconds link=east.west:news,kind=federation,from=east,to=west,by=heartbeat
+  synchronous: warren_synchronous_state state=synchronous
   fed: warren_link_fed link=west.east:shop:copy,kind=copy,from=west,to=east,exchange=orders
   complete: warren_copy_complete link=east.west:shop:copy,source=east,exchange=orders
   copied orders: warren_copy_bytes link=east.west:shop:copy,source=east,exchange=orders
@@ -77,6 +78,7 @@ well:
   warren_region_published_while_closed_total: 0
   warren_drill_timestamp_seconds: 0
   warren_automatic_armed: 1
+  synchronous: 1
   warren_automatic_paused: 0
   warren_voter_heard peer=east: 1
   warren_region_epoch: 3
@@ -389,6 +391,25 @@ alerts:
       quiet: { warren_voter_heard peer=east: 1x36 0x4 }
       says: { The voter east is not heard in this region: peer=east }
       when: [1m]
+  SynchronousStandbyMissing:
+    - fires: { warren_synchronous_state state=alone: 1 }
+      quiet: { warren_synchronous_state state=alone: 0, warren_synchronous_state state=joining: 1 }
+      says: { "Synchronous queues have no standby, and the primary is alone": state=alone }
+      when: [null]
+    - fires: { warren_synchronous_state state=refusing: 1 }
+      quiet: { warren_synchronous_state state=refusing: 0, warren_synchronous_state state=joining: 1 }
+      says: { "Synchronous queues have no standby, and the primary is refusing": state=refusing }
+      when: [null]
+  QueuesNotSynchronous:
+    - &asynchronous
+      fires: { warren_region_open: 1, synchronous: 0 }
+      quiet: { warren_region_open: 1, synchronous: 1x30 0x10 } # a standby joins
+      says: Queues in dr.synchronous are not synchronous
+      when: [4m]
+    - { <<: *asynchronous, fires: { warren_region_open: 1, synchronous: null }, quiet: { synchronous: null } }
+    - <<: *asynchronous
+      fires: { warren_region_open: 1, warren_synchronous_uncovered_queues: 2 }
+      quiet: { warren_region_open: 1, warren_synchronous_uncovered_queues: 0 }
   StandbyNotReady:
     - &unready
       fires: { complete: 0 }

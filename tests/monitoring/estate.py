@@ -75,4 +75,4 @@ def settings():
 @functools.cache
 def scope(name):
     found = build_region_scope(name, CONTEXT, settings(), list_watched_links(CONTEXT, settings()))
-    return replace(found, votes=found.fenced)
+    return replace(found, votes=found.fenced, synchronous=found.fenced)

@@ -63,6 +63,8 @@ SOURCES = {
     "warren_unprotected_messages": WARDEN,
     "warren_replica_failing": WARDEN,
     "warren_replica_notice_age_seconds": WARDEN,
+    "warren_synchronous_state": WARDEN,
+    "warren_synchronous_uncovered_queues": WARDEN,
     "warren_warden_active": WARDEN,
 }
 
@@ -71,6 +73,7 @@ DRAWN = {
     "rabbitmq_detailed_queue_consumers": CORE,
     "rabbitmq_global_messages_delivered_total": GLOBAL,
     "rabbitmq_global_messages_received_total": GLOBAL,
+    "warren_synchronous_wait_seconds": WARDEN,
     "warren_warden_heartbeats_received_total": WARDEN,
     "warren_warden_heartbeats_sent_total": WARDEN,
 }

@@ -2,8 +2,10 @@
 
 import pytest
 
+from tests.monitoring.estate import CONTEXT
 from tests.unit.settings.stacks import collect_errors
 from tests.unit.settings.test_replication import read_plugin_configuration, replicated
+from warren.components.monitoring import build_region_scope, render_rule_groups
 from warren.components.settings import parse
 from warren.components.settings.rules.warnings import list_warnings
 
@@ -71,3 +73,11 @@ def test_declared_queues_that_cannot_be_synchronous_are_named():
 def test_a_setting_that_may_protect_nothing_gets_a_warning(change, text):
     [warning] = list_own_warnings(replicated(synchronous=SHOP | change))
     assert text in warning
+
+
+@pytest.mark.parametrize("synchronous", [SHOP, None])
+def test_only_stacks_with_the_setting_get_its_alerts(synchronous):
+    scope = build_region_scope(
+        "west", CONTEXT, parse(replicated(synchronous=synchronous), "dev"), []
+    )
+    assert ("QueuesNotSynchronous" in str(render_rule_groups(scope))) is bool(synchronous)
