@@ -130,6 +130,8 @@ def drill(
     else:
         exercise = Drill(outputs, options, directory)
     preflight = exercise.run_preflight()
+    for text in exercise.list_cautions():
+        print_progress(f"CAUTION: {text}")
     proposal = Proposal(
         *(
             _describe_loss(preflight.source, stay=stay)

@@ -25,7 +25,7 @@ from warren.cli.procedure import Proposal
 from warren.cli.promotion import PromotionOptions, report_done_and_write_roles, run_promotion
 from warren.cli.recovery import BreakGlass, Kubeconfig
 from warren.cli.roles_file import write_roles
-from warren.deployment.outputs import load_outputs
+from warren.deployment.outputs import load_declared_roles, load_outputs
 from warren.errors import WarrenError
 from warren.recovery.decision.readiness import MARGIN_SECONDS
 from warren.recovery.promotion.failover import Failover
@@ -85,7 +85,9 @@ def failover(
     promotion = retry_while_silent(
         lambda: Failover(outputs, to, lost, directory, without or ()), print_progress
     )
-    preflight = retry_while_silent(promotion.run_preflight, print_progress)
+    declared = load_declared_roles(directory, stack, break_glass)
+    choice = declared.without_standby if declared else None
+    preflight = retry_while_silent(partial(promotion.run_preflight, choice), print_progress)
     procedure = promotion.plan(preflight, round(margin * 1000), order=order)
     document = {"schema": SCHEMA, "to": to, "lost": lost, **preflight.to_json()}
     file = None if break_glass else directory / f"Pulumi.{stack}.yaml"

@@ -19,6 +19,7 @@ class DeclaredRoles:
         file: name of the stack file.
         lost: regions to skip.
         own_traffic: whether each region serves its own traffic (`shape: active-active`).
+        without_standby: that key of `dr.synchronous`; None without it.
     """
 
     file: str
@@ -26,6 +27,7 @@ class DeclaredRoles:
     epoch: int
     lost: Sequence[str]
     own_traffic: bool
+    without_standby: str | None = None
 
 
 def read_declared_roles(project: Project) -> DeclaredRoles | None:
@@ -42,6 +44,7 @@ def read_declared_roles(project: Project) -> DeclaredRoles | None:
         epoch=epoch,
         lost=_select_strings(dr.get("lost")),
         own_traffic=dr.get("shape") == "active-active",
+        without_standby=_read_without_standby(dr),
     )
 
 
@@ -58,6 +61,14 @@ def _read_dr_section(project: Project) -> dict[str, Any]:
         except (ValueError, RecursionError):
             return {}
     return cast("dict[str, Any]", dr) if isinstance(dr, dict) else {}
+
+
+def _read_without_standby(dr: dict[str, Any]) -> str | None:
+    match dr:
+        case {"synchronous": {"without_standby": str(choice)}}:
+            return choice
+        case _:
+            return None
 
 
 def _select_strings(named: Any) -> list[str]:

@@ -23,6 +23,7 @@ from warren.status.designs import list_status_designs
 from warren.status.links import assess_link, assess_link_of_lost_region
 from warren.status.region_query import RegionAnswers
 from warren.status.status_model import RegionStatus, StackStatus
+from warren.status.synchronous import add_synchronous_queues
 
 
 def fetch_status(
@@ -111,7 +112,7 @@ def fetch_status(
     if declared is not None:
         made = unfinished.find_command_of_epoch(journals, epoch)
         differs = compare_declared_roles(declared, told, primary, epoch, promotion=made)
-    return StackStatus(
+    status = StackStatus(
         stack,
         primary,
         epoch,
@@ -136,6 +137,7 @@ def fetch_status(
         ],
         voters=voters,
     )
+    return add_synchronous_queues(status, states, declared.without_standby if declared else None)
 
 
 def _add_external_problems(primary: str, found: Mapping[str, RegionAnswers]) -> None:

@@ -10,6 +10,7 @@ from warren.recovery.decision.readiness import Readiness
 from warren.recovery.decision.unfinished import UnfinishedPromotion
 from warren.recovery.detection.agent_reports import AgentReport
 from warren.recovery.detection.roles import Role
+from warren.recovery.detection.synchronous import SynchronousReport
 from warren.recovery.detection.trouble import Trouble
 from warren.recovery.detection.voters import Voter
 from warren.status.drift import Drift
@@ -92,6 +93,7 @@ class StackStatus:
         general: problems of the stack as a whole. Waiting does not solve them.
         notes: information that is no problem.
         voters: the regions that report as voters of the automatic failover.
+        synchronous: the open primary's report on synchronous queues; None without the setting.
     """
 
     stack: str
@@ -105,6 +107,7 @@ class StackStatus:
     general: Sequence[str] = field(default_factory=list[str])
     notes: Sequence[str] = field(default_factory=list[str])
     voters: Mapping[str, Voter] = field(default_factory=dict[str, Voter])
+    synchronous: SynchronousReport | None = None
 
     @property
     def problems(self) -> list[str]:
@@ -180,6 +183,7 @@ class StackStatus:
             "regions": {name: asdict(region) for name, region in self.regions.items()},
             "failover": {name: asdict(ready) for name, ready in self.failover.items()},
             "voters": {name: asdict(voter) for name, voter in self.voters.items()},
+            **({"synchronous": asdict(self.synchronous)} if self.synchronous else {}),
             "links": [
                 {
                     "from" if key == "from_" else key: value

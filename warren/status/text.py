@@ -12,6 +12,7 @@ from warren.runtime.suggestions import suggest_command
 from warren.status.designs import list_status_designs
 from warren.status.links import LinkStatus
 from warren.status.status_model import StackStatus
+from warren.status.synchronous import format_synchronous_queues
 
 
 def _format_lag(link: LinkStatus) -> str:
@@ -89,7 +90,8 @@ def _suggest_failover(status: StackStatus) -> Iterator[str]:
     for name, ready in sorted(status.failover.items()):
         if ready.ready or ready.copies_ready:
             over = suggest_command(f"warren failover --to {name} --lost {status.primary}")
-            yield f"To fail over to {name}: {over}"
+            which = ", the synchronous standby" if ready.synchronous else ""
+            yield f"To fail over to {name}{which}: {over}"
 
 
 def _describe_silent_primary(status: StackStatus) -> Iterator[str]:
@@ -157,6 +159,7 @@ def format_status(status: StackStatus) -> str:
     if status.links:
         lines += ["", *_format_links(status.links)]
     lines += _describe_standbys(status)
+    lines += format_synchronous_queues(status)
     if status.voters:
         lines += ["", f"automatic failover: {summarize_voters(status.voters)}"]
     if status.problems:

@@ -48,3 +48,8 @@ def test_a_pause_and_a_hold_down_are_shown():
     assert summarize_voters(make_voters(elected={"at": 0})).startswith(
         "held down for another 100 s"
     )
+
+
+def test_an_election_without_a_synchronous_standby_says_so():
+    (problem,) = list_problems(obstacle="unsynchronized")
+    assert "recorded as synchronous" in problem

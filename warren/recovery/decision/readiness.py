@@ -36,6 +36,7 @@ class Readiness:
         unprotected: The primary's queues that a failover would not carry wholly; None if unknown.
         copies_ready: Whether nothing but such queues is in the way.
         replica: The replica that a failover would restore; None with another design.
+        synchronous: Whether it is proven that synchronous queues would lose nothing; None without them.
     """
 
     ready: bool
@@ -47,6 +48,7 @@ class Readiness:
     unprotected: Sequence[UnprotectedQueue] | None = None
     copies_ready: bool = False
     replica: Replica | None = None
+    synchronous: bool | None = None
 
 
 def assess_replica(

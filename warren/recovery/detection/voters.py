@@ -19,8 +19,8 @@ class Voter:
         paused_by: who has paused it, as user@host; None unless it is paused.
         pause_serial: the number of the last pause or resume.
         hears: all voters, and whether this one hears them take part.
-        obstacle: why nobody replaces a primary that seems lost from here: paused, hold_down, no_majority, lag
-            or undecided; None otherwise.
+        obstacle: why nobody replaces a primary that seems lost from here: paused, hold_down, no_majority,
+            lag, unsynchronized or undecided; None otherwise.
         lease_seconds: `dr.automatic.lease`.
         max_lag_seconds: `dr.automatic.max_lag`.
         held_down_seconds: how much of the hold-down after the last automatic promotion is left.
@@ -93,6 +93,8 @@ def _describe_obstacle(voter: Voter, primary: str, silent: str) -> str:
         'docs/automatic-failover.md, "Without a majority"',
         "lag": f"no standby's replica is within {voter.max_lag_seconds:g} s of it (dr.automatic.max_lag). "
         f"{by_hand}",
+        "unsynchronized": "no standby that votes is recorded as synchronous, so each may lack confirmed "
+        f"messages (dr.synchronous). {by_hand}",
     }.get(voter.obstacle or "", "the election is not decided yet")
 
 

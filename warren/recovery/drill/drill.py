@@ -79,6 +79,8 @@ class DrillOutcome:
         unfinished_target: Target of an unfinished switchover; "" for none.
         stopped: Why the drill stopped early; "" if it did not.
         journal_errors: Journals that lack the drill, with the reason.
+        synchronous: Whether it is proven that synchronous queues lost nothing with the primary; None without
+            them, or if no primary was lost.
     """
 
     source: str
@@ -95,6 +97,7 @@ class DrillOutcome:
     unfinished_target: str = ""
     stopped: str = ""
     journal_errors: Sequence[str] = ()
+    synchronous: bool | None = None
 
     @cached_property
     def figures(self) -> DrillFigures:
@@ -162,6 +165,10 @@ class Drill:
     def plan(self, preflight: SwitchoverPreflight) -> SwitchoverProcedure:
         """Returns the steps of the first switchover."""
         return self._switchover.plan(preflight, MARGIN_MS)
+
+    def list_cautions(self) -> list[str]:
+        """Says what applications notice beyond the change of the primary."""
+        return []
 
     def _check_probe_queue(self, source: str) -> None:
         """Refuses a queue that an application uses, or an exchange that is not protected."""

@@ -10,6 +10,7 @@ from pathlib import Path
 
 from warren.components.outputs import StackOutputs
 from warren.errors import WarrenError
+from warren.recovery.detection.synchronous import parse_synchronous_report
 from warren.recovery.detection.voters import Voter, parse_voter, summarize_voters
 from warren.recovery.drill.drill import (
     POLL_SECONDS,
@@ -20,6 +21,7 @@ from warren.recovery.drill.drill import (
 )
 from warren.recovery.drill.measurements import TimelineStep
 from warren.recovery.promotion.actions import fetch_role, wait_until_serving
+from warren.recovery.promotion.handover import find_promotion
 from warren.recovery.promotion.preflight import SwitchoverPreflight
 from warren.running.region import LiveRegion
 from warren.runtime.polling import poll
@@ -84,6 +86,15 @@ class LossDrill(Drill):
         super().__init__(outputs, options, directory)
         self._voter, self._cut_off = voter, cut_off
 
+    def list_cautions(self) -> list[str]:
+        standby = LiveRegion(self._outputs, self._options.to, self._directory)
+        if parse_synchronous_report(standby.fetch_agent_state()).without_standby != "refuse":
+            return []
+        return [
+            "Unless a second standby is up, publishes to synchronous queues wait or are nacked until the cut "
+            "ends. If the probe's queue is one of them, that counts as its pause."
+        ]
+
     def _replace_primary(
         self,
         preflight: SwitchoverPreflight,
@@ -99,6 +110,8 @@ class LossDrill(Drill):
 
         lost, start = preflight.source, time.monotonic() - began
         standby = LiveRegion(self._outputs, self._options.to, self._directory)
+        if parse_synchronous_report(standby.fetch_agent_state()).without_standby:
+            outcome.synchronous = False
         with self._cut_off(lost):
             record_step(f"{lost} is cut off")
             try:
@@ -114,6 +127,12 @@ class LossDrill(Drill):
         record_step(f"{lost} is connected again")
         self._wait_until_switch_back_is_possible(lost, progress)
         record_step(f"{lost} is a standby, and ready")
+        state = (
+            LiveRegion(self._outputs, outcome.primary, self._directory).fetch_agent_state() or {}
+        )
+        outcome.synchronous = find_promotion(state, lost, outcome.epoch).get(
+            "synchronous", outcome.synchronous
+        )
 
     def _wait_for_election(self, standby: LiveRegion, lost: str) -> tuple[str, int]:
         """Returns the new primary and its epoch."""

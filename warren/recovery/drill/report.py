@@ -7,6 +7,7 @@ from dataclasses import asdict
 from html import escape
 from typing import Any
 
+from warren.recovery.detection.synchronous import describe_synchronous_loss
 from warren.recovery.drill.drill import DrillOutcome
 from warren.recovery.drill.measurements import BIN_SECONDS, count_per_bin
 
@@ -56,6 +57,7 @@ def drill_to_json(outcome: DrillOutcome) -> dict[str, Any]:
         "limits": {"max_pause": outcome.options.max_pause, "max_lost": outcome.options.max_lost},
         "rto_seconds": round(measured.rto, 3),
         "rpo_messages": measured.lost,
+        "synchronous": outcome.synchronous,
         "figures": asdict(measured),
         "steps": [asdict(step) for step in outcome.finished_steps],
         "bin_seconds": BIN_SECONDS,
@@ -98,6 +100,7 @@ exchange {escape(place.exchange)} and queue {escape(place.queue)} of vhost {esca
 pause of {outcome.options.max_pause:g} s, {outcome.options.max_lost} lost. \
 {escape(outcome.primary)} is primary.</p>
 {"".join(f'<p class="failed">{escape(text)}</p>' for text in outcome.reasons)}
+{"".join(f"<p>{text.capitalize()}.</p>" for text in _describe_proof(outcome))}
 <dl>{"".join(f"<div><dt>{name}</dt><dd>{value}</dd></div>" for name, value in cards)}</dl>
 <h2>Time line</h2>
 <p class="note">Messages per {BIN_SECONDS * 1000:.0f} ms. Shaded: a change of primary. Lines: its steps.</p>
@@ -120,6 +123,7 @@ def format_drill_report(outcome: DrillOutcome) -> str:
         f"{measured.confirmed} confirmed, {measured.consumed} consumed, {measured.refused} failed attempts; "
         f"{measured.lost} lost, {measured.twice} duplicates ({measured.sent_again} of them published twice), "
         f"{measured.order} out of order",
+        *_describe_proof(outcome),
         *(f"not written: {one}" for one in outcome.journal_errors),
         *(f"!! {one}" for one in outcome.failures),
         f"drill {outcome.verdict}; {outcome.primary} is primary",
@@ -127,6 +131,11 @@ def format_drill_report(outcome: DrillOutcome) -> str:
         f"duplicates={measured.twice}",
     ]
     return "\n".join(lines)
+
+
+def _describe_proof(outcome: DrillOutcome) -> list[str]:
+    is_proven = outcome.synchronous
+    return [] if is_proven is None else [describe_synchronous_loss(is_proven=is_proven)]
 
 
 def _count_timeline_rows(outcome: DrillOutcome) -> Sequence[tuple[str, list[int]]]:

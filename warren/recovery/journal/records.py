@@ -11,6 +11,7 @@ import time
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from warren.recovery.detection.synchronous import describe_synchronous_loss
 from warren.recovery.journal.entry import TIME_FORMAT, Entry, StepRecord
 
 REQUEST_PARAMETER = "warren_promotion_request"
@@ -104,7 +105,14 @@ def _describe_outcome(record: _Record) -> str:
     if record["kind"] == "failover":
         missing.insert(0, f"until {source} is back, what its {origin} had not received")
     done = f"{to} replaced {source}, and delivered {record['delivered']} messages from its {origin}"
-    return f"{done}. May be missing: {'; '.join(missing)}." if missing else f"{done}."
+    others = ""
+    if record["kind"] == "failover" and "synchronous" in record:
+        done += f"; {describe_synchronous_loss(is_proven=record['synchronous'])}"
+        others = " of other queues" if record["synchronous"] else ""
+        if record["synchronous"] and "votes" not in record:
+            # Only the stack file of that time could tell.
+            done += f", unless dr.synchronous was changed while {to} was cut off from {source}"
+    return f"{done}. May be missing{others}: {'; '.join(missing)}." if missing else f"{done}."
 
 
 def _format_time(milliseconds: int) -> str:

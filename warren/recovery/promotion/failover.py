@@ -9,6 +9,7 @@ from pathlib import Path
 from warren.components.outputs import StackOutputs
 from warren.errors import WarrenError
 from warren.recovery.detection import roles
+from warren.recovery.detection.synchronous import assess_synchronous_standby
 from warren.recovery.detection.unprotected import read_received_inventory
 from warren.recovery.journal.journal import (
     create_entry,
@@ -69,8 +70,10 @@ class Failover:
         self._region = self._regions[to]
         self._scope = PromotionScope("failover", outputs, directory, to, lost, self._regions)
 
-    def run_preflight(self) -> FailoverPreflight:
+    def run_preflight(self, declared_choice: str | None = None) -> FailoverPreflight:
         """Checks the regions, and what a failover would do.
+
+        `declared_choice` is the stack file's `dr.synchronous.without_standby`.
 
         Raises:
             WarrenError: This failover is not possible.
@@ -123,6 +126,9 @@ class Failover:
             taken=None if taken is None else self._add_takeover(taken),
             unprotected=inventory.nonempty_queues if inventory and is_counted else None,
             counted_at=None if inventory is None else inventory.at,
+            synchronous=assess_synchronous_standby(
+                self._to, self._lost, {self._to: state}, declared_choice
+            ),
         )
         is_open = taken is not None and self._to not in taken
         return design.check_failover(self._scope, preflight, state, is_open=is_open)

@@ -11,6 +11,8 @@ from dataclasses import dataclass
 from typing import Any
 
 from warren.recovery.detection.agent_reports import format_clock_time
+from warren.recovery.detection.replicas import is_replicated
+from warren.recovery.detection.synchronous import describe_refusal, describe_synchronous_loss
 from warren.recovery.journal.entry import Entry
 from warren.recovery.journal.journal import create_entry
 from warren.recovery.promotion.preflight import FailoverPreflight, PromotionScope
@@ -19,6 +21,7 @@ from warren.recovery.promotion.summary import (
     describe_temporary_loss,
     describe_unprotected,
 )
+from warren.runtime.suggestions import suggest_command
 
 
 @dataclass(frozen=True)
@@ -57,6 +60,23 @@ class FailoverProcedure(Promotion[FailoverResult], ABC):
         """Says which messages are lost until the lost region is back."""
         return [*self.preflight.lacking, *_list_unprotected(self.to, self.source, self.preflight)]
 
+    def list_synchronous_cautions(self) -> list[str]:
+        """Names a standby that is a better choice, and says if publishes will be nacked."""
+        synchronous, cautions = self.preflight.synchronous, self._list_refusals()
+        other = None if synchronous is None or self.preflight.done else synchronous.standby
+        if other not in (None, self.to, self.source):
+            command = suggest_command(f"warren failover --to {other} --lost {self.source}")
+            cautions.insert(
+                0, f"the synchronous standby is {other}. Unless it is lost too: {command}"
+            )
+        return cautions
+
+    def _list_refusals(self) -> list[str]:
+        synchronous, links = self.preflight.synchronous, self.scope.outputs.links
+        has_standby = any(is_replicated(links, self.to, name) for name in self._regions)
+        is_refusing = synchronous and synchronous.without_standby == "refuse" and not has_standby
+        return [describe_refusal(self.to)] if is_refusing else []
+
     def describe_done(self) -> str:
         """Says that an earlier run has done it all."""
         return (
@@ -84,10 +104,15 @@ class FailoverProcedure(Promotion[FailoverResult], ABC):
         loss = describe_temporary_loss(
             self.source, preflight.copied_until, preflight.behind_seconds
         )
+        if preflight.synchronous is not None:
+            is_proven = self._has_synchronous_proof and preflight.synchronous.trusted
+            others = "of other queues, " if is_proven else ""
+            loss = f"{describe_synchronous_loss(is_proven=is_proven)}; {others}{loss}"
         return loss + addition + describe_unprotected(preflight.unprotected)
 
     def _describe_role(self) -> str:
-        return f"{self._describe_new_role()} since {self._serving_since}"
+        role = f"{self._describe_new_role()} since {self._serving_since}"
+        return "; ".join([role, *self._list_refusals()])
 
     def _describe_new_role(self) -> str:
         is_primary = self.preflight.taken is None

@@ -70,11 +70,12 @@ class _Stopwatch:
 
 def wait_until_restored(
     region: LiveRegion, source: str, epoch: int, progress: Progress
-) -> tuple[int, list[str]]:
+) -> tuple[int, list[str], bool]:
     """Waits until a promoted region has journaled the end of its restore.
 
     Returns:
-        The number of restored messages, and the reasons why some may be missing.
+        The number of restored messages, the reasons why some may be missing, and whether the agents have
+        proven that none of a synchronous queue is.
 
     Raises:
         WarrenError: The restore makes no progress, or a later epoch has cancelled it.
@@ -82,9 +83,13 @@ def wait_until_restored(
     stopwatch = _Stopwatch(progress)
     while True:
         state = region.require_agent_state()
-        record = _find_promotion(state, source, epoch)
+        record = find_promotion(state, source, epoch)
         if record.get("state") == "done":
-            return int(record["delivered"]), list(record["lacking"])
+            return (
+                int(record["delivered"]),
+                list(record["lacking"]),
+                bool(record.get("synchronous")),
+            )
         if record.get("state") == "cancelled":
             raise WarrenError(
                 f"A later epoch has cancelled the promotion of {region.name}.",
@@ -122,7 +127,8 @@ def _list_promotions(state: Item) -> Sequence[Item]:
     return cast("Sequence[dict[str, Any]]", state.get("promotions") or ())
 
 
-def _find_promotion(state: Item, source: str, epoch: int) -> Item:
+def find_promotion(state: Item, source: str, epoch: int) -> Item:
+    """Returns what the agents have journaled of a promotion; empty if nothing."""
     records = _list_promotions(state)
     return next((one for one in records if (one["epoch"], one["from"]) == (epoch, source)), {})
 

@@ -10,6 +10,7 @@ from typing import Any
 from warren.components.outputs import StackOutputs
 from warren.recovery.detection.replicas import Replica
 from warren.recovery.detection.roles import Role
+from warren.recovery.detection.synchronous import SynchronousStandby
 from warren.recovery.detection.unprotected import UnprotectedQueue
 from warren.recovery.journal.entry import Entry, PromotionKind
 from warren.recovery.journal.journal import Journal, open_journals
@@ -70,6 +71,7 @@ class FailoverPreflight:
         unprotected: The lost region's queues with unprotected messages; None if unknown.
         counted_at: When it counted them last, in milliseconds since 1970; None if unknown.
         replica: The replica that is restored; None with another design.
+        synchronous: What it means for synchronous queues; None without them.
     """
 
     design: str
@@ -86,6 +88,7 @@ class FailoverPreflight:
     unprotected: Sequence[UnprotectedQueue] | None = None
     counted_at: int | None = None
     replica: Replica | None = None
+    synchronous: SynchronousStandby | None = None
 
     def to_json(self) -> dict[str, Any]:
         # The schema has the fields of every design.

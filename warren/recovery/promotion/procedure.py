@@ -93,6 +93,7 @@ class Promotion(Procedure, ABC, Generic[Result]):
         self._new_primary = scope.regions[scope.to]
         self._serving_since, self._seconds_until_serving = "", 0.0
         self._restored = 0
+        self._has_synchronous_proof = False
         self._restore_gaps: list[str] = []
 
     def run(self, progress: Progress, report_details: Progress) -> Result:
@@ -170,7 +171,7 @@ class Promotion(Procedure, ABC, Generic[Result]):
         return output
 
     def _wait_until_restored(self) -> str:
-        self._restored, gaps = self._run.retry(
+        self._restored, gaps, self._has_synchronous_proof = self._run.retry(
             lambda: handover.wait_until_restored(
                 self._new_primary, self.source, self._epoch, self._progress
             )

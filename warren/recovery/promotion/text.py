@@ -22,7 +22,7 @@ def format_failover_plan(procedure: FailoverProcedure) -> str:
         "",
         *format_roles({to: preflight.role}),
         "",
-        f"Lost until {lost} is back:",
+        *_introduce_losses(procedure),
         *(f"  {text}" for text in procedure.list_losses()),
         *procedure.describe_deliveries(),
     ]
@@ -37,12 +37,27 @@ def format_failover_plan(procedure: FailoverProcedure) -> str:
             f"{lost} has "
             "closed.",
         ]
-
+    for text in procedure.list_synchronous_cautions():
+        lines += ["", f"CAUTION: {text}"]
     for text in preflight.silent:
         lines.append(f"Does not answer, and is not needed: {text}")
     if procedure.order:
         lines += ["", procedure.describe_order_delay()]
     return "\n".join([*lines, "", *_list_steps(procedure)])
+
+
+def _introduce_losses(procedure: FailoverProcedure) -> list[str]:
+    synchronous, until = procedure.preflight.synchronous, f"until {procedure.source} is back:"
+    if synchronous is None:
+        return [f"Lost {until}"]
+    if synchronous.proven:
+        return ["Lost of synchronous queues: nothing.", f"Lost of other queues {until}"]
+    doubt = (
+        f"It is not proven that {procedure.to} has all confirmed messages of synchronous queues."
+    )
+    if not synchronous.trusted:
+        doubt += " That takes a majority of voters, or a stack file with without_standby: refuse."
+    return [doubt, f"Lost {until}"]
 
 
 def _list_steps(procedure: Procedure) -> list[str]:
