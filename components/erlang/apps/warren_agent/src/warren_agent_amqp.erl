@@ -138,9 +138,8 @@ subscribe_to_confirms(Broker, Channel) ->
     maybe
         ok ?= enable_confirms(Broker, Channel),
         _ = warren_agent_broker:call(Broker, amqp_channel, register_return_handler, [Channel, self()]),
-        warren_agent_broker:expect(ok,
-                                   warren_agent_broker:call(Broker, amqp_channel, register_confirm_handler,
-                                                            [Channel, self()]))
+        Answer = warren_agent_broker:call(Broker, amqp_channel, register_confirm_handler, [Channel, self()]),
+        warren_agent_broker:expect(ok, Answer)
     end.
 
 %% Publishes to an existing queue, and waits for the confirm.
@@ -151,9 +150,9 @@ publish_and_confirm(Broker, Channel, Queue, Body) ->
         {ok, {'queue.declare_ok', _, _, _}} ?=
             call(Broker, Channel, {'queue.declare', 0, Queue, true, false, false, false, false, []}),
         {ok, _} ?= publish(Broker, Channel, {<<>>, Queue}, <<"warren.probe">>, Body),
-        warren_agent_broker:expect(true,
-                                   warren_agent_broker:call(Broker, amqp_channel, wait_for_confirms,
-                                                            [Channel, {?CONFIRM_TIMEOUT_MS, millisecond}]))
+        Timeout = {?CONFIRM_TIMEOUT_MS, millisecond},
+        Confirmed = warren_agent_broker:call(Broker, amqp_channel, wait_for_confirms, [Channel, Timeout]),
+        warren_agent_broker:expect(true, Confirmed)
     else
         {ok, Other} -> {error, Other};
         Error -> Error

@@ -70,9 +70,8 @@ lift_fence(State, #{broker := Broker, clock := Clock}) ->
         true ->
             maybe
                 ok ?= warren_agent_broker_store:set_user_limits(Broker, State, open),
-                {ok, Brokers} ?=
-                    warren_agent_broker_store:read_brokers(Broker,
-                                                           maps:get(running, warren_agent_node:status())),
+                #{running := Running} = warren_agent_node:status(),
+                {ok, Brokers} ?= warren_agent_broker_store:read_brokers(Broker, Running),
                 Watchdogs = warren_agent_watchdog:describe(Broker, [Node || #{node := Node} <- Brokers]),
                 ok ?= warren_agent_watchdog:direct(Broker, Watchdogs, true, #{}),
                 ok ?= warren_agent_broker_store:open_gates(Broker, Brokers),

@@ -7,14 +7,14 @@
 -export([build_heartbeat/4]).
 -export([start/1, tick/2, handle_message/3, stop/2]).
 
+-type channels() :: warren_agent_channels:channels().
 %% Vhost, exchange and routing key.
 -type route() :: {binary(), binary(), binary()}.
 
--spec start(warren_agent_worker:context()) -> warren_agent_channels:channels().
+-spec start(warren_agent_worker:context()) -> channels().
 start(_) -> warren_agent_channels:new(?MODULE).
 
--spec tick(warren_agent_channels:channels(), warren_agent_worker:context()) ->
-          warren_agent_channels:channels().
+-spec tick(channels(), warren_agent_worker:context()) -> channels().
 tick(Channels, #{broker := Broker, clock := Clock}) ->
     case warren_agent_node:is_active() of
         false -> warren_agent_channels:close_all(Broker, Channels);
@@ -35,8 +35,7 @@ heartbeat_routes(Config) ->
                         <- warren_agent_config:outgoing_heartbeats(Config)]).
 
 -spec publish_heartbeat(route(), warren_agent_heartbeat:heartbeat(), warren_agent_broker:broker(),
-                        warren_agent_channels:channels()) ->
-          warren_agent_channels:channels().
+                        channels()) -> channels().
 publish_heartbeat({Vhost, Exchange, Key} = Route, Heartbeat, Broker, Channels) ->
     case warren_agent_channels:ensure_channel(Route, Vhost, Broker, Channels) of
         {none, Open} -> Open;
@@ -54,11 +53,9 @@ publish_heartbeat({Vhost, Exchange, Key} = Route, Heartbeat, Broker, Channels) -
 build_heartbeat(Route, #{region := Region} = Config, Watermarks, Now) ->
     (warren_agent_copies:fill_heartbeat(Route, Config, Watermarks))#{source => Region, time => Now}.
 
--spec handle_message(term(), warren_agent_channels:channels(), warren_agent_worker:context()) ->
-          warren_agent_channels:channels().
+-spec handle_message(term(), channels(), warren_agent_worker:context()) -> channels().
 handle_message(Message, Channels, #{broker := Broker}) ->
     warren_agent_channels:handle_closure(Message, Broker, Channels).
 
--spec stop(warren_agent_channels:channels(), warren_agent_worker:context()) ->
-          warren_agent_channels:channels().
+-spec stop(channels(), warren_agent_worker:context()) -> channels().
 stop(Channels, #{broker := Broker}) -> warren_agent_channels:close_all(Broker, Channels).

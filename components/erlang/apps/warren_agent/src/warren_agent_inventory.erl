@@ -10,6 +10,7 @@
 
 -export_type([inventory/0, subject/0, described/0]).
 
+-type broker() :: warren_agent_broker:broker().
 -type queue() :: warren_agent_config:queue().
 %% By standby. carried: queues whose messages were all examined, and would all be carried.
 -type inventory() :: #{binary() => #{at := integer(), rows := [warren_agent_inventory_summary:row()],
@@ -60,7 +61,7 @@ received_summaries() ->
                  || Source := #{inventory := #{Region := Summary}}
                         <- warren_agent_role_sync:last_messages()}).
 
--spec remember_received(warren_agent_broker:broker()) -> ok.
+-spec remember_received(broker()) -> ok.
 remember_received(Broker) ->
     Running = maps:get(running, warren_agent_node:status()),
     case warren_agent_broker:multicall(Broker, Running, application, get_env, [rabbit, ?MEMORY, #{}]) of
@@ -78,9 +79,7 @@ remember_received(Broker) ->
         {error, _} -> warren_agent_cache:put({inventory, received}, received_summaries())
     end.
 
--spec take_inventory(warren_agent_broker:broker(), #{binary() => warren_agent_coverage:index()}, integer(),
-                     state()) ->
-          state().
+-spec take_inventory(broker(), #{binary() => warren_agent_coverage:index()}, integer(), state()) -> state().
 take_inventory(Broker, Indexes, Now, #{described := Described} = State)
   when Now - Described >= ?DESCRIBE_EVERY ->
     take_inventory(Broker, Indexes, Now, State#{queues := #{}, described := Now});
@@ -130,7 +129,7 @@ build_row({Vhost, Name}, Reason, Messages, Unexamined) ->
     #{vhost => Vhost, queue => Name, reason => Reason, messages => Messages, unexamined => Unexamined}.
 
 %% Applications' queues of all vhosts. Only new ones are looked up.
--spec list_queues(warren_agent_broker:broker(), described()) -> warren_agent_broker:answer(described()).
+-spec list_queues(broker(), described()) -> warren_agent_broker:answer(described()).
 list_queues(Broker, Cached) ->
     maybe
         {ok, Names} ?= warren_agent_broker:call(Broker, rabbit_amqqueue, list_names, []),
@@ -141,15 +140,13 @@ list_queues(Broker, Cached) ->
                         maps:with(Queues, Cached))
     end.
 
--spec describe_queues(warren_agent_broker:broker(), [queue()], described()) ->
-          warren_agent_broker:answer(described()).
+-spec describe_queues(broker(), [queue()], described()) -> warren_agent_broker:answer(described()).
 describe_queues(_, [], Cached) -> {ok, Cached};
 describe_queues(Broker, Queues, Cached) ->
     {Chunk, Rest} = lists:split(min(?CHUNK, length(Queues)), Queues),
+    Resources = [{resource, Vhost, queue, Name} || {Vhost, Name} <- Chunk],
     maybe
-        {ok, Lookups} ?= warren_agent_broker:call_each(Broker, {rabbit_amqqueue, lookup},
-                                                       [{resource, Vhost, queue, Name}
-                                                        || {Vhost, Name} <- Chunk]),
+        {ok, Lookups} ?= warren_agent_broker:call_each(Broker, {rabbit_amqqueue, lookup}, Resources),
         {Existing, Records} =
             lists:unzip([{Queue, Record} || {Queue, {ok, Record}} <- lists:zip(Chunk, Lookups)]),
         {ok, Types} ?= warren_agent_broker:call_each(Broker, {amqqueue, get_type}, Records),
@@ -169,13 +166,12 @@ queue_kind(_, {true, false, none}) -> classic;
 queue_kind(_, _) -> temporary.
 
 %% As each queue's leader reports it, every five seconds. A queue that is new or down is missing.
--spec read_depths(warren_agent_broker:broker()) -> #{queue() => non_neg_integer()}.
+-spec read_depths(broker()) -> #{queue() => non_neg_integer()}.
 read_depths(Broker) ->
     %% Sorted, so that the highest stays if a former leader still has a number.
     maps:from_list(
       lists:sort([{{Vhost, Name}, Depth}
                   || Node <- maps:get(running, warren_agent_node:status()),
-                     {ok, Rows}
-                         <- [warren_agent_broker:call_on(Broker, Node, ets, tab2list,
-                                                         [queue_coarse_metrics])],
+                     {ok, Rows} <- [warren_agent_broker:call_on(Broker, Node, ets, tab2list,
+                                                                [queue_coarse_metrics])],
                      {{resource, Vhost, queue, Name}, _, _, Depth, _} <- Rows, is_integer(Depth)])).

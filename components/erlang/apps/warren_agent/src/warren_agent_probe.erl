@@ -6,15 +6,16 @@
 
 -export([start/1, tick/2, handle_message/3, stop/2, last_result/0, primary_response/3]).
 
+-type channels() :: warren_agent_channels:channels().
+
 %% Milliseconds for which a confirm counts. It outlasts an election in the probe's queue, which is no reason
 %% to lead clients elsewhere.
 -define(STALE, 10_000).
 
--spec start(warren_agent_worker:context()) -> warren_agent_channels:channels().
+-spec start(warren_agent_worker:context()) -> channels().
 start(_) -> warren_agent_channels:new(?MODULE).
 
--spec tick(warren_agent_channels:channels(), warren_agent_worker:context()) ->
-          warren_agent_channels:channels().
+-spec tick(channels(), warren_agent_worker:context()) -> channels().
 tick(Channels, #{broker := Broker, clock := Clock}) ->
     case {warren_agent_fence:status(), warren_agent_config:fence_config()} of
         {#{open := true}, #{probe := Probe}} ->
@@ -37,9 +38,8 @@ record_result(ok, _, Now) -> #{result => ok, confirmed => Now};
 record_result({error, Reason} = Result, #{} = Last, _) when Reason =/= closed -> Last#{result := Result};
 record_result(Result, _, _) -> #{result => Result}.
 
--spec publish_probe(warren_agent_config:queue(), warren_agent_broker:broker(),
-                    warren_agent_channels:channels()) ->
-          {ok | {error, term()}, warren_agent_channels:channels()}.
+-spec publish_probe(warren_agent_config:queue(), warren_agent_broker:broker(), channels()) ->
+          {ok | {error, term()}, channels()}.
 publish_probe({Vhost, Queue} = Probe, Broker, Channels) ->
     case warren_agent_channels:ensure_channel(Probe, Vhost, Broker, Channels) of
         {none, Open} -> {{error, no_channel}, Open};
@@ -51,13 +51,11 @@ publish_probe({Vhost, Queue} = Probe, Broker, Channels) ->
             end
     end.
 
--spec handle_message(term(), warren_agent_channels:channels(), warren_agent_worker:context()) ->
-          warren_agent_channels:channels().
+-spec handle_message(term(), channels(), warren_agent_worker:context()) -> channels().
 handle_message(Message, Channels, #{broker := Broker}) ->
     warren_agent_channels:handle_closure(Message, Broker, Channels).
 
--spec stop(warren_agent_channels:channels(), warren_agent_worker:context()) ->
-          warren_agent_channels:channels().
+-spec stop(channels(), warren_agent_worker:context()) -> channels().
 stop(Channels, #{broker := Broker}) -> warren_agent_channels:close_all(Broker, Channels).
 
 -spec last_result() -> none | map().

@@ -10,6 +10,8 @@
 
 -import(warren_agent_broker, [unwrap/1]).
 
+-type broker() :: warren_agent_broker:broker().
+-type journal() :: warren_agent_journal:journal().
 %% The journal as the brokers have it, and since when this agent is the active one.
 -type state() :: #{journal => warren_agent_journal:journal(), since => integer()}.
 -type promotion() :: warren_agent_journal:promotion().
@@ -48,13 +50,12 @@ promotions() ->
         none -> null
     end.
 
--spec journal() -> none | warren_agent_journal:journal().
+-spec journal() -> none | journal().
 journal() -> warren_agent_cache:get(journal, none).
 
 %% Keeps a region that is about to open closed, if it has to restore its replicas first, or lacks the old
 %% primary's last definitions.
--spec hold_for_restore(warren_agent_broker:broker(), warren_agent_role:verdict(),
-                       warren_agent_role:memory()) ->
+-spec hold_for_restore(broker(), warren_agent_role:verdict(), warren_agent_role:memory()) ->
           warren_agent_broker:answer(warren_agent_role:verdict()).
 hold_for_restore(Broker, #{open := true, role := {Epoch, _}} = Verdict, #{opened := none}) ->
     case is_held_for_restore(Broker, Epoch) of
@@ -69,8 +70,7 @@ hold_for_restore(Broker, #{open := true, role := {Epoch, _}} = Verdict, #{opened
     end;
 hold_for_restore(_, Verdict, _) -> {ok, Verdict}.
 
--spec is_held_for_restore(warren_agent_broker:broker(), non_neg_integer()) ->
-          warren_agent_broker:answer(boolean()).
+-spec is_held_for_restore(broker(), non_neg_integer()) -> warren_agent_broker:answer(boolean()).
 is_held_for_restore(Broker, Epoch) ->
     maybe
         true ?= is_map_key(replication, warren_agent_config:current()) orelse {ok, false},
@@ -83,7 +83,7 @@ is_held_for_restore(Broker, Epoch) ->
 -spec last_replay() -> #{replayed => #{epoch := non_neg_integer(), clock := integer()}}.
 last_replay() -> warren_agent_cache:get(last_replay, #{}).
 
--spec load_journal(state(), warren_agent_broker:broker()) -> warren_agent_journal:journal().
+-spec load_journal(state(), broker()) -> journal().
 load_journal(#{journal := Journal}, _) -> Journal;
 load_journal(_, Broker) ->
     case warren_agent_journal:decode(read_parameter(Broker, ?JOURNAL)) of
@@ -91,8 +91,7 @@ load_journal(_, Broker) ->
         error -> throw({failed, {?JOURNAL, "is of another version"}})
     end.
 
--spec update_journal(warren_agent_journal:journal(), map(), map(), warren_agent_broker:broker()) ->
-          warren_agent_journal:journal().
+-spec update_journal(journal(), map(), map(), broker()) -> journal().
 update_journal(#{role := Last, promotions := Before} = Journal, #{role := Role, settled := Settled} = Status,
                Times, Broker) ->
     Busy = Role =/= Last orelse not Settled orelse lists:any(fun warren_agent_journal:is_running/1, Before),
@@ -109,20 +108,17 @@ update_journal(#{role := Last, promotions := Before} = Journal, #{role := Role, 
                              || #{state := <<"done">>, epoch := Epoch, clock := Clock} <- Promotions}),
     Next.
 
--spec collect_view(map(), map(), warren_agent_broker:broker()) -> warren_agent_takeover:view().
+-spec collect_view(map(), map(), broker()) -> warren_agent_takeover:view().
 collect_view(#{role := Role, region := Region, boot := Boot}, #{now := Now, since := Since}, Broker) ->
     Config = warren_agent_config:current(),
+    #{replicas := Replicas} = warren_agent_replication:last_report(),
     #{region => Region, boot => Boot, now => Now, since => Since, config => Config,
-      replicas => warren_agent_handover:select_replicas(Config,
-                                                        maps:get(replicas,
-                                                                 warren_agent_replication:last_report())),
+      replicas => warren_agent_handover:select_replicas(Config, Replicas),
       found => warren_agent_cache:entries_of_kinds([beat, told, first]),
       lost => unwrap(warren_agent_broker_store:read_lost_regions(Broker, Role)),
       request => warren_agent_journal:decode_request(read_parameter(Broker, ?REQUEST))}.
 
--spec advance_all(warren_agent_journal:journal(), map(), warren_agent_takeover:view(),
-                  warren_agent_broker:broker()) ->
-          warren_agent_journal:journal().
+-spec advance_all(journal(), map(), warren_agent_takeover:view(), broker()) -> journal().
 advance_all(Journal, #{role := {_, Whose} = Role} = Status, View, Broker) ->
     #{promotions := Promotions} = Recorded = warren_agent_journal:record_role(Role, View, Journal),
     vouch_for_boot(Promotions, Status, View, Broker),
@@ -136,7 +132,7 @@ advance_all(Journal, #{role := {_, Whose} = Role} = Status, View, Broker) ->
 
 %% Whoever names the old primary as lost confirms that it serves nobody. So the region opens without a
 %% majority, but only in the run of its brokers in which it was promoted.
--spec vouch_for_boot([promotion()], map(), warren_agent_takeover:view(), warren_agent_broker:broker()) -> ok.
+-spec vouch_for_boot([promotion()], map(), warren_agent_takeover:view(), broker()) -> ok.
 vouch_for_boot(Promotions, #{settled := false, role := {Epoch, _}, boot := Boot}, #{lost := Lost}, Broker) ->
     _ = [write_parameter(Broker, warren_promoted, [{<<"boot">>, Boot}, {<<"epoch">>, Epoch}])
          || #{epoch := At, boot := In, from := From} <- Promotions, {At, In} =:= {Epoch, Boot},
@@ -144,8 +140,7 @@ vouch_for_boot(Promotions, #{settled := false, role := {Epoch, _}, boot := Boot}
     ok;
 vouch_for_boot(_, _, _, _) -> ok.
 
--spec advance(promotion(), none | promotion(), warren_agent_takeover:view(), warren_agent_broker:broker()) ->
-          promotion().
+-spec advance(promotion(), none | promotion(), warren_agent_takeover:view(), broker()) -> promotion().
 advance(#{state := <<"waiting">>} = Waiting, Previous, View, Broker) ->
     {Promotion, Orders} = warren_agent_takeover:advance(Waiting, Previous, View),
     warren_agent_copies:order_replays(Orders, Broker),
@@ -168,8 +163,8 @@ record_replay_end(#{state := <<"observed">>, epoch := Epoch, to := To} = Promoti
     end;
 record_replay_end(Promotion, _) -> Promotion.
 
--spec read_parameter(warren_agent_broker:broker(), atom()) -> term().
+-spec read_parameter(broker(), atom()) -> term().
 read_parameter(Broker, Name) -> unwrap(warren_agent_parameter:read(Broker, Name)).
 
--spec write_parameter(warren_agent_broker:broker(), atom(), term()) -> ok.
+-spec write_parameter(broker(), atom(), term()) -> ok.
 write_parameter(Broker, Name, Value) -> unwrap(warren_agent_parameter:write(Broker, Name, Value)).

@@ -10,18 +10,19 @@
 -export([start/1, tick/2, handle_message/3, stop/2]).
 -export([deliver_message/1, last_messages/0, peers/3, statements/2]).
 
+-type channels() :: warren_agent_channels:channels().
+
 %% Milliseconds after which a region counts as silent.
 -define(SILENCE, 5000).
 %% Queues that a message names, of those that a failover would not carry.
 -define(MAX_NAMED, 20).
 
--spec start(warren_agent_worker:context()) -> warren_agent_channels:channels().
+-spec start(warren_agent_worker:context()) -> channels().
 start(_) ->
     warren_agent_cache:put(role_sender, binary:encode_hex(crypto:strong_rand_bytes(8), lowercase)),
     warren_agent_channels:new(?MODULE).
 
--spec tick(warren_agent_channels:channels(), warren_agent_worker:context()) ->
-          warren_agent_channels:channels().
+-spec tick(channels(), warren_agent_worker:context()) -> channels().
 tick(Channels, #{broker := Broker, clock := Clock}) ->
     case {warren_agent_node:is_active(), warren_agent_config:fence_config()} of
         {true, #{ways := RoleQueues}} ->
@@ -49,8 +50,7 @@ build_message(#{role := {_, _} = Role, reachable := Open, boot := Boot, region :
 build_message(_, _) -> none.
 
 -spec send_or_consume(warren_agent_config:role_queue(), none | binary(), warren_agent_broker:broker(),
-                      warren_agent_channels:channels()) ->
-          warren_agent_channels:channels().
+                      channels()) -> channels().
 send_or_consume({in, Vhost, Queue} = RoleQueue, _, Broker, Channels) ->
     %% Without a pause after a failure: a region whose brokers restarted waits for other roles to open.
     Rested = warren_agent_channels:clear_backoff(RoleQueue, Channels),
@@ -67,8 +67,7 @@ send_or_consume({out, Vhost, Queue} = RoleQueue, Message, Broker, Channels) ->
             Open
     end.
 
--spec handle_message(term(), warren_agent_channels:channels(), warren_agent_worker:context()) ->
-          warren_agent_channels:channels().
+-spec handle_message(term(), channels(), warren_agent_worker:context()) -> channels().
 handle_message({{'basic.deliver', Consumer, Tag, _, _, _}, {amqp_msg, _, Body}}, Channels,
                #{broker := Broker, clock := Clock}) ->
     receive_message(Body, shovel, Clock()),
@@ -140,6 +139,5 @@ statements(#{region := Region} = Fence, Now) ->
       || Source := #{open := Open, arrived := Arrived} = Message
              <- maps:with(warren_agent_config:list_voters(Fence) -- [Region], last_messages())}.
 
--spec stop(warren_agent_channels:channels(), warren_agent_worker:context()) ->
-          warren_agent_channels:channels().
+-spec stop(channels(), warren_agent_worker:context()) -> channels().
 stop(Channels, #{broker := Broker}) -> warren_agent_channels:close_all(Broker, Channels).

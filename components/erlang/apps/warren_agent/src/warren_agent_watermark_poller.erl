@@ -5,6 +5,8 @@
 
 -export([start/1, tick/2, group_by_leader/2]).
 
+-type broker() :: warren_agent_broker:broker().
+-type queue() :: warren_agent_config:queue().
 %% servers: the Raft server of each queue, as the metadata store had it at `looked`.
 -type state() :: #{servers := #{warren_agent_config:queue() => {atom(), node()}},
                    wanted := [warren_agent_config:queue()], looked := integer()}.
@@ -33,7 +35,7 @@ tick(State, #{broker := Broker, clock := Clock} = Context) ->
     end.
 
 %% Forgets all watermarks if one is of a queue that is not measured any more.
--spec forget_removed_queues(#{warren_agent_config:queue() => term()}) -> ok.
+-spec forget_removed_queues(#{queue() => term()}) -> ok.
 forget_removed_queues(Keep) ->
     case [Queue
           || {mark, Queue} <- maps:keys(warren_agent_cache:entries_of_kind(mark)),
@@ -42,8 +44,7 @@ forget_removed_queues(Keep) ->
         _ -> warren_agent_cache:delete([mark])
     end.
 
--spec refresh_servers(state(), [warren_agent_config:queue()], warren_agent_broker:broker(), integer()) ->
-          state().
+-spec refresh_servers(state(), [queue()], broker(), integer()) -> state().
 refresh_servers(#{wanted := Wanted, looked := Looked} = State, Wanted, _, Now)
   when Now - Looked < ?REFRESH_INTERVAL ->
     State;
@@ -55,8 +56,7 @@ refresh_servers(State, Wanted, Broker, Now) ->
 
 %% The queues by the node of their leader. For a queue with a member on the broker's node, the node's own
 %% table has a new leader at once; for others the metadata store has it a little later.
--spec group_by_leader(#{warren_agent_config:queue() => {atom(), node()}}, warren_agent_broker:broker()) ->
-          #{node() => [{warren_agent_config:queue(), {atom(), node()}}]}.
+-spec group_by_leader(#{queue() => {atom(), node()}}, broker()) -> #{node() => [{queue(), {atom(), node()}}]}.
 group_by_leader(Servers, Broker) ->
     Queues = maps:to_list(Servers),
     Leaders = case warren_agent_broker:call_each(Broker, {ra_leaderboard, lookup_leader},
@@ -72,8 +72,7 @@ group_by_leader(Servers, Broker) ->
 %% A leader uses its node's clock, and heartbeats, in which a replay looks for a watermark's place, that of
 %% this agent. So watermarks are converted to this one. The duration of the request is in the difference too,
 %% which makes a watermark too early, never too late.
--spec poll_node(warren_agent_broker:broker(), fun(() -> integer()), node(),
-                [{warren_agent_config:queue(), {atom(), node()}}]) -> ok.
+-spec poll_node(broker(), fun(() -> integer()), node(), [{queue(), {atom(), node()}}]) -> ok.
 poll_node(Broker, Clock, Node, Queues) ->
     Servers = [Server || {_, Server} <- Queues],
     Here = Clock(),
@@ -95,8 +94,7 @@ poll_node(Broker, Clock, Node, Queues) ->
     end.
 
 %% Records the numbers of unacknowledged messages, from which a restore estimates its duplicates.
--spec poll_lengths(warren_agent_broker:broker(), node(), [{warren_agent_config:queue(), {atom(), node()}}]) ->
-          ok.
+-spec poll_lengths(broker(), node(), [{queue(), {atom(), node()}}]) -> ok.
 poll_lengths(Broker, Node, Queues) ->
     Answer = warren_agent_broker:call_each_on(Broker, Node, {ra, member_overview},
                                               [Server || {_, Server} <- Queues]),
@@ -107,8 +105,7 @@ poll_lengths(Broker, Node, Queues) ->
     ok.
 
 %% All in one request; if one queue makes it fail, each by itself.
--spec query_oldest(warren_agent_broker:broker(), node(), [{atom(), node()}]) ->
-          warren_agent_broker:answer([term()]).
+-spec query_oldest(broker(), node(), [{atom(), node()}]) -> warren_agent_broker:answer([term()]).
 query_oldest(Broker, Node, Servers) ->
     case warren_agent_broker:call_each_on(Broker, Node, {ra, aux_command, oldest_entry_timestamp}, Servers) of
         {error, _} when length(Servers) > 1 ->
@@ -121,7 +118,7 @@ query_oldest(Broker, Node, Servers) ->
     end.
 
 %% Here, There: when it was asked, by both clocks.
--spec record_watermark(warren_agent_config:queue(), {integer(), integer()}, map(), term()) -> ok.
+-spec record_watermark(queue(), {integer(), integer()}, map(), term()) -> ok.
 record_watermark(Queue, {Here, There}, #{last_index := Last, last_applied := Applied}, {ok, Oldest})
   when is_integer(Oldest) ->
     warren_agent_cache:put({mark, Queue},

@@ -12,14 +12,12 @@ one_connection_per_vhost_and_one_channel_per_purpose_test() ->
     {new, A, One} = warren_agent_channels:ensure_channel({a}, <<"v">>, Broker, All),
     {open, A, One} = warren_agent_channels:ensure_channel({a}, <<"v">>, Broker, One),
     {new, B, Two} = warren_agent_channels:ensure_channel({b}, <<"v">>, Broker, One),
-    {new, _, #{connections := Connections} = Three} = warren_agent_channels:ensure_channel({c}, <<"w">>,
-                                                                                           Broker, Two),
+    {new, _, #{connections := Connections} = Three} =
+        warren_agent_channels:ensure_channel({c}, <<"w">>, Broker, Two),
     ?assertNotEqual(A, B),
     ?assertEqual([<<"v">>, <<"w">>], maps:keys(Connections)),
-    ?assertEqual([{a}, {b}],
-                 lists:sort(warren_agent_channels:open_purposes(
-                              warren_agent_channels:close_all_except([{a}, {b}], Broker,
-                                                                     Three)))),
+    Left = warren_agent_channels:close_all_except([{a}, {b}], Broker, Three),
+    ?assertEqual([{a}, {b}], lists:sort(warren_agent_channels:open_purposes(Left))),
     ?assertEqual(All, warren_agent_channels:close_all(Broker, Three)),
     ?assertEqual([channel, connection, connection, none],
                  [warren_agent_fake:got(closed) || _ <- lists:seq(1, 4)]).

@@ -8,8 +8,8 @@
 
 pages_test() ->
     warren_agent_fake:agent(east),
-    Answer = fun(Method, Path) ->
-                     warren_agent_https:render_page(Method, Path, warren_agent_fake:context(none)) end,
+    Context = warren_agent_fake:context(none),
+    Answer = fun(Method, Path) -> warren_agent_https:render_page(Method, Path, Context) end,
     ?assertMatch({200, <<"text/plain; version=0.0.4", _/binary>>, _}, Answer('GET', <<"/metrics">>)),
     ?assertMatch({200, <<"application/json">>, _}, Answer('GET', <<"/state?x=1">>)),
     ?assertMatch({200, _, _}, Answer('GET', <<"/healthz">>)),

@@ -6,8 +6,8 @@ renewal(Holder, Epoch, Clock) ->
     #{holder => Holder, epoch => Epoch, clock => Clock, ms => 10_000, healthy => true}.
 
 is_granted(Renewal, Waited, Released) ->
-    map_get(grant, warren_agent_lease:grant(Renewal, #{grant => renewal(east, 1, 5)}, Waited, Released))
-        =:= Renewal.
+    Ballot = warren_agent_lease:grant(Renewal, #{grant => renewal(east, 1, 5)}, Waited, Released),
+    map_get(grant, Ballot) =:= Renewal.
 
 view(Peers) ->
     #{region => east, role => {2, east}, open => false, peers => Peers,

@@ -9,6 +9,7 @@ a_value_that_has_changed_is_not_replaced_test() ->
             {khepri, create} => {error, exists},
             {khepri, compare_and_swap} => fun([_, _, {_, _, stored}, _]) -> ok; (_) -> {error, differs} end}),
     ?assertEqual([ok, error, error],
-                 [case warren_agent_parameter:swap(Broker, name, Old, new) of ok -> ok; {error,
-                                                                                         _} -> error end
-                  || Old <- [stored, other, not_found]]).
+                 [case warren_agent_parameter:swap(Broker, name, Old, new) of
+                      ok -> ok;
+                      {error, _} -> error
+                  end || Old <- [stored, other, not_found]]).

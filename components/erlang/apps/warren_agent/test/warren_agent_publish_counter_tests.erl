@@ -6,13 +6,11 @@
 turn(Before, Taken) ->
     Answer = fun([['rabbit@a'], ets, select,
                   [exchange_metrics,
-                   [{{{resource, <<"shop">>, exchange, <<"orders">>}, '$1', '_', '_', '_', '_'},
-                                       [], ['$1']}]], _]) ->
+                   [{{{resource, <<"shop">>, exchange, <<"orders">>}, '$1', '_', '_', '_', '_'}, [], ['$1']}]], _]) ->
                      [case Taken of gone -> {error, {erpc, noconnection}}; _ -> {ok, Taken} end]
              end,
-    warren_agent_publish_counter:tick(Before,
-                                      warren_agent_fake:context(
-                                        warren_agent_fake:broker(#{{erpc, multicall} => Answer}))).
+    Broker = warren_agent_fake:broker(#{{erpc, multicall} => Answer}),
+    warren_agent_publish_counter:tick(Before, warren_agent_fake:context(Broker)).
 
 fence(Open, Reachable) -> warren_agent_cache:put(fence, #{open => Open, reachable => Reachable}).
 

@@ -15,8 +15,8 @@ make_context() ->
     Shovel = [{<<"src-uri">>, <<"amqps://west">>}, {<<"src-queue">>, <<"warren.role.to.east">>}],
     warren_agent_fake:agent(east),
     warren_agent_fake:context(warren_agent_fake:amqp(
-      #{{rabbit_runtime_parameters, value} => fun([_, <<"shovel">>, <<"warren.role.from.west">>]) ->
-                                                      Shovel end,
+      #{{rabbit_runtime_parameters, value} =>
+            fun([_, <<"shovel">>, <<"warren.role.from.west">>]) -> Shovel end,
         {amqp_uri, parse} => fun(["amqps://west"]) -> {ok, parameters} end,
         {amqp_connection, start} => fun(_) ->
                                             Test ! {connecting, self()},

@@ -9,6 +9,7 @@
 
 -export_type([progress/0]).
 
+-type client() :: warren_topology_http:client().
 %% base: the fields of its last part; cursor: of its next page. position: in the history; goal: the offset
 %% that ends it. needs, based: when the previous base, and the last whole one, began, by this region's clock.
 %% error: why the replica could not be read.
@@ -22,7 +23,7 @@
 -define(ROUND_ATTEMPTS, 15).
 
 %% Parts: of the last snapshot.
--spec begin_backup(warren_topology_http:client(), binary(), [map()]) -> progress().
+-spec begin_backup(client(), binary(), [map()]) -> progress().
 begin_backup(Http, Source, Parts) ->
     Now = erlang:system_time(millisecond),
     {Position, Based} =
@@ -46,13 +47,12 @@ begin_backup(Http, Source, Parts) ->
     end.
 
 %% Waits for the next complete round. Returns whether it came, and the state of the history.
--spec await_round(warren_topology_http:client(), binary()) -> {boolean(), map()}.
+-spec await_round(client(), binary()) -> {boolean(), map()}.
 await_round(Http, Source) ->
     #{<<"time">> := Time} = json:decode(fetch(Http, Source, "", [])),
     await_round(Http, Source, Time, ?ROUND_ATTEMPTS).
 
--spec await_round(warren_topology_http:client(), binary(), null | integer(), pos_integer()) ->
-          {boolean(), map()}.
+-spec await_round(client(), binary(), null | integer(), pos_integer()) -> {boolean(), map()}.
 await_round(Http, Source, Before, Attempts) ->
     case json:decode(fetch(Http, Source, "", [])) of
         #{<<"time">> := Time} = State when is_integer(Time), Time =/= Before -> {true, State};
@@ -63,8 +63,7 @@ await_round(Http, Source, Before, Attempts) ->
     end.
 
 %% Goes on with each replica until so many bytes are written. Returns the parts for the manifest.
--spec export(warren_topology_http:client(), [progress()], file:filename(), integer()) ->
-          {[map()], [progress()]}.
+-spec export(client(), [progress()], file:filename(), integer()) -> {[map()], [progress()]}.
 export(_, [], _, _) -> {[], []};
 export(Http, [#{source := Source} = Progress | Rest], Directory, Room) ->
     Path = filename:join(Directory, binary_to_list(Source)),
@@ -74,8 +73,7 @@ export(Http, [#{source := Source} = Progress | Rest], Directory, Room) ->
     {Own ++ Parts, [Last | Others]}.
 
 %% One that can't be read keeps its position, and does not stop the rest of the backup.
--spec export_replica(warren_topology_http:client(), progress(), file:filename(), integer()) ->
-          {[map()], progress()}.
+-spec export_replica(client(), progress(), file:filename(), integer()) -> {[map()], progress()}.
 export_replica(Http, Progress, Path, Room) ->
     try
         {Base, Later} = export_base(Http, Progress, Path ++ ".base", Room),
@@ -90,8 +88,7 @@ export_replica(Http, Progress, Path, Room) ->
 -spec count_bytes([map()]) -> non_neg_integer().
 count_bytes(Parts) -> lists:sum([Bytes || #{<<"bytes">> := Bytes} <- Parts]).
 
--spec export_base(warren_topology_http:client(), progress(), file:filename(), integer()) ->
-          {[map()], progress()}.
+-spec export_base(client(), progress(), file:filename(), integer()) -> {[map()], progress()}.
 export_base(Http, #{phase := base, source := Source, cursor := Cursor,
                     base := #{<<"number">> := Number, <<"began">> := Began} = Before} = Progress, Path, Room)
   when Room > 0 ->
@@ -112,8 +109,7 @@ export_base(Http, #{phase := base, source := Source, cursor := Cursor,
 export_base(_, Progress, _, _) -> {[], Progress}.
 
 %% Every snapshot has this part, if only for its position.
--spec export_history(warren_topology_http:client(), progress(), file:filename(), integer()) ->
-          {map(), progress()}.
+-spec export_history(client(), progress(), file:filename(), integer()) -> {map(), progress()}.
 export_history(Http, #{source := Source, phase := Phase, position := {Series, Offset}, needs := Needs,
                        based := Based} = Progress, Path, Room) ->
     Empty = #{<<"kind">> => <<"history">>, <<"series">> => Series, <<"next">> => Offset, <<"bytes">> => 0,
@@ -134,8 +130,7 @@ export_history(Http, #{source := Source, phase := Phase, position := {Series, Of
              Progress#{position := {Reached, Next}, phase := if More -> history; true -> done end}}
     end.
 
--spec fetch_history(warren_topology_http:client(), binary(), non_neg_integer(), map()) ->
-          {continue | stop, map(), binary()}.
+-spec fetch_history(client(), binary(), non_neg_integer(), map()) -> {continue | stop, map(), binary()}.
 fetch_history(Http, Source, Goal, #{<<"series">> := Series, <<"next">> := Offset} = Part) ->
     {#{<<"series">> := Current, <<"from">> := From, <<"next">> := Next, <<"gap">> := Gap}, Records} =
         fetch_page(Http, Source, "/history", [{"series", Series}, {"offset", Offset}]),
@@ -170,14 +165,12 @@ append_pages(File, Fetch, {State, Hash, Bytes}, Room) ->
         false -> Written
     end.
 
--spec fetch_page(warren_topology_http:client(), binary(), string(), [{string(), binary() | integer()}]) ->
-          {map(), binary()}.
+-spec fetch_page(client(), binary(), string(), [{string(), binary() | integer()}]) -> {map(), binary()}.
 fetch_page(Http, Source, Resource, Query) ->
     <<Size:32, Json:Size/binary, Records/binary>> = fetch(Http, Source, Resource, Query),
     {#{} = json:decode(Json), Records}.
 
--spec fetch(warren_topology_http:client(), binary(), string(), [{string(), binary() | integer()}]) ->
-          binary().
+-spec fetch(client(), binary(), string(), [{string(), binary() | integer()}]) -> binary().
 fetch(Http, Source, Resource, Query) ->
     Texts = [{Key, if is_integer(Value) -> integer_to_list(Value); true -> binary_to_list(Value) end}
              || {Key, Value} <- Query],

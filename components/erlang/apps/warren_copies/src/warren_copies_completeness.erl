@@ -10,6 +10,7 @@
 -export([assess_copies/2]).
 -export([start/1, tick/2, handle_message/3, stop/2]).
 
+-type channels() :: warren_agent_channels:channels().
 %% complete: unknown until a heartbeat and the stream's first one were read; why: what is missing.
 -type assessment() :: #{link := binary(), source := binary(), vhost := binary(), exchange := binary(),
                         stream := binary(), complete := boolean() | unknown, why := [binary()]}.
@@ -17,11 +18,10 @@
 %% Milliseconds after which a stream's beginning is read again: retention moves it.
 -define(REREAD_INTERVAL, 30_000).
 
--spec start(warren_agent_worker:context()) -> warren_agent_channels:channels().
+-spec start(warren_agent_worker:context()) -> channels().
 start(_) -> warren_agent_channels:new(?MODULE).
 
--spec tick(warren_agent_channels:channels(), warren_agent_worker:context()) ->
-          warren_agent_channels:channels().
+-spec tick(channels(), warren_agent_worker:context()) -> channels().
 tick(Channels, #{broker := Broker, clock := Clock}) ->
     case warren_agent_node:is_active() of
         false ->
@@ -41,8 +41,7 @@ streams_due(Config, Now) ->
                     #{at := At} <- [warren_agent_cache:get({first, {Vhost, Stream}}, #{at => 0})],
                     Now - At >= ?REREAD_INTERVAL]).
 
--spec handle_message(term(), warren_agent_channels:channels(), warren_agent_worker:context()) ->
-          warren_agent_channels:channels().
+-spec handle_message(term(), channels(), warren_agent_worker:context()) -> channels().
 handle_message({{'basic.deliver', Consumer, Tag, _, _, _}, {amqp_msg, Properties, Body}}, Channels,
                #{broker := Broker, clock := Clock}) ->
     case {warren_agent_channels:find_consumer(Consumer, Channels),
@@ -58,8 +57,7 @@ handle_message({{'basic.deliver', Consumer, Tag, _, _, _}, {amqp_msg, Properties
 handle_message(Message, Channels, #{broker := Broker}) ->
     warren_agent_channels:handle_closure(Message, Broker, Channels).
 
--spec stop(warren_agent_channels:channels(), warren_agent_worker:context()) ->
-          warren_agent_channels:channels().
+-spec stop(channels(), warren_agent_worker:context()) -> channels().
 stop(Channels, #{broker := Broker}) -> warren_agent_channels:close_all(Broker, Channels).
 
 %% Assesses all copies that this region keeps. Cached: the cache's entries of heartbeats and of streams' first

@@ -9,6 +9,7 @@
 
 -import(warren_agent_broker, [nest_call/3]).
 
+-type broker() :: warren_agent_broker:broker().
 -type range() :: {non_neg_integer(), non_neg_integer()}.
 %% upto: all messages up to this index were examined; runs: ranges, newest first, in which all messages came
 %% by other exchanges; bypassed: how many of these the queue still holds; unexamined: messages after `upto`.
@@ -29,8 +30,7 @@
 new() -> #{upto => -1, runs => [], bypassed => 0, unexamined => 0}.
 
 %% Examines one batch of new messages, and more until the deadline, in monotonic milliseconds.
--spec examine(warren_agent_broker:broker(), server(), [binary()], cursor(), integer()) ->
-          warren_agent_broker:answer(cursor()).
+-spec examine(broker(), server(), [binary()], cursor(), integer()) -> warren_agent_broker:answer(cursor()).
 examine(Broker, {_, Node} = Server, Exchanges, #{upto := Upto, runs := Runs} = Cursor, Deadline) ->
     From = lists:min([Upto + 1 | [Low || {Low, _} <- Runs]]),
     Oldest = nest_call(lists, sublist,
@@ -64,8 +64,7 @@ live_indexes(Server, From) ->
 nest_elements(Positions, Tuple) ->
     lists:foldl(fun(Position, Outer) -> nest_call(erlang, element, [Position, Outer]) end, Tuple, Positions).
 
--spec batch_size(warren_agent_broker:broker(), server(), [range()]) ->
-          warren_agent_broker:answer(pos_integer()).
+-spec batch_size(broker(), server(), [range()]) -> warren_agent_broker:answer(pos_integer()).
 batch_size(_, _, []) -> {ok, 1};
 batch_size(Broker, {_, Node} = Server, _) ->
     case warren_agent_broker:call_on(Broker, Node, ra, member_overview, [Server]) of
@@ -75,8 +74,8 @@ batch_size(Broker, {_, Node} = Server, _) ->
         Other -> {error, Other}
     end.
 
--spec read_batches({warren_agent_broker:broker(), server(), [binary()], pos_integer(), integer()}, [range()],
-                   cursor()) -> cursor().
+-spec read_batches({broker(), server(), [binary()], pos_integer(), integer()}, [range()], cursor()) ->
+          cursor().
 read_batches(_, New, #{runs := Runs} = Cursor) when New =:= []; length(Runs) >= ?MAX_RUNS -> Cursor;
 read_batches({Broker, Server, Exchanges, Size, Deadline} = Job, New, Cursor) ->
     Indexes = take_indexes(Size, New),
@@ -99,8 +98,7 @@ read_batches({Broker, Server, Exchanges, Size, Deadline} = Job, New, Cursor) ->
     end.
 
 %% In the order of the indexes. An entry is {Index, Term, {'$usr', Meta, Command, ReplyMode}}.
--spec read_exchanges(warren_agent_broker:broker(), server(), [non_neg_integer()]) ->
-          warren_agent_broker:answer(term()).
+-spec read_exchanges(broker(), server(), [non_neg_integer()]) -> warren_agent_broker:answer(term()).
 read_exchanges(Broker, {_, Node} = Server, Indexes) ->
     Read = nest_call(ra_server_proc, read_entries, [Server, Indexes, undefined, ?TIMEOUT_MS]),
     Entries = nest_call(lists, keysort, [1, nest_call(maps, values, [nest_elements([2, 1], Read)])]),

@@ -8,6 +8,7 @@
 
 -export([start/1, tick/2, handle_message/3, stop/2]).
 
+-type key() :: warren_copies_replay_order:key().
 %% The replay of one region's copies. id: of the order; running: processes of jobs; resting: when failed jobs
 %% are started again; told: the progress of each job.
 -type source() :: #{id := binary(),
@@ -63,8 +64,7 @@ follow_order(Source, State, Config, Broker) ->
     end.
 
 -spec begin_replay(binary(), warren_copies_replay_order:order(), warren_agent_config:config(),
-                   {binary(),
-                    #{warren_copies_replay_order:key() => warren_copies_replay_order:progress()}}) ->
+                   {binary(), #{key() => warren_copies_replay_order:progress()}}) ->
           source().
 begin_replay(Source, #{id := Id} = Order, Config, {Last, Before} = Progress) ->
     Jobs = maps:from_list(warren_copies_replay_order:plan_jobs(Source, Order, Config, Progress)),
@@ -112,23 +112,21 @@ handle_message({'DOWN', _, process, Pid, Why}, State, _) ->
     update_job_source(Pid, fun(Key, Source) -> handle_job_exit(Pid, Key, Why, Source) end, State);
 handle_message(_, State, _) -> State.
 
--spec update_job_source(pid(), fun((warren_copies_replay_order:key(), source()) -> source()), state()) ->
-          state().
+-spec update_job_source(pid(), fun((key(), source()) -> source()), state()) -> state().
 update_job_source(Pid, Change, State) ->
     maps:map(fun(_, #{running := #{Pid := Key}} = Source) -> Change(Key, Source);
                 (_, Source) -> Source
              end, State).
 
 %% A job that is restarted goes on from here.
--spec record_resume_point(warren_copies_replay_order:key(), map(),
-                          #{warren_copies_replay_order:key() => warren_copies_replay_job:job()}) ->
-          #{warren_copies_replay_order:key() => warren_copies_replay_job:job()}.
+-spec record_resume_point(key(), map(), #{key() => warren_copies_replay_job:job()}) ->
+          #{key() => warren_copies_replay_job:job()}.
 record_resume_point(Key, #{next := Next} = Report, Jobs) ->
     #{Key := Job} = Jobs,
     Jobs#{Key := Job#{from := {offset, Next}, known := maps:get(made, Report, none), before := Report}};
 record_resume_point(_, _, Jobs) -> Jobs.
 
--spec handle_job_exit(pid(), warren_copies_replay_order:key(), term(), source()) -> source().
+-spec handle_job_exit(pid(), key(), term(), source()) -> source().
 handle_job_exit(Pid, Key, normal, #{jobs := Jobs, running := Running} = Source) ->
     Source#{jobs := maps:remove(Key, Jobs), running := maps:remove(Pid, Running)};
 handle_job_exit(Pid, Key, Why, #{running := Running, resting := Resting, told := Progress} = Source) ->

@@ -51,10 +51,8 @@ run(#{vhost := Vhost, stream := Stream, route := Route, before := Before} = Plan
     ok = unwrap(warren_agent_amqp:subscribe_to_confirms(Broker, Writer), confirms),
     Marker =
         iolist_to_binary(json:encode(#{v => 1, 'end' => binary:encode_hex(crypto:strong_rand_bytes(16))})),
-    _ = unwrap(warren_agent_amqp:publish(Broker, Writer, {Stream, <<>>, false},
-                                         warren_agent_amqp:build_message(
-                                           marker_type(), warren_agent_heartbeat:message_type(),
-                                           Marker)), 'end'),
+    Message = warren_agent_amqp:build_message(marker_type(), warren_agent_heartbeat:message_type(), Marker),
+    _ = unwrap(warren_agent_amqp:publish(Broker, Writer, {Stream, <<>>, false}, Message), 'end'),
     ok = await_marker_confirm(),
     Reader = open_channel(Broker, Connection),
     Progress = maps:merge(#{read => 0, delivered => 0, refused => 0},

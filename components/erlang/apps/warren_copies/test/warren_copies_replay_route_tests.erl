@@ -13,10 +13,9 @@ route() ->
 
 broker(Answer) ->
     Test = self(),
+    Call = fun([_, Method]) -> Test ! {asked, Method}, Answer(element(1, Method)) end,
     warren_agent_fake:broker(#{{rabbit_misc, to_amqp_table} => fun([Map]) -> maps:to_list(Map) end,
-                               {amqp_channel, call} =>
-                                   fun([_, Method]) ->
-                                           Test ! {asked, Method}, Answer(element(1, Method)) end}).
+                               {amqp_channel, call} => Call}).
 
 asked() -> receive {asked, Method} -> [Method | asked()] after 0 -> [] end.
 

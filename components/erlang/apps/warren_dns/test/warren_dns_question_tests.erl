@@ -74,8 +74,7 @@ silent_region_times_out_test_() ->
              {ok, Listener} = gen_tcp:listen(?PORT + 2, [{reuseaddr, true}, {ip, {127, 0, 0, 1}}]),
              Url = "https://127.0.0.1:" ++ integer_to_list(?PORT + 2) ++ "/primary",
              File = server("x", ?PORT + 3, <<>>),
-             {Took,
-              Answer} =
+             {Took, Answer} =
                  timer:tc(fun() -> warren_dns_question:ask_region(#{url => Url, name => "x"}, File) end),
              ?assertEqual(no, Answer),
              ?assert(Took < 10_000_000),

@@ -3,6 +3,8 @@
 
 -export([check_immutable/2, check_imported/2]).
 
+-type object() :: warren_topology_document:object().
+
 %% Fails for queues and exchanges that exist with other arguments: an import would leave them as they are
 %% (rabbit_definitions.erl).
 -spec check_immutable(warren_topology_http:client(), warren_topology_document:document()) -> ok.
@@ -12,11 +14,11 @@ check_immutable(Client, Document) ->
     lists:foreach(fun(Exchange) -> check_exchange(Client, Exchange) end,
                   warren_topology_document:section(<<"exchanges">>, Document)).
 
--spec check_queue(warren_topology_http:client(), warren_topology_document:object()) -> ok.
+-spec check_queue(warren_topology_http:client(), object()) -> ok.
 check_queue(Client, #{<<"vhost">> := Vhost, <<"name">> := Name} = Queue) ->
     Wanted = arguments(Queue),
-    case warren_topology_http:read(Client, warren_topology_document:api_path(["queues", Vhost, Name]),
-                                   none) of
+    Path = warren_topology_document:api_path(["queues", Vhost, Name]),
+    case warren_topology_http:read(Client, Path, none) of
         none -> ok;
         Live ->
             warn_of_differences("queue", Live, Queue, [<<"durable">>, <<"auto_delete">>]),
@@ -33,8 +35,7 @@ check_queue(Client, #{<<"vhost">> := Vhost, <<"name">> := Name} = Queue) ->
     end.
 
 %% An application may have declared the queue first (warren_replication_conversion).
--spec drop_conversion_arguments(warren_topology_document:object(), warren_topology_document:object()) ->
-          warren_topology_document:object().
+-spec drop_conversion_arguments(object(), object()) -> object().
 drop_conversion_arguments(#{<<"x-warren-converted">> := true} = Actual, Wanted) ->
     Added = [<<"x-warren-converted">>, <<"x-warren-max-priority">>
              | [Key || <<"x-delivery-limit">> = Key := -1 <- Actual]],
@@ -44,26 +45,23 @@ drop_conversion_arguments(Actual, _) -> Actual.
 %% Whether this is the outbound queue of a standby copy, and lacks only x-single-active-consumer. The queue
 %% works without it, so `up` goes on. If the queue was created again, it would miss the messages that are
 %% published meanwhile.
--spec is_legacy_outbound_queue(binary(), warren_topology_document:object(),
-                               warren_topology_document:object()) -> boolean().
+-spec is_legacy_outbound_queue(binary(), object(), object()) -> boolean().
 is_legacy_outbound_queue(<<"warren.tee.", _/binary>>, Actual, Wanted) ->
     Actual =:= maps:remove(<<"x-single-active-consumer">>, Wanted);
 is_legacy_outbound_queue(_, _, _) -> false.
 
--spec fail_on_arguments(binary(), binary(), warren_topology_document:object(),
-                        warren_topology_document:object()) ->
-          no_return().
+-spec fail_on_arguments(binary(), binary(), object(), object()) -> no_return().
 fail_on_arguments(Vhost, Name, Actual, Wanted) ->
     warren_topology_log:fail(
       "queue ~ts in vhost ~ts exists with arguments ~ts, and ~ts is declared. A queue's type and "
       "arguments can't change. Declare it as it is, or drain and delete it by hand and run up again.",
       [Name, Vhost, json:encode(Actual), json:encode(Wanted)]).
 
--spec check_exchange(warren_topology_http:client(), warren_topology_document:object()) -> ok.
+-spec check_exchange(warren_topology_http:client(), object()) -> ok.
 check_exchange(Client, #{<<"vhost">> := Vhost, <<"name">> := Name} = Exchange) ->
     Wanted = immutable_properties(Exchange),
-    case warren_topology_http:read(Client, warren_topology_document:api_path(["exchanges", Vhost, Name]),
-                                   none) of
+    Path = warren_topology_document:api_path(["exchanges", Vhost, Name]),
+    case warren_topology_http:read(Client, Path, none) of
         none -> ok;
         Live ->
             warn_of_differences("exchange", Live, Exchange, [<<"auto_delete">>]),
@@ -80,8 +78,7 @@ check_exchange(Client, #{<<"vhost">> := Vhost, <<"name">> := Name} = Exchange) -
 
 %% Says which of these properties differ. They can't change either, but the object works with them, so `up`
 %% goes on.
--spec warn_of_differences(string(), warren_topology_document:object(), warren_topology_document:object(),
-                          [binary()]) -> ok.
+-spec warn_of_differences(string(), object(), object(), [binary()]) -> ok.
 warn_of_differences(Kind, Live, #{<<"vhost">> := Vhost, <<"name">> := Name} = Declared, Keys) ->
     lists:foreach(fun({Key, Actual, Wanted}) ->
                           warren_topology_log:info(
@@ -92,13 +89,13 @@ warn_of_differences(Kind, Live, #{<<"vhost">> := Vhost, <<"name">> := Name} = De
                   [{Key, Actual, Wanted} || Key <- Keys, #{Key := Wanted} <- [Declared],
                                             #{Key := Actual} <- [Live], Actual =/= Wanted]).
 
--spec immutable_properties(warren_topology_document:object()) -> warren_topology_document:object().
+-spec immutable_properties(object()) -> object().
 immutable_properties(Exchange) ->
     Fixed = maps:with([<<"type">>, <<"durable">>, <<"internal">>], Exchange),
     maps:merge(#{<<"internal">> => false}, Fixed#{<<"arguments">> => arguments(Exchange)}).
 
 %% The broker returns a table without members as an empty list.
--spec arguments(warren_topology_document:object()) -> warren_topology_document:object().
+-spec arguments(object()) -> object().
 arguments(Object) ->
     case maps:get(<<"arguments">>, Object, #{}) of
         [] -> #{};

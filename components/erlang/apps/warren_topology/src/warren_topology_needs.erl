@@ -5,26 +5,25 @@
 
 -export([list_dependencies/3, is_topic_match/2]).
 
+-type item() :: warren_topology_document:item().
+-type layout() :: warren_topology_layout:layout().
 %% A queue; or an exchange, with the routing key of the dead letters: any, if their queue sets none.
 -type step() :: {queue, binary()} | {exchange, binary(), binary() | any}.
 
 %% Returns all that a queue needs. Declared: names of the queues that stay; the stack has what they need.
--spec list_dependencies(warren_topology_layout:layout(), binary(), #{binary() => true}) ->
-          [warren_topology_document:item()].
+-spec list_dependencies(layout(), binary(), #{binary() => true}) -> [item()].
 list_dependencies(#{vhost := Vhost} = Layout, Name, Declared) ->
     Items = follow_steps(Layout, [{queue, Name}], #{{queue, Queue} => [] || Queue := _ <- Declared}),
     lists:usort(Items) -- [warren_topology_document:build_item(<<"queues">>, Vhost, Name)].
 
--spec follow_steps(warren_topology_layout:layout(), [step()],
-                   #{step() => [warren_topology_document:item()]}) ->
-          [warren_topology_document:item()].
+-spec follow_steps(layout(), [step()], #{step() => [item()]}) -> [item()].
 follow_steps(_, [], Seen) -> lists:append(maps:values(Seen));
 follow_steps(Layout, [Step | Rest], Seen) when is_map_key(Step, Seen) -> follow_steps(Layout, Rest, Seen);
 follow_steps(Layout, [Step | Rest], Seen) ->
     {Items, Next} = visit(Layout, Step),
     follow_steps(Layout, Next ++ Rest, Seen#{Step => Items}).
 
--spec visit(warren_topology_layout:layout(), step()) -> {[warren_topology_document:item()], [step()]}.
+-spec visit(layout(), step()) -> {[item()], [step()]}.
 visit(#{vhost := Vhost} = Layout, {queue, Name} = Queue) ->
     Key = effective_setting(Layout, Queue, <<"x-dead-letter-routing-key">>, <<"dead-letter-routing-key">>,
                             any),
@@ -52,8 +51,7 @@ visit(#{vhost := Vhost, exchange := Exchanges, bindings := Bindings} = Layout, {
          || #{<<"destination">> := To, <<"destination_type">> := Kind} <- Passed]}.
 
 %% An argument counts before a policy's key.
--spec effective_setting(warren_topology_layout:layout(), {warren_topology_layout:kind(), binary()}, binary(),
-                        binary(), Default) ->
+-spec effective_setting(layout(), {warren_topology_layout:kind(), binary()}, binary(), binary(), Default) ->
           binary() | Default.
 effective_setting(Layout, {Kind, Name} = Object, Argument, Key, Default) ->
     case {maps:get(Kind, Layout), warren_topology_layout:effective_definition(Layout, user, Object)} of
@@ -63,8 +61,7 @@ effective_setting(Layout, {Kind, Name} = Object, Argument, Key, Default) ->
     end.
 
 %% Returns the object's own policies, which warren_topology_own_policies has made of those in force.
--spec own_policies(warren_topology_layout:layout(), {warren_topology_layout:kind(), binary()}) ->
-          [warren_topology_document:item()].
+-spec own_policies(layout(), {warren_topology_layout:kind(), binary()}) -> [item()].
 own_policies(#{vhost := Vhost} = Layout, {Kind, Name} = Object) ->
     [warren_topology_document:policy_item(Level, Vhost, warren_topology_layout:own_policy_name(Kind, Name))
      || Level <- [user, operator],

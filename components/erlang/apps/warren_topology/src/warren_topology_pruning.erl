@@ -8,6 +8,9 @@
 
 -export_type([plan/0]).
 
+-import(warren_topology_document, [item_vhost/1, sort_for_deletion/1]).
+
+-type document() :: warren_topology_document:document().
 -type item() :: warren_topology_document:item().
 -type reasons() :: #{item() => warren_topology_kept:reason()}.
 
@@ -19,17 +22,15 @@
                   kept := warren_topology_kept:kept()}.
 
 %% Only reads. It needs the policies as they are before the import. Before: what earlier documents declared.
--spec plan_removals(warren_topology_http:client(), warren_topology_document:document(), [item()]) -> plan().
+-spec plan_removals(warren_topology_http:client(), document(), [item()]) -> plan().
 plan_removals(Client, Document, Before) ->
     Declared = warren_topology_document:list_items(Document),
     Stale = Before -- Declared,
-    Vhosts = #{Item => warren_topology_vhosts:list_dependencies(warren_topology_document:item_vhost(Item),
-                                                                Stale, Document)
+    Vhosts = #{Item => warren_topology_vhosts:list_dependencies(item_vhost(Item), Stale, Document)
                || {<<"vhosts">>, _} = Item <- Stale},
-    Gone = [warren_topology_document:item_vhost(Item) || Item := _ <- Vhosts],
+    Gone = [item_vhost(Item) || Item := _ <- Vhosts],
     Layouts = #{Vhost => warren_topology_layout:read(Client, Vhost)
-                || Vhost <- lists:usort(Gone ++ [warren_topology_document:item_vhost(Item)
-                                                 || {<<"queues">>, _} = Item <- Stale])},
+                || Vhost <- lists:usort(Gone ++ [item_vhost(Item) || {<<"queues">>, _} = Item <- Stale])},
     InGoneVhosts = [warren_topology_document:build_item(<<"queues">>, Vhost, Name)
                     || Vhost <- Gone, Name := _ <- maps:get(queue, maps:get(Vhost, Layouts)),
                        %% warren_topology_unfetched deletes these.
@@ -47,7 +48,7 @@ plan_removals(Client, Document, Before) ->
 
 %% Without the application warren_copies, the stream of a copy is kept like any other.
 -spec find_deadlines([item()], #{binary() => warren_topology_layout:layout()},
-                     warren_topology_document:document(), warren_topology_kept:kept()) ->
+                     document(), warren_topology_kept:kept()) ->
           #{item() => integer()}.
 find_deadlines(Queues, Layouts, Document, Kept) ->
     Now = os:system_time(second),
@@ -59,14 +60,11 @@ find_deadlines(Queues, Layouts, Document, Kept) ->
         {error, _} -> #{}
     end.
 
--spec queue_dependencies(#{binary() => warren_topology_layout:layout()}, item(),
-                         warren_topology_document:document()) ->
-          [item()].
+-spec queue_dependencies(#{binary() => warren_topology_layout:layout()}, item(), document()) -> [item()].
 queue_dependencies(Layouts, Queue, Document) ->
     [Vhost, Name] = warren_topology_document:path_parts(Queue),
-    Staying = #{Other => true || #{<<"vhost">> := In, <<"name">> := Other}
-                                     <- warren_topology_document:section(<<"queues">>, Document),
-                                 In =:= Vhost},
+    Declared = warren_topology_document:section(<<"queues">>, Document),
+    Staying = #{Other => true || #{<<"vhost">> := In, <<"name">> := Other} <- Declared, In =:= Vhost},
     case warren_topology_removal:is_buffer(Queue) of
         true -> [];
         false -> warren_topology_needs:list_dependencies(maps:get(Vhost, Layouts), Name, Staying)
@@ -81,10 +79,8 @@ intersection(Some, Others) -> Some -- (Some -- Others).
 %% What goes at once, in order: links, users, and the bindings that feed the queues.
 -spec early_removals(plan()) -> [item()].
 early_removals(#{stale := Stale, queues := Queues, vhosts := Vhosts}) ->
-    warren_topology_document:sort_for_deletion(
-      [Item || Item
-           <- (Stale -- all_dependencies(Queues)) -- all_dependencies(Vhosts),
-               not warren_topology_document:can_hold_messages(Item)]).
+    Unneeded = (Stale -- all_dependencies(Queues)) -- all_dependencies(Vhosts),
+    sort_for_deletion([Item || Item <- Unneeded, not warren_topology_document:can_hold_messages(Item)]).
 
 %% Deletes the rest, but for what is kept. Returns the stale items that stay, and why queues and vhosts do.
 %% Pause: milliseconds until statistics are new.
@@ -94,17 +90,13 @@ remove_rest(Client, #{stale := Stale, queues := Queues, vhosts := Vhosts} = Plan
     Queues =:= #{} orelse timer:sleep(Pause),
     KeptQueues = remove_queues(Client, Plan, Logs),
     KeptVhosts = #{Item => in_use || Item := _ <- Vhosts,
-                                     warren_topology_vhosts:remove(
-                                       Client, warren_topology_document:item_vhost(Item)) =:= kept},
-    Deleted =
-        [warren_topology_document:item_vhost(Item) || Item := _ <- Vhosts, not is_map_key(Item, KeptVhosts)],
+                                     warren_topology_vhosts:remove(Client, item_vhost(Item)) =:= kept},
+    Deleted = [item_vhost(Item) || Item := _ <- Vhosts, not is_map_key(Item, KeptVhosts)],
     Reasons = maps:merge(KeptQueues, KeptVhosts),
     Staying = lists:usort(maps:keys(Reasons)
                           ++ all_dependencies(maps:with(maps:keys(Reasons), maps:merge(Queues, Vhosts)))),
-    Rest = [Item || {Kind, _} = Item
-                <- warren_topology_document:sort_for_deletion((Stale -- early_removals(Plan)) -- Staying),
-                    Kind =/= <<"queues">>,
-                    not lists:member(warren_topology_document:item_vhost(Item), Deleted)],
+    Rest = [Item || {Kind, _} = Item <- sort_for_deletion((Stale -- early_removals(Plan)) -- Staying),
+                    Kind =/= <<"queues">>, not lists:member(item_vhost(Item), Deleted)],
     InUse = [Item || Item <- Rest, warren_topology_removal:remove(Client, Item) =:= kept],
     {intersection(Stale, Staying) ++ InUse, Reasons}.
 

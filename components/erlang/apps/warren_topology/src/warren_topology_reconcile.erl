@@ -4,6 +4,8 @@
 
 -export([main/1, run/3]).
 
+-type item() :: warren_topology_document:item().
+
 %% Milliseconds after which the numbers of messages and consumers are newer than an earlier step:
 %% collect_statistics_interval is 10 s by default.
 -define(STATISTICS_ARE_NEW, 12000).
@@ -40,9 +42,8 @@ run(Client, Body, Pause) ->
     Announced = announce_new_items(Client, Now, Before),
     import_own_policies(Client, Policies, Announced),
     New = warren_topology_upstreams:list_new(Client, Declared),
-    Wanted = warren_topology_upstreams:preserve_expiries(Client,
-                                                         warren_topology_document:drop_finished_shovels(
-                                                           Declared, Before)),
+    Unfinished = warren_topology_document:drop_finished_shovels(Declared, Before),
+    Wanted = warren_topology_upstreams:preserve_expiries(Client, Unfinished),
     Fenced = warren_topology_fenced_users:preserve_limits(Client, Wanted),
     import_definitions(Client, iolist_to_binary(json:encode(Fenced)), Wanted),
     Early = warren_topology_pruning:early_removals(Plan),
@@ -52,19 +53,16 @@ run(Client, Body, Pause) ->
     warren_topology_upstreams:adopt_queue_expiries(Client, New, Pause, 0),
     Unfetched = warren_topology_unfetched:remove(Client, Wanted, Pause),
     {Kept, Reasons} = warren_topology_pruning:remove_rest(Client, Plan, Pause),
-    warren_topology_kept:write(Client, KeptBefore,
-                               #{Path => warren_topology_kept:encode_reason(Reason)
-                                 || {_, Path} := Reason
-                                        <- maps:merge(maps:from_keys(Unfetched, in_use), Reasons)}),
+    AllReasons = maps:merge(maps:from_keys(Unfetched, in_use), Reasons),
+    KeptNow = #{Path => warren_topology_kept:encode_reason(Reason) || {_, Path} := Reason <- AllReasons},
+    warren_topology_kept:write(Client, KeptBefore, KeptNow),
     warren_topology_checks:check_imported(Client, warren_topology_document:drop_self_deleting(Wanted)),
     warren_topology_declared:write(Client, Now ++ Kept),
     warren_topology_log:info("done", []).
 
 %% The replication of queues takes what is not declared to other regions, so it has to know of new objects
 %% before they exist. A shovel that ends by itself counts as created once it is known, and so is left out.
--spec announce_new_items(warren_topology_http:client(), [warren_topology_document:item()],
-                         [warren_topology_document:item()]) ->
-          [warren_topology_document:item()].
+-spec announce_new_items(warren_topology_http:client(), [item()], [item()]) -> [item()].
 announce_new_items(Client, Now, Before) ->
     case lists:member({<<"global_parameters">>, <<"/api/global-parameters/warren_replication">>}, Now) of
         false -> Before;
@@ -77,8 +75,7 @@ announce_new_items(Client, Now, Before) ->
     end.
 
 %% They are remembered first, so that the next run deletes them if this one is killed.
--spec import_own_policies(warren_topology_http:client(), warren_topology_document:document(),
-                          [warren_topology_document:item()]) -> ok.
+-spec import_own_policies(warren_topology_http:client(), warren_topology_document:document(), [item()]) -> ok.
 import_own_policies(Client, Policies, Before) ->
     case warren_topology_document:list_items(Policies) of
         [] -> ok;

@@ -73,8 +73,8 @@ check_removable(Client, {_, Path} = Item, Logs) ->
         {Queue, false} ->
             Type = maps:get(<<"type">>, Queue, none),
             Before = maps:get(Path, Logs, unknown),
-            case warren_topology_emptiness:check_unused(
-                   Queue, Before, warren_topology_emptiness:read_log_end(Client, Path)) of
+            LogEnd = warren_topology_emptiness:read_log_end(Client, Path),
+            case warren_topology_emptiness:check_unused(Queue, Before, LogEnd) of
                 empty -> {empty, Type};
                 {kept, Why} -> log_kept_queue(Path, Type, Why)
             end
@@ -122,8 +122,8 @@ remove_binding(Client, Encoded) ->
     Between = warren_topology_document:api_path(["bindings", Vhost, "e", Source, Kind, Destination]),
     lists:foreach(fun(Key) -> delete(Client, [Between, "/", uri_string:quote(Key)]) end,
                   [Key || #{<<"routing_key">> := RK, <<"arguments">> := A, <<"properties_key">> := Key}
-                              <- warren_topology_http:read(Client, Between, []), RK =:= RoutingKey,
-                          A =:= Arguments]).
+                              <- warren_topology_http:read(Client, Between, []),
+                          RK =:= RoutingKey, A =:= Arguments]).
 
 -spec delete(warren_topology_http:client(), iodata()) -> ok.
 delete(Client, Path) ->

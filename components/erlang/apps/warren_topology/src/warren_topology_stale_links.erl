@@ -8,6 +8,11 @@
 
 -export([clear_stale_reports/4, find_stale_reports/3, declared_links/1, unfederated_policy/3]).
 
+-import(warren_topology_document, [api_path/1]).
+
+-type document() :: warren_topology_document:document().
+-type item() :: warren_topology_document:item().
+-type client() :: warren_topology_http:client().
 %% Vhost, exchange, and the node that reports.
 -type stale_report() :: {binary(), binary(), binary()}.
 %% Vhost, exchange and upstream.
@@ -23,13 +28,11 @@
 -define(ROUNDS, 5).
 
 %% Ours: what this and earlier documents declare.
--spec clear_stale_reports(warren_topology_http:client(), warren_topology_document:document(),
-                          [warren_topology_document:item()], non_neg_integer()) -> ok.
+-spec clear_stale_reports(client(), document(), [item()], non_neg_integer()) -> ok.
 clear_stale_reports(Client, Wanted, Ours, Pause) ->
     clear_stale_reports(Client, Wanted, Ours, min(Pause, ?LINKS_HAVE_STARTED), ?ROUNDS).
 
--spec clear_stale_reports(warren_topology_http:client(), warren_topology_document:document(),
-                          [warren_topology_document:item()], non_neg_integer(), non_neg_integer()) -> ok.
+-spec clear_stale_reports(client(), document(), [item()], non_neg_integer(), non_neg_integer()) -> ok.
 clear_stale_reports(Client, Wanted, Ours, Pause, Left) ->
     Reports = warren_topology_http:read(Client, "/api/federation-links", []),
     case {find_stale_reports(Wanted, Ours, Reports), Left} of
@@ -49,9 +52,7 @@ clear_stale_reports(Client, Wanted, Ours, Pause, Left) ->
 
 %% Reports of links that are not declared, and all but the newest of declared ones, since a link runs on one
 %% node. Ignores exchanges that were federated by hand.
--spec find_stale_reports(warren_topology_document:document(), [warren_topology_document:item()],
-                         [warren_topology_document:object()]) ->
-          [stale_report()].
+-spec find_stale_reports(document(), [item()], [warren_topology_document:object()]) -> [stale_report()].
 find_stale_reports(Wanted, Ours, Reports) ->
     Declared = declared_links(Wanted),
     OwnReports = [{{Vhost, Exchange, Upstream}, {Since, Status =:= <<"running">>, Node}}
@@ -64,7 +65,7 @@ find_stale_reports(Wanted, Ours, Reports) ->
           not lists:member(Link, Declared) orelse
               Report < lists:max([Other || {L, Other} <- OwnReports, L =:= Link])]).
 
--spec declared_links(warren_topology_document:document()) -> [link()].
+-spec declared_links(document()) -> [link()].
 declared_links(Document) ->
     [{Vhost, Exchange, Upstream}
      || #{<<"vhost">> := Vhost, <<"name">> := <<?PREFIX, Exchange/binary>>,
@@ -78,7 +79,7 @@ declared_links(Document) ->
 
 %% Deletes the exchange's federation policy once more, on the node with the report, and restores a declared
 %% one. If the job is killed in between, its next run imports the policy.
--spec clear_report(warren_topology_http:client(), stale_report(), warren_topology_document:document()) -> ok.
+-spec clear_report(client(), stale_report(), document()) -> ok.
 clear_report(Client, {Vhost, Exchange, Node}, Wanted) ->
     Path = policy_path(Vhost, Exchange),
     case [P || #{<<"vhost">> := PV, <<"name">> := N} = P
@@ -97,7 +98,7 @@ clear_report(Client, {Vhost, Exchange, Node}, Wanted) ->
             end
     end.
 
--spec delete_policy_on_node(warren_topology_http:client(), binary(), binary(), binary()) -> ok.
+-spec delete_policy_on_node(client(), binary(), binary(), binary()) -> ok.
 delete_policy_on_node(Client, Node, Exchange, Path) ->
     case warren_topology_http:delete(warren_topology_http:for_node(Client, Node), Path) of
         {204, _} ->
@@ -110,7 +111,7 @@ delete_policy_on_node(Client, Node, Exchange, Path) ->
 
 %% The policy that applies to the exchange, with a set of upstreams that does not exist. Only one policy
 %% applies at a time, so an empty one would remove an alternate exchange for a moment.
--spec unfederated_policy(warren_topology_http:client(), binary(), binary()) -> policy().
+-spec unfederated_policy(client(), binary(), binary()) -> policy().
 unfederated_policy(Client, Vhost, Exchange) ->
     InForce = read_effective_policy(Client, Vhost, Exchange),
     Definition = maps:without([<<"federation-upstream">>, <<"federation-upstream-pattern">>],
@@ -120,17 +121,15 @@ unfederated_policy(Client, Vhost, Exchange) ->
       <<"priority">> => maps:get(<<"priority">>, InForce, 0) + 1,
       <<"definition">> => Definition#{<<"federation-upstream-set">> => <<"warren.none">>}}.
 
--spec read_effective_policy(warren_topology_http:client(), binary(), binary()) -> policy().
+-spec read_effective_policy(client(), binary(), binary()) -> policy().
 read_effective_policy(Client, Vhost, Exchange) ->
-    case warren_topology_http:read(Client, warren_topology_document:api_path(["exchanges", Vhost, Exchange]),
-                                   #{}) of
+    case warren_topology_http:read(Client, api_path(["exchanges", Vhost, Exchange]), #{}) of
         #{<<"policy">> := Name} when is_binary(Name), Name =/= <<>> ->
-            warren_topology_http:read(Client, warren_topology_document:api_path(["policies", Vhost, Name]),
-                                      #{});
+            warren_topology_http:read(Client, api_path(["policies", Vhost, Name]), #{});
         _ -> #{}
     end.
 
--spec put_policy(warren_topology_http:client(), binary(), policy()) -> ok | refused.
+-spec put_policy(client(), binary(), policy()) -> ok | refused.
 put_policy(Client, Path, Policy) ->
     case warren_topology_http:put(Client, Path, json:encode(Policy)) of
         {Code, _} when Code =:= 201; Code =:= 204 -> ok;
@@ -141,7 +140,7 @@ put_policy(Client, Path, Policy) ->
     end.
 
 -spec policy_path(binary(), binary()) -> binary().
-policy_path(Vhost, Exchange) -> warren_topology_document:api_path(["policies", Vhost, policy_name(Exchange)]).
+policy_path(Vhost, Exchange) -> api_path(["policies", Vhost, policy_name(Exchange)]).
 
 -spec policy_name(binary()) -> binary().
 policy_name(Exchange) -> <<?PREFIX, Exchange/binary>>.

@@ -58,10 +58,9 @@ list_queues(Client) ->
 %% of two letters, in turn (rabbit_federation_exchange_link.erl, upstream_exchange_name).
 -spec delete_feeding_exchange(warren_topology_http:client(), queue()) -> boolean().
 delete_feeding_exchange(Client, {Vhost, Name}) ->
-    lists:member(true,
-                 [warren_topology_http:remove(Client, warren_topology_document:api_path(["exchanges", Vhost,
-                                                                                         [Name, Letter]]))
-                  || Letter <- [" A", " B"]]).
+    Paths = [warren_topology_document:api_path(["exchanges", Vhost, [Name, Letter]])
+             || Letter <- [" A", " B"]],
+    lists:member(true, [warren_topology_http:remove(Client, Path) || Path <- Paths]).
 
 -spec remove_if_empty(warren_topology_http:client(), queue()) -> ok | kept.
 remove_if_empty(Client, {Vhost, Name}) ->

@@ -8,6 +8,9 @@
 
 -export([preserve_expiries/2, list_new/2, adopt_queue_expiries/4, parse_queue_expiry/1]).
 
+-type object() :: warren_topology_document:object().
+-type client() :: warren_topology_http:client().
+
 -define(COMPONENT, <<"federation-upstream">>).
 -define(TTL, <<"message-ttl">>).
 
@@ -17,14 +20,12 @@
 -define(ATTEMPTS, 15).
 
 %% The document, with the expiry of the broker's present upstreams.
--spec preserve_expiries(warren_topology_http:client(), warren_topology_document:document()) ->
-          warren_topology_document:document().
+-spec preserve_expiries(client(), warren_topology_document:document()) -> warren_topology_document:document().
 preserve_expiries(Client, #{<<"parameters">> := Parameters} = Document) ->
     Document#{<<"parameters">> := [preserve_expiry(Client, Upstream) || Upstream <- Parameters]};
 preserve_expiries(_, Document) -> Document.
 
--spec preserve_expiry(warren_topology_http:client(), warren_topology_document:object()) ->
-          warren_topology_document:object().
+-spec preserve_expiry(client(), object()) -> object().
 preserve_expiry(Client, #{<<"component">> := ?COMPONENT, <<"value">> := Value} = Upstream) ->
     case read_upstream(Client, Upstream) of
         #{<<"value">> := #{?TTL := Age}} -> Upstream#{<<"value">> := Value#{?TTL => Age}};
@@ -33,26 +34,23 @@ preserve_expiry(Client, #{<<"component">> := ?COMPONENT, <<"value">> := Value} =
 preserve_expiry(_, Other) -> Other.
 
 %% Upstreams of the document that the broker does not have yet.
--spec list_new(warren_topology_http:client(), warren_topology_document:document()) ->
-          [warren_topology_document:object()].
+-spec list_new(client(), warren_topology_document:document()) -> [object()].
 list_new(Client, Document) ->
     [Upstream
      || #{<<"component">> := ?COMPONENT} = Upstream
             <- warren_topology_document:section(<<"parameters">>, Document),
         read_upstream(Client, Upstream) =:= none].
 
--spec read_upstream(warren_topology_http:client(), warren_topology_document:object()) ->
-          none | warren_topology_document:object().
+-spec read_upstream(client(), object()) -> none | object().
 read_upstream(Client, Upstream) -> warren_topology_http:read(Client, upstream_path(Upstream), none).
 
--spec upstream_path(warren_topology_document:object()) -> binary().
+-spec upstream_path(object()) -> binary().
 upstream_path(#{<<"vhost">> := V, <<"name">> := N}) ->
     warren_topology_document:api_path(["parameters", ?COMPONENT, V, N]).
 
 %% Checks whether links of these upstreams find queues of an earlier release, and gives them the queues'
 %% expiry. Pause: the longest time between two checks, in milliseconds.
--spec adopt_queue_expiries(warren_topology_http:client(), [warren_topology_document:object()],
-                           non_neg_integer(), non_neg_integer()) -> ok.
+-spec adopt_queue_expiries(client(), [object()], non_neg_integer(), non_neg_integer()) -> ok.
 adopt_queue_expiries(_, [], _, _) -> ok;
 adopt_queue_expiries(_, _, _, ?ATTEMPTS) -> ok;
 adopt_queue_expiries(Client, Upstreams, Pause, Attempt) ->
@@ -63,15 +61,13 @@ adopt_queue_expiries(Client, Upstreams, Pause, Attempt) ->
                not adopt_queue_expiry(Client, Upstream, [R || R <- Reports, is_report_of(Upstream, R)])],
     adopt_queue_expiries(Client, Left, Pause, Attempt + 1).
 
--spec is_report_of(warren_topology_document:object(), warren_topology_document:object()) -> boolean().
+-spec is_report_of(object(), object()) -> boolean().
 is_report_of(#{<<"vhost">> := V, <<"name">> := N}, Report) ->
     {maps:get(<<"vhost">>, Report, none), maps:get(<<"upstream">>, Report, none)} =:= {V, N}.
 
 %% Gives an upstream the expiry that its link's error names. Returns whether there is nothing more to wait
 %% for.
--spec adopt_queue_expiry(warren_topology_http:client(), warren_topology_document:object(),
-                         [warren_topology_document:object()]) ->
-          boolean().
+-spec adopt_queue_expiry(client(), object(), [object()]) -> boolean().
 adopt_queue_expiry(Client, #{<<"value">> := Value, <<"name">> := Name} = Upstream, Reports) ->
     case [Age || #{<<"error">> := Error} <- Reports, {age, Age} <- [parse_queue_expiry(Error)]] of
         [Age | _] ->

@@ -30,9 +30,8 @@ newest_report_wins_and_running_breaks_a_tie_test() ->
     ?assertEqual([{<<"shop">>, <<"audit">>, Node} || Node <- [<<"n1">>, <<"n3">>]], dead(Reports)).
 
 hand_made_federation_is_ignored_test() ->
-    ?assertEqual([], warren_topology_stale_links:find_stale_reports(#{}, [],
-                                                                    [report(<<"a">>, <<"n1">>, <<"10:00">>,
-                                                                            <<"error">>)])).
+    Report = report(<<"a">>, <<"n1">>, <<"10:00">>, <<"error">>),
+    ?assertEqual([], warren_topology_stale_links:find_stale_reports(#{}, [], [Report])).
 
 %% What is changed while a link from north is reported, look by look.
 forgotten(Answers) ->
@@ -42,8 +41,8 @@ forgotten(Answers) ->
     {Client, Log} = warren_topology_fake:client(#{{get, "/api/federation-links"} => Reports,
                                                   {delete, "https://one.svc:15671" ++ ?PATH} => {204, <<>>},
                                                   {put, ?PATH} => {201, <<>>}}),
-    ok = warren_topology_stale_links:clear_stale_reports(Client, warren_topology_fake:definitions(), ?OURS,
-                                                         0),
+    Document = warren_topology_fake:definitions(),
+    ok = warren_topology_stale_links:clear_stale_reports(Client, Document, ?OURS, 0),
     warren_topology_fake:changed(Log).
 
 %% Its node gets the change, and the declared policy comes back; not for ever if the node does not listen.
