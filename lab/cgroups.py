@@ -124,13 +124,11 @@ class CpuUsage:
         seconds: CPU time of its pods and its own processes.
         periods: the number of CFS periods in which it ran under a limit.
         throttled: the number of periods in which it was throttled.
-        waited: the seconds for which it was throttled, summed over the CPUs.
     """
 
     seconds: float
     periods: int
     throttled: int
-    waited: float
 
 
 def read_cpu_usage(name: str, root: Path = ROOT) -> CpuUsage | None:
@@ -150,8 +148,7 @@ def read_cpu_usage(name: str, root: Path = ROOT) -> CpuUsage | None:
         )
     except (OSError, KeyError, ValueError):
         return None
-    waited = counters.get("throttled_usec", 0) / 1e6 + counters.get("throttled_time", 0) / 1e9
-    return CpuUsage(seconds, counters.get("nr_periods", 0), counters.get("nr_throttled", 0), waited)
+    return CpuUsage(seconds, counters.get("nr_periods", 0), counters.get("nr_throttled", 0))
 
 
 def _cpu_cgroup(name: str, root: Path) -> Path:

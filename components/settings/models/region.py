@@ -191,10 +191,6 @@ class RegionBase(Model):
         del ranges, ports
         yield from ()
 
-    def kubernetes_version(self) -> str | None:
-        """Returns the Kubernetes minor version in the settings; None if they do not choose it."""
-        return None
-
     @property
     def ingress_range_and_port(self) -> tuple[str, int]:
         """Address range and port at which other regions reach this one. The range is 0.0.0.0/0 if the address

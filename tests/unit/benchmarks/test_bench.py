@@ -36,7 +36,7 @@ def test_benchmark_stack_is_valid(queues: int) -> None:
 
 
 def test_cpu_throttled_region_is_named_as_the_bottleneck() -> None:
-    before, after = CpuUsage(10, 100, 10, 1), CpuUsage(17.8, 1100, 900, 5)
+    before, after = CpuUsage(10, 100, 10), CpuUsage(17.8, 1100, 900)
     used = usage_between(before, after, 10, 0.8)
     assert (used.cores, used.throttled_share) == (pytest.approx(0.78), pytest.approx(0.89))
     free = RegionCpu(0.3, 0.8, 0.0)
@@ -51,7 +51,7 @@ def test_cpu_throttled_region_is_named_as_the_bottleneck() -> None:
 
 
 def test_unlimited_region_reports_no_throttling() -> None:
-    assert usage_between(CpuUsage(0, 0, 0, 0), CpuUsage(1, 0, 0, 0), 1, 0.8).throttled_share == 0
+    assert usage_between(CpuUsage(0, 0, 0), CpuUsage(1, 0, 0), 1, 0.8).throttled_share == 0
 
 
 def test_iowait_does_not_count_as_busy() -> None:

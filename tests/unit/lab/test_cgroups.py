@@ -169,6 +169,6 @@ def test_cpu_usage_and_throttling_are_read(tmp_path, make, told):
     (make(tmp_path) / "cpu.stat").write_text(f"nr_periods 333\nnr_throttled 243\n{told}\n")
     if make is _v1:
         (tmp_path / "cpuacct" / GROUP / "cpuacct.usage").write_text("2500000000\n")
-    wanted = cgroups.CpuUsage(seconds=2.5, periods=333, throttled=243, waited=1.5)
+    wanted = cgroups.CpuUsage(seconds=2.5, periods=333, throttled=243)
     assert cgroups.read_cpu_usage(GROUP, tmp_path) == wanted
     assert cgroups.read_cpu_usage("warren-x-west", tmp_path) is None

@@ -95,7 +95,7 @@ def versions(stack, region):
     place = spec.regions[region]
     if spec.lab is not None and region in spec.lab.regions:
         return (_minor(LAB_KUBERNETES),)
-    chosen = place.kubernetes_version()
+    chosen = place.kubernetes if place.cloud in ("aws", "azure") else None
     return UNCHOSEN if chosen is None else (chosen,)
 
 

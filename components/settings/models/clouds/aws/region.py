@@ -230,6 +230,3 @@ class AwsRegion(CloudRegion):
     def owner_and_realm(self) -> tuple[str, str]:
         """Returns the account and its partition."""
         return self.account, arn_partition(self.region)
-
-    def kubernetes_version(self) -> str:
-        return self.kubernetes

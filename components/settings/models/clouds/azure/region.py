@@ -290,6 +290,3 @@ class AzureRegion(CloudRegion):
     def owner_and_realm(self) -> tuple[str, str]:
         """Returns the subscription and its tenant."""
         return self.subscription.lower(), self.tenant.lower()
-
-    def kubernetes_version(self) -> str:
-        return self.kubernetes
