@@ -15,8 +15,6 @@ from __future__ import annotations
 import ipaddress
 from dataclasses import dataclass
 
-ZONES = 3
-
 
 @dataclass(frozen=True)
 class ZonalPlan:
@@ -50,7 +48,7 @@ class RegionalPlan:
 
 def plan_zonal_subnets(block: str) -> ZonalPlan:
     """Divides `block`, an IPv4 range of /16 to /20, into subnets."""
-    one, two, three, rest = _parse_network(block).subnets(prefixlen_diff=2)
+    one, two, three, rest = ipaddress.IPv4Network(block).subnets(prefixlen_diff=2)
     first, second, third, *_ = rest.subnets(prefixlen_diff=3)
     return ZonalPlan(
         private=(str(one), str(two), str(three)), public=(str(first), str(second), str(third))
@@ -59,7 +57,7 @@ def plan_zonal_subnets(block: str) -> ZonalPlan:
 
 def plan_regional_subnets(block: str) -> RegionalPlan:
     """Divides `block`, an IPv4 range of /16 to /20, into subnets."""
-    pods, rest = _parse_network(block).subnets(prefixlen_diff=1)
+    pods, rest = ipaddress.IPv4Network(block).subnets(prefixlen_diff=1)
     third, last = rest.subnets(prefixlen_diff=1)
     services, *_ = third.subnets(prefixlen_diff=2)
     nodes, _ = last.subnets(prefixlen_diff=1)
@@ -71,8 +69,4 @@ def plan_regional_subnets(block: str) -> RegionalPlan:
 
 def nth_address(cidr: str, number: int) -> str:
     """Returns the address at an offset in a range: offset 10 in 172.20.0.0/16 is 172.20.0.10."""
-    return str(_parse_network(cidr)[number])
-
-
-def _parse_network(block: str) -> ipaddress.IPv4Network:
-    return ipaddress.IPv4Network(block)
+    return str(ipaddress.IPv4Network(cidr)[number])

@@ -29,6 +29,7 @@ from warren.components.links.contract import (
     LinkContext,
     LinkPermission,
 )
+from warren.components.links.objects import build_backlog_limits, define_queue, define_queue_policy
 from warren.components.links.outbound_queues import define_outbound_bindings, define_queue_binding
 from warren.components.links.shovel_parameters import (
     DestinationEndpoint,
@@ -43,7 +44,7 @@ from warren.components.settings.models.topology.topology import topology_in_regi
 from warren.components.settings.models.topology.vhost import Vhost
 from warren.components.settings.rabbitmq.names import LINK_NAMES_BYTES, build_bounded_name_pattern
 from warren.components.settings.values import duration_ms, duration_seconds, parse_quantity
-from warren.components.topology.definitions import OWN_PRIORITY, Item
+from warren.components.topology.definitions import Item
 
 
 def outbound_queue_name(to: str, exchange: str) -> str:
@@ -90,7 +91,7 @@ def build_additions(
                 for queue in _define_upstream_queues(link, exchange)
             ),
             *(
-                _define_queue(
+                define_queue(
                     link.vhost, copy_stream_name(link.from_, exchange), {"x-queue-type": "stream"}
                 )
                 for link, exchange in _iterate_copied_exchanges(incoming, stack)
@@ -218,16 +219,6 @@ def _name_pattern(prefix: str, link: CopyLink, stack: LinkContext) -> str:
     return f"{re.escape(prefix)}({names})"
 
 
-def _define_queue(vhost: str, name: str, arguments: Item) -> Item:
-    return {
-        "vhost": vhost,
-        "name": name,
-        "durable": True,
-        "auto_delete": False,
-        "arguments": arguments,
-    }
-
-
 def _define_upstream_queues(link: CopyLink, exchange: str) -> list[Item]:
     """Returns the outbound queue and the queue of dropped messages. Fixed settings are arguments, so that
     no policy can override them.
@@ -239,7 +230,7 @@ def _define_upstream_queues(link: CopyLink, exchange: str) -> list[Item]:
     overtake them.
     """
     return [
-        _define_queue(
+        define_queue(
             link.vhost,
             outbound_queue_name(link.to, exchange),
             {
@@ -250,7 +241,7 @@ def _define_upstream_queues(link: CopyLink, exchange: str) -> list[Item]:
                 "x-dead-letter-routing-key": gap_queue_name(link.to, exchange),
             },
         ),
-        _define_queue(
+        define_queue(
             link.vhost,
             gap_queue_name(link.to, exchange),
             {"x-queue-type": "quorum", "x-max-length": 1, "x-overflow": "drop-head"},
@@ -258,39 +249,19 @@ def _define_upstream_queues(link: CopyLink, exchange: str) -> list[Item]:
     ]
 
 
-def _define_policy(vhost: str, name: str, pattern: str, definition: Item) -> Item:
-    return {
-        "vhost": vhost,
-        "name": name,
-        "pattern": f"^{pattern}$",
-        "apply-to": "queues",
-        "priority": OWN_PRIORITY,
-        "definition": definition,
-    }
-
-
 def _define_upstream_policies(link: CopyLink, stack: LinkContext) -> list[Item]:
-    """Limits the size and age of waiting messages. Beyond them the oldest are dropped, so that publishers are
-    never blocked.
-
-    A gap is reported until the stream would have deleted the message too.
-    """
-    waiting: Item = {
-        "max-length-bytes": int(parse_quantity(link.max_backlog))
-        if link.max_backlog is not None
-        else stack.max_backlog_bytes[link.from_],
-        "overflow": "drop-head",
-    }
-    if link.message_ttl is not None:
-        waiting["message-ttl"] = duration_ms(link.message_ttl)
+    """Limits the backlog. A gap is reported until the stream would have deleted the message too."""
+    waiting = build_backlog_limits(
+        link.max_backlog, link.message_ttl, stack.max_backlog_bytes[link.from_]
+    )
     return [
-        _define_policy(
+        define_queue_policy(
             link.vhost,
             f"warren.tee.{link.to}",
             _name_pattern(outbound_queue_name(link.to, ""), link, stack),
             waiting,
         ),
-        _define_policy(
+        define_queue_policy(
             link.vhost,
             f"warren.holes.{link.to}",
             _name_pattern(gap_queue_name(link.to, ""), link, stack),
@@ -305,7 +276,7 @@ def _define_stream_policy(link: CopyLink, stack: LinkContext) -> Item:
         if link.max_bytes is not None
         else stack.max_stream_bytes[link.to]
     )
-    return _define_policy(
+    return define_queue_policy(
         link.vhost,
         f"warren.copy.{link.from_}",
         _name_pattern(copy_stream_name(link.from_, ""), link, stack),

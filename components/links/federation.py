@@ -19,6 +19,11 @@ from warren.components.link_monitoring import (
 )
 from warren.components.links import heartbeats
 from warren.components.links.contract import DefinitionAdditions, LinkContext, LinkPermission
+from warren.components.links.objects import (
+    build_backlog_limits,
+    define_federation_policy,
+    define_queue_policy,
+)
 from warren.components.settings.models.links import FederationLink
 from warren.components.settings.models.links.transports import UPSTREAM
 from warren.components.settings.models.topology.topology import Topology, topology_in_region
@@ -27,13 +32,8 @@ from warren.components.settings.rabbitmq.names import (
     build_bounded_name_pattern,
     build_name_pattern,
 )
-from warren.components.settings.values import duration_ms, duration_seconds, parse_quantity
-from warren.components.topology.definitions import (
-    BACKLOG_PRIORITY,
-    OWN_PRIORITY,
-    Item,
-    build_names_pattern,
-)
+from warren.components.settings.values import duration_seconds
+from warren.components.topology.definitions import BACKLOG_PRIORITY, Item
 
 _QUEUE_PREFIX = "federation: "
 _QUEUE_ARROW = " -> "
@@ -71,14 +71,7 @@ def build_additions(
         ],
         policies=[
             *(
-                {
-                    "vhost": vhost,
-                    "name": f"warren.federation.{exchange}",
-                    "pattern": build_names_pattern([exchange]),
-                    "apply-to": "exchanges",
-                    "priority": OWN_PRIORITY,
-                    "definition": {"federation-upstream-set": _upstream_set_name(sources)},
-                }
+                define_federation_policy(vhost, exchange, _upstream_set_name(sources))
                 for (vhost, exchange), sources in sorted(
                     _sources_by_exchange(incoming, stack.topology).items()
                 )
@@ -219,30 +212,16 @@ def _build_permission(link: FederationLink, stack: LinkContext) -> LinkPermissio
 
 
 def _define_backlog_policy(link: FederationLink, stack: LinkContext) -> Item:
-    """Limits the size and age of messages that wait for an unreachable region, whatever its link declares.
-
-    The oldest are dropped. With `reject-publish` the loss of a standby would stop the primary: a message that
-    one of its queues rejects is nacked for the publisher (RabbitMQ, "Queue Length Limit").
-    """
-    definition: Item = {
-        "max-length-bytes": int(parse_quantity(link.max_backlog))
-        if link.max_backlog is not None
-        else stack.max_backlog_bytes[link.from_],
-        "overflow": "drop-head",
-        # A disconnected link returns all its unacknowledged messages, and a quorum queue's default limit is
-        # 20.
-        "delivery-limit": -1,
-    }
-    if link.message_ttl is not None:
-        definition["message-ttl"] = duration_ms(link.message_ttl)
-    return {
-        "vhost": link.vhost,
-        "name": f"warren.backlog.{link.to}",
-        "pattern": f"^{_queue_name_pattern(_federated_exchanges(link, stack.topology), link, stack)}$",
-        "apply-to": "queues",
-        "priority": BACKLOG_PRIORITY,
-        "definition": definition,
-    }
+    """Limits the messages that wait for an unreachable region, whatever its link declares."""
+    limits = build_backlog_limits(
+        link.max_backlog, link.message_ttl, stack.max_backlog_bytes[link.from_]
+    )
+    # A disconnected link returns all its unacknowledged messages, and a quorum queue's default limit is 20.
+    limits["delivery-limit"] = -1
+    pattern = _queue_name_pattern(_federated_exchanges(link, stack.topology), link, stack)
+    return define_queue_policy(
+        link.vhost, f"warren.backlog.{link.to}", pattern, limits, BACKLOG_PRIORITY
+    )
 
 
 def _sources_by_exchange(

@@ -10,6 +10,8 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping, Sequence
 
+from warren.components.links.objects import define_federation_policy, define_queue
+from warren.components.links.outbound_queues import define_queue_binding
 from warren.components.settings.models.links.federation import HEARTBEAT_QUEUE
 from warren.components.topology.definitions import (
     BACKLOG_PRIORITY,
@@ -50,31 +52,12 @@ def define_queues(vhosts: Sequence[str]) -> list[Item]:
     """Returns the queue that receives heartbeats. It is replicated, or the loss of its node would look
     like a broken link.
     """
-    return [
-        {
-            "vhost": vhost,
-            "name": QUEUE,
-            "durable": True,
-            "auto_delete": False,
-            "arguments": {"x-queue-type": "quorum"},
-        }
-        for vhost in vhosts
-    ]
+    return [define_queue(vhost, QUEUE, {"x-queue-type": "quorum"}) for vhost in vhosts]
 
 
 def define_bindings(vhosts: Sequence[str]) -> list[Item]:
     """Returns the binding of the heartbeat queue; the link creates the same binding upstream."""
-    return [
-        {
-            "vhost": vhost,
-            "source": EXCHANGE,
-            "destination": QUEUE,
-            "destination_type": "queue",
-            "routing_key": "",
-            "arguments": {},
-        }
-        for vhost in vhosts
-    ]
+    return [define_queue_binding(vhost, EXCHANGE, QUEUE, "", {}) for vhost in vhosts]
 
 
 def define_upstream_sets(sources: Mapping[str, Sequence[str]]) -> list[Item]:
@@ -101,15 +84,7 @@ def define_policies(vhosts: Sequence[str]) -> list[Item]:
         item
         for vhost in vhosts
         for item in (
-            {
-                "vhost": vhost,
-                # All policies of federated exchanges have this prefix, by which the topology Job finds them.
-                "name": f"warren.federation.{EXCHANGE}",
-                "pattern": build_names_pattern([EXCHANGE]),
-                "apply-to": "exchanges",
-                "priority": OWN_PRIORITY,
-                "definition": {"federation-upstream-set": EXCHANGE},
-            },
+            define_federation_policy(vhost, EXCHANGE, EXCHANGE),
             _define_limit_policy(vhost, QUEUE, build_names_pattern([QUEUE])),
         )
     ]

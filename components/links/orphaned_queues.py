@@ -11,8 +11,9 @@ from __future__ import annotations
 import re
 
 from warren.components.links.contract import DefinitionAdditions, LinkContext
+from warren.components.links.objects import define_queue_policy
 from warren.components.settings.models.links.federation import UNFETCHED_POLICY
-from warren.components.topology.definitions import OWN_PRIORITY, Item
+from warren.components.topology.definitions import Item
 
 _TTL_MS = 24 * 60 * 60 * 1000
 """A day, in which you can restore a link that was removed by mistake without losing messages."""
@@ -24,6 +25,7 @@ _OUTBOUND_QUEUES = r"warren\.tee\.[^.]+\.shovel:.+"
 def build_additions(region: str, stack: LinkContext) -> DefinitionAdditions:
     """Returns one policy for each vhost, with a lower priority than those of links (`BACKLOG_PRIORITY`)."""
     clusters = re.escape(stack.cluster_names[region].removesuffix(region))
+    pattern = f"(federation: .+ -> {clusters}[^ ]+|{_OUTBOUND_QUEUES})"
     definition: Item = {
         "max-length-bytes": stack.max_backlog_bytes[region],
         "overflow": "drop-head",
@@ -31,14 +33,7 @@ def build_additions(region: str, stack: LinkContext) -> DefinitionAdditions:
     }
     return DefinitionAdditions(
         policies=[
-            {
-                "vhost": vhost,
-                "name": UNFETCHED_POLICY,
-                "pattern": f"^(federation: .+ -> {clusters}[^ ]+|{_OUTBOUND_QUEUES})$",
-                "apply-to": "queues",
-                "priority": OWN_PRIORITY,
-                "definition": definition,
-            }
+            define_queue_policy(vhost, UNFETCHED_POLICY, pattern, definition)
             for vhost in stack.topology.vhosts
         ]
     )

@@ -15,6 +15,7 @@ import re
 from collections.abc import Iterator
 
 from warren.components.links.contract import DefinitionAdditions, LinkContext, LinkPermission
+from warren.components.links.objects import define_queue
 from warren.components.links.shovel_parameters import (
     DestinationEndpoint,
     SourceEndpoint,
@@ -81,16 +82,11 @@ def _define_queues(region: str, fence: Fence) -> Iterator[Item]:
 def define_latest_only_queue(vhost: str, name: str) -> Item:
     """Returns a queue that keeps one message. It is replicated, or the loss of its node would look like the
     loss of a region."""
-    return {
-        "vhost": vhost,
-        "name": name,
-        "durable": True,
-        "auto_delete": False,
-        "arguments": {
-            "x-queue-type": "quorum",
-            "x-max-length": 1,
-            "x-overflow": "drop-head",
-            # By default it would drop a message after 20 deliveries; here the latest must stay.
-            "x-delivery-limit": -1,
-        },
+    arguments = {
+        "x-queue-type": "quorum",
+        "x-max-length": 1,
+        "x-overflow": "drop-head",
+        # By default it would drop a message after 20 deliveries; here the latest must stay.
+        "x-delivery-limit": -1,
     }
+    return define_queue(vhost, name, arguments)

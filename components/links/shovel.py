@@ -15,6 +15,7 @@ from collections.abc import Sequence
 
 from warren.components.link_monitoring import BacklogQueue, LinkMonitoring, RequiredBinding
 from warren.components.links.contract import DefinitionAdditions, LinkContext, LinkPermission
+from warren.components.links.objects import build_backlog_limits, define_queue, define_queue_policy
 from warren.components.links.outbound_queues import define_outbound_bindings
 from warren.components.links.shovel_parameters import (
     DestinationEndpoint,
@@ -24,7 +25,7 @@ from warren.components.links.shovel_parameters import (
 )
 from warren.components.settings.models.links import ShovelLink
 from warren.components.settings.models.topology.topology import topology_in_region
-from warren.components.settings.values import duration_ms, duration_seconds, parse_quantity
+from warren.components.settings.values import duration_seconds
 from warren.components.topology.definitions import BACKLOG_PRIORITY, Item
 
 
@@ -55,14 +56,12 @@ def build_additions(
             for link in outgoing
         ],
         queues=[
-            {
-                "vhost": link.vhost,
-                "name": outbound_queue_name(link),
-                "durable": True,
-                "auto_delete": False,
+            define_queue(
+                link.vhost,
+                outbound_queue_name(link),
                 # Each reconnect counts as a delivery, and a quorum queue drops messages after 20 by default.
-                "arguments": {"x-queue-type": "quorum", "x-delivery-limit": -1},
-            }
+                {"x-queue-type": "quorum", "x-delivery-limit": -1},
+            )
             for link, _ in copying
         ],
         bindings=[
@@ -131,21 +130,8 @@ def _define_link_shovel(link: ShovelLink, stack: LinkContext) -> Item:
 
 
 def _define_backlog_policy(link: ShovelLink, stack: LinkContext) -> Item:
-    """Limits the size and age of waiting messages. Beyond them the oldest are dropped, so that publishers are
-    never blocked."""
-    definition: Item = {
-        "max-length-bytes": int(parse_quantity(link.max_backlog))
-        if link.max_backlog is not None
-        else stack.max_backlog_bytes[link.from_],
-        "overflow": "drop-head",
-    }
-    if link.message_ttl is not None:
-        definition["message-ttl"] = duration_ms(link.message_ttl)
-    return {
-        "vhost": link.vhost,
-        "name": outbound_queue_name(link),
-        "pattern": f"^{re.escape(outbound_queue_name(link))}$",
-        "apply-to": "queues",
-        "priority": BACKLOG_PRIORITY,
-        "definition": definition,
-    }
+    queue = outbound_queue_name(link)
+    limits = build_backlog_limits(
+        link.max_backlog, link.message_ttl, stack.max_backlog_bytes[link.from_]
+    )
+    return define_queue_policy(link.vhost, queue, re.escape(queue), limits, BACKLOG_PRIORITY)

@@ -5,13 +5,16 @@ from __future__ import annotations
 import json
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any
 
 import pulumi
 from pulumi_aws import eks, iam, s3
 
 from warren.components.backup_names import BACKUP_OBJECT_NAME
-from warren.components.clouds.aws.identity import pod_trust_policy
+from warren.components.clouds.aws.identity import (
+    build_allow_statement,
+    pod_trust_policy,
+    render_policy,
+)
 from warren.components.settings.models.backup import OLD_VERSION_DAYS, PlannedBucket
 
 _LIST = ["s3:GetBucketLocation", "s3:ListBucket"]
@@ -123,10 +126,10 @@ class AwsBackupBucket(pulumi.ComponentResource):
         rights = iam.RolePolicy(
             self._own,
             role=self._role.name,
-            policy=_render_policy(
-                _build_allow_statement(_LIST, buckets),
-                _build_allow_statement(["s3:GetObject"], [f"{arn}/*" for arn in buckets]),
-                _build_allow_statement(
+            policy=render_policy(
+                build_allow_statement(_LIST, buckets),
+                build_allow_statement(["s3:GetObject"], [f"{arn}/*" for arn in buckets]),
+                build_allow_statement(
                     ["s3:AbortMultipartUpload", "s3:DeleteObject", "s3:PutObject"],
                     [f"{self._arn}/*"],
                 ),
@@ -157,15 +160,7 @@ class AwsBackupBucket(pulumi.ComponentResource):
             "Resource": everything,
             "Condition": {"Bool": {"aws:SecureTransport": "false"}},
         }
-        readers = _build_allow_statement([*_LIST, "s3:GetObject"], everything) | {
+        readers = build_allow_statement([*_LIST, "s3:GetObject"], everything) | {
             "Principal": {"AWS": foreign_roles}
         }
-        return _render_policy(without_tls, *([readers] if foreign_roles else []))
-
-
-def _build_allow_statement(actions: Sequence[str], resources: Sequence[str]) -> dict[str, Any]:
-    return {"Effect": "Allow", "Action": actions, "Resource": resources}
-
-
-def _render_policy(*statements: Mapping[str, Any]) -> str:
-    return json.dumps({"Version": "2012-10-17", "Statement": statements})
+        return render_policy(without_tls, *([readers] if foreign_roles else []))

@@ -7,7 +7,7 @@ have no permissions for applications, and pods can't reach the instance metadata
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -147,39 +147,27 @@ def _build_trust_policy(
 
 def secrets_key_policy(key: str) -> str:
     """Allows the control plane to encrypt Kubernetes Secrets with one key."""
-    return _render_policy(
-        [
-            _build_allow_statement(
-                key, ["kms:Encrypt", "kms:Decrypt", "kms:ListGrants", "kms:DescribeKey"]
-            )
-        ]
-    )
+    actions = ["kms:Encrypt", "kms:Decrypt", "kms:ListGrants", "kms:DescribeKey"]
+    return render_policy(build_allow_statement(actions, key))
 
 
 def disk_key_policy(key: str) -> str:
     """Allows the volume driver to create encrypted volumes with one key; grants are for EC2 only."""
-    grants = _build_allow_statement(key, ["kms:CreateGrant", "kms:ListGrants", "kms:RevokeGrant"])
+    grants = build_allow_statement(["kms:CreateGrant", "kms:ListGrants", "kms:RevokeGrant"], key)
     grants["Condition"] = {"Bool": {"kms:GrantIsForAWSResource": "true"}}
-    return _render_policy(
-        [
-            grants,
-            _build_allow_statement(
-                key,
-                [
-                    "kms:Encrypt",
-                    "kms:Decrypt",
-                    "kms:ReEncrypt*",
-                    "kms:GenerateDataKey*",
-                    "kms:DescribeKey",
-                ],
-            ),
-        ]
-    )
+    actions = [
+        "kms:Encrypt",
+        "kms:Decrypt",
+        "kms:ReEncrypt*",
+        "kms:GenerateDataKey*",
+        "kms:DescribeKey",
+    ]
+    return render_policy(grants, build_allow_statement(actions, key))
 
 
-def _build_allow_statement(resource: str, actions: list[str]) -> dict[str, Any]:
+def build_allow_statement(actions: Sequence[str], resource: str | list[str]) -> dict[str, Any]:
     return {"Effect": "Allow", "Action": actions, "Resource": resource}
 
 
-def _render_policy(statements: list[dict[str, Any]]) -> str:
+def render_policy(*statements: Mapping[str, Any]) -> str:
     return json.dumps({"Version": "2012-10-17", "Statement": statements})

@@ -14,6 +14,7 @@ import pulumi
 from pulumi_aws import cloudwatch, ec2, iam
 
 from warren.components.clouds.addresses import plan_zonal_subnets
+from warren.components.clouds.aws.identity import build_allow_statement, render_policy
 
 
 @dataclass(frozen=True)
@@ -217,19 +218,5 @@ def flow_log_trust_policy(account: str) -> dict[str, object]:
 
 def flow_log_policy(group: str) -> str:
     """Returns a policy that allows writing to one log group."""
-    return json.dumps(
-        {
-            "Version": "2012-10-17",
-            "Statement": [
-                {
-                    "Effect": "Allow",
-                    "Action": [
-                        "logs:CreateLogStream",
-                        "logs:PutLogEvents",
-                        "logs:DescribeLogStreams",
-                    ],
-                    "Resource": [group, f"{group}:*"],
-                }
-            ],
-        }
-    )
+    actions = ["logs:CreateLogStream", "logs:PutLogEvents", "logs:DescribeLogStreams"]
+    return render_policy(build_allow_statement(actions, [group, f"{group}:*"]))

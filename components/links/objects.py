@@ -1,0 +1,57 @@
+"""Builds the queues and policies of links, in the format of RabbitMQ's definitions."""
+
+from __future__ import annotations
+
+from warren.components.settings.values import duration_ms, parse_quantity
+from warren.components.topology.definitions import OWN_PRIORITY, Item, build_names_pattern
+
+
+def define_queue(vhost: str, name: str, arguments: Item) -> Item:
+    return {
+        "vhost": vhost,
+        "name": name,
+        "durable": True,
+        "auto_delete": False,
+        "arguments": arguments,
+    }
+
+
+def define_queue_policy(
+    vhost: str, name: str, pattern: str, definition: Item, priority: int = OWN_PRIORITY
+) -> Item:
+    """Returns a policy for the queues whose whole name matches `pattern`."""
+    return {
+        "vhost": vhost,
+        "name": name,
+        "pattern": f"^{pattern}$",
+        "apply-to": "queues",
+        "priority": priority,
+        "definition": definition,
+    }
+
+
+def define_federation_policy(vhost: str, exchange: str, upstream_set: str) -> Item:
+    return {
+        "vhost": vhost,
+        # The topology Job finds the policies of federated exchanges by this prefix.
+        "name": f"warren.federation.{exchange}",
+        "pattern": build_names_pattern([exchange]),
+        "apply-to": "exchanges",
+        "priority": OWN_PRIORITY,
+        "definition": {"federation-upstream-set": upstream_set},
+    }
+
+
+def build_backlog_limits(size: str | None, ttl: str | None, default_bytes: int) -> Item:
+    """Limits the size and age of waiting messages.
+
+    The oldest are dropped. With `reject-publish` the loss of a standby would stop the primary: a message that
+    one of its queues rejects is nacked for the publisher (RabbitMQ, "Queue Length Limit").
+    """
+    limits: Item = {
+        "max-length-bytes": default_bytes if size is None else int(parse_quantity(size)),
+        "overflow": "drop-head",
+    }
+    if ttl is not None:
+        limits["message-ttl"] = duration_ms(ttl)
+    return limits
