@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from typing import Any, Literal, cast
 
 SIGNATURE = "4dabf18193072939515e22adb298388d"
@@ -64,3 +65,16 @@ def mask_secrets(value: Any) -> Any:
     if isinstance(value, list):
         return [mask_secrets(item) for item in cast("list[Any]", value)]
     return value
+
+
+def value_at(value: Any, *path: str) -> Any:
+    """Returns the value at a path of keys; None if there is none."""
+    for key in path:
+        value = value.get(key) if isinstance(value, Mapping) else None
+    return value
+
+
+def mapping_at(value: Any, *path: str) -> Properties:
+    """Returns the mapping at a path of keys; empty if there is none."""
+    found = value_at(value, *path)
+    return found if isinstance(found, dict) else {}

@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from warren.backup import definitions
 from warren.backup.contents import BackupContents, QueueCount
 from warren.backup.replica_delivery import deliver_queue
+from warren.clients.agent import parse_pod_name
 from warren.clients.rabbitmq import Management
 from warren.components.settings.models.links.replication import VHOST
 from warren.errors import WarrenError
@@ -247,7 +248,7 @@ def list_brokers_without_room(management: Management, contents: BackupContents) 
     """Yields the brokers on which the messages would raise an alarm, which blocks all publishers."""
     size = sum(count.bytes for count in contents.counts.values())
     for node in management.get("/api/nodes") if size else ():
-        broker = node["name"].partition("@")[2].partition(".")[0]
+        broker = parse_pod_name(node["name"])
         if node.get("mem_alarm") or node.get("disk_free_alarm"):
             yield (
                 f"Broker {broker} has an alarm, and takes no messages. "

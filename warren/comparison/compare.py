@@ -27,7 +27,7 @@ from warren.comparison.renames import rename_resources
 from warren.comparison.versions import checkout, describe_in_subprocess
 from warren.components.settings.models.clouds import registry
 from warren.plan.differences import PropertyChange
-from warren.plan.policies import Violation, violation_from_json
+from warren.plan.policies import Violation
 from warren.plan.replacement import paths_hidden_from_plan, replacement_paths
 
 SCHEMA = "warren.comparison/3"
@@ -239,7 +239,7 @@ def _link_identity(link: Mapping[str, Any]) -> tuple[str, ...]:
 def _diff_violations(
     base: Sequence[Mapping[str, Any]], head: Sequence[Mapping[str, Any]]
 ) -> ViolationDiff:
-    before, after = ([violation_from_json(item) for item in side] for side in (base, head))
+    before, after = ([Violation(**item) for item in side] for side in (base, head))
     in_base = {_violation_identity(item) for item in before}
     in_head = {_violation_identity(item) for item in after}
     return ViolationDiff(

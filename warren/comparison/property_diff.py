@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from typing import Any, cast
 
 from warren.plan.differences import PropertyChange, diff_mappings
-from warren.values import is_secret, mark_secret, mask_secrets, reveal_secrets
+from warren.values import MASK, is_secret, mask_secrets, reveal_secrets
 
 _NAME_KEYS = ("name", "key", "id")
 
@@ -22,11 +22,7 @@ def diff_properties(old: Any, new: Any, path: str = "") -> list[PropertyChange]:
     if _canonical_json(reveal_secrets(old)) == _canonical_json(reveal_secrets(new)):
         return []
     if is_secret(old) or is_secret(new):
-        return [
-            PropertyChange(
-                path, "change", mask_secrets(mark_secret(old)), mask_secrets(mark_secret(new))
-            )
-        ]
+        return [PropertyChange(path, "change", MASK, MASK)]
     return _diff_content(*_parse_json_pair(old, new), path)
 
 

@@ -15,6 +15,7 @@ from warren.comparison.details import build_sections, format_short_value, name_p
 from warren.comparison.diagram import SYMBOLS, format_place_counts, render_diagram
 from warren.components.settings.models.clouds import registry
 from warren.components.settings.models.links.registry import find_link_kind
+from warren.runtime.listing import join_first
 
 MAX_NAMES = 6
 """Maximum number of resource names in one line."""
@@ -233,9 +234,7 @@ def _names_in_parentheses(names: Sequence[str], quote: str = "") -> str:
 
 
 def _format_names(names: Sequence[str], quote: str = "") -> str:
-    shown = [f"{quote}{name}{quote}" for name in names[:MAX_NAMES]]
-    more = len(names) - len(shown)
-    return ", ".join(shown) + (f" and {more} more" if more > 0 else "")
+    return join_first((f"{quote}{name}{quote}" for name in names), MAX_NAMES)
 
 
 def _region_lines(comparison: Comparison) -> list[str]:

@@ -4,9 +4,8 @@ from __future__ import annotations
 
 import shlex
 import sys
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from pathlib import Path
-from typing import cast
 
 from warren.components.outputs import StackOutputs
 from warren.engines.select import NOT_UP, read_stack_outputs
@@ -16,6 +15,7 @@ from warren.running.outputs import apply_declared_roles, parse_outputs
 from warren.runtime.declared_roles import DeclaredRoles, read_declared_roles
 from warren.runtime.project import Project, read_project
 from warren.runtime.suggestions import suggest_command
+from warren.values import mapping_at, value_at
 
 
 def load_outputs(
@@ -65,13 +65,10 @@ def load_declared_roles(
 
 def _list_contexts(project: Project) -> list[str]:
     """Returns the regions' Kubernetes contexts in the stack file."""
-    regions = project.section("regions")
-    items = cast("Mapping[str, object]", regions) if isinstance(regions, dict) else {}
     return [
         f"{name}: {context}"
-        for name, region in items.items()
-        if isinstance(region, dict)
-        and (context := cast("Mapping[str, object]", region).get("context"))
+        for name, region in mapping_at(project.section("regions")).items()
+        if (context := value_at(region, "context"))
     ]
 
 

@@ -18,14 +18,12 @@ from warren.components.outputs import StackOutputs
 from warren.errors import WarrenError
 from warren.running.queues import index_message_counts
 from warren.running.region import RESERVED_PREFIXES, LiveRegion, list_queues, open_cluster
+from warren.runtime.listing import join_first
 from warren.runtime.project import Project
 from warren.runtime.suggestions import suggest_command
 
 MEMBERS = "/api/queues?disable_stats=true"
 """Has the nodes with a member of each queue."""
-
-SHOWN = 5
-"""Queues that an error lists; the rest are counted."""
 
 
 def list_removed_regions(outputs: StackOutputs[str], project: Project) -> list[str]:
@@ -61,7 +59,7 @@ def refuse_region_loss(
         if held:
             raise WarrenError(
                 f"{region} was removed from the stack file, and `up` would delete it with the messages "
-                f"in its queues: {_join_first(held)}. Nothing was changed.",
+                f"in its queues: {join_first(held)}. Nothing was changed.",
                 "Consume or move the messages first. To delete them, run "
                 f"{suggest_command(f'warren up --stack {stack} --delete-messages-of {region}')}.",
             )
@@ -74,7 +72,7 @@ def describe_held_messages(outputs: StackOutputs[str], directory: Path) -> Itera
             outputs, region, directory, _list_nonempty_queues, "messages in its queues are unknown"
         )
         if held:
-            yield f"{region}: {_join_first(held)}"
+            yield f"{region}: {join_first(held)}"
 
 
 def find_scale_downs(
@@ -126,7 +124,7 @@ def refuse_scale_down(
             )
             raise WarrenError(
                 f"`up` would scale {region} down to {stays} brokers, but queues need the removed ones: "
-                f"{_join_first(lost)}. Nothing was changed.",
+                f"{join_first(lost)}. Nothing was changed.",
                 f"{move} Consume the messages of classic queues there. To lose these messages, run "
                 f"{suggest_command(f'warren up --stack {stack} --delete-messages-of {region}')}.",
             )
@@ -170,11 +168,6 @@ def _parse_ordinal(node: str) -> int:
     are last."""
     found = re.match(r"[^@]+@[^.]*-(\d+)\.", node)
     return int(found[1]) if found else sys.maxsize
-
-
-def _join_first(found: Collection[str]) -> str:
-    more = f" and {len(found) - SHOWN} more" if len(found) > SHOWN else ""
-    return f"{', '.join([*found][:SHOWN])}{more}"
 
 
 def _list_nonempty_queues(management: Management) -> Iterator[str]:

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
+from warren.clients.agent import parse_pod_name
 from warren.components.settings.models.region import AMQPS_PORT
 from warren.health.findings import Check, Finding
+from warren.runtime.listing import join_first
 from warren.runtime.suggestions import suggest_command
 
 NOT_READY = "troubleshooting#a-broker-is-not-ready"
-NAMED = 5
-"""Queues or vhosts that a finding names."""
 
 _ALARMS = {
     "memory": Check(
@@ -124,8 +124,7 @@ def _describe_answer(answer: Mapping[str, Any]) -> str:
         if item.get("certfile_expires_on")
     }
     names = sorted(map(str, [*queues, *dates, *(answer.get("virtual-hosts") or ())]))
-    more = f" and {len(names) - NAMED} more" if len(names) > NAMED else ""
-    return f": {', '.join(names[:NAMED])}{more}" if names else ""
+    return f": {join_first(names)}" if names else ""
 
 
 def check_membership(
@@ -133,12 +132,8 @@ def check_membership(
 ) -> Iterator[Finding]:
     """Yields a finding if a broker's `/api/nodes` has a member that is down, or lacks one of the broker
     `pods`."""
-    running = {_pod_of_node(node["name"]): node.get("running") for node in nodes}
+    running = {parse_pod_name(node["name"]): node.get("running") for node in nodes}
     missing = {name for name in (*running, *pods) if not running.get(name)}
-    missing |= {_pod_of_node(name) for node in nodes for name in node.get("partitions") or ()}
+    missing |= {parse_pod_name(name) for node in nodes for name in node.get("partitions") or ()}
     if others := sorted(missing - {pod}):
         yield Finding(_APART, pod, f"not connected to {', '.join(others)}")
-
-
-def _pod_of_node(node: str) -> str:
-    return node.partition("@")[2].partition(".")[0]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from warren.importing.kubernetes_fields import mapping_at
+from warren.values import mapping_at
 
 Item = dict[str, Any]
 

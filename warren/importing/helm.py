@@ -8,13 +8,13 @@ from typing import Any
 
 from warren.importing import cloudpirates, configuration, ingress, kubernetes_fields, scheduling
 from warren.importing.definitions import SECTIONS
-from warren.importing.kubernetes_fields import mapping_at
 from warren.importing.manifests import Manifests
 from warren.importing.notes import Notes
 from warren.importing.placeholders import PLACEHOLDER_REASON, drop_placeholders
 from warren.importing.releases import Release, is_unknown_chart, merge_values
 from warren.importing.source import ImportSource
 from warren.importing.templates import render_configuration, render_values
+from warren.values import mapping_at
 
 Item = dict[str, Any]
 

@@ -10,6 +10,7 @@ from warren.components.settings.validation.credentials import is_credential
 from warren.importing.notes import Notes
 from warren.importing.placeholders import is_placeholder
 from warren.importing.scraping import drop_unserved_targets
+from warren.values import mapping_at
 
 Item = dict[str, Any]
 
@@ -98,13 +99,6 @@ def note_unconverted_keys(values: Item, reasons: dict[str, str], path: str, note
         if value in (None, {}, [], "", False, {"enabled": False}) or reasons.get(key) == "":
             continue
         notes.add_omission(f"{path}{key}", reasons.get(key, UNKNOWN_KEY_REASON))
-
-
-def mapping_at(value: Any, *path: str) -> Item:
-    """Returns the mapping at a path; empty if there is none."""
-    for key in path:
-        value = value.get(key) if isinstance(value, dict) else None
-    return value if isinstance(value, dict) else {}
 
 
 def add_pod_entries(key: str, values: Any, path: str, broker: Item, notes: Notes) -> None:

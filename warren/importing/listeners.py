@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 import re
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from warren.components.settings.models.broker.service import OWN_PORTS
 from warren.components.settings.rabbitmq.plugins import MQTT, STOMP, STREAM, WEB_MQTT, WEB_STOMP
 from warren.importing.notes import Notes
 from warren.importing.source import ImportSource
-
-Item = dict[str, Any]
 
 
 class _Listener(NamedTuple):

@@ -6,9 +6,9 @@ import base64
 from collections.abc import Iterable
 from typing import Any
 
-from warren.importing.kubernetes_fields import mapping_at
 from warren.importing.notes import Notes
 from warren.importing.placeholders import is_placeholder
+from warren.values import mapping_at
 
 Item = dict[str, Any]
 

@@ -8,12 +8,12 @@ from collections.abc import Sequence
 from typing import Any
 
 from warren.importing.configuration import DEFINITIONS_PATH_KEYS
-from warren.importing.kubernetes_fields import mapping_at
 from warren.importing.manifests import Manifests
 from warren.importing.notes import Notes
 from warren.importing.placeholders import is_placeholder
 from warren.importing.source import ImportSource
 from warren.importing.users import parse_tags
+from warren.values import mapping_at
 
 Item = dict[str, Any]
 

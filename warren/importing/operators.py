@@ -7,12 +7,12 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from warren.importing import configuration, kubernetes_fields, scheduling
-from warren.importing.kubernetes_fields import mapping_at
 from warren.importing.manifests import Manifests
 from warren.importing.notes import Notes
 from warren.importing.operator_users import read_username
 from warren.importing.placeholders import drop_placeholders
 from warren.importing.source import ImportSource
+from warren.values import mapping_at
 
 Item = dict[str, Any]
 

@@ -12,9 +12,9 @@ from dataclasses import dataclass
 from functools import reduce
 from typing import Any
 
-from warren.importing.kubernetes_fields import mapping_at
 from warren.importing.manifests import Manifests, is_manifest
 from warren.importing.notes import Notes
+from warren.values import mapping_at
 
 Item = dict[str, Any]
 

@@ -6,8 +6,8 @@ from collections.abc import Collection
 from typing import Any
 
 from warren.components.settings.models.broker.placement import HOST, PREFERRED, REQUIRED
-from warren.importing.kubernetes_fields import mapping_at
 from warren.importing.notes import Notes
+from warren.values import mapping_at
 
 Item = dict[str, Any]
 

@@ -6,7 +6,7 @@ import contextlib
 from collections.abc import Generator, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
-from typing import Any, cast
+from typing import Any
 
 import yaml
 
@@ -29,6 +29,7 @@ from warren.runtime.procedure import Procedure, Step
 from warren.runtime.progress import Progress
 from warren.runtime.project import Project, read_project
 from warren.runtime.stack_edit import Edits, Key, apply_edits
+from warren.values import value_at
 
 
 def broker_key(region: str, name: str) -> Key:
@@ -64,10 +65,7 @@ class MaintainedStack:
 
     def read_value(self, key: Key) -> Any:
         """Returns what the stack file itself has at a path; None if it has nothing there."""
-        value: Any = yaml.safe_load(self.read_text())
-        for name in ("config", f"warren:{key[0]}", *key[1:]):
-            value = cast("dict[str, Any]", value).get(name) if isinstance(value, dict) else None
-        return value
+        return value_at(yaml.safe_load(self.read_text()), "config", f"warren:{key[0]}", *key[1:])
 
     def read_project(self) -> Project:
         return read_project(self.directory, self.name)

@@ -9,8 +9,9 @@ from warren.errors import WarrenError
 from warren.migration import links
 from warren.migration.clusters import MigrationClusters, OldClusterError
 from warren.migration.state import FINISHED_PARAMETER, MigrationState, fetch_migration_state
-from warren.migration.text import join_first_names, warn_of_delays
+from warren.migration.text import warn_of_delays
 from warren.running.region import api_path, set_parameter
+from warren.runtime.listing import join_first
 from warren.runtime.polling import poll
 from warren.runtime.procedure import Step
 from warren.runtime.progress import Progress
@@ -40,8 +41,7 @@ def plan_start(clusters: MigrationClusters, state: MigrationState, progress: Pro
         _wait_for_links(clusters, progress)
 
     queues = (
-        join_first_names([queue for queue in state.queues if queue.kind == "federated"])
-        or "no queue"
+        join_first([queue for queue in state.queues if queue.kind == "federated"]) or "no queue"
     )
     return Step(
         f"let consumers in {state.primary} take messages from {state.old}, with the queue's name as their "
@@ -70,7 +70,7 @@ def plan_drain(
 
     description = (
         f"move messages from {state.old} to {state.primary}, now and as they come: "
-        f"{join_first_names(queues)}"
+        f"{join_first(queues)}"
     )
     return Step(description, run) if queues else None
 
@@ -96,7 +96,7 @@ def plan_move_back(clusters: MigrationClusters, state: MigrationState, progress:
 
     return Step(
         f"stop taking messages from {state.old}, and move those that no consumer in {state.primary} takes "
-        f"back there, now and as they come: {join_first_names(queues)}",
+        f"back there, now and as they come: {join_first(queues)}",
         run,
     )
 
@@ -156,7 +156,7 @@ def _refuse_while_in_use(now: MigrationState, before: MigrationState) -> None:
         reasons = ["messages are published to it"]
     if reasons:
         raise WarrenError(
-            f"{now.old} is still in use: {join_first_names(reasons)}.",
+            f"{now.old} is still in use: {join_first(reasons)}.",
             f"Nothing was changed. `{suggest_command('warren migrate')}` says what to do next.",
         )
 
@@ -197,7 +197,7 @@ def _wait_for_links(clusters: MigrationClusters, progress: Progress) -> None:
         waiting = [queue for queue in fetch_migration_state(clusters).queues if queue.fault]
         if not waiting:
             return
-        line = f"waiting for the links of {join_first_names(waiting)} ({waiting[0].fault})"
+        line = f"waiting for the links of {join_first(waiting)} ({waiting[0].fault})"
         if line not in said:
             said.add(line)
             progress(line)

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 
 from warren.migration.state import MigratingQueue, MigrationState, QueueCounts
+from warren.runtime.listing import join_first
 from warren.runtime.suggestions import suggest_command
 from warren.status.parameters import WRONG_HOST
 
-_NAMED = 5
 _ROWS = 30
 
 _KINDS = {
@@ -18,12 +18,6 @@ _KINDS = {
     "publishers together",
     "missing": "Not in {primary}; declare them in the stack file, or empty them in {old}",
 }
-
-
-def join_first_names(items: Sequence[object]) -> str:
-    """Joins the first items with commas, and says how many more there are."""
-    more = len(items) - _NAMED
-    return ", ".join(map(str, items[:_NAMED])) + (f" and {more} more" if more > 0 else "")
 
 
 def format_migration(state: MigrationState) -> str:
@@ -67,10 +61,10 @@ def _describe_carrier(queue: MigratingQueue) -> str:
 def list_migration_notes(state: MigrationState) -> Iterator[str]:
     """Yields who still uses the old cluster, and what does not move by itself."""
     clients = [f"{client} ({count})" for client, count in state.clients.items()]
-    yield f"Connected to {state.old}: {join_first_names(clients) or 'no application'}"
+    yield f"Connected to {state.old}: {join_first(clients) or 'no application'}"
     for kind, sentence in _KINDS.items():
         if queues := [queue for queue in state.queues if queue.kind == kind and not queue.link]:
-            yield f"{sentence.format(old=state.old, primary=state.primary)}: {join_first_names(queues)}"
+            yield f"{sentence.format(old=state.old, primary=state.primary)}: {join_first(queues)}"
     if state.delayed:
         yield warn_of_delays(state)
     if any(WRONG_HOST in queue.fault for queue in state.queues):
@@ -81,7 +75,7 @@ def list_migration_notes(state: MigrationState) -> Iterator[str]:
     if state.other_vhosts:
         yield (
             f"Vhosts that stay in {state.old}, since the stack lacks them: "
-            f"{join_first_names(state.other_vhosts)}"
+            f"{join_first(state.other_vhosts)}"
         )
 
 
@@ -89,7 +83,7 @@ def warn_of_delays(state: MigrationState) -> str:
     """Says that delayed messages can't be counted."""
     return (
         f"Delayed messages on the other brokers of {state.old} can't be seen; finish only when the longest "
-        f"delay has passed since the last publish to: {join_first_names(list(state.delayed))}"
+        f"delay has passed since the last publish to: {join_first(list(state.delayed))}"
     )
 
 
@@ -107,7 +101,7 @@ def advise_next_step(state: MigrationState, command: str) -> str:
         (state.phase == "stopped", f"to let consumers move: {command} start"),
         (
             state.phase == "finished" and needed,
-            f"{old} is in use again ({join_first_names(needed)}): {command} start",
+            f"{old} is in use again ({join_first(needed)}): {command} start",
         ),
         (
             state.phase == "finished",
@@ -120,11 +114,11 @@ def advise_next_step(state: MigrationState, command: str) -> str:
         ),
         (
             starved,
-            f"the consumers of {join_first_names(starved)} in {new} get nothing from {old}: {command} drain",
+            f"the consumers of {join_first(starved)} in {new} get nothing from {old}: {command} drain",
         ),
-        (consumed, f"point the consumers of {join_first_names(consumed)} at {new}"),
+        (consumed, f"point the consumers of {join_first(consumed)} at {new}"),
         (state.clients, f"point the publishers at {new}"),
-        (undrained, f"nobody consumes {join_first_names(undrained)}: {command} drain"),
-        (needed, f"wait, or empty what can't move: {join_first_names(needed)}"),
+        (undrained, f"nobody consumes {join_first(undrained)}: {command} drain"),
+        (needed, f"wait, or empty what can't move: {join_first(needed)}"),
     ]
     return next((text for applies, text in advice if applies), f"{command} finish")

@@ -9,7 +9,8 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-_SHOWN = 5
+from warren.clients.agent import parse_pod_name
+from warren.runtime.listing import join_first
 
 
 def broker_names(count: int) -> list[str]:
@@ -17,9 +18,7 @@ def broker_names(count: int) -> list[str]:
 
 
 def join_first_reasons(items: Sequence[object]) -> str:
-    """Joins the first items with semicolons, and says how many more there are."""
-    more = f" and {len(items) - _SHOWN} more" if len(items) > _SHOWN else ""
-    return "; ".join(map(str, items[:_SHOWN])) + more
+    return join_first(items, separator="; ")
 
 
 @dataclass(frozen=True)
@@ -68,7 +67,7 @@ class ClusterState:
         """Parses the answer of `survey.eval`."""
         return cls(
             _pod_names(answer["members"]),
-            {_pod_name(node): version for node, version in answer["running"].items()},
+            {parse_pod_name(node): version for node, version in answer["running"].items()},
             [
                 QueueMembership(
                     **item | {key: _pod_names(item[key]) for key in ("members", "synced")}
@@ -76,7 +75,7 @@ class ClusterState:
                 for item in answer["queues"]
             ],
             _pod_names(answer["drained"]),
-            [(_pod_name(node), resource) for node, resource in answer["alarms"]],
+            [(parse_pod_name(node), resource) for node, resource in answer["alarms"]],
             answer["disabled_flags"],
         )
 
@@ -121,9 +120,5 @@ class ClusterState:
                 yield f"{queue} has no quorum ({len(queue.synced)} of {len(queue.members)} members)"
 
 
-def _pod_name(node: str) -> str:
-    return node.partition("@")[2].partition(".")[0]
-
-
 def _pod_names(nodes: Sequence[str]) -> frozenset[str]:
-    return frozenset(map(_pod_name, nodes))
+    return frozenset(map(parse_pod_name, nodes))

@@ -6,7 +6,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Literal, cast
 
-from warren.values import is_secret, mark_secret, mask_secrets, reveal_secrets
+from warren.values import MASK, is_secret, mask_secrets, reveal_secrets
 
 
 @dataclass(frozen=True)
@@ -28,11 +28,7 @@ def diff(old: Any, new: Any, path: str = "") -> list[PropertyChange]:
     if is_secret(old) or is_secret(new):
         if reveal_secrets(old) == reveal_secrets(new):
             return []
-        return [
-            PropertyChange(
-                path, "change", mask_secrets(mark_secret(old)), mask_secrets(mark_secret(new))
-            )
-        ]
+        return [PropertyChange(path, "change", MASK, MASK)]
     if isinstance(old, dict) and isinstance(new, dict):
         return diff_mappings(cast("dict[str, Any]", old), cast("dict[str, Any]", new), path, diff)
     if isinstance(old, list) and isinstance(new, list):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import asdict, dataclass
 from typing import Any, Literal
 
@@ -10,6 +10,7 @@ from warren import policies
 from warren.plan import arguments
 from warren.plan.model import Plan, Step
 from warren.policies import find_violations, resource_from_registration, secrets
+from warren.runtime.listing import join_first
 from warren.runtime.project import Project
 
 MAX_NAMES = 6
@@ -142,9 +143,7 @@ def _format_rule(rule: str) -> str:
 
 
 def _format_names(names: Sequence[str]) -> str:
-    unique = list(dict.fromkeys(names))
-    more = len(unique) - MAX_NAMES
-    return ", ".join(unique[:MAX_NAMES]) + (f" and {more} more" if more > 0 else "")
+    return join_first(dict.fromkeys(names), MAX_NAMES)
 
 
 def summarize_violations(violations: Sequence[Violation], resources: int) -> str:
@@ -153,7 +152,3 @@ def summarize_violations(violations: Sequence[Violation], resources: int) -> str
         return f"nothing is violated in {resources} resources"
     mandatory = sum(item.level == "mandatory" for item in violations)
     return f"{mandatory} mandatory, {len(violations) - mandatory} advisory in {resources} resources"
-
-
-def violation_from_json(item: Mapping[str, Any]) -> Violation:
-    return Violation(**item)

@@ -11,6 +11,7 @@ from typing import Any, cast
 from warren.errors import WarrenError
 from warren.runtime.project import BACKUP, EXTERNAL, LOGIN, OWN, PASSWORD, RECEIVER, Project
 from warren.runtime.release_modules import import_settings_module
+from warren.values import mapping_at, value_at
 
 UNKNOWN = "given when the stack is brought up"
 """Placeholder for a password in a plan."""
@@ -110,16 +111,9 @@ def _user_names(user: str) -> tuple[str, str]:
 
 def _list_users(project: Project, password: str) -> list[str]:
     """Returns the users with this value of `password`."""
-    topology: Any = project.section("topology")
-    users: Any = (
-        cast("dict[str, Any]", topology).get("users") if isinstance(topology, dict) else None
-    )
-    if not isinstance(users, dict):
-        return []
+    users = mapping_at(project.section("topology"), "users")
     return sorted(
-        str(name)
-        for name, user in cast("dict[Any, Any]", users).items()
-        if isinstance(user, dict) and cast("dict[Any, Any]", user).get("password") == password
+        str(name) for name, user in users.items() if value_at(user, "password") == password
     )
 
 
@@ -139,19 +133,13 @@ def _list_receivers(project: Project) -> list[str]:
 
 def _list_login_keys(project: Project) -> list[str]:
     """Returns the keys of rabbitmq.conf that brokers' logins have among the stack's secrets."""
-    regions: Any = project.section("regions")
-    of_regions = cast("dict[Any, Any]", regions).values() if isinstance(regions, dict) else ()
-    brokers = [project.section("broker"), *(_get_child(region, "broker") for region in of_regions)]
-    listed = [_get_child(_get_child(broker, "authentication"), "secrets") for broker in brokers]
+    regions = mapping_at(project.section("regions")).values()
+    brokers = [project.section("broker"), *(value_at(region, "broker") for region in regions)]
+    listed = [value_at(broker, "authentication", "secrets") for broker in brokers]
     return sorted(
         {str(key) for keys in listed if isinstance(keys, list) for key in cast("list[Any]", keys)}
     )
 
 
 def _list_external_clusters(project: Project) -> list[str]:
-    found: Any = project.section("external")
-    return sorted(map(str, cast("dict[Any, Any]", found))) if isinstance(found, dict) else []
-
-
-def _get_child(value: Any, key: str) -> Any:
-    return cast("dict[Any, Any]", value).get(key) if isinstance(value, dict) else None
+    return sorted(map(str, mapping_at(project.section("external"))))

@@ -9,6 +9,7 @@ from typing import Any, cast
 
 from warren.comparison.consequences.model import Consequence, ResourceChange
 from warren.components.settings.validation.open_ranges import is_public as ranges_of_everybody
+from warren.values import value_at
 
 RangeReader = Callable[[Mapping[str, Any]], "Iterable[Any] | None"]
 """Returns the source ranges in a resource's inputs; None if it has none, and so is open to the world."""
@@ -62,16 +63,11 @@ def _has_public_range(values: list[str] | None) -> bool:
     return ranges_of_everybody(networks)
 
 
-def ranges_at(path: str, key: str = "") -> RangeReader:
-    """Returns a function that reads the ranges at a dotted path, or at `key` of each entry there."""
+def ranges_at(path: str) -> RangeReader:
+    """Returns a function that reads the ranges at a dotted path."""
 
     def read_ranges(inputs: Mapping[str, Any]) -> list[Any] | None:
-        value: Any = inputs
-        for part in path.split("."):
-            value = cast("dict[str, Any]", value).get(part) if isinstance(value, dict) else None
-        if not isinstance(value, list):
-            return None
-        items = cast("list[Any]", value)
-        return [item.get(key) if key and isinstance(item, dict) else item for item in items]
+        value = value_at(inputs, *path.split("."))
+        return cast("list[Any]", value) if isinstance(value, list) else None
 
     return read_ranges

@@ -12,6 +12,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any, cast
 
 from warren.clients.kubernetes import FIELD_MANAGER
+from warren.values import value_at
 
 
 def keep_ignored_fields(
@@ -27,7 +28,7 @@ def keep_ignored_fields(
     wanted = copy.deepcopy(dict(body))
     for path in ignored:
         keys = path.split(".")
-        live_value = _value_at(live, keys)
+        live_value = value_at(live, *keys)
         if live_value is not None:
             _parent_mapping(wanted, keys)[keys[-1]] = live_value
     return wanted
@@ -49,17 +50,9 @@ def _has_other_manager(live: Mapping[str, Any], keys: Sequence[str]) -> bool:
     entries = cast("list[dict[str, Any]]", live["metadata"].get("managedFields") or [])
     fields = [f"f:{key}" for key in keys]
     return any(
-        item.get("manager") != FIELD_MANAGER and _value_at(item.get("fieldsV1"), fields) is not None
+        item.get("manager") != FIELD_MANAGER and value_at(item, "fieldsV1", *fields) is not None
         for item in entries
     )
-
-
-def _value_at(value: object, keys: Sequence[str]) -> object:
-    for key in keys:
-        if not isinstance(value, Mapping):
-            return None
-        value = cast("Mapping[str, object]", value).get(key)
-    return value
 
 
 def _parent_mapping(value: dict[str, Any], keys: Sequence[str]) -> dict[str, Any]:

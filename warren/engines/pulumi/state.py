@@ -25,6 +25,7 @@ import yaml
 from warren.components.engine_protocol import CHECKED_LOSSES, LIVE_ROLE
 from warren.runtime.project import Project
 from warren.runtime.suggestions import suggest_command
+from warren.values import value_at
 
 PASSPHRASE = "PULUMI_CONFIG_PASSPHRASE"  # noqa: S105 - a variable's name
 PASSPHRASE_FILE = "PULUMI_CONFIG_PASSPHRASE_FILE"  # noqa: S105 - a variable's name
@@ -232,8 +233,7 @@ def _read_yaml_mapping(file: Path) -> dict[str, Any]:
 def virtual_environment(project: Project) -> Path | None:
     """The virtual environment in which pulumi runs the program; None for any python on PATH."""
     runtime = _read_yaml_mapping(project.directory / "Pulumi.yaml").get("runtime")
-    options = cast("dict[str, Any]", runtime).get("options") if isinstance(runtime, dict) else None
-    name = cast("dict[str, Any]", options or {}).get("virtualenv")
+    name = value_at(runtime, "options", "virtualenv")
     return project.directory / str(name) if name else None
 
 
