@@ -6,7 +6,8 @@
 turn(Before, Taken) ->
     Answer = fun([['rabbit@a'], ets, select,
                   [exchange_metrics,
-                   [{{{resource, <<"shop">>, exchange, <<"orders">>}, '$1', '_', '_', '_', '_'}, [], ['$1']}]], _]) ->
+                   [{{{resource, <<"shop">>, exchange, <<"orders">>}, '$1', '_', '_', '_', '_'},
+                     [], ['$1']}]], _]) ->
                      [case Taken of gone -> {error, {erpc, noconnection}}; _ -> {ok, Taken} end]
              end,
     Broker = warren_agent_fake:broker(#{{erpc, multicall} => Answer}),
