@@ -7,6 +7,7 @@ from types import SimpleNamespace
 import pika
 import pytest
 
+from tests.brokers.cluster import make_bodies
 from tests.brokers.ledger import Ledger
 from tests.brokers.oracle.amqp10 import consume_amqp10
 from tests.brokers.oracle.publishers import PUBLISHERS
@@ -67,6 +68,24 @@ def test_the_standby_has_a_new_queues_first_message_when_any_protocol_confirms_i
         declare_subscriber(pair.primary, protocol)
         assert is_accepted(pair.primary, protocol)
         assert (protocol, pair.standby.replica(pair.primary)["messages"]) == (protocol, count)
+
+
+@pytest.mark.parametrize("strategy", ["at-most-once", "at-least-once"])
+def test_a_message_that_dies_at_once_is_confirmed_only_when_the_standby_has_it(pair, strategy):
+    """The dead letter waits behind a backlog on a slow link."""
+    pair.synchronize()
+    pair.primary.declare("dead")
+    dying = {"dead_letter_exchange": "", "dead_letter_routing_key": "dead", "message_ttl": 0}
+    pair.primary.declare(
+        "sync.dying", dead_letter_strategy=strategy, overflow="reject-publish", **dying
+    )
+    pair.links[pair.primary, pair.standby].rate = 2 * 2**20
+    pair.primary.publish("dead", make_bodies("backlog", 100, 2**17))
+    pair.primary.publish("sync.dying", [b"payment"])
+    pair.fail_over()
+    wait_until(lambda: b"payment" in pair.primary.consume("dead"))
+    pair.heal()
+    pair.wait_until_handed_over(pair.standby)
 
 
 def test_without_a_standby_every_protocol_is_refused_and_other_queues_are_not(pair):

@@ -71,7 +71,7 @@ def destroy_region(voters, region) -> None:
 def test_no_confirmed_message_is_lost_with_the_primarys_disks(voters, run):
     """The other queue shows that the test can fail."""
     primary, standby = voters.sides()
-    print(voters.attempt("status").stdout)
+    assert f"a failover to {standby} loses nothing" in voters.attempt("status").stdout
     payments, other = (
         start_ledger(voters, primary, f"{one}{run}") for one in ("payments", "other")
     )
@@ -90,7 +90,7 @@ def test_no_confirmed_message_is_lost_with_the_primarys_disks(voters, run):
     lost = count_missing(voters, standby, f"other{run}", other)
     print(f"0 of {len(payments.confirmed)} lost; asynchronous: {lost} of {len(other.confirmed)}")
     assert lost > 0
-    assert voters.promotions()[-1]["synchronous"] is True
+    assert "; synchronous queues lost nothing" in json.dumps(voters.promotions())
     wait_for_state(voters, standby, "alone")
 
 
@@ -100,7 +100,9 @@ def test_a_standby_that_the_primary_has_given_up_is_not_elected(voters):
     wait_for_state(voters, primary, "alone")
     with contextlib.closing(start_ledger(voters, primary, "payments.alone", window=1)) as ledger:
         ledger.wait_for_more(10)
-    assert "dr.synchronous" in json.dumps(voters.status_now())
+    status = voters.status_now()
+    assert status["synchronous"]["state"] == "alone"
+    assert status["verdict"] != "healthy"
     voters.faults.cut(primary)
     poll_until(
         lambda: (voters.report(standby).get("automatic") or {}).get("obstacle") == "unsynchronized",

@@ -72,6 +72,7 @@ def loaded(script: str, argument: str) -> list[str]:
 def heavy(modules: list[str]) -> list[str]:
     """Modules that have no business in a command that only looks."""
     small = (
+        "converted_arguments",
         "designs",
         "engine_protocol",
         "client",

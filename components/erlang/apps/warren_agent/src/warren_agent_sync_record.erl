@@ -54,10 +54,11 @@ note_inheritance(Ballot, _) -> Ballot.
 -spec is_conclusive([binary()], sync_record(), ballot(), view()) -> boolean().
 is_conclusive(Regions, #{primary := Primary, without_standby := Choice}, #{armed := Armed},
               #{members := Members} = View) ->
-    lists:member(Primary, Regions)
-        orelse Armed andalso is_map(maps:get(automatic, View))
-        andalso warren_agent_lease:is_majority(Regions, View)
-        orelse Choice =:= <<"refuse">> andalso Members -- [Primary | Regions] =:= [].
+    lists:member(Primary, Regions) orelse
+        case Armed andalso is_map(maps:get(automatic, View)) of
+            true -> warren_agent_lease:is_majority(Regions, View);
+            false -> Choice =:= <<"refuse">> andalso Members -- [Primary | Regions] =:= []
+        end.
 
 %% A candidate that has not won never counts a vote that it has withdrawn.
 -spec withdraw_vote(ballot(), IsStanding :: boolean(), view()) -> ballot().

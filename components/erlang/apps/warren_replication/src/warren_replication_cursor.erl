@@ -24,11 +24,13 @@
 
 %% spans: by bucket, the listed indexes that no other live message has; one range if there is one priority.
 %% trimmed: a stream's first offset. marked: the dead letters that the receiver knows as such.
+%% died: a moment after `deaths` was last found changed.
 -record(cursor, {sent :: index(), stamp :: stamp(), applied :: index(), term = none :: term(),
                  listed = 0 :: index(), newest = 0 :: index(), unlisted = 0 :: non_neg_integer(),
                  backlog = [] :: [] | read(), edges = #{} :: map(), trimmed = 0 :: index(),
                  spans = #{} :: #{warren_replication_fifo:bucket() => queue:queue({index(), index()})},
-                 loose = [] :: [dated()], dead = #{} :: map(), marked = #{} :: map()}).
+                 loose = [] :: [dated()], dead = #{} :: map(), marked = #{} :: map(),
+                 deaths = none :: term(), died :: time()}).
 -opaque cursor() :: #cursor{}.
 
 %% Bytes that a message takes beyond the size that its queue knows.
@@ -39,7 +41,8 @@
 -define(SHARE, 65_536).
 
 -spec new(index(), stamp()) -> cursor().
-new(Sent, Stamp) -> #cursor{sent = Sent, stamp = Stamp, applied = Sent}.
+new(Sent, Stamp) ->
+    #cursor{sent = Sent, stamp = Stamp, applied = Sent, died = warren_replication_progress:long_ago()}.
 
 %% Returns the next question for the queue. It asks for a page only when the last one is sent, and until
 %% then for the number of new messages.
@@ -61,7 +64,12 @@ observe(#{applied := Applied, term := Term} = Observation, Since, #cursor{sent =
                    end,
     {[{Time, Held}
       || {Time, Ranges} <- Gone, {[_ | _] = Held, _} <- [warren_replication_ranges:split(Sent, Ranges)]],
-     Next#cursor{applied = Applied, term = Term}}.
+     note_deaths(Observation, Next#cursor{applied = Applied, term = Term})}.
+
+-spec note_deaths(observation(), cursor()) -> cursor().
+note_deaths(#{deaths := Deaths, time := Time}, #cursor{deaths = Known} = Cursor) when Deaths =/= Known ->
+    Cursor#cursor{deaths = Deaths, died = warren_replication_progress:add_settling(Time)};
+note_deaths(_, Cursor) -> Cursor.
 
 -spec observe_stream({index(), index()}, time(), cursor()) -> {[dated()], cursor()}.
 observe_stream({First, Last}, Since, #cursor{sent = Sent, trimmed = Trimmed} = Cursor) ->
@@ -184,12 +192,11 @@ take_marks(#cursor{sent = Sent, dead = Dead, marked = Marked} = Cursor) ->
 find_position(#cursor{backlog = [], listed = Listed, newest = Newest}) when Listed >= Newest -> caught_up;
 find_position(#cursor{sent = Sent, listed = Listed, newest = Newest}) -> {min(Sent, Listed), Newest}.
 
-%% Returns the index of the log up to which each message is sent or has left the queue.
--spec find_sent(cursor()) -> index().
-find_sent(#cursor{applied = Applied} = Cursor) ->
+-spec find_sent(cursor()) -> warren_replication_demands:sent().
+find_sent(#cursor{applied = Applied, died = Died} = Cursor) ->
     case find_position(Cursor) of
-        caught_up -> Applied;
-        {Sent, _} -> Sent
+        caught_up -> {Applied, Died};
+        {Sent, _} -> {Sent, Died}
     end.
 
 -spec needs_page(cursor()) -> boolean().

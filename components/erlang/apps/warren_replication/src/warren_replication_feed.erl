@@ -60,12 +60,11 @@ stop(#feed{watchers = Watchers}) -> warren_replication_watcher:stop(Watchers).
 -spec list_unverified(feed()) -> [id()].
 list_unverified(#feed{unverified = Unverified}) -> maps:keys(Unverified).
 
-%% Returns the index up to which the passes so far have all that a queue still holds; -1 if that is unknown.
--spec find_sent(id(), feed()) -> integer().
+-spec find_sent(id(), feed()) -> warren_replication_demands:sent().
 find_sent(Id, #feed{cursors = Cursors, changed = Changed}) ->
     case Cursors of
         #{Id := Cursor} when not is_map_key(Id, Changed) -> warren_replication_cursor:find_sent(Cursor);
-        _ -> -1
+        _ -> unknown
     end.
 
 %% Reads up to the batch that reaches a budget of bytes. A receiver without one has a full disk, which only
@@ -165,7 +164,8 @@ record_answer(Id, {rewound, Same}, Feed) ->
     record_silence(Id, Feed);
 record_answer(Id, #{member := Member, applied := Applied} = Observation, #feed{cursors = Cursors} = Feed) ->
     {Seen, Changed} = maps:take(Id, Feed#feed.changed),
-    {Gone, Cursor} = warren_replication_cursor:observe(Observation, Seen, maps:get(Id, Cursors)),
+    {Gone, Cursor} =
+        warren_replication_cursor:observe(Observation#{time => now_ms()}, Seen, maps:get(Id, Cursors)),
     Watchers = case Observation of
                    #{final := true} -> Feed#feed.watchers;
                    _ -> warren_replication_watcher:watch(Id, Member, Applied, Feed#feed.watchers)

@@ -74,15 +74,30 @@ observe_here(Questions) ->
 
 -spec observe_log({queue(), map()}) -> answer().
 observe_log({#{type := stream} = Stream, Question}) -> warren_replication_streams:observe(Stream, Question);
-observe_log({#{member := Member}, #{applied := Seen} = Question}) ->
+observe_log({#{member := Member} = Queue, #{applied := Seen} = Question}) ->
     case ra:key_metrics(Member) of
         #{state := leader, last_index := Last} when Last < Seen -> {rewound, 0};
         %% A new leader may not have applied all that the old one had.
         #{state := leader, last_applied := Reached} when Reached >= Seen ->
             {{Applied, Term}, Inspection} =
                 warren_replication_fifo:query(Member, inspect, [Question], ?TIMEOUT),
-            Inspection#{member => Member, applied => Applied, term => Term};
+            Inspection#{member => Member, applied => Applied, term => Term,
+                        deaths => try count_deaths(Queue, Term) catch error:_ -> make_ref() end};
         _ -> unreadable
+    end.
+
+%% Returns something that changes when the queue makes a dead letter. RabbitMQ counts them only by broker.
+-spec count_deaths(queue(), Term :: integer()) -> none | {integer(), non_neg_integer()}.
+count_deaths(#{vhost := Vhost, name := Name}, Term) ->
+    {ok, Record} = rabbit_amqqueue:lookup(rabbit_misc:r(Vhost, queue, Name)),
+    case rabbit_queue_type_util:args_policy_lookup(<<"dead-letter-exchange">>, fun min/2, Record) of
+        undefined -> none;
+        _ ->
+            All = [persistent_term:get({rabbit_global_counters, rabbit_quorum_queue, Strategy})
+                   || Strategy <- [at_most_once, at_least_once]],
+            {Term, lists:sum([counters:get(Counters, Position)
+                              || Counters <- All,
+                                 Position <- lists:seq(1, maps:get(size, counters:info(Counters)))])}
     end.
 
 %% A log may have grown past the cursor again. Within one leader's term it can't have gone back.

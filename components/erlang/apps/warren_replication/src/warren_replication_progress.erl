@@ -7,7 +7,7 @@
 -module(warren_replication_progress).
 
 -export([new/0, long_ago/0, last_pass/1, add_removal/4, end_pass/3, take_removals/2, complete_until/1,
-         acknowledged_until/1, merge_removals/2]).
+         acknowledged_until/1, merge_removals/2, add_settling/1]).
 
 -export_type([progress/0, time/0, position/0, removals/0]).
 
@@ -40,6 +40,10 @@ new() -> #progress{pass = long_ago()}.
 %% Returns a time before all others.
 -spec long_ago() -> time().
 long_ago() -> -(1 bsl 58).
+
+%% Returns when the dead letters that had left their queues at a time have arrived.
+-spec add_settling(time()) -> time().
+add_settling(Time) -> Time + ?SETTLING.
 
 -spec last_pass(progress()) -> time().
 last_pass(#progress{pass = Pass}) -> Pass.

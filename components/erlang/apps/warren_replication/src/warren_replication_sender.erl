@@ -147,10 +147,10 @@ run_pass(#sender{channel = Channel, stream = #stream{bytes = Bytes, sent = Sent}
     {Part, Session} = warren_replication_session:make_part(find_budget(Stream), Stream#stream.session),
     HasNews = warren_replication_wire:has_news(Part),
     Busy = case HasNews of true -> Began; false -> Stream#stream.busy end,
-    FindSent = fun(Id) -> warren_replication_session:find_sent(Id, Session) end,
+    Extent = {fun(Id) -> warren_replication_session:find_sent(Id, Session) end,
+              maps:get(complete_until, Part)},
     {IsAwaited, Demands} =
-        warren_replication_demands:record_part(Stream#stream.parts + 1, FindSent, Began,
-                                               Stream#stream.demands),
+        warren_replication_demands:record_part(Stream#stream.parts + 1, Extent, Began, Stream#stream.demands),
     Rested = Began + min(?LONGEST_PAUSE, maps:get(effort, Part) div ?EFFORT),
     Passed = Stream#stream{session = Session, busy = Busy, demands = Demands, rested = Rested,
                            resume = max(Rested, Began + choose_interval(Part, Began - Busy))},

@@ -49,7 +49,7 @@ make_part(Budget, #session{peer = Peer, feed = Before} = Session) ->
     warren_replication_status:update({sender, Peer}, #{unverified => Unverified}),
     add_checkpoint(Unverified, add_claims(add_definitions({Pass, Read#session{feed = Feed}}))).
 
--spec find_sent(warren_replication_wire:id(), session()) -> integer().
+-spec find_sent(warren_replication_wire:id(), session()) -> warren_replication_demands:sent().
 find_sent(Id, #session{feed = Feed}) -> warren_replication_feed:find_sent(Id, Feed).
 
 -spec read_claims(session()) -> session().

@@ -201,6 +201,14 @@ build_view(Live) ->
 report_state(Live, #synchronizer{state = State, waits = All} = Server) ->
     Waits = maps:filter(fun(Second, _) -> now_ms() div 1000 - Second < ?WINDOW end, All),
     Fields = warren_replication_sync_state:describe(Live, State),
+    log_change(warren_replication_status:read_field(synchronous, state), maps:get(state, Fields)),
     warren_replication_status:update(synchronous, Fields#{wait_ms => lists:max([0 | maps:values(Waits)]),
                                                           reported => now_ms()}),
     Server#synchronizer{waits = Waits}.
+
+%% An alert would miss a time alone that falls between two scrapes.
+-spec log_change(Before :: term(), atom()) -> ok.
+log_change(alone, alone) -> ok;
+log_change(_, alone) -> logger:warning("warren_replication: synchronous queues confirm without a standby");
+log_change(alone, _) -> logger:notice("warren_replication: synchronous queues wait for a standby again");
+log_change(_, _) -> ok.
