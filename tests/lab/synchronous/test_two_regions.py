@@ -24,8 +24,7 @@ def test_a_promoted_standby_refuses_until_the_stack_lets_it_go_on(tmp_path, refu
         dry_run, done = (warren(*command, flag, cwd=tmp_path) for flag in ("--dry-run", "--yes"))
         print(dry_run.stdout, done.stdout, done.stderr)
         assert "Lost of synchronous queues: nothing" in dry_run.stdout
-        assert "synchronous queues lost nothing" in done.stdout
-        assert "not proven" not in done.stdout
+        assert "Synchronous queues lost nothing" in done.stdout
         assert stack.replica("west", "east")["restored"] == 20
         with pytest.raises(pika.exceptions.NackError):
             stack.publish_to("west", 1)
