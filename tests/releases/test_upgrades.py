@@ -37,7 +37,7 @@ BEFORE_THE_PROMISE = "0.1.0"
 """Its upgrade may change clouds, and says what (`kept/0.1.0/prod.txt`)."""
 
 FILES = sorted(KEPT.glob("*/stacks/*.yaml"))
-PROGRAMS = sorted(KEPT.glob("*/own-program"))
+PROGRAMS = sorted(file.parent for file in KEPT.glob("*/own-program/Pulumi.yaml"))
 
 
 @pytest.mark.parametrize("file", FILES, ids=lambda file: f"{file.parts[-3]}-{file.stem}")

@@ -15,6 +15,7 @@ from warren.errors import WarrenError
 from warren.running.queues import (
     SETTLED_SECONDS,
     Shovels,
+    create_shovel,
     delete_shovel,
     index_message_counts,
     list_shovels,
@@ -23,7 +24,6 @@ from warren.running.region import (
     Item,
     LiveRegion,
     SilentRegionError,
-    api_path,
     list_queues,
     refuse_long_silence,
 )
@@ -102,9 +102,7 @@ def run_moves(
                         running += 1
                         move = course.move
                         value = {"value": build_shovel(move.vhost, move.source, move.exchange)}
-                        management.put(
-                            api_path("parameters", "shovel", move.vhost, move.shovel), value
-                        )
+                        create_shovel(management, move.vhost, move.shovel, value)
                         course.began, course.seen, course.rounds = True, None, course.rounds + 1
                     elif _is_waiting_for_expired(course):
                         delete_shovel(management, course.move.vhost, course.move.shovel)
