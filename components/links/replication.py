@@ -20,12 +20,13 @@ from warren.components.links.contract import (
     LinkContext,
     LinkPermission,
 )
+from warren.components.links.objects import define_queue, define_queue_policy
 from warren.components.links.outbound_queues import define_queue_binding
 from warren.components.links.roles import define_latest_only_queue
 from warren.components.settings.models.dr import group_queue_patterns
 from warren.components.settings.models.links.replication import VHOST, ReplicationLink
 from warren.components.settings.values import duration_ms
-from warren.components.topology.definitions import OWN_PRIORITY, Item
+from warren.components.topology.definitions import Item
 
 PARAMETER = "warren_replication"
 
@@ -93,7 +94,7 @@ def build_additions(
         exchanges=[_define_fanout_exchange(request_exchange(to)) for to in targets],
         queues=[
             *(define_latest_only_queue(VHOST, request_queue(to)) for to in targets),
-            *(_define_stream(name) for name in histories),
+            *(define_queue(VHOST, name, {"x-queue-type": "stream"}) for name in histories),
         ],
         policies=[
             _define_history_policy(name, stack.max_stream_bytes[region]) for name in histories
@@ -125,26 +126,7 @@ def _define_fanout_exchange(name: str) -> Item:
     }
 
 
-def _define_stream(name: str) -> Item:
-    arguments = {"x-queue-type": "stream"}
-    return {
-        "vhost": VHOST,
-        "name": name,
-        "durable": True,
-        "auto_delete": False,
-        "arguments": arguments,
-    }
-
-
 def _define_history_policy(name: str, size: int) -> Item:
-    return {
-        "vhost": VHOST,
-        "name": name,
-        "pattern": f"^{re.escape(name)}$",
-        "apply-to": "queues",
-        "priority": OWN_PRIORITY,
-        "definition": {
-            "max-length-bytes": size,
-            "stream-max-segment-size-bytes": min(SEGMENT_BYTES, max(size // 10, 1)),
-        },
-    }
+    segment = min(SEGMENT_BYTES, max(size // 10, 1))
+    limits = {"max-length-bytes": size, "stream-max-segment-size-bytes": segment}
+    return define_queue_policy(VHOST, name, re.escape(name), limits)

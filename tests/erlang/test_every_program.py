@@ -49,7 +49,7 @@ DEFECTS = {
             "is_binary(Id) orelse IsValid(Value)",
         ),
         ("warren_replication_machine", "Number =:= Last + 1", "Number > Last"),
-        ("warren_replication_replica", "Of =:= Cluster; Count", "Of =/= none; Count"),
+        ("warren_replication_replica", "Of =:= Cluster; Count", "Of =/= Cluster; Count"),
         ("warren_replication_members", "[false] andalso", "[false] orelse"),
     ],
     "topology": [

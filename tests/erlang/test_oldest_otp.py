@@ -12,8 +12,14 @@ from tests.erlang.toolchain import OLDEST_OTP, Erlang, oldest_toolchain, unavail
 
 pytestmark = pytest.mark.soak
 
-BEHAVIOUR = "-module(rabbit_mgmt_extension).\n-callback dispatcher() -> list().\n"
-"""This stands in for RabbitMQ's module: OTP 27 can't switch off the warning about an undefined behaviour."""
+BEHAVIOURS = {
+    name: f"-module({name}).\n-callback {callback}() -> list().\n"
+    for name, callback in (
+        ("rabbit_mgmt_extension", "dispatcher"),
+        ("rabbit_channel_interceptor", "applies_to"),
+    )
+}
+"""These stand in for RabbitMQ's modules: OTP 27 can't switch off the warning about an undefined behaviour."""
 
 
 @pytest.fixture(scope="module")
@@ -27,9 +33,7 @@ def oldest() -> Erlang:
 
 @every_program
 def test_eunit_tests_pass_on_the_oldest_otp(oldest: Erlang, program: Application) -> None:
-    program = replace(program, behaviours=(*program.behaviours, "rabbit_mgmt_extension"))
-    done = run_script(
-        oldest, program.files(rabbit_mgmt_extension=BEHAVIOUR), program.eunit_command()
-    )
+    program = replace(program, behaviours=(*program.behaviours, *BEHAVIOURS))
+    done = run_script(oldest, program.files(**BEHAVIOURS), program.eunit_command())
     assert done.code == 0, done.output
     assert "tests passed" in done.output

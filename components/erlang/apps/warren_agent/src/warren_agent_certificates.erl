@@ -21,7 +21,7 @@ read_expiry(Broker, File) ->
         {ok, _} ?= earliest_expiry(Pem)
     else
         Other ->
-            warren_agent_log:failure(?MODULE, File, "certificate ~ts can't be read: ~ts",
+            warren_agent_log:failure(?MODULE, File, "waiting to read the certificate ~ts: ~ts",
                                      [File, warren_agent_reasons:describe(Other)]),
             error
     end.

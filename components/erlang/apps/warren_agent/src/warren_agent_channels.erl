@@ -49,7 +49,7 @@ open_channel(Purpose, Vhost, Broker, #{connections := Connections, channels := C
         {new, Channel, Connected#{channels := Channels#{Purpose => {Channel, monitor(process, Channel)}}}}
     else
         {error, Reason} ->
-            {none, record_failure(Purpose, "vhost ~ts can't be used: ~ts",
+            {none, record_failure(Purpose, "waiting for the vhost ~ts: ~ts",
                                   [Vhost, warren_agent_reasons:describe(Reason)], Connected)}
     end.
 

@@ -74,7 +74,7 @@ keep_report({_, Reason}, Last, _) ->
                {error, {exception, undef, _}} -> "the broker does not run the plugin yet";
                _ -> warren_agent_reasons:describe(Reason)
            end,
-    warren_agent_log:throttled(?MODULE, "the replication of queues does not answer: ~ts", [Text]),
+    warren_agent_log:throttled(?MODULE, "waiting for the replication of queues: ~ts", [Text]),
     warren_agent_cache:put({replication, report},
                            #{replicas => #{}, failure => unicode:characters_to_binary(Text)}),
     Last.

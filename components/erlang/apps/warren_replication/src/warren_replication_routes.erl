@@ -5,7 +5,7 @@
 
 %% Exchanges of other types may store or draw a route, so they can't be asked beforehand.
 -define(PURE, #{direct => rabbit_exchange_type_direct, topic => rabbit_exchange_type_topic,
-                headers => rabbit_exchange_type_headers}).
+                headers => rabbit_exchange_type_headers, fanout => rabbit_exchange_type_fanout}).
 
 %% Returns the names of the queues that a message may reach.
 -spec list_targets(binary(), tuple()) -> [binary()].
