@@ -87,7 +87,7 @@ def in_the_pod(stack):
         yield run
 
 
-def refused(stack, *options):
+def read_refusal(stack, *options):
     """Why a restore that would purge the queues does not happen."""
     before = stack.held()
     done = stack.run("restore", "--to", stack.moment, "--no-definitions", "--yes", *options)
@@ -123,7 +123,7 @@ def test_restore_into_another_queue_leaves_the_original(stack):
 
 
 def test_queues_that_hold_messages_need_replace(stack):
-    assert f"Queue {QUEUE} in vhost {VHOST} holds" in refused(stack)
+    assert f"Queue {QUEUE} in vhost {VHOST} holds" in read_refusal(stack)
     stack.answer("restore", "--to", stack.moment, "--queue", URGENT, "--replace", "--yes")
     poll_until(lambda: stack.held()[URGENT] == 1000, stack.held)
 
@@ -142,7 +142,7 @@ def test_a_damaged_backup_is_refused(stack, folder, damage):
     content = file.read_bytes()
     file.write_bytes(damage(content))
     try:
-        assert "damaged" in refused(stack, "--replace")
+        assert "damaged" in read_refusal(stack, "--replace")
     finally:
         file.write_bytes(content)
 
@@ -152,7 +152,7 @@ def test_a_backup_of_a_newer_warren_is_refused(stack):
         tags = f"warren,time={time.time() * 1000:.0f},needs=0,messages=0"
         run(f"""echo '{{"format": 3}}' > manifest.json; {RESTIC_PATH} backup . --tag {tags}""")
         try:
-            assert "too new" in refused(stack, "--replace", "--to", "latest")
+            assert "too new" in read_refusal(stack, "--replace", "--to", "latest")
         finally:
             run(f"{RESTIC_PATH} forget latest")
 

@@ -136,7 +136,7 @@ def stack(
         yield estate
 
 
-def refused(stack: Devices, region: str) -> None:
+def assert_refused(stack: Devices, region: str) -> None:
     """Asserts that the region takes nothing by MQTT or the stream protocol."""
     with stack.device(region) as (client, answer):
         assert answer == "Quota exceeded"
@@ -225,7 +225,7 @@ def test_the_primary_takes_messages_and_the_standby_refuses_clients(stack: Devic
         client.publish("readings/attic", b"21.5", qos=1).wait_for_publish(PATIENCE)
     poll_until(lambda: messages_in(stack, "east", QUEUE) == before + 1)
     stack.stream("east")
-    refused(stack, "west")
+    assert_refused(stack, "west")
 
 
 def test_mqtt_and_stream_clients_count_in_connection_metrics(stack: Devices) -> None:
@@ -248,7 +248,7 @@ def test_demoted_region_closes_mqtt_connections(stack: Devices) -> None:
         assert answer == "Success"
         stack.up("west", int(stack.fence("east")["epoch"]) + 1)
         poll_until(lambda: not client.is_connected())
-    refused(stack, "east")
+    assert_refused(stack, "east")
     with stack.device("west") as (_, answer):
         assert answer == "Success"
     stack.stream("west")
@@ -261,7 +261,7 @@ def test_restarted_broker_accepts_mqtt_and_stream_clients_again(stack: Devices) 
     with stack.device("west") as (_, answer):
         assert answer == "Success"
     stack.stream("west")
-    refused(stack, "east")
+    assert_refused(stack, "east")
 
 
 def test_links_status_and_a_drill_work(stack: Devices) -> None:

@@ -70,14 +70,14 @@ def _publish_in_transactions(
 ) -> Counter[str]:
     routed: Counter[str] = Counter()
 
-    def returned(_channel: object, method: Any, *_: object) -> None:
+    def count_return(_channel: object, method: Any, *_: object) -> None:
         routed[method.exchange] -= 1
 
     def commit() -> None:
         channel.tx_commit()
         channel.connection.process_data_events()
 
-    channel.add_on_return_callback(returned)
+    channel.add_on_return_callback(count_return)
     channel.tx_select()
     size, said = 0, time.monotonic()
     for number, (route, message) in enumerate(selection.read_messages(), 1):
