@@ -163,6 +163,29 @@ def test_a_primary_that_restarts_without_its_standby_confirms_nothing(pair):
     assert pair.primary.count("sync.restarted") == 1
 
 
+def test_a_restart_after_the_configuration_was_deleted_confirms_nothing(pair):
+    pair.synchronize(seconds=BRIEF)
+    pair.primary.declare("sync.forgotten")
+    pair.primary.request("DELETE", "global-parameters", "warren_replication")
+    pair.primary.kill()
+    pair.primary.start()
+    pair.primary.wait_until_started()
+    try:
+        wait_for_value(lambda: pair.primary.count("sync.forgotten"), 0)
+        assert not is_confirmed(pair.primary, "sync.forgotten")
+    finally:
+        pair.configure(pair.primary)
+
+
+def test_messages_larger_than_the_credit_are_confirmed_once_the_standby_has_them(pair):
+    pair.synchronize()
+    pair.primary.declare("sync.large")
+    pair.standby.catch_up(pair.primary)
+    before = pair.standby.replica(pair.primary)["messages"]
+    pair.primary.publish("sync.large", make_bodies("large", 3, 2**24))
+    assert pair.standby.replica(pair.primary)["messages"] == before + 3
+
+
 def test_it_is_turned_on_and_off_under_a_running_publisher(pair):
     pair.primary.declare("sync.running")
     with contextlib.closing(

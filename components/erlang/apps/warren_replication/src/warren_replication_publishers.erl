@@ -3,8 +3,7 @@
 %%
 %% Such a process keeps, for each of its queues, the module that handles the queue's events. Before a message
 %% is routed, the process sends itself a system message that exchanges that module. It is handled after the
-%% publish and before the queue's answer, so it holds for a new queue's first message too. Nothing is stored
-%% that could be missing.
+%% publish and before the queue's answer, so it holds for a new queue's first message too.
 -module(warren_replication_publishers).
 
 -export([intercept/4, prepare/2, read_config/0]).
@@ -17,24 +16,49 @@
 %% How many records deep a process has its queues at most.
 -define(DEPTH, 5).
 
-%% Returns the configuration if it has synchronous queues. One that was deleted or spoiled still counts.
+%% Returns the configuration if it has synchronous queues. One that was deleted or spoiled still counts, also
+%% after a restart.
 -spec read_config() -> none | config().
 read_config() ->
-    {Known, Last} = persistent_term:get(?MODULE, {none, none}),
+    {Known, Last} = case persistent_term:get(?MODULE, none) of
+                        none -> load_saved_config();
+                        Cached -> Cached
+                    end,
     try
         case warren_replication_config:read_text() of
             Text when Text =:= Known; Text =:= not_found -> Last;
             Text ->
-                Config = case warren_replication_config:decode(Text) of
-                             #{synchronous := #{}} = Decoded -> Decoded;
-                             _ -> none
-                         end,
-                persistent_term:put(?MODULE, {Text, Config}),
+                {_, Config} = cache_config(Text),
+                _ = case Config of
+                        none -> file:delete(locate_saved_config());
+                        _ -> file:write_file(locate_saved_config(), Text, [sync])
+                    end,
                 Config
         end
     catch
         _:_ -> Last
     end.
+
+-spec load_saved_config() -> {not_found | binary(), none | config()}.
+load_saved_config() ->
+    try
+        {ok, Text} = file:read_file(locate_saved_config()),
+        cache_config(Text)
+    catch
+        error:_ -> cache_config(not_found)
+    end.
+
+-spec cache_config(Text) -> {Text, none | config()} when Text :: not_found | binary().
+cache_config(Text) ->
+    Cached = case warren_replication_config:decode(Text) of
+                 #{synchronous := #{}} = Config -> {Text, Config};
+                 _ -> {Text, none}
+             end,
+    persistent_term:put(?MODULE, Cached),
+    Cached.
+
+-spec locate_saved_config() -> file:filename_all().
+locate_saved_config() -> filename:join(rabbit:data_dir(), "warren_synchronous.json").
 
 -spec intercept(tuple(), map(), incoming | outgoing, map()) -> tuple().
 intercept(Message, #{vhost := Vhost, protocol := Protocol}, incoming, _) ->
