@@ -34,13 +34,21 @@ def test_every_broker_passes_every_check(estate):
     ] * 2
 
 
+def set_disk_limit(estate, size):
+    """On a busy machine `rabbitmqctl` may lose its connection before it has done anything."""
+    code = f"M = rabbit_disk_monitor, M:set_disk_free_limit({size}), M:get_disk_free_limit()."
+    poll_until(
+        lambda: str(size) in run_in_broker(estate, "west", "rabbitmqctl", "eval", code).split()
+    )
+
+
 def test_alarm_is_a_finding_and_blocks_a_load_test(estate):
-    run_in_broker(estate, "west", "rabbitmqctl", "set_disk_free_limit", "100000GB")
+    set_disk_limit(estate, 10**14)
     try:
         found = poll_until(lambda: findings(health("west")[1][0]))
         refused = warren("load", "west", "--engine", "embedded")
     finally:
-        run_in_broker(estate, "west", "rabbitmqctl", "set_disk_free_limit", "100MB")
+        set_disk_limit(estate, 10**8)
     assert [(item["check"], item["subject"]) for item in found] == [("disk-alarm", "rabbitmq-0")]
     assert refused.returncode == 1
     assert "no load was started" in refused.stderr
