@@ -7,6 +7,7 @@ from collections.abc import Iterator
 
 import pytest
 
+from tests.lab.messaging import VHOST
 from tests.lab.waiting import poll_until
 from tests.pulumi.conftest import needs_pulumi, needs_root
 from tests.pulumi.team import STACK, Team
@@ -32,9 +33,13 @@ def test_an_up_from_a_stack_file_that_is_behind_does_not_undo_a_promotion(team: 
     team.run(f"pulumi stack init {STACK}")
     team.add_witness("north")
     team.set_config({"regions.east.broker.replicas": 1})
+    team.set_config(
+        {"dr.synchronous.queues[0].vhost": VHOST, "dr.synchronous.without_standby": "continue"}
+    )
     team.run(UP)
     team.read_outputs()
     poll_until(lambda: team.status_now()["verdict"] == "healthy", team.status_now)
+    poll_until(lambda: team.status_now()["failover"]["west"]["synchronous"], team.status_now)
 
     team.lab.cut("east")
     poll_until(lambda: team.takes("west"))
@@ -53,3 +58,4 @@ def test_an_up_from_a_stack_file_that_is_behind_does_not_undo_a_promotion(team: 
     team.run(UP)
     poll_until(lambda: team.status_now()["verdict"] == "healthy", team.status_now)
     assert [(one["to"], one["votes"]) for one in team.promotions()] == [("west", ["north", "west"])]
+    assert "synchronous queues lost nothing" in str(team.promotions())

@@ -304,7 +304,7 @@ def test_every_series_of_rules_and_dashboards_was_scraped(stack: Watched) -> Non
         silent |= {
             f"{region}: {item}" for item in read if not has_recent_series(stack, region, item)
         }
-    # This stack has no synchronous queues.
+    # Those of synchronous queues are checked in tests/lab/synchronous.
     assert {name for name in SOURCES | DRAWN if "synchronous" not in name} - names == set()
     assert silent == set()
     drawn = {

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+import re
 import shutil
 
 import pytest
@@ -11,9 +12,10 @@ import pytest
 from tests.brokers.ledger import Ledger
 from tests.lab.automatic.estate import WITNESS, Voters
 from tests.lab.fenced import running_stack
+from tests.lab.kube import run_in_broker
 from tests.lab.messaging import VHOST
 from tests.lab.replication.estate import USER, consume_all
-from tests.lab.waiting import poll_until
+from tests.lab.waiting import poll_until, seconds_until
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
 
@@ -67,6 +69,27 @@ def destroy_region(voters, region) -> None:
         shutil.rmtree(entry) if entry.is_dir() else entry.unlink()
 
 
+def test_confirms_go_on_while_the_broker_that_releases_them_is_silent(voters):
+    where = "element(2, warren_replication_store:leader())."
+    (pod,) = re.findall(
+        r"@(rabbitmq-\d)", run_in_broker(voters, "east", "rabbitmqctl", "eval", where)
+    )
+    with voters.channel("east") as channel:
+        channel.queue_declare("payments.silent", durable=True)
+
+    def publish_payment():
+        with voters.channel("east") as channel:
+            channel.confirm_delivery()
+            channel.basic_publish("", "payments.silent", b"", mandatory=True)
+        return True
+
+    publish_payment()
+    voters.faults.cut_broker("east", pod)
+    print(f"confirmed again after {seconds_until(publish_payment):.1f} s")
+    wait_for_state(voters, "east", "synchronous")
+    assert voters.sides()[0] == "east"
+
+
 @pytest.mark.parametrize("run", range(2))
 def test_no_confirmed_message_is_lost_with_the_primarys_disks(voters, run):
     """The other queue shows that the test can fail."""
@@ -92,6 +115,15 @@ def test_no_confirmed_message_is_lost_with_the_primarys_disks(voters, run):
     assert lost > 0
     assert "; synchronous queues lost nothing" in json.dumps(voters.promotions())
     wait_for_state(voters, standby, "alone")
+
+
+def test_a_drill_reports_that_synchronous_queues_lost_nothing(voters):
+    arguments = ("--lose", "--duration", "2s", "--rate", "25", "--max-pause", "10m", "--keep-file")
+    report = json.loads(
+        voters.run("drill", *arguments, "--report", "drill.html", "--yes", "--json")
+    )
+    assert (report["verdict"], report["synchronous"]) == ("passed", True)
+    assert "Synchronous queues lost nothing" in (voters.directory / "drill.html").read_text()
 
 
 def test_a_standby_that_the_primary_has_given_up_is_not_elected(voters):
