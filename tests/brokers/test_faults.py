@@ -119,3 +119,24 @@ def test_standby_with_an_alarm_counts_what_waits_and_drops_what_was_acknowledged
     finally:
         standby.evaluate("rabbit_disk_monitor:set_disk_free_limit(50_000_000)")
     wait_for_value(lambda: standby.replica(primary)["messages"], 3)
+
+
+_STOP_WHILE_DECLARING = """
+Change = {put, [<<"queues">>, <<"/">>, Name], [{<<"x-queue-type">>, longstr, <<"quorum">>}]},
+Worker = spawn(warren_replication_objects, change, [Change]),
+Await = fun Again() -> rabbit_amqqueue:exists(rabbit_misc:r(<<"/">>, queue, Name)) orelse Again() end,
+Await(), exit(Worker, shutdown)
+"""
+
+_HAS_LEADER = """
+warren_replication_queues:read_live(warren_replication_queues:find(<<"/">>, Name)) =/= error
+"""
+
+
+def test_a_worker_that_is_stopped_while_it_declares_leaves_no_queue_without_members(pair):
+    names = [f"interrupted.{number}" for number in range(10)]
+    for name in names:
+        pair.standby.evaluate(_STOP_WHILE_DECLARING, Name=name)
+    wait_for_value(
+        lambda: [name for name in names if not pair.standby.evaluate(_HAS_LEADER, Name=name)], []
+    )

@@ -107,8 +107,11 @@ log_failure({Kind, Peer}, Reason) ->
     logger:warning("warren_replication: its worker \"~ts\" starts again: ~ts",
                    [Name, warren_replication_reasons:describe_for_log(Reason)]).
 
+%% It waits for them, since their successors take the same names for processes and tables.
 -spec stop_workers(#{job() => pid()}) -> ok.
-stop_workers(Running) -> maps:foreach(fun(_, Pid) -> exit(Pid, shutdown) end, Running).
+stop_workers(Running) ->
+    maps:foreach(fun(_, Pid) -> exit(Pid, shutdown) end, Running),
+    maps:foreach(fun(_, Pid) -> receive {'EXIT', Pid, _} -> ok after ?INTERVAL -> ok end end, Running).
 
 -spec handle_call(term(), gen_server:from(), state()) -> {reply, ok, state()}.
 handle_call(_, _, State) -> {reply, ok, State}.

@@ -12,7 +12,7 @@
 -type objects() :: warren_replication_definitions:objects().
 -type config() :: warren_replication_config:config().
 -type task() :: none | {follow | adopt, objects(), Deleted :: [key()]}.
--type change() :: {delete, key()} | {put | replace, key(), term()}.
+-type change() :: warren_replication_objects:change().
 
 %% Milliseconds.
 -define(INTERVAL, 100).

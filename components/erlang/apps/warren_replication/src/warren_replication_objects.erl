@@ -4,10 +4,13 @@
 
 -export([change/1, ensure_queue/2]).
 
+-export_type([change/0]).
+
 %% The contract of put_vhost/6 lacks `undefined`, with which it leaves the tracing as it is.
 -dialyzer({no_fail_call, create/2}).
 
 -type key() :: warren_replication_definitions:key().
+-type change() :: {delete, key()} | {put | replace, key(), term()}.
 
 -define(ACTOR, <<"warren">>).
 %% The most tags of a vhost or a user.
@@ -15,9 +18,22 @@
 -define(HASHES,
         [rabbit_password_hashing_sha256, rabbit_password_hashing_sha512, rabbit_password_hashing_md5]).
 
-%% The values come from another region, so whatever they cause is an error of this one object.
--spec change({delete, key()} | {put | replace, key(), term()}) -> ok | {error, term()}.
+%% A change outlives its caller, which is stopped when the configuration or the store's leader changes. Half a
+%% declaration would leave a queue without members.
+-spec change(change()) -> ok | {error, term()}.
 change(Change) ->
+    Caller = self(),
+    {Process, Monitor} = spawn_monitor(fun() -> Caller ! {self(), try_change(Change)} end),
+    receive
+        {Process, Result} ->
+            true = demonitor(Monitor, [flush]),
+            Result;
+        {'DOWN', Monitor, _, _, Reason} -> {error, Reason}
+    end.
+
+%% The values come from another region, so whatever they cause is an error of this one object.
+-spec try_change(change()) -> ok | {error, term()}.
+try_change(Change) ->
     try apply_change(Change) of
         {Failure, Reason} when Failure =:= error; Failure =:= error_string -> {error, Reason};
         {Failure, _, Format, Arguments} when Failure =:= protocol_error; Failure =:= error ->
@@ -27,7 +43,7 @@ change(Change) ->
         _:Reason -> {error, Reason}
     end.
 
--spec apply_change({delete, key()} | {put | replace, key(), term()}) -> term().
+-spec apply_change(change()) -> term().
 apply_change({delete, [<<"queues">>, Vhost, Name] = Key}) ->
     case warren_replication_queues:find(Vhost, Name) of
         #{type := stream} ->

@@ -16,8 +16,10 @@
                  request :: request(), asked :: time(), parts = 0 :: non_neg_integer(),
                  bytes = 0 :: non_neg_integer(), sent :: time(), busy :: time(), resume :: time(),
                  rested :: time(), demands :: warren_replication_demands:demands()}).
+%% unacknowledged: the delivery tag of the last request, until it is acknowledged.
 -record(sender, {peer :: binary(), config :: warren_replication_config:config(),
-                 channel :: warren_replication_amqp:channel(), stream = none :: none | #stream{}}).
+                 channel :: warren_replication_amqp:channel(), stream = none :: none | #stream{},
+                 unacknowledged = none :: none | pos_integer()}).
 
 %% Milliseconds between two passes, with and without news in the last second. A message that is acknowledged
 %% in between is never sent.
@@ -31,11 +33,15 @@
 -define(ABANDONED, 60_000).
 %% Bytes of messages in a part, beyond its last batch.
 -define(PART, 2_097_152).
+%% With synchronous queues: milliseconds for which requests stay unacknowledged, and how many may.
+-define(ACK_DELAY, 250).
+-define(PREFETCH, 64).
 
 -spec run(binary(), warren_replication_config:config()) -> no_return().
 run(Peer, #{vhost := Vhost} = Config) ->
     Channel = warren_replication_amqp:connect_locally(Vhost),
-    _ = warren_replication_amqp:consume(Channel, <<"warren.replication.", Peer/binary>>, {prefetch, 1}),
+    Count = case Config of #{synchronous := #{}} -> ?PREFETCH; _ -> 1 end,
+    _ = warren_replication_amqp:consume(Channel, <<"warren.replication.", Peer/binary>>, {prefetch, Count}),
     warren_replication_status:update({sender, Peer}, #{process => self()}),
     serve(#sender{peer = Peer, config = Config, channel = Channel}).
 
@@ -48,19 +54,34 @@ demand(Peer, Demand) ->
     end.
 
 -spec serve(#sender{}) -> no_return().
-serve(#sender{channel = Channel, stream = Stream} = Sender) ->
+serve(#sender{channel = Channel, stream = Stream, config = #{synchronous := Synchronous}} = Sender) ->
     receive
+        %% An earlier sender may have answered it. The receiver asks again if not.
+        {{'basic.deliver', _, Tag, _Redelivered = true, _, _}, _} when Synchronous =/= none ->
+            serve(acknowledge_request(Tag, Sender));
         {{'basic.deliver', _, Tag, _, _, _}, {amqp_msg, Properties, Body}} ->
-            warren_replication_amqp:acknowledge(Channel, Tag),
             Request = try warren_replication_wire:decode_request(Body)
                       catch error:{invalid, _} -> invalid
                       end,
-            serve(handle_request(Request, Properties, Sender));
+            serve(handle_request(Request, Properties, acknowledge_request(Tag, Sender)));
+        acknowledge ->
+            warren_replication_amqp:acknowledge(Channel, Sender#sender.unacknowledged),
+            serve(Sender#sender{unacknowledged = none});
         {demand, Demand} -> serve(add_demand(Demand, Sender));
         {'basic.cancel', _, _} -> exit(request_queue_deleted)
     after find_pause(Stream) ->
             serve(case has_credit(Stream) of true -> run_pass(Sender); false -> close_stream(Sender) end)
     end.
+
+%% Each round of confirms brings a request, and each acknowledgement is a write on all members of its queue.
+-spec acknowledge_request(pos_integer(), #sender{}) -> #sender{}.
+acknowledge_request(Tag, #sender{channel = Channel, config = #{synchronous := none}} = Sender) ->
+    warren_replication_amqp:acknowledge(Channel, Tag),
+    Sender;
+acknowledge_request(Tag, #sender{unacknowledged = none} = Sender) ->
+    _ = erlang:send_after(?ACK_DELAY, self(), acknowledge),
+    Sender#sender{unacknowledged = Tag};
+acknowledge_request(Tag, Sender) -> Sender#sender{unacknowledged = Tag}.
 
 %% A receiver without a budget stores no message.
 -spec add_demand(warren_replication_demands:demand(), #sender{}) -> #sender{}.
