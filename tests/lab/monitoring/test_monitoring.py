@@ -86,7 +86,7 @@ def test_rules_are_evaluated(monitored_stack: tuple[Estate, Hook]) -> None:
 
     def unwell() -> list[str]:
         groups = query_prometheus(estate, "west", "/api/v1/rules")["groups"]
-        assert len(groups) == 3
+        assert len(groups) == 4
         return [
             f"{rule['name']}: {rule.get('lastError')}"
             for group in groups

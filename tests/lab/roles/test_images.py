@@ -23,7 +23,8 @@ pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
 
 WHOLE = f"lab.local/rabbitmq:{DEFAULT_RABBITMQ}"
 LACKING = "lab.local/rabbitmq:lacking"
-MODULE = "rabbit_connection_tracking"
+MODULE = "rabbit_networking"
+"""Only the agent calls it, so the image passes the check of the plugin."""
 
 
 @pytest.fixture

@@ -26,19 +26,6 @@ echo "exit code $?"
 """rabbitmqctl in a broker's container, so with the region's cookie, by a certificate of ours. It takes
 every server for the right one: what is refused is refused by the broker."""
 
-LATE = """
-{ok, _} = application:ensure_all_started(ssl),
-{ok, [Options]} = file:consult("/etc/rabbitmq/inter_node_tls.config"),
-[_, Host] = string:split(os:getenv("RABBITMQ_NODENAME"), "@"),
-{ok, Socket} = gen_tcp:connect(Host, 25672, [{active, false}]),
-timer:sleep(8000),
-Server = {server_name_indication, Host},
-Greeted = ssl:connect(Socket, [Server | proplists:get_value(client, Options)], 10000),
-io:format("~s ~b~n", [element(1, Greeted), net_kernel:connecttime()]),
-halt().
-"""
-"""What becomes of a tool that greets its broker after 8 s, and for how many milliseconds it would wait."""
-
 
 def _by(estate: Estate, region: str, secret: str) -> tuple[int, str]:
     """Exit code and output of `list_users` at west, by the certificate in a Secret of `region`."""
@@ -61,10 +48,11 @@ def test_rabbitmqctl_reaches_its_broker(estate: Estate) -> None:
         assert "admin" in run_in_broker(estate, region, "rabbitmqctl", "--quiet", "list_users")
 
 
-def test_a_tool_may_be_slow_to_greet(estate: Estate) -> None:
-    """One that has a busy processor to share takes more than the 7 s that Erlang grants unless told."""
-    tool = 'erl $RABBITMQ_CTL_ERL_ARGS -noinput -eval "$0"'
-    assert run_in_broker(estate, "west", "sh", "-c", tool, LATE).split() == ["ok", "30000"]
+def test_a_tool_waits_for_a_slow_broker_without_being_dropped(estate: Estate) -> None:
+    tool = 'erl $RABBITMQ_CTL_ERL_ARGS -noinput -eval "io:write(net_kernel:connecttime()), halt()."'
+    assert run_in_broker(estate, "west", "sh", "-c", tool) == "30000"
+    slow = "timer:sleep(2000 * net_kernel:get_net_ticktime())."
+    assert run_in_broker(estate, "west", "rabbitmqctl", "eval", slow).split() == ["ok"]
 
 
 def test_the_regions_own_certificate_joins(estate: Estate) -> None:

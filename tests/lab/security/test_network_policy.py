@@ -103,7 +103,9 @@ def test_each_namespace_reaches_what_its_label_opens(
     found = _answers(_run(api, f"guest-{kind}", _probe(targets)))
     assert found.keys() == targets.keys(), "a probe that says nothing proves nothing"
     # dev declares 10.0.0.0/8 as its clients, and leaves the pods in it out.
-    opened = {"stranger": set[str](), "client": {"5671"}, "metrics": {"15681", "15691"}}[kind]
+    opened = {"stranger": set[str](), "client": {"5671", "15682"}, "metrics": {"15681", "15691"}}[
+        kind
+    ]
     assert {port for port, is_open in found.items() if is_open} == opened
 
 
