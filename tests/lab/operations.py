@@ -118,7 +118,9 @@ def _consume_and_cancel(channel: BlockingChannel) -> None:
 
 AMQP: dict[str, Callable[[BlockingChannel], Any]] = {
     "connect": lambda _: None,
-    "declare a queue": lambda c: c.queue_declare(SCRATCH, durable=True),
+    "declare a queue": lambda c: c.queue_declare(
+        SCRATCH, durable=True, arguments={"x-queue-type": "quorum"}
+    ),
     "declare another region's upstream queue": lambda c: c.queue_declare(OTHERS, durable=True),
     "declare an exchange": lambda c: c.exchange_declare(SCRATCH, "fanout"),
     "redeclare the exchange": lambda c: c.exchange_declare(EXCHANGE, "topic", durable=True),
