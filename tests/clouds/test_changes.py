@@ -41,7 +41,9 @@ def compare_versions(case):
 @pytest.fixture(scope="module")
 def provider_plans(make_tofu, schemas, request):
     """What the providers do about the cases of the selected tests."""
-    selected = [x.callspec.params for x in request.session.items if "fates" in x.fixturenames]
+    selected = [
+        x.callspec.params for x in request.session.items if "provider_plans" in x.fixturenames
+    ]
     versions = {
         x["case"].name: (x["case"].before, x["case"].after) for x in selected if "case" in x
     }

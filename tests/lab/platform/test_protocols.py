@@ -20,6 +20,7 @@ from typing import Any
 import pika
 import pytest
 from pika.credentials import ExternalCredentials
+from rstream import AMQPMessage
 from rstream.exceptions import ServerError
 
 from benchmarks.drills import add_drill_topology
@@ -123,7 +124,7 @@ class Devices(Roles):
 
         async def publish() -> None:
             async with make_stream_producer(where, self.outputs.ca) as producer:
-                await producer.send_wait(STREAM, b"21.5", timeout=int(PATIENCE))
+                await producer.send_wait(STREAM, AMQPMessage(body=b"21.5"), timeout=int(PATIENCE))
 
         asyncio.run(asyncio.wait_for(publish(), 2 * PATIENCE))
 
