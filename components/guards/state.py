@@ -23,6 +23,12 @@ from warren.components.packing import unpacked
 
 _DEFINITIONS = "definitions.json"
 _EXPORT_SECONDS = 300
+_REASONS_TO_EXPORT = (
+    # The function is built into the engine, but no part of its documented interface.
+    "unrecognized function name",
+    # The engine saves the stack's own resource meanwhile, and a file:// backend is unreadable during a save.
+    "failed to load checkpoint",
+)
 _SIGNATURE_KEY = "4dabf18193072939515e22adb298388d"
 """The key by which Pulumi marks a special value, such as a secret (`SigKey` of its Go SDK)."""
 
@@ -63,8 +69,7 @@ def read_state() -> DeployedState | None:
     try:
         answer = pulumi.runtime.invoke(READ_STATE, {"stackName": stack}).value
     except Exception as error:
-        # The function is built into the engine, but no part of its documented interface.
-        if not any("unrecognized function name" in str(part) for part in error.args):
+        if not any(reason in str(error) for reason in _REASONS_TO_EXPORT):
             raise
         return export_state(stack)
     resources = cast("dict[str, dict[str, Any]] | None", read_property(answer, "outputs"))

@@ -28,6 +28,14 @@ def test_a_real_engine_without_outputs_does_not_turn_the_guards_off(export):
     assert state.read_state() == state.DeployedState({"urn": {"replicas": 3}})
 
 
+@pytest.mark.parametrize("reason", ["unrecognized function name", "failed to load checkpoint: EOF"])
+def test_an_engine_that_cannot_read_the_state_does_not_fail_the_update(export, monkeypatch, reason):
+    error = Exception(f"invoke of {state.READ_STATE} failed: {reason}")
+    monkeypatch.setattr(pulumi.runtime, "invoke", Mock(side_effect=error))
+    export.return_value.stdout = json.dumps({"deployment": {"resources": [{"urn": "urn"}]}})
+    assert state.read_state() == state.DeployedState({"urn": {}})
+
+
 def test_mocks_have_no_state_and_start_no_export(export, monkeypatch):
     monkeypatch.setattr(state, "get_monitor", Mock)
     assert state.read_state() is None
