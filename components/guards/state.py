@@ -69,7 +69,7 @@ def read_state() -> DeployedState | None:
     try:
         answer = pulumi.runtime.invoke(READ_STATE, {"stackName": stack}).value
     except Exception as error:
-        if not any(reason in str(error) for reason in _REASONS_TO_EXPORT):
+        if not any(reason in str(part) for part in error.args for reason in _REASONS_TO_EXPORT):
             raise
         return export_state(stack)
     resources = cast("dict[str, dict[str, Any]] | None", read_property(answer, "outputs"))
