@@ -15,7 +15,7 @@ from typing import Any
 from tests.brokers.broker import HOST
 from tests.brokers.cluster import Cluster
 from tests.brokers.link import Link
-from tests.brokers.waiting import wait_until
+from tests.brokers.waiting import wait_for_value, wait_until
 from warren.components.links.replication import HEARTBEAT, request_exchange, request_queue
 from warren.components.links.roles import define_latest_only_queue
 from warren.components.settings.models.links.replication import VHOST
@@ -37,6 +37,13 @@ whereis(warren_replication_synchronizer) =:= undefined
     andalso warren_replication_status:update(synchronous, #{state => refusing})
 """
 
+_COUNT_VOTERS = """
+case ra:members_info(warren_replication_store:member()) of
+    {ok, Members, _} -> length([voter || _ := #{voter_status := #{membership := voter}} <- Members]);
+    _ -> 0
+end
+"""
+
 
 def now_ms() -> int:
     return int(time.time() * 1000)
@@ -52,6 +59,10 @@ class Region(Cluster):
             if broker.is_running and changes:
                 broker.evaluate(_DIRECT, Directive=self.directive)
         return wait_until(lambda: self.evaluate(_DIRECT, Directive=self.directive))
+
+    def wait_for_voters(self) -> None:
+        """Waits until all brokers vote in the store. They join in turn, and of two neither may be lost."""
+        wait_for_value(lambda: self.evaluate(_COUNT_VOTERS), len(self.brokers))
 
     def replica(self, source: Cluster) -> dict[str, Any]:
         return {"messages": 0} | self.direct()["replicas"][source.name]
@@ -253,4 +264,6 @@ def run_regions(directory: Path, release: str | None = RELEASE, **sizes: int) ->
                 step(region)
         for source, target in links:
             target.catch_up(source)
+        for region in clusters:
+            region.wait_for_voters()
         yield regions

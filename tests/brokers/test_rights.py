@@ -2,7 +2,13 @@
 
 from __future__ import annotations
 
+from functools import partial
+
 from tests.brokers.waiting import wait_for_value, wait_until
+
+
+def change_role(region, method, role) -> int:
+    return region.request(method, "global-parameters", "warren_role", body=role, user="maker")[0]
 
 
 def test_policymaker_cannot_change_warrens_parameters(pair):
@@ -10,13 +16,9 @@ def test_policymaker_cannot_change_warrens_parameters(pair):
     for region in pair.all:
         wait_for_value(lambda region=region: region.request("GET", "whoami", user="maker")[0], 200)
         role = region.get("global-parameters", "warren_role")
-        for method in ("PUT", "DELETE"):
-            assert (
-                region.request(method, "global-parameters", "warren_role", body=role, user="maker")[
-                    0
-                ]
-                == 401
-            )
+        # The guard begins up to a second after the API, and the last test may have restarted the broker.
+        wait_for_value(partial(change_role, region, "PUT", role), 401)
+        assert change_role(region, "DELETE", role) == 401
         assert (
             region.request("PUT", "global-parameters", "own", body={"value": 1}, user="maker")[0]
             == 201

@@ -37,10 +37,6 @@ def test_replication_goes_on_while_brokers_are_upgraded_one_by_one(tmp_path, siz
 
         run_traffic()
         for region in sorted(regions.all, key=lambda region: -len(region.brokers)):
-            members = "length(element(2, ra:members(warren_replication_store:member())))"
-            wait_for_value(
-                lambda region=region, members=members: region.evaluate(members), len(region.brokers)
-            )
             for broker in region.brokers:
                 broker.kill()
                 broker.release = None

@@ -32,6 +32,8 @@ context() ->
     {_, Cert} = lists:keyfind(cert, 1, Server),
     ok = file:write_file("tls.crt", public_key:pem_encode([{'Certificate', Cert, not_encrypted}])),
     ok = file:write_file("tls.key", public_key:pem_encode([{Kind, Der, not_encrypted}])),
+    %% Or ssl may pair the new key with an earlier test's certificate of the same path.
+    ok = ssl:clear_pem_cache(),
     (warren_agent_fake:context(none))#{port := ?PORT, files := #{certificate => "tls.crt", key => "tls.key",
                                                                  authority => "tls.crt"}}.
 
