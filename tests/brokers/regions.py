@@ -61,7 +61,7 @@ class Region(Cluster):
         return wait_until(lambda: self.evaluate(_DIRECT, Directive=self.directive))
 
     def wait_for_voters(self) -> None:
-        """Waits until all brokers vote in the store. They join in turn, and of two neither may be lost."""
+        """Waits until all brokers vote in the store."""
         wait_for_value(lambda: self.evaluate(_COUNT_VOTERS), len(self.brokers))
 
     def replica(self, source: Cluster) -> dict[str, Any]:
@@ -264,6 +264,4 @@ def run_regions(directory: Path, release: str | None = RELEASE, **sizes: int) ->
                 step(region)
         for source, target in links:
             target.catch_up(source)
-        for region in clusters:
-            region.wait_for_voters()
         yield regions

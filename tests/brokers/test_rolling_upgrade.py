@@ -37,6 +37,8 @@ def test_replication_goes_on_while_brokers_are_upgraded_one_by_one(tmp_path, siz
 
         run_traffic()
         for region in sorted(regions.all, key=lambda region: -len(region.brokers)):
+            # The release's brokers join the store in turn, and of two neither may be lost.
+            region.wait_for_voters()
             for broker in region.brokers:
                 broker.kill()
                 broker.release = None

@@ -2,9 +2,9 @@
 %% disks.
 -module(warren_replication_members).
 
--export([start_system/0, stop_system/0, run/0, plan_change/2]).
+-export([start_system/0, stop_system/0, run/0, should_form/1, plan_change/2]).
 %% Called in other brokers of the region.
--export([has_member/0, start_member/2]).
+-export([has_member/0, has_entries/0, start_member/2]).
 
 %% A Ra system of its own, so that replicas do not share a write-ahead log with the applications' queues.
 -define(SYSTEM, warren_replication).
@@ -14,7 +14,7 @@
 -define(INTERVAL, 2000).
 -define(TIMEOUT, 5000).
 
-%% Whether each broker has a member; unknown if it is down or lacks the plugin.
+%% Each broker's answer; unknown if it is down or lacks the plugin.
 -type brokers() :: #{node() => boolean() | unknown}.
 
 -spec start_system() -> ok.
@@ -43,33 +43,43 @@ run() ->
             {true, true} ->
                 warren_replication_upgrade:yield_to_old_broker(),
                 warren_replication_store:is_leader()
-                    andalso change(plan_change(list_members(), ask_brokers()));
-            {true, false} -> restart_member();
-            {false, _} -> change(plan_change([], ask_brokers()))
+                    andalso change(plan_change(list_members(), ask_brokers(has_member)));
+            {true, false} -> restart_member(), form_store();
+            {false, _} -> form_store()
         end,
     timer:sleep(?INTERVAL),
     run().
 
-%% Returns the next change. The store is formed once, by the first broker, when all say that they have no
-%% member.
+%% All brokers vote from the first entry on, so the store never depends on a single one of them. It deletes no
+%% member, and goes on where an earlier attempt has ended.
+-spec form_store() -> term().
+form_store() ->
+    maybe
+        false ?= has_entries(),
+        Brokers = ask_brokers(has_entries),
+        true ?= should_form(Brokers),
+        Nodes = lists:sort(maps:keys(Brokers)),
+        Members = lists:map(fun to_member/1, Nodes),
+        _ = [erpc:call(Node, ?MODULE, start_member, [Members, voter], ?TIMEOUT)
+             || Node <- Nodes, not erpc:call(Node, ?MODULE, has_member, [], ?TIMEOUT)],
+        ra:trigger_election(warren_replication_store:member())
+    end.
+
+%% The store is formed once, by the first broker, when all say that they have none of its entries. Pure.
+-spec should_form(brokers()) -> boolean().
+should_form(Brokers) ->
+    lists:usort(maps:values(Brokers)) =:= [false] andalso lists:min(maps:keys(Brokers)) =:= node().
+
+%% Returns the next change, by which brokers have a member.
 %% A member that has lost its disk has forgotten its votes, so it leaves and joins as a new one. Pure.
--spec plan_change([node()], brokers()) -> none | form | {add | remove, node()}.
-plan_change([], Brokers) ->
-    case lists:usort(maps:values(Brokers)) =:= [false] andalso lists:min(maps:keys(Brokers)) =:= node() of
-        true -> form;
-        false -> none
-    end;
+-spec plan_change([node(), ...], brokers()) -> none | {add | remove, node()}.
 plan_change(Members, Brokers) ->
     hd([{remove, Node} || Node <- Members, maps:get(Node, Brokers, false) =:= false]
        ++ [{add, Node} || Node := Answer <- Brokers, Answer =/= unknown, not lists:member(Node, Members)]
        ++ [none]).
 
--spec change(none | form | {add | remove, node()}) -> term().
+-spec change(none | {add | remove, node()}) -> term().
 change(none) -> ok;
-change(form) ->
-    Member = warren_replication_store:member(),
-    _ = start_member([Member], voter),
-    ra:trigger_election(Member);
 change({remove, Node}) -> ra:remove_member(warren_replication_store:member(), to_member(Node), ?TIMEOUT);
 change({add, Node}) ->
     %% It votes once it has caught up.
@@ -85,12 +95,12 @@ list_members() ->
     {ok, Members, _} = ra:members({local, warren_replication_store:member()}, ?TIMEOUT),
     [Node || {_, Node} <- Members].
 
--spec ask_brokers() -> brokers().
-ask_brokers() ->
+-spec ask_brokers(has_member | has_entries) -> brokers().
+ask_brokers(Question) ->
     %% Empty if the metadata store does not answer.
     [_ | _] = Nodes = rabbit_nodes:list_members(),
     #{Node => case Answer of {ok, Has} -> Has; _ -> unknown end
-      || {Node, Answer} <- lists:zip(Nodes, erpc:multicall(Nodes, ?MODULE, has_member, [], ?TIMEOUT))}.
+      || {Node, Answer} <- lists:zip(Nodes, erpc:multicall(Nodes, ?MODULE, Question, [], ?TIMEOUT))}.
 
 %% Raises while the plugin does not run here.
 -spec has_member() -> boolean().
@@ -98,6 +108,15 @@ has_member() ->
     true = is_pid(whereis(warren_replication)),
     {Name, _} = warren_replication_store:member(),
     ra_directory:uid_of(?SYSTEM, Name) =/= undefined.
+
+%% A member that does not answer may have some. Raises while the plugin does not run here.
+-spec has_entries() -> boolean().
+has_entries() ->
+    case has_member() andalso ra:member_overview(warren_replication_store:member(), ?TIMEOUT) of
+        false -> false;
+        {ok, #{log := #{last_index := Index}}, _} -> Index > 0;
+        _ -> true
+    end.
 
 %% Ra's supervisor gives up on a member that keeps crashing, as on a full disk.
 -spec restart_member() -> term().

@@ -2,13 +2,13 @@
 
 -include_lib("eunit/include/eunit.hrl").
 
--import(warren_replication_members, [plan_change/2]).
+-import(warren_replication_members, [should_form/1, plan_change/2]).
 
 the_store_is_formed_once_by_the_first_broker_test() ->
-    ?assertEqual(form, plan_change([], #{node() => false, zz => false})),
-    ?assertEqual(none, plan_change([], #{node() => false, aa => false})),
-    ?assertEqual(none, plan_change([], #{node() => false, zz => true})),
-    ?assertEqual(none, plan_change([], #{node() => false, zz => unknown})).
+    ?assert(should_form(#{node() => false, zz => false})),
+    ?assertNot(should_form(#{node() => false, aa => false})),
+    ?assertNot(should_form(#{node() => false, zz => true})),
+    ?assertNot(should_form(#{node() => false, zz => unknown})).
 
 a_broker_that_is_down_stays_a_member_test() ->
     ?assertEqual(none, plan_change([a, b], #{a => true, b => unknown, c => unknown})).
