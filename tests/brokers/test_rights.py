@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from functools import partial
-
 from tests.brokers.waiting import wait_for_value, wait_until
 
 
@@ -16,14 +14,32 @@ def test_policymaker_cannot_change_warrens_parameters(pair):
     for region in pair.all:
         wait_for_value(lambda region=region: region.request("GET", "whoami", user="maker")[0], 200)
         role = region.get("global-parameters", "warren_role")
-        # The guard begins up to a second after the API, and the last test may have restarted the broker.
-        wait_for_value(partial(change_role, region, "PUT", role), 401)
+        assert change_role(region, "PUT", role) == 401
         assert change_role(region, "DELETE", role) == 401
         assert (
             region.request("PUT", "global-parameters", "own", body={"value": 1}, user="maker")[0]
             == 201
         )
         assert region.get("global-parameters", "warren_role") == role
+
+
+def test_policymaker_is_refused_by_the_first_answer_of_a_starting_broker(pair):
+    region = pair.primary
+    region.put("users", "maker", password="maker", tags="policymaker")
+    role = region.get("global-parameters", "warren_role")
+
+    def try_change() -> int | None:
+        try:
+            return change_role(region, "PUT", role)
+        except OSError:
+            return None
+
+    region.kill()
+    region.start()
+    assert wait_until(try_change) == 401
+    wait_for_value(lambda: region.request("GET", "whoami", user="maker")[0], 200)
+    region.wait_until_started()
+    assert "http" in {listener["protocol"] for listener in region.get("overview")["listeners"]}
 
 
 def test_permissions_of_a_links_user_do_not_follow(pair):

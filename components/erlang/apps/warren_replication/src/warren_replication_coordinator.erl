@@ -36,8 +36,7 @@ list_workers(none, _) -> [];
 list_workers(Config, false) ->
     [{{members, none}, {warren_replication_members, run, []}},
      {{order, none}, {warren_replication_order, run, [Config]}},
-     {{priorities, none}, {warren_replication_priorities, run, []}},
-     {{parameters, none}, {warren_replication_parameters, run, []}}];
+     {{priorities, none}, {warren_replication_priorities, run, []}}];
 list_workers(#{peers := Peers} = Config, true) ->
     list_workers(Config, false)
         ++ case Config of

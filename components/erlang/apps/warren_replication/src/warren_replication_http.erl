@@ -13,7 +13,7 @@
 -compile(nowarn_undefined_behaviour).
 -dialyzer([no_behaviours, no_undefined_callbacks]).
 
--export([dispatcher/0, web_ui/0, init/2, require_administrator/2]).
+-export([dispatcher/0, web_ui/0, init/2, require_administrator/1]).
 %% Called on the broker of the store's leader.
 -export([answer/3]).
 
@@ -34,16 +34,19 @@ web_ui() -> [].
 
 -spec init(map(), atom()) -> {ok, map(), atom()}.
 init(Request, Resource) ->
-    {ok, require_administrator(Request, fun(Authorized) -> reply(Resource, Authorized) end), Resource}.
+    case require_administrator(Request) of
+        {ok, Authorized} -> {ok, reply(Resource, Authorized), Resource};
+        {stop, Refused} -> {ok, Refused, Resource}
+    end.
 
-%% Answers a request by a function, or refuses it. Whoever may export the definitions is an administrator.
--spec require_administrator(map(), fun((map()) -> map())) -> map().
-require_administrator(Request, Answer) ->
+%% With `stop`, it has sent the refusal. Whoever may export the definitions is an administrator.
+-spec require_administrator(map()) -> {ok | stop, map()}.
+require_administrator(Request) ->
     {cowboy_rest, Prepared, Context} = rabbit_mgmt_wm_definitions:init(Request, []),
     case rabbit_mgmt_wm_definitions:is_authorized(Prepared, Context) of
-        {true, Authorized, _} -> Answer(Authorized);
-        {stop, Refused, _} -> Refused;
-        {_, Anonymous, _} -> cowboy_req:reply(401, Anonymous)
+        {true, Authorized, _} -> {ok, Authorized};
+        {stop, Refused, _} -> {stop, Refused};
+        {_, Anonymous, _} -> {stop, cowboy_req:reply(401, Anonymous)}
     end.
 
 -spec reply(atom(), map()) -> map().

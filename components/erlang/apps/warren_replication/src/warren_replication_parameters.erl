@@ -1,39 +1,46 @@
 %% Lets only administrators change warren's global parameters, such as the region's role.
 %%
-%% RabbitMQ lets every policymaker do so, and has no hook for it. So this module takes the place of that
-%% handler among the management API's routes, and passes on to it what it does not refuse.
+%% RabbitMQ lets every policymaker do so, and has no hook for it. So this module is a Cowboy middleware of the
+%% management API's listeners.
 -module(warren_replication_parameters).
 
--export([run/0, init/2]).
+-export([install/0, execute/2]).
 
--define(HANDLER, rabbit_mgmt_wm_global_parameter).
-%% Milliseconds. The routes are made anew when a plugin is enabled.
--define(INTERVAL, 1000).
+%% Plugins start after the boot steps, so the API never listens without it.
+-rabbit_boot_step({?MODULE, [{description, "warren's guard of its global parameters"},
+                             {mfa, {?MODULE, install, []}}, {requires, recovery}, {enables, routing_ready}]}).
 
--spec run() -> no_return().
-run() ->
-    _ = [rabbit_web_dispatch_registry:add(Name, Listener, Selector, Guarded, Link)
-         || ets:whereis(rabbitmq_web_dispatch) =/= undefined,
-            {_, Listener, Contexts, _} <- ets:tab2list(rabbitmq_web_dispatch),
-            {Name, Selector, Hosts, Link} <- Contexts,
-            Guarded <-
-                [[{Host, Fields, lists:map(fun guard_route/1, Routes)} || {Host, Fields, Routes} <- Hosts]],
-            Guarded =/= Hosts],
-    timer:sleep(?INTERVAL),
-    run().
+%% Those of rabbit_web_dispatch_sup, with this one before the handler.
+-define(MIDDLEWARES, [rabbit_cowboy_middleware, cowboy_router, ?MODULE, cowboy_handler]).
 
--spec guard_route(tuple()) -> tuple().
-guard_route({Path, Fields, ?HANDLER, Options}) -> {Path, Fields, ?MODULE, Options};
-guard_route(Route) -> Route.
+-spec install() -> ok.
+install() -> lists:foreach(fun guard_listener/1, [tcp_config, ssl_config]).
 
--spec init(map(), term()) -> {ok, map(), term()}.
-init(Request, Options) ->
-    Answer = fun(Allowed) ->
-                     {cowboy_rest, Prepared, Context} = ?HANDLER:init(Allowed, Options),
-                     element(2, cowboy_rest:upgrade(Prepared, #{}, ?HANDLER, Context))
-             end,
-    {ok, case {cowboy_req:binding(name, Request), cowboy_req:method(Request)} of
-             {<<"warren", _/binary>>, Method} when Method =:= <<"PUT">>; Method =:= <<"DELETE">> ->
-                 warren_replication_http:require_administrator(Request, Answer);
-             _ -> Answer(Request)
-         end, Options}.
+-spec guard_listener(atom()) -> ok.
+guard_listener(Key) ->
+    case application:get_env(rabbitmq_management, Key) of
+        {ok, Listener} ->
+            Options = lists:keystore(middlewares, 1, proplists:get_value(cowboy_opts, Listener, []),
+                                     {middlewares, ?MIDDLEWARES}),
+            application:set_env(rabbitmq_management, Key,
+                                lists:keystore(cowboy_opts, 1, Listener, {cowboy_opts, Options}));
+        undefined -> ok
+    end.
+
+-spec execute(map(), map()) -> {ok, map(), map()} | {stop, map()}.
+execute(Request, Environment) ->
+    maybe
+        {ok, Allowed} ?= case is_guarded(Request, Environment) of
+                             true -> warren_replication_http:require_administrator(Request);
+                             false -> {ok, Request}
+                         end,
+        {ok, Allowed, Environment}
+    end.
+
+-spec is_guarded(map(), map()) -> boolean().
+is_guarded(Request, #{handler := rabbit_mgmt_wm_global_parameter}) ->
+    case cowboy_req:binding(name, Request) of
+        <<"warren", _/binary>> -> lists:member(cowboy_req:method(Request), [<<"PUT">>, <<"DELETE">>]);
+        _ -> false
+    end;
+is_guarded(_, _) -> false.

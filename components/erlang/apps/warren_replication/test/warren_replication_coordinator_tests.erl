@@ -7,8 +7,7 @@ kinds(Config, IsLeader) ->
 
 only_the_stores_leader_replicates_and_nobody_before_the_stack_says_so_test() ->
     Config = warren_replication_config_tests:config(),
-    ?assertEqual({[], [members, order, parameters, priorities]},
-                 {kinds(none, true), kinds(Config, false)}),
-    ?assertEqual([alarms, compaction, definitions, expiry, members, order, parameters, priorities, receiver,
+    ?assertEqual({[], [members, order, priorities]}, {kinds(none, true), kinds(Config, false)}),
+    ?assertEqual([alarms, compaction, definitions, expiry, members, order, priorities, receiver,
                   release, restore, sender],
                  kinds(Config, true)).
