@@ -177,6 +177,25 @@ def test_a_restart_after_the_configuration_was_deleted_confirms_nothing(pair):
         pair.configure(pair.primary)
 
 
+def test_a_new_broker_confirms_nothing_after_the_configuration_was_deleted(tmp_path):
+    with run_regions(tmp_path, east=3, west=1) as regions:
+        regions.synchronize(seconds=BRIEF)
+        east, new = regions.primary, regions.primary.brokers[-1]
+        east.declare("sync.replaced")
+        east.request("DELETE", "global-parameters", "warren_replication")
+        new.kill()
+        shutil.rmtree(new.directory / "data")
+        east.evaluate(
+            "ok = rabbit_db_cluster:forget_member(binary_to_atom(Node), false)", Node=new.node
+        )
+        east.start()
+        east.wait_until_started()
+        with contextlib.closing(Ledger(new.describe_client(), "sync.replaced", window=1)) as ledger:
+            wait_until(lambda: ledger.confirmed or ledger.rejected)
+        assert not ledger.confirmed
+        assert east.count("sync.replaced") > 0
+
+
 def test_messages_larger_than_the_credit_are_confirmed_once_the_standby_has_them(pair):
     pair.synchronize()
     pair.primary.declare("sync.large")

@@ -113,7 +113,7 @@ IN_A_BROKER = {
     *(f"warren_replication_{name}" for name in ("claims", "dead_letters", "enqueue", "restore")),
     *(f"warren_replication_{name}" for name in ("methods", "priorities", "routes", "usage")),
     *(f"warren_replication_{name}" for name in ("barriers", "confirms", "publishers")),
-    "warren_replication_synchronizer",
+    *(f"warren_replication_{name}" for name in ("sync_config", "synchronizer")),
     *(
         f"warren_replication_{name}"
         for name in ("expiry", "order", "parameters", "role", "upgrade")

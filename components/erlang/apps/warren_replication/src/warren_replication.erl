@@ -33,7 +33,7 @@ start(_, _) ->
 -spec stop(term()) -> ok.
 stop(_) ->
     %% A broker that shuts down stops its plugins before its connections, which must not confirm at once then.
-    case warren_replication_publishers:read_config() of
+    case warren_replication_sync_config:read() of
         none -> uninstall_interceptors();
         _ -> ok
     end,

@@ -101,7 +101,7 @@ make_event(Name, Event) -> {'$gen_cast', {queue_event, Name, {none, {machine, {?
 -spec find_timeout(tuple()) -> none | pos_integer().
 find_timeout(Name) ->
     maybe
-        #{synchronous := #{timeout := Timeout}} = Config ?= warren_replication_publishers:read_config(),
+        #{synchronous := #{timeout := Timeout}} = Config ?= warren_replication_sync_config:read(),
         true ?= warren_replication_config:is_synchronous(Name, Config),
         Timeout
     else

@@ -58,7 +58,7 @@ list_workers(#{peers := Peers} = Config, true) ->
 -spec handle_info(term(), state()) -> {noreply, state()}.
 handle_info(tick, #{running := Running, failed := Failed} = State) ->
     _ = erlang:send_after(?INTERVAL, self(), tick),
-    _ = warren_replication_publishers:read_config(),
+    _ = warren_replication_sync_config:read(),
     Wanted = try list_workers(warren_replication_config:read(), warren_replication_store:is_leader())
              catch _:_ -> maps:keys(Running)
              end,

@@ -6,7 +6,7 @@
 %% publish and before the queue's answer, so it holds for a new queue's first message too.
 -module(warren_replication_publishers).
 
--export([intercept/4, prepare/2, read_config/0]).
+-export([intercept/4, prepare/2]).
 
 %% OTP tags a call that is answered by an alias with such a list.
 -dialyzer({no_improper_lists, prepare/2}).
@@ -15,50 +15,6 @@
 
 %% How many records deep a process has its queues at most.
 -define(DEPTH, 5).
-
-%% Returns the configuration if it has synchronous queues. One that was deleted or spoiled still counts, also
-%% after a restart.
--spec read_config() -> none | config().
-read_config() ->
-    {Known, Last} = case persistent_term:get(?MODULE, none) of
-                        none -> load_saved_config();
-                        Cached -> Cached
-                    end,
-    try
-        case warren_replication_config:read_text() of
-            Text when Text =:= Known; Text =:= not_found -> Last;
-            Text ->
-                {_, Config} = cache_config(Text),
-                _ = case Config of
-                        none -> file:delete(locate_saved_config());
-                        _ -> file:write_file(locate_saved_config(), Text, [sync])
-                    end,
-                Config
-        end
-    catch
-        _:_ -> Last
-    end.
-
--spec load_saved_config() -> {not_found | binary(), none | config()}.
-load_saved_config() ->
-    try
-        {ok, Text} = file:read_file(locate_saved_config()),
-        cache_config(Text)
-    catch
-        error:_ -> cache_config(not_found)
-    end.
-
--spec cache_config(Text) -> {Text, none | config()} when Text :: not_found | binary().
-cache_config(Text) ->
-    Cached = case warren_replication_config:decode(Text) of
-                 #{synchronous := #{}} = Config -> {Text, Config};
-                 _ -> {Text, none}
-             end,
-    persistent_term:put(?MODULE, Cached),
-    Cached.
-
--spec locate_saved_config() -> file:filename_all().
-locate_saved_config() -> filename:join(rabbit:data_dir(), "warren_synchronous.json").
 
 -spec intercept(tuple(), map(), incoming | outgoing, map()) -> tuple().
 intercept(Message, #{vhost := Vhost, protocol := Protocol}, incoming, _) ->
@@ -69,7 +25,7 @@ intercept(Message, _, _, _) -> Message.
 %% A process calls it before it delivers messages.
 -spec prepare(binary(), Protocol :: atom()) -> ok.
 prepare(Vhost, Protocol) ->
-    case get({?MODULE, pending}) =:= undefined andalso read_config() of
+    case get({?MODULE, pending}) =:= undefined andalso warren_replication_sync_config:read() of
         #{synchronous := #{queues := #{Vhost := _}}} = Config ->
             put({?MODULE, pending}, true),
             %% The answer has the whole state. Sent to a reference that is no alias, it is dropped.
