@@ -1,5 +1,5 @@
-%% Checks that an image has every function that the plugin calls. No release of RabbitMQ promises to keep
-%% them.
+%% Checks that an image has every function that the plugin calls, and the records that it changes. No release
+%% of RabbitMQ promises to keep them.
 -module(warren_replication_image).
 
 -export([check/0, list_missing/1]).
@@ -7,15 +7,20 @@
 %% Called by `erl -s`, with the code path of a broker and the compiled plugin. Returns only if all is there.
 -spec check() -> ok.
 check() ->
-    case list_missing(filelib:wildcard(filename:join(filename:dirname(code:which(?MODULE)), "*.beam"))) of
-        [] -> ok;
-        Missing ->
-            io:format("FAILED: this image lacks functions that the replication of queues calls: ~ts. Stay "
-                      "with the image before it (broker.version, broker.image), or use a release of warren "
-                      "that knows this one.~n",
-                      [lists:join(", ", [io_lib:format("~ts:~ts/~b", [M, F, A]) || {M, F, A} <- Missing])]),
-            halt(1)
+    Files = filelib:wildcard(filename:join(filename:dirname(code:which(?MODULE)), "*.beam")),
+    case {list_missing(Files), warren_replication_publishers:is_supported()} of
+        {[], true} -> ok;
+        {[], false} -> refuse_image("keeps its publishers' queues in a form that the plugin does not know");
+        {Missing, _} ->
+            refuse_image(["lacks functions that the replication of queues calls: ",
+                          lists:join(", ", [io_lib:format("~ts:~ts/~b", [M, F, A]) || {M, F, A} <- Missing])])
     end.
+
+-spec refuse_image(unicode:chardata()) -> no_return().
+refuse_image(Reason) ->
+    io:format("FAILED: this image ~ts. Stay with the image before it (broker.version, broker.image), or use "
+              "a release of warren that knows this one.~n", [Reason]),
+    halt(1).
 
 %% Returns the functions that compiled modules call, and that no module on the code path exports.
 -spec list_missing([file:filename()]) -> [mfa()].

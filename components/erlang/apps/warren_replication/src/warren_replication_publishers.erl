@@ -6,7 +6,7 @@
 %% publish and before the queue's answer, so it holds for a new queue's first message too.
 -module(warren_replication_publishers).
 
--export([intercept/4, prepare/2]).
+-export([intercept/4, prepare/2, is_supported/0]).
 
 %% OTP tags a call that is answered by an alias with such a list.
 -dialyzer({no_improper_lists, prepare/2}).
@@ -33,6 +33,18 @@ prepare(Vhost, Protocol) ->
             self() ! {system, From, {replace_state, fun(State) -> change_state(State, Protocol, Config) end}},
             ok;
         _ -> ok
+    end.
+
+%% Says whether this RabbitMQ keeps a process's queues in the records that this module changes.
+-spec is_supported() -> boolean().
+is_supported() ->
+    Name = {resource, <<"/">>, queue, <<"any">>},
+    Add = fun(Queues) -> Queues#{Name => {ctx, warren_replication_confirms, none}} end,
+    try
+        State = update_at([], Add, rabbit_queue_type:init()),
+        rabbit_queue_type:module(Name, State) =:= {ok, warren_replication_confirms}
+    catch
+        error:_ -> false
     end.
 
 %% With a RabbitMQ that keeps its queues otherwise, the publisher gets no confirm at all.

@@ -1,0 +1,46 @@
+"""The plugin's check of an image, in the lab's image."""
+
+import shutil
+import subprocess
+
+from tests.brokers.image import build_command, compile_plugin
+from tests.brokers.waiting import SECONDS
+
+_CHECK = """
+ERL_LIBS=$(echo /usr/lib/rabbitmq/lib/*/plugins):/mnt/plugins \
+erl -noshell -pa /mnt -s warren_replication_image check -s erlang halt
+"""
+
+# All functions are there, but each queue's record has one more field.
+_CHANGED = """
+-module(rabbit_queue_type).
+-compile([export_all, nowarn_export_all]).
+init() -> {rabbit_queue_type, #{}}.
+module(Name, {rabbit_queue_type, Queues}) -> {ctx, Module, _, _} = maps:get(Name, Queues), {ok, Module}.
+"""
+_LIST_OTHERS = """
+ERL_LIBS=$(echo /usr/lib/rabbitmq/lib/*/plugins) erl -noshell -eval '
+[io:format("~w(~s) -> ok.~n", [Name, lists:join(",", lists:duplicate(Arity, "_"))])
+ || {Name, Arity} <- rabbit_queue_type:module_info(exports),
+    not lists:member(Name, [module_info, behaviour_info]),
+    not lists:member({Name, Arity}, [{init, 0}, {module, 2}])], halt().' >> rabbit_queue_type.erl
+erlc rabbit_queue_type.erl
+"""
+
+
+def run_in_image(directory, script) -> subprocess.CompletedProcess:
+    shutil.copytree(compile_plugin(), directory, dirs_exist_ok=True)
+    command = build_command(directory, "sh", "-ec", script)
+    return subprocess.run(command, capture_output=True, text=True, timeout=SECONDS, check=False)
+
+
+def test_the_labs_image_passes(tmp_path):
+    done = run_in_image(tmp_path, _CHECK)
+    assert (done.returncode, done.stdout) == (0, "")
+
+
+def test_an_image_whose_publishers_keep_their_queues_otherwise_is_refused(tmp_path):
+    (tmp_path / "rabbit_queue_type.erl").write_text(_CHANGED)
+    done = run_in_image(tmp_path, _LIST_OTHERS + _CHECK)
+    assert done.returncode == 1
+    assert "FAILED: this image keeps its publishers' queues in a form" in done.stdout
