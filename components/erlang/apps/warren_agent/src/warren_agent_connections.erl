@@ -49,23 +49,26 @@ find_untracked(Broker, Running, Users) ->
     end.
 
 %% Asks each connection once, since one that hangs would leave a waiting process in the broker each time; and
-%% again as long as it has not logged in.
+%% again as long as it has opened no vhost. Such a one can't publish, and the limit refuses it: applications
+%% that keep reconnecting would otherwise hold up a switchover.
 -spec connection_user(broker(), untracked()) -> binary() | none | unknown.
 connection_user(Broker, Connection) ->
     case warren_agent_cache:get(untracked, #{}) of
         #{Connection := User} -> User;
         _ ->
             case query_user(Broker, Connection) of
-                {ok, [{user, User}]} when is_binary(User) -> User;
-                {ok, [{user, _}]} -> none;
+                {ok, [{user, _}, {vhost, Vhost}]} when not is_binary(Vhost) -> none;
+                {ok, [{user, User} | _]} when is_binary(User) -> User;
+                {ok, [{user, _} | _]} -> none;
                 %% It has ended meanwhile.
-                {error, {exit, {exception, {noproc, _}}}} -> none;
+                {error, {exit, {exception, {Reason, _}}}} when Reason =:= noproc; Reason =:= normal -> none;
                 _ -> unknown
             end
     end.
 
+%% Connections of other protocols are listed only once they are admitted.
 -spec query_user(broker(), untracked()) -> warren_agent_broker:answer(term()).
 query_user(Broker, {other, Process}) ->
     warren_agent_broker:call(Broker, gen_server, call, [Process, {info, [user]}]);
 query_user(Broker, Process) ->
-    warren_agent_broker:call(Broker, rabbit_networking, connection_info, [Process, [user]]).
+    warren_agent_broker:call(Broker, rabbit_networking, connection_info, [Process, [user, vhost]]).

@@ -27,8 +27,10 @@ untracked(Open, Others, Tracked, Info, Users) ->
                  {gen_server, call} => fun([One, {info, [user]}]) -> Info(One) end,
                  {rabbit_connection_tracking, list_on_node} => [{tracked_connection, {a, <<"name">>}, One}
                                                                 || One <- Tracked],
-                 {rabbit_networking, connection_info} => fun([One, [user]]) -> Test ! {asked, One},
-                 Info(One) end}),
+                 {rabbit_networking, connection_info} => fun([One, [user, vhost]]) ->
+                                                                 Test ! {asked, One},
+                                                                 Info(One)
+                                                         end}),
     warren_agent_connections:find_untracked(Broker, [a, b], Users).
 
 asked() -> receive {asked, One} -> [One | asked()] after 0 -> [] end.
@@ -38,9 +40,9 @@ untracked_connections_are_found_test() ->
     [Link, App, Hangs, New, Gone] = All = [warren_agent_fake:process() || _ <- lists:seq(1, 5)],
     Info = fun(One) ->
                    case One of
-                       App -> [{user, <<"app">>}];
+                       App -> [{user, <<"app">>}, {vhost, <<"shop">>}];
                        Hangs -> error(timeout);
-                       New -> [{user, ''}];
+                       New -> [{user, ''}, {vhost, none}];
                        Gone -> exit({exception, {noproc, {gen_server, call, []}}})
                    end
            end,
@@ -51,6 +53,17 @@ untracked_connections_are_found_test() ->
     ?assertEqual({ok, Found}, untracked(All, [Link], Info, [<<"app">>])),
     ?assertEqual(lists:sort([New, Gone]), lists:sort(asked())),
     ?assertMatch({ok, [Hangs]}, untracked(All, [Link], Info, [<<"other">>])).
+
+a_client_that_is_being_refused_does_not_count_test() ->
+    warren_agent_fake:reset(),
+    [Opening, Ending] = All = [warren_agent_fake:process() || _ <- lists:seq(1, 2)],
+    Info = fun(One) when One =:= Opening -> [{user, <<"app">>}, {vhost, none}];
+              (One) when One =:= Ending -> exit({exception, {normal, {gen_server, call, []}}})
+           end,
+    ?assertEqual({ok, []}, untracked(All, [], Info, [<<"app">>])),
+    Admitted = fun(_) -> [{user, <<"app">>}, {vhost, <<"shop">>}] end,
+    ?assertEqual({ok, [Opening]}, untracked([Opening], [], Admitted, [<<"app">>])),
+    _ = asked().
 
 untracked_connections_of_other_protocols_are_found_test() ->
     warren_agent_fake:reset(),

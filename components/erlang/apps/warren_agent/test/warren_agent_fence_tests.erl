@@ -40,7 +40,7 @@ broker(Table) ->
                                                                                       Limits) end,
         {rabbit_connection_tracking, list_of_user} => fun(_) -> held(Table, connections) end,
         {rabbit_connection_tracking, list_on_node} => [],
-        {rabbit_networking, connection_info} => [{user, <<"app">>}],
+        {rabbit_networking, connection_info} => [{user, <<"app">>}, {vhost, <<"shop">>}],
         {rabbit_networking, close_connection} =>
             fun([One, _]) -> put(Table, untracked, held(Table, untracked) -- [One]) end,
         {rabbit_connection_tracking, close_connections} =>
