@@ -3,7 +3,7 @@
 states store the token.
 """
 
-__version__ = "0.5.0.dev0"
+__version__ = "0.6.0.dev0"
 """The version of warren. The package's metadata, `warren --version` and the outputs read it here."""
 
 if __name__ == "components":

@@ -1,4 +1,10 @@
 """What earlier releases registered, and what today's program would do to it."""
 
-COMMITS = {"0.1.0": "b3e6977", "0.2.0": "c265b65", "0.3.0": "0c26ba53", "0.4.0": "47a6f509"}
+COMMITS = {
+    "0.1.0": "b3e6977",
+    "0.2.0": "c265b65",
+    "0.3.0": "0c26ba53",
+    "0.4.0": "47a6f509",
+    "0.5.0": "6043c941",
+}
 """Every release has a commit here, and a folder in `kept/`."""
