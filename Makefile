@@ -29,6 +29,8 @@ lint: venv docs ## format, lint, layers, types, links of the docs
 	@$(VENV)/bin/ruff format --check .
 	@$(VENV)/bin/ruff check .
 	@$(VENV)/bin/lint-imports --no-cache
+	@! grep -rnE --include='*.py' '^ *(from|import) tests[a-z_.]*(\.| import )test_' tests \
+		|| { echo "a test module is imported: move the helper to tests/support"; false; }
 	@$(VENV)/bin/basedpyright
 
 docs: venv ## the documentation as a site, in build/site

@@ -9,8 +9,8 @@ import yaml
 from pydantic import BaseModel
 
 from tests.support.changes import MISSING, copy_with_value
-from tests.unit.clouds.regions import region, values
-from tests.unit.clouds.stacks import ROOT
+from tests.support.cloud_regions import region, values
+from tests.support.stack_files import ROOT
 from warren.components.settings.models.clouds import registry
 from warren.components.settings.models.region import RegionBase
 from warren.runtime.project import Project

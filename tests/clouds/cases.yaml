@@ -5,7 +5,7 @@
 #   from:   keys that both versions have
 #   danger: what `--against` has to warn of, a regular expression a line; without it, it may not warn
 #
-# `region.` keys change the region of tests/unit/clouds/regions.py, with the network `existing` if they are
+# `region.` keys change the region of tests/support/cloud_regions.py, with the network `existing` if they are
 # keys of that. `naming.` keys and `domain` change a stack of two existing clusters with the zone `naming`.
 # `backup.` keys change that region with managed buckets in the place `buckets`.
 

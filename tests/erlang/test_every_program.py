@@ -17,16 +17,8 @@ from tests.erlang.code import (
     Application,
     run_script,
 )
+from tests.erlang.programs import PROGRAMS, every_program
 from tests.erlang.toolchain import Erlang
-
-PROGRAMS = {
-    "backup": BACKUP,
-    "dns": DNS,
-    "replication": REPLICATION,
-    "topology": TOPOLOGY,
-    "agent": AGENT,
-    "watchdog": WATCHDOG,
-}
 
 DEFECTS = {
     "backup": [
@@ -120,8 +112,6 @@ IN_A_BROKER = {
     ),
 }
 """Modules that consist of calls to RabbitMQ and Ra; `tests/brokers` and the lab run them."""
-
-every_program = pytest.mark.parametrize("program", PROGRAMS.values(), ids=PROGRAMS)
 
 
 @pytest.mark.parametrize(

@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 
 from tests.erlang.code import Application, run_script
-from tests.erlang.test_every_program import every_program
+from tests.erlang.programs import every_program
 from tests.erlang.toolchain import OLDEST_OTP, Erlang, oldest_toolchain, unavailable_reason
 
 pytestmark = pytest.mark.soak

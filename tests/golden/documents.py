@@ -10,8 +10,8 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
+from tests.support.dev_values import stack_with_shape
 from tests.support.recorder import Recording, record
-from tests.unit.settings.stacks import stack_with_shape
 from warren.components.program import build
 from warren.components.settings import parse
 from warren.copies.replay.request import ReplayQueue, encode_request
@@ -99,3 +99,6 @@ def answers() -> dict[Path, str]:
 def read(name: str) -> Any:
     """A document as it is in its file."""
     return json.loads((FOLDER / f"{name}.json").read_text("utf-8"))
+
+
+REWRITE = "if that is meant: python -m tests.golden, and look at the diff"

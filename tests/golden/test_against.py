@@ -5,9 +5,8 @@ from __future__ import annotations
 import pytest
 
 from tests.golden.cases import ANSWERS, CASES, answers, compared
+from tests.golden.documents import REWRITE
 from warren.comparison import text as comparison
-
-REWRITE = "if that is meant: python -m tests.golden, and look at the diff"
 
 
 @pytest.mark.parametrize("name", CASES)

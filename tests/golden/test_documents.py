@@ -2,8 +2,7 @@
 
 import json
 
-from tests.golden.documents import answers, read
-from tests.golden.test_against import REWRITE
+from tests.golden.documents import REWRITE, answers, read
 from warren.copies.replay.request import parse_progress
 from warren.recovery.detection.agent_reports import Lag, parse_agent_report, read_link_lag
 from warren.recovery.detection.roles import parse_role

@@ -270,3 +270,14 @@ def attempting_publishes(estate: Roles, region: str) -> Generator[Attempts]:
     finally:
         over.set()
         thread.join(60)
+
+
+class Three(Roles):
+    """With a third region, a standby as well."""
+
+    def adapt(self, config: dict[str, Any]) -> None:
+        regions = config["warren:regions"]
+        regions["north"] = {**regions["west"], "context": "lab-north"}
+        config["warren:lab"]["regions"] = list(regions)
+        roles = config["warren:dr"]
+        roles["standby"] = [name for name in regions if name != roles["primary"]]

@@ -10,7 +10,7 @@ import pytest
 import yaml
 
 from tests.monitoring.cases import CASES, with_
-from tests.monitoring.estate import CONTEXT, after_a_loss, scope
+from tests.support.monitored_estate import CONTEXT, after_a_loss, scope
 from warren.components.cross_region import list_watched_links
 from warren.components.dashboards import list_dashboards
 from warren.components.monitoring import build_region_scope, build_rules, render_rule_file

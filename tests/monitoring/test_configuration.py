@@ -12,8 +12,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.monitoring.estate import scope
 from tests.support.loopback import serving_on_loopback
+from tests.support.monitored_estate import scope
 from tests.support.patience import PATIENCE
 from tests.unit.monitoring.stacks import RECEIVERS
 from warren.components.monitoring import alertmanager, prometheus, render_rule_file

@@ -12,6 +12,7 @@ from typing import Any
 import pytest
 import yaml
 
+from tests.golden.documents import REWRITE
 from tests.releases.keeping import KEPT, OUTPUTS_OF, ROOT
 from tests.releases.upgrades import IN_PLACE, RELEASES, STACKS, describe_upgrade, plan_upgrade
 from warren.comparison.description import PlaceholderHandler
@@ -23,8 +24,6 @@ from warren.runtime import settings
 from warren.runtime.project import Project, read_project
 from warren.sdk.program import run_program
 from warren.values import UNKNOWN_TEXT, mask_secrets, reveal_secrets
-
-REWRITE = "if that is meant: python -m tests.golden, and look at the diff"
 
 HOLDS = (
     *("kubernetes:apps/v1:StatefulSet", "kubernetes:core/v1:Namespace"),

@@ -61,3 +61,8 @@ def _build_promotion(kind: str, queues: list[QuorumQueue]) -> Step:
     for queue in queues:
         queue.was_promoted, queue.returns = True, 0
     return build_step("promote_standby", kind, returned)
+
+
+QUICK_SEEDS = (0, 1, 9, 68)
+"""They have dead letters without a route, vhost tags, the stream protocol and an expiry."""
+SOAK_SEEDS = [seed for seed in range(204) if seed not in QUICK_SEEDS]

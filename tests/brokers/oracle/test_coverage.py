@@ -8,10 +8,9 @@ from tests.brokers.oracle.application import Application
 from tests.brokers.oracle.definitions import Definitions
 from tests.brokers.oracle.dice import Dice
 from tests.brokers.oracle.exports import delete_definitions, export_definitions
-from tests.brokers.oracle.history import draw_history
+from tests.brokers.oracle.history import SOAK_SEEDS, draw_history
 from tests.brokers.oracle.messages import MAX_MESSAGE_SIZE
 from tests.brokers.oracle.publishers import PUBLISHERS
-from tests.brokers.oracle.test_histories import SOAK_SEEDS
 
 QUEUE_TYPES = pytest.mark.parametrize(
     ("kind", "prefix"), [("quorum", "queue"), ("stream", "stream")]

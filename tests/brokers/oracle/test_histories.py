@@ -5,11 +5,7 @@ import contextlib
 import pytest
 
 from tests.brokers.oracle.comparison import Comparison
-from tests.brokers.oracle.history import draw_history
-
-QUICK_SEEDS = (0, 1, 9, 68)
-"""They have dead letters without a route, vhost tags, the stream protocol and an expiry."""
-SOAK_SEEDS = [seed for seed in range(204) if seed not in QUICK_SEEDS]
+from tests.brokers.oracle.history import QUICK_SEEDS, SOAK_SEEDS, draw_history
 
 
 @pytest.mark.parametrize(

@@ -6,8 +6,7 @@ import pytest
 
 from tests.lab.consuming import drain_deliveries
 from tests.lab.copies.estate import Copied
-from tests.lab.faults.test_second_loss import Three
-from tests.lab.fenced import running_stack
+from tests.lab.fenced import Three, running_stack
 from tests.lab.waiting import poll_until
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]

@@ -7,12 +7,11 @@ from __future__ import annotations
 
 import time
 from collections.abc import Iterator, Sequence
-from typing import Any
 
 import pytest
 
 from tests.lab.consuming import drain_deliveries
-from tests.lab.fenced import Roles, attempting_publishes, running_stack
+from tests.lab.fenced import Three, attempting_publishes, running_stack
 from tests.lab.inside import call_in_region
 from tests.lab.waiting import poll_until, seconds_until
 
@@ -21,17 +20,6 @@ FIRST, SECOND = 300, 200
 """Messages that nobody settles: what the first primary takes, and what the second one does."""
 TAIL = 50
 """Those that the second one takes when it is cut off."""
-
-
-class Three(Roles):
-    """With a third region, a standby as well."""
-
-    def adapt(self, config: dict[str, Any]) -> None:
-        regions = config["warren:regions"]
-        regions["north"] = {**regions["west"], "context": "lab-north"}
-        config["warren:lab"]["regions"] = list(regions)
-        roles = config["warren:dr"]
-        roles["standby"] = [name for name in regions if name != roles["primary"]]
 
 
 @pytest.fixture(scope="module")

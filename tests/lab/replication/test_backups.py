@@ -12,7 +12,7 @@ from paho.mqtt import publish as mqtt
 from tests.lab.kube import delete_pod, region_cluster
 from tests.lab.messaging import VHOST
 from tests.lab.replication.estate import BACKUPS, QUORUM, USER, consume_all
-from tests.lab.replication.test_promotion import PROPERTIES, make_bodies, publish, read_bodies
+from tests.lab.replication.messages import PROPERTIES, make_bodies, publish, read_bodies
 from tests.lab.waiting import poll_until
 from warren.clients.objects import make_reference
 from warren.clients.rabbitmq import ManagementError

@@ -11,35 +11,13 @@ import pytest
 from tests.lab.kube import delete_pod
 from tests.lab.messaging import VHOST, Lost
 from tests.lab.replication.estate import EVERYTHING, QUORUM, USER, consume_all
+from tests.lab.replication.messages import PROPERTIES, make_bodies, publish, read_bodies
 from tests.lab.waiting import poll_until
 from warren.running.region import api_path
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
 
 HOUR = 3_600_000
-PROPERTIES = pika.BasicProperties(
-    content_type="application/json",
-    correlation_id="c-1",
-    delivery_mode=2,
-    headers={"trace": {"spans": [1, "two", {"three": True}]}},
-    message_id="m-1",
-    reply_to="answers",
-    user_id="app",
-)
-
-
-def publish(channel, queue, bodies):
-    for body in bodies:
-        channel.basic_publish("", queue, body, mandatory=True)
-
-
-def read_bodies(stack, region, queue):
-    with stack.channel(region) as channel:
-        return [body for _, _, body in consume_all(channel, queue)]
-
-
-def make_bodies(prefix, count):
-    return [f"{prefix}-{number}".encode() for number in range(count)]
 
 
 def test_replication_is_invisible_to_applications_and_up_is_idempotent(stack):

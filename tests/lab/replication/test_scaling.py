@@ -7,7 +7,7 @@ import re
 import pytest
 
 from tests.lab.replication.estate import QUORUM, STREAM
-from tests.lab.replication.test_promotion import make_bodies, publish, read_bodies
+from tests.lab.replication.messages import make_bodies, publish, read_bodies
 from tests.lab.waiting import poll_until
 from tests.support.patience import PATIENCE
 

@@ -12,7 +12,7 @@ from rstream import AMQPMessage, CompressionType, Producer
 from tests.lab.kube import delete_pod
 from tests.lab.messaging import VHOST
 from tests.lab.replication.estate import STREAM, USER, read_stream
-from tests.lab.replication.test_promotion import make_bodies, publish
+from tests.lab.replication.messages import make_bodies, publish
 from tests.lab.waiting import poll_until
 from tests.support.patience import PATIENCE
 

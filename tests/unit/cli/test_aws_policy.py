@@ -8,8 +8,8 @@ import pytest
 import yaml
 from typer.testing import CliRunner
 
+from tests.support.cloud_regions import region, values
 from tests.support.recorder import record
-from tests.unit.clouds.regions import region, values
 from warren.cli.app import app
 from warren.components.clouds import build_cloud
 from warren.components.context import Context

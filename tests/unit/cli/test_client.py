@@ -6,8 +6,8 @@ import json
 import pytest
 from typer.testing import CliRunner
 
-from tests.unit.cli.test_loading import OUTPUTS, ROOT
-from tests.unit.components.test_client import CLIENT
+from tests.support.client_outputs import CLIENT
+from tests.unit.cli.deployed import OUTPUTS, ROOT
 from warren.cli.app import app
 from warren.components.outputs import serialize_outputs
 from warren.errors import WarrenError

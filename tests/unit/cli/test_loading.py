@@ -7,8 +7,7 @@ from importlib.util import find_spec
 from pathlib import Path
 
 from tests.support.api_server import ApiServer
-
-ROOT = Path(__file__).parents[3]
+from tests.unit.cli.deployed import ROOT, write_deployed_project
 
 LIGHT = [
     *("warren.cli.status", "warren.cli.outputs", "warren.cli.client", "warren.cli.app"),
@@ -34,31 +33,6 @@ except SystemExit as end:
     assert end.code == 1, end.code
 print(json.dumps(sorted(sys.modules)))
 """
-
-REGION = {
-    "cloud": "existing",
-    "role": "primary",
-    "context": "test",
-    "kubeconfig": "kubeconfig",
-    "cluster_name": "c",
-    "replicas": 3,
-    "host": "127.0.0.1",
-    "port": 5671,
-    "server_name": "east.test",
-    "amqps": "amqps://127.0.0.1:5671",
-    "management": "https://m",
-}
-OUTPUTS = {
-    "domain": "test",
-    "namespace": "rabbitmq",
-    "primary": "east",
-    "epoch": 1,
-    "regions": {"east": REGION},
-    "links": [],
-    "names": None,
-    "ca": "",
-    "users": {"monitoring": "x"},
-}
 
 
 def loaded(script: str, argument: str) -> list[str]:
@@ -123,17 +97,6 @@ class Answering(ApiServer):
         if path.endswith("/statefulsets/rabbitmq"):
             return 200, {"status": {"readyReplicas": 3}}
         return super().handle(method, path, body)
-
-
-def write_deployed_project(directory: Path) -> None:
-    (directory / "Pulumi.yaml").write_text("name: warren\nruntime: python\n")
-    (directory / "Pulumi.test.yaml").write_text("config: {}\n")
-    state = directory / ".warren" / "test"
-    state.mkdir(parents=True, mode=0o700)
-    (state / "state.json").write_text(
-        json.dumps({"version": 1, "outputs": OUTPUTS, "resources": []})
-    )
-    (state / "state.json").chmod(0o600)
 
 
 def test_querying_a_stack_imports_no_sdk(tmp_path: Path) -> None:

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.unit.cli.test_up import SAME, ends_with, estate
+from tests.unit.cli.fake_engine import SAME, ends_with, estate
 from warren.cli.app import app
 from warren.cli.terminal import format_for_stream, wrap_and_colour
 from warren.engines.base import EngineResult

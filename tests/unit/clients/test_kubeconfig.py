@@ -13,7 +13,7 @@ from typing import Any
 
 import pytest
 
-from tests.unit.clients.addresses import make_cluster
+from tests.support.addresses import make_cluster
 from warren.clients.kubeconfig import ApiAccess, load_access
 from warren.clients.reasons import UnansweredError
 from warren.engines.embedded.certificates import create_resource

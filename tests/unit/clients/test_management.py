@@ -11,11 +11,9 @@ from contextlib import closing
 
 import pytest
 
+from tests.support.addresses import HERE, make_cluster, management
+from tests.support.faulty_servers import REPRESENTATION, answering, certificates
 from tests.support.management import Broker
-from tests.unit.clients.addresses import HERE, make_cluster, management
-from tests.unit.clients.test_reasons import REPRESENTATION, answering, black_hole, certificates
-
-__all__ = ["black_hole"]
 
 
 def refused(port: int, ca: str, scheme: str = "http") -> str:

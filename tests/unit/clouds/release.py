@@ -7,8 +7,8 @@ import json
 import sys
 from pathlib import Path
 
-from tests.unit.clouds.regions import CLOUDS
-from tests.unit.clouds.test_every_cloud import plan
+from tests.support.cloud_regions import CLOUDS
+from tests.unit.clouds.plans import plan
 
 FOLDER = Path(__file__).parent / "releases"
 

@@ -5,9 +5,9 @@ from functools import cache
 
 import pytest
 
+from tests.support import stack_files
 from tests.support.recorder import record
-from tests.unit.clouds import stacks
-from tests.unit.clouds.test_every_cloud import MODES
+from tests.unit.clouds.plans import MODES
 from warren.components.program import build
 from warren.components.settings import parse
 
@@ -33,7 +33,7 @@ TOLD = {
 
 @cache
 def registered(preview, *, added, linked=False):
-    stack = stacks.values("aws-two-regions")
+    stack = stack_files.values("aws-two-regions")
     del stack["backup"]  # every region would learn of the new one's bucket
     stack["dr"] = {**stack["dr"], "replicate": "exchanges"}  # links may then lead to the primary
     if added:

@@ -4,8 +4,8 @@ from functools import cache
 
 import pytest
 
+from tests.support.cloud_regions import CONTEXT, settings
 from tests.support.recorder import record
-from tests.unit.clouds.regions import CONTEXT, settings
 from warren.comparison.renames import rename_resources
 from warren.components.clouds import build_cloud
 from warren.components.guards import guard

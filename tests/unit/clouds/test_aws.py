@@ -4,8 +4,8 @@ import json
 
 import pytest
 
+from tests.support.cloud_regions import CONTEXT, settings
 from tests.support.recorder import record
-from tests.unit.clouds.regions import CONTEXT, settings
 from warren.components.clouds import build_cloud
 from warren.components.clouds.aws.node_pools import ami_type
 

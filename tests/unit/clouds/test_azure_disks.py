@@ -4,9 +4,9 @@ from functools import cache
 
 import pytest
 
+from tests.support.cloud_regions import CONTEXT, settings
 from tests.support.recorder import record
-from tests.unit.clouds.regions import CONTEXT, settings
-from tests.unit.clouds.test_every_cloud import plan
+from tests.unit.clouds.plans import plan
 from warren.comparison.consequences import ResourceChange, list_consequences
 from warren.comparison.consequences.azure_disks import describe_disk_groups
 from warren.components.clouds import build_cloud

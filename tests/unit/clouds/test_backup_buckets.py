@@ -1,17 +1,15 @@
 """`managed` storage: each cloud creates a bucket, an identity and rights for a region's backups."""
 
 import json
-from functools import cache
 
 import pulumi
 import pytest
 
+from tests.support.cloud_regions import CLOUDS, region, values
+from tests.support.dev_values import collect_errors
 from tests.support.recorder import record
-from tests.unit.clouds.regions import CLOUDS, CONTEXT, region, values
-from tests.unit.settings.stacks import collect_errors
+from tests.unit.clouds.buckets import MANAGED, PLACES, parse_pair, register_pair
 from warren.comparison.consequences import ResourceChange, list_consequences
-from warren.components.backup import create_buckets
-from warren.components.clouds import build_cloud
 from warren.components.clouds.azure import names
 from warren.components.program import build
 from warren.components.settings import parse
@@ -20,37 +18,12 @@ from warren.components.settings.models.clouds import registry
 from warren.components.settings.rules.warnings import list_warnings
 from warren.plan.aws_policy import build_aws_policy
 
-PLACES = {"aws": "eu-north-1", "azure": "northeurope", "gcp": "europe-west1"}
-MANAGED = {"managed": PLACES}
-OTHER_ACCOUNT = {
-    "aws": {"account": "210987654321", "region": "us-west-2"},
-    "azure": {"subscription": "00000000-0000-4000-8000-000000000009", "location": "uksouth"},
-    "gcp": {"project": "other-messaging", "project_number": "112233445566", "region": "us-east1"},
-}
 ROLE = "arn:aws:iam::123456789012:role/backup"
-
-
-def parse_pair(cloud, **managed):
-    there = region(cloud, network={"cidr": "10.90.0.0/16"}, **OTHER_ACCOUNT[cloud])
-    backup = {"to": {"managed": PLACES | managed}, "exchanges": None}
-    return parse(values({"here": region(cloud), "there": there}, backup=backup))
 
 
 def name_buckets(settings, stack="test"):
     planned = plan_buckets(settings.backup, settings.regions, "warren", stack)
     return [bucket.name for bucket in planned.values()]
-
-
-@cache
-def register_pair(cloud):
-    """Returns the cloud resources of two regions in two accounts."""
-    settings = parse_pair(cloud)
-
-    def program():
-        clouds = {name: build_cloud(name, CONTEXT, spec) for name, spec in settings.regions.items()}
-        create_buckets(CONTEXT, settings, clouds)
-
-    return record(program)
 
 
 def select_backup(recording, name="here"):

@@ -12,7 +12,7 @@ import pulumi
 import pytest
 from pulumi_azure_native import containerservice
 
-from tests.unit.clouds.test_every_cloud import CLUSTERS, everywhere, plan
+from tests.unit.clouds.plans import CLUSTERS, everywhere, plan
 from warren.components.clouds.aws.errors import (
     build_key_grant_retry_hook,
     build_log_group_error_hook,

@@ -9,9 +9,9 @@ import re
 import dns.zone
 import pytest
 
+from tests.support.cloud_regions import region, values
+from tests.support.dev_program import values as stack_values
 from tests.support.recorder import UNKNOWN, record
-from tests.unit.clouds.regions import region, values
-from tests.unit.components.test_program import values as stack_values
 from warren.components.clouds.coredns import follower
 from warren.components.clouds.coredns.zone import Zone, render_corefile
 from warren.components.program import build

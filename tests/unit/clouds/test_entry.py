@@ -6,10 +6,10 @@ from urllib.parse import parse_qs, urlsplit
 
 import pytest
 
+from tests.support.cloud_regions import region, values
+from tests.support.global_names import TOPOLOGY
 from tests.support.recorder import mock_outputs, record
-from tests.unit.clouds.regions import region, values
-from tests.unit.clouds.test_every_cloud import ADDRESSES
-from tests.unit.clouds.test_naming import TOPOLOGY
+from tests.unit.clouds.plans import ADDRESSES
 from warren.components.program import build
 from warren.components.settings import parse
 

@@ -1,22 +1,30 @@
 """Regions in existing networks: settings, lookups, resources, and switching a running region."""
 
 import re
-from copy import deepcopy
-from functools import cache, partial
+from functools import partial
 from types import SimpleNamespace
 
 import pulumi
 import pytest
-import yaml
 
 from tests.support.changes import copy_with_value
+from tests.support.cloud_regions import CLOUDS, CONTEXT, OPERATORS, errors, region, values
+from tests.support.global_names import TOPOLOGY
 from tests.support.recorder import record
-from tests.unit.clouds.regions import CLOUDS, CONTEXT, OPERATORS, region, values
-from tests.unit.clouds.stacks import ROOT
-from tests.unit.clouds.test_every_cloud import ADDRESSES, CLUSTERS, POOLS
-from tests.unit.clouds.test_naming import TOPOLOGY
-from tests.unit.clouds.test_rules import errors
-from tests.unit.comparison.test_dangers import planned
+from tests.unit.clouds.existing_networks import (
+    AWS,
+    AZURE,
+    FOUND,
+    GCP,
+    PRIVATE,
+    PUBLIC,
+    answer,
+    entry,
+    estate,
+    switched,
+    within,
+)
+from tests.unit.clouds.plans import ADDRESSES, CLUSTERS, POOLS
 from warren import policies
 from warren.components.clouds import build_cloud
 from warren.components.clouds.aws.cluster import validate_vpc
@@ -24,65 +32,17 @@ from warren.components.clouds.azure.checks import validate_subnet
 from warren.components.clouds.gcp.cluster import MAX_PODS_PER_NODE
 from warren.components.clouds.network_checks import require_valid_network
 from warren.components.estate import build_context
-from warren.components.program import build
 from warren.components.settings import parse
 from warren.components.settings.models.clouds.gcp.existing_network import NODE_RANGE
 from warren.components.settings.models.clouds.load_balancer import AWS_SUBNETS
 from warren.components.settings.rules.warnings import list_warnings
 from warren.plan import arguments
 
-PAGE = (ROOT / "docs" / "clouds.md").read_text("utf-8")
-EXAMPLES = re.findall(r"```yaml\n(network:.*?)```", PAGE, re.DOTALL)
-NETWORKS = dict(zip(CLOUDS, map(yaml.safe_load, EXAMPLES), strict=True))
-AWS, AZURE, GCP = (NETWORKS[cloud]["network"]["existing"] for cloud in CLOUDS)
-PRIVATE, PUBLIC = AWS["private_subnets"], AWS["public_subnets"]
 VNET = (
     "/subscriptions/00000000-0000-4000-8000-000000000001/resourceGroups/network"
     "/providers/Microsoft.Network/virtualNetworks/spoke"
 )
 INTERNAL = {"service.beta.kubernetes.io/aws-load-balancer-internal": "true"}
-FOUND = {
-    AWS["vpc"]: {"id": AWS["vpc"], "enableDnsHostnames": True, "enableDnsSupport": True},
-    **{
-        item: {
-            "vpcId": AWS["vpc"],
-            "availabilityZoneId": f"use1-az{4 + n % 3}",
-            "cidrBlock": f"10.40.{n}.0/24",
-        }
-        for n, item in enumerate([*PRIVATE, *PUBLIC])
-    },
-    "azure-native": {
-        "location": "westeurope",
-        "subnets": [
-            {
-                "name": name,
-                "addressPrefix": "10.50.0.0/26",
-                "natGateway": {"id": "n"},
-                "routeTable": {"id": "r"},
-            }
-            for name in ("RabbitMQ", "b", "c")
-        ],
-    },
-    "gcp": {
-        "network": "projects/example-network/global/networks/shared",
-        "ipCidrRange": GCP["cidr"],
-        "secondaryIpRanges": [{"rangeName": GCP["pods_range"], "ipCidrRange": GCP["pods_cidr"]}],
-    },
-}
-"""What the clouds answer, by ID or provider."""
-
-
-def within(cloud, changes=()):
-    """A region in the network of the docs; `~` in a path is `network.existing`."""
-    found = region(cloud) | deepcopy(NETWORKS[cloud])
-    for path, value in dict(changes).items():
-        found = copy_with_value(found, path.replace("~", "network.existing."), value)
-    return found
-
-
-def answer(found, call):
-    assert call.provider, "the default providers are disabled"
-    return found[call.args.get("id") or call.token.partition(":")[0]]
 
 
 def built(cloud, changes=(), found=FOUND):
@@ -91,20 +51,6 @@ def built(cloud, changes=(), found=FOUND):
         lambda: made.append(build_cloud("here", CONTEXT, spec)), lookup=partial(answer, found)
     )
     return recording, made[0]
-
-
-@cache
-def estate():
-    """Linked regions on all clouds, with tags and spot nodes too."""
-    more = {"tags": {"team": "mq"}, "nodes": {"spot": True}}
-    stack = values({cloud: within(cloud, more) for cloud in CLOUDS}, topology=TOPOLOGY)
-    stack["dr"]["shape"] = "active-passive"
-    return record(lambda: build(parse(stack)), lookup=partial(answer, FOUND))
-
-
-def entry(name):
-    services = [item for item in estate().of("Service") if item.provider_name == name]
-    return next(item for item in services if item.inputs["spec"].get("type") == "LoadBalancer")
 
 
 @pytest.mark.parametrize(
@@ -309,23 +255,6 @@ def system(subnet):
 )
 def test_moving_a_running_cluster_to_another_network_is_refused(problems, wanted, runs, refused):
     assert any(problems("", wanted, runs)) is refused
-
-
-def compared(changes):
-    """The offline comparison for changes of a region on each cloud."""
-    regions = {
-        cloud: region(cloud, network={"cidr": f"10.10{n}.0.0/16"}) for n, cloud in enumerate(CLOUDS)
-    }
-    service = {"service": {"allowed_sources": [OPERATORS]}}
-    before = {"warren:regions": {name: x | {"broker": service} for name, x in regions.items()}}
-    return planned("shop", {"warren:regions": changes}, before)
-
-
-@cache
-def switched():
-    """To existing networks and spot nodes."""
-    networks = {x: {"cidr": None, **NETWORKS[x]["network"]} for x in CLOUDS}
-    return compared({x: {"network": networks[x], "nodes": {"spot": True}} for x in CLOUDS})
 
 
 def test_the_offline_comparison_warns_of_a_switch():

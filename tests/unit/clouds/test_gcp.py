@@ -2,8 +2,8 @@
 
 import pytest
 
+from tests.support.cloud_regions import CONTEXT, settings
 from tests.support.recorder import record
-from tests.unit.clouds.regions import CONTEXT, settings
 from warren.components.clouds import build_cloud
 from warren.components.clouds.gcp.cluster import maintenance_window
 from warren.components.clouds.gcp.node_pools import boot_disk_type

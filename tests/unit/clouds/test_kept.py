@@ -3,8 +3,8 @@
 import pytest
 
 from tests.support.changes import copy_with_value
+from tests.support.cloud_regions import region, values
 from tests.support.recorder import Answers, record
-from tests.unit.clouds.regions import region, values
 from warren.components.clouds import build_cloud
 from warren.components.estate import build_context
 from warren.components.settings import parse

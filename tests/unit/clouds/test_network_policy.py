@@ -4,11 +4,11 @@ from functools import cache
 
 import pytest
 
+from tests.support.cloud_regions import CONTEXT, region, values
+from tests.support.dev_values import dev
+from tests.support.global_names import TOPOLOGY
 from tests.support.recorder import mock_outputs, record
-from tests.unit.clouds.regions import CONTEXT, region, values
-from tests.unit.clouds.test_every_cloud import ADDRESSES
-from tests.unit.clouds.test_naming import TOPOLOGY
-from tests.unit.settings.stacks import dev
+from tests.unit.clouds.plans import ADDRESSES
 from warren.components.broker.ingress import ManagementIngress, ManagementIngressArgs
 from warren.components.broker.names import BROKER, BrokerNames
 from warren.components.broker.network_policy import NetworkPolicies, NetworkPoliciesArgs

@@ -7,7 +7,7 @@ from functools import cache
 import pulumi
 import pytest
 
-from tests.unit.clouds.test_every_cloud import MODES, plan
+from tests.unit.clouds.plans import MODES, plan
 from warren.components.clouds.azure.role_propagation import (
     ATTEMPTS,
     PAUSE_SECONDS,

@@ -10,13 +10,13 @@ from functools import cache
 
 import pytest
 
+from tests.support.cloud_regions import region, values
 from tests.support.environments import tool_environment
+from tests.support.global_names import HOSTS, names, stack
 from tests.support.pages import CLOUD_TITLES, read_section
-from tests.unit.clouds.regions import region, values
-from tests.unit.clouds.stacks import ROOT
-from tests.unit.clouds.test_backup_buckets import MANAGED, register_pair
-from tests.unit.clouds.test_every_cloud import plan
-from tests.unit.clouds.test_naming import HOSTS, names, stack
+from tests.support.stack_files import ROOT
+from tests.unit.clouds.buckets import MANAGED, register_pair
+from tests.unit.clouds.plans import plan
 from warren.components.settings import parse
 from warren.plan.aws_policy import build_aws_policy
 

@@ -5,10 +5,10 @@ from functools import cache
 
 import pytest
 
+from tests.support.cloud_regions import region, values
 from tests.support.pages import CLOUD_TITLES, read_section
 from tests.support.recorder import record
-from tests.unit.clouds.regions import region, values
-from tests.unit.clouds.stacks import ROOT
+from tests.support.stack_files import ROOT
 from warren.components.program import build
 from warren.components.settings import parse
 from warren.components.settings.models.clouds import registry

@@ -13,10 +13,10 @@ from typing import NamedTuple
 import pytest
 import yaml
 
+from tests.support.cloud_regions import CLOUDS
+from tests.support.global_names import FENCED, HOSTS, names, stack
 from tests.support.recorder import UNKNOWN
-from tests.unit.clouds.regions import CLOUDS
-from tests.unit.clouds.test_every_cloud import MODES, plan
-from tests.unit.clouds.test_naming import FENCED, HOSTS, names, stack
+from tests.unit.clouds.plans import MODES, plan
 
 
 class Later(NamedTuple):

@@ -8,9 +8,9 @@ import json
 
 import pytest
 
-from tests.unit.clouds.regions import CLOUDS
+from tests.support.cloud_regions import CLOUDS
+from tests.unit.clouds.plans import plan
 from tests.unit.clouds.release import FOLDER
-from tests.unit.clouds.test_every_cloud import plan
 from warren.comparison.cloud_replacement import cloud_replacement_paths
 from warren.comparison.ignore_changes import apply_ignore_changes
 from warren.plan.differences import diff

@@ -3,9 +3,9 @@ middle of an `up`."""
 
 import pytest
 
-from tests.unit.clouds.regions import region, values
-from tests.unit.clouds.test_naming import NAMING, TOPOLOGY
-from warren.components.settings import SettingsError, parse
+from tests.support.cloud_regions import errors, region, values
+from tests.support.global_names import NAMING, TOPOLOGY
+from warren.components.settings import parse
 from warren.components.settings.models.clouds.aws.rules import RULES_QUOTA, max_source_ranges
 from warren.components.settings.validation.open_ranges import is_public
 
@@ -70,12 +70,6 @@ REFUSED = [
 def changed(cloud, path, value):
     key, _, inner = path.partition(".")
     return values({"here": region(cloud, **{key: {inner: value} if inner else value})})
-
-
-def errors(stack):
-    with pytest.raises(SettingsError) as caught:
-        parse(stack)
-    return str(caught.value)
 
 
 @pytest.mark.parametrize(

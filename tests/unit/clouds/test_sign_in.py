@@ -18,10 +18,10 @@ import pytest
 from cryptography.hazmat.primitives.asymmetric import rsa
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 
+from tests.support.cloud_regions import REGIONS
 from tests.support.loopback import serving_on_loopback
-from tests.unit.clouds.regions import REGIONS
-from tests.unit.clouds.stacks import ROOT
-from tests.unit.clouds.test_every_cloud import built
+from tests.support.stack_files import ROOT
+from tests.unit.clouds.plans import built
 from warren.components.clouds.azure.cluster import ENTRA_SERVER
 from warren.components.settings.models.clouds.azure import AzureRegion
 from warren.lab.parts import cache_root

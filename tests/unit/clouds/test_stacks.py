@@ -8,8 +8,8 @@ import json
 import pytest
 
 from tests.support.recorder import PASSWORD, PRIVATE_KEY, UNKNOWN
-from tests.unit.clouds.stacks import FILES, config, registered, settings
-from tests.unit.clouds.test_every_cloud import CLUSTERS, PACKAGES
+from tests.support.stack_files import FILES, config, registered, settings
+from tests.unit.clouds.plans import CLUSTERS, PACKAGES
 from warren.components.settings.models.clouds.existing import ExistingRegion
 
 RUNS = [

@@ -2,12 +2,11 @@
 
 import pytest
 
+from tests.support.cloud_regions import CLOUDS, CONTEXT, errors, region, settings, values
+from tests.support.global_names import HOSTS, NAMING, names, stack
 from tests.support.recorder import record
-from tests.unit.clouds.regions import CLOUDS, CONTEXT, region, settings, values
-from tests.unit.clouds.test_every_cloud import POOLS, of_cloud, tags_of
-from tests.unit.clouds.test_existing_network import compared, entry, estate, switched
-from tests.unit.clouds.test_naming import HOSTS, NAMING, names, stack
-from tests.unit.clouds.test_rules import errors
+from tests.unit.clouds.existing_networks import compared, entry, estate, switched
+from tests.unit.clouds.plans import POOLS, of_cloud, tags_of
 from warren.components.clouds import build_cloud
 from warren.components.settings import parse
 from warren.components.settings.models.clouds import registry

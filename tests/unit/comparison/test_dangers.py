@@ -6,26 +6,10 @@ from pathlib import Path
 import pytest
 import yaml
 
-from tests.golden.cases import Case, compared_case
+from tests.support.comparisons import planned
 from warren.comparison import text as comparison
 
 CASES = yaml.safe_load(Path(__file__).with_name("dangers.yaml").read_text("utf-8"))
-
-
-def lay(values, config):
-    for key, value in values.items():
-        if value is None:
-            del config[key]
-        elif isinstance(value, dict):
-            lay(value, config[key] if isinstance(config, list) else config.setdefault(key, {}))
-        else:
-            config[key] = value
-
-
-def planned(stack, change, before=None, **_):
-    """What changes of one stack amount to that are made at once."""
-    case = Case(stack, lambda config: lay(change, config))
-    return compared_case(case, before and (lambda config: lay(before, config)))
 
 
 def sentences(found):

@@ -5,8 +5,8 @@ import re
 
 import pytest
 
+from tests.support.cloud_regions import region, values
 from tests.support.recorder import record, secret_content
-from tests.unit.clouds.regions import region, values
 from warren.components.agent import WatchedLink, build_agent_configuration
 from warren.components.agent.configuration import FenceConfiguration
 from warren.components.kubernetes import read_erlang_program

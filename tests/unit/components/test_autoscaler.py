@@ -4,9 +4,9 @@ import dataclasses
 
 import yaml
 
-from tests.monitoring.estate import scope
+from tests.support.cloud_regions import region, values
+from tests.support.monitored_estate import scope
 from tests.support.recorder import record
-from tests.unit.clouds.regions import region, values
 from warren.components.estate import Estate, EstateArgs, build_context
 from warren.components.monitoring import build_region_scope, render_rule_groups
 from warren.components.monitoring.alerts import load_alert_templates

@@ -8,9 +8,9 @@ import pika
 import pytest
 import yaml
 
+from tests.support.dev_values import dev
 from tests.support.samples import mark_others_as_soak
-from tests.unit.components.test_whole_topology import built
-from tests.unit.settings.stacks import dev
+from tests.unit.components.estates import built
 from warren.components.settings import parse
 from warren.components.settings.models.topology.users import config_name, object_name
 

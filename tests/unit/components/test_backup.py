@@ -5,8 +5,8 @@ import json
 import pulumi
 import pytest
 
+from tests.support.dev_values import collect_errors, stack_with_shape
 from tests.support.recorder import record
-from tests.unit.settings.stacks import collect_errors, stack_with_shape
 from warren.comparison.consequences import ResourceChange, list_consequences
 from warren.components.backup.storage import resolve_storage_access
 from warren.components.program import build

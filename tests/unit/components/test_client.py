@@ -6,22 +6,13 @@ from urllib.parse import unquote, urlsplit
 import pika
 import pytest
 
+from tests.support.client_outputs import CLIENT
+from tests.support.dev_program import recorded
+from tests.support.dev_values import dev_with_changes
 from tests.support.recorder import PASSWORD
-from tests.unit.components.test_program import recorded
-from tests.unit.components.test_whole_topology import built
-from tests.unit.settings.stacks import dev_with_changes
-from warren.components.client import ClientOutputs, Endpoint, build_amqp_uri, build_client_document
+from tests.unit.components.estates import built
+from warren.components.client import build_amqp_uri, build_client_document
 from warren.components.outputs import OutputsError, parse_client_outputs, serialize_outputs
-
-CLIENT = ClientOutputs[str](
-    global_=Endpoint("amqp.rabbit.lab", 5671, "amqp.rabbit.lab", 30),
-    regions={
-        "east": Endpoint("10.200.0.64", 5671, "east.rabbit.lab", 30),
-        "west": Endpoint("2001:db8::1", 30671, "west.rabbit.lab", 60),
-    },
-    vhosts={"producer": ["shop", "a/b"], "idle": []},
-    name_servers=["10.200.0.65"],
-)
 
 
 def test_client_outputs_round_trip_with_float_numbers() -> None:

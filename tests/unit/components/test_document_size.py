@@ -8,8 +8,8 @@ import pytest
 import yaml
 from typer.testing import CliRunner
 
-from tests.unit.clouds.regions import region
-from tests.unit.settings.stacks import dev
+from tests.support.cloud_regions import region
+from tests.support.dev_values import dev
 from warren.cli.app import app
 from warren.components import document_size, packing
 from warren.components.context import Context

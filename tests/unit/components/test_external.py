@@ -5,9 +5,9 @@ import json
 import pulumi
 import pytest
 
+from tests.support.certificates import CA
+from tests.support.dev_values import collect_errors, stack_with_shape
 from tests.support.recorder import record, secret_content
-from tests.unit.settings.stacks import collect_errors, stack_with_shape
-from tests.unit.settings.test_authentication import CA
 from warren.comparison.description import _comparable_definitions
 from warren.components.program import build
 from warren.components.settings import parse

@@ -6,8 +6,8 @@ import pulumi
 import pytest
 from pulumi_kubernetes import core, meta
 
+from tests.support.cloud_regions import CONTEXT
 from tests.support.recorder import record
-from tests.unit.clouds.regions import CONTEXT
 from warren.components.broker.network_policy import allow_to_brokers
 from warren.components.kubernetes import (
     NetworkPolicyArgs,

@@ -4,8 +4,8 @@ import re
 
 import pytest
 
+from tests.support.dev_values import stack_with_shape
 from tests.support.recorder import record
-from tests.unit.settings.stacks import stack_with_shape
 from warren.components.program import build
 from warren.components.settings import parse
 

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from tests.unit.clouds import stacks
+from tests.support import stack_files
 from tests.unit.rendered.manifests import manifests
 from warren.components.broker.configuration import render_rabbitmq_conf
 from warren.components.broker.names import BrokerNames
@@ -34,7 +34,10 @@ def test_every_container_of_the_brokers_image_limits_erlangs_ports() -> None:
                 "spec"
             ]
             for container in (*spec["containers"], *spec.get("initContainers", ())):
-                if container["image"] == stacks.settings(stack).regions[item.region].broker.image:
+                if (
+                    container["image"]
+                    == stack_files.settings(stack).regions[item.region].broker.image
+                ):
                     env = {entry["name"]: entry.get("value") for entry in container.get("env", ())}
                     key = item.document["kind"], container["name"]
                     limits.setdefault(key, set()).add(env.get("ERL_MAX_PORTS"))

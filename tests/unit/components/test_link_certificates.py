@@ -4,8 +4,8 @@ import functools
 
 import pytest
 
+from tests.support.dev_values import dev
 from tests.support.recorder import record, secret_content
-from tests.unit.settings.stacks import dev
 from warren.components.program import build
 from warren.components.settings import parse
 

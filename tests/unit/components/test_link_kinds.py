@@ -8,10 +8,10 @@ from pathlib import Path
 import pytest
 
 from scripts.schema import build_schema
+from tests.support.dev_values import dev
 from tests.support.recorder import record
 from tests.unit.components.links import estate
 from tests.unit.components.made_up_kind import KIND
-from tests.unit.settings.test_settings import dev
 from warren.components.links import assemble, build_link_definitions
 from warren.components.links.contract import LinkPermission
 from warren.components.outputs import parse_link_outputs

@@ -8,8 +8,8 @@ from pathlib import Path
 import pulumi
 import pytest
 
+from tests.support.dev_values import dev_with_changes
 from tests.support.recorder import record
-from tests.unit.settings.stacks import dev_with_changes
 from warren.components import __version__
 from warren.components.outputs import (
     RegionOutputs,

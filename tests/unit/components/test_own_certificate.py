@@ -7,8 +7,8 @@ from typing import Any
 
 import pytest
 
+from tests.support.dev_values import collect_errors, dev_with_changes
 from tests.support.recorder import Recording, record
-from tests.unit.settings.stacks import collect_errors, dev_with_changes
 from warren.components.client import (
     PUBLIC_CA,
     ClientOutputs,

@@ -6,8 +6,8 @@ from typing import Any
 
 import pytest
 
+from tests.support.dev_values import collect_errors, dev_with_changes, stack_with_shape
 from tests.support.recorder import Recording, record
-from tests.unit.settings.stacks import collect_errors, dev_with_changes, stack_with_shape
 from warren.components.broker.names import BrokerNames
 from warren.components.broker.pod import UNBOUND_SCHEDULERS, build_broker_environment
 from warren.components.broker.pod_settings import PORT_LIMIT

@@ -3,14 +3,13 @@
 What no stack of this repository may do is said by the policies, and what no secret may (`test_stacks.py`).
 """
 
-import functools
 import importlib
 import json
 from pathlib import Path
 
 import pytest
 
-from tests.support.dev import config_with_copies
+from tests.support.dev_program import recorded, values
 from tests.support.recorder import PASSWORD, PRIVATE_KEY, mock_outputs, record
 from warren.components.outputs import decode_outputs_copy, serialize_outputs
 from warren.components.program import build
@@ -19,17 +18,6 @@ from warren.components.settings.rules.warnings import list_warnings
 
 ROOT = Path(__file__).parents[3]
 REGIONS = ("east", "west")
-
-
-def values():
-    """Of `dev`, whose monitoring has tests of its own."""
-    return {key.removeprefix("warren:"): value for key, value in config_with_copies().items()}
-
-
-@functools.cache
-def recorded(preview):
-    settings = parse(values(), "dev")
-    return record(lambda: build(settings), preview=preview)
 
 
 @pytest.fixture(params=[True, False], ids=["preview", "update"])

@@ -7,8 +7,8 @@ from typing import Any
 
 import pytest
 
+from tests.support.dev_values import dev_with_changes
 from tests.support.recorder import Recording, record
-from tests.unit.settings.stacks import dev_with_changes
 from warren.components.broker.configuration import render_rabbitmq_conf
 from warren.components.broker.names import BrokerNames
 from warren.components.client import (

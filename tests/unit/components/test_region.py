@@ -3,8 +3,8 @@
 import pulumi
 import pytest
 
+from tests.support.cloud_regions import CONTEXT, region, values
 from tests.support.recorder import record
-from tests.unit.clouds.regions import CONTEXT, region, values
 from warren.components.certificates import CertificateAuthority, CertificateAuthorityArgs
 from warren.components.client import ClientOutputs
 from warren.components.region import BrokersArgs, Region, RegionArgs

@@ -3,8 +3,8 @@
 import functools
 import json
 
+from tests.support.dev_values import stack_with_shape
 from tests.support.recorder import record
-from tests.unit.settings.stacks import stack_with_shape
 from warren.components.program import build
 from warren.components.replication import replication_plugin
 from warren.components.settings import parse

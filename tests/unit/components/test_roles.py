@@ -5,8 +5,8 @@ import json
 
 import pytest
 
+from tests.support.dev_values import stack_with_shape
 from tests.support.recorder import record
-from tests.unit.settings.stacks import stack_with_shape
 from warren.components.program import build
 from warren.components.region_services import build_declared_fence
 from warren.components.settings import parse

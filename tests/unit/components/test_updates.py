@@ -1,7 +1,7 @@
 """Changes that must neither restart the brokers nor replace their StatefulSet."""
 
+from tests.support.cloud_regions import region, values
 from tests.support.recorder import record
-from tests.unit.clouds.regions import region, values
 from warren.components.estate import Estate, EstateArgs, build_context
 from warren.components.settings import parse
 

@@ -4,14 +4,11 @@ import base64
 import hashlib
 import json
 
-import pulumi
 import pytest
 
-from tests.support.recorder import record
-from tests.unit.settings.stacks import dev_with_changes
-from tests.unit.settings.test_topology_whole import placed
-from warren.components.program import build
-from warren.components.settings import SettingsError, parse
+from tests.support.dev_values import dev_with_changes, placed
+from tests.unit.components.estates import built
+from warren.components.settings import SettingsError
 
 GIVEN = "a password of old"
 USER = {
@@ -20,17 +17,6 @@ USER = {
     "topics": {"shop": {"orders": {"write": "^eu[.]"}}},
     "password": "given",
 }
-
-
-def built(values, secrets, *, secret=True):
-    settings = parse(values, "dev")
-
-    def program() -> None:
-        keys = {f"warren:password-{user}": text for user, text in secrets.items()}
-        pulumi.runtime.set_all_config(keys, list(keys) if secret else [])
-        build(settings)
-
-    return record(program)
 
 
 def test_each_region_gets_what_is_declared_for_it() -> None:

@@ -11,9 +11,9 @@ from grafana_foundation_sdk.models import dashboard as models
 from jsonschema import Draft7Validator
 from typer.testing import CliRunner
 
+from tests.support.prometheus_rules import every, read
 from tests.unit.monitoring.metrics import DRAWN, SOURCES
 from tests.unit.monitoring.stacks import registered, stack
-from tests.unit.monitoring.test_rules import every, read
 from warren.cli.app import app
 from warren.components.dashboards import SIDECAR_LABEL, list_dashboards, render_dashboards
 from warren.components.dashboards.model import Level, Panel

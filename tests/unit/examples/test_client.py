@@ -31,7 +31,7 @@ from examples.client.outbox import Message, Outbox
 from examples.client.pace import Pace
 from examples.client.retry import Backoff, until_done
 from examples.client.settings import Settings, load
-from tests.unit.components.test_client import CLIENT
+from tests.support.client_outputs import CLIENT
 from warren.components.client import build_client_document
 
 

@@ -6,9 +6,9 @@ import re
 import pytest
 
 from tests.golden.cases import ROOT
-from tests.unit.importing.test_brought import OLD_SERIES, Import
-from tests.unit.importing.test_conversion import TARGET
-from tests.unit.settings.test_authentication import CA
+from tests.support.certificates import CA
+from tests.unit.importing.brought_files import OLD_SERIES, Import
+from tests.unit.importing.conversion import TARGET
 from warren.comparison.description import describe_project
 from warren.components.settings import parse
 from warren.runtime.project import Project

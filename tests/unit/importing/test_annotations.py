@@ -1,8 +1,6 @@
 """No imported annotation points a scraper at a port that the brokers do not serve."""
 
-from tests.unit.importing.test_brought import VALUES, Import, write
-
-__all__ = ["write"]
+from tests.unit.importing.brought_files import VALUES, Import
 
 
 def test_an_annotation_with_the_charts_metrics_port_is_left_out():

@@ -2,52 +2,13 @@
 
 import base64
 import json
-from dataclasses import replace
-from pathlib import Path
 
 import pytest
 import yaml
 
-from tests.unit.importing.test_conversion import TARGET
+from tests.unit.importing.brought_files import VALUES, Import, manifest
 from warren.errors import WarrenError
-from warren.importing import files
-from warren.importing.convert import convert_to_stack
-from warren.importing.notes import Notes
 from warren.importing.placeholders import is_placeholder
-from warren.importing.source import ImportSource
-
-BROUGHT = Path(__file__).with_name("brought")
-OLD_SERIES = replace(TARGET, image="rabbitmq:4.2.5-management")
-VALUES = {"replicaCount": 5, "auth": {"username": "shop", "password": "example"}}
-
-
-class Import:
-    def __init__(self, *paths, target=TARGET):
-        source, notes = ImportSource(), Notes()
-        files.read_files([BROUGHT / path for path in paths], source, notes)
-        result = convert_to_stack(source, target, "dev", notes)
-        self.values, self.text, self.report = result.values, result.text, notes.format_report({})
-        self.protection = result.protection_report
-        self.broker = result.values["broker"]
-        self.vhosts = result.values.get("topology", {}).get("vhosts", {})
-        self.users = result.values.get("topology", {}).get("users", {})
-        self.passwords = {name: secret.value for name, secret in result.secrets.items()}
-        self.left_out = {note.what: note.text for note in notes.entries if note.kind == "left out"}
-
-
-@pytest.fixture
-def write(tmp_path):
-    def write(*documents, name=None):
-        path = tmp_path / (name or f"{len([*tmp_path.iterdir()])}.yaml")
-        is_text = isinstance(documents[0], str)
-        path.write_text(documents[0] if is_text else yaml.safe_dump_all(documents))
-        return path
-
-    return write
-
-
-def manifest(kind, name="mq", version="v1", **keys):
-    return {"apiVersion": version, "kind": kind, "metadata": {"name": name}, **keys}
 
 
 def flux(name="mq", chart="rabbitmq", **spec):

@@ -5,8 +5,8 @@ import json
 import pytest
 
 from tests.support.recorder import record
-from tests.unit.importing.test_conversion import QUEUE, TARGET, converted
-from tests.unit.importing.test_import import FILES
+from tests.unit.importing.command import FILES
+from tests.unit.importing.conversion import QUEUE, TARGET, converted
 from warren.components import packing
 from warren.components.agent import agent
 from warren.components.broker import names

@@ -5,12 +5,11 @@ from dataclasses import replace
 
 import pytest
 
-from tests.unit.importing.test_brought import OLD_SERIES, Import
-from tests.unit.importing.test_conversion import TARGET
+from tests.unit.importing.brought_files import OLD_SERIES, Import
+from tests.unit.importing.conversion import ONE_REGION, TARGET
 from warren.importing import standby
 from warren.scaffold.stack import build_starter_settings
 
-ONE_REGION = replace(TARGET, contexts={"east": TARGET.contexts["east"]})
 CONVERTED = {"type": "quorum", "converted": True}
 DELAY = {
     "x-message-ttl": 60000,

@@ -7,24 +7,17 @@ from contextlib import suppress
 import pytest
 
 from benchmarks.importing import generate_definitions
-from tests.unit.components.test_document_size import CONTEXT
-from tests.unit.importing.test_import import FILES
+from tests.support.cloud_regions import CONTEXT
+from tests.unit.importing.command import FILES
+from tests.unit.importing.conversion import QUEUE, converted
 from warren.components import document_size, packing
-from warren.components.settings import parse
 from warren.components.settings.rules.topology import PERMIT
 from warren.errors import WarrenError
-from warren.importing import configuration, files, standby
-from warren.importing.convert import convert_to_stack
+from warren.importing import files, standby
 from warren.importing.notes import Notes
 from warren.importing.source import ImportSource
 from warren.runtime import yaml_file
-from warren.scaffold.contexts import KubeContext
-from warren.scaffold.stack import NewStackOptions
 
-TARGET = NewStackOptions(
-    {name: KubeContext(name) for name in ("east", "west")}, "rabbit.example.com"
-)
-QUEUE = {"name": "work"}
 ROUTED = {"queues": [QUEUE], "bindings": [{"source": "amq.topic", "destination": "work"}]}
 HTTP_LOGIN = "auth_backends.1 = http\nauth_http.user_path = https://192.0.2.1/user"
 
@@ -33,17 +26,6 @@ HTTP_LOGIN = "auth_backends.1 = http\nauth_http.user_path = https://192.0.2.1/us
 def copies(monkeypatch):
     """The stack's queues can't be replicated."""
     monkeypatch.setattr(standby, "find_replication_obstacles", lambda *_: ["a cause"])
-
-
-def converted(conf="", **document):
-    """Settings and report."""
-    source, notes = (
-        ImportSource(configuration=configuration.parse_rabbitmq_conf(conf, "conf")),
-        Notes(),
-    )
-    source.add_definitions(document)
-    result = convert_to_stack(source, TARGET, "dev", notes)
-    return parse(result.values, "dev"), notes.format_report(result.counts)
 
 
 def policy(name, priority, definition, applied="all"):

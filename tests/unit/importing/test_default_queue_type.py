@@ -3,7 +3,7 @@
 import yaml
 
 from tests.golden.cases import ROOT
-from tests.unit.importing.test_brought import BROUGHT
+from tests.unit.importing.brought_files import BROUGHT
 from warren.comparison.compare import compare_descriptions
 from warren.comparison.description import describe_project
 from warren.runtime.project import Project

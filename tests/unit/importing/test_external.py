@@ -5,14 +5,11 @@ import json
 
 import yaml
 
-from tests.unit.importing.test_import import imported, run, told
+from tests.unit.importing.command import imported, run, told
+from tests.unit.importing.conversion import parameter
 from warren.components.settings.models.topology.vhost import effective_policy
 
 URI = "amqps://shop:hunter%2F2@partner.example/theirs"
-
-
-def parameter(component, name, value):
-    return {"vhost": "/", "component": component, "name": name, "value": value}
 
 
 def test_shovels_and_upstreams_of_definitions_become_external_clusters(tmp_path):

@@ -2,12 +2,9 @@
 
 import pytest
 
-from tests.unit.importing.test_brought import OLD_SERIES, Import, write
+from tests.unit.importing.brought_files import OLD_SERIES, Import
 from warren.components.settings import parse
 from warren.components.settings.rules.warnings import list_warnings
-
-__all__ = ["write"]
-
 
 PERMIT = "deprecated_features.permit.global_qos"
 

@@ -4,12 +4,9 @@ import json
 
 import pytest
 
-from tests.unit.importing.test_brought import BROUGHT, Import, write
-from tests.unit.importing.test_conversion import converted
-from tests.unit.importing.test_external import parameter
+from tests.unit.importing.brought_files import BROUGHT, Import
+from tests.unit.importing.conversion import converted, parameter
 from warren.errors import WarrenError
-
-__all__ = ["write"]
 
 
 def test_whole_numbers_with_a_decimal_point_are_kept(write):

@@ -2,10 +2,8 @@
 
 import pytest
 
-from tests.unit.importing.test_brought import VALUES, Import, write
-from tests.unit.importing.test_conversion import converted
-
-__all__ = ["write"]
+from tests.unit.importing.brought_files import VALUES, Import
+from tests.unit.importing.conversion import converted
 
 
 @pytest.mark.parametrize("others", [(), ("mqtt-enabled_plugins",)])

@@ -2,10 +2,7 @@
 
 import yaml
 
-from tests.unit.importing.test_brought import BROUGHT, VALUES, Import, manifest, write
-
-__all__ = ["write"]
-
+from tests.unit.importing.brought_files import BROUGHT, VALUES, Import, manifest
 
 GROUP = "rabbitmq.com/v1beta1"
 

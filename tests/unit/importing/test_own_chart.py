@@ -2,9 +2,7 @@
 
 import pytest
 
-from tests.unit.importing.test_brought import Import, write
-
-__all__ = ["write"]
+from tests.unit.importing.brought_files import Import
 
 
 def test_an_own_chart_gets_no_invented_user_or_sizes():

@@ -2,9 +2,7 @@
 
 import pytest
 
-from tests.unit.importing.test_brought import VALUES, Import, write
-
-__all__ = ["write"]
+from tests.unit.importing.brought_files import VALUES, Import
 
 
 def test_the_delayed_exchange_gets_no_hint_of_another_plugin():

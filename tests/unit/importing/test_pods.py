@@ -3,7 +3,7 @@
 import pytest
 import yaml
 
-from tests.unit.importing.test_import import REGIONS, imported, told
+from tests.unit.importing.command import REGIONS, imported, told
 
 ENV = [
     {"name": "PORT", "value": 80},

@@ -4,8 +4,8 @@ import pytest
 import yaml
 from typer.testing import CliRunner
 
-from tests.unit.importing.test_brought import BROUGHT
-from tests.unit.importing.test_import import imported
+from tests.unit.importing.brought_files import BROUGHT
+from tests.unit.importing.command import imported
 from warren.cli.app import app
 
 

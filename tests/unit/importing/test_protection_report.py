@@ -4,13 +4,11 @@ import pytest
 import yaml
 
 from tests.golden.cases import ROOT
-from tests.unit.importing.test_import import FILES, REGIONS, imported, no_clusters, run
+from tests.unit.importing.command import FILES, REGIONS, imported, run
 from warren.comparison.compare import compare_descriptions
 from warren.comparison.description import describe_project
 from warren.components.settings.rules.warnings import list_warnings
 from warren.runtime.project import Project
-
-__all__ = ["no_clusters"]
 
 BROUGHT = FILES.with_name("brought")
 

@@ -1,8 +1,7 @@
 """Federation and shovels do not cost an imported stack its replication; what does is named."""
 
-from tests.unit.importing.test_brought import OLD_SERIES, Import
-from tests.unit.importing.test_conversion import converted
-from tests.unit.importing.test_external import parameter
+from tests.unit.importing.brought_files import OLD_SERIES, Import
+from tests.unit.importing.conversion import converted, parameter
 from warren.components.settings import parse
 from warren.components.settings.models.topology.topology import list_parameters_in_region
 

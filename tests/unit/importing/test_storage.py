@@ -2,11 +2,9 @@
 
 import pytest
 
-from tests.unit.importing.test_brought import Import, write
+from tests.unit.importing.brought_files import Import
 from warren.components.settings import SettingsError, parse
 from warren.components.settings.rules.warnings import list_warnings
-
-__all__ = ["write"]
 
 
 @pytest.mark.parametrize(("size", "raised"), [("2Gi", "4Gi"), ("500Mi", "4Gi"), ("3Gi", "3Gi")])

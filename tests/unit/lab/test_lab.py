@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from tests.lab.logs import SHOWN, warning_lines
-from tests.unit.lab.test_network import PLACES
+from tests.unit.lab.addresses import PLACES
 from warren.lab import configuration
 from warren.lab.api import Lab
 from warren.lab.apiserver import object_path

@@ -9,12 +9,10 @@ import threading
 
 import pytest
 
+from tests.unit.lab.addresses import PLACES, WAN
 from warren.lab import network
 from warren.lab.errors import LabError
-from warren.lab.identity import MAX_REGIONS, RegionAddresses, find_free_wan
-
-WAN = ipaddress.IPv4Network("10.200.3.0/24")
-PLACES = [RegionAddresses(f"r{index}", index, "abc123", WAN) for index in range(MAX_REGIONS)]
+from warren.lab.identity import RegionAddresses, find_free_wan
 
 
 def test_addresses_of_regions_do_not_overlap():

@@ -9,8 +9,8 @@ from typing import Any
 
 import pytest
 
+from tests.support.cloud_regions import region, values
 from tests.support.recorder import Recorded, Recording, record
-from tests.unit.clouds.regions import region, values
 from tests.unit.mesh.crds import faults
 from warren.clients.objects import make_reference
 from warren.components.estate import Estate, EstateArgs, build_context

@@ -2,9 +2,9 @@
 
 import pulumi
 
-from tests.monitoring.estate import TOPOLOGY
+from tests.support.cloud_regions import region, values
+from tests.support.monitored_estate import TOPOLOGY
 from tests.support.recorder import record
-from tests.unit.clouds.regions import region, values
 from warren.components.estate import Estate, EstateArgs, build_context
 from warren.components.settings import parse
 

@@ -7,7 +7,7 @@ import yaml
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.monitoring.estate import scope
+from tests.support.monitored_estate import scope
 from warren.components.monitoring import render_rule_groups
 from warren.components.monitoring import yaml_files as documents
 

@@ -7,8 +7,8 @@ import pulumi
 import pytest
 import yaml
 
-from tests.monitoring.estate import scope
 from tests.support.changes import MISSING, copy_with_value
+from tests.support.monitored_estate import scope
 from tests.support.recorder import record, secret_content
 from tests.unit.monitoring.crds import faults
 from tests.unit.monitoring.stacks import RECEIVERS, SECRETS, registered, stack

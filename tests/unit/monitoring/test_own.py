@@ -5,9 +5,9 @@ import functools
 import pytest
 import yaml
 
+from tests.support.openapi import faults
 from tests.support.recorder import secret_content
 from tests.unit.monitoring.stacks import RECEIVERS, SECRETS, registered, stack
-from tests.unit.rendered.test_openapi import faults
 from warren import policies
 from warren.components.monitoring.alertmanager import list_receiver_ports as receivers_ports
 from warren.components.settings.models.receivers import Receiver

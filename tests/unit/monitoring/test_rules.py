@@ -8,7 +8,8 @@ import pytest
 import yaml
 
 from tests.monitoring.cases import CASES
-from tests.monitoring.estate import scope
+from tests.support.monitored_estate import scope
+from tests.support.prometheus_rules import REGIONS, every, read
 from tests.unit.components.made_up_kind import KIND
 from tests.unit.monitoring.metrics import DRAWN, SOURCES, WARDEN
 from warren.components.agent import WatchedLink
@@ -30,28 +31,10 @@ from warren.copies.preflight import CLOCK_TOLERANCE_SECONDS
 from warren.recovery.decision.readiness import MARGIN_SECONDS
 
 ROOT = Path(__file__).parents[3]
-REGIONS = ("east", "west", "lone")
-
-
-def every(kind: type[Alert] | type[RecordingRule]) -> list[Alert | RecordingRule]:
-    """All rules of a kind, of all regions of the test estate."""
-    return [
-        rule
-        for name in REGIONS
-        for group in build_rules(scope(name))
-        for rule in group.rules
-        if isinstance(rule, kind)
-    ]
 
 
 def alerts() -> dict[str, Alert]:
     return {rule.name: rule for rule in every(Alert) if isinstance(rule, Alert)}
-
-
-def read(expr: str) -> set[str]:
-    """Names of series in an expression."""
-    plain = re.sub(r'"(\\.|[^"\\])*"', '""', expr)
-    return set(re.findall(r"\b(?:up(?=\{)|(?:rabbitmq|warren)[_:][a-z0-9_:]+)", plain))
 
 
 def exprs() -> list[str]:

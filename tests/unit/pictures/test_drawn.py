@@ -13,8 +13,8 @@ from pathlib import Path
 import pytest
 
 from scripts.pictures import BROWSERS, render_terminal, run_browser
-from tests.unit.pictures.test_page import known, made
-from tests.unit.recovery.drill.test_drill import drilled
+from tests.support.drills import drilled
+from tests.unit.pictures.pages import known, made
 from warren.recovery.drill.report import render_drill_page as report
 
 needs_browser = pytest.mark.skipif(

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import yaml
+from google.protobuf import json_format, struct_pb2
 
 from tests.support.changes import MISSING, copy_with_value
 
@@ -63,3 +64,7 @@ CASES = [
     for type_, given in types.items()
     for case in _cases(rule, type_, given)
 ]
+
+
+def struct(inputs):
+    return json_format.ParseDict(inputs, struct_pb2.Struct())

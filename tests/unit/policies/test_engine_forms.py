@@ -13,9 +13,8 @@ import pytest
 from pulumi.runtime.proto import analyzer_pb2
 from pulumi_policy.policy import EnforcementLevel, _PolicyAnalyzerServicer
 
-from tests.unit.policies.cases import SET
-from tests.unit.policies.test_pack import struct
-from tests.unit.policies.test_stack import ESTATE, ORDERS, OTHERS, RIGHTS, broker, budget
+from tests.unit.policies.cases import SET, struct
+from tests.unit.policies.estate import ESTATE, ORDERS, OTHERS, RIGHTS, broker, budget
 from warren import policies
 from warren.policies import RegisteredResource, pack
 from warren.policies.inputs import POSTPONED, UNKNOWN

@@ -5,12 +5,11 @@ from pathlib import Path
 
 import pulumi
 import pytest
-from google.protobuf import json_format, struct_pb2
 from pulumi.runtime.proto import analyzer_pb2
 from pulumi_policy.policy import EnforcementLevel, _PolicyAnalyzerServicer
 from pulumi_policy.proxy import UNKNOWN_OBJECT_VALUE
 
-from tests.unit.policies.cases import CASES, SET, workload
+from tests.unit.policies.cases import CASES, SET, struct, workload
 from warren.policies import pack, secrets
 from warren.policies.pack import build_policies
 from warren.policies.rules import RULES, STACK_RULES
@@ -23,10 +22,6 @@ def analyzer() -> _PolicyAnalyzerServicer:
     return _PolicyAnalyzerServicer(
         "warren", "1.0.0", build_policies(), EnforcementLevel.MANDATORY, None
     )
-
-
-def struct(inputs):
-    return json_format.ParseDict(inputs, struct_pb2.Struct())
 
 
 def broken(analyzer, type_, inputs, production=True):

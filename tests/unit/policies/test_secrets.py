@@ -6,8 +6,8 @@ from pathlib import Path
 import pytest
 import yaml
 
-from tests.unit.clouds.stacks import FILES, ROOT, VARIANTS
-from tests.unit.settings.test_settings import dev
+from tests.support.dev_values import dev
+from tests.support.stack_files import FILES, ROOT, VARIANTS
 from warren.components.settings import SettingsError
 from warren.components.settings.running import load
 from warren.plan.model import Plan

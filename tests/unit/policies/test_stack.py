@@ -6,29 +6,28 @@ from pathlib import Path
 
 import pytest
 
+from tests.support import stack_files
 from tests.support.changes import copy_with_value
-from tests.unit.clouds import stacks
 from tests.unit.components.made_up_kind import KIND
-from tests.unit.policies.cases import SET, workload
+from tests.unit.policies.cases import workload
+from tests.unit.policies.estate import (
+    ESTATE,
+    LINK,
+    LINKED,
+    ORDERS,
+    OTHERS,
+    QUORUM,
+    RIGHTS,
+    UPSTREAM,
+    URI,
+    broker,
+    budget,
+)
 from warren import policies
 from warren.comparison.consequences.limits import DefinitionsPair, describe_policy_change
 from warren.components.settings.models.links import register_link_kind_temporarily
 from warren.components.settings.models.links.transports import SHOVEL
 from warren.policies import RegisteredResource
-
-
-def broker(name, inputs=None, protect=True):
-    return RegisteredResource(
-        f"urn:{name}", SET, name, inputs=inputs or workload(), protect=protect
-    )
-
-
-def budget(namespace="rabbitmq"):
-    selector = {"matchLabels": {"app.kubernetes.io/component": "broker"}}
-    inputs = {"metadata": {"namespace": namespace}, "spec": {"selector": selector}}
-    return RegisteredResource(
-        "urn:budget", "kubernetes:policy/v1:PodDisruptionBudget", "b", inputs=inputs
-    )
 
 
 def definitions(document):
@@ -41,12 +40,6 @@ def broken(*resources, production=True):
     return {item.rule for item in policies.find_violations(resources, production)}
 
 
-URI = "amqps://198.51.100.1:5671/orders?verify=verify_peer&auth_mechanism=external"
-SAFE = {"queue-type": "quorum", "resource-cleanup-mode": "never", "ack-mode": "on-confirm"}
-UPSTREAM = {"component": "federation-upstream", "name": "use1", "value": {**SAFE, "uri": URI}}
-QUORUM = {"x-queue-type": "quorum"}
-ESTATE = {"parameters": [UPSTREAM], "queues": [{"name": "orders", "arguments": QUORUM}]}
-OTHERS = (broker("use1"), broker("weu"), budget())
 WHOLE = (*OTHERS, definitions(ESTATE))
 BARE = broker("use1", protect=False)
 FIGURES = broker("prometheus", protect=False)
@@ -84,10 +77,6 @@ def test_stack_rules_apply_by_production_flag(rule, resources, production, elsew
     assert (rule in broken(*resources, production=False)) is elsewhere
 
 
-LINK = {"name": "link:use1.weu:1", "password_hash": ""}
-RIGHTS = {"user": LINK["name"], "vhost": "v", "configure": "^$", "write": "^$", "read": "^$"}
-LINKED = {"users": [LINK], "permissions": [RIGHTS]}
-ORDERS = {**LINKED, "queues": [{"vhost": "v", "name": "orders", "arguments": QUORUM}]}
 TEE = {**LINKED, "queues": [{"vhost": "v", "name": "warren.tee.weu.orders"}]}
 TEES = r"^(warren\.tee\.weu\.(orders))$"
 BOUND = {"vhost": "v", "pattern": "", "definition": {"max-length-bytes": 1000}}
@@ -197,16 +186,16 @@ def test_queue_named_like_a_linked_exchange_is_an_advisory_violation() -> None:
     assert [(item.rule, item.level) for item in found] == [("link-shares-name", "advisory")]
 
 
-@pytest.mark.parametrize("name", stacks.FILES)
+@pytest.mark.parametrize("name", stack_files.FILES)
 def test_repository_stacks_violate_no_rule_with_known_values(name: str) -> None:
     """Before that, `tests/unit/rendered` looks at them."""
-    recording = stacks.registered(name, preview=False)
+    recording = stack_files.registered(name, preview=False)
     resources = [
         RegisteredResource(x.urn, x.type, x.name, x.parent, x.inputs, x.protect, set(x.secrets))
         for x in recording.resources
     ]
     assert len(resources) > 50
-    assert policies.find_violations(resources, stacks.settings(name).production) == []
+    assert policies.find_violations(resources, stack_files.settings(name).production) == []
 
 
 PIGEON = replace(

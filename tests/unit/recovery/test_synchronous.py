@@ -9,9 +9,9 @@ from unittest.mock import Mock
 import pytest
 from typer.testing import CliRunner
 
-from tests.unit.recovery.drill.test_drill import KNOWN, WANTED
+from tests.support.drills import KNOWN, WANTED
 from tests.unit.recovery.places import answering, quiet
-from tests.unit.recovery.promotion.test_replicas import LINKS, REPLICATED, Replicating
+from tests.unit.recovery.replicating import LINKS, REPLICATED, Replicating
 from warren.cli.app import app
 from warren.recovery.decision.readiness import Readiness
 from warren.recovery.detection import synchronous

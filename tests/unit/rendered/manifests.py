@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 from unittest.mock import patch
 
-from tests.unit.clouds import stacks
+from tests.support import stack_files
 from warren.lab.parts import KUBERNETES as LAB_KUBERNETES
 from warren.plan import offline
 from warren.plan.state import StackState
@@ -20,7 +20,7 @@ from warren.runtime.project import Project
 from warren.sdk import monitor
 from warren.values import is_unknown, reveal_secrets
 
-STACKS = [name for name in stacks.VARIANTS if name not in ("everything", "own-program")]
+STACKS = [name for name in stack_files.VARIANTS if name not in ("everything", "own-program")]
 VARIANTS = [*STACKS, "everything"]
 """The last is judged for being right, not for being wise: the policies and linters are for the stacks."""
 
@@ -61,7 +61,7 @@ def _plan_once(stack):
         tempfile.TemporaryDirectory(prefix="warren-") as empty,
         patch.object(monitor, "_parse_registration", wraps=monitor._parse_registration) as spy,
     ):
-        project = Project(stacks.ROOT, "warren", stack, stacks.config(stack))
+        project = Project(stack_files.ROOT, "warren", stack, stack_files.config(stack))
         plan = offline.make_plan(project, StackState(Path(empty)))
     return plan.steps, dict(call.args for call in spy.call_args_list)
 
@@ -91,7 +91,7 @@ def manifests(stack):
 
 def versions(stack, region):
     """Kubernetes versions that the region's objects must be right for."""
-    spec = stacks.settings(stack)
+    spec = stack_files.settings(stack)
     place = spec.regions[region]
     if spec.lab is not None and region in spec.lab.regions:
         return (_minor(LAB_KUBERNETES),)

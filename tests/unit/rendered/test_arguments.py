@@ -6,7 +6,7 @@ import pytest
 from typer.testing import CliRunner
 
 from tests.support.changes import MISSING, copy_with_value
-from tests.unit.clouds.stacks import ROOT
+from tests.support.stack_files import ROOT
 from tests.unit.rendered.manifests import VARIANTS, steps
 from warren.cli.app import app
 from warren.plan import arguments

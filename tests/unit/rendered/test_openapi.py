@@ -7,15 +7,13 @@ server-side dry run does.
 
 import functools
 
-import kubernetes_validate
 import pytest
 from kubernetes_validate import utils
-from kubernetes_validate.utils import VersionNotSupportedError
 
-from tests.support import recorder
+from tests.support import recorder, stack_files
 from tests.support.changes import MISSING, copy_with_value
+from tests.support.openapi import faults
 from tests.support.samples import mark_others_as_soak
-from tests.unit.clouds import stacks
 from tests.unit.rendered.manifests import VARIANTS, Manifest, known, manifests, versions
 from warren.values import UNKNOWN
 
@@ -27,18 +25,6 @@ def schemas_are_read_once():
         patch.setattr(utils, "schema_contents", functools.cache(utils.schema_contents))
         patch.setattr(utils, "all_versions", functools.cache(utils.all_versions))
         yield
-
-
-def faults(document, version):
-    """What the schema of a version says against a document; an unknown kind is a fault too."""
-    try:
-        used = utils.validate(document, version, strict=True)
-    except kubernetes_validate.ValidationError as error:
-        return [f"{version}: {'.'.join(map(str, error.absolute_path))}: {error.message}"]
-    except (kubernetes_validate.SchemaNotFoundError, VersionNotSupportedError) as error:
-        return [f"{version}: {error.message}"]
-    # The package takes an older version's schema where it lacks one: that would be no check.
-    return [] if used == version else [f"{version}: the installed package has no such schema"]
 
 
 def all_faults(stack: str, found: list[Manifest]) -> list[str]:
@@ -53,7 +39,7 @@ def all_faults(stack: str, found: list[Manifest]) -> list[str]:
 @pytest.mark.parametrize("stack", VARIANTS)
 def test_planned_objects_are_valid(stack: str) -> None:
     found = manifests(stack)
-    regions = set(stacks.settings(stack).regions)
+    regions = set(stack_files.settings(stack).regions)
     assert {item.region for item in found} == regions
     assert len(found) >= 15 * len(regions)
     assert all_faults(stack, found) == []
@@ -64,7 +50,7 @@ def test_objects_with_every_value_known_are_valid(stack: str) -> None:
     """The same after `up`, where addresses and Secrets have values and need no stand-ins."""
     found = [
         Manifest(item.provider_name, item.urn, item.inputs)
-        for item in stacks.registered(stack, preview=False).custom()
+        for item in stack_files.registered(stack, preview=False).custom()
         if item.type.startswith("kubernetes:")
     ]
     assert recorder.UNKNOWN not in str([item.document for item in found])

@@ -289,7 +289,7 @@ stack:
   links/0/reconnect_delay: [[0s, '', without a delay]]
   links/0/max_backlog: [['0', '', greater than zero]]
 
-# Regions that differ from tests/unit/clouds/regions.py, by cloud: the changes, and the key of the error.
+# Regions that differ from tests/support/cloud_regions.py, by cloud: the changes, and the key of the error.
 regions:
   azure:
     - [{location: us-east-1}, location, "'us-east-1' is a region of AWS, not of Azure; write cloud: aws"]

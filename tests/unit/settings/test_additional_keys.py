@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from pydantic import ValidationError
 
-from tests.unit.settings.stacks import dev_with_changes
+from tests.support.dev_values import dev_with_changes
 from warren.components.settings import parse
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.rabbitmq.releases import load_releases

@@ -8,7 +8,7 @@ from typing import Any
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.unit.settings.stacks import collect_errors, stack_with_shape
+from tests.support.dev_values import collect_errors, stack_with_shape
 from warren.components.settings import parse
 from warren.components.settings.rabbitmq.names import (
     MAX_PATTERN_BYTES,

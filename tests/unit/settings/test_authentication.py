@@ -2,19 +2,14 @@
 
 from __future__ import annotations
 
-from datetime import UTC, datetime, timedelta
 from typing import Any
 
 import pulumi
 import pytest
-from cryptography import x509
-from cryptography.hazmat.primitives import hashes
-from cryptography.hazmat.primitives.asymmetric import ec
-from cryptography.hazmat.primitives.serialization import Encoding
-from cryptography.x509.oid import NameOID
 
+from tests.support.certificates import CA
+from tests.support.dev_values import collect_errors, dev_with_changes, stack_with_shape
 from tests.support.recorder import Recording, record
-from tests.unit.settings.stacks import collect_errors, dev_with_changes, stack_with_shape
 from warren.components.broker.configuration import render_config_files, render_secret_conf
 from warren.components.broker.names import BrokerNames
 from warren.components.program import build
@@ -26,14 +21,6 @@ from warren.components.settings.values import parse_major_minor
 BIND = "auth_ldap.dn_lookup_bind.password"
 
 
-def certificate() -> str:
-    key, now = ec.generate_private_key(ec.SECP256R1()), datetime.now(UTC)
-    name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, "directory")])
-    made = x509.CertificateBuilder(name, name, key.public_key(), 1, now, now + timedelta(days=1))
-    return made.sign(key, hashes.SHA256()).public_bytes(Encoding.PEM).decode()
-
-
-CA = certificate()
 LDAP = {"backends": ["ldap"], "servers": ["192.0.2.0/28"], "ports": [636], "ca": CA}
 
 

@@ -9,7 +9,7 @@ import yaml
 from typer.testing import CliRunner
 
 from tests.support.dev import FILE, config_without_monitoring
-from tests.unit.clouds.test_naming import NAMING
+from tests.support.global_names import NAMING
 from warren.cli.app import app
 from warren.comparison.consequences import describe_stack_changes
 from warren.comparison.description import describe_project

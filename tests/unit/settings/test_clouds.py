@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from tests.unit.clouds.regions import CLOUDS, region, values
+from tests.support.cloud_regions import CLOUDS, region, values
 from warren.components.settings import SettingsError, parse
 from warren.components.settings.models.clouds.aws import AwsRegion
 from warren.components.settings.models.clouds.azure import AzureRegion

@@ -4,8 +4,8 @@ import copy
 
 import pytest
 
-from tests.unit.settings.stacks import collect_errors
-from tests.unit.settings.test_replication import replicated
+from tests.support.dev_values import collect_errors
+from tests.unit.settings.replicated import replicated
 from warren.components.settings import parse
 from warren.components.settings.rules.warnings import list_warnings
 from warren.components.topology import LinkDefinitions, build_definitions

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from tests.unit.settings.stacks import collect_errors, dev
+from tests.support.dev_values import collect_errors, dev
 from warren.components.settings import parse
 from warren.components.settings.models.links import CopyLink
 from warren.components.settings.rules.disk_budget import (

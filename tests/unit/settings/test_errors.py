@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from tests.unit.settings.stacks import collect_errors, dev, dev_with_changes
+from tests.support.dev_values import collect_errors, dev, dev_with_changes
 from warren.components.settings import SettingsError
 from warren.components.settings.running import load
 

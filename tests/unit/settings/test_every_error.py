@@ -9,9 +9,9 @@ from typing import Any
 import pytest
 from pydantic import ValidationError
 
+from tests.support.dev_values import collect_errors, dev
 from tests.support.samples import mark_others_as_soak
 from tests.unit.settings.fuzzing import STACKS, places, values_of
-from tests.unit.settings.stacks import collect_errors, dev
 from warren.components.settings import SettingsError, parse
 from warren.components.settings.errors import format_findings, translate_validation_error
 from warren.components.settings.load import merge_common_broker
@@ -138,7 +138,7 @@ def test_errors_on_every_level_are_reported_together() -> None:
 
 def test_rules_report_every_violation() -> None:
     """Not the first alone: of ranges, entries, names, limits and users."""
-    from tests.unit.clouds.regions import region
+    from tests.support.cloud_regions import region
 
     values = dev()
     names = ("one", "two", "three", "four")

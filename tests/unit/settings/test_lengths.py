@@ -8,8 +8,8 @@ from typing import Any
 import pytest
 
 from tests.support import recorder
-from tests.unit.clouds.regions import region, values
-from tests.unit.settings.stacks import dev
+from tests.support.cloud_regions import region, values
+from tests.support.dev_values import dev
 from warren.components.links.federation import upstream_queue_name
 from warren.components.program import build
 from warren.components.settings import SettingsError, parse

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from tests.unit.settings.stacks import collect_errors, dev
+from tests.support.dev_values import collect_errors, dev
 from warren.components.settings import parse
 
 LAB_IMAGE = {"image": "lab.local/monitoring:1"}

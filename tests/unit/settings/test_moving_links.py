@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from tests.unit.settings.test_link_ways import collect_route_errors, federation, queues, shovel
+from tests.unit.settings.routes import collect_route_errors, federation, queues, shovel
 from warren.components.settings.models.links.base import find_consumer_hazard
 from warren.components.settings.models.topology.vhost import Vhost
 

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from tests.unit.settings.stacks import collect_errors, dev, dev_with_changes
+from tests.support.dev_values import collect_errors, dev, dev_with_changes
 from warren.components.settings import parse
 from warren.components.settings.models.topology.users import (
     config_name,

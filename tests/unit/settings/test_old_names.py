@@ -7,7 +7,7 @@ import pytest
 from typer.main import get_command
 
 from scripts import schema
-from tests.unit.clouds.regions import region, values
+from tests.support.cloud_regions import region, values
 from warren.cli.app import app
 from warren.cli.old_names import FLAGS
 from warren.components.settings import SettingsError, parse

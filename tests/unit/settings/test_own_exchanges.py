@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from tests.unit.settings.stacks import collect_errors, dev, dev_with_changes, stack_with_shape
+from tests.support.dev_values import collect_errors, dev, dev_with_changes, stack_with_shape
 from warren.components.copies.replay_routes import build_replay_routes
 from warren.components.settings import parse
 from warren.components.settings.models.dr import list_application_exchanges

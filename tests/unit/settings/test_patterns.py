@@ -9,7 +9,7 @@ from typing import Any, get_args
 
 import pytest
 
-from tests.unit.settings.stacks import (
+from tests.support.dev_values import (
     FEDERATION,
     collect_errors,
     dev,

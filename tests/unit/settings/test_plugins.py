@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 from pydantic import ValidationError
 
-from tests.unit.settings.stacks import collect_errors, stack_with_shape
+from tests.support.dev_values import collect_errors, stack_with_shape
 from warren.components.settings import parse
 from warren.components.settings.models.broker.broker import (
     Broker,

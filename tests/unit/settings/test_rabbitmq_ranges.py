@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.unit.settings.stacks import collect_errors, dev_with_changes
+from tests.support.dev_values import collect_errors, dev_with_changes
 from warren.components.settings import parse
 
 SHOP = "topology/vhosts/shop"

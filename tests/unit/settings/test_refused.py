@@ -9,8 +9,8 @@ from typing import Any
 import pytest
 import yaml
 
-from tests.unit.clouds.regions import region, values
-from tests.unit.settings.stacks import collect_errors, dev_with_changes
+from tests.support.cloud_regions import region, values
+from tests.support.dev_values import collect_errors, dev_with_changes
 
 REFUSED = yaml.safe_load(Path(__file__).with_name("refused.yaml").read_text("utf-8"))
 

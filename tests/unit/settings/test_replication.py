@@ -1,13 +1,10 @@
 """`dr.replicate`, `dr.exclude` and `dr.ordered`: the links that they make, and what they refuse."""
 
-import json
-
 import pytest
 
-from tests.support.recorder import record
-from tests.unit.settings.stacks import FEDERATION, collect_errors, stack_with_shape
+from tests.support.dev_values import FEDERATION, collect_errors, stack_with_shape
+from tests.unit.settings.replicated import read_plugin_configuration, replicated
 from warren.components.copies.settings import list_caveats
-from warren.components.program import build
 from warren.components.settings import parse
 from warren.components.settings.models.dr import list_exclusions
 from warren.components.settings.rules.protection import judge_protection
@@ -15,12 +12,6 @@ from warren.components.settings.rules.warnings import list_warnings
 
 EVERYTHING = {"configure": ".*", "write": ".*", "read": ".*"}
 BACKUP = {"to": {"volume": {"claim": "backups"}}}
-
-
-def replicated(**dr):
-    values = stack_with_shape()
-    values["dr"] |= {"replicate": "queues", **dr}
-    return values
 
 
 def kinds(values):
@@ -160,13 +151,6 @@ def test_every_quorum_queue_is_protected_and_the_others_are_named():
     assert len(list_warnings(settings)) == 2
     found = list_exclusions(settings.dr, settings.topology)
     assert (found["private"], len(found["shop"] or ())) == (None, 2)
-
-
-def read_plugin_configuration(**dr):
-    stack = record(lambda: build(parse(replicated(**dr), "dev")))
-    secret = stack.one("kubernetes:core/v1:Secret", "west-definitions").inputs["stringData"]
-    parameters = json.loads(secret["definitions.json"])["global_parameters"]
-    return json.loads({one["name"]: one["value"] for one in parameters}["warren_replication"])
 
 
 def test_ordered_queues_reach_the_plugin_only_if_there_are_any():

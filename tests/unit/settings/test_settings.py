@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from tests.unit.settings.stacks import collect_errors, dev, dev_with_changes
+from tests.support.dev_values import collect_errors, dev, dev_with_changes
 from warren.components.settings import SettingsError, parse
 from warren.components.settings.rules.warnings import list_warnings
 

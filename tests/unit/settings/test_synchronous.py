@@ -2,9 +2,9 @@
 
 import pytest
 
-from tests.monitoring.estate import CONTEXT
-from tests.unit.settings.stacks import collect_errors
-from tests.unit.settings.test_replication import read_plugin_configuration, replicated
+from tests.support.dev_values import collect_errors
+from tests.support.monitored_estate import CONTEXT
+from tests.unit.settings.replicated import read_plugin_configuration, replicated
 from warren.components.monitoring import build_region_scope, render_rule_groups
 from warren.components.settings import parse
 from warren.components.settings.rules.warnings import list_warnings

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from tests.unit.settings.stacks import (
+from tests.support.dev_values import (
     FEDERATION,
     collect_errors,
     dev_with_changes,

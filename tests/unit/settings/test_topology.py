@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from tests.unit.settings.stacks import collect_errors, dev_with_changes
+from tests.support.dev_values import collect_errors, dev_with_changes
 from warren.components.settings import parse
 from warren.components.settings.rabbitmq.arguments import POLICY_KEYS, QUEUE_ARGUMENTS
 

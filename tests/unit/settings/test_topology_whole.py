@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from tests.unit.settings.stacks import collect_errors, dev, dev_with_changes
+from tests.support.dev_values import collect_errors, dev, dev_with_changes, placed
 from warren.components.settings import parse
 from warren.components.settings.models.topology.topology import topology_in_region
 
@@ -42,25 +42,6 @@ def test_policy_key_of_a_newer_series_is_refused() -> None:
         "operator_policies.retry.definition.delayed-retry-max: needs RabbitMQ 4.3" in line
         for line in collect_errors(values)
     )
-
-
-def placed() -> dict[str, Any]:
-    """`dev` with an exchange, a queue and a binding that only west has."""
-    values = dev()
-    shop = values["topology"]["vhosts"]["shop"]
-    only: dict[str, Any] = {"regions": ["west"]}
-    shop["exchanges"]["reports"] = {"type": "fanout", **only}
-    shop["queues"]["reports.work"] = dict(only)
-    shop["bindings"].append(
-        {"exchange": "reports", "queue": "reports.work", "routing_key": "", **only}
-    )
-    shop["policies"] = {
-        "small": {"pattern": "^reports", "definition": {"max-length": 5}, **only},
-    }
-    shop["operator_policies"] = {
-        "bound": {"pattern": "^reports", "definition": {"max-length": 9}, **only},
-    }
-    return values
 
 
 def test_a_region_has_what_is_declared_for_it() -> None:

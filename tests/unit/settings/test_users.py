@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from tests.unit.settings.stacks import dev
+from tests.support.dev_values import dev
 from warren.components.settings import SettingsError, parse
 from warren.components.settings.models.links import link_user_name
 from warren.components.settings.models.topology.permissions import (

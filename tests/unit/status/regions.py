@@ -13,8 +13,8 @@ from typing import Any
 import pytest
 
 from tests.support.api_server import ApiServer
+from tests.support.faulty_servers import REPRESENTATION
 from tests.support.management import Broker
-from tests.unit.clients.test_reasons import REPRESENTATION
 from tests.unit.recovery.estate import KNOWN
 from tests.unit.status import documents
 from warren.clients.rabbitmq import Login, Management, ManagementError

@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-from tests.unit.clients.test_reasons import REPRESENTATION
+from tests.support.faulty_servers import REPRESENTATION
 from tests.unit.status import documents
 from tests.unit.status.regions import (
     AUTOSCALER,

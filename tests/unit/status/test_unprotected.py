@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from tests.unit.settings.stacks import dev
+from tests.support.dev_values import dev
 from tests.unit.status.regions import estate
 from warren.components.settings import parse
 from warren.components.settings.rules.warnings import list_warnings

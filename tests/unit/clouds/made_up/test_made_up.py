@@ -9,9 +9,9 @@ import jsonschema
 import pytest
 
 from scripts import schema
+from tests.support.cloud_regions import OPERATORS, region, values
 from tests.support.recorder import record
 from tests.unit.clouds.made_up.facts import FACTS
-from tests.unit.clouds.regions import OPERATORS, region, values
 from warren.comparison.consequences.clouds import describe_cloud_change
 from warren.comparison.consequences.model import ResourceChange
 from warren.comparison.description import describe_project

@@ -13,12 +13,12 @@ from typing import Any, ClassVar
 import pytest
 from typer.testing import CliRunner
 
-from tests.unit.recovery.estate import BOTH
+from tests.support.drills import KNOWN, PLACE, WANTED, _ledger, drilled
 from tests.unit.recovery.places import Place as Region
 from tests.unit.recovery.places import answering, journal
 from tests.unit.recovery.queues import faked
 from warren.cli.app import app
-from warren.components.client import ClientOutputs, Endpoint
+from warren.components.client import Endpoint
 from warren.components.outputs import NamesOutputs
 from warren.errors import WarrenError
 from warren.recovery.drill import drill
@@ -33,15 +33,6 @@ from warren.recovery.drill.measurements import ProbeLog, compute_figures, count_
 from warren.recovery.drill.probe import ProbeRoute
 from warren.recovery.drill.report import drill_to_json, format_drill_report, render_drill_page
 from warren.recovery.promotion import switchover
-
-PLACE = ProbeRoute("shop", "orders", "work", "drill", "drill")
-WANTED = DrillOptions("west", PLACE, 100, 0, stay=False, max_pause=3)
-_END = Endpoint("192.0.2.1", 5671, "rabbit.lab", 10)
-KNOWN = replace(
-    BOTH,
-    users={"drill": "secret"},
-    client=ClientOutputs(_END, {"east": _END, "west": _END}, {"drill": ["shop"]}),
-)
 
 
 class Probe:
@@ -238,12 +229,6 @@ def test_user_with_a_hashed_password_is_refused() -> None:
         Drill(replace(KNOWN, users={}), WANTED, Path())
 
 
-def _ledger() -> ProbeLog:
-    confirmed = [(0.1, "d.0-0"), (0.2, "d.0-1"), (1.8, "d.0-2"), (1.9, "d.0-3")]
-    consumed = [(0.2, "d.0-0"), (1.9, "d.0-2"), (2.0, "d.0-1"), (2.1, "d.0-0")]
-    return ProbeLog([0.1, 0.2, 0.3, 1.8, 1.9], confirmed, [0.4], consumed, {"d.0-2"})
-
-
 def test_figures_are_computed_from_the_probes_log() -> None:
     told = compute_figures(_ledger(), [("west", 0.5, 1.5)], 2.5)
     assert (told.published, told.confirmed, told.consumed, told.refused) == (5, 4, 3, 1)
@@ -273,14 +258,6 @@ class Tags(HTMLParser):
     def handle_endtag(self, tag: str) -> None:
         if tag not in ("line", "path", "rect"):
             assert self.open.pop() == tag
-
-
-def drilled() -> DrillOutcome:
-    """One that has failed."""
-    found = DrillOutcome("east", WANTED, "2026-01-01T00:00:00Z", "west", _ledger(), seconds=2.5)
-    found.finished_steps = [drill.TimelineStep(0.6, "west", "1. epoch: <b>")]
-    found.switchovers = [("west", 0.5, 1.5)]
-    return found
 
 
 def test_the_report_is_one_self_contained_file() -> None:

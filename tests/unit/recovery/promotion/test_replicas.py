@@ -8,9 +8,8 @@ import pytest
 
 from tests.support.words import COPY_WORDS
 from tests.unit.recovery.estate import KNOWN
-from tests.unit.recovery.places import Place, answering, killed, quiet, steps_of
-from warren.components.link_monitoring import LinkMonitoring
-from warren.components.outputs import LinkOutputs
+from tests.unit.recovery.places import answering, killed, quiet, steps_of
+from tests.unit.recovery.replicating import LINKS, REPLICATED, Replicating
 from warren.errors import WarrenError
 from warren.recovery.detection.replicas import describe_notices
 from warren.recovery.detection.unprotected import UnprotectedQueue
@@ -26,37 +25,6 @@ from warren.recovery.promotion.text import (
 )
 from warren.status.links import assess_link
 from warren.status.unprotected import describe_inventories
-
-LINKS = [
-    LinkOutputs(
-        f"{one}.{other}:*:replication", "replication", one, other, "w", LinkMonitoring("queues")
-    )
-    for one, other in (("east", "west"), ("west", "east"))
-]
-REPLICATED = replace(KNOWN, links=LINKS)
-
-
-class Replicating(Place):
-    """A region whose agents restore seven messages as soon as it is primary."""
-
-    def __init__(self, name):
-        super().__init__(name)
-        self.replica = {"messages": 7 * (name == "west"), "complete_until": 100_000}
-        self.replica |= {"behind_seconds": 0.4, "repeat_seconds": 0.6, "silent_seconds": 0}
-        self.record = {"state": "done", "delivered": 7, "lacking": []}
-        self.unreleased = 0
-
-    @property
-    def state(self):
-        state, replica = super().state, self.replica
-        if self.name == "west" and self.parameters["warren_role"]["epoch"] == 2:
-            request = json.loads(self.parameters["warren_promotion_request"])
-            times = {"began": 1, "ended": 2, "to": "west", "method": "replica"}
-            state["promotions"] = [{**request, **times, **self.record}]
-            replica = {**replica, "messages": 7 * (self.record["state"] != "done")}
-        other = "west" if self.name == "east" else "east"
-        unreleased = {"messages": self.unreleased, "counted": 100_000}
-        return {**state, "replication": {"replicas": {other: replica}, "unreleased": unreleased}}
 
 
 @pytest.fixture

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from tests.unit.clouds.regions import values
+from tests.support.cloud_regions import values
 from tests.unit.recovery.brokers import East, answering
 from tests.unit.recovery.estate import KNOWN
 from warren.components.settings import parse

@@ -2,8 +2,10 @@
 
 from copy import deepcopy
 
+import pytest
+
 from warren.components.context import Context
-from warren.components.settings import parse
+from warren.components.settings import SettingsError, parse
 
 OPERATORS = "203.0.113.0/26"
 CONTEXT = Context(project="warren", stack="test", domain="mq.test", namespace="rabbitmq")
@@ -67,3 +69,9 @@ def values(regions, **more):
 def settings(cloud, **changes):
     """A stack of one region, `here`."""
     return parse(values({"here": region(cloud, **changes)}))
+
+
+def errors(stack):
+    with pytest.raises(SettingsError) as caught:
+        parse(stack)
+    return str(caught.value)

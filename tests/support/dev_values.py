@@ -11,7 +11,7 @@ import yaml
 
 from warren.components.settings import SettingsError, parse
 
-FILE = Path(__file__).parents[3] / "Pulumi.dev.yaml"
+FILE = Path(__file__).parents[2] / "Pulumi.dev.yaml"
 _CONFIG = yaml.safe_load(FILE.read_text("utf-8"))["config"]
 
 
@@ -55,3 +55,22 @@ def collect_errors(values: dict[str, Any]) -> list[str]:
     with pytest.raises(SettingsError) as caught:
         parse(values, "dev")
     return [line.strip() for line in str(caught.value).splitlines()[1:]]
+
+
+def placed() -> dict[str, Any]:
+    """`dev` with an exchange, a queue and a binding that only west has."""
+    values = dev()
+    shop = values["topology"]["vhosts"]["shop"]
+    only: dict[str, Any] = {"regions": ["west"]}
+    shop["exchanges"]["reports"] = {"type": "fanout", **only}
+    shop["queues"]["reports.work"] = dict(only)
+    shop["bindings"].append(
+        {"exchange": "reports", "queue": "reports.work", "routing_key": "", **only}
+    )
+    shop["policies"] = {
+        "small": {"pattern": "^reports", "definition": {"max-length": 5}, **only},
+    }
+    shop["operator_policies"] = {
+        "bound": {"pattern": "^reports", "definition": {"max-length": 9}, **only},
+    }
+    return values

@@ -10,7 +10,7 @@ from tests.support.recorder import record
 from warren.components.program import build
 from warren.components.settings import parse
 
-ROOT = Path(__file__).parents[3]
+ROOT = Path(__file__).parents[2]
 
 
 def _files():

@@ -4,7 +4,7 @@ another kind, and a queue of each sort that a rule knows."""
 import functools
 from dataclasses import replace
 
-from tests.unit.clouds.regions import region, values
+from tests.support.cloud_regions import region, values
 from warren.components.context import Context
 from warren.components.cross_region import list_watched_links
 from warren.components.monitoring import build_region_scope

@@ -1,0 +1,19 @@
+"""What the program registers for the stack `dev`."""
+
+import functools
+
+from tests.support.dev import config_with_copies
+from tests.support.recorder import record
+from warren.components.program import build
+from warren.components.settings import parse
+
+
+def values():
+    """Of `dev`, whose monitoring has tests of its own."""
+    return {key.removeprefix("warren:"): value for key, value in config_with_copies().items()}
+
+
+@functools.cache
+def recorded(preview):
+    settings = parse(values(), "dev")
+    return record(lambda: build(settings), preview=preview)
