@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import hashlib
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 MAX_COMMON_NAME_LENGTH = 64
 """The longest common name of a certificate (RFC 5280, ub-common-name); Erlang refuses longer ones."""
@@ -20,6 +20,9 @@ class Context:
         namespace: Kubernetes namespace of the brokers.
         record: the first label of the global name, `<record>.<domain>`.
         lost: unavailable regions (`dr.lost`), whose clouds may not answer.
+        prefix: begins the names of resources, so that a program can have several estates; "" or "<name>-".
+        deployed_providers: package and name of the providers that warren has created for a program which
+            passed its own to a release that ignored them.
     """
 
     project: str
@@ -28,6 +31,16 @@ class Context:
     namespace: str
     record: str = "amqp"
     lost: tuple[str, ...] = ()
+    prefix: str = ""
+    deployed_providers: frozenset[tuple[str, str]] = frozenset()
+
+    def resource_name(self, name: str) -> str:
+        """Returns the name in the stack's state of a region, or of what all regions share."""
+        return f"{self.prefix}{name}"
+
+    def for_clouds(self) -> Context:
+        """Returns the context for a region's cloud, which knows the region by its `resource_name` alone."""
+        return replace(self, prefix="", lost=tuple(map(self.resource_name, self.lost)))
 
     @property
     def global_name(self) -> str:
@@ -44,7 +57,7 @@ class Context:
 
     def cluster_name(self, region: str) -> str:
         """Returns RabbitMQ's `cluster_name`. It is unique, since federation identifies regions by it."""
-        return f"{self.project}-{self.stack}-{region}"
+        return f"{self.project}-{self.stack}-{self.prefix}{region}"
 
     def host(self, region: str) -> str:
         """Returns the region's DNS name, which its certificate contains."""
@@ -52,7 +65,7 @@ class Context:
 
     def physical_name(self, name: str, limit: int) -> str:
         """Returns a resource's name in the cloud, prefixed by project and stack, and shortened to `limit`."""
-        return shorten_name(f"{self.project}-{self.stack}-{name}", limit)
+        return shorten_name(f"{self.project}-{self.stack}-{self.prefix}{name}", limit)
 
 
 def shorten_name(full: str, limit: int) -> str:

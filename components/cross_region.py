@@ -24,6 +24,7 @@ from warren.components.backup import BackupArgs, ManagedBucket
 from warren.components.certificates import CertificateAuthority
 from warren.components.client import PUBLIC_CA, ClientOutputs, Endpoint
 from warren.components.context import Context
+from warren.components.dns import health_checker_ranges
 from warren.components.links import (
     LinkCertificates,
     LinkContext,
@@ -33,7 +34,6 @@ from warren.components.links import (
 )
 from warren.components.links.roles import PROBE_QUEUE, incoming_role_queue, outgoing_role_queue
 from warren.components.monitoring import MonitoringArgs, build_region_scope
-from warren.components.naming import health_checker_ranges
 from warren.components.outputs import LinkOutputs
 from warren.components.region import BrokersArgs, Region
 from warren.components.region_services import RegionServicesArgs, build_link_context

@@ -13,16 +13,16 @@ from warren.components.backup import create_buckets
 from warren.components.certificates import CertificateAuthority, CertificateAuthorityArgs
 from warren.components.context import MAX_COMMON_NAME_LENGTH, Context, shorten_name
 from warren.components.cross_region import Joined
-from warren.components.document_size import refuse_large
-from warren.components.guards import Protection
-from warren.components.links import LinkCertificates, LinkCertificatesArgs
-from warren.components.naming import (
+from warren.components.dns import (
     Naming,
     NamingArgs,
     PrimaryFollowing,
     build_naming,
     order_regions,
 )
+from warren.components.document_size import refuse_large
+from warren.components.guards import Protection
+from warren.components.links import LinkCertificates, LinkCertificatesArgs
 from warren.components.outputs import (
     NamesOutputs,
     StackOutputs,

@@ -23,9 +23,7 @@ from warren.components.certificates import Certificate, CertificateAuthority
 from warren.components.client import Endpoint
 from warren.components.clouds import Cloud, build_cloud
 from warren.components.context import Context
-from warren.components.kubernetes import Workload
-from warren.components.mesh import mesh_namespace_labels
-from warren.components.naming import (
+from warren.components.dns import (
     HttpsAddress,
     PrimaryEndpoint,
     RegionAddress,
@@ -33,6 +31,8 @@ from warren.components.naming import (
     location_on_zone_cloud,
     record_type,
 )
+from warren.components.kubernetes import Workload
+from warren.components.mesh import mesh_namespace_labels
 from warren.components.outputs import OUTPUTS_COMPONENT, OUTPUTS_KEY, OUTPUTS_SECRET, RegionOutputs
 from warren.components.region_services import RegionServices, RegionServicesArgs
 from warren.components.replication import replication_plugin

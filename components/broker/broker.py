@@ -32,6 +32,7 @@ from warren.components.broker.services import (
 from warren.components.broker.source_plugin import config_map_name
 from warren.components.certificates import Certificate, CertificateAuthority
 from warren.components.context import Context
+from warren.components.inputs import as_input
 from warren.components.kubernetes import Sidecar, SourcePlugin
 from warren.components.kubernetes.network_rules import EVERYWHERE
 from warren.components.settings.models.broker.broker import Broker as BrokerSettings
@@ -257,8 +258,11 @@ class Broker(pulumi.ComponentResource):
         port = PRIMARY_PORT if advertise is None else advertise.primary_port
         self.primary_port = port if self._args.fenced else None
         if advertise is not None:
-            self.host, self.port = pulumi.Output.from_input(advertise.host), advertise.port
-            self.hosts = pulumi.Output.from_input([advertise.host])
+            self.host, self.port = (
+                pulumi.Output.from_input(as_input(advertise.host)),
+                advertise.port,
+            )
+            self.hosts = self.host.apply(lambda host: [host])
             return
         in_cluster_host = (
             f"{self.names.load_balancer_service}.{self.names.namespace}.svc.cluster.local"
@@ -415,7 +419,7 @@ class Broker(pulumi.ComponentResource):
             opts=pulumi.ResourceOptions.merge(
                 pulumi.ResourceOptions(
                     parent=self,
-                    protect=args.protect,
+                    protect=args.protect or None,  # False would override the caller's
                     ignore_changes=updates.list_ignored_properties(args.settings),
                     custom_timeouts=updates.compute_rollout_timeouts(args.settings),
                 ),

@@ -13,7 +13,9 @@ import pulumi
 from pulumi_kubernetes import meta, networking
 
 from warren.components.broker.names import MANAGEMENT_PORT, BrokerNames
+from warren.components.inputs import as_input_list
 from warren.components.settings.models.region import ManagementIngress as Settings
+from warren.components.settings.validation.pending import Pending
 
 _NGINX = "nginx.ingress.kubernetes.io"
 
@@ -86,13 +88,19 @@ class ManagementIngress(pulumi.ComponentResource):
         self.register_outputs({"url": self.url})
 
 
-def build_nginx_annotations(args: ManagementIngressArgs) -> dict[str, str]:
+def build_nginx_annotations(args: ManagementIngressArgs) -> dict[str, pulumi.Input[str]]:
     """Returns the annotations for ingress-nginx: TLS to the brokers, and the allowed source ranges."""
     service = f"{args.names.client_service}.{args.names.namespace}.svc"
-    result = {
+    sources = args.settings.allowed_sources
+    allowed = (
+        pulumi.Output.from_input(as_input_list(sources)).apply(",".join)
+        if any(isinstance(item, Pending) for item in sources)
+        else ",".join(sources)
+    )
+    result: dict[str, pulumi.Input[str]] = {
         f"{_NGINX}/backend-protocol": "HTTPS",
         f"{_NGINX}/force-ssl-redirect": "true",
-        f"{_NGINX}/whitelist-source-range": ",".join(args.settings.allowed_sources),
+        f"{_NGINX}/whitelist-source-range": allowed,
         f"{_NGINX}/proxy-ssl-name": service,
         f"{_NGINX}/proxy-ssl-server-name": "on",
     }

@@ -17,6 +17,7 @@ from warren.components.broker.names import (
     PRIMARY_PORT,
     BrokerNames,
 )
+from warren.components.inputs import as_input, as_input_list
 from warren.components.kubernetes import await_annotations, load_balancer_address
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.broker.broker import enabled_protocol_ports as more_ports
@@ -149,7 +150,7 @@ def create_load_balancer_service(
             annotations={
                 **await_annotations(broker.service.type),
                 **annotations,
-                **broker.service.annotations,
+                **{key: as_input(value) for key, value in broker.service.annotations.items()},
             },
         ),
         spec=core.v1.ServiceSpecArgs(
@@ -171,7 +172,9 @@ def create_load_balancer_service(
                 *primary,
                 *_build_protocol_ports(broker),
             ],
-            load_balancer_source_ranges=list(allowed_sources) if is_load_balancer else None,
+            load_balancer_source_ranges=as_input_list(allowed_sources)
+            if is_load_balancer
+            else None,
         ),
         opts=opts,
     )

@@ -10,7 +10,7 @@ import pulumi
 import pulumi_kubernetes as kubernetes
 
 from warren.components.context import Context
-from warren.components.naming.contract import Naming, NamingArgs
+from warren.components.dns.contract import Naming, NamingArgs
 from warren.components.settings import SettingsError
 from warren.components.settings.models.clouds import registry
 

@@ -13,6 +13,9 @@ from typing import TypeVar
 import pulumi
 from pulumi_kubernetes import meta, networking
 
+from warren.components.inputs import as_input_list, join_lists
+from warren.components.settings.validation.pending import Pending
+
 DNS_PORT = 53
 NODE_LOCAL_DNS = "169.254.0.0/16"
 METADATA_SERVICE = "169.254.169.254/32"
@@ -27,6 +30,8 @@ NAMESPACE_NAME = "kubernetes.io/metadata.name"
 """Kubernetes sets this label of every namespace to its name."""
 
 Peer = networking.v1.NetworkPolicyPeerArgs
+Peers = Peer | pulumi.Output[list[Peer]]
+"""A peer, or several whose number is not known yet."""
 Port = networking.v1.NetworkPolicyPortArgs
 Ingress = networking.v1.NetworkPolicyIngressRuleArgs
 Egress = networking.v1.NetworkPolicyEgressRuleArgs
@@ -56,21 +61,22 @@ def select_namespace(name: str) -> Peer:
 
 def select_ip_blocks(
     ranges: Sequence[pulumi.Input[str]], *, without: Sequence[str] = ()
-) -> list[Peer]:
+) -> list[Peers]:
     """Selects address ranges, except for those in `without`."""
-    return [
-        Peer(
-            ip_block=networking.v1.IPBlockArgs(
-                cidr=cidr, except_=_filter_subranges(cidr, without) or None
-            )
-        )
-        for cidr in ranges
-    ]
+    if not any(isinstance(item, Pending) for item in (*ranges, *without)):
+        return [_select_ip_block(cidr, without) for cidr in ranges]
+    known = pulumi.Output.all(as_input_list(ranges), as_input_list(without))
+    return [known.apply(lambda lists: [_select_ip_block(cidr, lists[1]) for cidr in lists[0]])]
+
+
+def _select_ip_block(cidr: pulumi.Input[str], without: Sequence[str]) -> Peer:
+    exceptions = _filter_subranges(cidr, without)
+    return Peer(ip_block=networking.v1.IPBlockArgs(cidr=cidr, except_=exceptions or None))
 
 
 def _filter_subranges(cidr: pulumi.Input[str], ranges: Sequence[str]) -> list[str]:
-    """Returns the ranges within `cidr`, since Kubernetes accepts no other exceptions. An unresolved
-    `cidr` is a single address, and contains none.
+    """Returns the ranges within `cidr`, since Kubernetes accepts no other exceptions. An Output here is an
+    address that warren has reserved, and contains none.
     """
     if not isinstance(cidr, str):
         return []
@@ -96,12 +102,20 @@ def select_ports(*numbers: int | tuple[int, int], protocol: str = "TCP") -> list
     ]
 
 
-def allow_from(peers: list[Peer], allowed: list[Port]) -> Ingress:
-    return Ingress(from_=_require_non_empty(peers), ports=_require_non_empty(allowed))
+def allow_from(peers: Sequence[Peers], allowed: list[Port]) -> Ingress:
+    return Ingress(from_=_join_peers(peers), ports=_require_non_empty(allowed))
 
 
-def allow_to(peers: list[Peer], allowed: list[Port]) -> Egress:
-    return Egress(to=_require_non_empty(peers), ports=_require_non_empty(allowed))
+def allow_to(peers: Sequence[Peers], allowed: list[Port]) -> Egress:
+    return Egress(to=_join_peers(peers), ports=_require_non_empty(allowed))
+
+
+def _join_peers(peers: Sequence[Peers]) -> pulumi.Input[Sequence[Peer]]:
+    known = [peer for peer in peers if isinstance(peer, Peer)]
+    if len(known) == len(peers):
+        return _require_non_empty(known)
+    parts = [[peer] if isinstance(peer, Peer) else peer for peer in peers]
+    return join_lists(parts).apply(_require_non_empty)
 
 
 def _require_non_empty(items: list[_Item]) -> list[_Item]:

@@ -10,7 +10,13 @@ from pydantic import ValidationError
 
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.validation.credentials import is_credential
-from warren.components.settings.validation.model import Finding, format_key_path, prefix_findings
+from warren.components.settings.validation.model import (
+    Finding,
+    Model,
+    format_key_path,
+    prefix_findings,
+)
+from warren.components.settings.validation.pending import Unresolved
 from warren.components.settings.validation.suggestions import list_valid_keys, suggest_similar
 
 MAX_ERRORS_SHOWN = 40
@@ -55,22 +61,26 @@ def escape_control_characters(text: str) -> str:
     return "".join(sign if sign.isprintable() else f"\\x{ord(sign):02x}" for sign in text)
 
 
-def translate_validation_error(error: ValidationError) -> list[Finding]:
-    """Translates pydantic's errors into findings that say what to write."""
+def translate_validation_error(
+    error: ValidationError, model: type[Model] = Settings
+) -> list[Finding]:
+    """Translates pydantic's errors of a model into findings that say what to write."""
     return [
         # "[key]" is pydantic's mark for the key of a mapping.
-        (tuple(part for part in item["loc"] if part != "[key]"), _translate_error(item))
+        (tuple(part for part in item["loc"] if part != "[key]"), _translate_error(item, model))
         for item in error.errors()
     ]
 
 
-def _translate_error(error: Mapping[str, Any]) -> str:
+def _translate_error(error: Mapping[str, Any], model: type[Model]) -> str:
     kind, given, loc, context = error["type"], error["input"], error["loc"], error.get("ctx", {})
-    if is_credential(str(loc[-1]), given):
+    if kind != "extra_forbidden" and (advice := _describe_output(given)):
+        return advice
+    if loc and is_credential(str(loc[-1]), given):
         # A message may contain the value.
         return "invalid value; it is not shown, since it may be a secret"
     if kind == "extra_forbidden":
-        meant = suggest_similar(str(loc[-1]), list_valid_keys(Settings, loc[:-1]))
+        meant = suggest_similar(str(loc[-1]), list_valid_keys(model, loc[:-1]))
         return f"unknown key{meant or ';'} see docs/configuration.md for all keys"
     if kind.startswith(("int_", "float_")) and given in ("true", "false"):
         return f"should be a number; YAML reads an unquoted yes, no, on or off as {given}"
@@ -89,6 +99,19 @@ def _translate_error(error: Mapping[str, Any]) -> str:
         kind not in _MESSAGES and isinstance(given, dict | list)
     )
     return message if is_complete else message + _describe_given_value(given)
+
+
+def _describe_output(given: object) -> str:
+    """Returns what to do about an Output in a place that takes none; "" for any other value."""
+    if isinstance(given, Unresolved):
+        return (
+            "is an Output, but this value decides which resources exist and how they are checked, so it "
+            "has to be known in a preview; write a plain value, or read one from the stack's config"
+        )
+    # By its name, since the settings don't import Pulumi.
+    if type(given).__name__ == "Output":
+        return "is an Output, which `parse` does not take; pass the settings to Estate as keyword arguments"
+    return ""
 
 
 def _describe_length_error(bounds: Mapping[str, Any], given: Any) -> str:

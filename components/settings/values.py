@@ -22,6 +22,7 @@ from pydantic import (
 from pydantic_core import core_schema
 
 from warren.components.settings.rabbitmq.patterns import find_pattern_error
+from warren.components.settings.validation.pending import AcceptsListOutput, AcceptsOutput
 
 DURATION = r"^([0-9]{1,12})(ms|s|m|h|d)$"
 _DURATION = re.compile(DURATION)
@@ -266,6 +267,25 @@ Cores = Annotated[
 
 Cidr = Annotated[str, AfterValidator(_normalize_cidr), WithJsonSchema(_string_schema(CIDR))]
 """An IPv4 or IPv6 network in CIDR form, with no host bits set."""
+
+
+def make_stand_in_range(number: int) -> str:
+    """Returns a single address as a range, from the block that no network uses (RFC 1112)."""
+    return f"{ipaddress.IPv4Address('240.0.0.1') + 2 * number}/32"
+
+
+def make_stand_in_name(number: int) -> str:
+    return f"output-{number}.invalid"
+
+
+CidrInputs = Annotated[
+    list[Annotated[Cidr, AcceptsOutput(make_stand_in_range)]],
+    AcceptsListOutput(make_stand_in_range),
+]
+"""Address ranges. In a program, each range or the whole list may be an Output."""
+
+TextInput = Annotated[str, AcceptsOutput(make_stand_in_name)]
+"""Any text. In a program it may be an Output."""
 
 Ipv4Cidr = Annotated[Cidr, AfterValidator(_require_ipv4)]
 """An IPv4 network in CIDR form."""

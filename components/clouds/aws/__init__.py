@@ -6,7 +6,7 @@ import pulumi
 
 from warren.components.clouds.aws.cloud import AwsCloud, AwsCloudArgs
 from warren.components.context import Context
-from warren.components.naming.contract import Naming, NamingArgs
+from warren.components.dns.contract import Naming, NamingArgs
 from warren.components.settings.models.clouds.aws import AwsNaming, AwsRegion
 
 __all__ = ["AwsCloud", "AwsCloudArgs", "build_names", "build_region"]

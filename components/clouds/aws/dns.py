@@ -2,7 +2,7 @@
 
 Route 53's data plane, which answers queries and checks health, is distributed worldwide. Its control plane,
 which changes records, is in us-east-1 only. So a failover changes no records if the health check knows the
-role (components/naming/plan.py).
+role (components/dns/plan.py).
 """
 
 from __future__ import annotations
@@ -12,8 +12,8 @@ from collections.abc import Sequence
 import pulumi
 from pulumi_aws import Provider, route53
 
-from warren.components.naming.contract import NamingArgs
-from warren.components.naming.plan import build_failover_chain
+from warren.components.dns.contract import NamingArgs
+from warren.components.dns.plan import build_failover_chain
 from warren.components.settings.models.clouds.aws import AwsNaming
 
 CONTROL_PLANE_REGION = "us-east-1"

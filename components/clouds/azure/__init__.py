@@ -6,7 +6,7 @@ import pulumi
 
 from warren.components.clouds.azure.cloud import AzureCloud, AzureCloudArgs
 from warren.components.context import Context
-from warren.components.naming.contract import Naming, NamingArgs
+from warren.components.dns.contract import Naming, NamingArgs
 from warren.components.settings.models.clouds.azure import AzureNaming, AzureRegion
 
 __all__ = ["AzureCloud", "AzureCloudArgs", "build_names", "build_region"]

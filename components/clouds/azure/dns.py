@@ -13,7 +13,7 @@ from typing import Any
 import pulumi
 from pulumi_azure_native import Provider, dns, resources, trafficmanager
 
-from warren.components.naming.contract import NamingArgs, RegionAddress
+from warren.components.dns.contract import NamingArgs, RegionAddress
 from warren.components.settings.models.clouds.azure import AzureNaming
 from warren.components.settings.models.clouds.azure.facts import azure_environment
 

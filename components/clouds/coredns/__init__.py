@@ -5,7 +5,7 @@ from __future__ import annotations
 import pulumi
 
 from warren.components.clouds.coredns.names import CorednsNames
-from warren.components.naming.contract import NamingArgs
+from warren.components.dns.contract import NamingArgs
 from warren.components.settings.models.clouds.coredns import CorednsNaming
 
 __all__ = ["CorednsNames", "build_names"]

@@ -14,6 +14,7 @@ import pulumi
 from pulumi_kubernetes import core
 
 from warren.components.clouds.coredns import zone
+from warren.components.dns.contract import PrimaryFollowing, RegionCluster
 from warren.components.kubernetes import (
     LOW_CPU_FLAGS,
     container_security,
@@ -21,7 +22,6 @@ from warren.components.kubernetes import (
     read_erlang_program,
     render_restart_loop,
 )
-from warren.components.naming.contract import PrimaryFollowing, RegionCluster
 
 CODE_CONFIG_MAP = "coredns-follower"
 """Name of the ConfigMap with the program."""

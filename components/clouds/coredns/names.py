@@ -17,6 +17,8 @@ import pulumi
 from pulumi_kubernetes import apps, core, meta, policy
 
 from warren.components.clouds.coredns import follower, server, zone
+from warren.components.dns.contract import NamingArgs, RegionCluster
+from warren.components.inputs import as_input_list
 from warren.components.kubernetes import (
     NetworkPolicyArgs,
     Workload,
@@ -35,7 +37,6 @@ from warren.components.kubernetes.network_rules import (
     select_namespaces,
     select_ports,
 )
-from warren.components.naming.contract import NamingArgs, RegionCluster
 from warren.components.settings.models.clouds.coredns import CorednsNaming
 
 SERVERS = Workload("coredns", "names")
@@ -101,6 +102,10 @@ class CorednsNames(pulumi.ComponentResource):
 
         return pulumi.Output.all(hosts, servers).apply(render)
 
+    def _name_of(self, region: str) -> str:
+        """Returns what the names of a region's resources begin with."""
+        return self._args.context.resource_name(f"{region}-names")
+
     def _cluster_options(self, cluster: RegionCluster) -> pulumi.ResourceOptions:
         return pulumi.ResourceOptions.merge(cluster.inside, pulumi.ResourceOptions(parent=self))
 
@@ -121,7 +126,7 @@ class CorednsNames(pulumi.ComponentResource):
         service = self._settings.service
         is_load_balancer = service.type == "LoadBalancer"
         return core.v1.Service(
-            f"{region}-names",
+            self._name_of(region),
             metadata=self._build_metadata(
                 region, "coredns", await_annotations(service.type) | service.annotations
             ),
@@ -134,7 +139,7 @@ class CorednsNames(pulumi.ComponentResource):
                     core.v1.ServicePortArgs(name=name, port=53, target_port=name, protocol=protocol)
                     for name, protocol in (("dns", "UDP"), ("dns-tcp", "TCP"))
                 ],
-                load_balancer_source_ranges=self._allowed_sources(cluster)
+                load_balancer_source_ranges=as_input_list(self._allowed_sources(cluster))
                 if is_load_balancer
                 else None,
             ),
@@ -147,13 +152,13 @@ class CorednsNames(pulumi.ComponentResource):
         context, inside = self._args.context, self._cluster_options(cluster)
         config = zone.render_corefile(context.domain)
         core.v1.ConfigMap(
-            f"{region}-names-config",
+            f"{self._name_of(region)}-config",
             metadata=self._build_metadata(region, server.CONFIG_MAP),
             data={"Corefile": config},
             opts=inside,
         )
         records = core.v1.ConfigMap(
-            f"{region}-names-zone",
+            f"{self._name_of(region)}-zone",
             metadata=self._build_metadata(region, follower.ZONE_CONFIG_MAP),
             data=dict(files),
             opts=inside,
@@ -165,7 +170,7 @@ class CorednsNames(pulumi.ComponentResource):
             code = follower.read_follower_program()
             dependencies.append(
                 core.v1.ConfigMap(
-                    f"{region}-names-follower",
+                    f"{self._name_of(region)}-follower",
                     metadata=self._build_metadata(region, follower.CODE_CONFIG_MAP),
                     data=code,
                     opts=inside,
@@ -176,7 +181,7 @@ class CorednsNames(pulumi.ComponentResource):
         if cluster.network_policies:
             self._create_network_policy(region, cluster, inside)
         apps.v1.Deployment(
-            f"{region}-names",
+            self._name_of(region),
             metadata=self._build_metadata(region, "coredns"),
             spec=server.deployment_spec(
                 self._settings,
@@ -194,7 +199,7 @@ class CorednsNames(pulumi.ComponentResource):
         )
         if self._settings.replicas > 1:
             policy.v1.PodDisruptionBudget(
-                f"{region}-names",
+                self._name_of(region),
                 metadata=self._build_metadata(region, "coredns"),
                 spec=policy.v1.PodDisruptionBudgetSpecArgs(
                     max_unavailable=1,
@@ -209,7 +214,7 @@ class CorednsNames(pulumi.ComponentResource):
         """Allows DNS queries from clients, scrapes of metrics, and requests to other regions' `/primary`."""
         dns_ports = [*select_ports(zone.DNS_PORT, protocol="UDP"), *select_ports(zone.DNS_PORT)]
         create_network_policy(
-            f"{region}-names",
+            self._name_of(region),
             NetworkPolicyArgs(
                 name="coredns",
                 namespace=self._args.context.namespace,

@@ -10,8 +10,8 @@ from pulumi_kubernetes import apps, core, meta
 from warren.components.broker.pod_settings import apply_pod_settings
 from warren.components.broker.tolerations import build_tolerations
 from warren.components.clouds.coredns import follower, zone
+from warren.components.dns.contract import RegionCluster
 from warren.components.kubernetes import container_security, pod_security
-from warren.components.naming.contract import RegionCluster
 from warren.components.settings.models.broker.placement import Toleration
 from warren.components.settings.models.broker.pods import Pods
 from warren.components.settings.models.clouds.coredns import CorednsNaming

@@ -6,7 +6,7 @@ import pulumi
 
 from warren.components.clouds.gcp.cloud import GcpCloud, GcpCloudArgs
 from warren.components.context import Context
-from warren.components.naming.contract import Naming, NamingArgs
+from warren.components.dns.contract import Naming, NamingArgs
 from warren.components.settings.models.clouds.gcp import GcpNaming, GcpRegion
 
 __all__ = ["GcpCloud", "GcpCloudArgs", "build_names", "build_region"]

@@ -11,7 +11,7 @@ from collections.abc import Sequence
 import pulumi
 from pulumi_gcp import Provider, compute, dns
 
-from warren.components.naming.contract import NamingArgs
+from warren.components.dns.contract import NamingArgs
 from warren.components.settings.models.clouds.gcp import GcpNaming
 from warren.components.settings.models.clouds.gcp.facts import REGIONS
 

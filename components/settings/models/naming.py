@@ -15,6 +15,7 @@ from warren.components.settings.models.region import (
     RegionBase,
 )
 from warren.components.settings.validation.model import Finding, Model
+from warren.components.settings.validation.pending import Pending
 from warren.components.settings.values import Ipv4Cidr, Label, StringFormat
 
 # With more than an hour, clients would keep the address of a lost region for that long.
@@ -164,11 +165,10 @@ def record_type_of_host(host: str) -> AddressType:
 
 def record_type_of_region(region: RegionBase) -> AddressType | None:
     """Returns the record type of a region's address; None if only its cluster knows."""
-    return (
-        record_type_of_host(region.advertise.host)
-        if region.advertise
-        else region.load_balancer_record_type()
-    )
+    if region.advertise is None:
+        return region.load_balancer_record_type()
+    host = region.advertise.host
+    return None if isinstance(host, Pending) else record_type_of_host(host)
 
 
 def global_names(naming: NamingBase | None, candidate_count: int) -> list[str]:

@@ -13,7 +13,15 @@ from pydantic import AfterValidator, Field
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.validation.model import Finding, Loc, Model
 from warren.components.settings.validation.open_ranges import EVERYWHERE, is_public
-from warren.components.settings.values import Cidr, DnsName, Label, LabelKey, ObjectRef
+from warren.components.settings.validation.pending import AcceptsOutput
+from warren.components.settings.values import (
+    CidrInputs,
+    DnsName,
+    Label,
+    LabelKey,
+    ObjectRef,
+    make_stand_in_name,
+)
 
 
 class ManagementIngress(Model):
@@ -28,7 +36,7 @@ class ManagementIngress(Model):
     tls_secret: ObjectRef = Field(
         description="Existing TLS Secret in the brokers' namespace, from a CA that browsers trust."
     )
-    allowed_sources: list[Cidr] = Field(
+    allowed_sources: CidrInputs = Field(
         min_length=1, description="Address ranges (CIDR) of the operators. 0.0.0.0/0 is refused."
     )
     annotations: dict[LabelKey, str] = Field(
@@ -91,6 +99,8 @@ def _validate_advertised_host(value: str) -> str:
     return str(address)
 
 
+_Host = Annotated[str, AfterValidator(_validate_advertised_host), AcceptsOutput(make_stand_in_name)]
+
 ANYWHERE = "0.0.0.0/0"
 AMQPS_PORT = 5671
 PRIMARY_PORT = 15682
@@ -100,9 +110,9 @@ PRIMARY_PORT = 15682
 class Advertise(Model):
     """Address at which other regions and clients reach the brokers, if there is no load balancer."""
 
-    host: Annotated[str, AfterValidator(_validate_advertised_host)] = Field(
-        description="IP address or DNS name, without scheme and port."
-    )
+    host: Annotated[
+        str, AfterValidator(_validate_advertised_host), AcceptsOutput(make_stand_in_name)
+    ] = Field(description="IP address or DNS name, without scheme and port.")
     port: Annotated[int, Field(ge=1, le=65535)] = Field(
         default=AMQPS_PORT, description="AMQPS port."
     )

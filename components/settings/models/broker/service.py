@@ -8,7 +8,7 @@ from typing import Annotated, Literal
 from pydantic import Field
 
 from warren.components.settings.validation.model import Finding, Model
-from warren.components.settings.values import Cidr, Label, LabelKey
+from warren.components.settings.values import CidrInputs, Label, LabelKey, TextInput
 
 _Port = Annotated[int, Field(ge=1, le=65535)]
 
@@ -43,16 +43,16 @@ class Service(Model):
     type: Literal["LoadBalancer", "NodePort", "ClusterIP"] = Field(
         default="LoadBalancer", description="Type of the Kubernetes Service."
     )
-    annotations: dict[LabelKey, str] = Field(
+    annotations: dict[LabelKey, TextInput] = Field(
         default_factory=dict,
         description="Annotations of the Service, in addition to those that the region's cloud needs.",
     )
-    allowed_sources: list[Cidr] = Field(
+    allowed_sources: CidrInputs = Field(
         default_factory=list,
         description="Address ranges (CIDR) that clients connect from. If empty, only the other regions may "
         "connect.",
     )
-    pods: list[Cidr] = Field(
+    pods: CidrInputs = Field(
         default_factory=list,
         description="Pod CIDRs of this cluster, excluded from allowed_sources: its pods may connect only "
         'if their namespace has the label warren/client: "true". Known on AKS and GKE. On EKS '

@@ -10,7 +10,7 @@ import pulumi_kubernetes as kubernetes
 from tests.unit.clouds.made_up.facts import MadeUpNaming, MadeUpRegion
 from warren.components.clouds.provider import create_kubernetes_provider
 from warren.components.context import Context
-from warren.components.naming.contract import NamingArgs
+from warren.components.dns.contract import NamingArgs
 
 
 class Harbour(pulumi.CustomResource):

@@ -8,13 +8,13 @@ from pydantic import Field
 
 from warren.components.settings.models.region import RegionBase
 from warren.components.settings.validation.model import Model
-from warren.components.settings.values import Cidr
+from warren.components.settings.values import CidrInputs, TextInput
 
 
 class StorageClass(Model):
     """The storage class of the brokers' volumes."""
 
-    name: str | None = Field(
+    name: TextInput | None = Field(
         default=None,
         description="Name of an existing StorageClass; the cluster's default one if left out.",
     )
@@ -24,18 +24,18 @@ class ExistingRegion(RegionBase):
     """A region on an existing Kubernetes cluster."""
 
     cloud: Literal["existing"]  # pyright: ignore[reportIncompatibleVariableOverride] - frozen
-    context: str = Field(
+    context: TextInput = Field(
         min_length=1,
         description="Context in the kubeconfig. It is required, so that the current context is never used "
         "by accident.",
     )
-    kubeconfig: str | None = Field(
+    kubeconfig: TextInput | None = Field(
         default=None,
         description="Path of the kubeconfig, relative to the project; $KUBECONFIG or ~/.kube/config by "
         "default.",
     )
     storage_class: StorageClass = Field(default_factory=StorageClass, description="Broker volumes.")
-    egress: list[Cidr] = Field(
+    egress: CidrInputs = Field(
         default_factory=list,
         description="Address ranges (CIDR) of this cluster's outgoing connections, which the other regions "
         "allow.",

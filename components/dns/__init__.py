@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import pulumi
 
-from warren.components.naming.contract import (
+from warren.components.dns.contract import (
     HttpsAddress,
     Naming,
     NamingArgs,
@@ -17,7 +17,7 @@ from warren.components.naming.contract import (
     RegionAddress,
     RegionCluster,
 )
-from warren.components.naming.plan import location_on_zone_cloud, order_regions, record_type
+from warren.components.dns.plan import location_on_zone_cloud, order_regions, record_type
 from warren.components.settings.models.naming import NamingBase, health_checker_ranges
 
 __all__ = [
