@@ -7,14 +7,14 @@ from collections.abc import Sequence
 import pulumi
 
 from warren.components.clouds.contract import Cloud
-from warren.components.clouds.provider import create_kubernetes_provider
-from warren.components.clouds.volumes import (
+from warren.components.clusters.provider import create_kubernetes_provider
+from warren.components.context import Context
+from warren.components.storage.storage_class import (
     CLASS_NAME,
     VOLUMES,
     StorageClassSpec,
     create_storage_class,
 )
-from warren.components.context import Context
 
 
 class ManagedCloud(pulumi.ComponentResource, Cloud):

@@ -17,13 +17,13 @@ from warren.components.clouds.aws.errors import (
     build_key_grant_retry_hook,
     build_log_group_error_hook,
 )
-from warren.components.clouds.cluster_checks import (
+from warren.components.clusters.cluster_checks import (
     NETWORK_CHANGE_REMEDY,
     Properties,
     build_validation_hook,
     validate_kubernetes_version,
 )
-from warren.components.clouds.kubeconfig import render_kubeconfig
+from warren.components.clusters.kubeconfig import render_kubeconfig
 
 LOG_TYPES = ("api", "audit", "authenticator", "controllerManager", "scheduler")
 

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 import pulumi
 from pulumi_aws import ec2
 
-from warren.components.clouds.network_checks import (
+from warren.components.clusters.network_checks import (
     OWN_NETWORK,
     has_tags,
     require_valid_network,

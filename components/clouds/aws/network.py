@@ -13,8 +13,8 @@ from dataclasses import dataclass
 import pulumi
 from pulumi_aws import cloudwatch, ec2, iam
 
-from warren.components.clouds.addresses import plan_zonal_subnets
 from warren.components.clouds.aws.identity import build_allow_statement, render_policy
+from warren.components.clusters.addresses import plan_zonal_subnets
 
 
 @dataclass(frozen=True)

@@ -6,10 +6,10 @@ from collections.abc import Mapping
 
 import pulumi
 
-from warren.components.clouds.volumes import StorageClassSpec
 from warren.components.settings.models.clouds.aws.region import AwsStorage
 from warren.components.settings.models.clouds.aws.rules import TAGS
 from warren.components.settings.models.clouds.tags import OWN_TAGS
+from warren.components.storage.storage_class import StorageClassSpec
 
 TAG_PARAMETERS = tuple(
     f"tagSpecification_{number + 1}" for number in range(len(OWN_TAGS) + TAGS.max_tags)

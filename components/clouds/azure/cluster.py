@@ -13,7 +13,6 @@ import yaml
 from pulumi_azure_native import containerservice as aks
 from pulumi_azure_native import monitor, operationalinsights
 
-from warren.components.clouds.addresses import nth_address
 from warren.components.clouds.azure.checks import (
     validate_api_access,
     validate_subnet,
@@ -23,11 +22,12 @@ from warren.components.clouds.azure.identity import AzureIdentity, identity_id_l
 from warren.components.clouds.azure.keys import AzureKeys
 from warren.components.clouds.azure.node_pools import system_pool_profile
 from warren.components.clouds.azure.role_propagation import build_role_retry_hook
-from warren.components.clouds.cluster_checks import (
+from warren.components.clusters.addresses import nth_address
+from warren.components.clusters.cluster_checks import (
     build_validation_hook,
     validate_kubernetes_version,
 )
-from warren.components.clouds.kubeconfig import render_kubeconfig
+from warren.components.clusters.kubeconfig import render_kubeconfig
 from warren.components.settings.models.clouds.azure.existing_network import Outbound
 from warren.components.settings.models.clouds.azure.region import AzureNodes
 from warren.components.settings.models.clouds.base import Maintenance

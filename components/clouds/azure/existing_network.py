@@ -14,7 +14,7 @@ from pulumi_azure_native import network
 from warren.components.clouds.azure.identity import AzureIdentity
 from warren.components.clouds.azure.names import NETWORK_CONTRIBUTOR
 from warren.components.clouds.azure.network import ZONES
-from warren.components.clouds.network_checks import (
+from warren.components.clusters.network_checks import (
     OWN_NETWORK,
     has_tags,
     require_valid_network,

@@ -12,13 +12,13 @@ from dataclasses import dataclass
 import pulumi
 from pulumi_azure_native import network, storage
 
-from warren.components.clouds.addresses import plan_zonal_subnets
 from warren.components.clouds.azure.identity import AzureIdentity, identity_id_list
 from warren.components.clouds.azure.names import (
     NETWORK_CONTRIBUTOR,
     STORAGE_BLOB_DATA_CONTRIBUTOR,
     globally_unique_name,
 )
+from warren.components.clusters.addresses import plan_zonal_subnets
 
 ZONES = ("1", "2", "3")
 NAT_IDLE_MINUTES = 10

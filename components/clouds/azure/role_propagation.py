@@ -13,7 +13,12 @@ from collections.abc import Sequence
 
 import pulumi
 
-from warren.components.clouds.retries import ATTEMPTS, PAUSE_SECONDS, build_retry_hook, is_retryable
+from warren.components.clusters.retries import (
+    ATTEMPTS,
+    PAUSE_SECONDS,
+    build_retry_hook,
+    is_retryable,
+)
 
 __all__ = [
     "ATTEMPTS",

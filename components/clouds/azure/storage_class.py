@@ -6,8 +6,8 @@ from collections.abc import Mapping
 
 import pulumi
 
-from warren.components.clouds.volumes import StorageClassSpec
 from warren.components.settings.models.clouds.azure.region import AzureRegion, AzureStorage
+from warren.components.storage.storage_class import StorageClassSpec
 
 TAG_PARAMETERS = ("tags",)
 """The parameters that can hold tags."""

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 import pulumi
 
 from warren.components.clouds.contract import Cloud
-from warren.components.clouds.provider import create_kubernetes_provider
+from warren.components.clusters.provider import create_kubernetes_provider
 
 
 @dataclass(frozen=True)

@@ -11,7 +11,7 @@ from pulumi_gcp import container
 
 from warren.components.clouds.gcp.existing_network import GcpExistingVpc
 from warren.components.clouds.gcp.network import GcpNetwork
-from warren.components.clouds.kubeconfig import render_kubeconfig
+from warren.components.clusters.kubeconfig import render_kubeconfig
 from warren.components.settings.models.clouds.base import Maintenance
 
 LOG_COMPONENTS = (

@@ -13,7 +13,7 @@ import pulumi
 from pulumi_gcp import compute
 
 from warren.components.clouds.gcp.network import PODS_RANGE, NetworkAttachment
-from warren.components.clouds.network_checks import (
+from warren.components.clusters.network_checks import (
     OWN_NETWORK,
     require_valid_network,
     validate_subnet_ranges,

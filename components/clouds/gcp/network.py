@@ -11,7 +11,7 @@ from dataclasses import dataclass
 import pulumi
 from pulumi_gcp import compute
 
-from warren.components.clouds.addresses import RegionalPlan, plan_regional_subnets
+from warren.components.clusters.addresses import RegionalPlan, plan_regional_subnets
 
 PODS_RANGE = "pods"
 SERVICES_RANGE = "services"

@@ -6,8 +6,8 @@ from collections.abc import Mapping
 
 import pulumi
 
-from warren.components.clouds.volumes import StorageClassSpec
 from warren.components.settings.models.clouds.gcp.region import GcpStorage
+from warren.components.storage.storage_class import StorageClassSpec
 
 TAG_PARAMETERS = ("labels",)
 """The parameters that can hold tags."""

@@ -30,7 +30,7 @@ from warren.components.clouds import build_cloud
 from warren.components.clouds.aws.cluster import validate_vpc
 from warren.components.clouds.azure.checks import validate_subnet
 from warren.components.clouds.gcp.cluster import MAX_PODS_PER_NODE
-from warren.components.clouds.network_checks import require_valid_network
+from warren.components.clusters.network_checks import require_valid_network
 from warren.components.estate import build_context
 from warren.components.settings import parse
 from warren.components.settings.models.clouds.gcp.existing_network import NODE_RANGE

@@ -13,14 +13,17 @@ ROOT = Path(__file__).parents[3]
 PACKAGES = ("components", "warren", "policies", "provider", "lab")
 SMALL = {
     "components/__init__.py",
+    "components/arguments.py",
     "components/backup_names.py",
     "components/client.py",
     "components/context.py",
     "components/converted_arguments.py",
     "components/designs.py",
     "components/engine_protocol.py",
+    "components/inputs.py",
     "components/outputs.py",
     "components/prometheus_names.py",
+    "components/providers.py",
     "components/packing.py",
     "components/external_names.py",
     "components/link_monitoring.py",

@@ -8,7 +8,7 @@ import pulumi
 import pulumi_kubernetes as kubernetes
 
 from tests.unit.clouds.made_up.facts import MadeUpNaming, MadeUpRegion
-from warren.components.clouds.provider import create_kubernetes_provider
+from warren.components.clusters.provider import create_kubernetes_provider
 from warren.components.context import Context
 from warren.components.dns.contract import NamingArgs
 
