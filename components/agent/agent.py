@@ -11,15 +11,16 @@ import pulumi
 from pulumi_kubernetes import core, meta
 
 from warren.components.agent.container import build_agent_sidecar
-from warren.components.agent.image_check import MODULE, create_image_check_job
-from warren.components.broker.names import BrokerNames
+from warren.components.agent.image_check import create_image_check_job
+from warren.components.broker.names import BROKER, BrokerNames
+from warren.components.broker.source_plugin import create_plugin_config_map
 from warren.components.context import Context
 from warren.components.kubernetes import (
     Sidecar,
     SourcePlugin,
     Workload,
+    pack_erlang_program,
     read_copies_modules,
-    read_erlang_program,
 )
 from warren.components.packing import MAX_OBJECT_BYTES, pack_document
 from warren.components.settings.models.broker.broker import Broker as BrokerSettings
@@ -35,7 +36,8 @@ class AgentArgs:
         settings: the region's broker settings; the agent runs in the broker's image.
         orders: the agents' configuration (`agent_configuration`).
         fenced: whether brokers refuse connections until their agent allows them.
-        plugin: the brokers' plugin, which the check of their image covers too.
+        plugin: the brokers' plugin. Its ConfigMap is created here, since the check of their image reads it
+            before the brokers do.
     """
 
     context: Context
@@ -57,27 +59,37 @@ class Agent(pulumi.ComponentResource):
     ) -> None:
         super().__init__("warren:warden:Warden", name, None, opts)
         code, orders = f"{args.names.name}-warden", f"{args.names.name}-warden-orders"
-        program = dict(read_erlang_program("warren_agent"))
-        if args.orders.get("copies"):
-            program.update(read_copies_modules("warren_agent"))
+        copies = read_copies_modules("warren_agent") if args.orders.get("copies") else {}
         document = json.dumps(args.orders, sort_keys=True)
-        contents: Mapping[str, Mapping[str, str]] = {
-            code: program,
-            orders: {"orders.json": pack_document(document)},
-        }
+        child = pulumi.ResourceOptions(parent=self)
+
+        def build_metadata(object_name: str) -> meta.v1.ObjectMetaArgs:
+            return meta.v1.ObjectMetaArgs(
+                name=object_name,
+                namespace=args.names.namespace,
+                labels=AGENT.labels(args.context, args.region),
+            )
+
         dependencies: list[pulumi.Resource] = [
             core.v1.ConfigMap(
-                f"{name}-{config.removeprefix(f'{args.names.name}-')}",
-                metadata=meta.v1.ObjectMetaArgs(
-                    name=config,
-                    namespace=args.names.namespace,
-                    labels=AGENT.labels(args.context, args.region),
-                ),
-                data=data,
-                opts=pulumi.ResourceOptions(parent=self),
-            )
-            for config, data in contents.items()
+                f"{name}-warden",
+                metadata=build_metadata(code),
+                data=pack_erlang_program("warren_agent", copies),
+                opts=child,
+            ),
+            core.v1.ConfigMap(
+                f"{name}-warden-orders",
+                metadata=build_metadata(orders),
+                data={"orders.json": pack_document(document)},
+                # Pulumi would print all of the JSON in each region. `Declared` shows what has changed.
+                opts=pulumi.ResourceOptions(parent=self, hide_diffs=["data"]),
+            ),
         ]
+        plugin_source: list[pulumi.Resource] = []
+        if args.plugin is not None:
+            labels = BROKER.labels(args.context, args.region)
+            plugin_source = [create_plugin_config_map(name, args.names, labels, args.plugin, child)]
+        dependencies += plugin_source
         if args.fenced:
             dependencies.append(
                 create_image_check_job(
@@ -86,9 +98,9 @@ class Agent(pulumi.ComponentResource):
                     args.region,
                     args.settings,
                     args.names,
-                    program[f"{MODULE}.erl"],
-                    pulumi.ResourceOptions(parent=self),
+                    child,
                     args.plugin,
+                    plugin_source,
                 )
             )
         sidecar = build_agent_sidecar(

@@ -8,16 +8,25 @@ once for each. Only for fenced regions: without fencing, an agent that lacks a f
 
 from __future__ import annotations
 
-import hashlib
+from collections.abc import Sequence
 
 import pulumi
 from pulumi_kubernetes import batch, core, meta
 
 from warren.components.broker.names import DATA_DIRECTORY, USER_ID, BrokerNames
 from warren.components.broker.pod_settings import apply_pod_settings
+from warren.components.broker.source_plugin import config_map_name
 from warren.components.broker.tolerations import build_tolerations
 from warren.components.context import Context
-from warren.components.kubernetes import SourcePlugin, Workload, container_security, pod_security
+from warren.components.erlang_archive import compute_digest, strip_comments
+from warren.components.kubernetes import (
+    SourcePlugin,
+    Workload,
+    container_security,
+    pod_security,
+    project_config_map,
+    read_erlang_modules,
+)
 from warren.components.settings.models.broker.broker import Broker
 
 CHECK = Workload("rabbitmq", "image-check")
@@ -31,9 +40,10 @@ _SCRIPT = (
     f"exec env 'ERL_AFLAGS=-pa /tmp -s {MODULE} check' rabbitmq-server"
 )
 
-# The escript compiles the agents' list too, as it lies beside the plugin's modules.
+# The agents' list is compiled into the plugin, whose check then covers the calls of that module too.
 _SCRIPT_WITH_PLUGIN = (
-    f"escript {_DIRECTORY}/compile_plugin.escript /tmp && exec env "
+    f"escript {_DIRECTORY}/compile_plugin.escript /tmp && "
+    f"erlc -o /tmp/{{name}}-1/ebin {_DIRECTORY}/{MODULE}.erl && exec env "
     f"'ERL_AFLAGS=-pa /tmp/{{name}}-1/ebin -s {{name}}_image check -s {MODULE} check' rabbitmq-server"
 )
 
@@ -44,26 +54,28 @@ def create_image_check_job(
     region: str,
     settings: Broker,
     names: BrokerNames,
-    source: str,
     opts: pulumi.ResourceOptions,
     plugin: SourcePlugin | None = None,
+    plugin_source: Sequence[pulumi.Resource] = (),
 ) -> batch.v1.Job:
     """Creates the Job that checks the image, and the ConfigMap that it reads.
 
     Args:
-        source: text of `warren_agent_rabbitmq.erl`.
         plugin: a plugin that has to compile in the image, and whose calls the image has to provide.
+        plugin_source: the plugin's ConfigMap.
     """
-    files = {f"{MODULE}.erl": source, **(plugin.files if plugin else {})}
-    digest = hashlib.sha256("\n".join([settings.image, *files.values()]).encode()).hexdigest()[:10]
+    # A copy of one small module: the agents' own ConfigMap changes only when it is the region's turn.
+    source = strip_comments(read_erlang_modules("warren_agent")[f"{MODULE}.erl"])
+    digest = compute_digest("\n".join([settings.image, source, plugin.digest if plugin else ""]))
     labels = CHECK.labels(context, region)
     object_name = f"{names.name}-image-check"
     code = core.v1.ConfigMap(
         f"{name}-image-check",
         metadata=meta.v1.ObjectMetaArgs(name=object_name, namespace=names.namespace, labels=labels),
-        data=files,
+        data={f"{MODULE}.erl": source},
         opts=opts,
     )
+    mounted = [object_name, *([config_map_name(names, plugin)] if plugin else [])]
     writable = {"tmp": "/tmp", "data": DATA_DIRECTORY, "log": "/var/log/rabbitmq"}  # noqa: S108
     container = core.v1.ContainerArgs(
         name="check",
@@ -108,7 +120,9 @@ def create_image_check_job(
             volumes=[
                 core.v1.VolumeArgs(
                     name="code",
-                    config_map=core.v1.ConfigMapVolumeSourceArgs(name=object_name),
+                    projected=core.v1.ProjectedVolumeSourceArgs(
+                        sources=[project_config_map(one) for one in mounted]
+                    ),
                 ),
                 *(
                     core.v1.VolumeArgs(name=volume, empty_dir=core.v1.EmptyDirVolumeSourceArgs())
@@ -128,6 +142,7 @@ def create_image_check_job(
             template=apply_pod_settings(settings.pods, template, erlang_image=settings.image),
         ),
         opts=pulumi.ResourceOptions.merge(
-            opts, pulumi.ResourceOptions(depends_on=[code], delete_before_replace=True)
+            opts,
+            pulumi.ResourceOptions(depends_on=[code, *plugin_source], delete_before_replace=True),
         ),
     )

@@ -23,14 +23,14 @@ from warren.components.kubernetes import (
     NetworkPolicyArgs,
     Workload,
     create_network_policy,
+    pack_erlang_program,
     read_copies_modules,
-    read_erlang_program,
+    read_erlang_modules,
 )
 from warren.components.packing import pack_document
 from warren.components.settings.models.backup import Backup as BackupSettings
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.values import duration_ms
-from warren.components.topology.topology import read_topology_program as topology_program
 from warren.components.topology.users import ADMIN
 
 JOB = Workload("rabbitmq", "backup")
@@ -187,10 +187,12 @@ def _render_files(args: BackupArgs, names: BrokerNames) -> dict[str, str]:
         for region, sources in args.sources.items()
         for storage in [settings.storage_for_region(region)]
     }
-    return {
-        **read_erlang_program("warren_backup"),
+    more_modules = {
         **(read_copies_modules("warren_backup") if args.copies else {}),
-        **{module: topology_program()[module] for module in SHARED_MODULES},
+        **{module: read_erlang_modules("warren_topology")[module] for module in SHARED_MODULES},
+    }
+    return {
+        **pack_erlang_program("warren_backup", more_modules),
         "backup.json": json.dumps(configuration, sort_keys=True),
         STORAGE_KEY: json.dumps(repositories, sort_keys=True),
         **({STORAGE_CA: s3.ca} if s3 and s3.ca else {}),

@@ -29,7 +29,7 @@ from warren.components.broker.services import (
     create_nodes_service,
     load_balancer_host,
 )
-from warren.components.broker.source_plugin import config_map_name
+from warren.components.broker.source_plugin import lasting_copy_name
 from warren.components.certificates import Certificate, CertificateAuthority
 from warren.components.context import Context
 from warren.components.inputs import as_input
@@ -71,6 +71,7 @@ class BrokerArgs:
         classic_queues: whether the region's topology may have any; they are then spread over the brokers.
         volumes_after: resources that must exist before a volume is claimed, such as the storage class.
         plugin: a plugin that each pod compiles and enables; a change of its source restarts the brokers.
+            Its ConfigMap (`create_plugin_config_map`) must be among the dependencies of a companion.
     """
 
     context: Context
@@ -326,14 +327,16 @@ class Broker(pulumi.ComponentResource):
         return files, [config] if certificate_checks else []
 
     def _create_plugin_config_map(self, name: str) -> list[pulumi.Resource]:
-        if self._args.plugin is None:
+        """Creates the copy of the source for pods that outlive an update (`source_plugin.py`)."""
+        settings, plugin = self._args.settings, self._args.plugin
+        if plugin is None or settings.update_strategy != "OnDelete":
             return []
         # A broker that restarts must not compile a source that the image check refuses.
         checks = [item for companion in self._args.companions for item in companion.dependencies]
         source = core.v1.ConfigMap(
             f"{name}-plugin",
-            metadata=self._build_metadata(config_map_name(self.names)),
-            data=self._args.plugin.files,
+            metadata=self._build_metadata(lasting_copy_name(self.names)),
+            data=plugin.files,
             opts=pulumi.ResourceOptions(parent=self, depends_on=checks),
         )
         return [source]
@@ -396,7 +399,7 @@ class Broker(pulumi.ComponentResource):
                 ),
                 selector=meta.v1.LabelSelectorArgs(match_labels=labels),
                 template=build_broker_pod(
-                    args.settings, names, labels, checksum, args.companions, has_plugin=bool(plugin)
+                    args.settings, names, labels, checksum, args.companions, plugin=args.plugin
                 ),
                 persistent_volume_claim_retention_policy=(
                     apps.v1.StatefulSetPersistentVolumeClaimRetentionPolicyArgs(

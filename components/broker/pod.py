@@ -36,6 +36,7 @@ from warren.components.broker.wal import wal_erl_arguments
 from warren.components.kubernetes import (
     LOW_CPU_FLAGS,
     Sidecar,
+    SourcePlugin,
     container_security,
     pod_security,
     project_config_map,
@@ -242,7 +243,7 @@ def build_broker_pod(
     checksum: pulumi.Input[str],
     sidecars: Sequence[Sidecar] = (),
     *,
-    has_plugin: bool = False,
+    plugin: SourcePlugin | None = None,
 ) -> core.v1.PodTemplateSpecArgs:
     """Returns the pod template of the brokers' StatefulSet.
 
@@ -250,7 +251,7 @@ def build_broker_pod(
         labels: the pods' labels, which the anti-affinity selects by.
         checksum: a digest of the settings that a running broker does not reload, so that their change
             causes a rolling restart. Certificates are not part of it.
-        has_plugin: whether the pod compiles a plugin from the ConfigMap with its source.
+        plugin: a plugin that the pod compiles from the ConfigMap with its source.
     """
     ports = {
         "amqps": AMQPS_PORT,
@@ -299,7 +300,7 @@ def build_broker_pod(
                         core.v1.VolumeMountArgs(name="home", mount_path=HOME_DIRECTORY),
                     ],
                 ),
-                *([source_plugin.compiler_container(broker)] if has_plugin else []),
+                *([source_plugin.compiler_container(broker)] if plugin else []),
             ],
             containers=[
                 core.v1.ContainerArgs(
@@ -317,7 +318,7 @@ def build_broker_pod(
                     ],
                     env=[
                         *build_broker_environment(broker, names),
-                        *([source_plugin.plugins_variable()] if has_plugin else []),
+                        *([source_plugin.plugins_variable()] if plugin else []),
                     ],
                     ports=[
                         core.v1.ContainerPortArgs(name=name, container_port=port)
@@ -338,14 +339,14 @@ def build_broker_pod(
                     security_context=container_security(),
                     volume_mounts=[
                         *_build_mounts(broker),
-                        *([source_plugin.plugins_mount()] if has_plugin else []),
+                        *([source_plugin.plugins_mount()] if plugin else []),
                     ],
                 ),
                 *(sidecar.container for sidecar in sidecars),
             ],
             volumes=[
                 *_build_volumes(broker, names),
-                *(source_plugin.plugin_volumes(names) if has_plugin else []),
+                *(source_plugin.plugin_volumes(names, plugin) if plugin else []),
                 *(volume for sidecar in sidecars for volume in sidecar.volumes),
             ],
         ),

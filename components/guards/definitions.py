@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
+from warren.components.erlang_archive import is_archive_of
 from warren.components.guards.losses import Loss
-from warren.components.guards.resources import DeployedResources, read_property
+from warren.components.guards.resources import DeployedResources, read_fields, read_property
 from warren.components.settings import Settings
 from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.links.replication import VHOST
@@ -75,7 +76,8 @@ def describe_promotion(role: tuple[int, str], dr: Dr, deployed: DeployedResource
     if dr.epoch <= epoch or dr.primary == primary:
         return
     modules = ("warren_agent_promotion.erl", "warden_promotion.erl")
-    if not any(read_property(one, "data", name) for one in deployed.values() for name in modules):
+    files = [name for one in deployed.values() for name in read_fields(read_property(one, "data"))]
+    if not any(name in modules or is_archive_of("warren_agent", name) for name in files):
         yield (
             f"warren:dr.primary: the agents are of an earlier release. Unless a command has promoted "
             f"{dr.primary} already, nobody delivers the messages of {primary}: see docs/upgrading.md"

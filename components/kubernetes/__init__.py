@@ -6,8 +6,9 @@ Each workload describes itself by a `Workload`.
 from warren.components.kubernetes.erlang_program import (
     ERLANG,
     LOW_CPU_FLAGS,
+    pack_erlang_program,
     read_copies_modules,
-    read_erlang_program,
+    read_erlang_modules,
     render_restart_loop,
 )
 from warren.components.kubernetes.load_balancer import await_annotations, load_balancer_address
@@ -31,9 +32,10 @@ __all__ = [
     "create_network_policy",
     "encode_secret_data",
     "load_balancer_address",
+    "pack_erlang_program",
     "pod_security",
     "project_config_map",
     "read_copies_modules",
-    "read_erlang_program",
+    "read_erlang_modules",
     "render_restart_loop",
 ]

@@ -1,7 +1,7 @@
 """Erlang programs that their containers compile at start.
 
-Such a program comes as source in a ConfigMap, and runs in the broker's image, which has the compiler. So
-a deployment needs no local Erlang, and a recovery needs no second image.
+Such a program comes as packed source in a ConfigMap, and runs in the broker's image, which has the compiler.
+So a deployment needs no local Erlang, and a recovery needs no second image.
 """
 
 from __future__ import annotations
@@ -9,6 +9,8 @@ from __future__ import annotations
 import functools
 from collections.abc import Mapping
 from pathlib import Path
+
+from warren.components.erlang_archive import pack_modules, strip_comments
 
 ERLANG = Path(__file__).parents[1] / "erlang"
 """The OTP project with all programs."""
@@ -18,15 +20,31 @@ LOW_CPU_FLAGS = "+S 1:1 +SDcpu 1:1 +SDio 1 +A 1 +sbwt none +sbwtdcpu none +sbwtd
 
 
 @functools.cache
-def read_erlang_program(application: str) -> Mapping[str, str]:
-    """Returns an application's modules and the escript that compiles them, by file name.
+def read_erlang_modules(application: str) -> Mapping[str, str]:
+    """Returns an application's modules by file name."""
+    files = sorted((ERLANG / "apps" / application).glob("src/*.erl"))
+    return {file.name: file.read_text("utf-8") for file in files}
 
-    That is the application's own escript in `priv`, or else the common one.
+
+def pack_erlang_program(
+    application: str, more_modules: Mapping[str, str] | None = None
+) -> dict[str, str]:
+    """Returns a ConfigMap's entries for an application: its packed modules, and what compiles them.
+
+    That is the application's own escript in `priv`, or else the common one. The escript's name and arguments
+    must stay, because running pods of earlier releases call it.
+
+    Args:
+        more_modules: modules to add or to replace, by file name.
     """
-    folder = ERLANG / "apps" / application
-    scripts = list(folder.glob("priv/*.escript")) or [ERLANG / "scripts" / "compile.escript"]
-    sources = sorted([*scripts, *folder.glob("src/*.erl")], key=lambda file: file.name)
-    return {file.name: file.read_text("utf-8") for file in sources}
+    modules = {**read_erlang_modules(application), **(more_modules or {})}
+    own_scripts = (ERLANG / "apps" / application).glob("priv/*.escript")
+    script = next(own_scripts, ERLANG / "scripts" / "compile.escript")
+    return {
+        script.name: script.read_text("utf-8"),
+        "unpack.hrl": strip_comments((ERLANG / "scripts" / "unpack.hrl").read_text("utf-8")),
+        **pack_modules(application, modules),
+    }
 
 
 def read_copies_modules(application: str) -> Mapping[str, str]:

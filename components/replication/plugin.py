@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-from warren.components.kubernetes import SourcePlugin, read_erlang_program
+from warren.components.kubernetes import SourcePlugin, pack_erlang_program, read_erlang_modules
 
 NAME = "warren_replication"
 
 
 def replication_plugin(*, watchdog: bool = False) -> SourcePlugin:
     """Returns the plugin; with `watchdog` it has the modules of the fence inside the broker too."""
-    more = read_erlang_program("warren_watchdog") if watchdog else {}
-    modules = {name: text for name, text in more.items() if name.endswith(".erl")}
-    return SourcePlugin(NAME, {**read_erlang_program(NAME), **modules})
+    more = read_erlang_modules("warren_watchdog") if watchdog else {}
+    return SourcePlugin(NAME, pack_erlang_program(NAME, more))

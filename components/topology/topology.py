@@ -24,9 +24,9 @@ from warren.components.context import Context
 from warren.components.kubernetes import (
     Workload,
     container_security,
+    pack_erlang_program,
     pod_security,
     read_copies_modules,
-    read_erlang_program,
 )
 from warren.components.packing import pack_document
 from warren.components.settings.models.broker.broker import Broker as BrokerSettings
@@ -46,7 +46,7 @@ def read_topology_program() -> Mapping[str, str]:
     starts.
     """
     # Also without copies: the brokers may still have the streams of earlier ones.
-    return {**read_erlang_program("warren_topology"), **read_copies_modules("warren_topology")}
+    return pack_erlang_program("warren_topology", read_copies_modules("warren_topology"))
 
 
 @dataclass(frozen=True)

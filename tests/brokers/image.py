@@ -10,6 +10,8 @@ import tarfile
 from pathlib import Path
 
 from warren.comparison.versions import checkout
+from warren.components.erlang_archive import ARCHIVE_SUFFIX, pack_modules
+from warren.components.kubernetes import pack_erlang_program
 from warren.lab import prerequisites
 from warren.lab.images import DEFAULT_RABBITMQ, PATH, RABBITMQ
 from warren.lab.parts import build_cached, build_rabbitmq_image, cache_root
@@ -70,5 +72,12 @@ def compile_plugin(release: str | None = None) -> Path:
 
 def _read_sources(root: Path) -> dict[str, str]:
     folder = root / "components/erlang/apps/warren_replication"
-    files = [*folder.glob("src/*.erl"), folder / "priv/compile_plugin.escript"]
-    return {f"src/{file.name}": file.read_text() for file in files}
+    modules = {file.name: file.read_text() for file in folder.glob("src/*.erl")}
+    scripts = {
+        name: text
+        for name, text in pack_erlang_program(folder.name).items()
+        if not name.endswith(ARCHIVE_SUFFIX)
+    }
+    return {
+        f"src/{name}": text for name, text in (scripts | pack_modules(folder.name, modules)).items()
+    }

@@ -8,15 +8,13 @@ from pathlib import Path
 
 from tests.erlang.toolchain import PLT, Erlang, Finished
 from warren.components.backup.backup import SHARED_MODULES
-from warren.components.kubernetes import ERLANG
+from warren.components.kubernetes import ERLANG, pack_erlang_program
 from warren.components.kubernetes.erlang_program import list_copies_files
 
 APPS = ERLANG / "apps"
 
 DOCUMENTS = Path(__file__).parents[1] / "golden" / "erlang"
 """What the programs exchange with Python, for their tests."""
-
-COMPILER = ERLANG / "scripts" / "compile.escript"
 
 TIMEOUT_FACTOR = 20
 """Factor for the 5 s that EUnit gives each test, which are too short on a busy machine."""
@@ -26,7 +24,7 @@ DIALYZER = f"dialyzer --plt {PLT} -Wunmatched_returns -Werror_handling --src src
 
 @dataclass(frozen=True)
 class Application:
-    """One application, with `src`, `test` and what compiles `src`: an escript of its own, or the common one.
+    """One application, with its folders `src` and `test`.
 
     Attributes:
         behaviours: modules that others name as their behaviour, compiled first.
@@ -49,10 +47,19 @@ class Application:
             for file in self.list_files(folder)
         }
         modules |= {f"src/{file.name}": file.read_text() for file in self.shared}
-        compilers = list(self.folder.glob("priv/*.escript")) or [COMPILER]
-        files = modules | {file.name: file.read_text() for file in compilers}
-        files |= {f"documents/{file.name}": file.read_text() for file in DOCUMENTS.glob("*.json")}
+        files = modules | {
+            f"documents/{file.name}": file.read_text() for file in DOCUMENTS.glob("*.json")
+        }
         return files | {f"src/{name}.erl": text for name, text in changed.items()}
+
+    def pack(self, **changed: str) -> dict[str, str]:
+        """Returns the files that a pod mounts; keywords are those of `files`."""
+        sources = {
+            name: text for name, text in self.files(**changed).items() if name.startswith("src/")
+        }
+        return pack_erlang_program(
+            self.folder.name, {Path(name).name: text for name, text in sources.items()}
+        )
 
     @property
     def compile_command(self) -> str:

@@ -9,6 +9,7 @@ import pytest
 
 from tests.erlang.code import AGENT, DIALYZER, REPLICATION, WATCHDOG, run_script
 from tests.erlang.toolchain import Erlang, Finished
+from warren.components.kubernetes import pack_erlang_program
 
 
 def check_metrics_page(erlang: Erlang, change: str = "") -> Finished:
@@ -49,13 +50,13 @@ def test_dialyzer_finds_an_injected_defect(erlang: Erlang) -> None:
 
 
 def test_the_escript_compiles_the_mounted_modules(erlang: Erlang) -> None:
-    script = "cp src/*.erl .; escript compile.escript out; ls out"
-    done = run_script(erlang, AGENT.files(), script)
+    script = "escript compile.escript out; cd out; ls *.beam"
+    done = run_script(erlang, AGENT.pack(), script)
     assert (done.code, set(done.output.split())) == (
         0,
         {f"{name}.beam" for name in AGENT.modules()},
     )
-    broken = AGENT.files(warren_agent_log="-module(warren_agent_log).\nsay( -> ok.\n")
+    broken = AGENT.pack(warren_agent_log="-module(warren_agent_log).\nsay( -> ok.\n")
     done = run_script(erlang, broken, script)
     assert done.code == 1
     assert "warren_agent_log.erl:2" in done.output
@@ -64,11 +65,14 @@ def test_the_escript_compiles_the_mounted_modules(erlang: Erlang) -> None:
 
 def test_an_agent_whose_copies_are_turned_off_loses_their_workers(erlang: Erlang) -> None:
     step = (
-        "escript compile.escript out; "
+        "escript $program/compile.escript out; "
         "erl -noshell -pa out -eval 'io:write(length(warren_agent_copies:load_workers())), halt().'"
     )
-    script = f"cp src/*_copies.erl .; {step}; rm warren_copies.erl; {step}"
-    done = run_script(erlang, AGENT.files(), script)
+    programs = {"with": AGENT.pack(), "without": pack_erlang_program("warren_agent")}
+    files = {
+        f"{folder}/{name}": text for folder, one in programs.items() for name, text in one.items()
+    }
+    done = run_script(erlang, files, f"for program in with without; do {step}; done")
     assert (done.code, done.output) == (0, "30")
 
 

@@ -184,5 +184,5 @@ def test_the_plugin_is_the_application_that_its_app_src_describes(erlang: Erlang
         'Expected = Read("out/warren_replication-1/ebin/warren_replication.app"), halt().'
     )
     script = f"escript compile_plugin.escript out; erl -noshell -eval '{compare}'"
-    done = run_script(erlang, REPLICATION.files() | {"app.src": source}, script)
+    done = run_script(erlang, REPLICATION.pack() | {"app.src": source}, script)
     assert (done.code, done.output) == (0, "")

@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-from pathlib import Path
-
 import pytest
 
 from tests.erlang.code import DIALYZER, TOPOLOGY, run_script
 from tests.erlang.toolchain import Erlang
 
-JOB = "cp src/*.erl .; escript reconcile.escript"
+JOB = "HOME=$PWD escript reconcile.escript"
 
 code = TOPOLOGY.files
 COMPILE = TOPOLOGY.compile_command
@@ -45,7 +43,7 @@ def test_a_function_without_a_spec_is_refused(erlang: Erlang) -> None:
 
 def test_the_job_compiles_the_mounted_modules(erlang: Erlang) -> None:
     """Without arguments it goes no further than to say how it is used."""
-    done = run_script(erlang, code(), JOB)
+    done = run_script(erlang, TOPOLOGY.pack(), JOB)
     assert (done.code, done.output.splitlines()) == (
         1,
         ["FAILED: usage: reconcile.escript BASE_URL DOCUMENT PASSWORD_FILE CA_FILE USER"],
@@ -54,7 +52,9 @@ def test_the_job_compiles_the_mounted_modules(erlang: Erlang) -> None:
 
 def test_job_reports_its_own_compile_error(erlang: Erlang) -> None:
     done = run_script(
-        erlang, code(warren_topology_log="-module(warren_topology_log).\nsay( -> ok.\n"), JOB
+        erlang,
+        TOPOLOGY.pack(warren_topology_log="-module(warren_topology_log).\nsay( -> ok.\n"),
+        JOB,
     )
     assert done.code == 1
     assert "FAILED: the topology job's own code does not compile" in done.output
@@ -64,6 +64,4 @@ def test_job_reports_its_own_compile_error(erlang: Erlang) -> None:
 def test_the_config_map_has_all_modules() -> None:
     from warren.components.topology.topology import read_topology_program
 
-    assert set(read_topology_program()) == {
-        Path(name).name for name in code() if name.startswith("src/") or name.endswith(".escript")
-    }
+    assert read_topology_program() == TOPOLOGY.pack()

@@ -10,10 +10,12 @@ from typing import Any
 from tests.lab.kube import region_cluster
 from tests.lab.messaging import Estate
 from tests.lab.waiting import poll_until
+from tests.support.erlang_programs import read_packed_modules
 from warren.clients import agent
 from warren.clients.objects import ObjectRef
 from warren.clients.rabbitmq import Login
 from warren.clients.streams import forward_port
+from warren.components.erlang_archive import ARCHIVE_SUFFIX, pack_modules
 from warren.running.region import list_ready_pods
 
 PODS = [f"rabbitmq-{number}" for number in range(3)]
@@ -52,14 +54,18 @@ def update_agent_code_and_back(estate: Estate, regions: list[str]) -> None:
     agents = [
         (region, pod) for region in regions for pod in list_ready_pods(apis[region], namespace)
     ]
-    source = apis[regions[0]].request("GET", config.path())["data"][module]
+    modules = read_packed_modules(apis[regions[0]].request("GET", config.path())["data"])
+    source = modules[module]
     own, other = "Heartbeats sent.", "Heartbeats sent so far."
     assert own in source
     assert agents
 
     def deploy(help_text: str) -> None:
-        patch = {"data": {module: source.replace(own, help_text)}}
+        archive = pack_modules("warren_agent", modules | {module: source.replace(own, help_text)})
         for api in apis.values():
+            keys = api.request("GET", config.path())["data"]
+            removed = {key: None for key in keys if key.endswith(ARCHIVE_SUFFIX)}
+            patch = {"data": removed | archive}
             api.request("PATCH", config.path(), patch, "application/strategic-merge-patch+json")
         # The kubelet looks at a mounted ConfigMap about once a minute.
         poll_until(

@@ -14,6 +14,7 @@ import re
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, cast
 
+from warren.comparison.erlang_programs import unpack_config_map
 from warren.errors import WarrenError
 from warren.runtime.project import Project
 from warren.runtime.release_modules import import_settings_module
@@ -153,17 +154,19 @@ def describe_run(result: ProgramRun, salt: str) -> dict[str, Any]:
     outputs = cast("dict[str, Any]", mask_secrets(result.outputs))
     return {
         "resources": [
-            {
-                "urn": item.urn,
-                "type": item.type,
-                "name": item.name,
-                "provider": item.provider.rpartition("::")[2],
-                "protect": item.protect,
-                "retain": item.retain_on_delete,
-                "ignored": list(item.ignore_changes),
-                "inputs": _comparable_inputs(item, salt),
-                "uses": dict(item.property_dependencies),
-            }
+            unpack_config_map(
+                {
+                    "urn": item.urn,
+                    "type": item.type,
+                    "name": item.name,
+                    "provider": item.provider.rpartition("::")[2],
+                    "protect": item.protect,
+                    "retain": item.retain_on_delete,
+                    "ignored": list(item.ignore_changes),
+                    "inputs": _comparable_inputs(item, salt),
+                    "uses": dict(item.property_dependencies),
+                }
+            )
             for item in result.registrations
             if item.custom
         ],

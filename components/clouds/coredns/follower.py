@@ -18,8 +18,8 @@ from warren.components.dns.contract import PrimaryFollowing, RegionCluster
 from warren.components.kubernetes import (
     LOW_CPU_FLAGS,
     container_security,
+    pack_erlang_program,
     project_config_map,
-    read_erlang_program,
     render_restart_loop,
 )
 
@@ -39,7 +39,7 @@ _COMPILED = "/tmp/names"  # noqa: S108 - an emptyDir of the container
 
 
 def read_follower_program() -> Mapping[str, str]:
-    return read_erlang_program("warren_dns")
+    return pack_erlang_program("warren_dns")
 
 
 def render_follower_files(

@@ -6,10 +6,11 @@ import re
 import pytest
 
 from tests.support.cloud_regions import region, values
+from tests.support.erlang_programs import read_packed_modules
 from tests.support.recorder import record, secret_content
 from warren.components.agent import WatchedLink, build_agent_configuration
 from warren.components.agent.configuration import FenceConfiguration
-from warren.components.kubernetes import read_erlang_program
+from warren.components.kubernetes import pack_erlang_program
 from warren.components.link_monitoring import (
     BacklogQueue,
     CopiedExchange,
@@ -76,7 +77,7 @@ def test_only_agents_with_copies_get_their_code(replicate):
         values(regions, topology={"vhosts": {"shop": shop | {"bindings": bindings}}}, dr=dr)
     )
     code = record(lambda: build(stack)).one("ConfigMap", "west-warden").inputs["data"]
-    assert ("warren_copies.erl" in code) == (replicate != "queues")
+    assert ("warren_copies.erl" in read_packed_modules(code)) == (replicate != "queues")
     assert sum(map(len, code.values())) < 500_000, "a ConfigMap holds a MiB"
 
 
@@ -120,8 +121,8 @@ def test_agent_container_never_makes_its_pod_unready(recording):
 def test_agent_code_or_config_change_restarts_no_broker(recording):
     """The template names the ConfigMaps and nothing of what is in them."""
     text = json.dumps(pod(recording))
-    program = read_erlang_program("warren_agent")
-    assert not [name for name in program if name.endswith(".erl") and name in text]
+    program = pack_erlang_program("warren_agent")
+    assert [name for name in program if name in text] == ["compile.escript"]
     volume = next(item for item in pod(recording)["spec"]["volumes"] if item["name"] == "warden")
     names = [source["configMap"]["name"] for source in volume["projected"]["sources"]]
     assert names == ["rabbitmq-warden", "rabbitmq-warden-orders", "rabbitmq-config"]
@@ -132,7 +133,7 @@ def test_agent_code_or_config_change_restarts_no_broker(recording):
 
 @pytest.mark.parametrize("region", ["east", "west"])
 def test_agent_config_maps_are_created_before_the_brokers(region, recording):
-    program = dict(read_erlang_program("warren_agent"))
+    program = pack_erlang_program("warren_agent")
     assert recording.one("ConfigMap", f"{region}-warden").inputs["data"] == program
     assert sum(map(len, program.values())) < 500_000, "a ConfigMap holds a MiB"
     told = orders(recording, region)

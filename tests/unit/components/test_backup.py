@@ -6,6 +6,7 @@ import pulumi
 import pytest
 
 from tests.support.dev_values import collect_errors, stack_with_shape
+from tests.support.erlang_programs import read_packed_modules
 from tests.support.recorder import record
 from warren.comparison.consequences import ResourceChange, list_consequences
 from warren.components.backup.storage import resolve_storage_access
@@ -42,7 +43,7 @@ def test_each_region_backs_up_the_others_messages_under_its_own_identity(recordi
     assert [copy["stream"] for copy in json.loads(files["backup.json"])["copies"]] == [
         "warren.copy.east.orders"
     ]
-    assert "warren_copies_backup.erl" in files
+    assert "warren_copies_backup.erl" in read_packed_modules(files)
     assert json.loads(files["storage.json"])["east"]["sources"] == ["west"]
     east, west = (
         recording.one("CronJob", f"{name}-backup").inputs["spec"] for name in ("east", "west")

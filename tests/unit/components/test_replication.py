@@ -25,9 +25,11 @@ def definitions(region):
 
 
 def test_brokers_compile_and_enable_the_plugin_that_the_image_check_has():
-    files = dict(replication_plugin().files)
-    assert stack().one(CONFIG_MAP, "east-plugin").inputs["data"] == files
-    assert stack().one(CONFIG_MAP, "east-image-check").inputs["data"].items() > files.items()
+    plugin = replication_plugin()
+    source = stack().one(CONFIG_MAP, f"east-plugin-{plugin.digest}").inputs
+    assert source["data"] == plugin.files
+    for kind, name in (("Job", "east-image-check"), ("StatefulSet", "east")):
+        assert source["metadata"]["name"] in json.dumps(stack().one(kind, name).inputs["spec"])
     assert (
         "warren_replication]"
         in stack().one(CONFIG_MAP, "east-config").inputs["data"]["enabled_plugins"]

@@ -24,6 +24,7 @@ SMALL = {
     "components/outputs.py",
     "components/prometheus_names.py",
     "components/providers.py",
+    "components/erlang_archive.py",
     "components/packing.py",
     "components/external_names.py",
     "components/link_monitoring.py",

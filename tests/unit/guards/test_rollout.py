@@ -145,8 +145,8 @@ def test_an_update_and_its_retry_stop_at_the_region_that_is_not_ready(voters, mo
         found = voters.servers["east"].objects.items()
         return {path: one for path, one in found if not path.endswith(("-orders", "-estate"))}
 
-    code = {**agent.read_erlang_program("warren_agent"), "warren_agent_new.erl": ""}
-    monkeypatch.setattr(agent, "read_erlang_program", lambda _name: code)
+    code = agent.pack_erlang_program("warren_agent", {"warren_agent_new.erl": ""})
+    monkeypatch.setattr(agent, "pack_erlang_program", lambda *_: code)
     before = read_primary()
     voters.fail_in("west")
     for _ in range(2):

@@ -62,7 +62,7 @@ def test_the_replication_of_queues_breaks_no_policy_in_production(tmp_path) -> N
         Project(ROOT, "warren", "china-pair", changed), StackState(tmp_path)
     ).steps
     assert settings("china-pair").production
-    assert any(step.name.endswith("-plugin") for step in found)
+    assert any("-plugin-" in step.name for step in found)
     assert violations(found, "china-pair") == []
 
 

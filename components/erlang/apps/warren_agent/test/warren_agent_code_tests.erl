@@ -4,7 +4,7 @@
 
 changed_code_changes_the_digest_test() ->
     Directory = "code-" ++ integer_to_list(erlang:unique_integer([positive])),
-    File = filename:join(Directory, "warren_agent_x.erl"),
+    File = filename:join(Directory, "warren_agent-0123456789.json.bz2.b64"),
     ok = filelib:ensure_path(Directory),
     Empty = warren_agent_code:code_digest(Directory),
     ok = file:write_file(File, "one"),

@@ -1,14 +1,16 @@
 #!/usr/bin/env escript
 %%! -noshell +S 1:1
-%% Compiles the modules beside it into a RabbitMQ plugin. They come as source, so that the plugin runs in the
-%% stock image, compiled by that image's own Erlang.
+%% Compiles the packed modules beside it into a RabbitMQ plugin. They come as source, so that the plugin runs
+%% in the stock image, compiled by that image's own Erlang.
 %%
 %% Usage: compile_plugin.escript PLUGINS_DIRECTORY
+
+-include("unpack.hrl").
 
 main([Plugins]) ->
     Ebin = filename:join([Plugins, "warren_replication-1", "ebin"]),
     ok = filelib:ensure_path(Ebin),
-    Files = filelib:wildcard(filename:join(filename:dirname(escript:script_name()), "*.erl")),
+    Files = unpack_modules(filename:join(filename:dirname(Ebin), "src")),
     Modules = [Module || File <- Files, {ok, Module} <- [compile:file(File, [report_errors, {outdir, Ebin}])]],
     length(Modules) =:= length(Files) orelse halt(1),
     Application = {application, warren_replication,

@@ -1,18 +1,19 @@
 #!/usr/bin/env escript
 %%! -noshell
-%% Compiles the modules that lie beside it into memory and runs warren_topology_reconcile. They come as source,
+%% Compiles the packed modules beside it into memory and runs warren_topology_reconcile. They come as source,
 %% so that the machine that applies a stack needs no Erlang: the broker's image has its own compiler.
 %%
 %% Usage: reconcile.escript BASE_URL DOCUMENT PASSWORD_FILE CA_FILE USER
+
+-include("unpack.hrl").
 
 %% Optimizing takes the compiler as long as all the rest, and the job runs once. An option that a later compiler
 %% does not know is ignored.
 -define(QUICKLY, [no_copt, no_ssa_opt, no_type_opt, no_bool_opt, no_bsm_opt, no_share_opt]).
 
 main(Arguments) ->
-    Beside = filename:join(filename:dirname(escript:script_name()), "warren_*.erl"),
-    Compiling = [spawn_monitor(fun() -> exit(compiled(File)) end)
-                 || File <- filelib:wildcard(Beside)],
+    Files = unpack_modules(filename:join(os:getenv("HOME"), "warren_topology")),
+    Compiling = [spawn_monitor(fun() -> exit(compiled(File)) end) || File <- Files],
     lists:foreach(fun load/1, Compiling),
     warren_topology_reconcile:main(Arguments).
 

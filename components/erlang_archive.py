@@ -1,0 +1,58 @@
+"""Packs the modules of an Erlang program into one entry of a ConfigMap, which `unpack.hrl` reads.
+
+The entry's key has the program's name and digest. So Pulumi prints a new release as one key that goes and one
+that comes, each cut to a line; under a constant key it would compare the two texts character by character.
+
+The format is bzip2, whose one implementation gives the same bytes everywhere. The bytes of gzip depend on
+whether Python was built with zlib or zlib-ng, so a preview would differ between machines.
+"""
+
+from __future__ import annotations
+
+import base64
+import bz2
+import functools
+import hashlib
+import json
+import re
+from collections.abc import Mapping
+
+ARCHIVE_SUFFIX = ".json.bz2.b64"
+
+_COMMENT_LINE = re.compile(r"^ *%.*", re.MULTILINE)
+
+_BLOCK_SIZE = 5
+"""In units of 100 kB. Unpacking takes memory in proportion to it, within the limit of a small container."""
+
+
+def pack_modules(program: str, modules: Mapping[str, str]) -> dict[str, str]:
+    """Returns the ConfigMap's entry for a program's modules, which are given by file name."""
+    return dict([_pack_sorted_modules(program, tuple(sorted(modules.items())))])
+
+
+def unpack_modules(archive: str) -> dict[str, str]:
+    """Returns the modules in the value of such an entry, by file name."""
+    return json.loads(bz2.decompress(base64.b64decode(archive)))
+
+
+def is_archive_of(program: str, key: str) -> bool:
+    """Returns whether a ConfigMap's key is that of a program's modules, of any release."""
+    return key.startswith(f"{program}-") and key.endswith(ARCHIVE_SUFFIX)
+
+
+def strip_comments(source: str) -> str:
+    """Returns Erlang source with its comment lines emptied, so that a stack trace has the file's lines."""
+    return _COMMENT_LINE.sub("", source)
+
+
+def compute_digest(text: str) -> str:
+    """Returns the short digest by which a name tells one content from another."""
+    return hashlib.sha256(text.encode()).hexdigest()[:10]
+
+
+@functools.cache
+def _pack_sorted_modules(program: str, modules: tuple[tuple[str, str], ...]) -> tuple[str, str]:
+    """Returns the key and the value. Regions have the same programs, so each is compressed once."""
+    content = json.dumps({name: strip_comments(source) for name, source in modules})
+    archive = base64.b64encode(bz2.compress(content.encode(), _BLOCK_SIZE)).decode()
+    return f"{program}-{compute_digest(content)}{ARCHIVE_SUFFIX}", archive

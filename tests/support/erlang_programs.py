@@ -1,0 +1,13 @@
+"""Reads the Erlang programs in ConfigMaps."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from warren.components.erlang_archive import ARCHIVE_SUFFIX, unpack_modules
+
+
+def read_packed_modules(data: Mapping[str, str]) -> dict[str, str]:
+    """Returns the modules that are packed in a ConfigMap's data, by file name."""
+    [archive] = [text for key, text in data.items() if key.endswith(ARCHIVE_SUFFIX)]
+    return unpack_modules(archive)

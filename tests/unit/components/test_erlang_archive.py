@@ -1,0 +1,25 @@
+"""Erlang programs are packed, to the same bytes everywhere."""
+
+from warren.components.erlang_archive import pack_modules, unpack_modules
+
+MODULES = {"b.erl": "-module(b).\n", "a.erl": "%% Why.\n-module(a).\n"}
+
+
+def test_archive_has_the_same_bytes_on_every_machine() -> None:
+    assert pack_modules("one", MODULES) == {
+        "one-fb6945271c.json.bz2.b64": (
+            "QlpoNTFBWSZTWTSJ+UoAABobgFBnABAABDYHkgogAFRQNNDIyYglU/VPKDTGkzUdHGGgUp"
+            "sF4o6qM7FxWSWSo5ok9M7SQTKC+LuSKcKEgaRPylA="
+        )
+    }
+
+
+def test_changed_code_changes_the_key_and_a_changed_comment_changes_nothing() -> None:
+    packed = pack_modules("one", MODULES)
+    assert pack_modules("one", MODULES | {"a.erl": "%% Why not.\n-module(a).\n"}) == packed
+    assert pack_modules("one", MODULES | {"b.erl": "-module(c).\n"}).keys() != packed.keys()
+
+
+def test_unpacked_modules_keep_their_line_numbers() -> None:
+    [archive] = pack_modules("one", MODULES).values()
+    assert unpack_modules(archive) == {"a.erl": "\n-module(a).\n", "b.erl": "-module(b).\n"}
