@@ -33,6 +33,7 @@ from warren.components.region import Region, RegionArgs
 from warren.components.settings import Settings
 from warren.components.settings.values import duration_seconds
 from warren.components.topology import Users, UsersArgs
+from warren.components.topology.declared import Declared
 
 
 def build_context(settings: Settings) -> Context:
@@ -108,6 +109,8 @@ class Estate(pulumi.ComponentResource):
             ),
             child,
         )
+        declared = {"topology": settings.topology, "links": settings.links, "dr": settings.dr}
+        Declared(name, declared, child)
         self.users = Users(
             "users",
             UsersArgs(
