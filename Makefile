@@ -82,7 +82,7 @@ test-pulumi: venv
 	@if command -v pulumi >/dev/null; then $(PYTEST) tests/pulumi -m engine; \
 	else echo "tests/pulumi: skipped, there is no pulumi on PATH (pulumi.com/docs/install)"; fi
 
-test-clouds: venv ## the clouds' resources through the real providers, without an account (needs micromamba)
+test-clouds: venv ## the clouds' resources through the real providers, without an account
 	@$(VENV)/bin/python -m tests.clouds
 
 soak: venv ## what takes longer: tests of tests, linters that are compiled, random stack files (SEED=... for the same again); on the lab marks in 50 random runs, every alert fired, more faults

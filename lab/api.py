@@ -13,13 +13,14 @@ from pathlib import Path
 from typing import Any
 
 from warren.lab import COMMAND, cgroups, image_store, network, parts, pods, prerequisites
-from warren.lab.conda_forge import PREVIOUS_SERIES
 from warren.lab.configuration import VOLUMES_SUFFIX, RegionPaths, merge_kubeconfigs
 from warren.lab.errors import LabError
 from warren.lab.identity import MAX_REGIONS, RegionAddresses, bridge_name, lab_identity
 from warren.lab.images import DEFAULT_RABBITMQ, RABBITMQ
+from warren.lab.kubernetes_release import check_series
 from warren.lab.monitoring import MONITORING
 from warren.lab.parts import Progress
+from warren.lab.previous_series import PREVIOUS_SERIES
 from warren.lab.private_files import write_private
 from warren.lab.region import LabRegion
 from warren.lab.restic import RESTIC
@@ -98,6 +99,8 @@ class Lab:
             limited = state is not None and self._apply_limits(state, cpus, memory_volumes)
             if state is not None and self._is_up(state, regions, versions):
                 return limited
+            for name in regions:
+                check_series(name, self._paths(name).disk)
             prerequisites.check_and_install_prerequisites(
                 self.directory, parts.cache_root(), self.progress
             )
@@ -273,6 +276,7 @@ class Lab:
         """Brings a killed region back on its disks, with the addresses that it had."""
         with lock_lab(self.directory):
             state = self.state()
+            check_series(region, self._paths(region).disk)
             built = parts.build_parts(self.progress, state.versions)
             self._start_regions(state, [region], built)
 

@@ -189,7 +189,7 @@ _PASS_THROUGH_ARGUMENTS = {
 def kubectl(context: typer.Context, region: str, state_dir: Directory = DEFAULT_DIRECTORY) -> None:
     """kubectl inside a region, where a cut WAN does not matter: kubectl east get pods -A."""
     lab_region = Lab(state_dir).region(region)
-    program = parts.build_kubectl(_print_progress)
+    program = parts.fetch_kubernetes(_print_progress) / "kubectl"
     environment = {**os.environ, "KUBECONFIG": f"{lab_region.paths.pki}/admin.kubeconfig"}
     _run_in_namespace_and_exit(
         lab_region.place.namespace_name, [str(program), *context.args], environment

@@ -1,4 +1,4 @@
-"""Builds the lab's binaries and images once, and caches them outside the checkout.
+"""Downloads or builds the lab's binaries and images once, and caches them outside the checkout.
 
 A part's cache key is a hash of all its inputs, so clones share parts, and a changed source is rebuilt.
 """
@@ -16,8 +16,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from warren.lab import conda_forge, go_modules, locks, tmpfs
-from warren.lab.conda_forge import PREVIOUS_SERIES
+from warren.lab import conda_forge, kubernetes_release, locks, previous_series, tmpfs
 from warren.lab.errors import LabError, last_log_line
 from warren.lab.images import (
     DEFAULT_RABBITMQ,
@@ -31,12 +30,15 @@ from warren.lab.images import (
     wrap,
 )
 from warren.lab.monitoring import HOOK, MONITORING, PACKAGES
+from warren.lab.previous_series import PREVIOUS_SERIES
 from warren.lab.restic import RESTIC
 
 SOURCE = Path(__file__).parent / "go"
 RECIPE = Path(__file__).parent / "images.py"
-KUBERNETES = "v1.36.3"
 GIBIBYTE = 1 << 30
+
+# The linker strips debug information, so the compiler need not generate it.
+GO_FLAGS = ("-trimpath", "-gcflags=all=-dwarf=false")
 
 Progress = Callable[[str], None]
 
@@ -54,11 +56,13 @@ class Parts:
     """The built parts.
 
     Attributes:
-        binary: one executable with all Kubernetes components and the lab's own.
+        binary: one executable with the lab's own programs.
+        kubernetes: the directory with the programs of Kubernetes.
         images: OCI archives, by image name.
     """
 
     binary: Path
+    kubernetes: Path
     images: dict[str, Path]
 
 
@@ -75,6 +79,8 @@ def build_parts(
     """
     cache = cache or cache_root()
     cache.mkdir(parents=True, exist_ok=True)
+    # First, since it takes seconds: without a network, nobody should wait minutes for the error.
+    kubernetes = fetch_kubernetes(progress, cache)
     with concurrent.futures.ThreadPoolExecutor() as pool:
         binaries = pool.submit(_build_binaries, cache, progress)
         packaged = {
@@ -98,7 +104,8 @@ def build_parts(
             )
         binary_directory = binaries.result()
         images = {name: future.result() for name, future in packaged.items()}
-    return Parts(binary_directory / "lab", images | _build_small_images(cache, binary_directory))
+    images |= _build_small_images(cache, binary_directory)
+    return Parts(binary_directory / "lab", kubernetes, images)
 
 
 def hash_tree(root: Path, *more: str) -> str:
@@ -113,44 +120,42 @@ def hash_tree(root: Path, *more: str) -> str:
     return digest.hexdigest()[:16]
 
 
-def _build_binaries(cache: Path, progress: Progress) -> Path:
-    description = "Kubernetes and the cluster DNS from source (about 10 minutes the first time)"
-    return _compile_commands(
-        "kubernetes", ("lab", "coredns", "pause"), cache, progress, description
+def fetch_kubernetes(progress: Progress, cache: Path | None = None) -> Path:
+    """Returns the directory with the programs of Kubernetes, and downloads them if they are not cached.
+
+    Raises:
+        LabError: they are not to be had for this machine.
+    """
+
+    def make(target: Path, _log: Path) -> None:
+        with tempfile.TemporaryDirectory(dir=target) as work:
+            conda_forge.unpack_packages(kubernetes_release.PACKAGES, Path(work))
+            for program in kubernetes_release.PROGRAMS:
+                (Path(work) / "bin" / program).rename(target / program)
+
+    version = kubernetes_release.VERSION
+    return build_cached(
+        cache or cache_root(),
+        f"kubernetes-{version}-{conda_forge.hash_packages(kubernetes_release.PACKAGES)}",
+        make,
+        progress,
+        f"Kubernetes {version} from {conda_forge.CHANNEL}",
+        ("downloading", "downloaded"),
     )
 
 
-def build_kubectl(progress: Progress, cache: Path | None = None) -> Path:
-    """Returns the path of kubectl, which is built on first use since the lab itself does not need it.
-
-    Raises:
-        LabError: it could not be built.
-    """
-    cache = cache or cache_root()
-    cache.mkdir(parents=True, exist_ok=True)
-    description = "kubectl (about a minute the first time)"
-    return _compile_commands("kubectl", ("kubectl",), cache, progress, description) / "kubectl"
-
-
-def _compile_commands(
-    name: str, commands: Sequence[str], cache: Path, progress: Progress, description: str
-) -> Path:
-    """Compiles these commands of `go/cmd` unless they are cached, and returns their directory."""
+def _build_binaries(cache: Path, progress: Progress) -> Path:
+    """Compiles the commands of `go/cmd` unless they are cached, and returns their directory."""
     version = subprocess.run(["go", "version"], capture_output=True, text=True, check=True).stdout
 
     def make(target: Path, log: Path) -> None:
-        stamp = f"-X k8s.io/component-base/version.gitVersion={KUBERNETES}"
         # All at once: one of them is linked while others are compiled.
-        wanted = [f"./cmd/{command}" for command in commands]
-        # The linker strips debug information, so the compiler need not generate it.
-        flags = ["-trimpath", "-gcflags=all=-dwarf=false", "-ldflags", f"-s -w {stamp}"]
-        with tempfile.TemporaryDirectory(dir=target) as work:
-            flags.append(f"-modfile={go_modules.copy_without_test_helpers(SOURCE, Path(work))}")
-            run_logged(["go", "build", *flags, "-o", f"{target}/", *wanted], log, SOURCE)
+        command = ["go", "build", *GO_FLAGS, "-ldflags=-s -w", "-o", f"{target}/", "./cmd/..."]
+        run_logged(command, log, SOURCE)
 
-    return build_cached(
-        cache, f"{name}-{hash_tree(SOURCE, version, KUBERNETES)}", make, progress, description
-    )
+    description = "CoreDNS and the lab's own programs (a few minutes the first time)"
+    key = f"programs-{hash_tree(SOURCE, version, *GO_FLAGS)}"
+    return build_cached(cache, key, make, progress, description)
 
 
 def image_key(distribution: Distribution, hook: str, recipe: Path = RECIPE) -> str:
@@ -200,15 +205,15 @@ def build_rabbitmq_image(cache: Path, distribution: Distribution, progress: Prog
 
 
 def _build_previous_series_image(cache: Path, progress: Progress) -> Path:
-    title = f"RabbitMQ {PREVIOUS_SERIES.tag}"
-    if not conda_forge.has_micromamba():
-        raise LabError(
-            f"micromamba is not on PATH, and {title} is fetched with it.",
-            f"Install micromamba, or choose from {', '.join(RABBITMQ)}.",
-        )
-    name = f"lab.local/rabbitmq:{PREVIOUS_SERIES.tag}"
     return _build_debian_image(
-        PREVIOUS_SERIES, conda_forge.INSTALL_HOOK, title, cache, progress, name, "rabbitmq-server"
+        PREVIOUS_SERIES,
+        previous_series.INSTALL_HOOK,
+        f"RabbitMQ {PREVIOUS_SERIES.tag}",
+        cache,
+        progress,
+        f"lab.local/rabbitmq:{PREVIOUS_SERIES.tag}",
+        "rabbitmq-server",
+        [previous_series.PACKAGE],
     )
 
 
@@ -220,14 +225,21 @@ def _build_debian_image(
     progress: Progress,
     name: str = "",
     command: str = "",
+    conda_packages: Sequence[conda_forge.Package] = (),
 ) -> Path:
-    """Builds an image of Debian packages. By default it is named by its tag and runs the first package."""
+    """Builds an image of Debian packages. By default it is named by its tag and runs the first package.
+
+    Args:
+        conda_packages: packages that are unpacked beside the hook `script`, which installs them.
+    """
 
     def make(target: Path, log: Path) -> None:
         with tempfile.TemporaryDirectory(dir=target) as work:
             hook, root = Path(work) / "hook.sh", Path(work) / "root.tar"
             hook.write_text(script)
             hook.chmod(0o755)
+            if conda_packages:
+                conda_forge.unpack_packages(conda_packages, Path(work))
             build_root_file_system(distribution, hook, root, log, progress)
             versions = package_versions(root, distribution.packages)
             labels = {f"dev.warren.lab.{item}": version for item, version in versions.items()}
@@ -239,7 +251,7 @@ def _build_debian_image(
                 labels,
             )
 
-    key = image_key(distribution, script)
+    key = image_key(distribution, script + conda_forge.hash_packages(conda_packages))
     description = f"image of {title} from Debian packages (about a minute)"
     return (
         build_cached(cache, f"{distribution.tag}-{key}", make, progress, description) / "image.tar"
@@ -296,16 +308,23 @@ def build_cached(
     make: Callable[[Path, Path], None],
     progress: Progress,
     description: str,
+    verbs: tuple[str, str] = ("building", "built"),
 ) -> Path:
-    """Returns a part's cache directory. A missing part is built in a temporary one that is then renamed."""
+    """Returns a part's cache directory. A missing part is built in a temporary one that is then renamed.
+
+    Args:
+        verbs: the first word of the progress line before the part is made, and of the line after.
+    """
     final = cache / key
     if final.is_dir():
         return final
-    with locks.hold_lock(cache / f"{key}.lock", progress, f"another run that builds {description}"):
+    with locks.hold_lock(
+        cache / f"{key}.lock", progress, f"another run that is {verbs[0]} {description}"
+    ):
         if final.is_dir():
             return final
         started = time.monotonic()
-        progress(f"building {description}")
+        progress(f"{verbs[0]} {description}")
         for old in cache.glob(f"{key}.part-*"):
             shutil.rmtree(old, ignore_errors=True)
         target = Path(tempfile.mkdtemp(prefix=f"{key}.part-", dir=cache))
@@ -317,7 +336,7 @@ def build_cached(
         except BaseException:
             shutil.rmtree(target, ignore_errors=True)
             raise
-        progress(f"built {description} in {time.monotonic() - started:.0f} s")
+        progress(f"{verbs[1]} {description} in {time.monotonic() - started:.0f} s")
     return final
 
 

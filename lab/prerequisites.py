@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 import os
+import re
 import shutil
 import subprocess
 import sys
 from collections.abc import Sequence
 from pathlib import Path
 
-from warren.lab import locks
+from warren.lab import conda_forge, kubernetes_release, locks
 from warren.lab.errors import LabError, last_log_line
-from warren.lab.parts import Progress
+from warren.lab.parts import SOURCE, Progress
 
 PROGRAMS = {
     "etcd": "etcd-server",
@@ -34,6 +35,9 @@ CNI_PACKAGE = "containernetworking-plugins"
 INSTALL_VARIABLE = "WARREN_LAB_INSTALL"
 """Environment variable; "no" keeps the lab from installing packages."""
 
+OLDEST_GO = (1, 24)
+"""The `go` line of go/go.mod, which CoreDNS and client-go set."""
+
 FREE_DISK_GIB = 12
 FREE_MEMORY_GIB = 4
 
@@ -52,7 +56,7 @@ def missing_packages() -> list[str]:
 
 
 def check_and_install_prerequisites(state: Path, cache: Path, progress: Progress) -> None:
-    """Checks root, kernel, disk, memory, Go and packages. Installs missing packages if apt is there.
+    """Checks root, kernel, processor, disk, memory, Go and packages. Installs packages if apt is there.
 
     Raises:
         LabError: for the first thing that is missing, with what to do about it.
@@ -74,20 +78,37 @@ def check_and_install_prerequisites(state: Path, cache: Path, progress: Progress
             "/dev/net/tun is missing, and the cables between regions are made with it.",
             "Load the kernel module 'tun' (modprobe tun), or give the container that device.",
         )
+    for package in kubernetes_release.PACKAGES:
+        package.select_build()
+    conda_forge.check_library()
     for directory in (state, cache):
         _check_free_disk(directory)
     _check_free_memory()
-    if shutil.which("go") is None:
-        raise LabError(
-            "Go is not on PATH, and Kubernetes is built with it.",
-            "Install Go 1.26 or newer and put its bin directory on PATH.",
-        )
+    _check_go()
     if missing_packages():
         # apt-get gives up at once where another one runs.
         with locks.hold_lock(cache / "apt.lock", progress, "another lab that installs packages"):
             # Another lab, started at the same time, may have installed them meanwhile.
             if packages := missing_packages():
                 install_packages(packages, state, progress)
+
+
+def _check_go() -> None:
+    remedy = f"Install Go {OLDEST_GO[0]}.{OLDEST_GO[1]} or newer and put its bin directory on PATH."
+    if shutil.which("go") is None:
+        raise LabError(
+            "Go is not on PATH, and CoreDNS and the lab's own programs are compiled with it.",
+            remedy,
+        )
+    # In the module's directory, a Go that may download a newer toolchain answers with that one.
+    done = subprocess.run(
+        ["go", "version"], cwd=SOURCE, capture_output=True, text=True, check=False
+    )
+    version = re.search(r"go(\d+)\.(\d+)", done.stdout)
+    if version is None:
+        raise LabError(f"'go version' failed: {done.stderr.strip()[-300:]}.", remedy)
+    if (int(version[1]), int(version[2])) < OLDEST_GO:
+        raise LabError(f"Go {version[1]}.{version[2]} is too old to compile CoreDNS.", remedy)
 
 
 def _check_free_disk(directory: Path) -> None:

@@ -17,6 +17,7 @@ from warren.lab import (
     configuration,
     device_plugins,
     image_store,
+    kubernetes_release,
     leftovers,
     locks,
     network,
@@ -83,6 +84,7 @@ class LabRegion:
             directory.mkdir(parents=True, exist_ok=True)
         # etcd refuses a data directory that others may read.
         (paths.disk / "etcd").chmod(0o700)
+        kubernetes_release.record_series(paths.disk)
         for directory in (paths.run, paths.run / "cni"):
             directory.mkdir(parents=True, exist_ok=True)
         network.make_bridge(place.lab, place.wan)
@@ -205,7 +207,10 @@ class LabRegion:
         return self.paths.disk / f"image-{image.replace('/', '_')}"
 
     def _start_part(self, parts: Parts, name: str, flags: list[str]) -> None:
-        self.processes.start(name, [str(parts.binary), name, *flags])
+        if name in kubernetes_release.PROGRAMS:
+            self.processes.start(name, [str(parts.kubernetes / name), *flags])
+        else:
+            self.processes.start(name, [str(parts.binary), name, *flags])
 
     def _start_control_plane(self, parts: Parts) -> None:
         self._wait_for_part("kube-apiserver", self.api.is_ready, 90)

@@ -31,12 +31,8 @@ jobs:
           python-version: "3.12"
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version-file: lab/go/go.mod
+          go-version-file: warren/load/go/go.mod # the lab alone does with an older Go
           cache: false
-      - name: Install micromamba, for the RabbitMQ to upgrade from
-        uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
-        with:
-          init-shell: none
       - name: Install the Pulumi CLI
         uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
         with:
@@ -70,10 +66,6 @@ jobs:
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
           python-version: "3.12"
-      - name: Install micromamba, for OpenTofu and the providers
-        uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
-        with:
-          init-shell: none
       - name: Test
         # Ubuntu lets only root create a network namespace.
         run: sudo env "PATH=$PATH" make test-clouds

@@ -115,8 +115,7 @@ class Lab(Model):
     rabbitmq: list[Literal["4.3", "4.2", "4.0", "3.10"]] = Field(
         default_factory=lambda: ["4.3"],
         min_length=1,
-        description="RabbitMQ series to build images for, as lab.local/rabbitmq:<series>. 4.2 needs "
-        "micromamba.",
+        description="RabbitMQ series to build images for, as lab.local/rabbitmq:<series>.",
     )
     monitoring: bool = Field(
         default=False,

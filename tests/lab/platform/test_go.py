@@ -18,7 +18,7 @@ def test_go_tests_of_the_lab_pass() -> None:
     packages = ["./balancer", "./cable", "./firewall", "./follow"]
     done = subprocess.run(
         # As the parts are built, so that their compiled packages serve here too.
-        ["go", "test", "-trimpath", "-vet=off", *packages],
+        ["go", "test", *parts.GO_FLAGS, "-vet=off", *packages],
         cwd=parts.SOURCE,
         env={**os.environ, "CGO_ENABLED": "0"},
         capture_output=True,

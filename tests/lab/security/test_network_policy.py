@@ -15,7 +15,6 @@ from tests.lab.kube import region_cluster, stateful_set_ref
 from tests.lab.messaging import Estate
 from warren.clients.kubernetes import Cluster
 from warren.clients.objects import ObjectRef, make_reference
-from warren.lab import parts
 
 pytestmark = pytest.mark.lab
 
@@ -124,8 +123,6 @@ def test_brokers_reach_only_peers_and_the_upstream_load_balancer(estate: Estate)
         "upstream-api": (regions["west"].host, 6443),
         "other-api": (other, 6443),
     }
-    # Built when it is first wanted, which takes longer than what is asked here.
-    parts.build_kubectl(print)
     command = ["kubectl", "east", "exec", "-n", namespace, "rabbitmq-0", "-c", "rabbitmq", "--"]
     done = subprocess.run(
         [sys.executable, "-m", "lab", *command, "bash", "-c", _probe(targets)],

@@ -30,7 +30,7 @@ pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
 
 STACK = ("--stack", "tutorial")
 UP_SECONDS = 2400
-"""Time limit of the first `up`, which may have to compile Kubernetes."""
+"""Time limit of the first `up`, which may have to build the lab's parts."""
 
 
 class Tutorial(Replicated):

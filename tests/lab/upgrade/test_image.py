@@ -10,13 +10,13 @@ from tests.lab.maintenance.site import THREE, Site
 from tests.lab.maintenance.traffic import lossless_traffic
 from tests.lab.waiting import poll_until
 from warren.clients.objects import ObjectRef
-from warren.lab import conda_forge
 from warren.lab.api import Lab
+from warren.lab.previous_series import PREVIOUS_SERIES
 
 pytestmark = [pytest.mark.own_lab, pytest.mark.usefixtures("refusals_are_expected")]
 
-SERIES = conda_forge.PREVIOUS_SERIES.tag if conda_forge.has_micromamba() else "4.3"
-"""To upgrade from. Without micromamba, the two images are one release under two tags; the figures say so."""
+SERIES = PREVIOUS_SERIES.tag
+"""The series to upgrade from."""
 
 OLD = f"lab.local/rabbitmq:{SERIES}"
 
@@ -62,7 +62,7 @@ def test_an_upgrade_is_refused_with_an_alarm_and_then_goes_standby_first(
     ]
     assert pods == sorted(pods, key=lambda pod: pod["metadata"]["creationTimestamp"])
     assert {item["image"] for pod in pods for item in pod["spec"]["containers"]} == {NEW}
-    kept_off = "" if SERIES == "4.3" else "    fence: false\n"
+    kept_off = "    fence: false\n"
     assert (
         site.file.read_text() == text.replace(OLD, NEW).replace(f'"{SERIES}"', '"4.3"') + kept_off
     )

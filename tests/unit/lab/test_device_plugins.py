@@ -46,7 +46,7 @@ def test_others_wait_until_a_kubelet_has_bound_the_socket(path, monkeypatch):
             return os.getpid()
 
         region.processes.pid.side_effect = pid
-        region._start_kubelet(mock.Mock(), print)
+        region._start_kubelet(mock.MagicMock(), print)
     assert waiting == [True] * 3
     assert not others_wait()
 

@@ -125,7 +125,9 @@ def machine(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, mounts: Mounts) -> 
     monkeypatch.setattr(prerequisites, "check_and_install_prerequisites", nothing)
     monkeypatch.setattr(network, "networks_in_use", list)
     monkeypatch.setattr(network, "CLAIM_LOCK", tmp_path / "claims")
-    monkeypatch.setattr(parts, "build_parts", lambda *_arguments: parts.Parts(Path("lab"), {}))
+    monkeypatch.setattr(
+        parts, "build_parts", lambda *_arguments: parts.Parts(Path("lab"), Path(), {})
+    )
     monkeypatch.setattr(image_store, "build_image_store", nothing)
     monkeypatch.setattr(cgroups, "hierarchies", list)
     monkeypatch.setattr(cgroups, "create_cgroup", nothing)

@@ -1,6 +1,5 @@
 """How the lab's parts are built."""
 
-import json
 import os
 import shutil
 import subprocess
@@ -8,11 +7,11 @@ from pathlib import Path
 
 import pytest
 
-from warren.lab import go_modules, parts, tmpfs
+from warren.lab import parts, tmpfs
 from warren.lab.errors import LabError
 from warren.lab.images import DEFAULT_RABBITMQ
 from warren.lab.monitoring import HOOK, MONITORING, PACKAGES
-from warren.lab.parts import GIBIBYTE, SOURCE, go_gc_environment
+from warren.lab.parts import GIBIBYTE, go_gc_environment
 
 ROOT = Path(__file__).parents[3]
 
@@ -74,13 +73,6 @@ def test_image_key_changes_with_the_recipe(tmp_path, monkeypatch):
     assert parts.image_key(PACKAGES, HOOK) != parts.image_key(PACKAGES, HOOK, changed)
 
 
-def test_the_previous_series_needs_micromamba(tmp_path, monkeypatch):
-    monkeypatch.setenv("PATH", str(tmp_path))
-    monkeypatch.setattr(parts, "_build_binaries", lambda *_: tmp_path)
-    with pytest.raises(LabError, match="micromamba is not on PATH"):
-        parts.build_parts(print, ["4.2"], tmp_path)
-
-
 @pytest.mark.skipif(os.geteuid() != 0, reason="skipped: only root may mount")
 def test_temporary_directory_is_a_tmpfs_removed_with_its_command(tmp_path: Path) -> None:
     script = 'touch "$TMPDIR/file" && stat --file-system --format=%T "$TMPDIR"'
@@ -92,35 +84,3 @@ def test_temporary_directory_is_a_tmpfs_removed_with_its_command(tmp_path: Path)
     )
     assert done.stdout.strip() == "tmpfs"
     assert list(tmp_path.iterdir()) == []
-
-
-@pytest.mark.skipif(shutil.which("go") is None, reason="skipped: no `go` on PATH")
-def test_module_test_helpers_are_left_out_of_the_build(tmp_path, monkeypatch):
-    downloaded, work = tmp_path / "downloaded", tmp_path / "work"
-    work.mkdir()
-    for helper in go_modules.TEST_HELPERS.values():
-        (downloaded / helper).parent.mkdir(parents=True, exist_ok=True)
-        (downloaded / helper).touch(0o400)
-        (downloaded / helper).with_name("kept.go").touch(0o400)
-    monkeypatch.setattr(go_modules, "_download_module", lambda source, module: downloaded)
-    file = go_modules.copy_without_test_helpers(SOURCE, work)
-    told = subprocess.run(
-        ["go", "mod", "edit", "-json", file], capture_output=True, text=True, check=True
-    )
-    replacements = json.loads(told.stdout)["Replace"]
-    replaced = {item["Old"]["Path"]: Path(item["New"]["Path"]) for item in replacements}
-    assert len(replaced) == len(replacements), "Go refuses two replacements of one module"
-    for module, helper in go_modules.TEST_HELPERS.items():
-        assert not (replaced[module] / helper).exists()
-        assert (replaced[module] / helper).with_name("kept.go").exists()
-        assert (downloaded / helper).exists(), "what Go downloaded is another's too"
-    assert file.with_suffix(".sum").exists()
-
-
-def test_unavailable_go_module_is_reported(tmp_path, monkeypatch):
-    for name in ("go.mod", "go.sum"):
-        (tmp_path / name).touch()
-    answer = subprocess.CompletedProcess([], 1, '{"Error": "no such host"}', "")
-    monkeypatch.setattr(go_modules.subprocess, "run", lambda *_, **__: answer)
-    with pytest.raises(LabError, match=r"k8s.io/apiserver: no such host.* module proxy"):
-        go_modules.copy_without_test_helpers(tmp_path, tmp_path)

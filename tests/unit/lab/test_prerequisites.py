@@ -1,6 +1,7 @@
 """What the lab wants of a machine, and the packages that it installs."""
 
 import os
+import platform
 import sys
 import threading
 import time
@@ -9,6 +10,7 @@ import pytest
 
 from warren.lab import prerequisites
 from warren.lab.errors import LabError
+from warren.lab.parts import SOURCE
 
 
 @pytest.mark.parametrize(
@@ -16,9 +18,10 @@ from warren.lab.errors import LabError
     [
         (sys, "platform", "darwin", "only Linux has"),
         (os, "geteuid", lambda: 1000, r"needs root\. Run it as root, or name Kubernetes clusters"),
+        (platform, "machine", lambda: "riscv64", r"for this processor \(riscv64\)"),
         (prerequisites, "FREE_DISK_GIB", 10**9, "GiB free, and the lab wants 1000000000 GiB"),
     ],
-    ids=["another system", "not root", "too little disk"],
+    ids=["another system", "not root", "another processor", "too little disk"],
 )
 def test_missing_prerequisite_is_reported_before_any_change(
     tmp_path, monkeypatch, owner, name, value, told
@@ -28,6 +31,16 @@ def test_missing_prerequisite_is_reported_before_any_change(
     with pytest.raises(LabError, match=told):
         prerequisites.check_and_install_prerequisites(tmp_path / "state", tmp_path / "cache", print)
     assert list(tmp_path.iterdir()) == []
+
+
+def test_too_old_go_is_refused_with_the_version_of_go_mod(tmp_path, monkeypatch, stand_in):
+    stand_in("go", "echo go version go1.19.8 linux/amd64")
+    monkeypatch.setattr(os, "geteuid", lambda: 0)
+    monkeypatch.setattr(prerequisites, "FREE_DISK_GIB", 0)
+    monkeypatch.setattr(prerequisites, "FREE_MEMORY_GIB", 0)
+    with pytest.raises(LabError, match=r"Go 1\.19 is too old") as refused:
+        prerequisites.check_and_install_prerequisites(tmp_path / "state", tmp_path / "cache", print)
+    assert f"\ngo {refused.value.remedy.split()[2]}." in (SOURCE / "go.mod").read_text()
 
 
 def test_packages_are_named_before_they_are_installed_and_can_be_forbidden(tmp_path, monkeypatch):
@@ -84,7 +97,7 @@ def test_two_labs_that_start_at_once_install_one_after_the_other(tmp_path, monke
     monkeypatch.setattr(prerequisites, "_check_free_memory", lambda: None)
     monkeypatch.setattr(prerequisites, "_check_free_disk", lambda _where: None)
     monkeypatch.setattr(prerequisites.os, "geteuid", lambda: 0)
-    monkeypatch.setattr(prerequisites.shutil, "which", lambda _name: "/somewhere")
+    monkeypatch.setattr(prerequisites, "_check_go", lambda: None)
     said = []
     labs = [
         threading.Thread(

@@ -13,7 +13,7 @@ from typing import Any
 from unittest.mock import patch
 
 from tests.support import stack_files
-from warren.lab.parts import KUBERNETES as LAB_KUBERNETES
+from warren.lab.kubernetes_release import VERSION as LAB_KUBERNETES
 from warren.plan import offline
 from warren.plan.state import StackState
 from warren.runtime.project import Project
