@@ -88,6 +88,11 @@ def explain_unready(pods: Sequence[dict[str, Any]]) -> str:
     return ""
 
 
+def is_normal_start(trouble: str) -> bool:
+    """Returns whether a reason of `explain_unready` is a step of every pod's start."""
+    return trouble.endswith((": ContainerCreating", ": running, not ready"))
+
+
 def is_hopeless(trouble: str) -> bool:
     return any(word in trouble for word in _HOPELESS)
 

@@ -13,6 +13,7 @@ from warren.clients.objects import ObjectRef
 from warren.components.engine_protocol import READ_STATE, UNCHANGED
 from warren.engines.embedded import certificates, objects, passwords
 from warren.engines.embedded.clusters import Clusters, stored_identity
+from warren.engines.embedded.progress_lines import prefix_with_region
 from warren.engines.embedded.unchanged import find_unchanged_objects
 from warren.errors import WarrenError
 from warren.plan import offline, renewal
@@ -178,6 +179,7 @@ class ApplyHandler:
         cluster = self._clusters.provider_cluster(registration.provider, registration.name)
         body = objects.build_body(registration.type, registration.inputs)
         ref = objects.make_reference(body)
+        progress = prefix_with_region(registration.provider, self._progress)
         changes = diff(old.inputs, entry.inputs) if old is not None else []
         leftovers = self._renamed_object_inputs(old, ref)
         if old is None or old.intent or changes:
@@ -203,7 +205,7 @@ class ApplyHandler:
             seconds=objects.parse_timeout(
                 registration.timeouts.get("create" if old is None else "update")
             ),
-            progress=self._progress,
+            progress=progress,
             ignored=registration.ignore_changes,
             last_applied=old.outputs if old and not (old.intent or changes or leftovers) else None,
         )
@@ -216,7 +218,7 @@ class ApplyHandler:
         if leftovers:
             operation = "replace"
         if operation == "create" and old is not None and not old.intent:
-            self._progress(f"{ref}: was missing, and was created again")
+            progress(f"{ref}: was missing, and was created again")
         if (
             old is None
             or old.intent
@@ -245,7 +247,8 @@ class ApplyHandler:
     ) -> None:
         for inputs in leftovers:
             if old is not None:
-                objects.delete_object(cluster, objects.build_body(old.type, inputs), self._progress)
+                progress = prefix_with_region(old.provider, self._progress)
+                objects.delete_object(cluster, objects.build_body(old.type, inputs), progress)
 
 
 def _has_state_changed(old: StateEntry, new: StateEntry) -> bool:

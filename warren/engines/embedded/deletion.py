@@ -7,6 +7,7 @@ from dataclasses import dataclass, field, replace
 
 from warren.engines.embedded import objects
 from warren.engines.embedded.clusters import Clusters, OtherClusterError
+from warren.engines.embedded.progress_lines import prefix_with_region
 from warren.engines.unreachable import advise_unreachable
 from warren.errors import WarrenError
 from warren.plan.lost import KUBERNETES_PROVIDER, LostRegions
@@ -111,4 +112,4 @@ class Deletion:
         if (entry.provider, namespace) in deleted_namespaces and body["kind"] not in DELETED_SINGLY:
             return
         cluster = self.clusters.reopen(self.state.entries, entry.provider, self.progress)
-        objects.delete_object(cluster, body, self.progress)
+        objects.delete_object(cluster, body, prefix_with_region(entry.provider, self.progress))

@@ -14,6 +14,7 @@ from warren.clients.pods import (
     quote_newest_log,
     report_failed_pods,
 )
+from warren.engines.embedded.progress_lines import WaitReport, is_generation_observed
 from warren.errors import WarrenError
 from warren.runtime.progress import Progress
 from warren.runtime.suggestions import suggest_command, suggest_kubectl
@@ -32,11 +33,7 @@ def pending_reason(body: dict[str, Any]) -> str | None:
         return _pending_rollout(body, spec, status)
     if kind == "DaemonSet":
         wanted, have = status.get("desiredNumberScheduled", 0), status.get("numberReady", 0)
-        return (
-            None
-            if have >= wanted and _is_generation_observed(body, status)
-            else f"{have}/{wanted} ready"
-        )
+        return None if have >= wanted and is_generation_observed(body) else f"{have}/{wanted} ready"
     if kind == "Job":
         conditions = {
             item["type"] for item in status.get("conditions") or [] if item["status"] == "True"
@@ -50,16 +47,12 @@ def pending_reason(body: dict[str, Any]) -> str | None:
     return None
 
 
-def _is_generation_observed(body: dict[str, Any], status: dict[str, Any]) -> bool:
-    return status.get("observedGeneration", 0) >= body["metadata"].get("generation", 0)
-
-
 def _pending_rollout(
     body: dict[str, Any], spec: dict[str, Any], status: dict[str, Any]
 ) -> str | None:
     wanted = spec.get("replicas", 1)
     ready, updated = status.get("readyReplicas", 0), status.get("updatedReplicas", 0)
-    if not _is_generation_observed(body, status):
+    if not is_generation_observed(body):
         return "waiting for its controller"
     revisions = status.get("currentRevision") == status.get("updateRevision")
     if body["kind"] == "StatefulSet" and wanted and not revisions and updated < wanted:
@@ -81,7 +74,8 @@ def wait_until_ready(
     if annotations.get("pulumi.com/skipAwait") == "true":
         return body
     seconds = float(annotations.get("pulumi.com/timeoutSeconds", seconds))
-    start, said, hopeless = time.monotonic(), "", 0.0
+    start, hopeless = time.monotonic(), 0.0
+    report = WaitReport(ref, progress)
     moved = start
     gone: set[str] = set()
     stages: set[str] = set()
@@ -89,10 +83,7 @@ def wait_until_ready(
         pods = list_workload_pods(cluster, ref, body)
         report_failed_pods(cluster, ref, pods, gone, progress)
         trouble = explain_unready(pods)
-        note = f"{ref}: {what}" + (f"; {trouble}" if trouble else "")
-        if note != said:
-            progress(note)
-            said = note
+        report.report_pending(body, what, trouble)
         now = time.monotonic()
         if what not in stages:
             # A rolling restart takes as long as its brokers need; each step has its own time.
@@ -118,6 +109,7 @@ def wait_until_ready(
         cluster.stop.sleep(0.5)
         body = _reread_object(cluster, ref, body)
     _refuse_failed_job(cluster, ref, body)
+    report.report_ready(body)
     return body
 
 
