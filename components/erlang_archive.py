@@ -21,9 +21,6 @@ ARCHIVE_SUFFIX = ".json.bz2.b64"
 
 _COMMENT_LINE = re.compile(r"^ *%.*", re.MULTILINE)
 
-_BLOCK_SIZE = 5
-"""In units of 100 kB. Unpacking takes memory in proportion to it, within the limit of a small container."""
-
 
 def pack_modules(program: str, modules: Mapping[str, str]) -> dict[str, str]:
     """Returns the ConfigMap's entry for a program's modules, which are given by file name."""
@@ -54,5 +51,5 @@ def compute_digest(text: str) -> str:
 def _pack_sorted_modules(program: str, modules: tuple[tuple[str, str], ...]) -> tuple[str, str]:
     """Returns the key and the value. Regions have the same programs, so each is compressed once."""
     content = json.dumps({name: strip_comments(source) for name, source in modules})
-    archive = base64.b64encode(bz2.compress(content.encode(), _BLOCK_SIZE)).decode()
+    archive = base64.b64encode(bz2.compress(content.encode())).decode()
     return f"{program}-{compute_digest(content)}{ARCHIVE_SUFFIX}", archive

@@ -60,12 +60,14 @@ read_table(Count, <<First:5, Bits/bits>>) ->
 
 -spec read_length(integer(), {integer(), bitstring()}) -> {{integer(), integer()}, {integer(), bitstring()}}.
 read_length(Symbol, {Length, <<0:1, Rest/bits>>}) -> {{Length, Symbol}, {Length, Rest}};
-read_length(Symbol, {Length, <<1:1, Down:1, Rest/bits>>}) -> read_length(Symbol, {Length + 1 - 2 * Down, Rest}).
+read_length(Symbol, {Length, <<1:1, Down:1, Rest/bits>>}) ->
+    read_length(Symbol, {Length + 1 - 2 * Down, Rest}).
 
 %% The symbols 0 and 1 are the digits of a count of the front byte, the highest one ends the block, and any
 %% other moves a byte to the front.
 -spec read_column(bitstring(), [map()], 0..50, [byte()], integer(), binary()) -> {binary(), bitstring()}.
-read_column(Bits, [_ | Tables], 0, Bytes, Weight, Column) -> read_column(Bits, Tables, 50, Bytes, Weight, Column);
+read_column(Bits, [_ | Tables], 0, Bytes, Weight, Column) ->
+    read_column(Bits, Tables, 50, Bytes, Weight, Column);
 read_column(Bits, [Table | _] = Tables, Left, Bytes, Weight, Column) ->
     case read_symbol(Bits, Table, 1) of
         {Digit, Rest} when Digit < 2 ->
@@ -88,17 +90,27 @@ move_to_front(Rank, Items) ->
     {Item, [Item | Before ++ After]}.
 
 %% Inverts the Burrows-Wheeler transform: sorted, the last column is the first, and each of its bytes came
-%% from the row of the text's next byte.
+%% from the row of the text's next byte. The sort counts in arrays: lists would double the container's memory.
 -spec invert_transform(binary(), integer()) -> binary().
 invert_transform(Column, Origin) ->
-    Rows = [(binary:at(Column, Row) bsl 24) + Row || Row <- lists:seq(0, byte_size(Column) - 1)],
-    follow_rows(list_to_tuple(lists:sort(Rows)), Origin, <<>>).
+    Places = atomics:new(257, []),
+    each_byte(fun(Byte, _) -> atomics:add(Places, Byte + 2, 1) end, Column, 0),
+    [atomics:add(Places, Index + 1, atomics:get(Places, Index)) || Index <- lists:seq(1, 256)],
+    Next = atomics:new(byte_size(Column), []),
+    each_byte(fun(Byte, Row) -> atomics:put(Next, atomics:add_get(Places, Byte + 1, 1), Row) end, Column, 0),
+    follow_rows(Column, Next, Origin, <<>>).
 
--spec follow_rows(tuple(), integer(), binary()) -> binary().
-follow_rows(Rows, _, Text) when byte_size(Text) =:= tuple_size(Rows) -> Text;
-follow_rows(Rows, Row, Text) ->
-    Entry = element(Row + 1, Rows),
-    follow_rows(Rows, Entry band 16#FFFFFF, <<Text/binary, (Entry bsr 24)>>).
+-spec each_byte(fun((byte(), integer()) -> ok), binary(), integer()) -> ok.
+each_byte(_, <<>>, _) -> ok;
+each_byte(Visit, <<Byte, Rest/binary>>, Row) ->
+    Visit(Byte, Row),
+    each_byte(Visit, Rest, Row + 1).
+
+-spec follow_rows(binary(), atomics:atomics_ref(), integer(), binary()) -> binary().
+follow_rows(Column, _, _, Text) when byte_size(Text) =:= byte_size(Column) -> Text;
+follow_rows(Column, Next, Previous, Text) ->
+    Row = atomics:get(Next, Previous + 1),
+    follow_rows(Column, Next, Row, <<Text/binary, (binary:at(Column, Row))>>).
 
 %% After four equal bytes comes the number of further ones.
 -spec expand_runs(binary(), binary()) -> binary().

@@ -8,7 +8,7 @@ MODULES = {"b.erl": "-module(b).\n", "a.erl": "%% Why.\n-module(a).\n"}
 def test_archive_has_the_same_bytes_on_every_machine() -> None:
     assert pack_modules("one", MODULES) == {
         "one-fb6945271c.json.bz2.b64": (
-            "QlpoNTFBWSZTWTSJ+UoAABobgFBnABAABDYHkgogAFRQNNDIyYglU/VPKDTGkzUdHGGgUp"
+            "QlpoOTFBWSZTWTSJ+UoAABobgFBnABAABDYHkgogAFRQNNDIyYglU/VPKDTGkzUdHGGgUp"
             "sF4o6qM7FxWSWSo5ok9M7SQTKC+LuSKcKEgaRPylA="
         )
     }
