@@ -1,0 +1,89 @@
+"""An upgrade replaces and deletes nothing but Jobs and the ConfigMaps that hold Erlang programs."""
+
+from __future__ import annotations
+
+import re
+import shutil
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from tests.releases import COMMITS
+from tests.releases.keeping import KEPT, PLANNED, ROOT, SALT, reduce_description
+from tests.releases.upgrades import STACKS, plan_upgrade
+from warren.comparison.compare import Comparison, compare_descriptions
+from warren.comparison.versions import checkout, describe_in_subprocess
+from warren.components.settings.models.clouds import registry
+
+DISPOSABLE = r"\w+ Job .*|\w+ ConfigMap .*-(warden|plugin(-source)?|reconcile|image-check|follower)"
+
+EXCEPTIONS = {
+    # Operators got a password for each region, and links a key for each link.
+    "0.1.0": (
+        r"removed RandomPassword users-(admin|monitoring)"
+        r"|removed (PrivateKey|CertRequest|LocallySignedCert) links-.*"
+        r"|replaced CertRequest .*-server"
+        r"|replaced Service use1-amqps"
+    )
+}
+"""What the upgrade from a release did already before this was promised."""
+
+PROGRAMS = sorted(file.parts[-3] for file in KEPT.glob("*/own-program/Pulumi.yaml"))
+EXAMPLES = [
+    (file.parts[-3], stack)
+    for file in sorted(KEPT.glob("*/stacks/Pulumi.*.yaml"))
+    if (stack := file.stem.removeprefix("Pulumi.")) not in PLANNED
+]
+
+
+def list_destroyed(release: str, upgrade: Comparison) -> list[str]:
+    """Returns what an upgrade replaces or deletes, and must not."""
+    steps = (
+        f"{item.kind} {item.type.rpartition(':')[2]} {item.name}"
+        for item in upgrade.differences
+        if item.kind in ("removed", "replaced")
+    )
+    allowed = "|".join([DISPOSABLE, EXCEPTIONS.get(release, "")])
+    return [step for step in steps if not re.fullmatch(allowed, step)]
+
+
+def compare_with_release(release: str, stack: str, files: list[Path], today: Path) -> Comparison:
+    """Plans a project with the components of a release, and with today's in the empty folder `today`."""
+
+    def describe(directory: Path) -> Mapping[str, Any]:
+        for file in files:
+            shutil.copy(file, directory)
+        described = describe_in_subprocess(
+            directory, stack, release, SALT, registry.address_types()
+        )
+        return reduce_description(described)
+
+    for name in ("__main__.py", "Pulumi.yaml"):
+        shutil.copy(ROOT / name, today)
+    (today / "components").symlink_to(ROOT / "components")
+    with checkout(ROOT, COMMITS[release]) as earlier:
+        return compare_descriptions(stack, release, describe(earlier), describe(today))
+
+
+@pytest.mark.parametrize(("release", "stack"), STACKS)
+def test_upgrade_of_a_stack_destroys_only_jobs_and_programs(release: str, stack: str) -> None:
+    assert list_destroyed(release, plan_upgrade(release, stack)) == []
+
+
+@pytest.mark.parametrize("release", PROGRAMS)
+def test_upgrade_of_an_own_program_destroys_only_jobs_and_programs(
+    release: str, tmp_path: Path
+) -> None:
+    files = list((KEPT / release / "own-program").glob("*.*"))
+    assert list_destroyed(release, compare_with_release(release, "dev", files, tmp_path)) == []
+
+
+@pytest.mark.soak
+@pytest.mark.parametrize(("release", "stack"), EXAMPLES)
+def test_upgrade_of_an_example_destroys_only_jobs_and_programs(
+    release: str, stack: str, tmp_path: Path
+) -> None:
+    files = [KEPT / release / "stacks" / f"Pulumi.{stack}.yaml"]
+    assert list_destroyed(release, compare_with_release(release, stack, files, tmp_path)) == []
