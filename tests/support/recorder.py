@@ -41,6 +41,7 @@ class Recorded:
         deleted_with: URN of the resource that takes it along when it is deleted.
         secrets: top-level inputs that hold a secret.
         aliases: its former names.
+        hidden: the properties whose changes a preview does not print.
     """
 
     type: str
@@ -62,6 +63,7 @@ class Recorded:
     secrets: frozenset[str]
     custom: bool
     aliases: tuple[str, ...] = ()
+    hidden: tuple[str, ...] = ()
 
     @property
     def provider_name(self) -> str:
@@ -148,6 +150,7 @@ class Monitor(mocks.MockMonitor):
                     ),
                     custom=request.custom,
                     aliases=(*request.aliasURNs, *(alias.urn for alias in request.aliases)),
+                    hidden=tuple(request.hideDiffs),
                 )
             )
         return response

@@ -1,5 +1,6 @@
 """An update restarts one region after another, and leaves the primary its lease."""
 
+import copy
 import json
 import shutil
 import threading
@@ -11,6 +12,7 @@ from tests.support.dev import FILE, config_without_monitoring
 from tests.support.patience import PATIENCE
 from tests.support.projects import ignore_progress
 from tests.unit.guards.deployed import ReadyServer, Stack
+from warren.components import replication
 from warren.components.agent import agent
 from warren.components.guards import RefusedError, rollout
 from warren.engines.embedded import objects
@@ -154,6 +156,72 @@ def test_an_update_and_its_retry_stop_at_the_region_that_is_not_ready(voters, mo
             voters.up(RESTART | NEW_USER)
         assert voters.events == ["west begins"]
     assert read_primary() == before
+
+
+def read_template(voters):
+    [brokers] = [
+        one for one in voters.servers["east"].objects.values() if one["kind"] == "StatefulSet"
+    ]
+    return copy.deepcopy(brokers["spec"]["template"])
+
+
+def read_mounted_plugin(voters, template):
+    """Returns the files that a pod of this template would compile if it started now; None without any."""
+    stored = {
+        one["metadata"]["name"]: one["data"]
+        for one in voters.servers["east"].objects.values()
+        if one["kind"] == "ConfigMap"
+    }
+    volumes = {one["name"]: one for one in template["spec"]["volumes"]}
+    own, lasting = (volumes[name]["configMap"]["name"] for name in ("plugin-source", "plugin-copy"))
+    return stored.get(own, stored.get(lasting))
+
+
+def release_plugin(monkeypatch):
+    """Changes the plugin's source, and returns its files."""
+    files = agent.pack_erlang_program("warren_replication", {"warren_replication_new.erl": ""})
+    monkeypatch.setattr(replication.plugin, "pack_erlang_program", lambda *_: files)
+    return files
+
+
+@pytest.mark.parametrize("strategy", ["RollingUpdate", "OnDelete"])
+def test_no_broker_can_compile_a_plugin_that_the_image_check_refuses(voters, monkeypatch, strategy):
+    def refuse(_cluster, ref, body, *_):
+        if "image-check" in ref.name and ref.kind == "Job":
+            raise WarrenError("The image lacks a function.", "")
+        return body
+
+    settings = {"broker.update_strategy": strategy}
+    voters.up(settings)
+    template = read_template(voters)
+    checked = read_mounted_plugin(voters, template)
+    with monkeypatch.context() as patch:
+        release_plugin(patch)
+        patch.setattr(objects, "wait_until_ready", refuse)
+        with pytest.raises(WarrenError, match="lacks a function"):
+            voters.up(settings)
+    assert checked is not None
+    assert (read_template(voters), read_mounted_plugin(voters, template)) == (template, checked)
+
+
+def test_earlier_plugin_stays_until_its_last_broker_has_restarted(voters, monkeypatch):
+    template, during = read_template(voters), []
+    earlier, files = read_mounted_plugin(voters, template), release_plugin(monkeypatch)
+    voters.wait = lambda _region: during.append(read_mounted_plugin(voters, template))
+    voters.up({})
+    assert [event for event in voters.events if "north" not in event] == in_turn("west", "east")
+    assert during == [earlier] * 3
+    assert read_mounted_plugin(voters, template) is None
+    assert read_mounted_plugin(voters, read_template(voters)) == files
+
+
+def test_pod_that_outlives_an_update_still_finds_a_plugin(voters, monkeypatch):
+    template = read_template(voters)
+    voters.up({"broker.update_strategy": "OnDelete"})
+    assert read_template(voters) == template, "`warren upgrade` would restart each broker twice"
+    files = release_plugin(monkeypatch)
+    voters.up({"broker.update_strategy": "OnDelete"})
+    assert read_mounted_plugin(voters, template) == files
 
 
 def test_a_single_broker_gets_time_to_vote_before_the_witness_restarts(new_stack, monkeypatch):
