@@ -1,10 +1,59 @@
-"""warren's ComponentResources and settings, with a folder for each topic. The type token
-`warren:<folder>:<Class>` says where the code is; the agent keeps its former folder, `warden`, because
-states store the token.
+"""warren's ComponentResources and settings, with a folder for each topic.
+
+The classes below, and those of the modules `aws`, `azure`, `gcp` and `coredns`, are for your own program:
+docs/components.md teaches them. Each is imported on first use, so that commands load no SDK.
 """
+
+from __future__ import annotations
+
+from importlib import import_module
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from warren.components.arguments import ArgumentError
+    from warren.components.certificates import CertificateAuthority
+    from warren.components.estate import Estate
+    from warren.components.links.federation_link import FederationLink
+    from warren.components.links.shovel_link import ShovelLink
+    from warren.components.monitoring.monitoring import Monitoring
+    from warren.components.rabbitmq_cluster import RabbitMQCluster
+    from warren.components.reference import ClusterReference
+    from warren.components.topology.virtual_host import VirtualHost
+
+__all__ = [
+    "ArgumentError",
+    "CertificateAuthority",
+    "ClusterReference",
+    "Estate",
+    "FederationLink",
+    "Monitoring",
+    "RabbitMQCluster",
+    "ShovelLink",
+    "VirtualHost",
+]
 
 __version__ = "0.6.0.dev0"
 """The version of warren. The package's metadata, `warren --version` and the outputs read it here."""
+
+_MODULES = {
+    "ArgumentError": "arguments",
+    "CertificateAuthority": "certificates",
+    "ClusterReference": "reference",
+    "Estate": "estate",
+    "FederationLink": "links.federation_link",
+    "Monitoring": "monitoring.monitoring",
+    "RabbitMQCluster": "rabbitmq_cluster",
+    "ShovelLink": "links.shovel_link",
+    "VirtualHost": "topology.virtual_host",
+}
+
+if not TYPE_CHECKING:  # a type checker would take any misspelt name for one of these
+
+    def __getattr__(name: str) -> object:
+        if name not in _MODULES:
+            raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+        return getattr(import_module(f"warren.components.{_MODULES[name]}"), name)
+
 
 if __name__ == "components":
     # Imported by the folder's name in a checkout. A second copy of each class would not equal the first.

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import inspect
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import partial
 from typing import Any, Generic, TypeVar, cast
 
@@ -48,19 +48,37 @@ def refuse_arguments(component: str, name: str, findings: Iterable[Finding]) -> 
     Raises:
         ArgumentError: with a line for each finding.
     """
+    if found := list(findings):
+        raise build_argument_error(component, name, found)
+
+
+def build_argument_error(component: str, name: str, findings: Iterable[Finding]) -> ArgumentError:
     lines = list(
         dict.fromkeys(
             escape_control_characters(f"  {format_key_path(loc)}: {text}" if loc else f"  {text}")
             for loc, text in prefix_findings((), findings)
         )
     )
-    if lines:
-        count = "1 error" if len(lines) == 1 else f"{len(lines)} errors"
-        title = f"{component}({name!r}): {count} in the arguments."
-        raise ArgumentError("\n".join([title, *lines[:MAX_ERRORS_SHOWN]]))
+    count = "1 error" if len(lines) == 1 else f"{len(lines)} errors"
+    title = f"{component}({name!r}): {count} in the arguments."
+    return ArgumentError("\n".join([title, *lines[:MAX_ERRORS_SHOWN]]))
 
 
-def find_unknown_arguments(given: Iterable[str], known: Iterable[str]) -> Iterable[Finding]:
+def find_missing_secrets(
+    argument: str, given: Mapping[str, object], needed: Mapping[str, str]
+) -> Iterator[Finding]:
+    """Reports the secrets that an argument lacks, and those that nothing needs.
+
+    Args:
+        needed: why each secret is needed, by its name.
+    """
+    for key in sorted(needed.keys() - given.keys()):
+        yield (argument, key), f"missing; {needed[key]}"
+    for key in sorted(given.keys() - needed.keys()):
+        yield (argument, key), f"nothing needs it{suggest_similar(key, needed) or ';'} remove it"
+
+
+def find_unknown_arguments(given: Iterable[str], known: Iterable[str]) -> Iterator[Finding]:
     """Reports keyword arguments that a class does not have."""
     names = sorted(known)
     for key in given:

@@ -1,7 +1,6 @@
 """Connects regions: what each one needs to know about the others, and what they share.
 
-It registers no resources. `components/estate.py` uses it, and so can a program that creates its regions
-itself (`examples/own-program`): it runs each of `Region`'s steps for all regions, with these arguments.
+It registers no resources. It gives the arguments of each region's steps (`components/region_steps.py`).
 """
 
 from __future__ import annotations
@@ -21,7 +20,7 @@ from warren.components.agent import (
 )
 from warren.components.agent.configuration import list_agent_designs
 from warren.components.backup import BackupArgs, ManagedBucket
-from warren.components.certificates import CertificateAuthority
+from warren.components.certificates import Certificate, CertificateAuthority
 from warren.components.client import PUBLIC_CA, ClientOutputs, Endpoint
 from warren.components.context import Context
 from warren.components.dns import health_checker_ranges
@@ -33,11 +32,12 @@ from warren.components.links import (
     list_upstream_regions,
 )
 from warren.components.links.roles import PROBE_QUEUE, incoming_role_queue, outgoing_role_queue
-from warren.components.monitoring import MonitoringArgs, build_region_scope
+from warren.components.monitoring import MonitoringArgs, build_monitoring_args
 from warren.components.outputs import LinkOutputs
-from warren.components.region import BrokersArgs, Region
 from warren.components.region_services import RegionServicesArgs, build_link_context
+from warren.components.region_steps import BrokersArgs, RegionSteps
 from warren.components.settings import Settings, SettingsError
+from warren.components.settings.load import complete_settings
 from warren.components.settings.models.dr import list_exclusions
 from warren.components.settings.models.fence import (
     build_fence,
@@ -68,14 +68,14 @@ def list_watched_links(context: Context, settings: Settings) -> list[WatchedLink
 
 
 @dataclass(frozen=True)
-class Joined:
+class CrossRegion:
     """Connected regions.
 
     Attributes:
         regions: all of `settings.regions`, by name.
         authority: the CA that all regions trust.
         users: all users with a password.
-        certificates: the certificates of all links.
+        certificates: the certificates of all links; None without links.
         receivers: secrets of alert receivers, by their names.
         logins: secrets of brokers' logins, by their keys in rabbitmq.conf.
         external_passwords: the passwords for the clusters of `settings.external`, by cluster.
@@ -85,10 +85,10 @@ class Joined:
 
     context: Context
     settings: Settings
-    regions: Mapping[str, Region]
+    regions: Mapping[str, RegionSteps]
     authority: CertificateAuthority
     users: Users
-    certificates: LinkCertificates
+    certificates: LinkCertificates | None
     receivers: Mapping[str, pulumi.Output[str]] = field(
         default_factory=dict[str, pulumi.Output[str]]
     )
@@ -99,8 +99,16 @@ class Joined:
     backup_password: pulumi.Output[str] | None = None
     buckets: Mapping[str, ManagedBucket] = field(default_factory=dict[str, ManagedBucket])
 
+    def __post_init__(self) -> None:
+        complete = complete_settings(self.settings, self.context.stack, self.context.project)
+        object.__setattr__(self, "settings", complete)
+
+    def _select_certificates(self, name: str) -> Mapping[str, Certificate]:
+        links = self.settings.links
+        return {} if self.certificates is None else self.certificates.for_downstream(name, links)
+
     def brokers(self, name: str) -> BrokersArgs:
-        """Returns the arguments for `Region.start_brokers` of the region `name`. All regions must exist."""
+        """Returns the arguments for `start_brokers` of the region `name`. All regions must exist."""
         settings = self.settings.narrow_to_region(name)
         linked = list_linked_regions(name, settings.links)
         load_balancers = [self.regions[peer].load_balancer_ranges for peer in linked]
@@ -108,7 +116,7 @@ class Joined:
             authority=self.authority,
             tls=settings.tls,
             boot_definitions=self.users.boot_definitions[name],
-            links=self.certificates.for_downstream(name, settings.links),
+            links=self._select_certificates(name),
             peers=[
                 *(range_ for peer in linked for range_ in self.regions[peer].cloud.egress),
                 *health_checker_ranges(settings.naming),
@@ -135,7 +143,7 @@ class Joined:
             topology_in_region(topology, name),
             links,
             certificate_files(
-                self.certificates.for_downstream(name, self.settings.links),
+                self._select_certificates(name),
                 has_own_certificate=self.settings.regions[name].broker.certificate is not None,
             ),
             self._build_fence_configuration(name),
@@ -177,7 +185,7 @@ class Joined:
         )
 
     def services(self, name: str, name_servers: Any = ()) -> RegionServicesArgs:
-        """Returns the arguments for `Region.add_services` of the region `name`. All regions' brokers must
+        """Returns the arguments for `add_services` of the region `name`. All regions' brokers must
         have been started.
 
         Args:
@@ -240,23 +248,10 @@ class Joined:
         settings = self.settings
         if settings.monitoring.kind == "none":
             return None
-        return MonitoringArgs(
-            context=self.context,
-            settings=settings.monitoring,
-            scope=build_region_scope(
-                name,
-                self.context,
-                settings.narrow_to_region(name),
-                list_watched_links(self.context, settings),
-            ),
-            authority=self.authority,
-            tls=settings.tls,
-            storage_class=self.regions[name].cloud.storage_class,
-            volumes_after=self.regions[name].cloud.volumes_after,
-            network_policies=settings.regions[name].broker.network_policies,
-            tolerations=settings.regions[name].broker.placement.tolerations,
-            pods=settings.regions[name].broker.pods,
-            secrets=self.receivers,
+        links = list_watched_links(self.context, settings)
+        cloud = self.regions[name].cloud
+        return build_monitoring_args(
+            name, self.context, settings, links, cloud, self.authority, self.receivers
         )
 
     def client_outputs(self, name_servers: Any = ()) -> ClientOutputs[pulumi.Input[str]]:
@@ -299,3 +294,7 @@ class Joined:
             watch=watched,
             upstream_queues=[item.queue for item in watched.backlog if item.region == link.from_],
         )
+
+
+Joined = CrossRegion
+"""The name in programs of releases up to 0.5.0."""

@@ -1,18 +1,19 @@
-"""`warren:estate:Estate`: all regions of a stack and the links between them."""
+"""`Estate`: all regions of a stack and the links between them."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from dataclasses import dataclass, field, replace
-from typing import Any, cast
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from typing import Any, ClassVar
 
 import pulumi
 
 from warren.components import __version__
+from warren.components.arguments import refuse_arguments
 from warren.components.backup import create_buckets
 from warren.components.certificates import CertificateAuthority, CertificateAuthorityArgs
-from warren.components.context import MAX_COMMON_NAME_LENGTH, Context, shorten_name
-from warren.components.cross_region import Joined
+from warren.components.context import MAX_COMMON_NAME_LENGTH, shorten_name
+from warren.components.cross_region import CrossRegion
 from warren.components.dns import (
     Naming,
     NamingArgs,
@@ -21,7 +22,18 @@ from warren.components.dns import (
     order_regions,
 )
 from warren.components.document_size import refuse_large
-from warren.components.guards import Protection
+from warren.components.estate_arguments import (
+    NAMING,
+    EstateArgs,
+    Providers,
+    Secrets,
+    make_secret,
+    parse_estate_arguments,
+    validate_secrets,
+)
+from warren.components.guards import Owner, Protection, guard_component
+from warren.components.guards.resources import ESTATE
+from warren.components.guards.state import keep_deployed_providers
 from warren.components.links import LinkCertificates, LinkCertificatesArgs
 from warren.components.outputs import (
     NamesOutputs,
@@ -29,90 +41,126 @@ from warren.components.outputs import (
     encode_outputs_copy,
     serialize_outputs,
 )
-from warren.components.region import Region, RegionArgs
-from warren.components.settings import Settings
+from warren.components.rabbitmq_cluster import RabbitMQCluster
+from warren.components.region_steps import RegionArgs, build_region_cloud
+from warren.components.running_context import build_context
+from warren.components.settings.load import complete_settings
+from warren.components.settings.models.arguments import EstateArguments
+from warren.components.settings.rules.warnings import list_warnings
+from warren.components.settings.validation.model import Model
 from warren.components.settings.values import duration_seconds
 from warren.components.topology import Users, UsersArgs
 from warren.components.topology.declared import Declared
 
-
-def build_context(settings: Settings) -> Context:
-    """Returns the context of the stack that the program runs for."""
-    return Context(
-        project=pulumi.get_project(),
-        stack=pulumi.get_stack(),
-        domain=settings.domain,
-        namespace=settings.namespace,
-        **({"record": settings.naming.record} if settings.naming else {}),
-        lost=tuple(settings.dr.lost),
-    )
-
-
-@dataclass(frozen=True)
-class EstateArgs:
-    """Arguments of all regions of a stack.
-
-    Attributes:
-        passwords: the passwords of users with `password: given`, by name; secret.
-        receivers: secrets of alert receivers, by their names.
-        logins: secrets of `broker.authentication`, by their keys in rabbitmq.conf.
-        external_passwords: the passwords for the clusters of `settings.external`, by cluster.
-        backup_password: the password that encrypts the backups.
-    """
-
-    context: Context
-    settings: Settings
-    passwords: Mapping[str, pulumi.Output[str]] = field(default_factory=dict)
-    receivers: Mapping[str, pulumi.Output[str]] = field(default_factory=dict)
-    logins: Mapping[str, pulumi.Output[str]] = field(default_factory=dict)
-    external_passwords: Mapping[str, pulumi.Output[str]] = field(
-        default_factory=dict[str, pulumi.Output[str]]
-    )
-    backup_password: pulumi.Output[str] | None = None
+__all__ = ["Estate", "EstateArgs", "build_context"]
 
 
 class Estate(pulumi.ComponentResource):
-    """Regions, links, users and certificates.
+    """RabbitMQ in several regions, with links, replication, failover, DNS, monitoring and backups.
 
-    Each region owns its resources; this connects them, with `Joined`. It runs each of `Region`'s steps for
-    all regions before the next.
+    The arguments are the keys of a stack file. An update that would lose messages is refused, and the
+    regions restart one after another.
+
+        estate = Estate(
+            "shop",
+            domain="mq.example.com",
+            regions={"east": {"cloud": "existing"}, "west": {"cloud": "existing"}},
+            providers={"east": east_provider, "west": west_provider},
+            broker={"service": {"allowed_sources": ["10.0.0.0/8"]}},
+            dr={"primary": "east", "standby": ["west"], "shape": "active-passive", "replicate": "queues"},
+        )
 
     Attributes:
-        users: the users, with their passwords.
-        authority: the stack's CA.
-        naming: the DNS zone, or None.
+        regions: the brokers of each region.
+        ca: the CA certificate (PEM) that clients need to trust.
+        global_name: the name that follows the primary. It resolves only with `naming`.
+        name_servers: the name servers to delegate the domain to; empty without a new zone.
+        passwords: the passwords of applications' users, by name; secret.
+        reference: what another stack needs to add a vhost, by region. It has no secret.
 
     Raises:
-        SettingsError: a region's definitions are too large for a Secret; nothing is registered.
+        ArgumentError: the arguments are wrong; nothing is registered.
+        RefusedError: the update would destroy something that `accept_loss` does not name.
     """
 
-    regions: Mapping[str, Region]
-    users: Users
-    authority: CertificateAuthority
-    naming: Naming | None
+    ARGUMENTS: ClassVar[type[Model]] = EstateArguments
+
+    regions: Mapping[str, RabbitMQCluster]
+    ca: pulumi.Output[str]
+    global_name: pulumi.Output[str]
+    name_servers: pulumi.Output[Sequence[str]]
+    passwords: pulumi.Output[Mapping[str, str]]
+    reference: pulumi.Output[Mapping[str, Mapping[str, str]]]
 
     def __init__(
-        self, name: str, args: EstateArgs, opts: pulumi.ResourceOptions | None = None
+        self,
+        name: str,
+        args: EstateArgs | None = None,
+        opts: pulumi.ResourceOptions | None = None,
+        *,
+        providers: Providers | None = None,
+        authority: CertificateAuthority | None = None,
+        passwords: Secrets | None = None,
+        receivers: Secrets | None = None,
+        logins: Secrets | None = None,
+        external_passwords: Secrets | None = None,
+        backup_password: pulumi.Input[str] | None = None,
+        **arguments: Any,
     ) -> None:
+        """Creates all regions.
+
+        Args:
+            args: instead of the keyword arguments, for the stack file's program and those of earlier
+                releases.
+            providers: your provider for each region, and under `naming` for the DNS zone. A region on an
+                existing cluster takes a Kubernetes provider in place of `context`. A cloud's provider in
+                `opts` serves all other regions of that cloud.
+            authority: the CA of all regions; a new one by default.
+            passwords: the passwords of users with `password: given`, and the hashes of those with `hashed`.
+            receivers: the secrets of alert receivers, by the receivers' names.
+            logins: the secrets of `broker.authentication`, by their keys in rabbitmq.conf.
+            external_passwords: the passwords for the clusters in `external`, by their names.
+            backup_password: the password that encrypts the backups.
+        """
+        warnings: list[str] = []
+        if args is None:
+            args = replace(
+                parse_estate_arguments(name, arguments, providers or {}, opts),
+                authority=authority,
+                passwords=make_secret(passwords),
+                receivers=make_secret(receivers),
+                logins=make_secret(logins),
+                external_passwords=make_secret(external_passwords),
+                backup_password=None
+                if backup_password is None
+                else pulumi.Output.secret(backup_password),
+            )
+            refuse_arguments("Estate", name, validate_secrets(args))
+            warnings = list_warnings(args.settings)
+        else:
+            text = "has no effect beside EstateArgs; pass all settings as keyword arguments"
+            refuse_arguments("Estate", name, ((key, text) for key in arguments))
+            context = keep_deployed_providers(args.context, opts)
+            settings = complete_settings(args.settings, context.stack, context.project)
+            args = replace(args, context=context, settings=settings)
         refuse_large(args.context, args.settings)
-        super().__init__("warren:estate:Estate", name, None, opts)
-        settings = args.settings
         self._args = args
-        child = pulumi.ResourceOptions(parent=self)
-        self.authority = CertificateAuthority(
-            "ca",
-            CertificateAuthorityArgs(
-                common_name=shorten_name(
-                    f"{args.context.project} {args.context.stack} CA", MAX_COMMON_NAME_LENGTH
-                ),
-                validity_hours=duration_seconds(settings.tls.ca_validity) // 3600,
-            ),
-            child,
-        )
+        with guard_component(Owner("Estate", name), args.context, args.settings, opts) as guarded:
+            super().__init__(ESTATE, name, None, guarded)
+            self._create_regions()
+        for text in warnings:
+            pulumi.log.warn(text, self)
+        self._publish_outputs()
+
+    def _create_regions(self) -> None:
+        """Runs each of a region's steps for all regions before the next."""
+        args, child = self._args, pulumi.ResourceOptions(parent=self)
+        context, settings = args.context, args.settings
+        self.authority = args.authority or self._create_authority()
         declared = {"topology": settings.topology, "links": settings.links, "dr": settings.dr}
-        Declared(name, declared, child)
+        Declared(self.pulumi_resource_name, declared, child)
         self.users = Users(
-            "users",
+            context.resource_name("users"),
             UsersArgs(
                 declared=settings.topology.users,
                 regions=list(settings.regions),
@@ -122,16 +170,22 @@ class Estate(pulumi.ComponentResource):
             child,
         )
         certificates = LinkCertificates(
-            "links",
+            context.resource_name("links"),
             LinkCertificatesArgs(links=settings.links, authority=self.authority, tls=settings.tls),
             child,
         )
-        self.regions = {
-            region: Region(region, RegionArgs(args.context, spec, settings.mesh), child)
+        clouds = {
+            region: build_region_cloud(region, context, spec, args.providers.get(region), self)
             for region, spec in settings.regions.items()
         }
-        self._joined = Joined(
-            args.context,
+        self.regions = {
+            region: RabbitMQCluster.begin_region(
+                region, RegionArgs(context, spec, settings.mesh), clouds[region], child
+            )
+            for region, spec in settings.regions.items()
+        }
+        self._joined = joined = CrossRegion(
+            context,
             settings,
             self.regions,
             self.authority,
@@ -141,15 +195,13 @@ class Estate(pulumi.ComponentResource):
             args.logins,
             args.external_passwords,
             args.backup_password,
-            create_buckets(
-                args.context, settings, {key: one.cloud for key, one in self.regions.items()}
-            ),
+            create_buckets(context, settings, clouds),
         )
-        for region in settings.regions:
-            self.regions[region].start_brokers(self._joined.brokers(region))
+        for name, region in self.regions.items():
+            region.start_brokers(joined.brokers(name))
         self.naming = self._create_naming()
-        for region in settings.regions:
-            self.regions[region].add_services(self._joined.services(region, self._name_servers()))
+        for name, region in self.regions.items():
+            region.add_services(joined.services(name, self._name_servers()))
         # It has no passwords, but may have a kubeconfig.
         public_outputs = serialize_outputs(
             replace(self.outputs(), users={}, operators={}, client=None, version=None)
@@ -159,27 +211,56 @@ class Estate(pulumi.ComponentResource):
         )
         for region in self.regions.values():
             region.store_outputs_copy(outputs_copy)
+            region.publish_outputs(joined, joined.client_outputs(self._name_servers()))
         self._add_protection(certificates)
+
+    def _create_authority(self) -> CertificateAuthority:
+        context = self._args.context
+        name = f"{context.project} {context.stack} {context.resource_name('CA')}"
+        return CertificateAuthority(
+            context.resource_name("ca"),
+            CertificateAuthorityArgs(
+                common_name=shorten_name(name, MAX_COMMON_NAME_LENGTH),
+                validity_hours=duration_seconds(self._args.settings.tls.ca_validity) // 3600,
+            ),
+            pulumi.ResourceOptions(parent=self),
+        )
+
+    def _publish_outputs(self) -> None:
+        self.ca = self.authority.certificate
+        self.global_name = pulumi.Output.from_input(self._args.context.global_name)
+        self.name_servers = (
+            self.naming.name_servers if self.naming else pulumi.Output.from_input([])
+        )
+        self.passwords = pulumi.Output.secret(self.users.shared)
+        self.reference = pulumi.Output.from_input(self._list_references())
         self.register_outputs({"regions": sorted(self.regions)})
 
+    def _list_references(self) -> dict[str, pulumi.Input[Mapping[str, Any]]]:
+        witness = self._args.settings.dr.witness
+        return {
+            name: one.as_reference.entries for name, one in self.regions.items() if name != witness
+        }
+
     def _add_protection(self, certificates: LinkCertificates) -> None:
-        parts: list[pulumi.Resource | None] = [self.authority, self.users, certificates]
+        parts: list[object] = [self.authority, self.users, certificates]
         for region in self.regions.values():
-            parts += [region, cast("pulumi.Resource", region.cloud)]
-        parts.append(cast("pulumi.Resource | None", self.naming))
+            parts += [region, region.cloud]
+        parts.append(self.naming)
         protect = any(region.protect for region in self._args.settings.regions.values())
-        protected = [part for part in parts if protect and part is not None]
+        protected = [part for part in parts if protect and isinstance(part, pulumi.Resource)]
         Protection(
-            "all-messages-and-passwords",
-            pulumi.ResourceOptions(parent=self, protect=protect, depends_on=protected),
+            self._args.context.resource_name("all-messages-and-passwords"),
+            pulumi.ResourceOptions(parent=self, protect=protect or None, depends_on=protected),
         )
 
     def _create_naming(self) -> Naming | None:
         settings = self._args.settings
         if settings.naming is None:
             return None
+        given = self._args.providers.get(NAMING)
         return build_naming(
-            "names",
+            self._args.context.resource_name("names"),
             settings.naming,
             NamingArgs(
                 context=self._args.context,
@@ -191,7 +272,7 @@ class Estate(pulumi.ComponentResource):
                 clusters={name: region.cluster() for name, region in self.regions.items()},
                 following=self._build_primary_following(),
             ),
-            pulumi.ResourceOptions(parent=self),
+            pulumi.ResourceOptions(parent=self, providers=[given] if given else None),
         )
 
     def _build_primary_following(self) -> PrimaryFollowing | None:
@@ -209,7 +290,7 @@ class Estate(pulumi.ComponentResource):
         exported: dict[str, Any] = serialize_outputs(self.outputs())
         exported["users"] |= self.users.operators[self._args.settings.dr.primary]
         secret = {key: pulumi.Output.secret(exported[key]) for key in ("users", "operators")}
-        return {**exported, **secret}
+        return {**exported, **secret, "reference": self._list_references()}
 
     def outputs(self) -> StackOutputs[pulumi.Input[str]]:
         """Returns the stack's outputs, which `warren status` and clients use."""

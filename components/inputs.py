@@ -40,3 +40,15 @@ def join_lists(parts: Sequence[pulumi.Input[Sequence[Any]]]) -> pulumi.Output[li
 
 def _is_whole_list(item: object) -> bool:
     return isinstance(item, Pending) and item.position is not None
+
+
+def drop_dependencies(value: pulumi.Input[str]) -> pulumi.Input[str]:
+    """Returns a value that is known at the same time, but that makes no resource depend on its origin.
+
+    When Pulumi deletes a resource before it replaces it, it replaces the dependent resources too.
+    """
+    if not isinstance(value, pulumi.Output):
+        return value
+    return pulumi.Output(
+        set(), value.future(with_unknowns=True), value.is_known(), value.is_secret()
+    )

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+
 import pulumi
 
 from warren.components.context import Context
@@ -30,3 +32,18 @@ def find_given_provider(
         component,
     )
     return None
+
+
+def find_provider_in_options(
+    opts: pulumi.ResourceOptions | None, package: str
+) -> pulumi.ProviderResource | None:
+    """Returns the provider of a package that a component with these options would have."""
+    if opts is None:
+        return None
+    listed = (
+        opts.providers.values() if isinstance(opts.providers, Mapping) else opts.providers or ()
+    )
+    for provider in (opts.provider, *listed):
+        if provider is not None and provider.package == package:
+            return provider
+    return opts.parent.get_provider(f"{package}:index:Provider") if opts.parent else None

@@ -42,7 +42,7 @@ class RegionServicesArgs:
     Attributes:
         dialled: the brokers of the regions that this one's links connect to.
         certificate_authority: the stack's CA certificate (PEM).
-        client: connection settings for clients (`Joined.client`).
+        client: connection settings for clients (`CrossRegion.client_outputs`).
         monitoring: the region's monitoring, or None.
         external_passwords: the passwords for the clusters of `settings.external`, by cluster.
         backup: the region's backups, or None.
@@ -83,8 +83,9 @@ class RegionServices:
     ) -> None:
         settings = args.settings
         own_certificate = settings.regions[name].broker.certificate
+        resource = context.resource_name(name)
         self.topology = Topology(
-            name,
+            resource,
             TopologyArgs(
                 context=context,
                 region=name,
@@ -104,13 +105,13 @@ class RegionServices:
         )
         if args.backup is not None:
             after = pulumi.ResourceOptions(depends_on=[self.topology])
-            Backup(name, args.backup, pulumi.ResourceOptions.merge(inside, after))
+            Backup(resource, args.backup, pulumi.ResourceOptions.merge(inside, after))
         if args.monitoring is not None:
-            build_monitoring(name, args.monitoring, inside)
+            build_monitoring(resource, args.monitoring, inside)
         if settings.mesh.istio is not None:
             hosts = tuple(own_certificate.names) if own_certificate else ()
             IstioMesh(
-                name, IstioMeshArgs(context, broker.names, settings.mesh.istio, hosts), inside
+                resource, IstioMeshArgs(context, broker.names, settings.mesh.istio, hosts), inside
             )
 
 

@@ -53,6 +53,7 @@ class Agent(pulumi.ComponentResource):
     """The agent's ConfigMaps. The process runs as a sidecar of the broker."""
 
     sidecar: Sidecar
+    configuration: core.v1.ConfigMap
 
     def __init__(
         self, name: str, args: AgentArgs, opts: pulumi.ResourceOptions | None = None
@@ -70,21 +71,20 @@ class Agent(pulumi.ComponentResource):
                 labels=AGENT.labels(args.context, args.region),
             )
 
-        dependencies: list[pulumi.Resource] = [
-            core.v1.ConfigMap(
-                f"{name}-warden",
-                metadata=build_metadata(code),
-                data=pack_erlang_program("warren_agent", copies),
-                opts=child,
-            ),
-            core.v1.ConfigMap(
-                f"{name}-warden-orders",
-                metadata=build_metadata(orders),
-                data={"orders.json": pack_document(document)},
-                # Pulumi would print all of the JSON in each region. `Declared` shows what has changed.
-                opts=pulumi.ResourceOptions(parent=self, hide_diffs=["data"]),
-            ),
-        ]
+        program = core.v1.ConfigMap(
+            f"{name}-warden",
+            metadata=build_metadata(code),
+            data=pack_erlang_program("warren_agent", copies),
+            opts=child,
+        )
+        self.configuration = core.v1.ConfigMap(
+            f"{name}-warden-orders",
+            metadata=build_metadata(orders),
+            data={"orders.json": pack_document(document)},
+            # Pulumi would print all of the JSON in each region. `Declared` shows what has changed.
+            opts=pulumi.ResourceOptions(parent=self, hide_diffs=["data"]),
+        )
+        dependencies: list[pulumi.Resource] = [program, self.configuration]
         plugin_source: list[pulumi.Resource] = []
         if args.plugin is not None:
             labels = BROKER.labels(args.context, args.region)

@@ -115,6 +115,7 @@ class Broker(pulumi.ComponentResource):
         server_name: DNS name in its certificate, for TLS verification whatever the address.
         certificate: the server certificate.
         cluster: the StatefulSet; depend on it to wait until the brokers are ready.
+        links_secret: the Secret with the links' keys, which running brokers see change.
     """
 
     names: BrokerNames
@@ -125,6 +126,7 @@ class Broker(pulumi.ComponentResource):
     server_name: str
     certificate: Certificate
     cluster: apps.v1.StatefulSet
+    links_secret: core.v1.Secret
 
     def __init__(
         self, name: str, args: BrokerArgs, opts: pulumi.ResourceOptions | None = None
@@ -156,6 +158,7 @@ class Broker(pulumi.ComponentResource):
         self.certificate = self._create_server_certificate(name)
         config, certificate_checks = self._create_config_map(name, child)
         mounted = self._create_secrets(name)
+        self.links_secret = mounted[0]
         policy.v1.PodDisruptionBudget(
             name,
             metadata=self._build_metadata(names.name),
@@ -341,7 +344,7 @@ class Broker(pulumi.ComponentResource):
         )
         return [source]
 
-    def _create_secrets(self, name: str) -> list[pulumi.Resource]:
+    def _create_secrets(self, name: str) -> list[core.v1.Secret]:
         args = self._args
         distribution = Distribution(
             name,

@@ -47,8 +47,8 @@ class SecretsArgs:
 
 def create_broker_secrets(
     name: str, args: SecretsArgs, parent: pulumi.Resource
-) -> list[pulumi.Resource]:
-    """Creates the Secrets that the brokers' pods mount."""
+) -> list[core.v1.Secret]:
+    """Creates the Secrets that the brokers' pods mount. That of the links comes first."""
     base = args.names.name
     child = pulumi.ResourceOptions(parent=parent)
     keepers = {"generation": str(args.cookie_generation)} if args.cookie_generation > 1 else None

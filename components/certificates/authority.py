@@ -1,11 +1,19 @@
-"""`warren:certificates:CertificateAuthority`: the CA of a stack, or a region's CA for inter-node TLS."""
+"""`CertificateAuthority`: the CA of a stack, or a region's CA for inter-node TLS."""
 
 from __future__ import annotations
 
 from dataclasses import dataclass
+from typing import Any, ClassVar
 
 import pulumi
 import pulumi_tls as tls
+
+from warren.components.arguments import parse_arguments, refuse_arguments, validate_by_model
+from warren.components.context import MAX_COMMON_NAME_LENGTH, shorten_name
+from warren.components.inputs import as_input
+from warren.components.settings.models.arguments import AuthorityArguments
+from warren.components.settings.validation.model import Model
+from warren.components.settings.values import duration_seconds
 
 
 @dataclass(frozen=True)
@@ -21,12 +29,22 @@ class CertificateAuthorityArgs:
 
 
 class CertificateAuthority(pulumi.ComponentResource):
-    """A private CA. Its key is only in the stack's state, as a secret.
+    """A private CA for brokers and links. Clusters that are linked need the same one.
+
+    Its key is only in the stack's state, as a secret.
+
+        ca = CertificateAuthority("ca")
+        ours = CertificateAuthority("ours", certificate=root_pem, private_key=config.require_secret("caKey"))
 
     Attributes:
-        certificate: the CA certificate (PEM); public.
+        certificate: the CA certificate (PEM), which clients need to trust.
         private_key: the CA key (PEM); secret.
+
+    Raises:
+        ArgumentError: the arguments are wrong; nothing is registered.
     """
+
+    ARGUMENTS: ClassVar[type[Model]] = AuthorityArguments
 
     certificate: pulumi.Output[str]
     private_key: pulumi.Output[str]
@@ -34,10 +52,36 @@ class CertificateAuthority(pulumi.ComponentResource):
     def __init__(
         self,
         name: str,
-        args: CertificateAuthorityArgs,
+        args: CertificateAuthorityArgs | None = None,
         opts: pulumi.ResourceOptions | None = None,
+        *,
+        private_key: pulumi.Input[str] | None = None,
+        **arguments: Any,
     ) -> None:
-        super().__init__("warren:certificates:CertificateAuthority", name, None, opts)
+        """Creates a CA, or uses yours.
+
+        Args:
+            args: instead of the keyword arguments, for warren's own CAs and programs of earlier releases.
+            private_key: the key (PEM) of `certificate`.
+        """
+        given = parse_arguments(
+            "CertificateAuthority", name, arguments, validate_by_model(AuthorityArguments)
+        )
+        if (given.certificate is None) != (private_key is None):
+            missing = "private_key" if private_key is None else "certificate"
+            text = "missing; a CA of your own needs both certificate and private_key"
+            refuse_arguments("CertificateAuthority", name, [(missing, text)])
+        super().__init__(
+            f"warren:{'certificates' if args else 'index'}:CertificateAuthority", name, None, opts
+        )
+        if given.certificate is not None and private_key is not None:
+            self.certificate = pulumi.Output.from_input(as_input(given.certificate))
+            self.private_key = pulumi.Output.secret(private_key)
+        else:
+            self._create_root(name, args or build_authority_args(name, given))
+        self.register_outputs({"certificate": self.certificate})
+
+    def _create_root(self, name: str, args: CertificateAuthorityArgs) -> None:
         key = tls.PrivateKey(
             name, algorithm="ECDSA", ecdsa_curve="P256", opts=pulumi.ResourceOptions(parent=self)
         )
@@ -55,4 +99,11 @@ class CertificateAuthority(pulumi.ComponentResource):
         )
         self.certificate = self_signed.cert_pem
         self.private_key = pulumi.Output.secret(key.private_key_pem)
-        self.register_outputs({"certificate": self.certificate})
+
+
+def build_authority_args(name: str, given: AuthorityArguments) -> CertificateAuthorityArgs:
+    default = f"{pulumi.get_project()} {pulumi.get_stack()} {name}"
+    return CertificateAuthorityArgs(
+        given.common_name or shorten_name(default, MAX_COMMON_NAME_LENGTH),
+        duration_seconds(given.validity) // 3600,
+    )

@@ -7,7 +7,6 @@ from importlib import import_module
 from typing import Any, Protocol, cast
 
 import pulumi
-import pulumi_kubernetes as kubernetes
 
 from warren.components.context import Context
 from warren.components.dns.contract import Naming, NamingArgs
@@ -19,7 +18,7 @@ class Cloud(Protocol):
     """A Kubernetes cluster that is ready for brokers.
 
     Attributes:
-        provider: the cluster's Kubernetes provider.
+        provider: the cluster's Kubernetes provider; None for the program's default one.
         storage_class: name of the class for broker volumes; None is the cluster's default class.
         volumes_after: resources that must exist before a volume is claimed, such as that class.
         egress: address ranges (CIDR) of outgoing connections, which other regions allow.
@@ -35,7 +34,7 @@ class Cloud(Protocol):
         kube_context: the cluster's context in the kubeconfig.
     """
 
-    provider: kubernetes.Provider
+    provider: pulumi.ProviderResource | None
     storage_class: pulumi.Input[str] | None
     volumes_after: Sequence[pulumi.Resource]
     egress: Sequence[pulumi.Input[str]]
@@ -44,7 +43,7 @@ class Cloud(Protocol):
     service_annotations: Mapping[str, pulumi.Input[str]]
     fixed_annotations: Sequence[str]
     kubeconfig: pulumi.Input[str] | None
-    kube_context: str
+    kube_context: pulumi.Input[str]
 
 
 class CloudModule(Protocol):

@@ -36,6 +36,7 @@ class RegionCluster:
 
     Attributes:
         inside: options of resources in the cluster: provider and dependencies.
+        namespace: the brokers' namespace; that of the context by default.
         allowed_sources: address ranges that may connect to the region's brokers.
         network_policies: whether the brokers' namespace denies all traffic by default.
         image: the brokers' image, which contains Erlang.
@@ -51,6 +52,7 @@ class RegionCluster:
     image_pull_secrets: Sequence[str] = ()
     tolerations: Sequence[Toleration] = ()
     pods: Pods = field(default_factory=Pods)
+    namespace: str | None = None
 
 
 @dataclass(frozen=True)

@@ -6,7 +6,9 @@ import asyncio
 import contextlib
 import json
 import traceback
-from collections.abc import Collection, Generator, Iterator, Sequence
+from collections.abc import Callable, Collection, Generator, Iterator, Sequence
+from dataclasses import dataclass
+from typing import Literal
 
 import pulumi
 
@@ -16,7 +18,11 @@ from warren.components.guards.access_entries import ACCESS_TYPES, correct_aliase
 from warren.components.guards.lease import find_lease_losses, list_rekeyed_regions
 from warren.components.guards.losses import Loss, find_losses
 from warren.components.guards.lost_regions import LostRegions, is_postponed
+from warren.components.guards.protection import allow_renewals
 from warren.components.guards.resources import (
+    CLUSTER,
+    ESTATE,
+    NAMESPACE,
     PROVIDER,
     DeployedResources,
     PlannedResource,
@@ -24,9 +30,10 @@ from warren.components.guards.resources import (
     read_property,
 )
 from warren.components.guards.rollout import Rollout, order_restarts
-from warren.components.guards.state import DeployedState, read_deployed_definitions, read_state
+from warren.components.guards.state import DeployedState, read_deployed_definitions, read_state_once
 from warren.components.kubernetes.workload import INSTANCE
 from warren.components.settings import Settings, SettingsError
+from warren.components.settings.load import complete_settings
 from warren.components.settings.models.fence import fenced_regions
 
 
@@ -55,11 +62,55 @@ def guard_update(
     Raises:
         RefusedError: the update would destroy something that is not accepted, or can't do what it says.
     """
-    state = read_state()
+    settings = complete_settings(settings, context.stack, context.project)
+    with _guard(context, settings, None, accepted, live_role) as options:
+        yield options
+
+
+@contextlib.contextmanager
+def guard_component(
+    owner: Owner, context: Context, settings: Settings, opts: pulumi.ResourceOptions | None
+) -> Generator[pulumi.ResourceOptions]:
+    """Guards a component as `guard_update` does, unless the component is in such a block already.
+
+    Yields:
+        The component's options: the caller's, with the guard.
+    """
+    opts = allow_renewals(opts)
+    guards = (getattr(item, "__self__", None) for item in opts.transformations or ())
+    if any(isinstance(guard, _Guard) for guard in guards):
+        yield opts
+        return
+    with _guard(context, settings, owner) as options:
+        yield opts.merge(options)
+
+
+@dataclass(frozen=True)
+class Owner:
+    """A component that guards itself.
+
+    Attributes:
+        kind: its class, as programs name it.
+        name: its name.
+    """
+
+    kind: Literal["Estate", "RabbitMQCluster"]
+    name: str
+
+
+@contextlib.contextmanager
+def _guard(
+    context: Context,
+    settings: Settings,
+    owner: Owner | None,
+    accepted: Collection[str] = (),
+    live_role: tuple[int, str] | None = None,
+) -> Generator[pulumi.ResourceOptions]:
+    state = read_state_once()
     if state is None:
         yield pulumi.ResourceOptions()
         return
-    guard = _Guard(context, settings, state)
+    guard = _Guard(context, settings, state, owner)
     try:
         yield pulumi.ResourceOptions(transformations=[guard.record_and_hold_resource])
         guard.check(accepted, live_role)
@@ -76,15 +127,18 @@ def guard_update(
 class _Guard:
     """Collects the planned resources. The SDK registers them only once `passed` has a result."""
 
-    def __init__(self, context: Context, settings: Settings, state: DeployedState) -> None:
-        self._context, self._settings, self._state = context, settings, state
-        self._lost = LostRegions(() if state.skips_lost else settings.dr.lost)
+    def __init__(
+        self, context: Context, settings: Settings, state: DeployedState, owner: Owner | None
+    ) -> None:
+        self._context, self._settings, self._state, self._owner = context, settings, state, owner
+        lost = [context.resource_name(region) for region in settings.dr.lost]
+        self._lost = LostRegions(() if state.skips_lost else lost)
         self._keys: dict[int, ResourceKey] = {}
         self._planned: dict[ResourceKey, PlannedResource] = {}
         self._roots: set[str] = set()
         self._deployed: DeployedResources = {}
         self.passed: asyncio.Future[Sequence[pulumi.Resource]] = asyncio.Future()
-        self._rollout = Rollout(settings, self.passed)
+        self._rollout = Rollout(settings, self.passed, context.prefix)
 
     def record_and_hold_resource(
         self, args: pulumi.ResourceTransformationArgs
@@ -105,11 +159,30 @@ class _Guard:
             return skipped or self._rollout.hold_resource(args, key, parent)
         self._roots.add(args.type_)
         below = self._state.select_below(self._roots).items()
-        self._deployed = {one: outputs for one, outputs in below if not is_postponed(outputs)}
+        is_own = self._build_ownership_test(args)
+        self._deployed = {
+            one: outputs for one, outputs in below if is_own(one.name) and not is_postponed(outputs)
+        }
         waiting = pulumi.ResourceOptions(depends_on=pulumi.Output.from_input(self.passed))
         return pulumi.ResourceTransformationResult(
             args.props, pulumi.ResourceOptions.merge(args.opts, waiting)
         )
+
+    def _build_ownership_test(
+        self, root: pulumi.ResourceTransformationArgs
+    ) -> Callable[[str], bool]:
+        """Returns which names in the state belong to this component, and not to another of its class.
+
+        A URN has no parent's name, but each child's name begins with that of its component.
+        """
+        if root.type_ not in (ESTATE, CLUSTER):
+            return lambda _: True
+        is_estate = root.type_ == ESTATE
+        own = self._context.prefix if is_estate else root.name
+        others = [name for name in self._state.list_names(root.type_) if name != root.name]
+        prefixes = (f"{name}-" if is_estate else name for name in others)
+        longer = tuple(prefix for prefix in prefixes if len(prefix) > len(own))
+        return lambda name: name.startswith(own) and not name.startswith(longer)
 
     def check(self, accepted: Collection[str], live_role: tuple[int, str] | None) -> None:
         """Refuses the update, or warns of what it does and orders its restarts."""
@@ -146,7 +219,10 @@ class _Guard:
             ),
         ):
             pulumi.log.warn(text)
-        instances = {region: self._context.cluster_name(region) for region in settings.dr.lost}
+        instances = {
+            self._context.resource_name(region): self._context.cluster_name(region)
+            for region in settings.dr.lost
+        }
         self._lost.keep_removed(self._deployed, self._planned, instances)
         epoch = live_role[0] if live_role else definitions.read_deployed_epoch(documents)
         promotes = epoch is not None and settings.dr.epoch > epoch
@@ -168,7 +244,7 @@ class _Guard:
         """Yields an error for a lost region that was never deployed: other regions need its addresses,
         which only the state has.
         """
-        created = {key.name for key in self._deployed if key.type == PROVIDER}
+        created = {key.name for key in self._deployed if key.type in (PROVIDER, NAMESPACE)}
         for region in sorted(self._lost.providers.keys() - created):
             yield (
                 f"warren:dr.lost: '{region}' was never deployed; remove it from this list, or from the "
@@ -191,10 +267,17 @@ class _Guard:
         if not refused:
             return
         names = dict.fromkeys([*self._settings.accept_loss, *(loss.name for loss in refused)])
+        accepted_names = json.dumps(list(names), ensure_ascii=False)
+        place, line = f"Pulumi.{self._context.stack}.yaml", f"warren:accept_loss: {accepted_names}"
+        if self._owner is not None:
+            place, line = (
+                f"{self._owner.kind}({self._owner.name!r})",
+                f"accept_loss={accepted_names}",
+            )
         lines = [
             "This update would lose data or stop brokers. Nothing was changed.",
             *(f"  - {loss.text}." for loss in refused),
-            f"Undo the change. If you mean it, add this to Pulumi.{self._context.stack}.yaml for one update:",
-            f"  warren:accept_loss: {json.dumps(list(names), ensure_ascii=False)}",
+            f"Undo the change. If you mean it, add this to {place} for one update:",
+            f"  {line}",
         ]
         raise RefusedError("\n".join(lines))

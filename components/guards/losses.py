@@ -6,10 +6,14 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
+import pulumi
+
 from warren.components.broker.names import BROKER, SERIES_ANNOTATION
 from warren.components.guards.resources import (
+    CLUSTER,
     NAMESPACE,
     PROVIDER,
+    REGION,
     STATEFUL_SET,
     DeployedResources,
     PlannedResource,
@@ -26,7 +30,7 @@ _AUTOSCALER = "kubernetes:autoscaling/v2:HorizontalPodAutoscaler"
 _PASSWORD = "random:index/randomPassword:RandomPassword"  # noqa: S105
 _AUTHORITY = "warren:certificates:CertificateAuthority"
 LINK_CERTIFICATE = ("warren:links:LinkCertificates", "warren:certificates:Certificate")
-_REGION = "warren:region:Region"
+_REGIONS = {REGION, CLUSTER}
 
 _NAMES = ("metadata.name", "metadata.namespace")
 _IMMUTABLE = {
@@ -128,6 +132,8 @@ def _describe_storage_change(outputs: _Outputs, new: PlannedResource) -> str:
     sizes = [read_property(one, "resources", "requests", "storage") for one in (current, wanted)]
     if None not in sizes and parse_quantity(sizes[0]) != parse_quantity(sizes[1]):
         return f"size {sizes[0]}, not {sizes[1]}"
+    if isinstance(read_fields(wanted).get("storage_class_name"), pulumi.Output):
+        return ""  # the class is not known yet
     classes = [read_property(one, "storageClassName") or "default" for one in (current, wanted)]
     return f"class {classes[0]}, not {classes[1]}" if classes[0] != classes[1] else ""
 
@@ -242,7 +248,7 @@ def _find_password_loss(
     """Yields the loss of a password. Raising its generation is a deliberate rotation, and no loss."""
     destruction = _describe_destruction(key, outputs, new)
     if new is None:
-        if _REGION not in key.types:
+        if _REGIONS.isdisjoint(key.types):
             yield Loss(
                 None, f"password {key.name} would be deleted. Nobody can log in with it then"
             )
@@ -284,7 +290,7 @@ def _describe_generation_rollback(name: str, current: int, wanted: int) -> Loss:
 def _find_authority_loss(
     key: ResourceKey, outputs: _Outputs, new: PlannedResource | None
 ) -> Iterator[Loss]:
-    if new is None and _REGION in key.types:
+    if new is None and not _REGIONS.isdisjoint(key.types):
         return  # the CA of a region's nodes goes with the region
     if destruction := _describe_destruction(key, outputs, new):
         yield Loss(

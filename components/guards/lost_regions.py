@@ -13,6 +13,7 @@ from collections.abc import Collection, Mapping
 import pulumi
 
 from warren.components.guards.resources import (
+    NAMESPACE,
     PROVIDER,
     DeployedResources,
     PlannedResource,
@@ -36,7 +37,7 @@ class LostRegions:
     """Rewrites the registrations of resources in a stack's lost regions.
 
     Args:
-        names: the regions of `dr.lost`.
+        names: the regions of `dr.lost`, by their names in the state.
 
     Attributes:
         providers: their Kubernetes providers so far, by region.
@@ -60,6 +61,8 @@ class LostRegions:
             self.providers[args.name] = args.resource
             skipping = {"context": _NO_CONTEXT, "skip_update_unreachable": "true"}
             return pulumi.ResourceTransformationResult({**args.props, **skipping}, args.opts)
+        if args.type_ == NAMESPACE and args.name in self._names and args.opts.provider is not None:
+            self._add_given_provider(args.name, args.opts.provider)
         if exists or not args.type_.startswith("kubernetes:"):
             return None
         parent = args.opts.parent
@@ -69,6 +72,15 @@ class LostRegions:
         metadata = {"name": args.name, "annotations": {POSTPONED: "true"}}
         read = pulumi.ResourceOptions(parent=parent, provider=provider, id=args.name)
         return pulumi.ResourceTransformationResult({"metadata": metadata}, read)
+
+    def _add_given_provider(self, region: str, provider: pulumi.ProviderResource) -> None:
+        """Takes note of a provider that the caller has created, and that warren can't change."""
+        if region not in self.providers:
+            self.providers[region] = provider
+            pulumi.log.warn(
+                f"{region} is lost, and has your provider '{provider.pulumi_resource_name}'. Give that "
+                "provider skip_update_unreachable=True until the region is back, or this update fails"
+            )
 
     def keep_removed(
         self,

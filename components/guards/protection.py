@@ -1,8 +1,36 @@
-"""`warren:guards:Protection`: stops `pulumi destroy` before it deletes anything of a protected stack."""
+"""Protects what holds messages from deletion, and lets ordinary updates go on."""
 
 from __future__ import annotations
 
 import pulumi
+
+_RENEWED = frozenset(
+    {
+        "kubernetes:batch/v1:Job",
+        "kubernetes:core/v1:ConfigMap",
+        "kubernetes:core/v1:ConfigMapPatch",
+        "kubernetes:core/v1:Secret",
+        "kubernetes:core/v1:SecretPatch",
+        "tls:index/certRequest:CertRequest",
+        "tls:index/locallySignedCert:LocallySignedCert",
+    }
+)
+"""Types that an ordinary update replaces, and that the program can make again from protected resources."""
+
+
+def allow_renewals(opts: pulumi.ResourceOptions | None) -> pulumi.ResourceOptions:
+    """Returns a component's options, with which `protect` does not refuse each new queue or certificate."""
+    return pulumi.ResourceOptions.merge(opts, pulumi.ResourceOptions(transformations=[_unprotect]))
+
+
+def _unprotect(
+    args: pulumi.ResourceTransformationArgs,
+) -> pulumi.ResourceTransformationResult | None:
+    if args.type_ not in _RENEWED:
+        return None
+    return pulumi.ResourceTransformationResult(
+        args.props, args.opts.merge(pulumi.ResourceOptions(protect=False))
+    )
 
 
 class Protection(pulumi.ComponentResource):

@@ -12,6 +12,9 @@ import pulumi
 NAMESPACE = "kubernetes:core/v1:Namespace"
 STATEFUL_SET = "kubernetes:apps/v1:StatefulSet"
 PROVIDER = "pulumi:providers:kubernetes"
+ESTATE = "warren:estate:Estate"
+REGION = "warren:region:Region"
+CLUSTER = "warren:index:RabbitMQCluster"
 
 
 class ResourceKey(NamedTuple):

@@ -66,11 +66,12 @@ class Rollout:
     """Holds each region's resources back until it is the region's turn.
 
     Args:
+        prefix: what the names of the regions' resources begin with.
         scheduled: completes when `schedule` has been called.
     """
 
-    def __init__(self, settings: Settings, scheduled: Awaitable[object]) -> None:
-        self._settings, self._scheduled = settings, scheduled
+    def __init__(self, settings: Settings, scheduled: Awaitable[object], prefix: str = "") -> None:
+        self._settings, self._scheduled, self._prefix = settings, scheduled, prefix
         self._restarting: dict[ResourceKey, str] = {}
         self._turns: dict[str, asyncio.Future[Sequence[pulumi.Resource]]] = {}
         self._previous: dict[str, str] = {}
@@ -81,10 +82,10 @@ class Rollout:
         self, args: pulumi.ResourceTransformationArgs, key: ResourceKey, parent: ResourceKey
     ) -> pulumi.ResourceTransformationResult | None:
         """Returns options that make a resource wait for its region's turn; None if it need not wait."""
-        region = parent.name
+        region = parent.name.removeprefix(self._prefix)
         if pulumi.runtime.is_dry_run() or region not in self._settings.regions:
             return None
-        if key.name.removeprefix(region) in _RESTARTING.get((parent.type, key.type), ()):
+        if key.name.removeprefix(parent.name) in _RESTARTING.get((parent.type, key.type), ()):
             self._restarting[key] = region
         # The topology waits too, or applications would get a password long before their brokers know it.
         elif parent.type != _TOPOLOGY:

@@ -10,18 +10,23 @@ import base64
 import json
 import subprocess
 from collections.abc import Collection, Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any, cast
+from weakref import WeakKeyDictionary
 
 import pulumi
 from pulumi.runtime.proto.resource_pb2_grpc import ResourceMonitorStub
 from pulumi.runtime.settings import get_monitor
 
+from warren.components.context import Context
 from warren.components.engine_protocol import READ_STATE, SKIPS_LOST, UNCHANGED
-from warren.components.guards.resources import DeployedResources, ResourceKey, read_property
+from warren.components.guards.resources import ESTATE, DeployedResources, ResourceKey, read_property
 from warren.components.packing import unpacked
 
 _DEFINITIONS = "definitions.json"
+_PROVIDERS = "pulumi:providers:"
+_CLOUDS = {f"warren:clouds:{name}Cloud" for name in ("Aws", "Azure", "Gcp")}
+"""The components that had providers of their own in releases up to 0.5.0, if not below an estate."""
 _EXPORT_SECONDS = 300
 _REASONS_TO_EXPORT = (
     # The function is built into the engine, but no part of its documented interface.
@@ -61,6 +66,38 @@ class DeployedState:
             if start is not None:
                 selected[ResourceKey(tuple(chain[start:]), name)] = outputs
         return selected
+
+    def list_names(self, type_: str) -> list[str]:
+        """Returns the names of the resources of a type, whatever their parents."""
+        keys = (urn.split("::", 3) for urn in self.outputs)
+        return [name for _, _, types, name in keys if types.rpartition("$")[2] == type_]
+
+
+_states: WeakKeyDictionary[object, DeployedState | None] = WeakKeyDictionary()
+"""By the connection to the engine, of which each run of a program has its own."""
+
+
+def read_state_once() -> DeployedState | None:
+    """Returns `read_state` as it was before the program's first component, which all later ones get too."""
+    monitor = get_monitor()
+    if monitor is None:
+        return None
+    if monitor not in _states:
+        _states[monitor] = read_state()
+    return _states[monitor]
+
+
+def keep_deployed_providers(context: Context, opts: pulumi.ResourceOptions | None) -> Context:
+    """Returns the context for a program of a release that ignored the caller's providers."""
+    may_have_providers = opts is not None and (opts.providers or opts.provider or opts.parent)
+    state = read_state_once() if may_have_providers else None
+    keys = state.select_below({ESTATE, *_CLOUDS}) if state else {}
+    own = {
+        (key.type.removeprefix(_PROVIDERS), key.name)
+        for key in keys
+        if key.type.startswith(_PROVIDERS)
+    }
+    return replace(context, deployed_providers=frozenset(own))
 
 
 def read_state() -> DeployedState | None:

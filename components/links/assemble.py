@@ -31,7 +31,8 @@ def build_link_definitions(
     ]
     if stack.fence is not None:
         parts.append(roles.build_additions(region, stack.fence, stack))
-    parts.append(orphaned_queues.build_additions(region, stack))
+    if not stack.owner:  # otherwise the vhost's own owner declares these
+        parts.append(orphaned_queues.build_additions(region, stack))
     outgoing = [link for link in links if link.from_ == region]
     return LinkDefinitions(
         users=[

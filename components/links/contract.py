@@ -66,6 +66,8 @@ class LinkContext:
         exclusions: what the replication of queues leaves out (`warren.components.settings.models.dr`).
         ordered: the queues that keep their order through a promotion, in the same form.
         synchronous: `dr.synchronous`.
+        owner: for a link that is applied alone, what tells its user and key from those of other links; ""
+            for the links of an estate, which share them by pair of regions.
     """
 
     topology: Topology
@@ -78,10 +80,17 @@ class LinkContext:
     exclusions: Mapping[str, Sequence[str] | None] = field(default_factory=dict)
     ordered: Mapping[str, Sequence[str] | None] = field(default_factory=dict)
     synchronous: Synchronous | None = None
+    owner: str = ""
 
     def link_user(self, link: LinkBase) -> str:
         """Returns the user of a link in its upstream region, and its certificate's common name."""
-        return link_user_name(link.pair, self.generations.get(link.to, 1))
+        user = link_user_name(link.pair, self.generations.get(link.to, 1))
+        return f"{user}:{self.owner}" if self.owner else user
+
+    def link_file(self, link: LinkBase) -> str:
+        """Returns the file name of a link's certificate and key, without `.crt` and `.key`."""
+        stem = certificate_file_stem(link.pair, self.generations.get(link.to, 1))
+        return f"{stem}.{self.owner}" if self.owner else stem
 
     def upstream_uri(self, link: LinkBase, heartbeat: int) -> str | list[str]:
         """Returns the upstream's URIs for a parameter. RabbitMQ picks one at random for each connection
@@ -95,7 +104,7 @@ class LinkContext:
         certificate.
         """
         upstream = self.upstreams[link.from_]
-        file = certificate_file_stem(link.pair, self.generations.get(link.to, 1))
+        file = self.link_file(link)
         query = urlencode(
             {
                 "cacertfile": f"{LINKS_DIRECTORY}/ca.crt",

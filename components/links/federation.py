@@ -7,7 +7,7 @@ the downstream region; the upstream region gets a user with permissions, and a l
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from warren.components.link_monitoring import (
@@ -20,6 +20,7 @@ from warren.components.link_monitoring import (
 from warren.components.links import heartbeats
 from warren.components.links.contract import DefinitionAdditions, LinkContext, LinkPermission
 from warren.components.links.objects import (
+    FEDERATION_POLICY_PREFIX,
     build_backlog_limits,
     define_federation_policy,
     define_queue_policy,
@@ -66,12 +67,14 @@ def build_additions(
                 }
                 for link in incoming
             ),
-            *_define_upstream_sets(incoming, stack.topology),
+            *_define_upstream_sets(incoming, stack),
             *heartbeats.define_upstream_sets(sources),
         ],
         policies=[
             *(
-                define_federation_policy(vhost, exchange, _upstream_set_name(sources))
+                define_federation_policy(
+                    vhost, exchange, _upstream_set_name(exchange, sources, stack)
+                )
                 for (vhost, exchange), sources in sorted(
                     _sources_by_exchange(incoming, stack.topology).items()
                 )
@@ -235,20 +238,42 @@ def _sources_by_exchange(
     return sources
 
 
-def _upstream_set_name(sources: Sequence[str]) -> str:
-    return "+".join(sources)
+def _upstream_set_name(exchange: str, sources: Sequence[str], stack: LinkContext) -> str:
+    """A link that is applied alone knows no other source. Its set is the exchange's, which others join."""
+    return f"{FEDERATION_POLICY_PREFIX}{exchange}" if stack.owner else "+".join(sources)
 
 
-def _define_upstream_sets(incoming: Sequence[FederationLink], topology: Topology) -> list[Item]:
+def _define_upstream_sets(incoming: Sequence[FederationLink], stack: LinkContext) -> list[Item]:
     wanted = {
-        (vhost, sources) for (vhost, _), sources in _sources_by_exchange(incoming, topology).items()
+        (vhost, sources, _upstream_set_name(exchange, sources, stack))
+        for (vhost, exchange), sources in _sources_by_exchange(incoming, stack.topology).items()
     }
     return [
         {
             "vhost": vhost,
             "component": "federation-upstream-set",
-            "name": _upstream_set_name(sources),
+            "name": name,
             "value": [{"upstream": source} for source in sources],
         }
-        for vhost, sources in sorted(wanted)
+        for vhost, sources, name in sorted(wanted)
     ]
+
+
+def select_shared_objects(document: Mapping[str, Sequence[Item]]) -> dict[str, list[Item]]:
+    """Returns the objects of a link's definitions that other links of the cluster may declare too: those of
+    heartbeats, and each exchange's policy and upstream set.
+    """
+
+    def is_shared(section: str, item: Item) -> bool:
+        if section == "policies":
+            return item["name"] == heartbeats.QUEUE or item["name"].startswith(
+                FEDERATION_POLICY_PREFIX
+            )
+        if section == "parameters":
+            return item["component"] == "federation-upstream-set"
+        return section in ("exchanges", "queues", "bindings")
+
+    shared = {
+        key: [item for item in items if is_shared(key, item)] for key, items in document.items()
+    }
+    return {key: items for key, items in shared.items() if items}

@@ -5,6 +5,9 @@ from __future__ import annotations
 from warren.components.settings.values import duration_ms, parse_quantity
 from warren.components.topology.definitions import OWN_PRIORITY, Item, build_names_pattern
 
+FEDERATION_POLICY_PREFIX = "warren.federation."
+"""The topology Job finds the policies of federated exchanges by this prefix."""
+
 
 def define_queue(vhost: str, name: str, arguments: Item) -> Item:
     return {
@@ -33,8 +36,7 @@ def define_queue_policy(
 def define_federation_policy(vhost: str, exchange: str, upstream_set: str) -> Item:
     return {
         "vhost": vhost,
-        # The topology Job finds the policies of federated exchanges by this prefix.
-        "name": f"warren.federation.{exchange}",
+        "name": f"{FEDERATION_POLICY_PREFIX}{exchange}",
         "pattern": build_names_pattern([exchange]),
         "apply-to": "exchanges",
         "priority": OWN_PRIORITY,

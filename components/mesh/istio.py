@@ -135,7 +135,7 @@ class IstioMesh(pulumi.ComponentResource):
             metadata=meta.v1.ObjectMetaArgs(
                 name=name,
                 namespace=args.names.namespace,
-                labels=BROKER.labels(args.context, self._region),
+                labels=BROKER.labels(args.context, self._region.removeprefix(args.context.prefix)),
             ),
             spec=spec,
             opts=pulumi.ResourceOptions(parent=self),

@@ -4,12 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
+from typing import Protocol
 
 import pulumi
 
+from warren.components.agent import WatchedLink
 from warren.components.certificates import CertificateAuthority
 from warren.components.context import Context
-from warren.components.monitoring.scope import RegionScope
+from warren.components.monitoring.scope import RegionScope, build_region_scope
+from warren.components.settings import Settings
 from warren.components.settings.models.broker.placement import Toleration
 from warren.components.settings.models.broker.pods import Pods
 from warren.components.settings.models.monitoring import Monitoring
@@ -40,3 +43,36 @@ class MonitoringArgs:
     secrets: Mapping[str, pulumi.Input[str]] = field(default_factory=dict[str, pulumi.Input[str]])
     pods: Pods = field(default_factory=Pods)
     volumes_after: Sequence[pulumi.Resource] = ()
+
+
+class VolumeSource(Protocol):
+    """What monitoring needs of a region's cloud."""
+
+    storage_class: pulumi.Input[str] | None
+    volumes_after: Sequence[pulumi.Resource]
+
+
+def build_monitoring_args(
+    region: str,
+    context: Context,
+    settings: Settings,
+    links: Sequence[WatchedLink],
+    volumes: VolumeSource,
+    authority: CertificateAuthority,
+    secrets: Mapping[str, pulumi.Input[str]],
+) -> MonitoringArgs:
+    """Returns the arguments of a region's monitoring. `links` may be those of the whole stack."""
+    broker = settings.regions[region].broker
+    return MonitoringArgs(
+        context=context,
+        settings=settings.monitoring,
+        scope=build_region_scope(region, context, settings.narrow_to_region(region), links),
+        authority=authority,
+        tls=settings.tls,
+        storage_class=volumes.storage_class,
+        volumes_after=volumes.volumes_after,
+        network_policies=broker.network_policies,
+        tolerations=broker.placement.tolerations,
+        pods=broker.pods,
+        secrets=secrets,
+    )

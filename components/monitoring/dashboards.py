@@ -23,7 +23,7 @@ def create_dashboards_config_map(
         metadata=meta.v1.ObjectMetaArgs(
             name=NAME,
             namespace=args.scope.namespace,
-            labels={**DASHBOARDS.labels(args.context, name), **SIDECAR_LABEL},
+            labels={**DASHBOARDS.labels(args.context, args.scope.region), **SIDECAR_LABEL},
         ),
         data=dict(render_dashboards(frozenset(link.kind for link in args.scope.links))),
         opts=opts,

@@ -212,7 +212,7 @@ class OperatorMonitoring(pulumi.ComponentResource):
             {MAX_SERIES_INPUT: estimate_max_series(args.scope)},
             opts,
         )
-        self._region, self._args = name, args
+        self._base, self._region, self._args = name, args.scope.region, args
         scope, settings = args.scope, args.settings
         child = pulumi.ResourceOptions(parent=self)
         core.v1.ConfigMap(
@@ -256,7 +256,7 @@ class OperatorMonitoring(pulumi.ComponentResource):
 
     def _create_object(self, kind: str, version: str, spec: dict[str, Any]) -> None:
         apiextensions.CustomResource(
-            f"{self._region}-{kind.lower()}",
+            f"{self._base}-{kind.lower()}",
             api_version=f"monitoring.coreos.com/{version}",
             kind=kind,
             metadata=self._build_metadata(NAME),

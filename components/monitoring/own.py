@@ -60,7 +60,7 @@ class OwnMonitoring(pulumi.ComponentResource):
             {MAX_SERIES_INPUT: estimate_max_series(args.scope)},
             opts,
         )
-        self._region, self._args = name, args
+        self._base, self._region, self._args = name, args.scope.region, args
         for server in (self._describe_alertmanager(), self._describe_prometheus()):
             self._create_server(server)
         self._create_network_policies()
@@ -134,7 +134,7 @@ class OwnMonitoring(pulumi.ComponentResource):
 
     def _create_server(self, server: MonitoringServer) -> None:
         args, child = self._args, pulumi.ResourceOptions(parent=self)
-        base = f"{self._region}-{server.workload.name}"
+        base = f"{self._base}-{server.workload.name}"
         dependencies: list[pulumi.Resource] = [
             core.v1.Secret(
                 f"{base}-tls",
@@ -267,7 +267,7 @@ class OwnMonitoring(pulumi.ComponentResource):
         }
         for workload, (ingress, egress) in rules.items():
             create_network_policy(
-                f"{self._region}-{workload.name}",
+                f"{self._base}-{workload.name}",
                 NetworkPolicyArgs(
                     f"warren-{workload.name}",
                     args.scope.namespace,

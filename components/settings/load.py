@@ -60,7 +60,7 @@ def parse(values: Mapping[str, Any], stack: str = "", project: str = DEFAULT_PRO
         {f"{PREFIX}:{key}": value for key, value in values.items()}, stack
     )
     error_lines = [f"  {escape_control_characters(text)}" for text in plaintext_secrets]
-    settings, findings = _validate_values(values, stack, project)
+    settings, findings = validate_values(values, stack, project)
     error_lines += format_findings(findings)
     if error_lines:
         raise build_settings_error(source, error_lines)
@@ -71,15 +71,32 @@ def find_settings_errors(values: Mapping[str, Any], stack: str = "") -> list[tup
     """Returns what `parse` would refuse, each with its path. It does not look for plaintext secrets."""
     text_errors = list(prefix_findings((), validate_text_and_depth(values)))
     return text_errors or list(
-        prefix_findings((), _validate_values(values, stack, DEFAULT_PROJECT)[1])
+        prefix_findings((), validate_values(values, stack, DEFAULT_PROJECT)[1])
     )
 
 
-def _validate_values(
+def validate_values(
     values: Mapping[str, Any], stack: str, project: str
 ) -> tuple[Settings, Iterable[Finding]]:
+    """Returns the settings, and what is wrong with them. If anything is, they are incomplete."""
     settings, findings = validate_settings(merge_common_broker(rename_old_keys(values)))
-    return settings, findings or validate_name_lengths(settings, stack, project)
+    return settings.mark_as_parsed(), findings or validate_name_lengths(settings, stack, project)
+
+
+def complete_settings(settings: Settings, stack: str, project: str) -> Settings:
+    """Returns settings as `parse` does, also if a program has constructed them.
+
+    The constructor knows neither the rules between sections, nor what follows from them.
+
+    Raises:
+        SettingsError: with each wrong key and what to write instead.
+    """
+    if settings.is_parsed:
+        return settings
+    values = settings.model_dump(by_alias=True, exclude_unset=True, serialize_as_any=True)
+    for link, given in zip(values.get("links", ()), settings.links, strict=False):
+        link["kind"] = given.kind  # a link's class says it, and need not be told
+    return parse(values, stack, project)
 
 
 def merge_common_broker(values: Mapping[str, Any]) -> Mapping[str, Any]:

@@ -16,29 +16,21 @@ import pulumi
 from pulumi_kubernetes import batch, core, meta
 
 from warren.components.broker.broker import Broker
-from warren.components.broker.names import MANAGEMENT_PORT, USER_ID
-from warren.components.broker.pod_settings import apply_pod_settings
-from warren.components.broker.tolerations import build_tolerations
 from warren.components.client import ClientOutputs
 from warren.components.context import Context
 from warren.components.kubernetes import (
-    Workload,
-    container_security,
     pack_erlang_program,
-    pod_security,
     read_copies_modules,
 )
 from warren.components.packing import pack_document
 from warren.components.settings.models.broker.broker import Broker as BrokerSettings
-from warren.components.settings.models.topology.users import user_secret_name
+from warren.components.topology.job import JOB, PROGRAM_CONFIG_MAP, build_job_spec, mount_document
 from warren.components.topology.user_secrets import (
     UserSecretsArgs,
     build_secret_entries,
     create_user_secrets,
 )
 from warren.components.topology.users import ADMIN
-
-JOB = Workload("rabbitmq", "topology")
 
 
 def read_topology_program() -> Mapping[str, str]:
@@ -117,7 +109,7 @@ class Topology(pulumi.ComponentResource):
         )
         script = core.v1.ConfigMap(
             f"{name}-reconcile",
-            metadata=self._build_metadata("rabbitmq-reconcile"),
+            metadata=self._build_metadata(PROGRAM_CONFIG_MAP),
             data=sources,
             opts=child,
         )
@@ -155,101 +147,16 @@ class Topology(pulumi.ComponentResource):
 
     def _create_job(self, name: str, opts: pulumi.ResourceOptions) -> batch.v1.Job:
         args = self._args
-        service = f"{args.broker.names.client_service}.{args.context.namespace}.svc"
-        mounts = {
-            "document": "/warren/document",
-            "script": "/warren/script",
-            "admin": "/warren/admin",
-            "tls": "/warren/tls",
-        }
-        template = core.v1.PodTemplateSpecArgs(
-            metadata=meta.v1.ObjectMetaArgs(labels=self._labels),
-            spec=core.v1.PodSpecArgs(
-                restart_policy="Never",
-                service_account_name=args.broker.names.name,
-                automount_service_account_token=False,
-                enable_service_links=False,
-                # The Job runs in the broker's image.
-                security_context=pod_security(USER_ID),
-                image_pull_secrets=[
-                    core.v1.LocalObjectReferenceArgs(name=name)
-                    for name in args.settings.image_pull_secrets
-                ]
-                or None,
-                tolerations=build_tolerations(args.settings.placement.tolerations),
-                containers=[
-                    core.v1.ContainerArgs(
-                        name="reconcile",
-                        image=args.settings.image,
-                        image_pull_policy=args.settings.image_pull_policy,
-                        command=[
-                            "escript",
-                            "/warren/script/reconcile.escript",
-                            f"https://{service}:{MANAGEMENT_PORT}",
-                            "/warren/document/definitions.json",
-                            "/warren/admin/password",
-                            "/warren/tls/ca.crt",
-                            ADMIN,
-                        ],
-                        env=[
-                            core.v1.EnvVarArgs(name="HOME", value="/tmp"),  # noqa: S108
-                            core.v1.EnvVarArgs(name="LANG", value="C.UTF-8"),
-                        ],
-                        resources=core.v1.ResourceRequirementsArgs(
-                            requests={"cpu": "20m", "memory": "64Mi"},
-                            limits={"memory": "256Mi"},
-                        ),
-                        security_context=container_security(),
-                        volume_mounts=[
-                            *(
-                                core.v1.VolumeMountArgs(
-                                    name=volume, mount_path=path, read_only=True
-                                )
-                                for volume, path in mounts.items()
-                            ),
-                            core.v1.VolumeMountArgs(name="tmp", mount_path="/tmp"),  # noqa: S108
-                        ],
-                    )
-                ],
-                volumes=self._build_volumes(),
-            ),
-        )
         return batch.v1.Job(
             f"{name}-topology",
             metadata=self._build_metadata(
                 self.digest.apply(lambda digest: f"rabbitmq-topology-{digest}")
             ),
-            spec=batch.v1.JobSpecArgs(
-                backoff_limit=4,
-                active_deadline_seconds=600,
-                template=apply_pod_settings(
-                    args.settings.pods, template, erlang_image=args.settings.image
-                ),
+            spec=build_job_spec(
+                args.settings,
+                args.broker.names,
+                self._labels,
+                mount_document("rabbitmq-definitions"),
             ),
             opts=opts,
         )
-
-    def _build_volumes(self) -> list[core.v1.VolumeArgs]:
-        def secret_source(name: str, key: str) -> core.v1.SecretVolumeSourceArgs:
-            return core.v1.SecretVolumeSourceArgs(
-                secret_name=name,
-                default_mode=0o440,
-                items=[core.v1.KeyToPathArgs(key=key, path=key)],
-            )
-
-        return [
-            core.v1.VolumeArgs(
-                name="document", secret=secret_source("rabbitmq-definitions", "definitions.json")
-            ),
-            core.v1.VolumeArgs(
-                name="script",
-                config_map=core.v1.ConfigMapVolumeSourceArgs(name="rabbitmq-reconcile"),
-            ),
-            core.v1.VolumeArgs(
-                name="admin", secret=secret_source(user_secret_name(ADMIN), "password")
-            ),
-            core.v1.VolumeArgs(
-                name="tls", secret=secret_source(f"{self._args.broker.names.name}-tls", "ca.crt")
-            ),
-            core.v1.VolumeArgs(name="tmp", empty_dir=core.v1.EmptyDirVolumeSourceArgs()),
-        ]

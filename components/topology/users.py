@@ -44,7 +44,7 @@ class UsersArgs:
 
     declared: Mapping[str, User]
     regions: Collection[str]
-    given: Mapping[str, pulumi.Output[str]] = field(default_factory=dict)
+    given: Mapping[str, pulumi.Input[str]] = field(default_factory=dict)
     generations: Mapping[str, int] = field(default_factory=dict)
 
 
@@ -81,7 +81,7 @@ class Users(pulumi.ComponentResource):
         super().__init__("warren:topology:Users", name, None, opts)
         self.roles = add_builtin_users(args.declared)
         self.shared = {
-            user: args.given[user]
+            user: pulumi.Output.secret(args.given[user])
             if role.password == "given"  # noqa: S105
             else self._generate_password(
                 f"{name}-{object_name(user)}", args.generations.get(user, 1)

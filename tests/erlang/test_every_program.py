@@ -156,6 +156,7 @@ def test_every_module_has_tests(program: Application) -> None:
         *(f"warren_copies_{name}" for name in ("backup", "promotion", "scans")),
         "warren_replication_clock",
         "warren_topology_log",
+        "warren_topology_pass",
         *IN_A_BROKER,
     }
 

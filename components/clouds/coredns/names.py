@@ -106,6 +106,9 @@ class CorednsNames(pulumi.ComponentResource):
         """Returns what the names of a region's resources begin with."""
         return self._args.context.resource_name(f"{region}-names")
 
+    def _find_namespace(self, region: str) -> str:
+        return self._args.clusters[region].namespace or self._args.context.namespace
+
     def _cluster_options(self, cluster: RegionCluster) -> pulumi.ResourceOptions:
         return pulumi.ResourceOptions.merge(cluster.inside, pulumi.ResourceOptions(parent=self))
 
@@ -114,7 +117,7 @@ class CorednsNames(pulumi.ComponentResource):
     ) -> meta.v1.ObjectMetaArgs:
         return meta.v1.ObjectMetaArgs(
             name=name,
-            namespace=self._args.context.namespace,
+            namespace=self._find_namespace(region),
             labels=SERVERS.labels(self._args.context, region),
             annotations=dict(annotations) if annotations else None,
         )
@@ -217,7 +220,7 @@ class CorednsNames(pulumi.ComponentResource):
             self._name_of(region),
             NetworkPolicyArgs(
                 name="coredns",
-                namespace=self._args.context.namespace,
+                namespace=self._find_namespace(region),
                 labels=SERVERS.labels(self._args.context, region),
                 pods=meta.v1.LabelSelectorArgs(match_labels=SERVERS.selector()),
                 ingress=[

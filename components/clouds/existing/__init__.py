@@ -5,7 +5,9 @@ from __future__ import annotations
 import pulumi
 
 from warren.components.clouds.existing.cluster import ExistingCluster, ExistingClusterArgs
+from warren.components.clouds.existing.given import read_storage_class
 from warren.components.context import Context
+from warren.components.inputs import as_input
 from warren.components.settings.models.clouds.existing import ExistingRegion
 
 __all__ = ["ExistingCluster", "ExistingClusterArgs", "build_region"]
@@ -17,10 +19,10 @@ def build_region(
     return ExistingCluster(
         name,
         ExistingClusterArgs(
-            context=settings.context,
-            kubeconfig=settings.kubeconfig,
+            context=as_input(settings.context),
+            kubeconfig=as_input(settings.kubeconfig),
             cluster_identifier=context.cluster_name(name),
-            storage_class=settings.storage_class.name,
+            storage_class=read_storage_class(settings),
             egress=settings.egress,
         ),
         opts,

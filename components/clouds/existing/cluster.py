@@ -9,6 +9,7 @@ import pulumi
 
 from warren.components.clouds.contract import Cloud
 from warren.components.clusters.provider import create_kubernetes_provider
+from warren.components.inputs import as_input_list
 
 
 @dataclass(frozen=True)
@@ -22,10 +23,10 @@ class ExistingClusterArgs:
         egress: the address ranges of the cluster's outgoing connections.
     """
 
-    context: str
-    kubeconfig: str | None
+    context: pulumi.Input[str]
+    kubeconfig: pulumi.Input[str] | None
     cluster_identifier: str
-    storage_class: str | None = None
+    storage_class: pulumi.Input[str] | None = None
     egress: Sequence[str] = field(default_factory=tuple)
 
 
@@ -34,6 +35,13 @@ class ExistingCluster(pulumi.ComponentResource, Cloud):
         self, name: str, args: ExistingClusterArgs, opts: pulumi.ResourceOptions | None = None
     ) -> None:
         super().__init__("warren:clouds:ExistingCluster", name, None, opts)
+        if (given := self.get_provider("kubernetes:index:Provider")) is not None:
+            pulumi.log.warn(
+                f"{name} names a context of the kubeconfig, so your provider "
+                f"'{given.pulumi_resource_name}' is not used for it. To use yours, pass it to Estate in "
+                "`providers`: see docs/components.md",
+                self,
+            )
         self.provider = create_kubernetes_provider(
             name,
             context=args.context,
@@ -48,4 +56,6 @@ class ExistingCluster(pulumi.ComponentResource, Cloud):
         self.service_annotations = {}
         self.kubeconfig = args.kubeconfig
         self.kube_context = args.context
-        self.register_outputs({"storage_class": self.storage_class, "egress": self.egress})
+        self.register_outputs(
+            {"storage_class": self.storage_class, "egress": as_input_list(self.egress)}
+        )

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from typing import Annotated, Literal
+from typing import Annotated, Literal, Self
 
-from pydantic import AfterValidator, Field
+from pydantic import AfterValidator, Field, PrivateAttr
 
 from warren.components.settings.models.backup import Backup
 from warren.components.settings.models.broker.broker import Broker
@@ -191,6 +191,17 @@ class Settings(Model):
         description="Objects for an existing service mesh; none by default.",
     )
     lab: Lab | None = Field(default=None, description="The lab, for stacks that run on it.")
+
+    _is_parsed: bool = PrivateAttr(default=False)
+
+    @property
+    def is_parsed(self) -> bool:
+        """Whether all rules have run, and the derived links and defaults were added."""
+        return self._is_parsed
+
+    def mark_as_parsed(self) -> Self:
+        self._is_parsed = True
+        return self
 
     @property
     def message_links(self) -> list[LinkBase]:

@@ -51,6 +51,11 @@ def list_warnings(settings: Settings) -> list[str]:
     return messages
 
 
+def list_topology_warnings(topology: Topology) -> list[str]:
+    """Returns those of the warnings that concern the vhosts alone."""
+    return list(list_unknown_argument_warnings(topology.vhosts))
+
+
 def _list_backup_warnings(settings: Settings) -> Iterator[str]:
     backup = settings.backup
     if backup is None:

@@ -63,7 +63,7 @@ def find_plaintext_secrets(values: Mapping[str, Any], stack: str = "") -> Iterat
         stack: the stack's name, for the remedy; "" if it is unknown.
     """
     for key, value in values.items():
-        for path in _find_credential_paths(str(key), str(key), value):
+        for path in find_credential_paths(str(key), str(key), value):
             yield (
                 f"{path}: plaintext password or key; remove it and rotate the credential. "
                 f"{_suggest_remedy(path, stack)}"
@@ -89,15 +89,16 @@ def _suggest_remedy(path: str, stack: str) -> str:
     return "warren generates users' passwords, or uses an encrypted one with password: given"
 
 
-def _find_credential_paths(path: str, key: str, value: Any) -> Iterator[str]:
+def find_credential_paths(path: str, key: str, value: Any) -> Iterator[str]:
+    """Yields the paths of the plaintext secrets in the value of a key, which has the path `path`."""
     if isinstance(value, dict):
         if set(cast("dict[str, Any]", value)) == {"secure"}:
             return
         for name, item in cast("dict[str, Any]", value).items():
-            yield from _find_credential_paths(f"{path}.{name}", str(name), item)
+            yield from find_credential_paths(f"{path}.{name}", str(name), item)
     elif isinstance(value, list):
         for number, item in enumerate(cast("list[Any]", value)):
-            yield from _find_credential_paths(f"{path}[{number}]", "", item)
+            yield from find_credential_paths(f"{path}[{number}]", "", item)
     elif ".arguments." not in path and is_credential(key, value):
         # Arguments of bindings are matched with messages' headers, whatever those are called.
         yield path

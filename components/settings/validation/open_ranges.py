@@ -1,4 +1,4 @@
-"""Detects CIDR lists that are open to the public internet."""
+"""Judges lists of address ranges: whether they are open to the public internet, and what they leave out."""
 
 from __future__ import annotations
 
@@ -51,3 +51,17 @@ def shortest_prefix_length(ranges: Iterable[str]) -> int:
     """Returns the shortest prefix length after adjacent IPv4 ranges are merged: two /8 may be a /7."""
     joined = ipaddress.collapse_addresses(ipaddress.IPv4Network(item) for item in ranges)
     return min((item.prefixlen for item in joined), default=32)
+
+
+def list_uncovered_ranges(ranges: Iterable[str], allowed: Iterable[str]) -> list[str]:
+    """Returns the ranges that have an address outside all the allowed ones."""
+    networks = [ipaddress.ip_network(item) for item in allowed]
+    joined = [
+        *ipaddress.collapse_addresses(item for item in networks if item.version == 4),
+        *ipaddress.collapse_addresses(item for item in networks if item.version == 6),
+    ]
+
+    def is_covered(inner: ipaddress.IPv4Network | ipaddress.IPv6Network) -> bool:
+        return any(inner[0] in outer and inner[-1] in outer for outer in joined)
+
+    return [item for item in ranges if not is_covered(ipaddress.ip_network(item))]

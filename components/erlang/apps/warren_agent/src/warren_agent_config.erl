@@ -87,23 +87,47 @@ incoming_heartbeats(#{region := Region, beats := Beats}) ->
 local_copies(#{region := Region, copies := Copies}) ->
     [Copy || #{target := Target} = Copy <- Copies, Target =:= Region].
 
--spec start(warren_agent_worker:context()) -> none | binary().
+-spec start(warren_agent_worker:context()) -> none | [binary()].
 start(_) -> none.
 
--spec tick(none | binary(), warren_agent_worker:context()) -> none | binary().
+-spec tick(none | [binary()], warren_agent_worker:context()) -> none | [binary()].
 tick(Last, #{files := #{config := File}}) ->
-    case file:read_file(File) of
+    case read_files(File) of
         {ok, Last} -> Last;
-        {ok, Text} ->
-            activate(unpack_and_decode(Text)),
+        {ok, [Text | Additions] = Texts} ->
+            activate(lists:foldl(fun add_owner/2, unpack_and_decode(Text), Additions)),
             %% This process is mostly idle, and would otherwise keep the memory that decoding took.
             true = garbage_collect(),
-            Text;
+            Texts;
         {error, Reason} ->
             warren_agent_log:throttled(config, "the configuration can't be read: ~ts: ~ts",
                                        [File, warren_agent_reasons:describe(Reason)]),
             Last
     end.
+
+%% Returns the region's own file, and those that vhosts and links of other owners have put beside it.
+-spec read_files(file:filename()) -> {ok, [binary()]} | {error, term()}.
+read_files(File) ->
+    maybe
+        {ok, Text} ?= file:read_file(File),
+        Folder = filename:dirname(File),
+        {ok, [Text | [Addition || Name <- filelib:wildcard("owner.*.json", Folder),
+                                  {ok, Addition} <- [file:read_file(filename:join(Folder, Name))]]]}
+    end.
+
+%% Another owner only adds things to measure, so its file never keeps the region's own from counting.
+-spec add_owner(binary(), {ok, config()} | {error, term()}) -> {ok, config()} | {error, term()}.
+add_owner(Text, {ok, Config}) ->
+    case unpack_and_decode(Text) of
+        {ok, Addition} ->
+            {ok, maps:merge(Config, #{Key => lists:uniq(maps:get(Key, Config) ++ maps:get(Key, Addition))
+                                      || Key <- [queues, links, beats, certificates]})};
+        {error, Reason} ->
+            warren_agent_log:info("the configuration of a vhost or link is not of this version: ~ts",
+                                  [warren_agent_reasons:describe(Reason)]),
+            {ok, Config}
+    end;
+add_owner(_, Error) -> Error.
 
 -spec unpack_and_decode(binary()) -> {ok, config()} | {error, term()}.
 unpack_and_decode(<<"H4sI", _/binary>> = Packed) ->

@@ -58,3 +58,21 @@ the_last_good_configuration_stays_test() ->
     _ = Next(Packed, Last),
     ?assertEqual(Config, warren_agent_config:current()),
     ok = file:delete(File).
+
+files_of_other_owners_add_what_to_measure_test() ->
+    warren_agent_fake:reset(),
+    Folder = "owners-" ++ integer_to_list(erlang:unique_integer([positive])),
+    ok = file:make_dir(Folder),
+    Write = fun(Name, Text) -> ok = file:write_file(filename:join(Folder, Name), Text) end,
+    Context = (warren_agent_fake:context(none))#{files := #{config => filename:join(Folder, "orders.json")}},
+    Write("orders.json", text()),
+    Alone = warren_agent_config:tick(none, Context),
+    #{queues := Queues} = Own = warren_agent_config:current(),
+    Write("owner.1.json", json:encode(#{v => 1, region => east, queues => [#{vhost => team, queue => work}],
+                                        links => [], beats => [], copies => [], certificates => []})),
+    Write("owner.2.json", <<"{\"v\":2}">>),
+    Added = warren_agent_config:tick(Alone, Context),
+    ?assertEqual(Own#{queues := Queues ++ [{<<"team">>, <<"work">>}]}, warren_agent_config:current()),
+    ok = file:delete(filename:join(Folder, "owner.1.json")),
+    _ = warren_agent_config:tick(Added, Context),
+    ?assertEqual(Own, warren_agent_config:current()).

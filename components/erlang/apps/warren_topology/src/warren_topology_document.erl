@@ -1,7 +1,7 @@
 %% A definitions document, and the paths of its objects in the management API. Pure.
 -module(warren_topology_document).
 
--export([unpack/1, drop_finished_shovels/2, drop_self_deleting/1]).
+-export([unpack/1, drop_finished_shovels/2, drop_shovel_items/1, drop_self_deleting/1]).
 -export([list_items/1, section/2, api_path/1, sort_for_deletion/1, can_hold_messages/1, user_names/1,
          summarize/1]).
 -export([build_item/3, policy_item/3, path_parts/1, item_vhost/1, exact_pattern/1]).
@@ -72,6 +72,11 @@ drop_finished_shovels(Document, Before) ->
                                                         object_path(<<"parameters">>, Object)},
                                                        Before)
                               end).
+
+%% A shovel that ends by itself counts as created once it is remembered, so none is remembered beforehand.
+-spec drop_shovel_items([item()]) -> [item()].
+drop_shovel_items(Items) ->
+    [Item || {_, Path} = Item <- Items, string:prefix(Path, "/api/parameters/shovel/") =:= nomatch].
 
 %% Without shovels that end by themselves and auto-delete exchanges: they may be gone already.
 -spec drop_self_deleting(document()) -> document().

@@ -3,9 +3,13 @@
 %% The agents set their limits, to refuse or accept them. An import with these limits would open a closed
 %% region for a moment, or close an open one. So existing users keep their limits, and new ones may not
 %% connect until the agents set theirs.
+%%
+%% The plugin that replicates queues fences the users of other owners, by a tag (warren_replication_users).
 -module(warren_topology_fenced_users).
 
--export([preserve_limits/2]).
+-export([preserve_limits/2, preserve_tags/2]).
+
+-define(FENCED, "warren-fenced-").
 
 %% Returns the document to import.
 -spec preserve_limits(warren_topology_http:client(), warren_topology_document:document()) ->
@@ -14,6 +18,30 @@ preserve_limits(Client, #{<<"users">> := Users, <<"global_parameters">> := _} = 
     Names = fenced_names(Document),
     Document#{<<"users">> := [preserve_user_limits(Client, User, Names) || User <- Users]};
 preserve_limits(_, Document) -> Document.
+
+%% Returns another owner's document to import.
+-spec preserve_tags(warren_topology_http:client(), warren_topology_document:document()) ->
+          warren_topology_document:document().
+preserve_tags(Client, #{<<"users">> := Users} = Document) ->
+    case warren_topology_http:read(Client, "/api/global-parameters/warren_replication", none) of
+        none -> Document;
+        _ -> Document#{<<"users">> := [keep_fenced(Client, User) || User <- Users]}
+    end;
+preserve_tags(_, Document) -> Document.
+
+%% A new user begins fenced, and the plugin of an open region lets it in within a second.
+-spec keep_fenced(warren_topology_http:client(), warren_topology_document:object()) ->
+          warren_topology_document:object().
+keep_fenced(Client, #{<<"name">> := Name, <<"tags">> := Tags, <<"limits">> := Limits} = User) ->
+    Path = warren_topology_document:api_path(["users", Name]),
+    #{<<"tags">> := Present} = warren_topology_http:read(Client, Path, #{<<"tags">> => [<<?FENCED>>]}),
+    case [Tag || <<?FENCED, _/binary>> = Tag <- Present] of
+        [] -> User;
+        _ ->
+            Limit = integer_to_binary(maps:get(<<"max-connections">>, Limits, -1)),
+            User#{<<"tags">> := Tags ++ [<<?FENCED, Limit/binary>>],
+                  <<"limits">> := Limits#{<<"max-connections">> => 0}}
+    end.
 
 -spec fenced_names(warren_topology_document:document()) -> [binary()].
 fenced_names(Document) ->

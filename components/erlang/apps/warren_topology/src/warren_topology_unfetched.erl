@@ -6,7 +6,9 @@
 %% deleted too.
 -module(warren_topology_unfetched).
 
--export([remove/3, select_abandoned/2]).
+-export([remove/3, list_patterns/1, list_abandoned/3, select_abandoned/3]).
+
+-export_type([queue/0]).
 
 %% Vhost and name of a queue.
 -type queue() :: {binary(), binary()}.
@@ -21,28 +23,35 @@
 %% Heartbeats need not be kept.
 -define(HEARTBEATS, ?FEDERATION "warren.heartbeat -> ").
 
-%% Returns the queues that are kept. Pause: milliseconds until statistics are new.
--spec remove(warren_topology_http:client(), warren_topology_document:document(), non_neg_integer()) ->
+%% Returns the queues that are kept. Queues: from list_abandoned/3. Pause: milliseconds until statistics are
+%% new.
+-spec remove(warren_topology_http:client(), [queue()], non_neg_integer()) ->
           [warren_topology_document:item()].
-remove(Client, Wanted, Pause) ->
-    Queues = select_abandoned(Wanted, list_queues(Client)),
+remove(Client, Queues, Pause) ->
     Cut = [Queue || Queue <- Queues, delete_feeding_exchange(Client, Queue)],
     Cut =:= [] orelse timer:sleep(Pause),
     [warren_topology_document:build_item(<<"queues">>, Vhost, Name)
      || {Vhost, Name} <- Queues, remove_if_empty(Client, {Vhost, Name}) =:= kept].
 
-%% The queues that were created for links of this stack, but not for declared ones.
--spec select_abandoned(warren_topology_document:document(), [queue()]) -> [queue()].
-select_abandoned(Wanted, Queues) ->
-    Policies = warren_topology_document:section(<<"policies">>, Wanted),
-    Kept = lists:usort([Pattern || #{<<"name">> := ?POLICY, <<"pattern">> := Pattern} <- Policies]),
+%% The patterns of the queues of all links of a stack, among its policies.
+-spec list_patterns([warren_topology_document:object()]) -> [binary()].
+list_patterns(Policies) ->
+    lists:usort([Pattern || #{<<"name">> := ?POLICY, <<"pattern">> := Pattern} <- Policies]).
+
+-spec list_abandoned(warren_topology_http:client(), [binary()], [warren_topology_document:object()]) ->
+          [queue()].
+list_abandoned(Client, Patterns, Policies) -> select_abandoned(Patterns, Policies, list_queues(Client)).
+
+%% The queues of links that match one of the patterns, and no policy of a declared link.
+-spec select_abandoned([binary()], [warren_topology_document:object()], [queue()]) -> [queue()].
+select_abandoned(Patterns, Policies, Queues) ->
     Fetched = [{Vhost, Pattern}
                || #{<<"vhost">> := Vhost, <<"name">> := Name, <<"pattern">> := Pattern} <- Policies,
                   lists:any(fun(Start) -> string:prefix(Name, Start) =/= nomatch end,
                             ?OF_LINKS)],
     [Queue || {Vhost, Name} = Queue <- Queues,
               string:prefix(Name, ?FEDERATION) =/= nomatch,
-              lists:any(fun(Pattern) -> is_match(Name, Pattern) end, Kept),
+              lists:any(fun(Pattern) -> is_match(Name, Pattern) end, Patterns),
               not lists:any(fun({Of, Pattern}) -> Of =:= Vhost andalso is_match(Name, Pattern) end, Fetched)].
 
 %% As in rabbit_policy, which compares bytes.

@@ -12,9 +12,13 @@ only_queues_of_undeclared_links_are_selected_test() ->
             {<<"shop">>, <<"federation: invoices -> warren-test-west">>},
             {<<"gone">>, <<"federation: news -> warren-test-west">>}],
     ?assertEqual(Left,
-                 warren_topology_unfetched:select_abandoned(warren_topology_fake:definitions(),
+                 warren_topology_unfetched:select_abandoned(patterns(), policies(),
                                                             Fetched ++ Others ++ Left)),
-    ?assertEqual([], warren_topology_unfetched:select_abandoned(#{}, Left)).
+    ?assertEqual([], warren_topology_unfetched:select_abandoned([], [], Left)).
+
+policies() -> maps:get(<<"policies">>, warren_topology_fake:definitions()).
+
+patterns() -> warren_topology_unfetched:list_patterns(policies()).
 
 %% What the job deletes of this exchange's queue for a region that is not linked any more.
 removed(Exchange, Messages) ->
@@ -28,7 +32,8 @@ removed(Exchange, Messages) ->
                                                   {delete, Leads} => {204, <<>>},
                                                   {get, Path} => {200, iolist_to_binary(Held)},
                                                   {delete, Path} => {204, <<>>}}),
-    Kept = warren_topology_unfetched:remove(Client, warren_topology_fake:definitions(), 0),
+    Abandoned = warren_topology_unfetched:list_abandoned(Client, patterns(), policies()),
+    Kept = warren_topology_unfetched:remove(Client, Abandoned, 0),
     ?assertEqual([{<<"queues">>, list_to_binary(Path)}
                   || not lists:member({delete, Path}, warren_topology_fake:changed(Log))],
                  Kept),

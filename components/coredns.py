@@ -1,0 +1,48 @@
+"""DNS for private networks: `from warren.components import coredns`."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any, ClassVar
+
+import pulumi
+
+from warren.components.dns.dns import DnsBase
+from warren.components.rabbitmq_cluster import RabbitMQCluster
+from warren.components.settings.models.arguments import derive_dns_arguments
+from warren.components.settings.models.clouds.coredns import CorednsNaming
+from warren.components.settings.validation.model import Model
+
+__all__ = ["Dns"]
+
+
+class Dns(DnsBase):
+    """Name servers beside each cluster, with a record for each. The global name points to the first.
+
+        names = coredns.Dns("names", clusters=[east, west])
+
+    Attributes:
+        name: the global name, `amqp.<domain>`.
+        name_servers: the servers' addresses, to forward the domain to.
+
+    Raises:
+        ArgumentError: the arguments are wrong; nothing is registered.
+    """
+
+    ARGUMENTS: ClassVar[type[Model]] = derive_dns_arguments(CorednsNaming)
+    CLOUD: ClassVar[str] = "coredns"
+
+    def __init__(
+        self,
+        name: str,
+        *,
+        clusters: Sequence[RabbitMQCluster],
+        opts: pulumi.ResourceOptions | None = None,
+        **arguments: Any,
+    ) -> None:
+        """Creates the name servers.
+
+        Args:
+            clusters: clusters with the same `domain`, the preferred one first.
+        """
+        self._create(name, clusters, arguments, opts)

@@ -1,0 +1,148 @@
+"""The arguments of `Estate`, from keywords or from a stack file."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from typing import Any, cast
+
+import pulumi
+
+from warren.components.arguments import find_missing_secrets
+from warren.components.certificates import CertificateAuthority
+from warren.components.clouds.existing.given import name_missing_context
+from warren.components.context import Context
+from warren.components.providers import find_provider_in_options
+from warren.components.running_context import build_context
+from warren.components.settings import Settings
+from warren.components.settings.models.arguments import EstateArguments
+from warren.components.settings.validation.model import Finding
+from warren.components.settings.validation.suggestions import describe_undeclared
+from warren.components.stack_arguments import StackArguments
+
+STACK_FILE_NAME = "estate"
+"""The name of the estate that a stack file makes."""
+
+NAMING = "naming"
+"""The key of the DNS zone's provider among those of regions."""
+
+Secrets = Mapping[str, pulumi.Input[str]]
+Providers = Mapping[str, pulumi.ProviderResource]
+
+
+@dataclass(frozen=True)
+class EstateArgs:
+    """Arguments of all regions of a stack.
+
+    Attributes:
+        passwords: the passwords of users with `password: given`, by name; secret.
+        receivers: secrets of alert receivers, by their names.
+        logins: secrets of `broker.authentication`, by their keys in rabbitmq.conf.
+        external_passwords: the passwords for the clusters of `settings.external`, by cluster.
+        backup_password: the password that encrypts the backups.
+        authority: the CA of all regions; None for a new one.
+        providers: the caller's provider of each region, and of `NAMING`.
+    """
+
+    context: Context
+    settings: Settings
+    passwords: Mapping[str, pulumi.Output[str]] = field(default_factory=dict)
+    receivers: Mapping[str, pulumi.Output[str]] = field(default_factory=dict)
+    logins: Mapping[str, pulumi.Output[str]] = field(default_factory=dict)
+    external_passwords: Mapping[str, pulumi.Output[str]] = field(
+        default_factory=dict[str, pulumi.Output[str]]
+    )
+    backup_password: pulumi.Output[str] | None = None
+    authority: CertificateAuthority | None = None
+    providers: Providers = field(default_factory=dict[str, pulumi.ProviderResource])
+
+
+def parse_estate_arguments(
+    name: str,
+    arguments: Mapping[str, Any],
+    providers: Providers,
+    opts: pulumi.ResourceOptions | None,
+) -> EstateArgs:
+    """Validates the keyword arguments, and returns them without the secrets and the CA.
+
+    Raises:
+        ArgumentError: with each wrong argument and what to write instead.
+    """
+    prefixed = arguments.get("prefixed")
+    prefix = f"{name}-" if (name != STACK_FILE_NAME if prefixed is None else prefixed) else ""
+    places = {key: (key,) for key in Settings.model_fields}
+    parser = StackArguments("Estate", name, EstateArguments, places, prefix=prefix)
+    unnamed = _list_regions_without_context(arguments.get("regions"))
+    inherited = find_provider_in_options(opts, "kubernetes")
+    rest = [region for region in unnamed if region not in providers]
+    if inherited is not None and len(rest) == 1:
+        providers, rest = {**providers, rest[0]: inherited}, []
+    parser.refuse(
+        (
+            ("regions", region),
+            f'has no cluster of its own; pass providers={{"{region}": a Kubernetes provider}}, or write '
+            "its context",
+        )
+        for region in rest
+    )
+    if unnamed:
+        regions = dict(arguments["regions"])
+        regions |= {key: {**regions[key], "context": name_missing_context(key)} for key in unnamed}
+        arguments = {**arguments, "regions": regions}
+    settings = parser.parse(arguments)
+    parser.refuse(_validate_providers(settings, providers))
+    return EstateArgs(build_context(settings, prefix), settings, providers=providers)
+
+
+def _list_regions_without_context(regions: object) -> list[str]:
+    given = cast("Mapping[str, Any]", regions if isinstance(regions, Mapping) else {})
+    return [
+        name
+        for name, region in given.items()
+        if isinstance(region, Mapping)
+        and region.get("cloud") == "existing"
+        and "context" not in region
+    ]
+
+
+def _validate_providers(settings: Settings, providers: Providers) -> Iterator[Finding]:
+    clouds = {name: region.cloud for name, region in settings.regions.items()}
+    clouds |= {NAMING: settings.naming.cloud} if settings.naming else {}
+    clusters: dict[pulumi.ProviderResource, str] = {}
+    for key, provider in providers.items():
+        loc = ("providers", key)
+        if key not in clouds:
+            yield loc, describe_undeclared("region", key, clouds)
+            continue
+        package = "kubernetes" if clouds[key] == "existing" else clouds[key]
+        # Azure's package is azure-native.
+        if not getattr(provider, "package", "").startswith(package):
+            yield loc, f"should be a provider of {package}, since its cloud is {clouds[key]}"
+        elif package == "kubernetes" and clusters.setdefault(provider, key) != key:
+            yield (
+                loc,
+                f"is also the provider of '{clusters[provider]}'; each region needs its own cluster",
+            )
+
+
+def validate_secrets(args: EstateArgs) -> Iterator[Finding]:
+    """Reports the secrets that the settings need and that are not given, and those that nothing needs."""
+    settings = args.settings
+    users = {
+        name: f"topology.users.{name}.password is '{user.password}'"
+        for name, user in settings.topology.users.items()
+        if user.password != "generated"  # noqa: S105
+    }
+    yield from find_missing_secrets("passwords", args.passwords, users)
+    receivers = dict.fromkeys(settings.monitoring.secrets, "this receiver needs a secret")
+    yield from find_missing_secrets("receivers", args.receivers, receivers)
+    logins = dict.fromkeys(settings.login_secrets, "broker.authentication.secrets lists it")
+    yield from find_missing_secrets("logins", args.logins, logins)
+    external = dict.fromkeys(settings.external, "this external cluster needs a password")
+    yield from find_missing_secrets("external_passwords", args.external_passwords, external)
+    if settings.backup is not None and args.backup_password is None:
+        yield "backup_password", "missing; backups need a password that outlives the stack's state"
+
+
+def make_secret(secrets: Secrets | None) -> dict[str, pulumi.Output[str]]:
+    return {name: pulumi.Output.secret(value) for name, value in (secrets or {}).items()}

@@ -1,0 +1,240 @@
+"""`RabbitMQCluster`: one region's brokers, on any Kubernetes provider."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from typing import Any, ClassVar, Self
+from weakref import WeakKeyDictionary
+
+import pulumi
+
+from warren.components.additions import Additions
+from warren.components.arguments import find_missing_secrets
+from warren.components.certificates import CertificateAuthority
+from warren.components.certificates.authority import build_authority_args
+from warren.components.client import ClientOutputs
+from warren.components.clouds import Cloud
+from warren.components.clouds.existing.given import GivenCluster, name_missing_context
+from warren.components.context import Context
+from warren.components.cross_region import CrossRegion
+from warren.components.guards import Owner, guard_component
+from warren.components.guards.resources import CLUSTER, REGION
+from warren.components.kubernetes.uid import read_uid
+from warren.components.outputs import serialize_outputs
+from warren.components.providers import find_provider_in_options
+from warren.components.reference import ClusterFacts, ClusterReference, Failover
+from warren.components.region_steps import RegionArgs, RegionSteps
+from warren.components.running_context import build_context
+from warren.components.settings import Settings
+from warren.components.settings.models.arguments import AuthorityArguments, ClusterArguments
+from warren.components.settings.models.broker.broker import Broker
+from warren.components.settings.models.clouds.existing import ExistingRegion
+from warren.components.settings.models.fence import fenced_regions
+from warren.components.settings.rules.warnings import list_warnings
+from warren.components.settings.validation.model import Finding, Loc, Model
+from warren.components.stack_arguments import DEFAULT_DOMAIN, StackArguments
+from warren.components.topology import Users, UsersArgs
+
+_namespaces: WeakKeyDictionary[pulumi.Resource, dict[str, str]] = WeakKeyDictionary()
+"""The name of the cluster in each namespace, by provider; by the stack for its default provider."""
+
+
+class RabbitMQCluster(RegionSteps):
+    """A RabbitMQ cluster in a namespace of its own, with TLS, network policies and an administrator.
+
+    It uses the Kubernetes provider of its options. It refuses an update that would lose its messages.
+
+        east = RabbitMQCluster("east", allowed_sources=["10.0.0.0/16"], opts=ResourceOptions(provider=mine))
+
+    Attributes:
+        host: the address of the load balancer, or the one in `advertise`.
+        port: the AMQPS port at that address.
+        server_name: the name to verify in the brokers' certificate, whatever the address.
+        uri: the AMQPS URI, without credentials.
+        ca: the CA certificate (PEM) that clients need to trust.
+        namespace: the brokers' namespace.
+        passwords: the passwords of the users `admin` and `monitoring`, for the management API; secret.
+        reference: what another stack needs to add a vhost. It has no secret.
+
+    Raises:
+        ArgumentError: the arguments are wrong; nothing is registered.
+        RefusedError: the update would destroy something that `accept_loss` does not name.
+    """
+
+    ARGUMENTS: ClassVar[type[Model]] = ClusterArguments
+
+    host: pulumi.Output[str]
+    port: pulumi.Output[int]
+    server_name: pulumi.Output[str]
+    uri: pulumi.Output[str]
+    ca: pulumi.Output[str]
+    namespace: pulumi.Output[str]
+    passwords: pulumi.Output[Mapping[str, str]]
+    reference: pulumi.Output[Mapping[str, str]]
+
+    def __init__(
+        self,
+        name: str,
+        *,
+        authority: CertificateAuthority | None = None,
+        logins: Mapping[str, pulumi.Input[str]] | None = None,
+        opts: pulumi.ResourceOptions | None = None,
+        **arguments: Any,
+    ) -> None:
+        """Creates the cluster.
+
+        Args:
+            name: also the first label of its host name, and its region in metrics.
+            authority: the CA of its certificates; one of its own by default. Linked clusters need the same.
+            logins: the secrets of `authentication`, by their keys in rabbitmq.conf.
+        """
+        parser = _describe_arguments(name)
+        parser.refuse(_validate_shape(arguments, authority))
+        settings = parser.parse(
+            {key: value for key, value in arguments.items() if value is not None}
+        )
+        spec = settings.regions[name]
+        assert isinstance(spec, ExistingRegion)  # noqa: S101 - by `_describe_arguments`
+        needed = dict.fromkeys(settings.login_secrets, "authentication.secrets lists it")
+        parser.refuse(find_missing_secrets("logins", logins or {}, needed))
+        provider = find_provider_in_options(opts, "kubernetes")
+        parser.refuse(_claim_namespace(name, settings.namespace, provider))
+        context = build_context(settings)
+        with guard_component(Owner("RabbitMQCluster", name), context, settings, opts) as guarded:
+            super().__init__(CLUSTER, name, None, guarded)
+            self._create_namespace(
+                name, RegionArgs(context, spec, settings.mesh), GivenCluster(spec, provider)
+            )
+            self._run_steps(context, settings, authority, logins or {})
+        for text in list_warnings(settings):
+            pulumi.log.warn(text.removeprefix(f"regions.{name}.").removeprefix("broker."), self)
+
+    @classmethod
+    def begin_region(
+        cls, region: str, args: RegionArgs, cloud: Cloud, opts: pulumi.ResourceOptions
+    ) -> Self:
+        """Begins a region of an estate, which runs the further steps, and then `publish_outputs`."""
+        cluster = cls.__new__(cls)
+        # The type that estates' states have, so that their regions keep their URNs.
+        RegionSteps.__init__(cluster, REGION, args.context.resource_name(region), None, opts)
+        cluster._create_namespace(region, args, cloud)
+        return cluster
+
+    def _run_steps(
+        self,
+        context: Context,
+        settings: Settings,
+        authority: CertificateAuthority | None,
+        logins: Mapping[str, pulumi.Input[str]],
+    ) -> None:
+        name, child = self._region, pulumi.ResourceOptions(parent=self)
+        if authority is None:
+            own = AuthorityArguments(validity=settings.tls.ca_validity)
+            authority = CertificateAuthority(f"{name}-ca", build_authority_args(name, own), child)
+        generations = settings.topology.password_generations
+        users = Users(f"{name}-users", UsersArgs({}, [name], generations=generations), child)
+        secrets = {key: pulumi.Output.secret(value) for key, value in logins.items()}
+        alone = CrossRegion(context, settings, {name: self}, authority, users, None, logins=secrets)
+        self.start_brokers(alone.brokers(name))
+        self.add_services(alone.services(name))
+        client = alone.client_outputs()
+        if settings.domain == DEFAULT_DOMAIN and client.global_ca is None:
+            client = replace(client, global_=self.endpoint)
+        self.publish_outputs(alone, client)
+
+    def publish_outputs(self, stack: CrossRegion, client: ClientOutputs[pulumi.Input[str]]) -> None:
+        """Sets the attributes, after the last step."""
+        context, settings, broker = stack.context, stack.settings, self.broker
+        self.context, self.settings, self.authority = context, settings, stack.authority
+        self.region = self._region
+        self.host, self.ca = broker.host, stack.authority.certificate
+        self.port = pulumi.Output.from_input(broker.port)
+        self.server_name = pulumi.Output.from_input(broker.server_name)
+        self.uri = pulumi.Output.from_input(self.outputs("active").amqps)
+        self.namespace = pulumi.Output.from_input(context.namespace)
+        self.passwords = pulumi.Output.secret(stack.users.operators[self.region])
+        self.facts = ClusterFacts(
+            context, self.region, _name_failover(settings, self.region), self._args.settings.broker
+        )
+        entries: dict[str, pulumi.Input[str]] = {
+            "cluster": self.facts.encode(),
+            "ca": self.ca,
+            "client": pulumi.Output.json_dumps(
+                serialize_outputs(replace(client, vhosts={})), sort_keys=True
+            ),
+        }
+        if isinstance(self.cloud, GivenCluster):
+            # The caller's provider may replace the ConfigMap when it changes, without what others have added.
+            entries["agent_config"] = self.agent.configuration.metadata.apply(read_uid)
+        self.reference = pulumi.Output.from_input(entries)
+        self.as_reference = ClusterReference(self.region, entries, provider=self.cloud.provider)
+        self.as_reference.resource = self
+        self.additions = Additions()
+        names = ("host", "port", "server_name", "uri", "namespace")
+        self.register_outputs({name: getattr(self, name) for name in names})
+
+    @property
+    def is_in_estate(self) -> bool:
+        return self.pulumi_resource_type == REGION
+
+
+def _describe_arguments(name: str) -> StackArguments:
+    region: Loc = ("regions", name)
+    places: dict[str, Loc] = {
+        **{key: (*region, "broker", key) for key in Broker.model_fields},
+        **{key: (*region, key) for key in ("egress", "advertise", "management")},
+        **{
+            key: (key,)
+            for key in ("domain", "namespace", "shared_namespace", "tls", "mesh", "accept_loss")
+        },
+        "allowed_sources": (*region, "broker", "service", "allowed_sources"),
+        "storage_class": (*region, "storage_class", "name"),
+        "password_generations": ("topology", "password_generations"),
+    }
+    others = {
+        "domain": DEFAULT_DOMAIN,
+        "regions": {name: {"cloud": "existing", "context": name_missing_context(name)}},
+        "dr": {"primary": name},
+        "topology": {"users": {}},
+    }
+    return StackArguments(
+        "RabbitMQCluster", name, ClusterArguments, places, others, (*region, "broker")
+    )
+
+
+def _validate_shape(arguments: Mapping[str, Any], authority: object) -> Iterator[Finding]:
+    service = arguments.get("service")
+    if (
+        "allowed_sources" in arguments
+        and isinstance(service, Mapping)
+        and "allowed_sources" in service
+    ):
+        yield (
+            ("service", "allowed_sources"),
+            "is also an argument of its own; write the ranges once",
+        )
+    if not isinstance(authority, CertificateAuthority | None):
+        yield "authority", "should be a CertificateAuthority, which can also hold a CA of your own"
+
+
+def _claim_namespace(
+    name: str, namespace: str, provider: pulumi.ProviderResource | None
+) -> Iterator[Finding]:
+    """Reports a namespace that another cluster of the program has, whose brokers would be overwritten."""
+    owner = provider or pulumi.runtime.get_root_resource()
+    other = name if owner is None else _namespaces.setdefault(owner, {}).setdefault(namespace, name)
+    if other != name:
+        yield (
+            "namespace",
+            (
+                f"the cluster '{other}' has '{namespace}' with the same Kubernetes provider; pass another "
+                "provider in opts, or write another namespace"
+            ),
+        )
+
+
+def _name_failover(settings: Settings, region: str) -> Failover:
+    if region not in fenced_regions(settings.dr):
+        return "none"
+    return "replicated" if settings.dr.replicates_queues else "copied"

@@ -1,0 +1,182 @@
+"""The keyword arguments of the public components, as models that share their fields with the stack file's.
+
+The types of the arguments, their reference and the schema for other languages are generated from these.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Annotated, Any, Literal
+
+from pydantic import Field, create_model
+
+from warren.components.settings.models.broker.broker import Broker
+from warren.components.settings.models.clouds.existing.region import ExistingRegion
+from warren.components.settings.models.links import FederationLink, ShovelLink
+from warren.components.settings.models.links.shovel import ShovelDestination, ShovelSource
+from warren.components.settings.models.monitoring import Monitoring
+from warren.components.settings.models.naming import NamingBase
+from warren.components.settings.models.stack import Settings
+from warren.components.settings.models.topology.topology import Topology
+from warren.components.settings.models.topology.users import User, VhostName
+from warren.components.settings.models.topology.vhost import Vhost
+from warren.components.settings.validation.model import Finding, Model
+from warren.components.settings.validation.pending import AcceptsOutput
+from warren.components.settings.values import (
+    CaCertificates,
+    CidrInputs,
+    DnsName,
+    ObjectName,
+    Seconds,
+    TextInput,
+    duration_seconds,
+    make_stand_in_name,
+)
+
+Fields = dict[str, Any]
+
+
+def take_fields(model: type[Model], *names: str) -> Fields:
+    """Returns these fields of a model, for `create_model`."""
+    return {name: (model.model_fields[name].annotation, model.model_fields[name]) for name in names}
+
+
+def take_fields_except(model: type[Model], *names: str) -> Fields:
+    return take_fields(model, *(name for name in model.model_fields if name not in names))
+
+
+def _define_field(kind: Any, default: Any, description: str) -> tuple[Any, Any]:
+    return kind, Field(default=default, description=description)
+
+
+class AuthorityArguments(Model):
+    """Arguments of `CertificateAuthority`."""
+
+    common_name: Annotated[str, Field(min_length=1, max_length=64)] | None = Field(
+        default=None, description="Name of a new CA; project, stack and component by default."
+    )
+    validity: Seconds = Field(
+        default="3650d",
+        description="Lifetime of a new CA. Changing it replaces the CA, and all its certificates.",
+    )
+    certificate: Annotated[CaCertificates, AcceptsOutput(make_stand_in_name)] | None = Field(
+        default=None, description="Certificate (PEM) of a root CA of your own, with `private_key`."
+    )
+
+    def find_errors(self) -> Iterator[Finding]:
+        if duration_seconds(self.validity) < 3600:
+            yield "validity", f"{self.validity} is too short; write 1h or more"
+        for key in ("common_name", "validity"):
+            if self.certificate is not None and key in self.model_fields_set:
+                yield key, "has no effect with a certificate of your own; remove it"
+
+
+ClusterArguments = create_model(
+    "ClusterArguments",
+    __base__=Model,
+    __doc__="Arguments of `RabbitMQCluster`.",
+    domain=_define_field(
+        DnsName | None,
+        None,
+        "The brokers' certificate is valid for <name>.<domain> and amqp.<domain>. `Dns` needs it.",
+    ),
+    storage_class=_define_field(
+        TextInput | None,
+        None,
+        "StorageClass of the brokers' volumes; the cluster's default one if left out.",
+    ),
+    allowed_sources=_define_field(
+        CidrInputs,
+        [],
+        "Address ranges (CIDR) that clients and the targets of links connect from. A load balancer needs "
+        "them.",
+    ),
+    egress=_define_field(
+        CidrInputs,
+        [],
+        "Address ranges (CIDR) of this cluster's outgoing connections. With them, a link to this cluster "
+        "checks beforehand that its source lets them in.",
+    ),
+    **take_fields(Settings, "namespace", "shared_namespace", "tls", "mesh", "accept_loss"),
+    **take_fields(ExistingRegion, "advertise", "management"),
+    **take_fields(Topology, "password_generations"),
+    **take_fields_except(Broker),
+)
+
+VirtualHostArguments = create_model(
+    "VirtualHostArguments",
+    __base__=Model,
+    __doc__="Arguments of `VirtualHost`.",
+    vhost=_define_field(VhostName | None, None, "Name in RabbitMQ; the component's by default."),
+    users=_define_field(
+        dict[ObjectName, User],
+        {},
+        "Users with the role producer, consumer or application, by name. A user belongs to one VirtualHost.",
+    ),
+    force_destroy=_define_field(
+        bool,
+        False,
+        "Whether deleting the component also deletes queues with messages. It has to be deployed before the "
+        "deletion.",
+    ),
+    **take_fields(Topology, "password_generations"),
+    **take_fields_except(Vhost, "shovels", "upstreams", "convert_classic_queues"),
+)
+
+_KEY_GENERATION = _define_field(
+    Annotated[int, Field(ge=1, le=9999)],
+    1,
+    "Generation of the link's key. Raise it by one if the key may have leaked: the old one is then refused.",
+)
+_ENDS = ("kind", "from_", "to", "vhost")
+
+FederationLinkArguments = create_model(
+    "FederationLinkArguments",
+    __base__=Model,
+    __doc__="Arguments of `FederationLink`.",
+    key_generation=_KEY_GENERATION,
+    **take_fields_except(FederationLink, *_ENDS),
+)
+
+ShovelLinkArguments = create_model(
+    "ShovelLinkArguments",
+    __base__=Model,
+    __doc__="Arguments of `ShovelLink`.",
+    key_generation=_KEY_GENERATION,
+    **{f"source_{key}": one for key, one in take_fields_except(ShovelSource).items()},
+    **{f"destination_{key}": one for key, one in take_fields_except(ShovelDestination).items()},
+    **take_fields_except(ShovelLink, *_ENDS, "name_", "source", "destination"),
+)
+
+MonitoringArguments = create_model(
+    "MonitoringArguments",
+    __base__=Model,
+    __doc__="Arguments of `Monitoring`.",
+    kind=_define_field(
+        Literal["operator", "own"],
+        "own",
+        "own: a Prometheus and an Alertmanager beside the brokers. operator: objects for the cluster's "
+        "Prometheus Operator.",
+    ),
+    **take_fields_except(Monitoring, "kind"),
+)
+
+EstateArguments = create_model(
+    "EstateArguments",
+    __base__=Model,
+    __doc__="Arguments of `Estate`.",
+    prefixed=_define_field(
+        bool | None,
+        None,
+        "Whether the names of all resources begin with the estate's, so that a program can have several. "
+        "True by default, except for the name `estate`, whose resources are those of a stack file.",
+    ),
+    **take_fields_except(Settings, "lab"),
+)
+
+
+def derive_dns_arguments(naming: type[NamingBase]) -> type[Model]:
+    """Returns the arguments of a cloud's `Dns`. The clusters give the domain and the global name."""
+    fields = take_fields_except(naming, "cloud", "record")
+    name = f"{naming.__name__.removesuffix('Naming')}DnsArguments"
+    return create_model(name, __base__=Model, __doc__="Arguments of `Dns`.", **fields)

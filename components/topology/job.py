@@ -1,0 +1,122 @@
+"""The Job that applies a definitions document to a cluster's running brokers."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from pulumi_kubernetes import batch, core, meta
+
+from warren.components.broker.names import MANAGEMENT_PORT, USER_ID, BrokerNames
+from warren.components.broker.pod_settings import apply_pod_settings
+from warren.components.broker.tolerations import build_tolerations
+from warren.components.kubernetes import Workload, container_security, pod_security
+from warren.components.settings.models.broker.broker import Broker
+from warren.components.settings.models.topology.users import user_secret_name
+from warren.components.topology.users import ADMIN
+
+JOB = Workload("rabbitmq", "topology")
+
+PROGRAM_CONFIG_MAP = "rabbitmq-reconcile"
+"""The ConfigMap with the Job's program. Jobs of other stacks mount it too."""
+
+DOCUMENT_FILE = "definitions.json"
+
+_MOUNTS = {
+    "document": "/warren/document",
+    "script": "/warren/script",
+    "admin": "/warren/admin",
+    "tls": "/warren/tls",
+}
+
+
+def mount_document(secret: str) -> core.v1.VolumeArgs:
+    """Returns the volume of a document that is in a Secret."""
+    return _mount_secret("document", secret, DOCUMENT_FILE)
+
+
+def build_job_spec(
+    settings: Broker,
+    names: BrokerNames,
+    labels: Mapping[str, str],
+    document: core.v1.VolumeArgs,
+    annotations: Mapping[str, str] | None = None,
+) -> batch.v1.JobSpecArgs:
+    """Returns the Job's spec. Its pod runs in the broker's image.
+
+    Args:
+        document: the volume `document`, with the file `DOCUMENT_FILE`.
+        annotations: the pod's annotations.
+    """
+    template = core.v1.PodTemplateSpecArgs(
+        metadata=meta.v1.ObjectMetaArgs(labels=dict(labels), annotations=annotations),
+        spec=core.v1.PodSpecArgs(
+            restart_policy="Never",
+            service_account_name=names.name,
+            automount_service_account_token=False,
+            enable_service_links=False,
+            security_context=pod_security(USER_ID),
+            image_pull_secrets=[
+                core.v1.LocalObjectReferenceArgs(name=name) for name in settings.image_pull_secrets
+            ]
+            or None,
+            tolerations=build_tolerations(settings.placement.tolerations),
+            containers=[_build_container(settings, names)],
+            volumes=[
+                document,
+                core.v1.VolumeArgs(
+                    name="script",
+                    config_map=core.v1.ConfigMapVolumeSourceArgs(name=PROGRAM_CONFIG_MAP),
+                ),
+                _mount_secret("admin", user_secret_name(ADMIN), "password"),
+                _mount_secret("tls", f"{names.name}-tls", "ca.crt"),
+                core.v1.VolumeArgs(name="tmp", empty_dir=core.v1.EmptyDirVolumeSourceArgs()),
+            ],
+        ),
+    )
+    return batch.v1.JobSpecArgs(
+        backoff_limit=4,
+        active_deadline_seconds=600,
+        template=apply_pod_settings(settings.pods, template, erlang_image=settings.image),
+    )
+
+
+def _build_container(settings: Broker, names: BrokerNames) -> core.v1.ContainerArgs:
+    return core.v1.ContainerArgs(
+        name="reconcile",
+        image=settings.image,
+        image_pull_policy=settings.image_pull_policy,
+        command=[
+            "escript",
+            "/warren/script/reconcile.escript",
+            f"https://{names.client_service}.{names.namespace}.svc:{MANAGEMENT_PORT}",
+            f"/warren/document/{DOCUMENT_FILE}",
+            "/warren/admin/password",
+            "/warren/tls/ca.crt",
+            ADMIN,
+        ],
+        env=[
+            core.v1.EnvVarArgs(name="HOME", value="/tmp"),  # noqa: S108
+            core.v1.EnvVarArgs(name="LANG", value="C.UTF-8"),
+        ],
+        resources=core.v1.ResourceRequirementsArgs(
+            requests={"cpu": "20m", "memory": "64Mi"}, limits={"memory": "256Mi"}
+        ),
+        security_context=container_security(),
+        # Pulumi prints this message when the Job fails.
+        termination_message_policy="FallbackToLogsOnError",
+        volume_mounts=[
+            *(
+                core.v1.VolumeMountArgs(name=volume, mount_path=path, read_only=True)
+                for volume, path in _MOUNTS.items()
+            ),
+            core.v1.VolumeMountArgs(name="tmp", mount_path="/tmp"),  # noqa: S108
+        ],
+    )
+
+
+def _mount_secret(volume: str, secret: str, key: str) -> core.v1.VolumeArgs:
+    items = [core.v1.KeyToPathArgs(key=key, path=key)]
+    return core.v1.VolumeArgs(
+        name=volume,
+        secret=core.v1.SecretVolumeSourceArgs(secret_name=secret, default_mode=0o440, items=items),
+    )

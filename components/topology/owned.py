@@ -1,0 +1,221 @@
+"""`warren:topology:OwnedDefinitions`: the objects that one vhost or link adds to one cluster.
+
+A Job applies them beside those of other owners (`warren_topology_addition.erl`). Pulumi runs nothing when it
+deletes a resource, and Helm does: so a Helm release holds the Job that removes the objects again.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import os
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+import pulumi
+from pulumi_kubernetes import batch, core, helm, meta
+
+from warren.components.broker.names import BrokerNames
+from warren.components.context import shorten_name
+from warren.components.packing import pack_document
+from warren.components.reference import ClusterFacts, ClusterReference
+from warren.components.topology.job import DOCUMENT_FILE, JOB, build_job_spec, mount_document
+
+_CHART = Path(__file__).parent / "removal_chart"
+_DIGEST = "warren.dev/digest"
+_REMOVAL = "warren.dev/removal"
+_LOG_SECONDS = 24 * 60 * 60
+"""How long the Job that has removed an owner stays, for its log."""
+
+
+@dataclass(frozen=True)
+class OwnerName:
+    """Identifies an owner by what it is in RabbitMQ, so that a renamed component keeps its objects.
+
+    Attributes:
+        kind: vhost, federation or shovel.
+        parts: what tells it from others of its kind in the stack; the last one is the most readable.
+    """
+
+    kind: str
+    parts: Sequence[str]
+
+    @property
+    def id(self) -> str:
+        """The name in the broker's record, and in refusals."""
+        parts = [pulumi.get_project(), pulumi.get_stack(), self.kind, *self.parts]
+        return shorten_name(
+            "/".join(parts), 200
+        )  # the record's name is an atom of up to 255 characters
+
+    @property
+    def digest(self) -> str:
+        return hashlib.sha256(json.dumps([self.id, *self.parts]).encode()).hexdigest()[:8]
+
+    @property
+    def object_name(self) -> str:
+        """The name of its Kubernetes objects; short enough for a Helm release."""
+        readable = re.sub("[^a-z0-9]+", "-", self.parts[-1].lower())[:20].strip("-")
+        return "-".join(filter(None, ["rabbitmq", self.kind, readable, self.digest]))
+
+
+@dataclass(frozen=True)
+class OwnedDefinitionsArgs:
+    """Arguments of an owner's definitions.
+
+    The Job gets the key `owner` in its document, with the `id` and any of:
+
+    - `shared`: the objects that other owners may declare too, as a document.
+    - `awaited`: the `LinkStateProbe`s that must be healthy before the Job ends.
+    - `operators`: the cluster's own users, who keep their permissions while a vhost stays.
+    - `fetched`: `vhost` and `pattern` of the federation queues that go when no policy of the document
+      matches them.
+    - `force_destroy`: the vhosts to delete with all their messages.
+
+    Attributes:
+        document: RabbitMQ definitions, which may have keys of `owner`.
+        always: keys of `owner`, also for the removal.
+        on_removal: keys of `owner` for the removal alone.
+        agent_configuration: what the cluster's agents should also measure.
+    """
+
+    owner: OwnerName
+    cluster: ClusterReference
+    document: pulumi.Output[Mapping[str, Any]]
+    agent_configuration: Mapping[str, Any]
+    always: Mapping[str, Any] = field(default_factory=dict[str, Any])
+    on_removal: Mapping[str, Any] = field(default_factory=dict[str, Any])
+
+
+class OwnedDefinitions(pulumi.ComponentResource):
+    """The applied definitions of one owner.
+
+    Attributes:
+        job: ends when the brokers have the definitions.
+    """
+
+    job: batch.v1.Job
+
+    def __init__(
+        self, name: str, args: OwnedDefinitionsArgs, opts: pulumi.ResourceOptions | None = None
+    ) -> None:
+        super().__init__("warren:topology:OwnedDefinitions", name, None, opts)
+        self._args, facts = args, args.cluster.facts
+        self._namespace = facts.apply(lambda known: known.context.namespace)
+        self._labels = facts.apply(lambda known: JOB.labels(known.context, known.region))
+        owner = {"id": args.owner.id, **args.always}
+        text = args.document.apply(
+            lambda document: json.dumps(
+                {**document, "owner": {**owner, **document.get("owner", {})}}, sort_keys=True
+            )
+        )
+        secret = core.v1.Secret(
+            name,
+            metadata=self._build_metadata(name=args.owner.object_name),
+            string_data={DOCUMENT_FILE: pulumi.Output.secret(text.apply(pack_document))},
+            opts=pulumi.ResourceOptions(parent=self),
+        )
+        # Before the Job, so that what a failed Job has created is removed too.
+        removal = self._create_removal(name, json.dumps({"owner": {**owner, **args.on_removal}}))
+        digest = pulumi.Output.unsecret(
+            text.apply(lambda known: hashlib.sha256(known.encode()).hexdigest()[:10])
+        )
+        self.job = batch.v1.Job(
+            name,
+            metadata=self._build_metadata(
+                generate_name=f"{args.owner.object_name}-",
+                # A Job that has failed runs again in the next update.
+                annotations={"pulumi.com/replaceUnready": "true"},
+            ),
+            spec=pulumi.Output.all(facts, digest).apply(lambda known: self._build_spec(*known)),
+            opts=pulumi.ResourceOptions(parent=self, depends_on=[secret, removal]),
+        )
+        self._add_agent_configuration(name)
+        self.register_outputs({})
+
+    def _build_metadata(self, **fields: Any) -> meta.v1.ObjectMetaArgs:
+        return meta.v1.ObjectMetaArgs(namespace=self._namespace, labels=self._labels, **fields)
+
+    def _build_spec(self, facts: ClusterFacts, digest: str) -> batch.v1.JobSpecArgs:
+        spec = _build_spec(facts, mount_document(self._args.owner.object_name), {_DIGEST: digest})
+        spec.backoff_limit = 1  # each attempt may wait minutes for a link
+        return spec
+
+    def _create_removal(self, name: str, document: str) -> helm.v3.Release:
+        """Creates the release. Its Job has the document in an annotation, and so needs no other object."""
+        field_path = f"metadata.annotations['{_REMOVAL}']"
+        file = core.v1.DownwardAPIVolumeFileArgs(
+            path=DOCUMENT_FILE, field_ref=core.v1.ObjectFieldSelectorArgs(field_path=field_path)
+        )
+        volume = core.v1.VolumeArgs(
+            name="document", downward_api=core.v1.DownwardAPIVolumeSourceArgs(items=[file])
+        )
+
+        def build_values(facts: ClusterFacts) -> dict[str, Any]:
+            spec = _build_spec(facts, volume, {_REMOVAL: document})
+            spec.ttl_seconds_after_finished = _LOG_SECONDS
+            return {"spec": spec}
+
+        return helm.v3.Release(
+            name,
+            name=self._args.owner.object_name,
+            namespace=self._namespace,
+            chart=_locate_chart(),
+            values=self._args.cluster.facts.apply(build_values),
+            timeout=660,  # longer than the Job's own deadline
+            max_history=2,
+            opts=pulumi.ResourceOptions(parent=self, deleted_with=self._args.cluster.resource),
+        )
+
+    def _add_agent_configuration(self, name: str) -> None:
+        args = self._args
+        region = args.cluster.facts.apply(
+            lambda facts: {**args.agent_configuration, "region": facts.region}
+        )
+        core.v1.ConfigMapPatch(
+            name,
+            metadata=build_patch_metadata(
+                args.owner,
+                "rabbitmq-warden-orders",
+                self._namespace,
+                args.cluster.read("agent_config"),
+            ),
+            data={
+                f"owner.{args.owner.digest}.json": region.apply(
+                    lambda known: pack_document(json.dumps(known, sort_keys=True))
+                )
+            },
+            opts=pulumi.ResourceOptions(
+                parent=self,
+                depends_on=[self.job],
+                deleted_with=args.cluster.resource,
+                hide_diffs=["data"],
+            ),
+        )
+
+
+def build_patch_metadata(
+    owner: OwnerName, name: str, namespace: pulumi.Input[str], uid: pulumi.Output[str | None]
+) -> meta.v1.ObjectMetaPatchArgs:
+    """Returns the metadata of an owner's patch. With the object's UID, a replaced object is patched anew."""
+    annotations = {f"warren.dev/patch-{owner.digest}": uid.apply(lambda known: known or "")}
+    return meta.v1.ObjectMetaPatchArgs(name=name, namespace=namespace, annotations=annotations)
+
+
+def _build_spec(
+    facts: ClusterFacts, document: core.v1.VolumeArgs, annotations: Mapping[str, str]
+) -> batch.v1.JobSpecArgs:
+    labels = JOB.labels(facts.context, facts.region)
+    names = BrokerNames(facts.context.namespace)
+    return build_job_spec(facts.broker, names, labels, document, annotations)
+
+
+def _locate_chart() -> str:
+    """Returns the chart's path. Inside the project it is relative, and so the same on every machine."""
+    project = pulumi.get_root_directory()
+    if project and _CHART.is_relative_to(project) and Path(project) == Path.cwd():
+        return f".{os.sep}{_CHART.relative_to(project)}"
+    return str(_CHART)
