@@ -27,7 +27,7 @@ import yaml
 
 from benchmarks.application import run_example_client, watch_dns_record
 from benchmarks.drills import add_drill_topology
-from benchmarks.generated_stacks import ROOT
+from benchmarks.generated_stacks import ROOT, STACKS
 from benchmarks.leaders import transfer_leadership_expression
 from benchmarks.testbed import REGIONS, describe_machine
 from benchmarks.traffic import QUEUE, VHOST, Consumer, Publisher, drain_queue
@@ -82,7 +82,7 @@ class RegionPair:
         self.lab = Lab(directory / ".lab", _print_progress)
         for name in ("__main__.py", "Pulumi.yaml"):
             shutil.copy(ROOT / name, directory)
-        content = yaml.safe_load((ROOT / "Pulumi.dev.yaml").read_text("utf-8"))
+        content = yaml.safe_load((STACKS / "Pulumi.dev.yaml").read_text("utf-8"))
         # Monitoring would use CPU time and distort the results.
         del content["config"]["warren:monitoring"], content["config"]["warren:lab"]["monitoring"]
         content["config"]["warren:broker"]["replicas"] = replicas

@@ -10,6 +10,8 @@ from typing import Any, cast
 import yaml
 
 ROOT = Path(__file__).parent.parent
+STACKS = ROOT / "tests" / "stacks"
+"""The project with the stacks that are measured: those in `ROOT` belong to the user."""
 
 CLOUD_REGIONS: dict[str, tuple[str, ...]] = {
     "aws": (
@@ -39,7 +41,7 @@ def build_stack_config(regions: int) -> dict[str, Any]:
     """
     if regions % 3 or not 3 <= regions <= MAX_REGIONS:
         raise ValueError(f"{regions} is no multiple of three from 3 to {MAX_REGIONS}")
-    text = (ROOT / "Pulumi.prod.yaml").read_text("utf-8")
+    text = (STACKS / "Pulumi.prod.yaml").read_text("utf-8")
     result = cast("dict[str, Any]", yaml.safe_load(text)["config"])
     given: dict[str, Any] = result["warren:regions"]
     # A shape would join every region to every other.

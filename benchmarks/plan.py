@@ -93,7 +93,7 @@ def _run_in_turns(plans: Sequence[PlanTimings], runs: int) -> None:
 
 def measure_plans(runs: int = RUNS) -> None:
     """Prints times of the repository's stacks and of generated ones, and how they grow."""
-    stacks = [PlanTimings(name, ROOT) for name in ("dev", "prod")]
+    stacks = [PlanTimings(name, generated_stacks.STACKS) for name in ("dev", "prod")]
     with tempfile.TemporaryDirectory(prefix="warren-") as work:
         directory = Path(work)
         grown = [

@@ -16,7 +16,7 @@ import yaml
 
 from benchmarks import cpu_usage, publishing
 from benchmarks.client import VHOST
-from benchmarks.generated_stacks import ROOT
+from benchmarks.generated_stacks import STACKS
 from benchmarks.intervals import format_interval
 from benchmarks.testbed import (
     BROKER_MEMORY,
@@ -106,7 +106,7 @@ Await({BACKLOG}) - Began.
 
 def make_stack() -> dict[str, Any]:
     """Returns the stack file: `dev` with one queue that is left out."""
-    content = yaml.safe_load((ROOT / "Pulumi.dev.yaml").read_text("utf-8"))
+    content = yaml.safe_load((STACKS / "Pulumi.dev.yaml").read_text("utf-8"))
     config = content["config"]
     del config["warren:monitoring"], config["warren:lab"]["monitoring"]
     config["warren:broker"]["storage"] = "4Gi"

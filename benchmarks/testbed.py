@@ -24,7 +24,7 @@ import yaml
 
 from benchmarks import client, cpu_usage
 from benchmarks.client import VHOST, LoadClient, QueueReader
-from benchmarks.generated_stacks import ROOT
+from benchmarks.generated_stacks import ROOT, STACKS
 from warren.clients.kubernetes import Cluster
 from warren.clients.streams import exec_in_pod
 from warren.components.outputs import parse_stack_outputs
@@ -54,7 +54,7 @@ def build_stack_file(queues: int = 0) -> dict[str, Any]:
     Args:
         queues: the number of extra quorum queues, which stay empty.
     """
-    content = yaml.safe_load((ROOT / "Pulumi.dev.yaml").read_text("utf-8"))
+    content = yaml.safe_load((STACKS / "Pulumi.dev.yaml").read_text("utf-8"))
     config = content["config"]
     # Monitoring would use CPU time and distort the results.
     del config["warren:monitoring"], config["warren:lab"]["monitoring"]

@@ -1,16 +1,16 @@
 # Everything that can be tested without a cloud: `make test` with its lab, and a plain `pytest`.
-# On main it runs as the first part of up.yaml.
+# On main it runs beside up.yaml, which does not wait for it.
 name: ci
 
 on:
   pull_request:
-  workflow_call:
+  push:
+    branches: [main]
 
 permissions: {}
 
 concurrency:
-  # A run called by another workflow is part of that one and never cancelled by a newer push.
-  group: ci-${{ github.workflow }}-${{ github.ref }}
+  group: ci-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:

@@ -10,7 +10,7 @@ from pydantic import BaseModel
 
 from tests.support.changes import MISSING, copy_with_value
 from tests.support.cloud_regions import region, values
-from tests.support.stack_files import ROOT
+from tests.support.paths import ROOT
 from warren.components.settings.models.clouds import registry
 from warren.components.settings.models.region import RegionBase
 from warren.runtime.project import Project

@@ -1,6 +1,7 @@
 """The stacks of the repository that have resources in a cloud."""
 
-from tests.support.stack_files import FILES, ROOT, config
+from tests.support.paths import ROOT
+from tests.support.stack_files import FILES, config
 from warren.comparison.description import describe_project
 from warren.components.settings.models.clouds import registry
 from warren.runtime.project import Project

@@ -1,4 +1,4 @@
-"""Real brokers: the checkout's own `dev` stack on its own lab, brought up once for all lab tests.
+"""Real brokers: the tests' stack `dev` on the checkout's lab, brought up once for all lab tests.
 
 It is fenced and replicates queues, with two differences: west gets the vhost `shop` by federation, and lets
 consumers read it there, and nothing watches the regions. `fenced.py` has regions that replicate `shop` too.

@@ -15,6 +15,7 @@ import yaml
 from tests.golden.documents import REWRITE
 from tests.releases.keeping import KEPT, OUTPUTS_OF, ROOT
 from tests.releases.upgrades import IN_PLACE, RELEASES, STACKS, describe_upgrade, plan_upgrade
+from tests.support.paths import PROJECT
 from warren.comparison.description import PlaceholderHandler
 from warren.components import outputs
 from warren.components.settings.models.clouds import registry
@@ -97,7 +98,7 @@ def keys(value: Any, path: str = "") -> set[str]:
 
 @cache
 def exported_today() -> dict[str, Any]:
-    file = ROOT / f"Pulumi.{OUTPUTS_OF}.yaml"
+    file = PROJECT / f"Pulumi.{OUTPUTS_OF}.yaml"
     config = yaml.safe_load(file.read_text("utf-8"))["config"]
     config["warren:dr"]["replicate"] = "both"  # for the keys of both kinds of link
     project = Project(ROOT, "warren", OUTPUTS_OF, config)

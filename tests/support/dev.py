@@ -1,15 +1,13 @@
-"""The checkout's own stack, as most tests on real brokers want it."""
-
-from pathlib import Path
+"""The tests' stack `dev`, as most tests on real brokers want it."""
 
 import yaml
 
-FILE = Path(__file__).parents[2] / "Pulumi.dev.yaml"
+from tests.support.paths import DEV_FILE
 
 
 def config_without_monitoring():
     """The config of `dev` without what watches the regions, which each run would build and wait for."""
-    config = yaml.safe_load(FILE.read_text("utf-8"))["config"]
+    config = yaml.safe_load(DEV_FILE.read_text("utf-8"))["config"]
     del config["warren:monitoring"], config["warren:lab"]["monitoring"]
     return config
 

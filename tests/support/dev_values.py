@@ -3,16 +3,15 @@
 from __future__ import annotations
 
 import copy
-from pathlib import Path
 from typing import Any
 
 import pytest
 import yaml
 
+from tests.support.paths import DEV_FILE
 from warren.components.settings import SettingsError, parse
 
-FILE = Path(__file__).parents[2] / "Pulumi.dev.yaml"
-_CONFIG = yaml.safe_load(FILE.read_text("utf-8"))["config"]
+_CONFIG = yaml.safe_load(DEV_FILE.read_text("utf-8"))["config"]
 
 
 FEDERATION = {

@@ -4,10 +4,10 @@ broker, or a real API server, to judge."""
 import contextlib
 import copy
 import random
-from pathlib import Path
 
 import yaml
 
+from tests.support.paths import DEV_FILE
 from warren.components.settings import SettingsError, parse
 from warren.components.settings.rabbitmq.arguments import (
     POLICY_KEYS,
@@ -98,7 +98,7 @@ _BROKER = {
 
 
 def _dev_stack_values():
-    text = (Path(__file__).parents[2] / "Pulumi.dev.yaml").read_text("utf-8")
+    text = DEV_FILE.read_text("utf-8")
     return {
         key.removeprefix("warren:"): value for key, value in yaml.safe_load(text)["config"].items()
     }

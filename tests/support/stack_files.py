@@ -1,23 +1,21 @@
-"""Stack files of this repository, read as the program reads them."""
+"""The tests' stack files and the examples, read as the program reads them."""
 
 from functools import cache
-from pathlib import Path
 
 import pulumi
 import yaml
 
+from tests.support.paths import PROJECT, ROOT
 from tests.support.recorder import record
 from warren.components.program import build
 from warren.components.settings import parse
-
-ROOT = Path(__file__).parents[2]
 
 
 def _files():
     """By their stacks' names; one that is the name of another's stack already, by its example."""
     found = {}
     examples = sorted(ROOT.glob("examples/*/Pulumi.*.yaml"))
-    for file in (*sorted(ROOT.glob("Pulumi.*.yaml")), *examples):
+    for file in (*sorted(PROJECT.glob("Pulumi.*.yaml")), *examples):
         name = file.name.removeprefix("Pulumi.").removesuffix(".yaml")
         found[file.parent.name if name in found else name] = file
     return found

@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 from typer.testing import CliRunner
 
+from tests.support.paths import PROJECT
 from tests.support.words import COPY_WORDS
 from warren.cli.app import app
 from warren.components.dashboards import list_dashboards
@@ -48,7 +49,7 @@ def test_a_checkout_without_the_room_imports_and_plans_the_same(tmp_path: Path) 
     for folder in ("warren", "components", "lab", "policies"):
         shutil.copytree(ROOT / folder, tmp_path / folder, symlinks=True)
     for name in ("__main__.py", "Pulumi.yaml", "Pulumi.dev.yaml"):
-        shutil.copy(ROOT / name, tmp_path)
+        shutil.copy(PROJECT / name, tmp_path)
     planned = sorted(run_python(tmp_path, "-c", PLAN))
     assert any("StatefulSet" in line for line in planned)
 

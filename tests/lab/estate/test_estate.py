@@ -16,11 +16,12 @@ import pika.exceptions
 import pytest
 import yaml
 
-from tests.lab.conftest import ROOT, warren
+from tests.lab.conftest import warren
 from tests.lab.dev_stack import EMBEDDED, find_federation_link, read_status, write_changed_project
 from tests.lab.kube import region_cluster, run_in_broker, stateful_set_ref
 from tests.lab.messaging import EXCHANGE, VHOST, Estate
 from tests.lab.waiting import poll_until
+from tests.support.paths import DEV_FILE
 from warren.clients.kubernetes import METADATA_ONLY
 from warren.clients.objects import ObjectRef
 from warren.lab.api import Lab
@@ -92,7 +93,7 @@ def test_all_nodes_are_one_cluster_of_the_version_that_was_asked_for(estate: Est
         assert len(found["running_nodes"]) == len(found["disk_nodes"]) == 3
         versions = {item["rabbitmq_version"] for item in found["versions"].values()}
         (version,) = versions
-        wanted = yaml.safe_load((ROOT / "Pulumi.dev.yaml").read_text("utf-8"))["config"]
+        wanted = yaml.safe_load(DEV_FILE.read_text("utf-8"))["config"]
         assert version.startswith(wanted["warren:broker"]["version"] + ".")
 
 

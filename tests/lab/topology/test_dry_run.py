@@ -12,14 +12,15 @@ import pytest
 
 from tests.lab.conftest import ROOT
 from tests.lab.dry_run import dry_run_objects, pod_of, render_kubernetes_objects
+from tests.support.paths import PROJECT
 from warren.clients.kubernetes import ApiError, Cluster
 from warren.clients.objects import make_reference
 
 pytestmark = pytest.mark.lab
 
-FILES = [*ROOT.glob("Pulumi.*.yaml"), *(ROOT / "examples").glob("*/Pulumi.*.yaml")]
-# The root's last, so that these win over a stack of the same name of an example's own project.
-STACKS = {file.name.split(".")[1]: file for file in sorted(FILES, reverse=True)}
+FILES = [*sorted(ROOT.glob("examples/*/Pulumi.*.yaml")), *sorted(PROJECT.glob("Pulumi.*.yaml"))]
+# The tests' own last, so that these win over a stack of the same name of an example's own project.
+STACKS = {file.name.split(".")[1]: file for file in FILES}
 
 
 def test_dry_run_covers_dev_prod_and_the_examples() -> None:

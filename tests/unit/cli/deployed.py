@@ -3,7 +3,6 @@
 import json
 from pathlib import Path
 
-ROOT = Path(__file__).parents[3]
 REGION = {
     "cloud": "existing",
     "role": "primary",

@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 from typer.testing import CliRunner
 
+from tests.support.paths import PROJECT
 from warren.cli import app as cli
 from warren.clients.reasons import Reason, UnansweredError
 from warren.components import __version__
@@ -66,7 +67,7 @@ def test_misspelt_command_option_or_stack_gets_a_suggestion() -> None:
     assert "plan" in told("plann")[1].partition("Did you mean")[2]
     assert "--policies" in told("plan", "--polices")[1]
     with pytest.raises(WarrenError, match=r"Did you mean 'prod'\?"):
-        read_project(ROOT, "prd")
+        read_project(PROJECT, "prd")
 
 
 ANOTHER = """
@@ -119,7 +120,7 @@ def test_interrupt_during_imports_prints_no_traceback(wait: float) -> None:
     process = subprocess.Popen(
         [sys.executable, "-c", "from warren.cli import main\nprint('in', flush=True)\nmain()",
          "plan", "--stack", "prod"],
-        cwd=ROOT, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
+        cwd=PROJECT, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
     )  # fmt: skip
     assert process.stdout is not None
     assert process.stdout.readline() == "in\n"
@@ -173,13 +174,13 @@ def test_detailed_exitcode_is_4_only_with_changes(
     monkeypatch.setattr("warren.plan.offline.make_plan_with_run", lambda *_, **__: found)
     embedded = ("--engine", "embedded")
     for command in (("plan",), ("preview", *embedded)):
-        assert told(*command, "--cwd", str(ROOT), "--detailed-exitcode")[0] == code
-        assert told(*command, "--cwd", str(ROOT))[0] == 0
+        assert told(*command, "--cwd", str(PROJECT), "--detailed-exitcode")[0] == code
+        assert told(*command, "--cwd", str(PROJECT))[0] == 0
 
 
 def test_preview_refuses_what_up_would_refuse() -> None:
     with pytest.raises(WarrenError, match="does not support these resources: aws:"):
-        EmbeddedEngine(read_project(ROOT, "prod")).preview(lambda _text: None)
+        EmbeddedEngine(read_project(PROJECT, "prod")).preview(lambda _text: None)
 
 
 def test_a_plan_counts_resources_as_everything_else_does() -> None:
@@ -203,5 +204,5 @@ def test_slow_status_prints_a_waiting_notice(monkeypatch: pytest.MonkeyPatch) ->
     monkeypatch.setattr(module, "load_outputs", lambda *_: None)
     monkeypatch.setattr(module, "apply_declared_roles", lambda known, _: known)
     monkeypatch.setattr(module, "fetch_status", slow)
-    said = CliRunner().invoke(cli.app, ["status", "--cwd", str(ROOT)]).stderr
+    said = CliRunner().invoke(cli.app, ["status", "--cwd", str(PROJECT)]).stderr
     assert "for up to 15 s" in said

@@ -7,7 +7,8 @@ import pytest
 from typer.testing import CliRunner
 
 from tests.support.client_outputs import CLIENT
-from tests.unit.cli.deployed import OUTPUTS, ROOT
+from tests.support.paths import PROJECT
+from tests.unit.cli.deployed import OUTPUTS
 from warren.cli.app import app
 from warren.components.outputs import serialize_outputs
 from warren.errors import WarrenError
@@ -24,7 +25,7 @@ KNOWN = {
 def asked(monkeypatch, *arguments, outputs=KNOWN):
     module = importlib.import_module("warren.cli.client")
     monkeypatch.setattr(module, "read_stack_outputs", lambda *_: outputs)
-    done = CliRunner().invoke(app, ["client", *arguments, "--cwd", str(ROOT)])
+    done = CliRunner().invoke(app, ["client", *arguments, "--cwd", str(PROJECT)])
     if isinstance(done.exception, WarrenError):
         raise done.exception
     assert done.exit_code == 0, done.output

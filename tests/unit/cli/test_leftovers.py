@@ -9,6 +9,7 @@ from types import SimpleNamespace
 import pytest
 from typer.testing import CliRunner
 
+from tests.support.paths import PROJECT
 from tests.unit.recovery.brokers import East, answering
 from tests.unit.recovery.estate import KNOWN
 from warren.cli.app import app
@@ -18,7 +19,6 @@ from warren.recovery.journal.entry import StepRecord
 from warren.recovery.journal.history import History
 from warren.recovery.journal.journal import create_entry
 
-ROOT = Path(__file__).parents[3]
 MODULE = importlib.import_module("warren.copies.commands.leftovers")
 
 
@@ -32,7 +32,7 @@ def east(monkeypatch: pytest.MonkeyPatch) -> East:
 
 
 def asked(*arguments, answer=None):
-    every = ["leftovers", "--in", "east", *arguments, "--cwd", str(ROOT)]
+    every = ["leftovers", "--in", "east", *arguments, "--cwd", str(PROJECT)]
     return CliRunner().invoke(app, every, input=answer)
 
 

@@ -7,7 +7,8 @@ from importlib.util import find_spec
 from pathlib import Path
 
 from tests.support.api_server import ApiServer
-from tests.unit.cli.deployed import ROOT, write_deployed_project
+from tests.support.paths import ROOT
+from tests.unit.cli.deployed import write_deployed_project
 
 LIGHT = [
     *("warren.cli.status", "warren.cli.outputs", "warren.cli.client", "warren.cli.app"),

@@ -3,17 +3,16 @@
 import io
 import re
 import sys
-from pathlib import Path
 
 import pytest
 
+from tests.support.paths import PROJECT
 from tests.unit.cli.fake_engine import SAME, ends_with, estate
 from warren.cli.app import app
 from warren.cli.terminal import format_for_stream, wrap_and_colour
 from warren.engines.base import EngineResult
 from warren.values import mark_secret
 
-ROOT = Path(__file__).parents[3]
 COLUMNS = 48
 LONG = "word " * 40
 
@@ -30,7 +29,7 @@ def narrow(monkeypatch):
 
 def printed(monkeypatch: pytest.MonkeyPatch, *arguments: str) -> list[str]:
     terminal = narrow(monkeypatch)
-    app([*arguments, "--cwd", str(ROOT)], standalone_mode=False)
+    app([*arguments, "--cwd", str(PROJECT)], standalone_mode=False)
     return terminal.getvalue().splitlines()
 
 

@@ -8,20 +8,19 @@ from types import SimpleNamespace
 import pytest
 from typer.testing import CliRunner
 
+from tests.support.paths import PROJECT
 from tests.unit.cli.fake_engine import SAME, ends_with, estate
 from warren.cli.app import app
 from warren.engines import text
 from warren.engines.base import EngineResult
 from warren.values import mark_secret
 
-ROOT = Path(__file__).parents[3]
-
 
 @pytest.fixture
 def run_up(monkeypatch):
     def up(status, *arguments, result=SAME):
         ends_with(monkeypatch, result, status)
-        return CliRunner().invoke(app, ["up", "--cwd", str(ROOT), *arguments])
+        return CliRunner().invoke(app, ["up", "--cwd", str(PROJECT), *arguments])
 
     return up
 
@@ -65,12 +64,11 @@ def test_json_is_complete_for_an_unhealthy_stack(run_up):
 
 def test_the_summary_ends_with_what_to_try_next(run_up, monkeypatch):
     monkeypatch.setenv("PATH", "/nowhere")
-    monkeypatch.chdir(ROOT)
+    monkeypatch.chdir(PROJECT)
     printed = run_up(estate()).stdout
     assert "No changes: 3 resources" in printed
     assert "dev: HEALTHY" in printed
-    bin_ = Path(sys.executable).parent
-    own = str(bin_.relative_to(ROOT) if bin_.is_relative_to(ROOT) else bin_)
+    own = Path(sys.executable).parent
     lines = [line.strip() for line in printed.splitlines()]
     assert f"{own}/warren client --user USER --show-secrets --json --stack dev" in lines
     assert f"{own}/warren status --stack dev" in lines
@@ -93,8 +91,8 @@ def test_next_steps_fit_80_columns(monkeypatch):
 def test_next_steps_include_cwd_for_a_project_elsewhere(run_up, monkeypatch, tmp_path):
     monkeypatch.chdir(tmp_path)
     steps = run_up(estate()).stdout.splitlines()
-    assert sum(f"--stack dev --cwd {ROOT}" in line for line in steps) == 2
-    assert any(line.endswith(f"cut east --state-dir {ROOT}/.lab") for line in steps)
+    assert sum(f"--stack dev --cwd {PROJECT}" in line for line in steps) == 2
+    assert any(line.endswith(f"cut east --state-dir {PROJECT}/.lab") for line in steps)
 
 
 RUNS = (
@@ -135,7 +133,7 @@ def test_json_has_its_schema_and_is_deterministic(monkeypatch, schema, arguments
         monkeypatch.setattr(
             "warren.cli.outputs.read_stack_outputs", lambda *_, of=result: of.outputs
         )
-        done = CliRunner().invoke(app, [*arguments, "--json", "--cwd", str(ROOT)])
+        done = CliRunner().invoke(app, [*arguments, "--json", "--cwd", str(PROJECT)])
         assert done.exit_code == 0, done.output
         told.append(done.stdout)
     assert told[0] == told[1]

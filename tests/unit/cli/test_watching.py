@@ -11,7 +11,8 @@ from pathlib import Path
 import pytest
 from typer.testing import CliRunner
 
-from tests.unit.cli.deployed import ROOT, write_deployed_project
+from tests.support.paths import ROOT
+from tests.unit.cli.deployed import write_deployed_project
 from tests.unit.cli.fake_engine import estate
 from warren.cli.app import app
 from warren.cli.status import CURSOR_HOME, ERASE_BELOW, ERASE_LINE, watch_text

@@ -10,8 +10,8 @@ from tests.support.changes import copy_with_value
 from tests.support.cloud_regions import CLOUDS, OPERATORS, region, values
 from tests.support.comparisons import planned
 from tests.support.global_names import TOPOLOGY
+from tests.support.paths import ROOT
 from tests.support.recorder import record
-from tests.support.stack_files import ROOT
 from warren.components.program import build
 from warren.components.settings import parse
 

@@ -14,7 +14,7 @@ from tests.support.cloud_regions import region, values
 from tests.support.environments import tool_environment
 from tests.support.global_names import HOSTS, names, stack
 from tests.support.pages import CLOUD_TITLES, read_section
-from tests.support.stack_files import ROOT
+from tests.support.paths import ROOT
 from tests.unit.clouds.buckets import MANAGED, register_pair
 from tests.unit.clouds.plans import plan
 from warren.components.settings import parse

@@ -7,8 +7,8 @@ import pytest
 
 from tests.support.cloud_regions import region, values
 from tests.support.pages import CLOUD_TITLES, read_section
+from tests.support.paths import ROOT
 from tests.support.recorder import record
-from tests.support.stack_files import ROOT
 from warren.components.program import build
 from warren.components.settings import parse
 from warren.components.settings.models.clouds import registry

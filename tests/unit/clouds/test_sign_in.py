@@ -20,7 +20,7 @@ from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption,
 
 from tests.support.cloud_regions import REGIONS
 from tests.support.loopback import serving_on_loopback
-from tests.support.stack_files import ROOT
+from tests.support.paths import ROOT
 from tests.unit.clouds.plans import built
 from warren.components.clouds.azure.cluster import ENTRA_SERVER
 from warren.components.settings.models.clouds.azure import AzureRegion

@@ -10,7 +10,7 @@ import yaml
 
 from tests.support.api_server import ApiServer
 from tests.support.changes import copy_with_value
-from tests.support.dev import FILE
+from tests.support.paths import DEV_FILE
 from tests.support.projects import ignore_progress
 from warren.components.settings.rules.protection import UNDECLARED
 from warren.engines.embedded.engine import EmbeddedEngine
@@ -57,8 +57,8 @@ def deployed_stack(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
     """With a second vhost, a user, and secrets of the second generation."""
     directory = tmp_path_factory.mktemp("deployed")
     for name in ("__main__.py", "Pulumi.yaml"):
-        shutil.copy(FILE.with_name(name), directory)
-    config = yaml.safe_load(FILE.read_text("utf-8"))["config"]
+        shutil.copy(DEV_FILE.with_name(name), directory)
+    config = yaml.safe_load(DEV_FILE.read_text("utf-8"))["config"]
     del config["warren:lab"]
     config["warren:dr"]["replicate"] = "exchanges"  # so that a change may end the fencing
     config["warren:broker"]["cookie_generation"] = 2

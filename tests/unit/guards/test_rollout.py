@@ -8,7 +8,8 @@ from contextlib import contextmanager
 
 import pytest
 
-from tests.support.dev import FILE, config_without_monitoring
+from tests.support.dev import config_without_monitoring
+from tests.support.paths import DEV_FILE
 from tests.support.patience import PATIENCE
 from tests.support.projects import ignore_progress
 from tests.unit.guards.deployed import ReadyServer, Stack
@@ -42,7 +43,7 @@ class Voters(Stack):
 
     def __init__(self, directory):
         for name in ("__main__.py", "Pulumi.yaml"):
-            shutil.copy(FILE.with_name(name), directory)
+            shutil.copy(DEV_FILE.with_name(name), directory)
         config = config_without_monitoring()
         del config["warren:lab"], config["warren:naming"]
         config["warren:dr"]["automatic"] = {"witness": "north"}

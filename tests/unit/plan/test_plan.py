@@ -6,7 +6,6 @@ import asyncio
 import socket
 import subprocess
 import sys
-from pathlib import Path
 from typing import Any
 
 import pytest
@@ -14,6 +13,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from tests.support.api_server import ApiServer
+from tests.support.paths import PROJECT, ROOT
 from tests.support.patience import PATIENCE
 from tests.support.projects import PROGRAM, Make, run_embedded_up
 from warren.plan import offline
@@ -84,15 +84,15 @@ from pathlib import Path
 from warren.plan import offline
 from warren.runtime.project import read_project
 from warren.plan.state import StackState
-offline.make_plan(read_project(Path(), "dev"), StackState(Path("nowhere")))
+offline.make_plan(read_project(Path(sys.argv[1]), "dev"), StackState(Path("nowhere")))
 print({name.partition(".")[0] for name in sys.modules if name.startswith("pulumi_")})
 """
 
 
 def test_a_plan_without_clouds_loads_no_clouds_sdk() -> None:
     done = subprocess.run(
-        [sys.executable, "-c", LOADED],
-        cwd=Path(__file__).parents[3],
+        [sys.executable, "-c", LOADED, PROJECT],
+        cwd=ROOT,
         capture_output=True,
         text=True,
         check=True,

@@ -7,7 +7,8 @@ import pytest
 import yaml
 
 from tests.support.dev_values import dev
-from tests.support.stack_files import FILES, ROOT, VARIANTS
+from tests.support.paths import DEV_FILE, PROJECT, ROOT
+from tests.support.stack_files import FILES, VARIANTS
 from warren.components.settings import SettingsError
 from warren.components.settings.running import load
 from warren.plan.model import Plan
@@ -33,8 +34,8 @@ def test_cloud_kms_provider_is_accepted(provider: str) -> None:
 def test_repository_stacks_have_a_valid_secrets_provider(name: str) -> None:
     written = yaml.safe_load(VARIANTS[name].read_text("utf-8"))
     provider = written.get("secretsprovider", "")
-    if VARIANTS[name].parent == ROOT:
-        assert read_project(ROOT, name).secrets_provider == provider
+    if VARIANTS[name].parent == PROJECT:
+        assert read_project(PROJECT, name).secrets_provider == provider
     production = bool(written["config"].get("warren:production"))
     assert secrets.check_secrets_provider(provider, name, production=production) == []
     regions, dr = (written["config"].get(f"warren:{key}") for key in ("regions", "dr"))
@@ -54,7 +55,7 @@ def test_repository_stacks_have_a_valid_secrets_provider(name: str) -> None:
     ],
 )
 def test_a_key_in_the_primarys_region_gets_a_warning(provider, primary, is_warned) -> None:
-    project = read_project(ROOT, "prod")
+    project = read_project(PROJECT, "prod")
     project.section("dr")["primary"] = primary
     report = check_plan(Plan("prod", [], {}), replace(project, secrets_provider=provider))
     found = [(item.rule, item.level) for item in report.violations]
@@ -83,7 +84,7 @@ def test_comparison_checks_the_secrets_provider(tmp_path: Path) -> None:
 
     for name in ("Pulumi.yaml", "__main__.py"):
         (tmp_path / name).symlink_to(ROOT / name)
-    written = yaml.safe_load((ROOT / "Pulumi.dev.yaml").read_text("utf-8"))
+    written = yaml.safe_load(DEV_FILE.read_text("utf-8"))
     written["config"]["warren:production"] = True
     (tmp_path / "Pulumi.t.yaml").write_text(yaml.safe_dump(written), "utf-8")
     found = description.describe_project(

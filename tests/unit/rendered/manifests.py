@@ -13,6 +13,7 @@ from typing import Any
 from unittest.mock import patch
 
 from tests.support import stack_files
+from tests.support.paths import ROOT
 from warren.lab.kubernetes_release import VERSION as LAB_KUBERNETES
 from warren.plan import offline
 from warren.plan.state import StackState
@@ -61,7 +62,7 @@ def _plan_once(stack):
         tempfile.TemporaryDirectory(prefix="warren-") as empty,
         patch.object(monitor, "_parse_registration", wraps=monitor._parse_registration) as spy,
     ):
-        project = Project(stack_files.ROOT, "warren", stack, stack_files.config(stack))
+        project = Project(ROOT, "warren", stack, stack_files.config(stack))
         plan = offline.make_plan(project, StackState(Path(empty)))
     return plan.steps, dict(call.args for call in spy.call_args_list)
 

@@ -6,7 +6,7 @@ import pytest
 from typer.testing import CliRunner
 
 from tests.support.changes import MISSING, copy_with_value
-from tests.support.stack_files import ROOT
+from tests.support.paths import PROJECT
 from tests.unit.rendered.manifests import VARIANTS, steps
 from warren.cli.app import app
 from warren.plan import arguments
@@ -146,6 +146,8 @@ def test_plan_with_policies_reports_wrong_arguments(monkeypatch: pytest.MonkeyPa
     plan = Plan("prod", [wrong(POOL, "mode", "system")], {})
     monkeypatch.setattr("warren.plan.offline.make_plan", lambda *_: plan)
     monkeypatch.setattr("gc.disable", lambda: None)  # it would last for all tests after this one
-    result = CliRunner().invoke(app, ["plan", "--stack", "prod", "--policies", "--cwd", str(ROOT)])
+    result = CliRunner().invoke(
+        app, ["plan", "--stack", "prod", "--policies", "--cwd", str(PROJECT)]
+    )
     assert result.exit_code == 1
     assert "System is meant?" in result.output

@@ -7,7 +7,8 @@ from dataclasses import replace
 
 import pytest
 
-from tests.support.stack_files import ROOT, config, settings
+from tests.support.paths import ROOT
+from tests.support.stack_files import config, settings
 from tests.unit.rendered.manifests import STACKS, steps
 from warren import policies
 from warren.plan import offline

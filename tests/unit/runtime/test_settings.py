@@ -3,20 +3,18 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from pathlib import Path
 from typing import Any
 
 import pytest
 
+from tests.support.paths import PROJECT
 from warren.errors import WarrenError
 from warren.runtime.project import read_project
 from warren.runtime.settings import validate_settings
 
-ROOT = Path(__file__).parents[3]
-
 
 def checked(**more: Any) -> None:
-    project = read_project(ROOT, "dev")
+    project = read_project(PROJECT, "dev")
     added = {key.replace("__", ":"): value for key, value in more.items()}
     validate_settings(replace(project, config={**project.config, **added}))
 

@@ -14,6 +14,7 @@ import yaml
 from pulumi.runtime import MockCallArgs, MockResourceArgs
 
 from benchmarks import generated_stacks
+from tests.support.paths import PROJECT
 from tests.support.recorder import Answers
 from tests.support.samples import mark_others_as_soak
 from warren.errors import WarrenError
@@ -50,7 +51,7 @@ class Made:
 @pytest.mark.parametrize("name", mark_others_as_soak(["dev", "prod"], "dev"))
 def test_up_registers_the_planned_resources(name: str) -> None:
     """A plan with everything known must say the same."""
-    config = yaml.safe_load((ROOT / f"Pulumi.{name}.yaml").read_text("utf-8"))["config"]
+    config = yaml.safe_load((PROJECT / f"Pulumi.{name}.yaml").read_text("utf-8"))["config"]
     project = Project(ROOT, "warren", name, config)
     made = program.run_program(project, Made(), dry_run=False)
     planned = program.run_program(project, PlanHandler({}), dry_run=True)

@@ -11,12 +11,13 @@ from typing import Any, cast
 import yaml
 from hypothesis import strategies as st
 
+from tests.support.paths import DEV_FILE, PROD_FILE
 from warren.components.settings.load import PREFIX, list_top_level_keys
 
 ROOT = Path(__file__).parents[3]
 STACKS = [
-    ROOT / "Pulumi.dev.yaml",
-    ROOT / "Pulumi.prod.yaml",
+    DEV_FILE,
+    PROD_FILE,
     *sorted(ROOT.glob("examples/*/Pulumi.*.yaml")),
 ]
 

@@ -8,8 +8,9 @@ import pytest
 import yaml
 from typer.testing import CliRunner
 
-from tests.support.dev import FILE, config_without_monitoring
+from tests.support.dev import config_without_monitoring
 from tests.support.global_names import NAMING
+from tests.support.paths import DEV_FILE
 from warren.cli.app import app
 from warren.comparison.consequences import describe_stack_changes
 from warren.comparison.description import describe_project
@@ -41,8 +42,8 @@ def build_settings(naming, lease=None, **dr):
 
 def write_project(directory: Path, config) -> Path:
     for name in ("__main__.py", "Pulumi.yaml"):
-        shutil.copy(FILE.with_name(name), directory)
-    (directory / FILE.name).write_text(yaml.safe_dump({"config": config}))
+        shutil.copy(DEV_FILE.with_name(name), directory)
+    (directory / DEV_FILE.name).write_text(yaml.safe_dump({"config": config}))
     return directory
 
 

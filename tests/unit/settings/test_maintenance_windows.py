@@ -3,7 +3,7 @@
 import pytest
 import yaml
 
-from tests.support.dev import FILE
+from tests.support.paths import PROD_FILE
 from warren.components.settings.load import parse
 from warren.components.settings.rules.warnings import list_warnings
 
@@ -20,7 +20,7 @@ from warren.components.settings.rules.warnings import list_warnings
     ],
 )
 def test_overlapping_windows_get_a_warning(azure, google, overlaps):
-    config = yaml.safe_load(FILE.with_name("Pulumi.prod.yaml").read_text("utf-8"))["config"]
+    config = yaml.safe_load(PROD_FILE.read_text("utf-8"))["config"]
     values = {key.removeprefix("warren:"): one for key, one in config.items() if "warren:" in key}
     values["regions"]["weu"]["maintenance"] = azure
     values["regions"]["ane1"]["maintenance"] = google

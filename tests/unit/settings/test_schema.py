@@ -12,9 +12,10 @@ import pytest
 import yaml
 
 from scripts import schema
+from tests.support.paths import PROD_FILE, PROJECT
 
 ROOT = Path(__file__).parents[3]
-FILES = [*sorted(ROOT.glob("Pulumi.*.yaml")), *sorted(ROOT.glob("examples/*/Pulumi.*.yaml"))]
+FILES = [*sorted(PROJECT.glob("Pulumi.*.yaml")), *sorted(ROOT.glob("examples/*/Pulumi.*.yaml"))]
 
 
 @cache
@@ -25,7 +26,7 @@ def _validator() -> jsonschema.Draft202012Validator:
 
 
 def _prod() -> dict[str, Any]:
-    return yaml.safe_load((ROOT / "Pulumi.prod.yaml").read_text("utf-8"))
+    return yaml.safe_load(PROD_FILE.read_text("utf-8"))
 
 
 def test_generated_schema_and_reference_are_up_to_date() -> None:

@@ -14,6 +14,8 @@ from typing import Any
 import pytest
 import yaml
 
+from tests.support.paths import PROJECT
+
 ROOT = Path(__file__).parents[3]
 FOLDER = ROOT / ".github" / "workflows"
 FILES = sorted(FOLDER.glob("*.yaml"))
@@ -291,6 +293,7 @@ def test_the_comment_holds_every_plan() -> None:
 def test_up_waits_for_tests_preview_and_approval() -> None:
     found = dict(jobs(FOLDER / "up.yaml"))
     assert found["preview"]["needs"] == "test"
+    assert "sudo" not in str(found["test"]["steps"]), "a failover would wait for a lab"
     assert found["prod"]["needs"] == "preview"
     assert found["prod"]["with"]["environment"] == "prod"
     assert found["prod"]["concurrency"]["cancel-in-progress"] is False
@@ -315,7 +318,8 @@ def test_pulumi_cli_version_matches_the_sdk() -> None:
 
 
 def _reached(stack: str, runner: str) -> subprocess.CompletedProcess[str]:
-    return run(sys.executable, "-m", "scripts.reachable", stack, runner)
+    command = [sys.executable, ROOT / "scripts" / "reachable.py", stack, runner]
+    return subprocess.run(command, capture_output=True, text=True, check=False, cwd=PROJECT)
 
 
 def test_runner_without_allowed_addresses_is_refused_before_deploying() -> None:

@@ -1,0 +1,76 @@
+# The tests' own stack `prod`. The file of the same name in the repository's root belongs to the user.
+secretsprovider: awskms://alias/warren-prod-state?region=us-west-2
+config:
+  # A resource that forgot its region's own provider fails, instead of using whatever is logged in.
+  pulumi:disable-default-providers: [aws, azure-native, gcp, kubernetes]
+  warren:domain: mq.example.com
+  warren:production: true
+  warren:broker:
+    # The digest stands for your image's: docker buildx imagetools inspect <image>
+    image: rabbitmq:4.3.5-management@sha256:0000000000000000000000000000000000000000000000000000000000000000
+    version: "4.3"
+    replicas: 3
+    storage: 100Gi
+    resources: { cpu_request: "2", memory: 8Gi }
+    configuration: { disk_free_limit: 10G, heartbeat: 30 }
+    placement: { host: required, zone: required }
+    service: { allowed_sources: [198.51.100.0/24] }
+  warren:regions:
+    use1:
+      cloud: aws
+      account: "123456789012"
+      region: us-east-1
+      admins:
+        - arn:aws:iam::123456789012:role/warren-deploy
+        - arn:aws:iam::123456789012:role/operators
+      api: { authorized: [203.0.113.0/26] }
+      network: { cidr: 10.10.0.0/16 }
+      nodes: { machine_type: m7i.xlarge, per_zone: 1 }
+    weu:
+      cloud: azure
+      subscription: 00000000-0000-4000-8000-000000000001
+      tenant: 00000000-0000-4000-8000-000000000002
+      location: westeurope
+      admin_groups: [00000000-0000-4000-8000-000000000003]
+      api: { authorized: [203.0.113.0/26] }
+      network: { cidr: 10.20.0.0/16 }
+      nodes: { machine_type: Standard_D4s_v5, per_zone: 1 }
+      maintenance: { day: Tuesday, start: "00:00" }
+    ane1:
+      cloud: gcp
+      project: example-messaging
+      project_number: "123456789012"
+      region: asia-northeast1
+      api: { authorized: [203.0.113.0/26] }
+      network: { cidr: 10.30.0.0/16 }
+      nodes: { machine_type: n2-standard-4, per_zone: 1 }
+      maintenance: { day: Thursday, start: "14:00" }
+  warren:topology:
+    vhosts:
+      orders:
+        exchanges:
+          orders: { type: topic }
+          orders.dead: { type: fanout }
+        queues:
+          orders.work:
+            type: quorum
+            max_length: 5000000
+            overflow: reject-publish
+            delivery_limit: 20
+            dead_letter_exchange: orders.dead
+          orders.dead: { type: quorum, max_length: 1000000, message_ttl: 7d }
+        bindings:
+          - { exchange: orders, queue: orders.work, routing_key: "#" }
+          - { exchange: orders.dead, queue: orders.dead, routing_key: "" }
+  warren:dr:
+    primary: use1
+    standby: [weu, ane1]
+    epoch: 1
+    shape: active-passive # each keeps replicas of the two others' queues
+    replicate: queues
+    automatic: {} # the three regions elect a new primary by themselves: docs/automatic-failover.md
+  warren:naming:
+    cloud: aws
+    account: "123456789012"
+    record: amqp
+    health_check: { interval: 10, failures: 2 } # of /primary, which the primary alone answers
