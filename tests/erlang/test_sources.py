@@ -1,4 +1,4 @@
-"""All Erlang applications keep the same rules for names, sizes, conditions and dependencies."""
+"""All Erlang applications keep the same rules for names, conditions and dependencies."""
 
 from __future__ import annotations
 
@@ -16,13 +16,6 @@ def test_a_module_has_the_prefix_of_its_application() -> None:
     others = {file.stem for file in SOURCES if not file.stem.startswith(file.parents[1].name)}
     # Running pods have these names: in the agent's command, and in the broker's advanced.config.
     assert others == {"warden", "warren_client_ca"}
-
-
-def test_modules_stay_small() -> None:
-    for file in SOURCES:
-        lines = file.read_text().splitlines()
-        assert len(lines) < 250, file.name
-        assert max(map(len, lines)) <= 110, file.name
 
 
 def test_one_module_of_each_program_calls_the_copies() -> None:

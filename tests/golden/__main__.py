@@ -5,13 +5,14 @@ from __future__ import annotations
 import sys
 
 from tests.golden import documents
-from tests.golden.cases import ANSWERS, CASES, answers
+from tests.golden.cases import CASES
+from tests.golden.comparisons import ANSWERS, render_answers
 from tests.releases import upgrades
 
 
 def main() -> None:
     """Rewrites every file and takes away those of cases that are no more."""
-    wanted = {path: text for name in CASES for path, text in answers(name).items()}
+    wanted = {path: text for name in CASES for path, text in render_answers(name).items()}
     ANSWERS.mkdir(exist_ok=True)
     for path in [*ANSWERS.iterdir()]:
         if path not in wanted:

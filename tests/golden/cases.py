@@ -1,9 +1,4 @@
-"""Changes that a pull request may make to a stack, and what `warren plan --against` says of each.
-
-The answers are the files in `against/`, whole, as text and as Markdown. When what they say changes on
-purpose, `python -m tests.golden` writes them anew; their diff is then part of the review. Tests only
-ever read them.
-"""
+"""Changes that a pull request may make to a stack, and the comparison of each."""
 
 from __future__ import annotations
 
@@ -17,15 +12,13 @@ from typing import Any, cast
 
 import yaml
 
-from warren.comparison import text as comparison
+from tests.support.paths import ROOT
 from warren.comparison.compare import Comparison, compare_descriptions
 from warren.comparison.description import describe_project
 from warren.components.settings.models.clouds import registry
 from warren.runtime.project import Project
 
 HERE = Path(__file__).parent
-ANSWERS = HERE / "against"
-ROOT = HERE.parents[1]
 
 Config = dict[str, Any]
 
@@ -164,21 +157,19 @@ def compared(name: str) -> Comparison:
 
 def compared_case(case: Case, before: Callable[[Config], object] | None = None) -> Comparison:
     """What a change amounts to, from the stack's file or from what `before` has made of it."""
+    return compare_descriptions(case.stack, "main", *describe_versions(case, before))
+
+
+def describe_versions(
+    case: Case, before: Callable[[Config], object] | None
+) -> tuple[dict[str, Any], dict[str, Any]]:
+    """Returns the stack's descriptions before and after the change."""
     config = copy.deepcopy(_config(case.stack))
     if before is not None:
         before(config)
     base = _described(case.stack, config)
     case.change(config)
-    return compare_descriptions(case.stack, "main", base, _described(case.stack, config))
-
-
-def answers(name: str) -> dict[Path, str]:
-    """The files of a case, and what should be in them."""
-    found = compared(name)
-    return {
-        ANSWERS / f"{name}.txt": comparison.render_text(found) + "\n",
-        ANSWERS / f"{name}.md": comparison.render_markdown(found) + "\n",
-    }
+    return base, _described(case.stack, config)
 
 
 @cache

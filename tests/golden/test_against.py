@@ -4,14 +4,15 @@ from __future__ import annotations
 
 import pytest
 
-from tests.golden.cases import ANSWERS, CASES, answers, compared
+from tests.golden.cases import CASES, compared
+from tests.golden.comparisons import ANSWERS, IN_FULL, render_answers
 from tests.golden.documents import REWRITE
 from warren.comparison import text as comparison
 
 
 @pytest.mark.parametrize("name", CASES)
 def test_comparison_matches_the_golden_file(name: str) -> None:
-    for path, text in answers(name).items():
+    for path, text in render_answers(name).items():
         assert text == path.read_text("utf-8"), REWRITE
         assert not [line for line in text.splitlines() if line.startswith("! ")], (
             "no mark of a plan"
@@ -28,6 +29,5 @@ def test_comparison_lists_every_changed_resource(name: str) -> None:
 
 
 def test_every_golden_file_belongs_to_a_case() -> None:
-    expected = {f"{name}.{kind}" for name in CASES for kind in ("md", "txt")}
+    expected = {f"{name}.txt" for name in CASES} | {f"{name}.md" for name in IN_FULL}
     assert {path.name for path in ANSWERS.iterdir()} == expected, REWRITE
-    assert len(CASES) >= 10

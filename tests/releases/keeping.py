@@ -141,7 +141,8 @@ def _brokers(inputs: Inputs) -> Inputs:
 
 
 def _files(inputs: Inputs) -> Inputs:
-    return {"data": {key: text for key, text in inputs["data"].items() if key in _FILES}}
+    files = inputs.get("data") or {}
+    return {"data": {key: text for key, text in files.items() if key in _FILES}}
 
 
 def _definitions(inputs: Inputs) -> Inputs:

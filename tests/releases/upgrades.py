@@ -1,4 +1,4 @@
-"""What today's program would do to what a release left, in the words of `warren plan --against`."""
+"""What today's program would do to what a release left."""
 
 from __future__ import annotations
 
@@ -12,7 +12,6 @@ from tests.releases.keeping import KEPT, PLANNED, ROOT, SALT, read_description, 
 from warren.comparison.compare import Comparison, compare_descriptions
 from warren.comparison.description import describe_project
 from warren.comparison.details import format_short_value
-from warren.comparison.text import render_text
 from warren.components.settings.models.clouds import registry
 from warren.runtime.project import Project
 
@@ -20,7 +19,9 @@ RELEASES = list(COMMITS)
 STACKS = [(release, stack) for release in RELEASES for stack in PLANNED]
 
 IN_PLACE = ("kubernetes:", "random:", "tls:", "pulumi:")
-"""Types whose consequences are told in words; of a cloud's, each change is listed."""
+"""Types whose changes are listed only if they are dangerous; of a cloud's, each change is listed."""
+
+_NONE = ["   none"]
 
 
 @cache
@@ -35,7 +36,7 @@ def plan_upgrade(release: str, stack: str) -> Comparison:
 
 
 def answers() -> dict[Path, str]:
-    """The agreed texts, and what should be in them: consequences, and what changes in the clouds."""
+    """The agreed texts, and what should be in them."""
     return {
         KEPT / release / f"{stack}.txt": describe_upgrade(release, stack)
         for release, stack in STACKS
@@ -43,10 +44,15 @@ def answers() -> dict[Path, str]:
 
 
 def describe_upgrade(release: str, stack: str) -> str:
-    """What the upgrade does to messages, brokers, clients and clouds."""
+    """Lists the upgrade's dangers, and its changes in the clouds.
+
+    A restart of the brokers is not listed: any change of their programs causes one.
+    """
     found = plan_upgrade(release, stack)
-    _, _, consequences = render_text(found).partition("\n")
-    words = consequences.partition("\nRegions\n")[0].strip()
+    dangers = [f"   {text}" for text in found.dangers]
+    dangers += [
+        f"   {item.kind} {item.type} {item.name}" for item in found.differences if item.dangerous
+    ]
     clouds = [
         f"   {item.kind} {item.type} {item.name}: {change.path}: {format_short_value(change.old)} -> "
         f"{format_short_value(change.new)}"
@@ -54,4 +60,4 @@ def describe_upgrade(release: str, stack: str) -> str:
         if item.kind != "added" and not item.type.startswith(IN_PLACE)
         for change in item.changes
     ]
-    return "\n".join([words, *(["", "Clouds", *clouds] if clouds else [])]) + "\n"
+    return "\n".join(["Dangers", *(dangers or _NONE), "Clouds", *(clouds or _NONE), ""])

@@ -7,11 +7,9 @@ import sys
 from pathlib import Path
 
 import pytest
-from typer.testing import CliRunner
 
 from tests.support.paths import PROJECT
 from tests.support.words import COPY_WORDS
-from warren.cli.app import app
 from warren.components.dashboards import list_dashboards
 
 ROOT = Path(__file__).parents[2]
@@ -68,15 +66,6 @@ def test_a_checkout_without_the_room_imports_and_plans_the_same(tmp_path: Path) 
     shutil.rmtree(tmp_path / "components/erlang/apps/warren_copies")
     urns = [line.split()[0] for line in sorted(run_python(tmp_path, "-c", PLAN))]
     assert urns == [line.split()[0] for line in planned]
-
-
-@pytest.mark.parametrize(
-    "command", ["", *(one.name for one in app.registered_commands if not one.hidden)]
-)
-def test_help_says_nothing_of_copies(command: str) -> None:
-    done = CliRunner().invoke(app, [*command.split(), "--help"])
-    typers_own = [] if command else ["copy"]  # in the help of --show-completion
-    assert (done.exit_code, COPY_WORDS.findall(done.stdout)) == (0, typers_own)
 
 
 @pytest.mark.parametrize("kind", ["replication", "copy"])

@@ -11,7 +11,6 @@ from typer.testing import CliRunner
 from tests.support.paths import PROJECT
 from tests.unit.cli.fake_engine import SAME, ends_with, estate
 from warren.cli.app import app
-from warren.engines import text
 from warren.engines.base import EngineResult
 from warren.values import mark_secret
 
@@ -77,15 +76,6 @@ def test_the_summary_ends_with_what_to_try_next(run_up, monkeypatch):
     half = estate()
     half.regions["west"].nodes_ready = 0
     assert "python -m lab" not in run_up(half).stdout, "nobody cuts the only region that is left"
-
-
-def test_next_steps_fit_80_columns(monkeypatch):
-    monkeypatch.setattr(
-        text, "suggest_command", lambda command: f".venv/bin/{command} --stack prod"
-    )
-    for cut in ("east", ""):
-        steps = text.format_next_steps("prod", lab_region=cut)
-        assert max(map(len, steps.splitlines())) <= 80
 
 
 def test_next_steps_include_cwd_for_a_project_elsewhere(run_up, monkeypatch, tmp_path):

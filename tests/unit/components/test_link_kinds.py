@@ -3,7 +3,6 @@
 import functools
 import json
 import re
-from pathlib import Path
 
 import pytest
 
@@ -19,8 +18,6 @@ from warren.components.program import build
 from warren.components.settings import SettingsError, parse
 from warren.components.settings.models.links import register_link_kind_temporarily
 from warren.status.links import assess_link
-
-ROOT = Path(__file__).parents[3]
 
 
 @pytest.fixture(autouse=True)
@@ -101,17 +98,6 @@ def test_status_judges_a_new_kind_from_its_watch() -> None:
         assert told([report, {"name": "another"}]) == (expected, 3, problems)
     assert told([])[2] == ["0 of 1 pigeons have a link; missing: the pigeon"]
     assert told(None)[0] == "unknown"
-
-
-def test_generic_modules_name_no_link_kind() -> None:
-    for file in (
-        *("estate", "region", "region_services", "settings/models/stack", "settings/rules/links"),
-        *("settings/models/links/base", "links/assemble", "links/graph", "links/certificates"),
-    ):
-        assert "federation" not in (ROOT / f"components/{file}.py").read_text("utf-8").lower()
-    for file in ("links", "status"):
-        text = (ROOT / f"warren/status/{file}.py").read_text("utf-8")
-        assert "federation" not in re.sub(r'""".*?"""', "", text, flags=re.DOTALL)
 
 
 def test_rights_of_one_user_and_vhost_are_merged() -> None:

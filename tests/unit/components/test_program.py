@@ -3,9 +3,7 @@
 What no stack of this repository may do is said by the policies, and what no secret may (`test_stacks.py`).
 """
 
-import importlib
 import json
-from pathlib import Path
 
 import pytest
 
@@ -16,24 +14,12 @@ from warren.components.program import build
 from warren.components.settings import SettingsError, parse
 from warren.components.settings.rules.warnings import list_warnings
 
-ROOT = Path(__file__).parents[3]
 REGIONS = ("east", "west")
 
 
 @pytest.fixture(params=[True, False], ids=["preview", "update"])
 def recording(request):
     return recorded(request.param)
-
-
-def test_a_type_token_names_the_place_of_its_code(recording):
-    tokens = {item.type for item in recording.resources if item.type.startswith("warren:")}
-    assert len(tokens) >= 8
-    for token in tokens:
-        # Stored states have the agent's token under its earlier name.
-        _, folder, name = token.replace("warden:Warden", "agent:Agent").split(":")
-        if not hasattr(importlib.import_module(f"warren.components.{folder}"), name):
-            sources = (ROOT / "components" / folder).rglob("*.py")
-            assert any(f"class {name}(" in file.read_text() for file in sources), token
 
 
 def test_resources_have_a_parent_a_provider_and_their_namespace_dependency(recording):

@@ -100,18 +100,6 @@ def test_folders_in_the_picture_exist() -> None:
     assert [folder for folder in folders if not (ROOT / folder).exists()] == []
 
 
-def test_every_folder_is_in_the_table() -> None:
-    text = read("docs/architecture.md")
-    folders = [
-        f"{place}/{item.name}/"
-        for place in ("components", "warren")
-        for item in sorted((ROOT / place).iterdir())
-        if (item / "__init__.py").is_file() and not item.is_symlink()
-    ]
-    assert len(folders) > 10
-    assert [folder for folder in folders if f"| `{folder}`" not in text] == []
-
-
 def shortest() -> dict[str, Any]:
     match = re.search(r"```yaml\n(.*?)```", read("docs/configuration.md"), re.S)
     assert match

@@ -5,8 +5,8 @@ import re
 
 import pytest
 
-from tests.golden.cases import ROOT
 from tests.support.certificates import CA
+from tests.support.paths import ROOT
 from tests.unit.importing.brought_files import OLD_SERIES, Import
 from tests.unit.importing.conversion import TARGET
 from warren.comparison.description import describe_project

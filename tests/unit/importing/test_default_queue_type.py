@@ -2,7 +2,7 @@
 
 import yaml
 
-from tests.golden.cases import ROOT
+from tests.support.paths import ROOT
 from tests.unit.importing.brought_files import BROUGHT
 from warren.comparison.compare import compare_descriptions
 from warren.comparison.description import describe_project

@@ -3,7 +3,7 @@
 import pytest
 import yaml
 
-from tests.golden.cases import ROOT
+from tests.support.paths import ROOT
 from tests.unit.importing.command import FILES, REGIONS, imported, run
 from warren.comparison.compare import compare_descriptions
 from warren.comparison.description import describe_project

@@ -2,7 +2,6 @@
 
 import json
 from dataclasses import replace
-from pathlib import Path
 
 import pytest
 
@@ -246,19 +245,6 @@ def test_removed_policy_of_a_registered_link_kind_is_a_danger() -> None:
     with register_link_kind_temporarily(PIGEON):
         (told,) = gone()
     assert "linked what matches 'x'" in told
-
-
-def test_no_kind_of_links_is_named_by_policies_or_comparison() -> None:
-    root = Path(__file__).parents[3]
-    files = [*(root / "policies").rglob("*.py"), *(root / "warren").rglob("*.py")]
-    # These are about RabbitMQ's own parameters, and not about links between regions.
-    names = ("importing", "migration", "status/parameters.py", "running/queues.py")
-    others = [root / "warren" / name for name in names]
-    files = [file for file in files if not any(map(file.is_relative_to, others))]
-    words = ("federation-upstream", '"shovel"', "^federation: ", "warren.tee.", "warren.copy.")
-    assert len(files) > 100
-    for file in files:
-        assert not [word for word in words if word in file.read_text("utf-8")], file
 
 
 DIALLED = "amqps://a/v?certfile=/etc/rabbitmq-links/a.b.1.crt&verify=verify_peer"

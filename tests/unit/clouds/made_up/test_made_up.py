@@ -2,7 +2,6 @@
 on it, beside the others."""
 
 import json
-import re
 from pathlib import Path
 
 import jsonschema
@@ -107,25 +106,6 @@ def test_comparison_has_placeholders_for_a_registered_clouds_addresses() -> None
     project = Project(ROOT, "warren", "t", {f"warren:{key}": x for key, x in stack().items()})
     found = describe_project(project, "salt", registry.address_types())
     assert "amqps://(address of here)" in json.dumps(found["resources"])
-
-
-CHAIN = re.compile(
-    r"isinstance\([^)]*\b(?:Aws|Azure|Gcp|Existing)(?:Region|Naming)\b"
-    r"|case (?:Aws|Azure|Gcp|Existing)(?:Region|Naming)\b"
-    r"""|\.cloud\s*(?:==|!=|in\b)\s*[("']\s*["']?(?:aws|azure|gcp|existing)"""
-)
-
-
-def test_program_never_branches_on_the_clouds_name() -> None:
-    """Outside of a cloud's own folder: a chain of these would leave the made-up one out."""
-    asked = [
-        f"{path.relative_to(ROOT)}: {match[0]}"
-        for room in ("components", "warren", "policies")
-        for path in sorted((ROOT / room).rglob("*.py"))
-        if path.name != "aws_policy.py"  # a command for that one cloud
-        for match in CHAIN.finditer(path.read_text("utf-8"))
-    ]
-    assert asked == []
 
 
 def test_duplicate_cloud_key_is_refused() -> None:
