@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from typing import Any, TypeVar
 
 import pulumi
+from pydantic import BaseModel
 
 from warren.components.settings.validation.pending import Pending
 
 _Plain = TypeVar("_Plain")
+_Model = TypeVar("_Model", bound=BaseModel)
 
 
 def as_input(value: _Plain) -> _Plain | pulumi.Output[str]:
@@ -31,6 +33,50 @@ def as_input_list(values: Iterable[pulumi.Input[str]]) -> pulumi.Input[Sequence[
         if not (isinstance(item, Pending) and item.position)
     ]
     return join_lists(parts)
+
+
+def apply_inputs(function: Callable[..., _Plain], *values: Any) -> _Plain | pulumi.Output[_Plain]:
+    """Calls a function with the values of inputs and settings, or of lists of them.
+
+    Returns:
+        The function's result if all values are plain, and otherwise an Output of it.
+    """
+    if not any(map(_has_output, values)):
+        return function(*values)
+    inputs = [as_input_list(item) if isinstance(item, list) else as_input(item) for item in values]
+    return pulumi.Output.all(*inputs).apply(lambda known: function(*known))
+
+
+def format_input(template: str, *values: pulumi.Input[str]) -> pulumi.Input[str]:
+    """Fills in a template of `str.format` with inputs or settings."""
+    return apply_inputs(template.format, *values)
+
+
+def derive_setting(function: Callable[[str], str], value: str) -> str:
+    """Returns what a function makes of a setting, which stands for an Output if the setting does."""
+    if not isinstance(value, Pending):
+        return function(value)
+    return Pending(function(value), apply_inputs(function, value))
+
+
+def derive_list_setting(function: Callable[[list[str]], list[str]], values: list[str]) -> list[str]:
+    """Returns what a function makes of a list of settings, whose length may depend on their values."""
+    derived = apply_inputs(function, values)
+    return [Pending(values[0], derived, 0)] if isinstance(derived, pulumi.Output) else derived
+
+
+def resolve_model(model: _Model) -> pulumi.Input[_Model]:
+    """Returns a model with the values of its Outputs in place of their stand-ins; not in nested models."""
+    fields = vars(model)
+    return apply_inputs(
+        lambda *known: model.model_copy(update=dict(zip(fields, known, strict=True))),
+        *fields.values(),
+    )
+
+
+def _has_output(value: object) -> bool:
+    items: Iterable[object] = value if isinstance(value, list) else [value]
+    return any(isinstance(item, Pending | pulumi.Output) for item in items)
 
 
 def join_lists(parts: Sequence[pulumi.Input[Sequence[Any]]]) -> pulumi.Output[list[Any]]:

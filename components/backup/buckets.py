@@ -62,7 +62,9 @@ def create_buckets(
     context: Context, settings: Settings, clouds: Mapping[str, object]
 ) -> dict[str, ManagedBucket]:
     """Registers the buckets of all regions with `managed` storage; `clouds` has each region's `Cloud`."""
-    planned = plan_buckets(settings.backup, settings.regions, context.project, context.stack)
+    planned = plan_buckets(
+        settings.backup, settings.regions, context.project, context.stack, context.prefix
+    )
     components = {
         name: cast("BucketHost", clouds[name]).create_bucket(bucket)
         for name, bucket in planned.items()

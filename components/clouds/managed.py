@@ -1,4 +1,4 @@
-"""What the clouds have in common in which warren creates the cluster."""
+"""What the regions have in common whose cluster warren creates."""
 
 from __future__ import annotations
 
@@ -7,44 +7,45 @@ from collections.abc import Sequence
 import pulumi
 
 from warren.components.clouds.contract import Cloud
-from warren.components.clusters.provider import create_kubernetes_provider
+from warren.components.clusters.managed import ManagedCluster
+from warren.components.clusters.network_checks import refuse_network_of_region
 from warren.components.context import Context
-from warren.components.storage.storage_class import (
-    CLASS_NAME,
-    VOLUMES,
-    StorageClassSpec,
-    create_storage_class,
-)
+from warren.components.inputs import as_input_list
+from warren.components.kubernetes import Workload
+from warren.components.settings.validation.model import Finding
+from warren.components.storage.storage_class import StorageClassSpec, create_storage_class
+
+CLASS_NAME = "warren-brokers"
+"""Workloads name the class by this text and `depends_on`, not by one of its outputs: when Pulumi replaces the
+class, it first deletes every StatefulSet whose `spec` depends on it."""
+
+VOLUMES = Workload("rabbitmq", "storage")
 
 
-class ManagedCloud(pulumi.ComponentResource, Cloud):
-    """The base of a component that creates a region's cluster."""
+class ManagedCloud(ManagedCluster, Cloud):  # pyright: ignore[reportIncompatibleVariableOverride]
+    """Makes a cloud's `Cluster` a region's `Cloud`, whose `egress` and `pods` are lists of inputs.
+
+    A region keeps its own type token, and has its StorageClass as a direct child, since the URNs of running
+    stacks contain both.
+    """
+
+    _WORKLOAD = "RabbitMQ"
 
     pods = ()
     fixed_annotations = ()
     storage_class = CLASS_NAME
 
-    def _connect_cluster(
-        self,
-        name: str,
-        context: Context,
-        cluster_name: str,
-        kubeconfig: pulumi.Input[str],
-        *,
-        after: Sequence[pulumi.Resource],
-        storage: StorageClassSpec,
-        ignored_parameters: Sequence[str],
+    def _refuse_network(self, findings: Sequence[Finding]) -> None:
+        refuse_network_of_region(self.pulumi_resource_name, findings)
+
+    def _finish_region(
+        self, context: Context, storage: StorageClassSpec, ignored_parameters: Sequence[str]
     ) -> None:
-        """Registers the cluster's Kubernetes provider, its storage class and the component's outputs."""
-        self.kubeconfig, self.kube_context = kubeconfig, cluster_name
-        self.provider = create_kubernetes_provider(
-            name,
-            context=cluster_name,
-            kubeconfig=kubeconfig,
-            cluster_identifier=context.cluster_name(name),
-            opts=pulumi.ResourceOptions(parent=self, depends_on=list(after)),
-        )
-        labels = VOLUMES.labels(context, name)
+        """Registers the brokers' storage class and the component's outputs."""
+        name, self.kube_context = self.pulumi_resource_name, self.cluster_name
         opts = pulumi.ResourceOptions(parent=self, provider=self.provider)
-        self.volumes_after = [create_storage_class(name, storage, labels, opts, ignored_parameters)]
-        self.register_outputs({"cluster": cluster_name, "egress": self.egress})
+        labels = VOLUMES.labels(context, name)
+        self.volumes_after = [
+            create_storage_class(name, CLASS_NAME, storage, opts, labels, ignored_parameters)
+        ]
+        self.register_outputs({"cluster": self.cluster_name, "egress": as_input_list(self.egress)})

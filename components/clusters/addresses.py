@@ -15,6 +15,12 @@ from __future__ import annotations
 import ipaddress
 from dataclasses import dataclass
 
+import pulumi
+
+from warren.components.inputs import (
+    apply_inputs,
+)
+
 
 @dataclass(frozen=True)
 class ZonalPlan:
@@ -52,6 +58,16 @@ def plan_zonal_subnets(block: str) -> ZonalPlan:
     first, second, third, *_ = rest.subnets(prefixlen_diff=3)
     return ZonalPlan(
         private=(str(one), str(two), str(three)), public=(str(first), str(second), str(third))
+    )
+
+
+def plan_zonal_inputs(block: str) -> tuple[list[pulumi.Input[str]], list[pulumi.Input[str]]]:
+    """Returns the public and the private ranges of the three zones, for a block that may be an Output."""
+    plan = apply_inputs(plan_zonal_subnets, block)
+    zones = range(3)
+    return (
+        [apply_inputs(lambda known, zone: known.public[zone], plan, zone) for zone in zones],
+        [apply_inputs(lambda known, zone: known.private[zone], plan, zone) for zone in zones],
     )
 
 

@@ -7,11 +7,17 @@ addresses.
 from __future__ import annotations
 
 import json
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 
 def render_kubeconfig(
-    *, context: str, server: str, certificate_authority: str, command: str, arguments: Sequence[str]
+    *,
+    context: str,
+    server: str,
+    certificate_authority: str,
+    command: str,
+    arguments: Sequence[str],
+    environment: Mapping[str, str] | None = None,
 ) -> str:
     """Returns a kubeconfig (JSON is YAML) that gets its token from `command`.
 
@@ -21,7 +27,9 @@ def render_kubeconfig(
         certificate_authority: the API's CA, base64 as the clouds give it.
         command: the cloud's exec plugin, found on PATH.
         arguments: its arguments; no secret among them.
+        environment: variables that it gets besides the caller's; no secret among them.
     """
+    variables = [{"name": name, "value": value} for name, value in (environment or {}).items()]
     return json.dumps(
         {
             "apiVersion": "v1",
@@ -45,6 +53,7 @@ def render_kubeconfig(
                             "apiVersion": "client.authentication.k8s.io/v1beta1",
                             "command": command,
                             "args": list(arguments),
+                            **({"env": variables} if variables else {}),
                             "interactiveMode": "IfAvailable",
                             "provideClusterInfo": command == "gke-gcloud-auth-plugin",
                         }

@@ -7,10 +7,13 @@ None, and nothing is checked.
 from __future__ import annotations
 
 import ipaddress
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
 import pulumi
 
+from warren.components.inputs import (
+    as_input,
+)
 from warren.components.settings.errors import format_findings
 from warren.components.settings.models.clouds.existing_network import EXISTING
 from warren.components.settings.validation.model import Finding, prefix_findings
@@ -20,33 +23,44 @@ OWN_NETWORK = (
 )
 
 
+RefuseNetwork = Callable[[Sequence[Finding]], None]
+"""Raises an error for findings, which are named by their keys under `network.existing`."""
+
+
 def require_valid_network(
-    region: str, findings: pulumi.Output[list[Finding]] | None, value: str
+    refuse: RefuseNetwork, findings: pulumi.Output[list[Finding]] | None, value: pulumi.Input[str]
 ) -> pulumi.Output[str]:
     """Returns `value` as an output, which fails with a `pulumi.RunError` if there are findings.
 
     Args:
-        region: the region's name, for the paths of keys in errors.
-        findings: the errors, by their keys under `network.existing`; None without a lookup.
+        findings: the errors; None without a lookup.
         value: an ID that resources may only use if the network is right.
     """
 
-    def raise_on_findings(problems: list[Finding]) -> str:
+    def raise_on_findings(problems: list[Finding]) -> pulumi.Input[str]:
         if problems:
-            messages = format_findings(prefix_findings(("regions", region, *EXISTING), problems))
-            raise pulumi.RunError("\n".join(["The existing network can't be used:", *messages]))
-        return value
+            refuse(problems)
+        return as_input(value)
 
-    return (
-        pulumi.Output.from_input(value) if findings is None else findings.apply(raise_on_findings)
+    return pulumi.Output.from_input(
+        as_input(value) if findings is None else findings.apply(raise_on_findings)
     )
+
+
+def refuse_network_of_region(region: str, findings: Sequence[Finding]) -> None:
+    """Raises a `pulumi.RunError` with the findings by their paths in the settings."""
+    messages = format_findings(prefix_findings(("regions", region, *EXISTING), findings))
+    raise pulumi.RunError("\n".join(["The existing network can't be used:", *messages]))
 
 
 def validate_subnet_ranges(
     cidr: str, subnet: str, ranges: Iterable[str | None]
 ) -> Iterator[Finding]:
-    """Yields an error for each IPv4 range of a subnet outside `cidr`, where overlaps would go unnoticed."""
-    for text in filter(None, ranges):
+    """Yields an error for each IPv4 range of a subnet outside `cidr`, where overlaps would go unnoticed.
+
+    A cluster outside an estate has "" as `cidr`, and no other ranges to overlap.
+    """
+    for text in filter(None, ranges if cidr else ()):
         network = ipaddress.ip_network(text)
         if network.version == 4 and not network.subnet_of(ipaddress.IPv4Network(cidr)):
             yield "cidr", f"{cidr} does not contain {text} of {subnet}; write a range that does"

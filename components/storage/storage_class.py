@@ -1,4 +1,4 @@
-"""The StorageClass of brokers' volumes; only driver and parameters depend on the cloud.
+"""A StorageClass of block volumes; only driver and parameters depend on the cloud.
 
 Volumes are created when their pod is scheduled, in its zone. They can be expanded, and by default are
 retained when their PersistentVolumeClaim is deleted. A StorageClass can't be changed, so a change replaces
@@ -7,16 +7,26 @@ it, and existing volumes keep their parameters.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from typing import Any, TypeVar
 
 import pulumi
 from pulumi_kubernetes import meta, storage
 
-from warren.components.kubernetes import Workload
+from warren.components.arguments import (
+    find_unknown_arguments,
+    parse_arguments,
+    refuse_arguments,
+    validate_by_model,
+)
+from warren.components.inputs import as_input
+from warren.components.settings.validation.model import Model
 
-CLASS_NAME = "warren-brokers"
-VOLUMES = Workload("rabbitmq", "storage")
+_Model = TypeVar("_Model", bound=Model)
+
+_OBJECT_NAME = r"(?=.{1,253}$)[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*"
 
 
 @dataclass(frozen=True)
@@ -35,15 +45,13 @@ class StorageClassSpec:
 
 def create_storage_class(
     name: str,
+    class_name: str,
     spec: StorageClassSpec,
-    labels: Mapping[str, str],
     opts: pulumi.ResourceOptions,
+    labels: Mapping[str, str] | None = None,
     ignored_parameters: Sequence[str] = (),
 ) -> storage.v1.StorageClass:
-    """Registers the class.
-
-    Workloads must name it by `CLASS_NAME` and `depends_on`, not by one of its outputs: when Pulumi replaces
-    the class, it first deletes every StatefulSet whose `spec` depends on it.
+    """Registers a StorageClass that is called `class_name` in its cluster.
 
     An existing class keeps the parameters in `ignored_parameters`. This is for tags: a new class would not
     tag existing volumes.
@@ -56,11 +64,46 @@ def create_storage_class(
     )
     return storage.v1.StorageClass(
         name,
-        metadata=meta.v1.ObjectMetaArgs(name=CLASS_NAME, labels=dict(labels)),
+        metadata=meta.v1.ObjectMetaArgs(name=class_name, labels=labels),
         provisioner=spec.provisioner,
-        parameters=dict(spec.parameters),
+        parameters={key: as_input(value) for key, value in spec.parameters.items()},
         reclaim_policy=spec.reclaim,
         volume_binding_mode="WaitForFirstConsumer",
         allow_volume_expansion=True,
         opts=pulumi.ResourceOptions.merge(opts, class_options),
     )
+
+
+def parse_storage_arguments(
+    component: str, name: str, model: type[_Model], arguments: Mapping[str, Any]
+) -> _Model:
+    """Validates the name and the arguments of a storage class. None stands for an argument that is left out.
+
+    Args:
+        component: the class as programs name it, such as `aws.StorageClass`.
+
+    Raises:
+        ArgumentError: the name or the arguments are wrong.
+    """
+    findings = [*find_unknown_arguments(arguments, model.model_fields)]
+    if not re.fullmatch(_OBJECT_NAME, name):
+        text = "it names the class in Kubernetes; write lower-case letters, digits, '-' and '.'"
+        findings.append(("name", text))
+    refuse_arguments(component, name, findings)
+    values = {key: value for key, value in arguments.items() if value is not None}
+    return parse_arguments(component, name, values, validate_by_model(model))
+
+
+class StorageClassComponent(pulumi.ComponentResource):
+    """What `aws.StorageClass`, `azure.StorageClass` and `gcp.StorageClass` share."""
+
+    name: pulumi.Output[str]
+
+    def __init__(
+        self, type_: str, name: str, spec: StorageClassSpec, opts: pulumi.ResourceOptions | None
+    ) -> None:
+        super().__init__(type_, name, None, opts)
+        created = create_storage_class(name, name, spec, pulumi.ResourceOptions(parent=self))
+        # From the URN, which has the dependency, and unlike the metadata is known in every preview.
+        self.name = created.urn.apply(lambda _: name)
+        self.register_outputs({"name": self.name})

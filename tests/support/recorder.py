@@ -26,6 +26,26 @@ PRIVATE_KEY = "-----BEGIN PRIVATE KEY-----"
 PASSWORD = "password-of-"
 """What the answers' private keys and passwords begin with, so that a test can look for them."""
 
+IDENTITIES = {
+    "aws:index/getCallerIdentity:getCallerIdentity": {
+        "accountId": "123456789012",
+        "arn": "arn:aws:sts::123456789012:assumed-role/deploy/session",
+    },
+    "aws:index/getRegion:getRegion": {"region": "us-east-2"},
+    "aws:iam/getSessionContext:getSessionContext": {
+        "issuerArn": "arn:aws:iam::123456789012:role/deploy"
+    },
+    "azure-native:authorization:getClientConfig": {
+        "subscriptionId": "00000000-0000-4000-8000-000000000001",
+        "tenantId": "00000000-0000-4000-8000-000000000002",
+    },
+    "gcp:organizations/getProject:getProject": {
+        "projectId": "example-messaging",
+        "number": "998877665544",
+    },
+}
+"""What providers answer about their login."""
+
 
 @dataclass(frozen=True)
 class Recorded:
@@ -127,6 +147,9 @@ class Monitor(mocks.MockMonitor):
             identifier, state = self.mocks.new_resource(asked)
             response.id = identifier or ""
             response.object.update(_to_wire_format(state))
+            if request.type.startswith("pulumi:providers:"):
+                # For `pulumi:pulumi:getResource`, by which a component reads a provider's settings.
+                self.resources[urn] = self.ResourceRegistration(urn, response.id, state)
             self.recording.resources.append(
                 Recorded(
                     type=request.type,
@@ -174,6 +197,8 @@ class Answers(mocks.Mocks):
         if args.token == "aws:eks/getAddonVersion:getAddonVersion":
             version = f"v1-of-{args.args['addonName']}-for-{args.args['kubernetesVersion']}"
             return {**args.args, "version": version}, []
+        if args.token in IDENTITIES:
+            return IDENTITIES[args.token], []
         if self._lookup and ":get" in args.token:
             return self._lookup(args), []
         assert not self._preview, f"{args.token} is asked of a cluster that is not there yet"

@@ -15,6 +15,9 @@ from warren.components.clouds.aws.identity import (
     pod_trust_policy,
     render_policy,
 )
+from warren.components.inputs import (
+    apply_inputs,
+)
 from warren.components.settings.models.backup import OLD_VERSION_DAYS, PlannedBucket
 
 _LIST = ["s3:GetBucketLocation", "s3:ListBucket"]
@@ -32,7 +35,7 @@ class AwsBackupBucketArgs:
     partition: str
     account: str
     cluster: pulumi.Input[str]
-    cluster_arn: str
+    cluster_arn: pulumi.Input[str]
     namespace: str
     protect: bool
     tags: Mapping[str, str]
@@ -53,8 +56,9 @@ class AwsBackupBucket(pulumi.ComponentResource):
         child = pulumi.ResourceOptions(parent=self)
         self._role = iam.Role(
             self._own,
-            assume_role_policy=json.dumps(
-                pod_trust_policy(args.cluster_arn, args.namespace, BACKUP_OBJECT_NAME)
+            assume_role_policy=apply_inputs(
+                lambda arn: json.dumps(pod_trust_policy(arn, args.namespace, BACKUP_OBJECT_NAME)),
+                args.cluster_arn,
             ),
             tags=dict(args.tags),
             opts=child,
@@ -77,7 +81,9 @@ class AwsBackupBucket(pulumi.ComponentResource):
             bucket=args.bucket.name,
             region=region,
             tags=dict(args.tags),
-            opts=pulumi.ResourceOptions(parent=self, protect=args.protect, retain_on_delete=True),
+            opts=pulumi.ResourceOptions(
+                parent=self, protect=args.protect or None, retain_on_delete=True
+            ),
         )
         # Deleting these would change the retained bucket.
         retained = pulumi.ResourceOptions(parent=self, retain_on_delete=True)

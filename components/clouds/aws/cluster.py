@@ -7,8 +7,7 @@ and neither kubectl nor Node is needed.
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
-from functools import partial
+from dataclasses import dataclass, field
 
 import pulumi
 from pulumi_aws import cloudwatch, eks, vpc
@@ -17,13 +16,26 @@ from warren.components.clouds.aws.errors import (
     build_key_grant_retry_hook,
     build_log_group_error_hook,
 )
+from warren.components.clouds.aws.provider import build_login
 from warren.components.clusters.cluster_checks import (
     NETWORK_CHANGE_REMEDY,
+    Check,
     Properties,
     build_validation_hook,
     validate_kubernetes_version,
 )
+from warren.components.clusters.given_provider import (
+    ProviderSettings,
+)
 from warren.components.clusters.kubeconfig import render_kubeconfig
+from warren.components.clusters.managed import label_items
+from warren.components.inputs import (
+    apply_inputs,
+    as_input,
+    as_input_list,
+    format_input,
+)
+from warren.components.settings.models.clouds.values import is_known
 
 LOG_TYPES = ("api", "audit", "authenticator", "controllerManager", "scheduler")
 
@@ -44,15 +56,18 @@ class AwsClusterArgs:
         secrets_key: ARN of the key that encrypts secrets and logs.
         log_retention_days: how long control-plane logs are kept.
         admins: ARNs of roles that administer the cluster.
+        has_default_admin: whether the cluster may have been deployed with the provider's identity as its only
+            administrator.
         keeps_version: whether `version` applies to a new cluster only.
         outlived_by: resources to delete after the cluster: the addresses of its load balancer, whose network
             interfaces use them for minutes after the Service is deleted.
         vpc: ID of the subnets' VPC, if it is an existing one. A cluster that runs in another is an error.
+        provider: the settings of the caller's provider, as which the kubeconfig signs in.
     """
 
     cluster_name: str
-    region: str
-    partition: str
+    region: pulumi.Input[str]
+    partition: pulumi.Input[str]
     version: str
     role: pulumi.Input[str]
     role_ready: Sequence[pulumi.Resource]
@@ -65,9 +80,11 @@ class AwsClusterArgs:
     admins: Sequence[str]
     protect: bool
     tags: Mapping[str, str]
+    has_default_admin: bool = False
     keeps_version: bool = False
     outlived_by: Sequence[pulumi.Resource] = ()
     vpc: str | None = None
+    provider: pulumi.Input[ProviderSettings] = field(default_factory=dict[str, str])
 
 
 class AwsCluster(pulumi.ComponentResource):
@@ -89,7 +106,8 @@ class AwsCluster(pulumi.ComponentResource):
         super().__init__("warren:clouds:AwsCluster", name, None, opts)
         # Otherwise EKS creates this log group itself, without encryption and retention.
         log_group = f"/aws/eks/{args.cluster_name}/cluster"
-        remedy = build_log_group_error_hook(f"{name}-log-group", log_group, args.region)
+        region = args.region if isinstance(args.region, str) else "<region>"
+        remedy = build_log_group_error_hook(f"{name}-log-group", log_group, region)
         logs = cloudwatch.LogGroup(
             name,
             name=log_group,
@@ -101,7 +119,7 @@ class AwsCluster(pulumi.ComponentResource):
             ),
         )
         checks = build_validation_hook(
-            f"{name}-cluster-checks", validate_kubernetes_version, partial(validate_vpc, args.vpc)
+            f"{name}-cluster-checks", validate_kubernetes_version, _build_vpc_check(args.vpc)
         )
         self.cluster = eks.Cluster(
             name,
@@ -112,10 +130,10 @@ class AwsCluster(pulumi.ComponentResource):
                 subnet_ids=list(args.subnets),
                 endpoint_private_access=True,
                 endpoint_public_access=args.public,
-                public_access_cidrs=list(args.authorized) if args.public else None,
+                public_access_cidrs=as_input_list(args.authorized) if args.public else None,
             ),
             kubernetes_network_config=eks.ClusterKubernetesNetworkConfigArgs(
-                ip_family="ipv4", service_ipv4_cidr=args.services
+                ip_family="ipv4", service_ipv4_cidr=as_input(args.services)
             ),
             encryption_config=eks.ClusterEncryptionConfigArgs(
                 provider=eks.ClusterEncryptionConfigProviderArgs(key_arn=args.secrets_key),
@@ -133,7 +151,7 @@ class AwsCluster(pulumi.ComponentResource):
             opts=pulumi.ResourceOptions(
                 parent=self,
                 depends_on=[logs, *args.role_ready, *args.outlived_by],
-                protect=args.protect,
+                protect=args.protect or None,
                 ignore_changes=["version"] if args.keeps_version else None,
                 hooks=pulumi.ResourceHookBinding(
                     before_create=[checks],
@@ -143,29 +161,45 @@ class AwsCluster(pulumi.ComponentResource):
             ),
         )
         self.access = [
-            resource
-            for position, admin in enumerate(args.admins, start=1)
-            for resource in self._grant_admin_access(f"{name}-admin", position, admin, args)
+            self._grant_admin_access(f"{name}-admin", position, label, admin, args)
+            for position, (label, admin) in enumerate(label_items(args.admins).items(), start=1)
         ]
         if not args.public:
             self.access += [
-                self._allow_api_access(f"{name}-api-{cidr}", cidr, args) for cidr in args.authorized
+                self._allow_api_access(f"{name}-api-{label}", cidr, args)
+                for label, cidr in label_items(args.authorized).items()
             ]
         self.kubeconfig = pulumi.Output.secret(
-            pulumi.Output.all(self.cluster.endpoint, self.cluster.certificate_authority.data).apply(
-                lambda values: render_kubeconfig(
-                    context=args.cluster_name,
-                    server=values[0],
-                    certificate_authority=values[1] or "",
-                    command="aws",
-                    arguments=[
-                        *("eks", "get-token", "--output", "json"),
-                        *("--cluster-name", args.cluster_name, "--region", args.region),
-                    ],
-                )
-            )
+            pulumi.Output.all(
+                self.cluster.endpoint,
+                self.cluster.certificate_authority.data,
+                args.region,
+                args.provider,
+            ).apply(lambda known: self._render_kubeconfig(args.cluster_name, *known))
         )
         self.register_outputs({"name": args.cluster_name, "endpoint": self.cluster.endpoint})
+
+    def _render_kubeconfig(
+        self,
+        cluster_name: str,
+        server: str,
+        ca: str | None,
+        region: str,
+        provider: ProviderSettings,
+    ) -> str:
+        login, environment = build_login(self, provider)
+        return render_kubeconfig(
+            context=cluster_name,
+            server=server,
+            certificate_authority=ca or "",
+            command="aws",
+            arguments=[
+                *("eks", "get-token", "--output", "json"),
+                *("--cluster-name", cluster_name, "--region", region),
+                *login,
+            ],
+            environment=environment,
+        )
 
     def _allow_api_access(self, name: str, cidr: str, args: AwsClusterArgs) -> pulumi.Resource:
         """Lets a range reach the private API endpoint. By default its security group allows only nodes
@@ -177,7 +211,7 @@ class AwsCluster(pulumi.ComponentResource):
                 lambda config: config.cluster_security_group_id or ""
             ),
             description="Kubernetes API, for authorized networks",
-            cidr_ipv4=cidr,
+            cidr_ipv4=as_input(cidr),
             ip_protocol="tcp",
             from_port=443,
             to_port=443,
@@ -186,37 +220,43 @@ class AwsCluster(pulumi.ComponentResource):
         )
 
     def _grant_admin_access(
-        self, prefix: str, position: int, principal: str, args: AwsClusterArgs
-    ) -> list[pulumi.Resource]:
+        self, prefix: str, position: int, label: str, principal: str, args: AwsClusterArgs
+    ) -> pulumi.Resource:
         # By account and name, since '::' separates the parts of a URN.
-        name = f"{prefix}-{principal.partition('::')[2].replace(':', '-')}"
-        # Earlier releases named it by its position.
+        name = f"{prefix}-{label.rpartition('::')[2].replace(':', '-')}"
+        # Earlier releases named it by its position, and took no Outputs.
+        former = [f"{prefix}-{position}"] if is_known(principal) else []
+        if args.has_default_admin and position == 1 and all(map(is_known, args.admins)):
+            # EKS would refuse a second entry for the same role.
+            former = [f"{prefix}-output-1"]
         child = pulumi.ResourceOptions(
-            parent=self, aliases=[pulumi.Alias(name=f"{prefix}-{position}")]
+            parent=self, aliases=[pulumi.Alias(name=item) for item in former]
         )
         entry = eks.AccessEntry(
             name,
             cluster_name=self.cluster.name,
-            principal_arn=principal,
+            principal_arn=as_input(principal),
             type="STANDARD",
             tags=dict(args.tags),
             opts=child,
         )
-        return [
-            eks.AccessPolicyAssociation(
-                name,
-                cluster_name=self.cluster.name,
-                principal_arn=principal,
-                policy_arn=(
-                    f"arn:{args.partition}:eks::aws:cluster-access-policy/"
-                    "AmazonEKSClusterAdminPolicy"
-                ),
-                access_scope=eks.AccessPolicyAssociationAccessScopeArgs(type="cluster"),
-                opts=pulumi.ResourceOptions.merge(
-                    child, pulumi.ResourceOptions(depends_on=[entry])
-                ),
-            )
-        ]
+        return eks.AccessPolicyAssociation(
+            name,
+            cluster_name=self.cluster.name,
+            principal_arn=as_input(principal),
+            policy_arn=format_input(
+                "arn:{}:eks::aws:cluster-access-policy/AmazonEKSClusterAdminPolicy", args.partition
+            ),
+            access_scope=eks.AccessPolicyAssociationAccessScopeArgs(type="cluster"),
+            opts=pulumi.ResourceOptions.merge(child, pulumi.ResourceOptions(depends_on=[entry])),
+        )
+
+
+def _build_vpc_check(vpc_id: str | None) -> Check:
+    """Returns `validate_vpc` for an ID that may be an Output, which the cluster's subnets wait for."""
+    known: list[str | None] = [None]
+    apply_inputs(known.append, vpc_id)
+    return lambda type_, inputs, running: validate_vpc(known[-1], type_, inputs, running)
 
 
 def validate_vpc(

@@ -10,10 +10,14 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 import pulumi
-from pulumi_aws import Provider, route53
+from pulumi_aws import route53
 
+from warren.components.clouds.aws.provider import choose_provider
 from warren.components.dns.contract import NamingArgs
 from warren.components.dns.plan import build_failover_chain
+from warren.components.inputs import (
+    as_input,
+)
 from warren.components.settings.models.clouds.aws import AwsNaming
 
 CONTROL_PLANE_REGION = "us-east-1"
@@ -36,13 +40,7 @@ class AwsNames(pulumi.ComponentResource):
         super().__init__("warren:clouds:AwsNames", name, None, opts)
         self._settings, self._args = settings, args
         self._tags = {**settings.tags, **args.context.tags("global")}
-        aws = Provider(
-            name,
-            region=CONTROL_PLANE_REGION,
-            allowed_account_ids=[settings.account],
-            opts=pulumi.ResourceOptions(parent=self),
-        )
-        self._child = pulumi.ResourceOptions(parent=self, provider=aws)
+        self._child, _ = choose_provider(self, args.context, settings.account, CONTROL_PLANE_REGION)
         self._zone, self.name_servers = self._create_zone(name)
         for region, address in args.regions.items():
             self._create_record(
@@ -57,7 +55,7 @@ class AwsNames(pulumi.ComponentResource):
 
     def _create_zone(self, name: str) -> tuple[pulumi.Input[str], pulumi.Output[Sequence[str]]]:
         if self._settings.zone_id is not None:
-            return self._settings.zone_id, pulumi.Output.from_input([])
+            return as_input(self._settings.zone_id), pulumi.Output.from_input([])
         zone = route53.Zone(
             name,
             name=self._args.context.domain,
@@ -66,7 +64,7 @@ class AwsNames(pulumi.ComponentResource):
             opts=pulumi.ResourceOptions.merge(
                 self._child,
                 pulumi.ResourceOptions(
-                    protect=self._args.protect, retain_on_delete=self._args.protect
+                    protect=self._args.protect or None, retain_on_delete=self._args.protect or None
                 ),
             ),
         )

@@ -10,9 +10,14 @@ from pulumi_aws import ec2
 
 from warren.components.clusters.network_checks import (
     OWN_NETWORK,
+    RefuseNetwork,
     has_tags,
     require_valid_network,
     validate_subnet_ranges,
+)
+from warren.components.inputs import (
+    as_input,
+    resolve_model,
 )
 from warren.components.settings.models.clouds.aws.existing_network import AwsExistingNetwork
 from warren.components.settings.models.clouds.aws.facts import WITHOUT_CONTROL_PLANES
@@ -29,7 +34,9 @@ class AwsExistingVpcArgs:
     """
 
     settings: AwsExistingNetwork
+    region: pulumi.Input[str]
     own_tags: Mapping[str, str]
+    refuse: RefuseNetwork
     lost: bool = False
 
 
@@ -51,30 +58,33 @@ class AwsExistingVpc(pulumi.ComponentResource):
         findings = None
         if not args.lost:
             findings = pulumi.Output.all(
-                ec2.get_vpc_output(id=settings.vpc, opts=lookup),
-                *(ec2.get_subnet_output(id=item, opts=lookup) for item in ids),
-            ).apply(
-                lambda lookups: [
-                    *_validate_network(args, lookups[0], dict(zip(ids, lookups[1:], strict=True)))
-                ]
-            )
+                resolve_model(settings),
+                ec2.get_vpc_output(id=as_input(settings.vpc), region=args.region, opts=lookup),
+                *(
+                    ec2.get_subnet_output(id=as_input(item), region=args.region, opts=lookup)
+                    for item in ids
+                ),
+            ).apply(lambda known: [*_validate_network(args.own_tags, *known)])
         self.subnets = [
-            require_valid_network(name, findings, item) for item in settings.private_subnets
+            require_valid_network(args.refuse, findings, item) for item in settings.private_subnets
         ]
         self.register_outputs({})
 
 
 def _validate_network(
-    args: AwsExistingVpcArgs, vpc: ec2.GetVpcResult, subnets: Mapping[str, ec2.GetSubnetResult]
+    own_tags: Mapping[str, str],
+    settings: AwsExistingNetwork,
+    vpc: ec2.GetVpcResult,
+    *found: ec2.GetSubnetResult,
 ) -> Iterator[Finding]:
     if not vpc.id:
         return
-    settings = args.settings
-    if has_tags(vpc.tags, args.own_tags):
+    if has_tags(vpc.tags, own_tags):
         yield "vpc", OWN_NETWORK
     if not (vpc.enable_dns_hostnames and vpc.enable_dns_support):
         yield "vpc", "nodes can't join EKS without DNS hostnames and DNS resolution; enable both"
     private, public = settings.private_subnets, settings.public_subnets or []
+    subnets = dict(zip([*private, *public], found, strict=True))
     for item, subnet in subnets.items():
         if subnet.vpc_id != settings.vpc:
             key = "private_subnets" if item in private else "public_subnets"

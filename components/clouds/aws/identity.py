@@ -14,6 +14,11 @@ from typing import Any
 import pulumi
 from pulumi_aws import iam
 
+from warren.components.inputs import (
+    apply_inputs,
+    format_input,
+)
+
 
 @dataclass(frozen=True)
 class AwsIdentityArgs:
@@ -25,8 +30,8 @@ class AwsIdentityArgs:
         cluster_key: ARN of the key of Kubernetes secrets.
     """
 
-    partition: str
-    cluster_arn: str
+    partition: pulumi.Input[str]
+    cluster_arn: pulumi.Input[str]
     volumes_key: pulumi.Input[str]
     cluster_key: pulumi.Input[str]
     tags: Mapping[str, str]
@@ -67,12 +72,14 @@ class AwsIdentity(pulumi.ComponentResource):
         )
         self.network_driver = self._create_role(
             f"{name}-network-driver",
-            pod_trust_policy(args.cluster_arn, "kube-system", "aws-node"),
+            apply_inputs(pod_trust_policy, args.cluster_arn, "kube-system", "aws-node"),
             ["AmazonEKS_CNI_Policy"],
         )
         self.volume_driver = self._create_role(
             f"{name}-volume-driver",
-            pod_trust_policy(args.cluster_arn, "kube-system", "ebs-csi-controller-sa"),
+            apply_inputs(
+                pod_trust_policy, args.cluster_arn, "kube-system", "ebs-csi-controller-sa"
+            ),
             ["service-role/AmazonEBSCSIDriverPolicy"],
         )
         self._attach_inline_policy(
@@ -83,17 +90,24 @@ class AwsIdentity(pulumi.ComponentResource):
         )
         self.register_outputs({"cluster": self.cluster.arn, "nodes": self.nodes.arn})
 
-    def _create_role(self, name: str, trust: Mapping[str, Any], policies: list[str]) -> iam.Role:
+    def _create_role(
+        self, name: str, trust: pulumi.Input[Mapping[str, Any]], policies: list[str]
+    ) -> iam.Role:
         child = pulumi.ResourceOptions(parent=self)
         role = iam.Role(
-            name, assume_role_policy=json.dumps(trust), tags=dict(self._args.tags), opts=child
+            name,
+            assume_role_policy=apply_inputs(json.dumps, trust),
+            tags=dict(self._args.tags),
+            opts=child,
         )
         for policy in policies:
             self.attachments.append(
                 iam.RolePolicyAttachment(
                     f"{name}-{policy.rsplit('/', 1)[-1]}",
                     role=role.name,
-                    policy_arn=f"arn:{self._args.partition}:iam::aws:policy/{policy}",
+                    policy_arn=format_input(
+                        "arn:{}:iam::aws:policy/{}", self._args.partition, policy
+                    ),
                     opts=child,
                 )
             )

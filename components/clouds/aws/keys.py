@@ -3,12 +3,16 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, NamedTuple
 
 import pulumi
 from pulumi_aws import kms
+
+from warren.components.inputs import (
+    apply_inputs,
+)
 
 ROTATION_DAYS = 365
 DELETION_DAYS = 30
@@ -22,13 +26,21 @@ class AwsKeysArgs:
     Attributes:
         account: account of the keys, whose IAM policies control access to them.
         region: the region whose CloudWatch Logs may encrypt with the cluster's key.
+        workload: begins the keys' descriptions.
     """
 
+    partition: pulumi.Input[str]
+    account: pulumi.Input[str]
+    region: pulumi.Input[str]
+    protect: bool
+    tags: Mapping[str, str]
+    workload: str
+
+
+class _Place(NamedTuple):
     partition: str
     account: str
     region: str
-    protect: bool
-    tags: Mapping[str, str]
 
 
 class AwsKeys(pulumi.ComponentResource):
@@ -36,7 +48,7 @@ class AwsKeys(pulumi.ComponentResource):
 
     Attributes:
         cluster: encrypts Kubernetes secrets and logs.
-        volumes: encrypts nodes' disks and brokers' volumes.
+        volumes: encrypts nodes' disks and volumes.
     """
 
     cluster: kms.Key
@@ -46,46 +58,49 @@ class AwsKeys(pulumi.ComponentResource):
         self, name: str, args: AwsKeysArgs, opts: pulumi.ResourceOptions | None = None
     ) -> None:
         super().__init__("warren:clouds:AwsKeys", name, None, opts)
-        self.cluster = self._create_key(f"{name}-cluster", args, cluster_key_policy(args))
-        self.volumes = self._create_key(f"{name}-volumes", args, volumes_key_policy(args))
+        self.cluster = self._create_key(f"{name}-cluster", args, cluster_key_policy)
+        self.volumes = self._create_key(f"{name}-volumes", args, volumes_key_policy)
         self.register_outputs({"cluster": self.cluster.arn, "volumes": self.volumes.arn})
 
-    def _create_key(self, name: str, args: AwsKeysArgs, policy: Mapping[str, Any]) -> kms.Key:
+    def _create_key(
+        self, name: str, args: AwsKeysArgs, policy: Callable[[_Place], Mapping[str, Any]]
+    ) -> kms.Key:
+        place = args.partition, args.account, args.region
         return kms.Key(
             name,
-            description=f"RabbitMQ, {name}",
+            description=f"{args.workload}, {name}",
             enable_key_rotation=True,
             rotation_period_in_days=ROTATION_DAYS,
             deletion_window_in_days=DELETION_DAYS,
-            policy=json.dumps(policy),
+            policy=apply_inputs(lambda *known: json.dumps(policy(_Place(*known))), *place),
             tags=dict(args.tags),
             opts=pulumi.ResourceOptions(
-                parent=self, protect=args.protect, retain_on_delete=args.protect
+                parent=self, protect=args.protect or None, retain_on_delete=args.protect or None
             ),
         )
 
 
-def _build_account_statement(args: AwsKeysArgs) -> dict[str, Any]:
+def _build_account_statement(place: _Place) -> dict[str, Any]:
     """Lets IAM policies of the account control access to the key. Without this nobody could manage it."""
     return {
         "Sid": "AccountDecides",
         "Effect": "Allow",
-        "Principal": {"AWS": f"arn:{args.partition}:iam::{args.account}:root"},
+        "Principal": {"AWS": f"arn:{place.partition}:iam::{place.account}:root"},
         "Action": "kms:*",
         "Resource": "*",
     }
 
 
-def cluster_key_policy(args: AwsKeysArgs) -> dict[str, Any]:
+def cluster_key_policy(place: _Place) -> dict[str, Any]:
     """Returns a key policy for the account, and for CloudWatch Logs in this account and region."""
     return {
         "Version": "2012-10-17",
         "Statement": [
-            _build_account_statement(args),
+            _build_account_statement(place),
             {
                 "Sid": "LogsOfThisRegion",
                 "Effect": "Allow",
-                "Principal": {"Service": f"logs.{args.region}.amazonaws.com"},
+                "Principal": {"Service": f"logs.{place.region}.amazonaws.com"},
                 "Action": [
                     "kms:Encrypt",
                     "kms:Decrypt",
@@ -97,7 +112,7 @@ def cluster_key_policy(args: AwsKeysArgs) -> dict[str, Any]:
                 "Condition": {
                     "ArnLike": {
                         "kms:EncryptionContext:aws:logs:arn": (
-                            f"arn:{args.partition}:logs:{args.region}:{args.account}:log-group:*"
+                            f"arn:{place.partition}:logs:{place.region}:{place.account}:log-group:*"
                         )
                     }
                 },
@@ -106,16 +121,16 @@ def cluster_key_policy(args: AwsKeysArgs) -> dict[str, Any]:
     }
 
 
-def volumes_key_policy(args: AwsKeysArgs) -> dict[str, Any]:
+def volumes_key_policy(place: _Place) -> dict[str, Any]:
     """Returns a key policy for the account, and for Auto Scaling, which starts nodes with encrypted disks."""
     autoscaling = (
-        f"arn:{args.partition}:iam::{args.account}:role/aws-service-role/"
+        f"arn:{place.partition}:iam::{place.account}:role/aws-service-role/"
         "autoscaling.amazonaws.com/AWSServiceRoleForAutoScaling"
     )
     return {
         "Version": "2012-10-17",
         "Statement": [
-            _build_account_statement(args),
+            _build_account_statement(place),
             {
                 "Sid": "NodesDisks",
                 "Effect": "Allow",

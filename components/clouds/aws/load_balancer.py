@@ -12,6 +12,9 @@ from collections.abc import Mapping, Sequence
 
 import pulumi
 
+from warren.components.inputs import (
+    apply_inputs,
+)
 from warren.components.settings.models.clouds.load_balancer import AWS_SUBNETS
 
 _PREFIX = "service.beta.kubernetes.io/aws-load-balancer"
@@ -42,7 +45,7 @@ def service_annotations(
     )
     if subnets:
         # Sorted, since a change of the annotation replaces the Service.
-        placement[AWS_SUBNETS] = ",".join(sorted(subnets))
+        placement[AWS_SUBNETS] = apply_inputs(lambda ids: ",".join(sorted(ids)), list(subnets))
     return {
         f"{_PREFIX}-type": "nlb",
         f"{_PREFIX}-cross-zone-load-balancing-enabled": "true",

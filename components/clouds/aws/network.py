@@ -14,7 +14,11 @@ import pulumi
 from pulumi_aws import cloudwatch, ec2, iam
 
 from warren.components.clouds.aws.identity import build_allow_statement, render_policy
-from warren.components.clusters.addresses import plan_zonal_subnets
+from warren.components.clusters.addresses import plan_zonal_inputs
+from warren.components.inputs import (
+    apply_inputs,
+    as_input,
+)
 
 
 @dataclass(frozen=True)
@@ -30,8 +34,8 @@ class AwsNetworkArgs:
 
     cluster_name: str
     cidr: str
-    zones: Sequence[str]
-    account: str
+    zones: Sequence[pulumi.Input[str]]
+    account: pulumi.Input[str]
     log_key: pulumi.Input[str]
     log_retention_days: int
     tags: Mapping[str, str]
@@ -61,7 +65,7 @@ class AwsNetwork(pulumi.ComponentResource):
         self._child = pulumi.ResourceOptions(parent=self)
         self.vpc = ec2.Vpc(
             name,
-            cidr_block=args.cidr,
+            cidr_block=as_input(args.cidr),
             enable_dns_hostnames=True,
             enable_dns_support=True,
             tags=self._build_tags(name),
@@ -77,7 +81,7 @@ class AwsNetwork(pulumi.ComponentResource):
             opts=self._child,
         )
         self._create_flow_log(name)
-        plan = plan_zonal_subnets(args.cidr)
+        public, private = plan_zonal_inputs(args.cidr)
         self.public, self.private, self.egress, self.ready = [], [], [], []
         self._gateway = ec2.InternetGateway(
             name, vpc_id=self.vpc.id, tags=self._build_tags(name), opts=self._child
@@ -85,7 +89,7 @@ class AwsNetwork(pulumi.ComponentResource):
         public_routes = self._create_public_routes(name)
         for number, zone in enumerate(args.zones):
             self._create_zone_resources(
-                f"{name}-{number + 1}", zone, plan.public[number], plan.private[number]
+                f"{name}-{number + 1}", zone, public[number], private[number]
             )
             self.ready.append(
                 ec2.RouteTableAssociation(
@@ -109,7 +113,13 @@ class AwsNetwork(pulumi.ComponentResource):
             opts=self._child,
         )
 
-    def _create_zone_resources(self, name: str, zone: str, public: str, private: str) -> None:
+    def _create_zone_resources(
+        self,
+        name: str,
+        zone: pulumi.Input[str],
+        public: pulumi.Input[str],
+        private: pulumi.Input[str],
+    ) -> None:
         """Creates a zone's two subnets, NAT gateway, address and routes."""
         cluster = {f"kubernetes.io/cluster/{self._args.cluster_name}": "shared"}
         public_subnet = ec2.Subnet(
@@ -178,7 +188,9 @@ class AwsNetwork(pulumi.ComponentResource):
         )
         role = iam.Role(
             f"{name}-flow",
-            assume_role_policy=json.dumps(flow_log_trust_policy(args.account)),
+            assume_role_policy=apply_inputs(
+                lambda account: json.dumps(flow_log_trust_policy(account)), args.account
+            ),
             tags=self._build_tags(f"{name}-flow"),
             opts=self._child,
         )

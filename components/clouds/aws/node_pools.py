@@ -37,6 +37,7 @@ class AwsNodePoolsArgs:
     """
 
     cluster: eks.Cluster
+    region: pulumi.Input[str]
     role: pulumi.Input[str]
     version: str
     role_ready: Sequence[pulumi.Resource]
@@ -137,6 +138,7 @@ class AwsNodePools(pulumi.ComponentResource):
         return eks.get_addon_version_output(
             addon_name=addon,
             kubernetes_version=self._args.cluster.version,
+            region=self._args.region,
             opts=pulumi.InvokeOutputOptions(parent=self),
         ).version
 

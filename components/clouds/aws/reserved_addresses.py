@@ -46,7 +46,7 @@ class AwsEntry(pulumi.ComponentResource):
                 address_name,
                 domain="vpc",
                 tags={**args.tags, "Name": address_name},
-                opts=pulumi.ResourceOptions(parent=self, protect=args.protect),
+                opts=pulumi.ResourceOptions(parent=self, protect=args.protect or None),
             )
             for address_name in (f"{name}-entry-{number}" for number in range(1, args.zones + 1))
         ]

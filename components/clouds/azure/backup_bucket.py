@@ -71,7 +71,9 @@ class AzureBackupBucket(pulumi.ComponentResource):
     def _create_container(self) -> list[pulumi.Resource]:
         args, bucket = self._args, self._args.bucket
         retained = pulumi.ResourceOptions(parent=self, retain_on_delete=True)
-        protected = pulumi.ResourceOptions(parent=self, retain_on_delete=True, protect=args.protect)
+        protected = pulumi.ResourceOptions(
+            parent=self, retain_on_delete=True, protect=args.protect or None
+        )
         # Not the region's group, which is deleted with all that is in it.
         group = resources.ResourceGroup(
             self._own,

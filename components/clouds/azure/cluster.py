@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import base64
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any, cast
 
 import pulumi
@@ -21,13 +21,22 @@ from warren.components.clouds.azure.checks import (
 from warren.components.clouds.azure.identity import AzureIdentity, identity_id_list
 from warren.components.clouds.azure.keys import AzureKeys
 from warren.components.clouds.azure.node_pools import system_pool_profile
+from warren.components.clouds.azure.provider import build_login
 from warren.components.clouds.azure.role_propagation import build_role_retry_hook
 from warren.components.clusters.addresses import nth_address
 from warren.components.clusters.cluster_checks import (
     build_validation_hook,
     validate_kubernetes_version,
 )
+from warren.components.clusters.given_provider import (
+    ProviderSettings,
+)
 from warren.components.clusters.kubeconfig import render_kubeconfig
+from warren.components.inputs import (
+    apply_inputs,
+    as_input,
+    as_input_list,
+)
 from warren.components.settings.models.clouds.azure.existing_network import Outbound
 from warren.components.settings.models.clouds.azure.region import AzureNodes
 from warren.components.settings.models.clouds.base import Maintenance
@@ -75,12 +84,13 @@ class AzureClusterArgs:
         keeps_version: whether `version` applies to a new cluster only.
         outbound_type: how the subnets reach the internet.
         lost: whether the region is unavailable. A lookup would fail the whole `up`, so there is none.
+        provider: the settings of the caller's provider. If they name a login method, it overrides `login`.
     """
 
     cluster_name: str
     resource_group: pulumi.Input[str]
     nodes_group: str
-    tenant: str
+    tenant: pulumi.Input[str]
     version: str
     upgrade_channel: str
     maintenance: Maintenance
@@ -95,7 +105,7 @@ class AzureClusterArgs:
     public: bool
     admin_groups: Sequence[str]
     login: str
-    environment: str
+    environment: pulumi.Input[str]
     nodes: AzureNodes
     log_retention_days: int
     protect: bool
@@ -103,6 +113,7 @@ class AzureClusterArgs:
     keeps_version: bool = False
     outbound_type: Outbound = "userAssignedNATGateway"
     lost: bool = False
+    provider: pulumi.Input[ProviderSettings] = field(default_factory=dict[str, str])
 
 
 class AzureCluster(pulumi.ComponentResource):
@@ -127,7 +138,7 @@ class AzureCluster(pulumi.ComponentResource):
 
     def _create_cluster(self, name: str, args: AzureClusterArgs) -> aks.ManagedCluster:
         checks = build_validation_hook(
-            f"{name}-cluster-checks",
+            f"{name}-aks-checks",
             validate_kubernetes_version,
             validate_api_access,
             validate_system_vm_size,
@@ -153,7 +164,7 @@ class AzureCluster(pulumi.ComponentResource):
                 managed=True,
                 enable_azure_rbac=True,
                 tenant_id=args.tenant,
-                admin_group_object_ids=list(args.admin_groups),
+                admin_group_object_ids=as_input_list(args.admin_groups),
             ),
             api_server_access_profile=_api_access_profile(args),
             network_profile=_network_profile(args),
@@ -177,12 +188,12 @@ class AzureCluster(pulumi.ComponentResource):
             opts=pulumi.ResourceOptions(
                 parent=self,
                 depends_on=[*args.ready],
-                protect=args.protect,
+                protect=args.protect or None,
                 ignore_changes=_list_ignored_properties(args),
                 hooks=pulumi.ResourceHookBinding(
                     before_create=[checks],
                     before_update=[checks],
-                    on_error=build_role_retry_hook(f"{name}-cluster-rights").on_error,
+                    on_error=build_role_retry_hook(f"{name}-aks-rights").on_error,
                 ),
             ),
         )
@@ -263,22 +274,28 @@ class AzureCluster(pulumi.ComponentResource):
         )
 
     def _build_kubeconfig(self, name: str, args: AzureClusterArgs) -> pulumi.Output[str]:
-        host_name = self.cluster.fqdn if args.public else self.cluster.private_fqdn
-        return pulumi.Output.secret(
-            pulumi.Output.all(host_name, self._look_up_api_ca(name, args)).apply(
-                lambda resolved: render_kubeconfig(
-                    context=args.cluster_name,
-                    server=f"https://{resolved[0]}:443",
-                    certificate_authority=resolved[1],
-                    command="kubelogin",
-                    arguments=[
-                        *("get-token", "--login", args.login),
-                        *("--server-id", ENTRA_SERVER, "--tenant-id", args.tenant),
-                        *("--environment", args.environment),
-                        *(("--client-id", ENTRA_CLIENT) if args.login == "devicecode" else ()),
-                    ],
-                )
+        def render(
+            host: str, ca: str, tenant: str, environment: str, provider: ProviderSettings
+        ) -> str:
+            default = ["--client-id", ENTRA_CLIENT] if args.login == "devicecode" else []
+            method, more = build_login(self, provider) or (args.login, default)
+            return render_kubeconfig(
+                context=args.cluster_name,
+                server=f"https://{host}:443",
+                certificate_authority=ca,
+                command="kubelogin",
+                arguments=[
+                    *("get-token", "--login", method),
+                    *("--server-id", ENTRA_SERVER, "--tenant-id", tenant),
+                    *("--environment", environment),
+                    *more,
+                ],
             )
+
+        host_name = self.cluster.fqdn if args.public else self.cluster.private_fqdn
+        ca = self._look_up_api_ca(name, args)
+        return pulumi.Output.secret(
+            apply_inputs(render, host_name, ca, args.tenant, args.environment, args.provider)
         )
 
 
@@ -300,7 +317,7 @@ def _api_access_profile(args: AzureClusterArgs) -> aks.ManagedClusterAPIServerAc
         )
     return aks.ManagedClusterAPIServerAccessProfileArgs(
         enable_private_cluster=False,
-        authorized_ip_ranges=[*args.authorized, *args.egress],
+        authorized_ip_ranges=as_input_list([*args.authorized, *args.egress]),
         disable_run_command=True,
     )
 
@@ -311,9 +328,9 @@ def _network_profile(args: AzureClusterArgs) -> aks.ContainerServiceNetworkProfi
         network_plugin_mode=aks.NetworkPluginMode.OVERLAY,
         network_dataplane=aks.NetworkDataplane.CILIUM,
         network_policy=aks.NetworkPolicy.CILIUM,
-        pod_cidr=args.pods,
-        service_cidr=args.services,
-        dns_service_ip=nth_address(args.services, DNS_SERVICE_NUMBER),
+        pod_cidr=as_input(args.pods),
+        service_cidr=as_input(args.services),
+        dns_service_ip=apply_inputs(nth_address, args.services, DNS_SERVICE_NUMBER),
         load_balancer_sku=aks.LoadBalancerSku.STANDARD,
         outbound_type=aks.OutboundType(args.outbound_type),
     )

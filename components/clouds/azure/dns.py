@@ -11,11 +11,16 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 import pulumi
-from pulumi_azure_native import Provider, dns, resources, trafficmanager
+from pulumi_azure_native import dns, resources, trafficmanager
 
+from warren.components.clouds.azure.provider import choose_provider
 from warren.components.dns.contract import NamingArgs, RegionAddress
+from warren.components.inputs import (
+    apply_inputs,
+    as_input,
+    format_input,
+)
 from warren.components.settings.models.clouds.azure import AzureNaming
-from warren.components.settings.models.clouds.azure.facts import azure_environment
 
 EXTERNAL = "Microsoft.Network/trafficManagerProfiles/externalEndpoints"
 
@@ -37,18 +42,13 @@ class AzureNames(pulumi.ComponentResource):
         self._settings, self._args = settings, args
         self._metadata = args.context.tags("global")
         self._tags = {**settings.tags, **self._metadata}
-        azure = Provider(
-            name,
-            subscription_id=settings.subscription,
-            tenant_id=settings.tenant,
-            location=settings.location,
-            environment=azure_environment(settings.location),
-            opts=pulumi.ResourceOptions(parent=self),
-        )
-        self._child = pulumi.ResourceOptions(parent=self, provider=azure)
+        self._child, _ = choose_provider(self, args.context, settings)
         # For the resource group too, since deleting it deletes the zone.
         self._kept = pulumi.ResourceOptions.merge(
-            self._child, pulumi.ResourceOptions(protect=args.protect, retain_on_delete=args.protect)
+            self._child,
+            pulumi.ResourceOptions(
+                protect=args.protect or None, retain_on_delete=args.protect or None
+            ),
         )
         self._group = self._create_resource_group(name)
         self._zone, self.name_servers = self._create_zone(name)
@@ -70,7 +70,7 @@ class AzureNames(pulumi.ComponentResource):
 
     def _create_resource_group(self, name: str) -> pulumi.Input[str]:
         if self._settings.resource_group is not None:
-            return self._settings.resource_group
+            return as_input(self._settings.resource_group)
         return resources.ResourceGroup(
             name, location=self._settings.location, tags=self._tags, opts=self._kept
         ).name
@@ -122,7 +122,12 @@ class AzureNames(pulumi.ComponentResource):
         check = settings.health_check
         https = check.kind == "https"
         # <relative name>.trafficmanager.net has to be globally unique.
-        unique = hashlib.sha256(f"{settings.subscription}/{args.context.domain}".encode())
+        unique = apply_inputs(
+            lambda subscription: hashlib.sha256(
+                f"{subscription}/{args.context.domain}".encode()
+            ).hexdigest()[:8],
+            settings.subscription,
+        )
         return trafficmanager.Profile(
             name,
             resource_group_name=self._group,
@@ -130,7 +135,7 @@ class AzureNames(pulumi.ComponentResource):
             profile_status=trafficmanager.ProfileStatus.ENABLED,
             traffic_routing_method=trafficmanager.TrafficRoutingMethod.PRIORITY,
             dns_config=trafficmanager.DnsConfigArgs(
-                relative_name=f"{args.context.physical_name(name, 40)}-{unique.hexdigest()[:8]}",
+                relative_name=format_input("{}-{}", args.context.physical_name(name, 40), unique),
                 ttl=settings.ttl,
             ),
             monitor_config=trafficmanager.MonitorConfigArgs(

@@ -14,11 +14,18 @@ from pulumi_azure_native import network
 from warren.components.clouds.azure.identity import AzureIdentity
 from warren.components.clouds.azure.names import NETWORK_CONTRIBUTOR
 from warren.components.clouds.azure.network import ZONES
+from warren.components.clusters.managed import label_items
 from warren.components.clusters.network_checks import (
     OWN_NETWORK,
+    RefuseNetwork,
     has_tags,
     require_valid_network,
     validate_subnet_ranges,
+)
+from warren.components.inputs import (
+    as_input,
+    format_input,
+    resolve_model,
 )
 from warren.components.settings.models.clouds.azure.existing_network import AzureExistingNetwork
 from warren.components.settings.validation.model import Finding
@@ -35,11 +42,12 @@ class AzureExistingVnetArgs:
     """
 
     settings: AzureExistingNetwork
-    subscription: str
-    location: str
+    subscription: pulumi.Input[str]
+    location: pulumi.Input[str]
     identity: AzureIdentity
     private_api: bool
     own_tags: Mapping[str, str]
+    refuse: RefuseNetwork
     lost: bool = False
 
 
@@ -61,23 +69,30 @@ class AzureExistingVnet(pulumi.ComponentResource):
         settings, identity = args.settings, args.identity
         findings = None
         if not args.lost:
-            findings = network.get_virtual_network_output(
-                resource_group_name=settings.resource_group,
-                virtual_network_name=settings.virtual_network,
+            found = network.get_virtual_network_output(
+                resource_group_name=as_input(settings.resource_group),
+                virtual_network_name=as_input(settings.virtual_network),
                 opts=pulumi.InvokeOutputOptions(parent=self),
-            ).apply(lambda virtual_network: [*_validate_network(args, virtual_network)])
-        network_id = (
-            f"/subscriptions/{args.subscription}/resourceGroups/{settings.resource_group}"
-            f"/providers/Microsoft.Network/virtualNetworks/{settings.virtual_network}"
+            )
+            findings = pulumi.Output.all(resolve_model(settings), args.location, found).apply(
+                lambda known: [*_validate_network(args.own_tags, *known)]
+            )
+        network_id = format_input(
+            "/subscriptions/{}/resourceGroups/{}/providers/Microsoft.Network/virtualNetworks/{}",
+            args.subscription,
+            settings.resource_group,
+            settings.virtual_network,
         )
         scopes = {
-            f"subnet-{item}": require_valid_network(name, findings, f"{network_id}/subnets/{item}")
-            for item in settings.subnets
+            f"subnet-{label}": require_valid_network(
+                args.refuse, findings, format_input("{}/subnets/{}", network_id, item)
+            )
+            for label, item in label_items(settings.subnets).items()
         }
         self.subnets = [*scopes.values()] * (len(ZONES) // len(scopes))
         if args.private_api:
             # AKS links its private DNS zone to the network, which takes virtualNetworks/join/action.
-            scopes = {"network": require_valid_network(name, findings, network_id)}
+            scopes = {"network": require_valid_network(args.refuse, findings, network_id)}
         self.ready = [
             identity.assign_role(
                 f"{name}-{key}", identity.cluster, NETWORK_CONTRIBUTOR, scope, self
@@ -88,17 +103,19 @@ class AzureExistingVnet(pulumi.ComponentResource):
 
 
 def _validate_network(
-    args: AzureExistingVnetArgs, virtual_network: network.GetVirtualNetworkResult
+    own_tags: Mapping[str, str],
+    settings: AzureExistingNetwork,
+    location: str,
+    virtual_network: network.GetVirtualNetworkResult,
 ) -> Iterator[Finding]:
     if not virtual_network.location:
         return
-    settings = args.settings
-    if has_tags(virtual_network.tags, args.own_tags):
+    if has_tags(virtual_network.tags, own_tags):
         yield "virtual_network", OWN_NETWORK
-    if virtual_network.location.replace(" ", "").lower() != args.location:
+    if virtual_network.location.replace(" ", "").lower() != location:
         yield (
             "virtual_network",
-            f"it is in {virtual_network.location}; write one in {args.location}",
+            f"it is in {virtual_network.location}; write one in {location}",
         )
     subnets = {(item.name or "").lower(): item for item in virtual_network.subnets or ()}
     for name in settings.subnets:

@@ -13,6 +13,9 @@ import pulumi
 from pulumi_azure_native import authorization, managedidentity
 
 from warren.components.clouds.azure.names import role_definition_id
+from warren.components.inputs import (
+    apply_inputs,
+)
 
 
 @dataclass(frozen=True)
@@ -25,7 +28,7 @@ class AzureIdentityArgs:
         protect: retain the disks' identity, without which retained disks can't be read.
     """
 
-    subscription: str
+    subscription: pulumi.Input[str]
     resource_group: pulumi.Input[str]
     tags: Mapping[str, str]
     flow_logs: bool = True
@@ -81,7 +84,7 @@ class AzureIdentity(pulumi.ComponentResource):
             name,
             principal_id=identity.principal_id,
             principal_type=authorization.PrincipalType.SERVICE_PRINCIPAL,
-            role_definition_id=role_definition_id(self._args.subscription, role),
+            role_definition_id=apply_inputs(role_definition_id, self._args.subscription, role),
             scope=scope,
             opts=pulumi.ResourceOptions(parent=parent, retain_on_delete=retain or None),
         )

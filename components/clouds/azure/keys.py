@@ -22,6 +22,9 @@ from warren.components.clouds.azure.names import (
     suffixed_name,
 )
 from warren.components.clouds.azure.role_propagation import build_role_retry_hook
+from warren.components.inputs import (
+    apply_inputs,
+)
 
 ROTATE_AFTER = "P365D"
 EXPIRES_AFTER = "P2Y"
@@ -46,8 +49,8 @@ class AzureKeysArgs:
     """
 
     resource_group: pulumi.Input[str]
-    tenant: str
-    owner: tuple[str, ...]
+    tenant: pulumi.Input[str]
+    owner: tuple[pulumi.Input[str], ...]
     identity: AzureIdentity
     protect: bool
     tags: Mapping[str, str]
@@ -118,8 +121,8 @@ class AzureKeys(pulumi.ComponentResource):
             opts=pulumi.ResourceOptions(
                 parent=self,
                 depends_on=[disks_grant],
-                protect=args.protect,
-                retain_on_delete=args.protect,
+                protect=args.protect or None,
+                retain_on_delete=args.protect or None,
                 # Azure refuses to delete it while disks use it, and those go with the group.
                 deleted_with=args.group,
                 # Azure moves it to the newest version of the key by itself.
@@ -140,9 +143,7 @@ class AzureKeys(pulumi.ComponentResource):
         return keyvault.Vault(
             name,
             resource_group_name=args.resource_group,
-            vault_name=self._suffix.apply(
-                lambda suffix: suffixed_name(suffix, f"warren{purpose}", *args.owner)
-            ),
+            vault_name=apply_inputs(suffixed_name, self._suffix, f"warren{purpose}", *args.owner),
             properties=keyvault.VaultPropertiesArgs(
                 tenant_id=args.tenant,
                 sku=keyvault.SkuArgs(family="A", name=keyvault.SkuName.PREMIUM),
@@ -158,8 +159,8 @@ class AzureKeys(pulumi.ComponentResource):
             tags=dict(args.tags),
             opts=pulumi.ResourceOptions(
                 parent=self,
-                protect=args.protect,
-                retain_on_delete=args.protect,
+                protect=args.protect or None,
+                retain_on_delete=args.protect or None,
                 # An existing vault keeps its name, even if new ones are named differently.
                 ignore_changes=["vaultName"],
             ),
@@ -195,8 +196,8 @@ class AzureKeys(pulumi.ComponentResource):
             tags=dict(args.key_tags or args.tags),
             opts=pulumi.ResourceOptions(
                 parent=self,
-                protect=args.protect,
-                retain_on_delete=args.protect,
+                protect=args.protect or None,
+                retain_on_delete=args.protect or None,
                 # By itself a key is deleted through the vault's data plane, where the deploying identity
                 # has no right (pulumi-azure-native, `keyvault.Key`).
                 deleted_with=vault,

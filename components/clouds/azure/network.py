@@ -18,7 +18,11 @@ from warren.components.clouds.azure.names import (
     STORAGE_BLOB_DATA_CONTRIBUTOR,
     globally_unique_name,
 )
-from warren.components.clusters.addresses import plan_zonal_subnets
+from warren.components.clusters.addresses import plan_zonal_inputs
+from warren.components.inputs import (
+    apply_inputs,
+    as_input,
+)
 
 ZONES = ("1", "2", "3")
 NAT_IDLE_MINUTES = 10
@@ -31,19 +35,21 @@ class AzureNetworkArgs:
 
     Attributes:
         public_ports: TCP ports let through from the Internet to load balancers.
+        ports_rule: the name of the security rule that opens them, and what it calls them.
         owner: the strings from which the globally unique name of the flow logs' storage account is
             derived.
         private_api: whether the cluster's API has no public address.
     """
 
     resource_group: pulumi.Input[str]
-    location: str
+    location: pulumi.Input[str]
     cidr: str
     public_ports: Sequence[int]
+    ports_rule: tuple[str, str]
     identity: AzureIdentity
-    owner: tuple[str, ...]
-    watcher_group: str
-    watcher: str
+    owner: tuple[pulumi.Input[str], ...]
+    watcher_group: pulumi.Input[str]
+    watcher: pulumi.Input[str]
     log_retention_days: int
     tags: Mapping[str, str]
     private_api: bool = False
@@ -71,14 +77,14 @@ class AzureNetwork(pulumi.ComponentResource):
         virtual_network = network.VirtualNetwork(
             name,
             resource_group_name=args.resource_group,
-            address_space=network.AddressSpaceArgs(address_prefixes=[args.cidr]),
+            address_space=network.AddressSpaceArgs(address_prefixes=[as_input(args.cidr)]),
             tags=dict(args.tags),
             # Subnets are separate resources, so the network's own list of them is ignored.
             opts=pulumi.ResourceOptions(parent=self, ignore_changes=["subnets"]),
         )
         security_group = self._create_security_group(name)
         self.subnets, self.egress, self.ready = [], [], []
-        for zone, cidr in zip(ZONES, plan_zonal_subnets(args.cidr).private, strict=True):
+        for zone, cidr in zip(ZONES, plan_zonal_inputs(args.cidr)[1], strict=True):
             subnet = self._create_zone_subnet(
                 f"{name}-{zone}", zone, cidr, virtual_network, security_group
             )
@@ -110,7 +116,7 @@ class AzureNetwork(pulumi.ComponentResource):
         self,
         name: str,
         zone: str,
-        cidr: str,
+        cidr: pulumi.Input[str],
         virtual_network: network.VirtualNetwork,
         security_group: network.NetworkSecurityGroup,
     ) -> network.Subnet:
@@ -153,29 +159,29 @@ class AzureNetwork(pulumi.ComponentResource):
         )
 
     def _create_security_group(self, name: str) -> network.NetworkSecurityGroup:
-        """Creates a security group that denies all traffic from the internet, except to the brokers'
-        ports.
+        """Creates a security group that denies all traffic from the internet, except to the public ports.
 
         AKS opens each Service's port to its allowed sources in a second group, and traffic has to pass
         both. This one keeps other Services closed, whatever they request.
         """
         args = self._args
+        opening = network.SecurityRuleArgs(
+            name=args.ports_rule[0],
+            description=f"{args.ports_rule[1]}; allowed sources are decided by the service",
+            priority=100,
+            direction=network.SecurityRuleDirection.INBOUND,
+            access=network.SecurityRuleAccess.ALLOW,
+            protocol=network.SecurityRuleProtocol.TCP,
+            source_address_prefix="Internet",
+            source_port_range="*",
+            destination_address_prefix="*",
+            destination_port_ranges=[str(port) for port in args.public_ports],
+        )
         return network.NetworkSecurityGroup(
             name,
             resource_group_name=args.resource_group,
             security_rules=[
-                network.SecurityRuleArgs(
-                    name="brokers",
-                    description="AMQPS; allowed sources are decided by the service",
-                    priority=100,
-                    direction=network.SecurityRuleDirection.INBOUND,
-                    access=network.SecurityRuleAccess.ALLOW,
-                    protocol=network.SecurityRuleProtocol.TCP,
-                    source_address_prefix="Internet",
-                    source_port_range="*",
-                    destination_address_prefix="*",
-                    destination_port_ranges=[str(port) for port in args.public_ports],
-                ),
+                *([opening] if args.public_ports else []),
                 network.SecurityRuleArgs(
                     name="health-probes",
                     # Probes come from the public address 168.63.129.16. Without this rule the last one may
@@ -211,7 +217,7 @@ class AzureNetwork(pulumi.ComponentResource):
         account = storage.StorageAccount(
             f"{name}-flow",
             resource_group_name=args.resource_group,
-            account_name=globally_unique_name("warrenflow", *args.owner),
+            account_name=apply_inputs(globally_unique_name, "warrenflow", *args.owner),
             kind=storage.Kind.STORAGE_V2,
             sku=storage.SkuArgs(name=storage.SkuName.STANDARD_ZRS),
             minimum_tls_version=storage.MinimumTlsVersion.TLS1_2,

@@ -50,7 +50,7 @@ class AzureEntry(pulumi.ComponentResource):
         self, name: str, args: AzureEntryArgs, opts: pulumi.ResourceOptions | None = None
     ) -> None:
         super().__init__("warren:clouds:AzureEntry", name, None, opts)
-        protected = pulumi.ResourceOptions(parent=self, protect=args.protect)
+        protected = pulumi.ResourceOptions(parent=self, protect=args.protect or None)
         group = resources.ResourceGroup(
             f"{name}-entry", location=args.location, tags=dict(args.tags), opts=protected
         )

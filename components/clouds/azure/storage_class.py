@@ -1,13 +1,20 @@
-"""Parameters of the StorageClass of brokers' volumes on Azure managed disks."""
+"""`warren:azure:StorageClass`: a class of managed disks, with the parameters that a region's has too."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
+from typing import Any, ClassVar
 
 import pulumi
 
-from warren.components.settings.models.clouds.azure.region import AzureRegion, AzureStorage
-from warren.components.storage.storage_class import StorageClassSpec
+from warren.components.settings.models.clouds.azure.arguments import AzureStorageClassArguments
+from warren.components.settings.models.clouds.azure.region import AzureDisks, AzureRegion
+from warren.components.settings.validation.model import Model
+from warren.components.storage.storage_class import (
+    StorageClassComponent,
+    StorageClassSpec,
+    parse_storage_arguments,
+)
 
 TAG_PARAMETERS = ("tags",)
 """The parameters that can hold tags."""
@@ -23,12 +30,12 @@ def list_ignored_parameters(settings: AzureRegion) -> list[str]:
 
 
 def storage_class_spec(
-    storage: AzureStorage,
-    disks: pulumi.Input[str],
+    storage: AzureDisks,
+    disks: pulumi.Input[str] | None,
     tags: Mapping[str, str],
     resource_group: pulumi.Input[str] | None = None,
 ) -> StorageClassSpec:
-    """Returns the class of managed disks, encrypted with the region's own key.
+    """Returns the class of managed disks, encrypted by the set `disks` or else by Azure.
 
     There is no host cache, since quorum queues write their logs once, synchronously, and rarely read
     them.
@@ -39,12 +46,16 @@ def storage_class_spec(
     parameters: dict[str, pulumi.Input[str]] = {
         "skuName": storage.sku,
         "cachingMode": "None",
-        "diskEncryptionSetID": disks,
+        **({} if disks is None else {"diskEncryptionSetID": disks}),
         "networkAccessPolicy": "DenyAll",
-        "tags": ",".join(f"{key}={value}" for key, value in sorted(tags.items())),
+        **(
+            {"tags": ",".join(f"{key}={value}" for key, value in sorted(tags.items()))}
+            if tags
+            else {}
+        ),
         "csi.storage.k8s.io/fstype": "ext4",
     }
-    if resource_group is not None and storage.resource_group == "region":
+    if resource_group is not None:
         parameters["resourceGroup"] = resource_group
     if storage.iops is not None:
         parameters["DiskIOPSReadWrite"] = str(storage.iops)
@@ -53,3 +64,36 @@ def storage_class_spec(
     return StorageClassSpec(
         provisioner="disk.csi.azure.com", parameters=parameters, reclaim=storage.reclaim
     )
+
+
+class StorageClass(StorageClassComponent):
+    """A StorageClass of managed disks without a host cache, on any cluster that has Azure's disk driver.
+
+    The class is named like the component. Volumes are created in the zone of their pod, can be expanded, and
+    by default outlive their claim. A change replaces the class, and applies to new volumes only. Pulumi then
+    also replaces a StatefulSet of yours that has `name` in its spec; to avoid that, write the name as text
+    there, with `depends_on`.
+
+    Example:
+        on_cluster = pulumi.ResourceOptions(providers=[cluster.provider])
+        fast = azure.StorageClass("fast", sku="PremiumV2_LRS", iops=6000, opts=on_cluster)
+
+    Attributes:
+        name: the name of the class. A resource that uses it is created after the class.
+
+    Raises:
+        ArgumentError: the name or an argument is wrong.
+    """
+
+    ARGUMENTS: ClassVar[type[Model]] = AzureStorageClassArguments
+
+    name: pulumi.Output[str]
+
+    def __init__(
+        self, name: str, *, opts: pulumi.ResourceOptions | None = None, **arguments: Any
+    ) -> None:
+        settings = parse_storage_arguments(
+            "azure.StorageClass", name, AzureStorageClassArguments, arguments
+        )
+        spec = storage_class_spec(settings, settings.key, settings.tags, settings.resource_group)
+        super().__init__("warren:azure:StorageClass", name, spec, opts)

@@ -9,6 +9,9 @@ import pulumi
 from pulumi_gcp import storage
 
 from warren.components.backup_names import BACKUP_OBJECT_NAME
+from warren.components.inputs import (
+    format_input,
+)
 from warren.components.settings.models.backup import OLD_VERSION_DAYS, PlannedBucket
 
 _WRITER_ROLES = ("objectUser", "legacyBucketReader")
@@ -69,7 +72,9 @@ class GcpBackupBucket(pulumi.ComponentResource):
                 }
             ],
             labels=dict(args.labels),
-            opts=pulumi.ResourceOptions(parent=self, protect=args.protect, retain_on_delete=True),
+            opts=pulumi.ResourceOptions(
+                parent=self, protect=args.protect or None, retain_on_delete=True
+            ),
         )
 
     def grant_access(self, peers: Mapping[str, GcpBackupBucket]) -> Sequence[pulumi.Resource]:
@@ -84,7 +89,13 @@ class GcpBackupBucket(pulumi.ComponentResource):
             f"{self._own}-{name}",
             bucket=self._args.bucket.name,
             role=f"roles/storage.{role}",
-            member=f"principal://iam.googleapis.com/projects/{holder.project_number}/locations/global"
-            f"/workloadIdentityPools/{holder.project}.svc.id.goog/subject/ns/{holder.namespace}/sa/{BACKUP_OBJECT_NAME}",
+            member=format_input(
+                "principal://iam.googleapis.com/projects/{}/locations/global/workloadIdentityPools"
+                "/{}.svc.id.goog/subject/ns/{}/sa/{}",
+                holder.project_number,
+                holder.project,
+                holder.namespace,
+                BACKUP_OBJECT_NAME,
+            ),
             opts=pulumi.ResourceOptions(parent=self, depends_on=[*self._storage, holder.cluster]),
         )

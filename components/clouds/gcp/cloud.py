@@ -2,33 +2,22 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
-from functools import partial
 
 import pulumi
-from pulumi_gcp import Provider, compute
+from pulumi_gcp import compute
 
 from warren.components.clouds.gcp.backup_bucket import GcpBackupBucket, GcpBackupBucketArgs
-from warren.components.clouds.gcp.cluster import GcpCluster, GcpClusterArgs
-from warren.components.clouds.gcp.existing_network import GcpExistingVpc, GcpExistingVpcArgs
-from warren.components.clouds.gcp.identity import ACCOUNT_LIMIT, GcpIdentity, GcpIdentityArgs
-from warren.components.clouds.gcp.keys import GcpKeys, GcpKeysArgs
+from warren.components.clouds.gcp.gke import Cluster
 from warren.components.clouds.gcp.load_balancer import service_annotations
-from warren.components.clouds.gcp.logs import GcpLogs, GcpLogsArgs
-from warren.components.clouds.gcp.network import GcpNetwork, GcpNetworkArgs
-from warren.components.clouds.gcp.node_pools import GcpNodePools, GcpNodePoolsArgs
+from warren.components.clouds.gcp.provider import choose_provider
 from warren.components.clouds.gcp.storage_class import TAG_PARAMETERS, storage_class_spec
 from warren.components.clouds.managed import ManagedCloud
 from warren.components.context import Context
 from warren.components.settings.models.backup import PlannedBucket
 from warren.components.settings.models.clouds.gcp import GcpRegion
 from warren.components.settings.models.clouds.load_balancer import needs_reserved_address
-
-NAME_LIMIT = 40
-"""The longest name of a GKE cluster."""
-
-BUCKET_LIMIT = 90
-"""The longest name of a log bucket (100), less room for a suffix."""
 
 
 @dataclass(frozen=True)
@@ -37,161 +26,55 @@ class GcpCloudArgs:
     settings: GcpRegion
 
 
-class GcpCloud(ManagedCloud):
-    """Network, keys, account, GKE cluster, nodes and storage class."""
+class GcpCloud(ManagedCloud, Cluster):  # pyright: ignore[reportIncompatibleVariableOverride]
+    """A `gcp.Cluster` with the brokers' storage class, load balancer address and bucket."""
+
+    egress: Sequence[pulumi.Input[str]]  # pyright: ignore[reportIncompatibleVariableOverride]
+    pods: Sequence[str]  # pyright: ignore[reportIncompatibleVariableOverride]
 
     def __init__(
         self, name: str, args: GcpCloudArgs, opts: pulumi.ResourceOptions | None = None
     ) -> None:
-        super().__init__("warren:clouds:GcpCloud", name, None, opts)
-        settings = args.settings
-        existing = settings.network.existing
-        own_labels = args.context.tags(name)
-        labels = {**settings.tags, **own_labels}
-        cluster_name = args.context.physical_name(name, NAME_LIMIT)
-        gcp = Provider(
-            name,
-            project=settings.project,
-            region=settings.region,
-            opts=pulumi.ResourceOptions(parent=self),
-        )
-        inside = pulumi.ResourceOptions(parent=self, providers={"gcp": gcp})
-        keys = GcpKeys(
-            name,
-            GcpKeysArgs(
-                project=settings.project,
-                project_number=settings.project_number,
-                region=settings.region,
-                protect=settings.protect,
-                labels=labels,
-            ),
-            inside,
-        )
-        identity = GcpIdentity(
-            name,
-            GcpIdentityArgs(
-                project=settings.project,
-                account_id=args.context.physical_name(name, ACCOUNT_LIMIT),
-            ),
-            inside,
-        )
-        if existing:
-            created = None
-            network = GcpExistingVpc(
-                name,
-                GcpExistingVpcArgs(
-                    existing, settings.project, settings.region, lost=name in args.context.lost
-                ),
-                inside,
-            )
-            self.egress, self.pods = list(existing.egress), [existing.pods_cidr]
-        else:
-            network = created = GcpNetwork(
-                name,
-                GcpNetworkArgs(
-                    region=settings.region,
-                    cidr=settings.network.cidr,
-                    nat_addresses=settings.network.nat_addresses,
-                    labels=labels,
-                ),
-                inside,
-            )
-            self.egress, self.pods = list(created.egress), [created.plan.pods]
-        GcpLogs(
-            name,
-            GcpLogsArgs(
-                project=settings.project,
-                region=settings.region,
-                bucket=args.context.physical_name(name, BUCKET_LIMIT),
-                cluster_name=cluster_name,
-                subnet=created.subnet.name if created else None,
-                nat=created.nat.name if created else None,
-                days=settings.log_retention_days,
-            ),
-            inside,
-        )
-        reserved_address = (
-            compute.Address(
-                f"{name}-entry",
-                region=settings.region,
-                address_type="EXTERNAL",
-                network_tier="PREMIUM",
-                labels=labels,
-                opts=pulumi.ResourceOptions(parent=self, provider=gcp, protect=settings.protect),
-            )
-            if needs_reserved_address(settings.broker.service)
-            else None
-        )
-        cluster = GcpCluster(
-            name,
-            GcpClusterArgs(
-                cluster_name=cluster_name,
-                project=settings.project,
-                region=settings.region,
-                zones=settings.zone_names(),
-                network=network,
-                release_channel=settings.release_channel,
-                maintenance=settings.maintenance,
-                authorized=settings.api.authorized,
-                public=settings.api.public,
-                secrets_key=keys.cluster.id,
-                disk_key=keys.volumes.id,
-                node_account=identity.nodes.email,
-                ready=[
-                    *keys.ready,
-                    *identity.ready,
-                    *(created.ready if created else []),
-                    # Deleted after the cluster, whose load balancer may use it until then.
-                    *([reserved_address] if reserved_address else []),
-                ],
-                protect=settings.protect,
-                labels=labels,
-                waits=keys.grants.wait_hook,
-            ),
-            inside,
-        )
-        nodes = GcpNodePools(
-            name,
-            GcpNodePoolsArgs(
-                cluster=cluster.cluster,
-                region=settings.region,
-                zones=settings.zone_names(),
-                account=identity.nodes.email,
-                machine_type=settings.nodes.machine_type,
-                per_zone=settings.nodes.per_zone,
-                disk_gb=settings.nodes.disk_gb,
-                disk_key=keys.volumes.id,
-                tag=cluster_name,
-                spot=settings.nodes.spot,
-                node_labels=own_labels,
-                labels=labels,
-            ),
-            inside,
-        )
-        self._connect_cluster(
-            name,
+        pulumi.ComponentResource.__init__(self, "warren:clouds:GcpCloud", name, None, opts)
+        self._settings = settings = args.settings
+        self._entry: compute.Address | None = None
+        self._inside, given = choose_provider(self, args.context, settings.project, settings.region)
+        egress, pods = self._create(args.context, settings, settings.network.existing, given)
+        self.egress, self.pods = egress, [pods]
+        self._finish_region(
             args.context,
-            cluster_name,
-            cluster.kubeconfig,
-            after=nodes.pools,
-            storage=storage_class_spec(settings.storage, keys.volumes.id, labels),
-            ignored_parameters=TAG_PARAMETERS if settings.has_tags_key() else (),
+            storage_class_spec(settings.storage, self.volume_key, self._labels),
+            TAG_PARAMETERS if settings.has_tags_key() else (),
         )
-        self.addresses = [reserved_address.address] if reserved_address else []
-        self.service_annotations = service_annotations(
-            reserved_address.name if reserved_address else None
+        self.addresses = [self._entry.address] if self._entry else []
+        self.service_annotations = service_annotations(self._entry.name if self._entry else None)
+        self._namespace = args.context.namespace
+
+    def _reserve_addresses(self) -> Sequence[pulumi.Resource]:
+        settings = self._settings
+        if not needs_reserved_address(settings.broker.service):
+            return ()
+        self._entry = compute.Address(
+            f"{self.pulumi_resource_name}-entry",
+            region=settings.region,
+            address_type="EXTERNAL",
+            network_tier="PREMIUM",
+            labels=self._labels,
+            opts=pulumi.ResourceOptions.merge(
+                self._inside, pulumi.ResourceOptions(protect=settings.protect or None)
+            ),
         )
-        self._region, self._inside = name, inside
-        self._bucket_args = partial(
-            GcpBackupBucketArgs,
-            project=settings.project,
-            project_number=settings.project_number,
-            cluster=cluster.cluster,
-            namespace=args.context.namespace,
-            protect=settings.protect,
-            labels=labels,
-        )
+        return [self._entry]
 
     def create_bucket(self, bucket: PlannedBucket) -> GcpBackupBucket:
         """Registers the bucket and the identity of the region's backups; implements `BucketHost`."""
-        return GcpBackupBucket(self._region, self._bucket_args(bucket), self._inside)
+        args = GcpBackupBucketArgs(
+            bucket,
+            project=self._settings.project,
+            project_number=self._settings.project_number,
+            cluster=self._cluster.cluster,
+            namespace=self._namespace,
+            protect=self._settings.protect,
+            labels=self._labels,
+        )
+        return GcpBackupBucket(self.pulumi_resource_name, args, self._inside)

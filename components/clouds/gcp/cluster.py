@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 
 import pulumi
@@ -11,7 +11,16 @@ from pulumi_gcp import container
 
 from warren.components.clouds.gcp.existing_network import GcpExistingVpc
 from warren.components.clouds.gcp.network import GcpNetwork
+from warren.components.clouds.gcp.provider import build_login
+from warren.components.clusters.given_provider import (
+    ProviderSettings,
+)
 from warren.components.clusters.kubeconfig import render_kubeconfig
+from warren.components.inputs import (
+    apply_inputs,
+    as_input,
+    format_input,
+)
 from warren.components.settings.models.clouds.base import Maintenance
 
 LOG_COMPONENTS = (
@@ -24,9 +33,6 @@ LOG_COMPONENTS = (
 MAX_PODS_PER_NODE = 64
 FIRST_POOL_DISK_GB = 20
 """The boot disk of the nodes in GKE's temporary default pool, just large enough for the image."""
-PLUGIN_ARGUMENTS = ("--use_application_default_credentials",)
-"""Without this flag `gke-gcloud-auth-plugin` asks `gcloud`, and ignores the application default credentials
-that the provider uses (cloud-provider-gcp, cmd/gke-gcloud-auth-plugin/cred.go: `tokenProvider`)."""
 A_MONDAY = datetime(2026, 1, 5)
 """A recurring window needs a first date, which may be in the past. Its time is written as UTC."""
 
@@ -48,12 +54,13 @@ class GcpClusterArgs:
         node_account: the email of the nodes' service account, also for GKE's temporary default pool.
         ready: grants and routes that must be in place first.
         waits: a hook that delays the cluster's creation.
+        provider: the settings of the caller's provider, as which the kubeconfig signs in.
     """
 
     cluster_name: str
-    project: str
-    region: str
-    zones: Sequence[str]
+    project: pulumi.Input[str]
+    region: pulumi.Input[str]
+    zones: Sequence[pulumi.Input[str]]
     network: GcpNetwork | GcpExistingVpc
     release_channel: str
     maintenance: Maintenance
@@ -66,6 +73,7 @@ class GcpClusterArgs:
     protect: bool
     labels: Mapping[str, str]
     waits: pulumi.ResourceHook | None = None
+    provider: pulumi.Input[ProviderSettings] = field(default_factory=dict[str, str])
 
 
 class GcpCluster(pulumi.ComponentResource):
@@ -92,21 +100,18 @@ class GcpCluster(pulumi.ComponentResource):
             subnetwork=attachment.subnet,
             networking_mode="VPC_NATIVE",
             ip_allocation_policy=container.ClusterIpAllocationPolicyArgs(
-                cluster_secondary_range_name=attachment.pods_range,
-                services_secondary_range_name=attachment.services_range,
+                cluster_secondary_range_name=as_input(attachment.pods_range),
+                services_secondary_range_name=as_input(attachment.services_range),
             ),
             default_max_pods_per_node=MAX_PODS_PER_NODE,
             datapath_provider="ADVANCED_DATAPATH",
             private_cluster_config=container.ClusterPrivateClusterConfigArgs(
                 enable_private_nodes=True,
                 enable_private_endpoint=not args.public,
-                master_ipv4_cidr_block=attachment.control_plane,
+                master_ipv4_cidr_block=as_input(attachment.control_plane),
             ),
             master_authorized_networks_config=container.ClusterMasterAuthorizedNetworksConfigArgs(
-                cidr_blocks=[
-                    container.ClusterMasterAuthorizedNetworksConfigCidrBlockArgs(cidr_block=cidr)
-                    for cidr in args.authorized
-                ],
+                cidr_blocks=apply_inputs(_list_authorized_networks, list(args.authorized)),
                 gcp_public_cidrs_access_enabled=False,
                 private_endpoint_enforcement_enabled=True,
             ),
@@ -119,7 +124,7 @@ class GcpCluster(pulumi.ComponentResource):
                 state="ENCRYPTED", key_name=args.secrets_key
             ),
             workload_identity_config=container.ClusterWorkloadIdentityConfigArgs(
-                workload_pool=f"{args.project}.svc.id.goog"
+                workload_pool=format_input("{}.svc.id.goog", args.project)
             ),
             logging_config=container.ClusterLoggingConfigArgs(
                 enable_components=list(LOG_COMPONENTS)
@@ -179,27 +184,42 @@ class GcpCluster(pulumi.ComponentResource):
             opts=pulumi.ResourceOptions(
                 parent=self,
                 depends_on=[*args.ready],
-                protect=args.protect,
+                protect=args.protect or None,
                 ignore_changes=["nodeConfig", "initialNodeCount"],
                 hooks=pulumi.ResourceHookBinding(before_create=[args.waits])
                 if args.waits
                 else None,
             ),
         )
+        ca = self.cluster.master_auth.cluster_ca_certificate
         self.kubeconfig = pulumi.Output.secret(
-            pulumi.Output.all(
-                self.cluster.endpoint, self.cluster.master_auth.cluster_ca_certificate
-            ).apply(
-                lambda values: render_kubeconfig(
-                    context=args.cluster_name,
-                    server=f"https://{values[0]}",
-                    certificate_authority=values[1] or "",
-                    command="gke-gcloud-auth-plugin",
-                    arguments=list(PLUGIN_ARGUMENTS),
-                )
+            apply_inputs(
+                self._render_kubeconfig, args.cluster_name, self.cluster.endpoint, ca, args.provider
             )
         )
         self.register_outputs({"name": args.cluster_name, "endpoint": self.cluster.endpoint})
+
+    def _render_kubeconfig(
+        self, cluster_name: str, endpoint: str, ca: str | None, provider: ProviderSettings
+    ) -> str:
+        arguments, environment = build_login(self, provider)
+        return render_kubeconfig(
+            context=cluster_name,
+            server=f"https://{endpoint}",
+            certificate_authority=ca or "",
+            command="gke-gcloud-auth-plugin",
+            arguments=arguments,
+            environment=environment,
+        )
+
+
+def _list_authorized_networks(
+    ranges: Sequence[str],
+) -> list[container.ClusterMasterAuthorizedNetworksConfigCidrBlockArgs]:
+    return [
+        container.ClusterMasterAuthorizedNetworksConfigCidrBlockArgs(cidr_block=cidr)
+        for cidr in ranges
+    ]
 
 
 def maintenance_window(

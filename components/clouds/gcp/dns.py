@@ -9,9 +9,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 import pulumi
-from pulumi_gcp import Provider, compute, dns
+from pulumi_gcp import compute, dns
 
+from warren.components.clouds.gcp.provider import choose_provider
 from warren.components.dns.contract import NamingArgs
+from warren.components.inputs import (
+    as_input,
+)
 from warren.components.settings.models.clouds.gcp import GcpNaming
 from warren.components.settings.models.clouds.gcp.facts import REGIONS
 
@@ -31,13 +35,9 @@ class GcpNames(pulumi.ComponentResource):
     ) -> None:
         super().__init__("warren:clouds:GcpNames", name, None, opts)
         self._settings, self._args = settings, args
-        gcp = Provider(
-            name,
-            project=settings.project,
-            region=settings.source_regions[0],
-            opts=pulumi.ResourceOptions(parent=self),
+        self._child, _ = choose_provider(
+            self, args.context, settings.project, settings.source_regions[0]
         )
-        self._child = pulumi.ResourceOptions(parent=self, provider=gcp)
         self._zone, self.name_servers = self._create_zone(name)
         for region, address in args.regions.items():
             dns.RecordSet(
@@ -68,7 +68,7 @@ class GcpNames(pulumi.ComponentResource):
 
     def _create_zone(self, name: str) -> tuple[pulumi.Input[str], pulumi.Output[Sequence[str]]]:
         if self._settings.zone is not None:
-            return self._settings.zone, pulumi.Output.from_input([])
+            return as_input(self._settings.zone), pulumi.Output.from_input([])
         zone = dns.ManagedZone(
             name,
             dns_name=f"{self._args.context.domain}.",
@@ -82,7 +82,7 @@ class GcpNames(pulumi.ComponentResource):
             opts=pulumi.ResourceOptions.merge(
                 self._child,
                 pulumi.ResourceOptions(
-                    protect=self._args.protect, retain_on_delete=self._args.protect
+                    protect=self._args.protect or None, retain_on_delete=self._args.protect or None
                 ),
             ),
         )

@@ -15,11 +15,20 @@ from pulumi_gcp import compute
 from warren.components.clouds.gcp.network import PODS_RANGE, NetworkAttachment
 from warren.components.clusters.network_checks import (
     OWN_NETWORK,
+    RefuseNetwork,
     require_valid_network,
     validate_subnet_ranges,
 )
+from warren.components.inputs import (
+    apply_inputs,
+    as_input,
+    format_input,
+    resolve_model,
+)
 from warren.components.settings.models.clouds.gcp.existing_network import GcpExistingNetwork
+from warren.components.settings.models.clouds.values import is_known
 from warren.components.settings.validation.model import Finding
+from warren.components.settings.validation.pending import Pending
 
 
 @dataclass(frozen=True)
@@ -32,8 +41,9 @@ class GcpExistingVpcArgs:
     """
 
     settings: GcpExistingNetwork
-    project: str
-    region: str
+    project: pulumi.Input[str]
+    region: pulumi.Input[str]
+    refuse: RefuseNetwork
     lost: bool = False
 
 
@@ -42,28 +52,41 @@ class GcpExistingVpc(pulumi.ComponentResource):
 
     Attributes:
         attachment: the cluster's place in the network. Its subnet fails if the network can't be used.
+        pods: the addresses of the pods' range, which stand for a lookup if the settings have none.
     """
 
     attachment: NetworkAttachment
+    pods: str
 
     def __init__(
         self, name: str, args: GcpExistingVpcArgs, opts: pulumi.ResourceOptions | None = None
     ) -> None:
         super().__init__("warren:clouds:GcpExistingVpc", name, None, opts)
         settings = args.settings
-        project = settings.host_project or args.project
-        findings = None
+        project = as_input(settings.host_project or args.project)
+        findings, self.pods = None, settings.pods_cidr
         if not args.lost:
-            findings = compute.get_subnetwork_output(
-                name=settings.subnet,
+            found = compute.get_subnetwork_output(
+                name=as_input(settings.subnet),
                 project=project,
                 region=args.region,
                 opts=pulumi.InvokeOutputOptions(parent=self),
-            ).apply(lambda subnetwork: [*_validate_network(name, settings, subnetwork)])
-        subnet = f"projects/{project}/regions/{args.region}/subnetworks/{settings.subnet}"
+            )
+            # A network that the program itself creates has generated names too.
+            is_own = is_known(settings.vpc) and _is_created_by_warren(name, settings)
+            findings = pulumi.Output.all(resolve_model(settings), found).apply(
+                lambda known: [*_validate_network(*known, is_own=is_own)]
+            )
+            if not self.pods:
+                self.pods = Pending(
+                    "stand-in", apply_inputs(_find_range, found, settings.pods_range)
+                )
+        subnet = format_input(
+            "projects/{}/regions/{}/subnetworks/{}", project, args.region, settings.subnet
+        )
         self.attachment = NetworkAttachment(
-            network=f"projects/{project}/global/networks/{settings.vpc}",
-            subnet=require_valid_network(name, findings, subnet),
+            network=format_input("projects/{}/global/networks/{}", project, settings.vpc),
+            subnet=require_valid_network(args.refuse, findings, subnet),
             pods_range=settings.pods_range,
             services_range=settings.services_range,
             control_plane=settings.control_plane,
@@ -71,12 +94,18 @@ class GcpExistingVpc(pulumi.ComponentResource):
         self.register_outputs({})
 
 
+def _find_range(subnet: compute.GetSubnetworkResult, name: str) -> object:
+    """Returns the addresses of a secondary range; unknown in an offline plan, or if the cluster fails."""
+    ranges = {item.range_name: item.ip_cidr_range for item in subnet.secondary_ip_ranges or ()}
+    return ranges.get(name, pulumi.UNKNOWN)
+
+
 def _validate_network(
-    region: str, settings: GcpExistingNetwork, subnet: compute.GetSubnetworkResult
+    settings: GcpExistingNetwork, subnet: compute.GetSubnetworkResult, *, is_own: bool
 ) -> Iterator[Finding]:
     if not subnet.network:
         return
-    if _is_created_by_warren(region, settings):
+    if is_own:
         yield "vpc", OWN_NETWORK
     if (vpc := subnet.network.rpartition("/")[2]) != settings.vpc:
         yield "vpc", f"subnet {settings.subnet} is in {vpc}; write that, or another subnet"
@@ -91,7 +120,8 @@ def _validate_network(
                 key,
                 f"the subnet has no secondary range {name}; add it, or write one of {[*ranges]}",
             )
-    if (pods := ranges.get(settings.pods_range)) not in (None, settings.pods_cidr):
+    pods = ranges.get(settings.pods_range)
+    if settings.pods_cidr and pods not in (None, settings.pods_cidr):
         yield "pods_cidr", f"the range {settings.pods_range} is {pods}; write that"
 
 

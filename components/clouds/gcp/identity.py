@@ -23,10 +23,12 @@ class GcpIdentityArgs:
 
     Attributes:
         account_id: its name, at most 30 characters.
+        workload: begins its display name.
     """
 
-    project: str
+    project: pulumi.Input[str]
     account_id: str
+    workload: str
 
 
 class GcpIdentity(pulumi.ComponentResource):
@@ -47,7 +49,7 @@ class GcpIdentity(pulumi.ComponentResource):
         self.nodes = serviceaccount.Account(
             f"{name}-nodes",
             account_id=args.account_id,
-            display_name=f"RabbitMQ nodes, {name}",
+            display_name=f"{args.workload} nodes, {name}",
             opts=child,
         )
         self.ready = [

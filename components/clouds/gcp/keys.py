@@ -13,6 +13,10 @@ import pulumi
 from pulumi_gcp import kms
 
 from warren.components.clouds.gcp.grants import GrantPropagation
+from warren.components.inputs import (
+    apply_inputs,
+    format_input,
+)
 
 ROTATION = f"{365 * 24 * 3600}s"
 DESTROY_AFTER = f"{30 * 24 * 3600}s"
@@ -27,9 +31,9 @@ class GcpKeysArgs:
         project_number: the number in the names of Google's service agents.
     """
 
-    project: str
-    project_number: str
-    region: str
+    project: pulumi.Input[str]
+    project_number: pulumi.Input[str]
+    region: pulumi.Input[str]
     protect: bool
     labels: Mapping[str, str]
 
@@ -57,7 +61,7 @@ class GcpKeys(pulumi.ComponentResource):
             name,
             location=args.region,
             opts=pulumi.ResourceOptions(
-                parent=self, protect=args.protect, retain_on_delete=args.protect
+                parent=self, protect=args.protect or None, retain_on_delete=args.protect or None
             ),
         )
         self.grants = GrantPropagation(name)
@@ -65,10 +69,14 @@ class GcpKeys(pulumi.ComponentResource):
         self.volumes = self._create_key(f"{name}-volumes", ring, args)
         self.ready = [
             self._grant_key_access(
-                f"{name}-cluster", self.cluster, gke_service_agent(args.project_number)
+                f"{name}-cluster",
+                self.cluster,
+                apply_inputs(gke_service_agent, args.project_number),
             ),
             self._grant_key_access(
-                f"{name}-volumes", self.volumes, compute_service_agent(args.project_number)
+                f"{name}-volumes",
+                self.volumes,
+                apply_inputs(compute_service_agent, args.project_number),
             ),
         ]
         self.register_outputs({"cluster": self.cluster.id, "volumes": self.volumes.id})
@@ -85,18 +93,18 @@ class GcpKeys(pulumi.ComponentResource):
             ),
             labels=dict(args.labels),
             opts=pulumi.ResourceOptions(
-                parent=self, protect=args.protect, retain_on_delete=args.protect
+                parent=self, protect=args.protect or None, retain_on_delete=args.protect or None
             ),
         )
 
     def _grant_key_access(
-        self, name: str, key: kms.CryptoKey, agent: str
+        self, name: str, key: kms.CryptoKey, agent: pulumi.Input[str]
     ) -> kms.CryptoKeyIAMMember:
         return kms.CryptoKeyIAMMember(
             name,
             crypto_key_id=key.id,
             role=USER_ROLE,
-            member=f"serviceAccount:{agent}",
+            member=format_input("serviceAccount:{}", agent),
             opts=pulumi.ResourceOptions(parent=self, hooks=self.grants.record_hooks),
         )
 

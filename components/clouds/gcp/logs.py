@@ -24,15 +24,17 @@ class GcpLogsArgs:
         cluster_name: the cluster whose nodes, pods and control plane are logged.
         subnet: name of the subnet whose flows and refused packets are logged; None in an existing network.
         nat: name of the gateway whose errors are logged; None in an existing network.
+        workload: begins the bucket's description.
     """
 
-    project: str
-    region: str
+    project: pulumi.Input[str]
+    region: pulumi.Input[str]
     bucket: str
     cluster_name: str
     subnet: pulumi.Input[str] | None
     nat: pulumi.Input[str] | None
     days: int
+    workload: str
 
 
 class GcpLogs(pulumi.ComponentResource):
@@ -52,7 +54,7 @@ class GcpLogs(pulumi.ComponentResource):
             project=args.project,
             location=args.region,
             bucket_id=pulumi.Output.concat(args.bucket, "-", suffix.result),
-            description=f"RabbitMQ, {name}",
+            description=f"{args.workload}, {name}",
             retention_days=args.days,
             opts=child,
         )
@@ -62,8 +64,8 @@ class GcpLogs(pulumi.ComponentResource):
             name,
             project=args.project,
             destination=pulumi.Output.concat("logging.googleapis.com/", bucket.id),
-            filter=pulumi.Output.all(args.subnet, args.nat).apply(
-                lambda names: log_filter(args.cluster_name, args.region, names[0], names[1])
+            filter=pulumi.Output.all(args.region, args.subnet, args.nat).apply(
+                lambda names: log_filter(args.cluster_name, *names)
             ),
             unique_writer_identity=True,
             opts=child,

@@ -11,7 +11,11 @@ from dataclasses import dataclass
 import pulumi
 from pulumi_gcp import compute
 
-from warren.components.clusters.addresses import RegionalPlan, plan_regional_subnets
+from warren.components.clusters.addresses import plan_regional_subnets
+from warren.components.inputs import (
+    as_input,
+    derive_setting,
+)
 
 PODS_RANGE = "pods"
 SERVICES_RANGE = "services"
@@ -45,7 +49,7 @@ class GcpNetworkArgs:
         nat_addresses: the number of fixed addresses for outgoing connections.
     """
 
-    region: str
+    region: pulumi.Input[str]
     cidr: str
     nat_addresses: int
     labels: Mapping[str, str]
@@ -56,7 +60,7 @@ class GcpNetwork(pulumi.ComponentResource):
 
     Attributes:
         subnet: the subnet of nodes, pods and Services.
-        plan: the subnet's ranges.
+        pods: the subnet's range for pods; it stands for an Output if the block does.
         attachment: the cluster's place in the network.
         egress: the fixed addresses of outgoing connections, as /32 ranges.
         nat: the NAT gateway for outgoing connections.
@@ -65,7 +69,7 @@ class GcpNetwork(pulumi.ComponentResource):
 
     network: compute.Network
     subnet: compute.Subnetwork
-    plan: RegionalPlan
+    pods: str
     attachment: NetworkAttachment
     egress: list[pulumi.Output[str]]
     nat: compute.RouterNat
@@ -76,7 +80,9 @@ class GcpNetwork(pulumi.ComponentResource):
     ) -> None:
         super().__init__("warren:clouds:GcpNetwork", name, None, opts)
         child = pulumi.ResourceOptions(parent=self)
-        self.plan = plan_regional_subnets(args.cidr)
+        nodes, self.pods, services, control_plane = (
+            _plan_range(args.cidr, part) for part in ("nodes", "pods", "services", "control_plane")
+        )
         self.network = compute.Network(
             name, auto_create_subnetworks=False, routing_mode="REGIONAL", opts=child
         )
@@ -95,13 +101,13 @@ class GcpNetwork(pulumi.ComponentResource):
             name,
             network=self.network.id,
             region=args.region,
-            ip_cidr_range=self.plan.nodes,
+            ip_cidr_range=as_input(nodes),
             secondary_ip_ranges=[
                 compute.SubnetworkSecondaryIpRangeArgs(
-                    range_name=PODS_RANGE, ip_cidr_range=self.plan.pods
+                    range_name=PODS_RANGE, ip_cidr_range=as_input(self.pods)
                 ),
                 compute.SubnetworkSecondaryIpRangeArgs(
-                    range_name=SERVICES_RANGE, ip_cidr_range=self.plan.services
+                    range_name=SERVICES_RANGE, ip_cidr_range=as_input(services)
                 ),
             ],
             private_ip_google_access=True,
@@ -113,7 +119,7 @@ class GcpNetwork(pulumi.ComponentResource):
             opts=child,
         )
         self.attachment = NetworkAttachment(
-            self.network.id, self.subnet.id, PODS_RANGE, SERVICES_RANGE, self.plan.control_plane
+            self.network.id, self.subnet.id, PODS_RANGE, SERVICES_RANGE, control_plane
         )
         addresses = [
             compute.Address(
@@ -140,3 +146,7 @@ class GcpNetwork(pulumi.ComponentResource):
         )
         self.ready = [self.nat]
         self.register_outputs({"network": self.network.id, "egress": self.egress})
+
+
+def _plan_range(block: str, part: str) -> str:
+    return derive_setting(lambda known: getattr(plan_regional_subnets(known), part), block)

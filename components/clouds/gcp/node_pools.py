@@ -29,8 +29,8 @@ class GcpNodePoolsArgs:
     """
 
     cluster: container.Cluster
-    region: str
-    zones: Sequence[str]
+    region: pulumi.Input[str]
+    zones: Sequence[pulumi.Input[str]]
     account: pulumi.Input[str]
     machine_type: str
     per_zone: int

@@ -1,26 +1,37 @@
-"""Parameters of the StorageClass of brokers' volumes on Google's persistent disks."""
+"""`warren:gcp:StorageClass`: a class of persistent disks, with the parameters that a region's has too."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
+from typing import Any, ClassVar
 
 import pulumi
 
+from warren.components.settings.models.clouds.gcp.arguments import GcpStorageClassArguments
 from warren.components.settings.models.clouds.gcp.region import GcpStorage
-from warren.components.storage.storage_class import StorageClassSpec
+from warren.components.settings.validation.model import Model
+from warren.components.storage.storage_class import (
+    StorageClassComponent,
+    StorageClassSpec,
+    parse_storage_arguments,
+)
 
 TAG_PARAMETERS = ("labels",)
 """The parameters that can hold tags."""
 
 
 def storage_class_spec(
-    storage: GcpStorage, key: pulumi.Input[str], labels: Mapping[str, str]
+    storage: GcpStorage, key: pulumi.Input[str] | None, labels: Mapping[str, str]
 ) -> StorageClassSpec:
-    """Returns the class of persistent disks, encrypted with the region's own key."""
+    """Returns the class of persistent disks, encrypted with `key` or else by Google."""
     parameters: dict[str, pulumi.Input[str]] = {
         "type": storage.type,
-        "disk-encryption-kms-key": key,
-        "labels": ",".join(f"{name}={value}" for name, value in sorted(labels.items())),
+        **({} if key is None else {"disk-encryption-kms-key": key}),
+        **(
+            {"labels": ",".join(f"{name}={value}" for name, value in sorted(labels.items()))}
+            if labels
+            else {}
+        ),
         "csi.storage.k8s.io/fstype": "ext4",
     }
     if storage.iops is not None:
@@ -30,3 +41,36 @@ def storage_class_spec(
     return StorageClassSpec(
         provisioner="pd.csi.storage.gke.io", parameters=parameters, reclaim=storage.reclaim
     )
+
+
+class StorageClass(StorageClassComponent):
+    """A StorageClass of persistent disks or Hyperdisks, on any cluster that has Google's disk driver.
+
+    The class is named like the component. Volumes are created in the zone of their pod, can be expanded, and
+    by default outlive their claim. A change replaces the class, and applies to new volumes only. Pulumi then
+    also replaces a StatefulSet of yours that has `name` in its spec; to avoid that, write the name as text
+    there, with `depends_on`.
+
+    Example:
+        on_cluster = pulumi.ResourceOptions(providers=[cluster.provider])
+        fast = gcp.StorageClass("fast", type="pd-ssd", key=cluster.volume_key, opts=on_cluster)
+
+    Attributes:
+        name: the name of the class. A resource that uses it is created after the class.
+
+    Raises:
+        ArgumentError: the name or an argument is wrong.
+    """
+
+    ARGUMENTS: ClassVar[type[Model]] = GcpStorageClassArguments
+
+    name: pulumi.Output[str]
+
+    def __init__(
+        self, name: str, *, opts: pulumi.ResourceOptions | None = None, **arguments: Any
+    ) -> None:
+        settings = parse_storage_arguments(
+            "gcp.StorageClass", name, GcpStorageClassArguments, arguments
+        )
+        spec = storage_class_spec(settings, settings.key, settings.tags)
+        super().__init__("warren:gcp:StorageClass", name, spec, opts)

@@ -284,11 +284,18 @@ class PlannedBucket:
 
 
 def plan_buckets(
-    backup: Backup | None, regions: Mapping[str, RegionBase], project: str, stack: str
+    backup: Backup | None,
+    regions: Mapping[str, RegionBase],
+    project: str,
+    stack: str,
+    prefix: str = "",
 ) -> dict[str, PlannedBucket]:
     """Returns the buckets of the regions with `managed` storage.
 
     A name is not random, since a stack that has lost its state must find the bucket again.
+
+    Args:
+        prefix: begins the names of an estate's resources, if the program has several estates.
     """
     buckets: dict[str, PlannedBucket] = {}
     for name, region in regions.items():
@@ -297,7 +304,8 @@ def plan_buckets(
         if managed is None or place is None:
             continue
         owner, realm = region.owner_and_realm()
-        digest = hashlib.sha256("/".join((owner, project, stack, name, place)).encode()).hexdigest()
+        identity = "/".join((owner, project, stack, f"{prefix}{name}", place))
+        digest = hashlib.sha256(identity.encode()).hexdigest()
         bucket = f"warrenbackup{digest}"[:_NAME_LIMIT]
         buckets[name] = PlannedBucket(region.cloud, bucket, place, realm, managed.exists)
     return buckets

@@ -13,6 +13,7 @@ from warren.components.settings.models.backup import (
 from warren.components.settings.models.clouds import registry
 from warren.components.settings.models.clouds.aws.facts import arn_partition
 from warren.components.settings.models.clouds.azure.facts import azure_environment
+from warren.components.settings.models.clouds.values import is_known
 from warren.components.settings.models.region import RegionBase
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.models.topology.exchanges import BUILT_IN_EXCHANGES
@@ -66,6 +67,12 @@ def _validate_managed(
             f"backup.regions.{name} with a bucket or volume of your own",
         )
         return
+    if not all(map(is_known, region.owner_and_realm())):
+        yield (
+            path,
+            f"the name of the bucket is derived from the account, subscription or project of {name}, which "
+            "is an Output; write a plain value there, and for the tenant, or use a bucket of your own",
+        )
     place, own, title = (
         managed.find_location(cloud),
         region.cloud_location() or "",

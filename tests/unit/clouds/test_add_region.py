@@ -69,8 +69,10 @@ def test_links_of_a_new_region_change_only_the_other_ends_source_ranges() -> Non
     found = grown(before, after)
     entry = "kubernetes:core/v1:Service::use1-amqps"
     assert found[entry] == {"spec"}
-    differing = [urn.split("::") for urn in found if urn not in TOLD]
-    assert all(name.startswith("use1") for _, name in differing), "Ireland is not linked to it"
+    # The component that shows the topology in a preview changes nothing in a region.
+    differing = [x.split("::") for x in found if x not in TOLD and ":Declared::" not in x]
+    others = [(kind, name) for kind, name in differing if not name.startswith("use1")]
+    assert others == [], "Ireland is not linked to it"
     kinds = {kind for kind, _ in differing}
     assert all(kind.startswith("kubernetes:") for kind in kinds), "no cloud resource changes"
     assert "kubernetes:apps/v1:StatefulSet" not in kinds, "the primary's brokers would restart"

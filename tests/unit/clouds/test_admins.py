@@ -75,7 +75,7 @@ def test_upgrade_with_changed_admins_aliases_access_entries_by_principal(monkeyp
         for item in describe_by_position()
     }
     deployed |= {urn.replace("::here-", "::there-"): {"principalArn": EVE} for urn in deployed}
-    monkeypatch.setattr(guard, "read_state", lambda *_: DeployedState(deployed))
+    monkeypatch.setattr(guard, "read_state_once", lambda *_: DeployedState(deployed))
     assert (
         list_aliases(register(BOB, EVE, guarded=True)) == [(BOB, "here-admin-2")] * 2 + [(EVE,)] * 2
     )

@@ -30,7 +30,10 @@ from warren.components.clouds import build_cloud
 from warren.components.clouds.aws.cluster import validate_vpc
 from warren.components.clouds.azure.checks import validate_subnet
 from warren.components.clouds.gcp.cluster import MAX_PODS_PER_NODE
-from warren.components.clusters.network_checks import require_valid_network
+from warren.components.clusters.network_checks import (
+    refuse_network_of_region,
+    require_valid_network,
+)
 from warren.components.estate import build_context
 from warren.components.settings import parse
 from warren.components.settings.models.clouds.gcp.existing_network import NODE_RANGE
@@ -154,7 +157,7 @@ def test_a_finding_fails_the_output_with_its_path():
     with pytest.raises(
         pulumi.RunError, match=r"warren:regions\.here\.network\.existing\.vpc: wrong"
     ):
-        require_valid_network("here", known, "id")
+        require_valid_network(partial(refuse_network_of_region, "here"), known, "id")
 
 
 @pytest.mark.parametrize("cloud", CLOUDS)

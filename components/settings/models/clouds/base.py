@@ -1,4 +1,4 @@
-"""Settings of regions whose cluster warren creates, on any cloud.
+"""Settings of the clusters that warren creates, and of their regions, on any cloud.
 
 None of them is a credential: providers take the deploying identity from the environment.
 """
@@ -13,7 +13,7 @@ from pydantic import Field
 from warren.components.settings.models.clouds import registry
 from warren.components.settings.models.clouds.load_balancer import needs_reserved_address
 from warren.components.settings.models.clouds.tags import Tags
-from warren.components.settings.models.clouds.values import MIN_API_PREFIX_LENGTH, AuthorizedCidr
+from warren.components.settings.models.clouds.values import MIN_API_PREFIX_LENGTH, AuthorizedCidrs
 from warren.components.settings.models.region import RegionBase
 from warren.components.settings.validation.model import Finding, Model
 from warren.components.settings.validation.open_ranges import shortest_prefix_length
@@ -41,9 +41,7 @@ Weekday = Literal["Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Satur
 class Api(Model):
     """Access to the cluster's Kubernetes API."""
 
-    authorized: list[AuthorizedCidr] = Field(
-        min_length=1,
-        max_length=40,
+    authorized: AuthorizedCidrs = Field(
         description="Address ranges (CIDR) of operators and CI runners, the only ones that may connect.",
     )
     public: bool = Field(
@@ -77,16 +75,13 @@ def validate_disk_performance_keys(storage: Model, kind: str, remedy: str) -> It
             yield key, f"{kind} derives it from the disk's size; remove it, or write {remedy}"
 
 
-class CloudRegion(RegionBase):
-    """Settings of a region whose cluster warren creates."""
-
-    reserved: ClassVar[int] = 0
-    """Number of public addresses that the program reserves for the load balancer."""
+class ClusterSettings(Model):
+    """Settings of a cluster that warren creates, for a region or as a component by itself."""
 
     api: Api = Field(description="Access to the Kubernetes API.")
     protect: bool = Field(
         default=True,
-        description="Protects clusters, volumes and encryption keys from deletion. To delete a region, "
+        description="Protects clusters, volumes and encryption keys from deletion. To delete them, "
         "first run an `up` with protect: false.",
     )
     log_retention_days: LogRetention = Field(
@@ -94,9 +89,30 @@ class CloudRegion(RegionBase):
     )
     tags: Tags = Field(
         default_factory=dict,
-        description="Your tags (labels on Google Cloud) for the region's cloud resources, beside project, "
+        description="Your tags (labels on Google Cloud) for the cloud resources, beside project, "
         "stack and region.",
     )
+
+    def has_pinned_kubernetes_version(self) -> bool:
+        """Returns whether the settings have the Kubernetes version. Without it an existing cluster keeps
+        its version."""
+        return "kubernetes" in self.model_fields_set
+
+    def find_errors(self) -> Iterator[Finding]:
+        yield from super().find_errors()
+        if self.api and shortest_prefix_length(self.api.authorized) < MIN_API_PREFIX_LENGTH:
+            yield (
+                ("api", "authorized"),
+                "together these ranges open the Kubernetes API to the public internet; write those "
+                "of your operators and CI runners",
+            )
+
+
+class CloudRegion(ClusterSettings, RegionBase):
+    """Settings of a region whose cluster warren creates."""
+
+    reserved: ClassVar[int] = 0
+    """Number of public addresses that the program reserves for the load balancer."""
 
     def uses_spot_nodes(self) -> bool:
         return False
@@ -122,20 +138,9 @@ class CloudRegion(RegionBase):
         own = self.advertise is None and needs_reserved_address(self.broker.service)
         return self.reserved if own else 0
 
-    def has_pinned_kubernetes_version(self) -> bool:
-        """Returns whether the stack file sets the Kubernetes version. Without it an existing cluster keeps
-        its version."""
-        return "kubernetes" in self.model_fields_set
-
     def find_errors(self) -> Iterator[Finding]:
         """Also checks that the brokers fit on the nodes."""
         yield from super().find_errors()
-        if shortest_prefix_length(self.api.authorized) < MIN_API_PREFIX_LENGTH:
-            yield (
-                ("api", "authorized"),
-                "together these ranges open the Kubernetes API to the public internet; write those "
-                "of your operators and CI runners",
-            )
         machine_type, per_zone = self.node_type_and_count()
         broker = self.broker
         most = broker.max_replicas

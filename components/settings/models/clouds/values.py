@@ -5,10 +5,11 @@ from __future__ import annotations
 import ipaddress
 from typing import Annotated
 
-from pydantic import AfterValidator
+from pydantic import AfterValidator, Field
 from pydantic_core import PydanticCustomError
 
-from warren.components.settings.values import Ipv4Cidr, StringFormat
+from warren.components.settings.validation.pending import AcceptsListOutput, AcceptsOutput, Pending
+from warren.components.settings.values import Ipv4Cidr, StringFormat, make_stand_in_range
 
 MIN_API_PREFIX_LENGTH = 8
 """Shortest prefix length that is allowed for the Kubernetes API."""
@@ -54,9 +55,42 @@ def _validate_network_size(value: str) -> str:
     return value
 
 
-PrivateCidr = Annotated[Ipv4Cidr, AfterValidator(_require_private)]
-NetworkCidr = Annotated[PrivateCidr, AfterValidator(_validate_network_size)]
-AuthorizedCidr = Annotated[Ipv4Cidr, AfterValidator(_refuse_public_range)]
+def make_stand_in_network(number: int) -> str:
+    """Returns a /16 from the block that no network uses (RFC 1112), so that it overlaps no other range."""
+    return str(ipaddress.IPv4Network((0xF4000000 + (number << 12), 16), strict=False))
+
+
+def accept_output(template: str) -> AcceptsOutput:
+    """Lets a string be an Output, whose stand-in is the template with a number."""
+    return AcceptsOutput(template.format)
+
+
+def is_known(value: str | None) -> bool:
+    """Returns whether a setting has a value that rules can judge: it is neither missing nor an Output."""
+    return value is not None and not isinstance(value, Pending)
+
+
+def is_list_output(values: list[str]) -> bool:
+    """Returns whether a list stands for one Output as a whole."""
+    return any(isinstance(item, Pending) and item.position is not None for item in values)
+
+
+_NETWORK_OUTPUT = AcceptsOutput(make_stand_in_network)
+Ipv4CidrInput = Annotated[Ipv4Cidr, _NETWORK_OUTPUT]
+PlainPrivateCidr = Annotated[Ipv4Cidr, AfterValidator(_require_private)]
+PrivateCidr = Annotated[PlainPrivateCidr, _NETWORK_OUTPUT]
+NetworkCidr = Annotated[PlainPrivateCidr, AfterValidator(_validate_network_size), _NETWORK_OUTPUT]
+AuthorizedCidr = Annotated[
+    Ipv4Cidr, AfterValidator(_refuse_public_range), AcceptsOutput(make_stand_in_range)
+]
+AuthorizedCidrs = Annotated[
+    list[AuthorizedCidr], Field(min_length=1, max_length=40), AcceptsListOutput(make_stand_in_range)
+]
+EgressCidrs = Annotated[
+    list[Annotated[Ipv4Cidr, AcceptsOutput(make_stand_in_range)]],
+    Field(min_length=1, max_length=40),
+    AcceptsListOutput(make_stand_in_range),
+]
 
 
 def require_quoted_digits(value: object) -> object:
@@ -71,10 +105,12 @@ def require_quoted_digits(value: object) -> object:
     return value
 
 
+UUID_STAND_IN = "ffffffff-0000-4000-8000-{:012x}"
 Uuid = Annotated[
     str,
     StringFormat(
         r"^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$",
         "a UUID in lower case; write for example 00000000-0000-4000-8000-000000000001",
     ),
+    accept_output(UUID_STAND_IN),
 ]

@@ -9,18 +9,28 @@ from pydantic import Field
 
 from warren.components.settings.models.clouds.base import ZONES
 from warren.components.settings.models.clouds.existing_network import ExistingNetwork
-from warren.components.settings.validation.model import Finding, find_duplicates
+from warren.components.settings.models.clouds.values import accept_output
+from warren.components.settings.validation.model import Finding, Model, find_duplicates
+from warren.components.settings.validation.pending import AcceptsListOutput
 from warren.components.settings.values import StringFormat
 
 _ID = "[0-9a-f]{8}([0-9a-f]{9})?"
 VpcId = Annotated[
-    str, StringFormat(f"^vpc-{_ID}$", "a VPC's ID; write for example vpc-0123456789abcdef0")
+    str,
+    StringFormat(f"^vpc-{_ID}$", "a VPC's ID; write for example vpc-0123456789abcdef0"),
+    accept_output("vpc-fffffffff{:08x}"),
 ]
+_SUBNET_STAND_IN = "subnet-fffffffff{:08x}"
 SubnetId = Annotated[
     str,
     StringFormat(f"^subnet-{_ID}$", "a subnet's ID; write for example subnet-0123456789abcdef0"),
+    accept_output(_SUBNET_STAND_IN),
 ]
-Subnets = Annotated[list[SubnetId], Field(min_length=ZONES, max_length=ZONES)]
+Subnets = Annotated[
+    list[SubnetId],
+    Field(min_length=ZONES, max_length=ZONES),
+    AcceptsListOutput(_SUBNET_STAND_IN.format, ZONES),
+]
 
 
 class AwsExistingNetwork(ExistingNetwork):
@@ -39,11 +49,17 @@ class AwsExistingNetwork(ExistingNetwork):
 
     def find_errors(self) -> Iterator[Finding]:
         yield from super().find_errors()
-        yield from find_duplicates("private_subnets", self.private_subnets)
-        yield from find_duplicates("public_subnets", self.public_subnets or [])
-        for number, subnet in enumerate(self.public_subnets or []):
-            if subnet in self.private_subnets:
-                yield (
-                    ("public_subnets", number),
-                    f"{subnet} is in private_subnets too; write one with a route to an internet gateway",
-                )
+        yield from validate_subnets(self, "private_subnets", "public_subnets")
+
+
+def validate_subnets(model: Model, private_key: str, public_key: str) -> Iterator[Finding]:
+    """Reports subnets that are listed twice under these keys of a model."""
+    private, public = (getattr(model, key) or [] for key in (private_key, public_key))
+    yield from find_duplicates(private_key, private)
+    yield from find_duplicates(public_key, public)
+    for number, subnet in enumerate(public):
+        if subnet in private:
+            yield (
+                (public_key, number),
+                f"{subnet} is in {private_key} too; write one with a route to an internet gateway",
+            )

@@ -10,6 +10,7 @@ from pydantic import Field
 from warren.components.settings.models.clouds.aws.region import AwsAccount
 from warren.components.settings.models.clouds.aws.rules import TAGS
 from warren.components.settings.models.clouds.tags import Tags
+from warren.components.settings.models.clouds.values import accept_output
 from warren.components.settings.models.naming import NamingBase
 from warren.components.settings.validation.model import Finding
 from warren.components.settings.values import StringFormat
@@ -54,6 +55,7 @@ class AwsNaming(NamingBase):
         Annotated[
             str,
             StringFormat(r"^Z[A-Z0-9]+$", "the ID of a Route 53 zone, such as Z0123456789ABC", 32),
+            accept_output("ZOUTPUT{}"),
         ]
         | None
     ) = Field(default=None, description="ID of an existing zone; a new one by default.")

@@ -12,7 +12,6 @@ from warren.components.settings.models.clouds.aws.existing_network import AwsExi
 from warren.components.settings.models.clouds.aws.facts import (
     REGIONS,
     arn_partition,
-    default_zone_ids,
 )
 from warren.components.settings.models.clouds.aws.rules import (
     RULES_QUOTA,
@@ -27,6 +26,7 @@ from warren.components.settings.models.clouds.base import (
     ROOM_FOR_PODS,
     ZONES,
     CloudRegion,
+    ClusterSettings,
     Reclaim,
     Spot,
 )
@@ -41,6 +41,9 @@ from warren.components.settings.models.clouds.load_balancer import (
 from warren.components.settings.models.clouds.values import (
     NetworkCidr,
     PrivateCidr,
+    accept_output,
+    is_known,
+    is_list_output,
     require_quoted_digits,
 )
 from warren.components.settings.models.clouds.versions import EKS, validate_kubernetes_version
@@ -60,6 +63,7 @@ AwsAccount = Annotated[
     str,
     BeforeValidator(require_quoted_digits),
     StringFormat(r"^[0-9]{12}$", "an AWS account: twelve digits in quotes"),
+    accept_output("999999{:06d}"),
 ]
 AwsPrincipal = Annotated[
     str,
@@ -68,11 +72,12 @@ AwsPrincipal = Annotated[
         "the ARN of a role or user; write for example arn:aws:iam::123456789012:role/operators",
         2048,
     ),
+    accept_output("arn:aws:iam::999999999999:role/output-{}"),
 ]
 
 
-class AwsNetwork(Model):
-    """Address ranges of an AWS region."""
+class EksNetwork(Model):
+    """Address ranges of an EKS cluster."""
 
     cidr: NetworkCidr = Field(
         default="10.0.0.0/16",
@@ -82,6 +87,11 @@ class AwsNetwork(Model):
         default="172.20.0.0/16",
         description="Address range of Kubernetes Services, used inside the cluster only.",
     )
+
+
+class AwsNetwork(EksNetwork):
+    """Address ranges of an AWS region."""
+
     security_group_rules: Annotated[int, Field(ge=RULES_QUOTA, le=1000)] = Field(
         default=RULES_QUOTA,
         description="The account's quota of inbound rules per security group (L-0EA8095F). Each source "
@@ -128,12 +138,9 @@ class AwsStorage(Model):
             yield "throughput", "io2 derives it from iops; remove it"
 
 
-class AwsRegion(CloudRegion):
-    """A region on AWS: a VPC and an EKS cluster."""
+class EksSettings(ClusterSettings):
+    """An EKS cluster with its network and nodes."""
 
-    reserved: ClassVar[int] = ZONES
-
-    cloud: Literal["aws"]  # pyright: ignore[reportIncompatibleVariableOverride] - frozen
     account: AwsAccount = Field(
         description="AWS account ID. Credentials of other accounts are refused."
     )
@@ -151,15 +158,8 @@ class AwsRegion(CloudRegion):
         min_length=1,
         description="ARNs of the IAM roles that administer the cluster, including the one that deploys.",
     )
-    network: AwsNetwork = Field(
-        default_factory=AwsNetwork, description="Network and address ranges."
-    )
+    network: EksNetwork = Field(default_factory=EksNetwork, description="Address ranges.")
     nodes: AwsNodes = Field(default_factory=AwsNodes, description="Nodes.")
-    storage: AwsStorage = Field(default_factory=AwsStorage, description="Broker volumes.")
-
-    def zone_ids(self) -> tuple[str, ...]:
-        """Returns the three zones of nodes and subnets."""
-        return tuple(self.zones) if self.zones else default_zone_ids(self.region)
 
     def find_errors(self) -> Iterator[Finding]:
         yield from super().find_errors()
@@ -170,9 +170,32 @@ class AwsRegion(CloudRegion):
                 "us-west-1 has only two zones per account, and brokers need three; write us-west-2",
             )
         yield from validate_kubernetes_version("EKS", self.kubernetes, EKS)
-        yield from validate_zone_ids(self.region, self.zones or ())
-        yield from find_duplicates("admins", self.admins)
-        yield from validate_eks_service_cidr(self.network.services)
+        if is_known(self.region):
+            yield from validate_zone_ids(self.region, self.zones or ())
+        yield from find_duplicates("admins", self.admins or [])
+        if is_known(self.network.services):
+            yield from validate_eks_service_cidr(self.network.services)
+        if self.api and not self.api.public and is_list_output(self.api.authorized):
+            yield (
+                ("api", "authorized"),
+                "is one Output, but each range of a private API is a rule of a security group; write a "
+                "list of Outputs",
+            )
+
+
+class AwsRegion(EksSettings, CloudRegion):
+    """A region on AWS: a VPC and an EKS cluster."""
+
+    reserved: ClassVar[int] = ZONES
+
+    cloud: Literal["aws"]  # pyright: ignore[reportIncompatibleVariableOverride] - frozen
+    network: AwsNetwork = Field(  # pyright: ignore[reportIncompatibleVariableOverride] - frozen
+        default_factory=AwsNetwork, description="Network and address ranges."
+    )
+    storage: AwsStorage = Field(default_factory=AwsStorage, description="Broker volumes.")
+
+    def find_errors(self) -> Iterator[Finding]:
+        yield from super().find_errors()
         storage = self.storage
         size = parse_quantity(self.broker.storage) / 2**30
         yield from validate_ebs_volume(storage.type, storage.iops, storage.throughput, size)

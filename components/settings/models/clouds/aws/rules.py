@@ -10,7 +10,7 @@ from warren.components.settings.models.clouds.aws.facts import (
     default_zone_ids,
 )
 from warren.components.settings.models.clouds.tags import TagRules
-from warren.components.settings.validation.model import Finding
+from warren.components.settings.validation.model import Finding, prefix_findings
 
 TAGS = TagRules(
     max_tags=30,
@@ -80,11 +80,20 @@ def validate_ebs_volume(
             f"{kind} allows {_IOPS_A_GIB[kind]} IOPS per GiB, so {most} for broker.storage of "
             f"{size_gib:g}Gi; write {most} or less, or raise broker.storage",
         )
+    yield from prefix_findings(
+        ("storage",), validate_ebs_throughput(kind, iops, throughput, "storage.")
+    )
+
+
+def validate_ebs_throughput(
+    kind: str, iops: int, throughput: int | None, prefix: str = ""
+) -> Iterator[Finding]:
+    """Reports more throughput than EBS allows for the IOPS. `prefix` begins the keys in the remedy."""
     if kind == "gp3" and throughput is not None and throughput > iops * _MIB_A_SECOND_AN_IOPS:
         yield (
-            ("storage", "throughput"),
+            "throughput",
             f"gp3 allows {_MIB_A_SECOND_AN_IOPS} MiB/s per IOPS; write {int(iops / 4)} or less, or "
-            f"storage.iops: {throughput * 4}",
+            f"{prefix}iops: {throughput * 4}",
         )
 
 

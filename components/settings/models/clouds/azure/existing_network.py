@@ -9,16 +9,21 @@ from pydantic import Field
 
 from warren.components.settings.models.clouds.base import ZONES
 from warren.components.settings.models.clouds.existing_network import ExistingNetwork
-from warren.components.settings.models.clouds.values import is_private
+from warren.components.settings.models.clouds.values import accept_output
 from warren.components.settings.validation.model import Finding, find_duplicates
+from warren.components.settings.validation.pending import AcceptsListOutput
 from warren.components.settings.values import StringFormat
 
+_STAND_IN = "output-{}"
 GroupName = Annotated[
-    str, StringFormat(r"^[-\w.()]*[-\w()]$", "a resource group's name; write the name, not the ID")
+    str,
+    StringFormat(r"^[-\w.()]*[-\w()]$", "a resource group's name; write the name, not the ID"),
+    accept_output(_STAND_IN),
 ]
 Name = Annotated[
     str,
     StringFormat(r"^[A-Za-z0-9]([-\w.]{0,78}\w)?$", "a name in Azure; write the name, not the ID"),
+    accept_output(_STAND_IN),
 ]
 Outbound = Literal["userAssignedNATGateway", "userDefinedRouting"]
 
@@ -28,7 +33,7 @@ class AzureExistingNetwork(ExistingNetwork):
 
     resource_group: GroupName = Field(description="Resource group of the virtual network.")
     virtual_network: Name = Field(description="Name of the virtual network.")
-    subnets: list[Name] = Field(
+    subnets: Annotated[list[Name], AcceptsListOutput(_STAND_IN.format, ZONES)] = Field(
         description="Names of the nodes' subnets: one for all zones, or three for zones 1, 2 and 3."
     )
     outbound_type: Outbound = Field(
@@ -37,12 +42,13 @@ class AzureExistingNetwork(ExistingNetwork):
         "route to your firewall.",
     )
 
-    def public_egress(self) -> list[str]:
-        """Returns the ranges of `egress` that AKS accepts as authorized ranges of its API."""
-        return [cidr for cidr in self.egress if not is_private(cidr)]
-
     def find_errors(self) -> Iterator[Finding]:
         yield from super().find_errors()
-        yield from find_duplicates("subnets", [name.lower() for name in self.subnets])
-        if len(self.subnets) not in (1, ZONES):
-            yield "subnets", f"has {len(self.subnets)} subnets; write one for all zones, or three"
+        yield from validate_subnets("subnets", self.subnets)
+
+
+def validate_subnets(key: str, subnets: list[str]) -> Iterator[Finding]:
+    """Reports subnets that are listed twice, or are neither one nor three."""
+    yield from find_duplicates(key, [name.lower() for name in subnets])
+    if len(subnets) not in (1, ZONES):
+        yield key, f"has {len(subnets)} subnets; write one for all zones, or three"

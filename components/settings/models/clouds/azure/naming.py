@@ -12,6 +12,7 @@ from warren.components.settings.models.clouds.tags import Tags
 from warren.components.settings.models.clouds.values import Uuid
 from warren.components.settings.models.naming import NamingBase, validate_checker_ranges
 from warren.components.settings.validation.model import Finding
+from warren.components.settings.values import TextInput
 
 
 class AzureNaming(NamingBase):
@@ -21,7 +22,7 @@ class AzureNaming(NamingBase):
     subscription: Uuid = Field(description="ID of the zone's subscription.")
     tenant: Uuid = Field(description="ID of the subscription's Entra tenant.")
     location: str = Field(default="westeurope", description="Location of a new resource group.")
-    resource_group: str | None = Field(
+    resource_group: TextInput | None = Field(
         default=None,
         description="Resource group of an existing zone with the name of the domain; both are created by "
         "default.",

@@ -23,6 +23,7 @@ from warren.components.settings.models.clouds.base import (
     ROOM_FOR_PODS,
     ZONES,
     CloudRegion,
+    ClusterSettings,
     Maintenance,
     Reclaim,
     Spot,
@@ -33,7 +34,14 @@ from warren.components.settings.models.clouds.existing_network import (
     find_new_network_keys,
 )
 from warren.components.settings.models.clouds.load_balancer import is_public_load_balancer
-from warren.components.settings.models.clouds.values import NetworkCidr, PrivateCidr, Uuid
+from warren.components.settings.models.clouds.values import (
+    UUID_STAND_IN,
+    NetworkCidr,
+    PrivateCidr,
+    Uuid,
+    accept_output,
+    is_private,
+)
 from warren.components.settings.models.clouds.versions import AKS, validate_kubernetes_version
 from warren.components.settings.models.region import AMQPS_PORT, PRIMARY_PORT, AddressType
 from warren.components.settings.validation.model import (
@@ -43,7 +51,8 @@ from warren.components.settings.validation.model import (
     Model,
     find_duplicates,
 )
-from warren.components.settings.values import Series
+from warren.components.settings.validation.pending import AcceptsListOutput
+from warren.components.settings.values import Series, TextInput
 
 AzureLocation = Annotated[
     str,
@@ -55,12 +64,18 @@ AzureMachine = Annotated[
     str, AfterValidator(lambda value: registry.validate_machine_type(value, "azure"))
 ]
 
+Ports = list[Annotated[int, Field(ge=1, le=65535)]]
+
 SPOT_KEY = "kubernetes.azure.com/scalesetpriority"
 """Key of the label and the taint that AKS puts on spot nodes, with the value `spot`."""
 
 
-class AzureNetwork(Model):
-    """Address ranges of an Azure region."""
+NEW_NETWORK_KEYS = ("cidr", "public_ports", "network_watcher", "network_watcher_group")
+"""The keys of `network` that have no effect in an existing network."""
+
+
+class AksNetwork(Model):
+    """Address ranges of an AKS cluster, and the ports and flow logs of a new virtual network."""
 
     cidr: NetworkCidr = Field(
         default="10.0.0.0/16",
@@ -75,20 +90,28 @@ class AzureNetwork(Model):
         default="172.21.0.0/16",
         description="Address range of the pods' overlay network, used inside the cluster only.",
     )
-    public_ports: list[Annotated[int, Field(ge=1, le=65535)]] = Field(
-        default_factory=lambda: [AMQPS_PORT, PRIMARY_PORT],
-        description="TCP ports that the network security group opens to the internet: AMQPS, the page "
-        "/primary, and 443 if you have a management Ingress.",
+    public_ports: Ports = Field(
+        default_factory=list[int],
+        description="TCP ports that the network security group opens to the internet, for load balancers.",
     )
-    network_watcher_group: str = Field(
+    network_watcher_group: Annotated[str, Field(min_length=1), accept_output("output-{}")] = Field(
         default="NetworkWatcherRG",
-        min_length=1,
         description="Resource group of the subscription's Network Watcher, for the flow logs.",
     )
-    network_watcher: str | None = Field(
+    network_watcher: TextInput | None = Field(
         default=None,
         description="Name of the Network Watcher; by default NetworkWatcher_<location>, which Azure "
         "creates itself.",
+    )
+
+
+class AzureNetwork(AksNetwork):
+    """Address ranges of an Azure region."""
+
+    public_ports: Ports = Field(
+        default_factory=lambda: [AMQPS_PORT, PRIMARY_PORT],
+        description="TCP ports that the network security group opens to the internet: AMQPS, the page "
+        "/primary, and 443 if you have a management Ingress.",
     )
     existing: AzureExistingNetwork | None = Field(
         default=None,
@@ -98,9 +121,7 @@ class AzureNetwork(Model):
 
     def find_errors(self) -> Iterator[Finding]:
         if self.existing:
-            yield from find_new_network_keys(
-                self, "cidr", "public_ports", "network_watcher", "network_watcher_group"
-            )
+            yield from find_new_network_keys(self, *NEW_NETWORK_KEYS)
 
 
 class AzureNodes(Model):
@@ -123,8 +144,8 @@ class AzureNodes(Model):
     spot: Spot = False
 
 
-class AzureStorage(Model):
-    """Managed disks of the brokers."""
+class AzureDisks(Model):
+    """Type and performance of managed disks."""
 
     sku: Literal["Premium_LRS", "Premium_ZRS", "PremiumV2_LRS"] = Field(
         default="Premium_LRS",
@@ -137,23 +158,25 @@ class AzureStorage(Model):
         default=None, description="Throughput in MB/s; PremiumV2_LRS only."
     )
     reclaim: Reclaim = Field(default="Retain", description="Reclaim policy of the disks.")
-    resource_group: Literal["region", "nodes"] = Field(
-        default="region",
-        description="Resource group of new disks: the region's, or the one of AKS' nodes, which is deleted "
-        "with the cluster. Without this key an existing storage class keeps its group.",
-    )
 
     def find_errors(self) -> Iterator[Finding]:
         if self.sku != "PremiumV2_LRS":
             yield from validate_disk_performance_keys(self, self.sku, "sku: PremiumV2_LRS")
 
 
-class AzureRegion(CloudRegion):
-    """A region on Azure: a resource group, a virtual network and an AKS cluster."""
+class AzureStorage(AzureDisks):
+    """Managed disks of the brokers."""
 
-    reserved: ClassVar[int] = 1
+    resource_group: Literal["region", "nodes"] = Field(
+        default="region",
+        description="Resource group of new disks: the region's, or the one of AKS' nodes, which is deleted "
+        "with the cluster. Without this key an existing storage class keeps its group.",
+    )
 
-    cloud: Literal["azure"]  # pyright: ignore[reportIncompatibleVariableOverride] - frozen
+
+class AksSettings(ClusterSettings):
+    """An AKS cluster with its network and nodes."""
+
     subscription: Uuid = Field(description="Subscription ID.")
     tenant: Uuid = Field(description="ID of the subscription's Entra tenant.")
     location: AzureLocation = Field(
@@ -170,20 +193,43 @@ class AzureRegion(CloudRegion):
         "also chooses the minor version, and `kubernetes` applies to new clusters only.",
     )
     maintenance: Maintenance = Field(default_factory=Maintenance, description="Upgrade window.")
-    admin_groups: list[Uuid] = Field(
-        min_length=1,
+    admin_groups: Annotated[
+        list[Uuid], Field(min_length=1), AcceptsListOutput(UUID_STAND_IN.format)
+    ] = Field(
         description="Object IDs of the Entra groups that administer the cluster. The deploying identity "
         "has to be in one of them.",
     )
     login: Literal["azurecli", "workloadidentity", "msi", "devicecode", "azd"] = Field(
         default="azurecli",
         description="Login method of kubelogin; workloadidentity in a pipeline. With devicecode, log in "
-        "with kubelogin first, since an `up` does not show the code.",
+        "with kubelogin first, since an `up` does not show the code. By default the method of a provider "
+        "that your program passes, if its settings name one.",
     )
-    network: AzureNetwork = Field(
+    network: AksNetwork = Field(default_factory=AksNetwork, description="Address ranges and ports.")
+    nodes: AzureNodes = Field(default_factory=AzureNodes, description="Nodes.")
+
+    def has_pinned_kubernetes_version(self) -> bool:
+        return self.upgrade_channel != "stable" and super().has_pinned_kubernetes_version()
+
+    def find_errors(self) -> Iterator[Finding]:
+        yield from super().find_errors()
+        yield from TAGS.validate_tags(self.tags)
+        yield from validate_kubernetes_version("AKS", self.kubernetes, AKS)
+        yield from find_duplicates("admin_groups", self.admin_groups)
+        yield from validate_aks_service_cidr(self.network.services)
+        yield from validate_system_vm_size(self.nodes.system_machine_type)
+        yield from validate_log_retention(self.log_retention_days)
+
+
+class AzureRegion(AksSettings, CloudRegion):
+    """A region on Azure: a resource group, a virtual network and an AKS cluster."""
+
+    reserved: ClassVar[int] = 1
+
+    cloud: Literal["azure"]  # pyright: ignore[reportIncompatibleVariableOverride] - frozen
+    network: AzureNetwork = Field(  # pyright: ignore[reportIncompatibleVariableOverride] - frozen
         default_factory=AzureNetwork, description="Network and address ranges."
     )
-    nodes: AzureNodes = Field(default_factory=AzureNodes, description="Nodes.")
     storage: AzureStorage = Field(default_factory=AzureStorage, description="Broker volumes.")
 
     @model_validator(mode="after")
@@ -201,14 +247,10 @@ class AzureRegion(CloudRegion):
             )
         return self
 
-    def has_pinned_kubernetes_version(self) -> bool:
-        return self.upgrade_channel != "stable" and super().has_pinned_kubernetes_version()
-
     def find_errors(self) -> Iterator[Finding]:
         yield from super().find_errors()
-        yield from TAGS.validate_tags(self.tags)
         existing = self.network.existing
-        if existing and self.api.public and not existing.public_egress():
+        if existing and self.api.public and all(map(is_private, existing.egress)):
             yield (
                 (*EXISTING, "egress"),
                 "has no public range, so the Kubernetes API would refuse the nodes; add the public "
@@ -219,17 +261,12 @@ class AzureRegion(CloudRegion):
                 ("network", "public_ports"),
                 "the network security group would block the management Ingress on 443; add 443",
             )
-        yield from validate_kubernetes_version("AKS", self.kubernetes, AKS)
-        yield from find_duplicates("admin_groups", self.admin_groups)
         yield from validate_reserved_ranges(
             {**self.exclusive_ranges(), **self.existing_ranges(), **self.cluster_internal_ranges()}
         )
-        yield from validate_aks_service_cidr(self.network.services)
         yield from validate_vm_size(
             ("nodes", "machine_type"), self.nodes.machine_type, sku=self.storage.sku
         )
-        yield from validate_system_vm_size(self.nodes.system_machine_type)
-        yield from validate_log_retention(self.log_retention_days)
 
     def find_warnings(self) -> Iterator[Finding]:
         yield from super().find_warnings()
@@ -289,4 +326,4 @@ class AzureRegion(CloudRegion):
 
     def owner_and_realm(self) -> tuple[str, str]:
         """Returns the subscription and its tenant."""
-        return self.subscription.lower(), self.tenant.lower()
+        return self.subscription, self.tenant

@@ -10,9 +10,15 @@ from pydantic import Field
 
 from warren.components.settings.models.clouds.base import ZONES
 from warren.components.settings.models.clouds.existing_network import ExistingNetwork
-from warren.components.settings.models.clouds.values import PrivateCidr
+from warren.components.settings.models.clouds.values import (
+    Ipv4CidrInput,
+    PlainPrivateCidr,
+    accept_output,
+    make_stand_in_network,
+)
 from warren.components.settings.validation.model import Finding
-from warren.components.settings.values import Ipv4Cidr, StringFormat
+from warren.components.settings.validation.pending import AcceptsOutput
+from warren.components.settings.values import StringFormat
 
 NODE_RANGE = 128
 """Addresses of the pods' range that each node takes: twice its 64 pods."""
@@ -23,11 +29,31 @@ GcpProject = Annotated[
         r"^[a-z][-a-z0-9]{4,28}[a-z0-9]$",
         "a project's ID: 6 to 30 lower-case letters, digits and '-', a letter first",
     ),
+    accept_output("output-{}"),
 ]
 Name = Annotated[
     str,
     StringFormat(
         r"^[a-z]([-a-z0-9]{0,61}[a-z0-9])?$", "a name in Google Cloud; write the name, not the path"
+    ),
+    accept_output("output-{}"),
+]
+ControlPlane = Annotated[
+    Annotated[
+        PlainPrivateCidr,
+        AcceptsOutput(lambda number: make_stand_in_network(number).replace("/16", "/28")),
+    ]
+    | None,
+    Field(
+        description="An unused /28 for the control plane's private endpoint; by default it has an address "
+        "in the nodes' subnet."
+    ),
+]
+ServicesRange = Annotated[
+    Name | None,
+    Field(
+        description="Name of the subnet's secondary range for Services; a range that GKE manages by "
+        "default."
     ),
 ]
 
@@ -42,29 +68,15 @@ class GcpExistingNetwork(ExistingNetwork):
     vpc: Name = Field(description="Name of the VPC network.")
     subnet: Name = Field(description="Name of the nodes' subnet.")
     pods_range: Name = Field(description="Name of the subnet's secondary range for pods.")
-    pods_cidr: Ipv4Cidr = Field(
+    pods_cidr: Ipv4CidrInput = Field(
         description="Addresses of that range, which network policies need. Each node takes a /25."
     )
-    services_range: Name | None = Field(
-        default=None,
-        description="Name of the subnet's secondary range for Services; a range that GKE manages by "
-        "default.",
-    )
-    control_plane: PrivateCidr | None = Field(
-        default=None,
-        description="An unused /28 for the control plane's private endpoint; by default it has an address "
-        "in the nodes' subnet.",
-    )
+    services_range: ServicesRange = None
+    control_plane: ControlPlane = None
 
     def find_errors(self) -> Iterator[Finding]:
         yield from super().find_errors()
-        if self.services_range == self.pods_range:
-            yield "services_range", "is the pods' range; write another, or remove the key"
-        if self.control_plane and not self.control_plane.endswith("/28"):
-            yield (
-                "control_plane",
-                f"{self.control_plane} is not a size that GKE accepts; write a /28",
-            )
+        yield from validate_ranges(self.pods_range, self.services_range, self.control_plane)
 
     def validate_pod_range_size(self, per_zone: int) -> Iterator[Finding]:
         """Reports a range for pods that is too small for so many nodes in each zone, and one more in
@@ -77,3 +89,13 @@ class GcpExistingNetwork(ExistingNetwork):
                 f"{self.pods_cidr} is too small for the {nodes} nodes during an upgrade; use a "
                 f"secondary range of /{needed} or larger",
             )
+
+
+def validate_ranges(
+    pods_range: str | None, services_range: str | None, control_plane: str | None
+) -> Iterator[Finding]:
+    """Reports ranges in an existing network that GKE refuses."""
+    if services_range and services_range == pods_range:
+        yield "services_range", "is the pods' range; write another, or remove the key"
+    if control_plane and not control_plane.endswith("/28"):
+        yield "control_plane", f"{control_plane} is not a size that GKE accepts; write a /28"

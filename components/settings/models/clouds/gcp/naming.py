@@ -10,6 +10,7 @@ from pydantic import Field
 from warren.components.settings.models.clouds.gcp.region import GcpProject, GcpRegionName
 from warren.components.settings.models.clouds.gcp.rules import TAGS
 from warren.components.settings.models.clouds.tags import Tags
+from warren.components.settings.models.clouds.values import accept_output
 from warren.components.settings.models.naming import NamingBase, validate_checker_ranges
 from warren.components.settings.models.region import AddressType
 from warren.components.settings.validation.model import Finding
@@ -31,6 +32,7 @@ class GcpNaming(NamingBase):
                 "the name of a managed zone: lower-case letters, digits and '-', a letter first",
                 63,
             ),
+            accept_output("output-{}"),
         ]
         | None
     ) = Field(default=None, description="Name of an existing managed zone; a new one by default.")

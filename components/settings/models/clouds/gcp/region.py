@@ -11,6 +11,7 @@ from warren.components.settings.models.clouds import registry
 from warren.components.settings.models.clouds.base import (
     ROOM_FOR_PODS,
     CloudRegion,
+    ClusterSettings,
     Maintenance,
     Reclaim,
     Spot,
@@ -24,13 +25,18 @@ from warren.components.settings.models.clouds.gcp.existing_network import (
     GcpExistingNetwork,
     GcpProject,
 )
-from warren.components.settings.models.clouds.gcp.facts import REGIONS, default_zone_names
+from warren.components.settings.models.clouds.gcp.facts import REGIONS
 from warren.components.settings.models.clouds.gcp.rules import (
     TAGS,
     validate_disk_type,
     validate_zone_names,
 )
-from warren.components.settings.models.clouds.values import NetworkCidr, require_quoted_digits
+from warren.components.settings.models.clouds.values import (
+    NetworkCidr,
+    accept_output,
+    is_known,
+    require_quoted_digits,
+)
 from warren.components.settings.models.region import AddressType
 from warren.components.settings.validation.model import Finding, Loc, Model, prefix_findings
 from warren.components.settings.values import StringFormat
@@ -47,11 +53,12 @@ GcpProjectNumber = Annotated[
     str,
     BeforeValidator(require_quoted_digits),
     StringFormat(r"^[0-9]{6,20}$", "a project's number: digits in quotes"),
+    accept_output("999999{:06d}"),
 ]
 
 
-class GcpNetwork(Model):
-    """Address ranges of a Google Cloud region."""
+class GkeNetwork(Model):
+    """Address ranges of a new VPC network."""
 
     cidr: NetworkCidr = Field(
         default="10.0.0.0/16",
@@ -61,6 +68,11 @@ class GcpNetwork(Model):
     nat_addresses: Annotated[int, Field(ge=1, le=8)] = Field(
         default=2, description="Number of static NAT addresses for outgoing connections."
     )
+
+
+class GcpNetwork(GkeNetwork):
+    """Address ranges of a Google Cloud region."""
+
     existing: GcpExistingNetwork | None = Field(
         default=None,
         description="An existing VPC network to use instead of a new one. "
@@ -106,12 +118,9 @@ class GcpStorage(Model):
             yield from validate_disk_performance_keys(self, self.type, "type: hyperdisk-balanced")
 
 
-class GcpRegion(CloudRegion):
-    """A region on Google Cloud: a VPC network and a GKE cluster."""
+class GkeSettings(ClusterSettings):
+    """A GKE cluster with its network and nodes."""
 
-    reserved: ClassVar[int] = 1
-
-    cloud: Literal["gcp"]  # pyright: ignore[reportIncompatibleVariableOverride] - frozen
     project: GcpProject = Field(description="Project ID.")
     project_number: GcpProjectNumber = Field(
         description="Project number, which identifies the service agents that use the encryption keys."
@@ -125,20 +134,29 @@ class GcpRegion(CloudRegion):
         description="Release channel, by which GKE chooses and upgrades the Kubernetes version.",
     )
     maintenance: Maintenance = Field(default_factory=Maintenance, description="Upgrade window.")
-    network: GcpNetwork = Field(
-        default_factory=GcpNetwork, description="Network and address ranges."
-    )
+    network: GkeNetwork = Field(default_factory=GkeNetwork, description="Address ranges.")
     nodes: GcpNodes = Field(default_factory=GcpNodes, description="Nodes.")
-    storage: GcpStorage = Field(default_factory=GcpStorage, description="Broker volumes.")
-
-    def zone_names(self) -> tuple[str, ...]:
-        """Returns the three zones of the node pools."""
-        return tuple(self.zones) if self.zones else default_zone_names(self.region)
 
     def find_errors(self) -> Iterator[Finding]:
         yield from super().find_errors()
         yield from TAGS.validate_tags(self.tags)
-        yield from validate_zone_names(self.region, self.zones or ())
+        if is_known(self.region):
+            yield from validate_zone_names(self.region, self.zones or ())
+
+
+class GcpRegion(GkeSettings, CloudRegion):
+    """A region on Google Cloud: a VPC network and a GKE cluster."""
+
+    reserved: ClassVar[int] = 1
+
+    cloud: Literal["gcp"]  # pyright: ignore[reportIncompatibleVariableOverride] - frozen
+    network: GcpNetwork = Field(  # pyright: ignore[reportIncompatibleVariableOverride] - frozen
+        default_factory=GcpNetwork, description="Network and address ranges."
+    )
+    storage: GcpStorage = Field(default_factory=GcpStorage, description="Broker volumes.")
+
+    def find_errors(self) -> Iterator[Finding]:
+        yield from super().find_errors()
         yield from validate_disk_type(self.nodes.machine_type, self.storage.type)
         if existing := self.network.existing:
             yield from prefix_findings(

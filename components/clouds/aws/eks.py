@@ -1,0 +1,288 @@
+"""`warren:aws:Cluster`: an EKS cluster with its network, keys, roles and nodes."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any, ClassVar, cast
+
+import pulumi
+import pulumi_kubernetes as kubernetes
+from pulumi_aws import ec2, get_caller_identity_output, get_region_output, iam
+
+from warren.components.clouds.aws.cluster import AwsCluster, AwsClusterArgs
+from warren.components.clouds.aws.existing_network import AwsExistingVpc, AwsExistingVpcArgs
+from warren.components.clouds.aws.identity import AwsIdentity, AwsIdentityArgs
+from warren.components.clouds.aws.keys import AwsKeys, AwsKeysArgs
+from warren.components.clouds.aws.load_balancer import service_annotations
+from warren.components.clouds.aws.network import AwsNetwork, AwsNetworkArgs
+from warren.components.clouds.aws.node_pools import AwsNodePools, AwsNodePoolsArgs
+from warren.components.clouds.aws.provider import PACKAGE, use_callers_provider
+from warren.components.clusters.arguments import build_cluster_context, parse_cluster_arguments
+from warren.components.clusters.given_provider import (
+    read_provider_settings,
+)
+from warren.components.clusters.managed import ManagedCluster, join_ranges
+from warren.components.context import Context
+from warren.components.inputs import (
+    apply_inputs,
+    as_input,
+    format_input,
+)
+from warren.components.providers import find_provider_in_options
+from warren.components.settings.models.clouds.aws.arguments import AwsClusterArguments
+from warren.components.settings.models.clouds.aws.existing_network import AwsExistingNetwork
+from warren.components.settings.models.clouds.aws.facts import arn_partition as partition_of
+from warren.components.settings.models.clouds.aws.facts import default_zone_ids
+from warren.components.settings.models.clouds.aws.region import EksSettings
+from warren.components.settings.models.clouds.base import ZONES, Api
+from warren.components.settings.validation.model import Model
+from warren.components.settings.validation.pending import Pending
+
+NAME_LIMIT = 63
+"""EKS allows 100 characters, but the name is also used in labels and tags."""
+
+
+class Cluster(ManagedCluster):
+    """An EKS cluster in three zones, with private nodes, the EBS CSI driver and keys of its own.
+
+    It is in a new VPC, or with `vpc_id` and `subnet_ids` in yours. Region, account and administrator are
+    those of the AWS provider, unless you name them. The machine that deploys needs `aws` on its PATH.
+
+    Example:
+        cluster = aws.Cluster(
+            "east",
+            vpc_id=vpc.id,
+            subnet_ids=[subnet.id for subnet in subnets],
+            api={"authorized": ["203.0.113.0/26"]},
+            opts=pulumi.ResourceOptions(providers=[assumed]),
+        )
+
+    Attributes:
+        provider: the Kubernetes provider of the cluster. Its objects wait until the nodes are ready.
+        kubeconfig: a kubeconfig without credentials, which signs in as the provider in `opts`; secret.
+        cluster_name: the cluster's name in the cloud, and that of the kubeconfig's only context.
+        egress: the address ranges (CIDR) of outgoing connections.
+        pods: the address ranges that only the cluster uses: those of Services. Pods have the VPC's.
+        volume_key: the ARN of the KMS key that the volume driver may use, for a StorageClass' `key`.
+        load_balancer_annotations: the annotations of a Service whose load balancer passes TCP through.
+
+    Raises:
+        ArgumentError: the name or an argument is wrong.
+    """
+
+    ARGUMENTS: ClassVar[type[Model]] = AwsClusterArguments
+    _CLASS_NAME = "aws.Cluster"
+    _NETWORK_ARGUMENTS: ClassVar[Mapping[str, str]] = {
+        "vpc": "vpc_id",
+        "private_subnets": "subnet_ids",
+        "public_subnets": "public_subnet_ids",
+    }
+
+    provider: kubernetes.Provider
+    kubeconfig: pulumi.Output[str]
+    cluster_name: str
+    egress: pulumi.Output[Sequence[str]]
+    pods: pulumi.Output[Sequence[str]]
+    volume_key: pulumi.Output[str]
+    load_balancer_annotations: Mapping[str, pulumi.Input[str]]
+
+    def __init__(
+        self, name: str, *, opts: pulumi.ResourceOptions | None = None, **arguments: Any
+    ) -> None:
+        given = find_provider_in_options(opts, PACKAGE)
+        parsed = _parse_arguments(name, arguments, pulumi.InvokeOutputOptions(provider=given))
+        super().__init__("warren:aws:Cluster", name, None, opts)
+        settings = self._add_default_api(parsed)
+        self._inside = use_callers_provider(self, settings.account, settings.region)
+        egress = self._create(build_cluster_context(), settings, _describe_network(parsed), given)
+        self.egress = join_ranges(egress)
+        self.pods = join_ranges([settings.network.services])
+        self.load_balancer_annotations = service_annotations(
+            self._tags, None, parsed.public_subnet_ids or ()
+        )
+        self._register_attributes()
+
+    def _add_default_api(self, parsed: AwsClusterArguments) -> EksSettings:
+        """Returns the settings with `api`; by default a private endpoint that the existing VPC reaches."""
+        if parsed.api:
+            return parsed
+        vpc = ec2.get_vpc_output(
+            id=as_input(parsed.vpc_id),
+            region=as_input(parsed.region),
+            opts=pulumi.InvokeOutputOptions(parent=self),
+        )
+        # An offline plan gets no answer.
+        cidr = Pending("stand-in", vpc.cidr_block.apply(lambda known: known or pulumi.UNKNOWN))
+        return parsed.model_copy(
+            update={"api": Api.model_construct(public=False, authorized=[cidr])}
+        )
+
+    def _reserve_addresses(self) -> Sequence[pulumi.Resource]:
+        """Registers addresses that have to outlive the cluster; a cluster by itself has none."""
+        return ()
+
+    def _create(
+        self,
+        context: Context,
+        settings: EksSettings,
+        existing: AwsExistingNetwork | None,
+        given: pulumi.ProviderResource | None,
+    ) -> Sequence[pulumi.Input[str]]:
+        """Registers all resources, and returns the ranges of outgoing connections.
+
+        Args:
+            given: the caller's provider, as which the kubeconfig signs in.
+        """
+        name, inside = self.pulumi_resource_name, self._inside
+        account, region = as_input(settings.account), as_input(settings.region)
+        own_tags = context.tags(name)
+        self._tags = tags = {**settings.tags, **own_tags}
+        self.cluster_name = cluster_name = context.physical_name(name, NAME_LIMIT)
+        partition = apply_inputs(partition_of, region)
+        self._cluster_arn = cluster_arn = format_input(
+            "arn:{}:eks:{}:{}:cluster/{}", partition, region, account, cluster_name
+        )
+        keys = AwsKeys(
+            name,
+            AwsKeysArgs(
+                partition=partition,
+                account=account,
+                region=region,
+                protect=settings.protect,
+                tags=tags,
+                workload=self._WORKLOAD,
+            ),
+            inside,
+        )
+        if existing:
+            subnets = AwsExistingVpc(
+                name,
+                AwsExistingVpcArgs(
+                    existing, region, own_tags, self._refuse_network, lost=name in context.lost
+                ),
+                inside,
+            ).subnets
+            egress, routes = list(existing.egress), []
+        else:
+            network = AwsNetwork(
+                name,
+                AwsNetworkArgs(
+                    cluster_name=cluster_name,
+                    cidr=settings.network.cidr,
+                    zones=_list_zones(settings),
+                    account=account,
+                    log_key=keys.cluster.arn,
+                    log_retention_days=settings.log_retention_days,
+                    tags=tags,
+                ),
+                inside,
+            )
+            subnets = [subnet.id for subnet in network.private]
+            egress, routes = list(network.egress), network.ready
+        identity = AwsIdentity(
+            name,
+            AwsIdentityArgs(
+                partition=partition,
+                cluster_arn=cluster_arn,
+                volumes_key=keys.volumes.arn,
+                cluster_key=keys.cluster.arn,
+                tags=tags,
+            ),
+            inside,
+        )
+        addresses = self._reserve_addresses()
+        cluster = AwsCluster(
+            name,
+            AwsClusterArgs(
+                cluster_name=cluster_name,
+                region=region,
+                partition=partition,
+                version=settings.kubernetes,
+                role=identity.cluster.arn,
+                role_ready=identity.attachments,
+                subnets=subnets,
+                services=settings.network.services,
+                authorized=settings.api.authorized,
+                public=settings.api.public,
+                secrets_key=keys.cluster.arn,
+                log_retention_days=settings.log_retention_days,
+                admins=settings.admins,
+                has_default_admin=isinstance(settings, AwsClusterArguments),
+                protect=settings.protect,
+                tags=tags,
+                keeps_version=not settings.has_pinned_kubernetes_version(),
+                outlived_by=addresses,
+                vpc=existing.vpc if existing else None,
+                provider=read_provider_settings(given),
+            ),
+            inside,
+        )
+        nodes = AwsNodePools(
+            name,
+            AwsNodePoolsArgs(
+                cluster=cluster.cluster,
+                region=region,
+                version=settings.kubernetes,
+                role=identity.nodes.arn,
+                role_ready=identity.attachments,
+                network_ready=routes,
+                network_driver_role=identity.network_driver.arn,
+                volume_driver_role=identity.volume_driver.arn,
+                subnets=subnets,
+                machine_type=settings.nodes.machine_type,
+                per_zone=settings.nodes.per_zone,
+                disk_gb=settings.nodes.disk_gb,
+                disk_key=keys.volumes.arn,
+                spot=settings.nodes.spot,
+                node_labels=own_tags,
+                lost=name in context.lost,
+                tags=tags,
+                keeps_version=not settings.has_pinned_kubernetes_version(),
+            ),
+            inside,
+        )
+        self._cluster, self.volume_key = cluster, keys.volumes.arn
+        self._connect_cluster(context, cluster.kubeconfig, [*cluster.access, *nodes.ready])
+        return egress
+
+
+def _parse_arguments(
+    name: str, arguments: Mapping[str, Any], lookup: pulumi.InvokeOutputOptions
+) -> AwsClusterArguments:
+    def look_up_admin() -> pulumi.Output[str]:
+        # The caller's own ARN names a session, and lacks the role's path.
+        caller = get_caller_identity_output(opts=lookup).arn.apply(
+            lambda arn: arn or pulumi.UNKNOWN
+        )
+        return iam.get_session_context_output(
+            arn=cast("pulumi.Output[str]", caller), opts=lookup
+        ).issuer_arn
+
+    lookups = {
+        "account": lambda: get_caller_identity_output(opts=lookup).account_id,
+        "region": lambda: get_region_output(opts=lookup).region,
+        "admins": look_up_admin,
+    }
+    return parse_cluster_arguments(
+        "aws.Cluster", name, AwsClusterArguments, arguments, lookups, lists=["admins"]
+    )
+
+
+def _describe_network(arguments: AwsClusterArguments) -> AwsExistingNetwork | None:
+    """Returns the caller's VPC as a stack file has it; None for a new one."""
+    if arguments.vpc_id is None:
+        return None
+    return AwsExistingNetwork.model_construct(
+        cidr="",
+        egress=arguments.egress or [],
+        vpc=arguments.vpc_id,
+        private_subnets=arguments.subnet_ids,
+        public_subnets=arguments.public_subnet_ids,
+    )
+
+
+def _list_zones(settings: EksSettings) -> Sequence[pulumi.Input[str]]:
+    return settings.zones or [
+        apply_inputs(lambda region, zone: default_zone_ids(region)[zone], settings.region, zone)
+        for zone in range(ZONES)
+    ]

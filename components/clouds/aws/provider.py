@@ -1,0 +1,117 @@
+"""The AWS provider of a component, and how a kubeconfig signs in like it."""
+
+from __future__ import annotations
+
+import json
+import re
+from typing import Any
+
+import pulumi
+from pulumi_aws import Provider, get_caller_identity_output
+
+from warren.components.clusters.given_provider import (
+    ProviderSettings,
+    build_pinned_options,
+    warn_of_other_login,
+)
+from warren.components.context import Context
+from warren.components.inputs import (
+    apply_inputs,
+    as_input,
+)
+from warren.components.providers import find_given_provider
+
+PACKAGE = "aws"
+
+
+def choose_provider(
+    component: pulumi.ComponentResource, context: Context, account: str, region: str
+) -> tuple[pulumi.ResourceOptions, pulumi.ProviderResource | None]:
+    """Returns the options of a component's children, and the caller's provider.
+
+    If the caller has given none, the children get a new provider.
+    """
+    name = component.pulumi_resource_name
+    if given := find_given_provider(component, PACKAGE, context):
+        return use_callers_provider(component, account, region, lost=name in context.lost), given
+    own = Provider(
+        name,
+        region=region,
+        allowed_account_ids=[as_input(account)],
+        opts=pulumi.ResourceOptions(parent=component),
+    )
+    return pulumi.ResourceOptions(parent=component, providers={PACKAGE: own}), None
+
+
+def use_callers_provider(
+    component: pulumi.ComponentResource, account: str, region: str, *, lost: bool = False
+) -> pulumi.ResourceOptions:
+    """Returns options that put children into `region`, and fail if the provider has another account.
+
+    Args:
+        lost: whether the region is unavailable. A lookup would fail the whole `up`, so there is none.
+    """
+
+    def require_account(signed_in: str | None, wanted: str) -> None:
+        if signed_in and signed_in != wanted:
+            raise pulumi.RunError(
+                f"{component.pulumi_resource_name}: the AWS provider is signed in to account {signed_in}, "
+                f"but `account` is {wanted}. Pass a provider of that account, or correct `account`."
+            )
+
+    check = None
+    if not lost:
+        caller = get_caller_identity_output(opts=pulumi.InvokeOutputOptions(parent=component))
+        check = pulumi.Output.from_input(apply_inputs(require_account, caller.account_id, account))
+    return build_pinned_options(component, PACKAGE, {"region": region}, check)
+
+
+def build_login(
+    cluster: pulumi.Resource, provider: ProviderSettings
+) -> tuple[list[str], dict[str, str]]:
+    """Returns the arguments and the environment with which `aws eks get-token` signs in like a provider.
+
+    It warns of a way to sign in that the command does not have, or that needs a secret.
+    """
+    roles = _parse_setting(provider, "assumeRoles") or []
+    web = _parse_setting(provider, "assumeRoleWithWebIdentity") or {}
+    token_file = web.get("webIdentityTokenFile")
+    variables = {
+        "AWS_CONFIG_FILE": (_parse_setting(provider, "sharedConfigFiles") or [None])[-1],
+        "AWS_SHARED_CREDENTIALS_FILE": (
+            _parse_setting(provider, "sharedCredentialsFiles") or [None]
+        )[-1],
+        "AWS_ROLE_ARN": token_file and web.get("roleArn"),
+        "AWS_WEB_IDENTITY_TOKEN_FILE": token_file,
+    }
+    problems = {
+        "a chain of roles": len(roles) > 1,
+        "an external ID": any(role.get("externalId") for role in roles),
+        "an access key": provider.get("accessKey"),
+        "a web identity token": web.get("webIdentityToken"),
+    }
+    if found := [problem for problem, is_there in problems.items() if is_there]:
+        remedy = (
+            "Describe the login in a profile of the AWS CLI, and give the provider that `profile`."
+        )
+        warn_of_other_login(cluster, " and ".join(found), remedy)
+    role_arn = roles[-1].get("roleArn") if roles else None
+    # As an argument, a profile also wins over keys in the environment, as it does in the provider.
+    profile = provider.get("profile")
+    arguments = [
+        *(("--role-arn", role_arn) if role_arn else ()),
+        *(("--profile", profile) if profile else ()),
+    ]
+    return arguments, {name: value for name, value in variables.items() if value}
+
+
+def _parse_setting(provider: ProviderSettings, key: str) -> Any:
+    value = provider.get(key)
+    return json.loads(value, object_hook=_respell_keys) if isinstance(value, str) else value
+
+
+def _respell_keys(block: dict[str, Any]) -> dict[str, Any]:
+    """Returns a block with the schema's keys: the SDK passes those of a dict on as they were written."""
+    return {
+        re.sub("_(.)", lambda match: match[1].upper(), key): value for key, value in block.items()
+    }

@@ -1,0 +1,322 @@
+"""`warren:azure:Cluster`: an AKS cluster with its resource group, network, keys, identities and nodes."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from functools import partial
+from typing import Any, ClassVar
+
+import pulumi
+import pulumi_kubernetes as kubernetes
+from pulumi_azure_native import authorization, resources
+
+from warren.components.clouds.azure.cluster import AzureCluster, AzureClusterArgs
+from warren.components.clouds.azure.existing_network import AzureExistingVnet, AzureExistingVnetArgs
+from warren.components.clouds.azure.identity import AzureIdentity, AzureIdentityArgs
+from warren.components.clouds.azure.keys import AzureKeys, AzureKeysArgs
+from warren.components.clouds.azure.load_balancer import service_annotations
+from warren.components.clouds.azure.names import (
+    VIRTUAL_MACHINE_CONTRIBUTOR,
+    kubelogin_environment,
+)
+from warren.components.clouds.azure.network import AzureNetwork, AzureNetworkArgs
+from warren.components.clouds.azure.node_pools import AzureNodePools, AzureNodePoolsArgs
+from warren.components.clouds.azure.provider import PACKAGE, use_callers_provider
+from warren.components.clusters.arguments import build_cluster_context, parse_cluster_arguments
+from warren.components.clusters.given_provider import (
+    read_provider_setting,
+    read_provider_settings,
+)
+from warren.components.clusters.managed import ManagedCluster, join_ranges
+from warren.components.context import Context
+from warren.components.inputs import (
+    apply_inputs,
+    as_input,
+    derive_list_setting,
+    derive_setting,
+    format_input,
+)
+from warren.components.providers import find_provider_in_options
+from warren.components.settings.models.clouds.azure.arguments import (
+    AzureClusterArguments,
+    parse_subnet_id,
+)
+from warren.components.settings.models.clouds.azure.existing_network import AzureExistingNetwork
+from warren.components.settings.models.clouds.azure.region import AksSettings
+from warren.components.settings.models.clouds.base import Api
+from warren.components.settings.models.clouds.values import is_private
+from warren.components.settings.validation.model import Model
+
+NAME_LIMIT = 63
+
+
+class Cluster(ManagedCluster):
+    """An AKS cluster in three zones, with private nodes, the disk driver and keys of its own.
+
+    It is in a new virtual network, or with `subnet_ids` in yours. A new network lets the internet reach load
+    balancers at `network.public_ports` only. Subscription, tenant and location are those of the Azure
+    provider, unless you name them. The machine that deploys needs `kubelogin` on its PATH.
+
+    Example:
+        cluster = azure.Cluster(
+            "west",
+            admin_groups=[operators.object_id],
+            subnet_ids=[subnet.id],
+            opts=pulumi.ResourceOptions(providers=[provider]),
+        )
+
+    Attributes:
+        provider: the Kubernetes provider of the cluster. Its objects wait until the nodes are ready.
+        kubeconfig: a kubeconfig without credentials, which signs in as the provider in `opts`; secret.
+        cluster_name: the cluster's name in the cloud, and that of the kubeconfig's only context.
+        egress: the address ranges (CIDR) of outgoing connections.
+        pods: the address ranges that only the cluster uses: those of Services and pods.
+        volume_key: the ID of the disk encryption set that the cluster may use, for a StorageClass' `key`.
+        load_balancer_annotations: the annotations of a Service whose load balancer passes TCP through.
+        resource_group: the name of the cluster's resource group, in which disks outlive the cluster.
+
+    Raises:
+        ArgumentError: the name or an argument is wrong.
+    """
+
+    ARGUMENTS: ClassVar[type[Model]] = AzureClusterArguments
+    _CLASS_NAME = "azure.Cluster"
+    _NETWORK_ARGUMENTS: ClassVar[Mapping[str, str]] = {
+        "virtual_network": "subnet_ids",
+        "subnets": "subnet_ids",
+    }
+    _PORTS_RULE: ClassVar[tuple[str, str]] = ("load-balancers", "Public ports")
+
+    provider: kubernetes.Provider
+    kubeconfig: pulumi.Output[str]
+    cluster_name: str
+    egress: pulumi.Output[Sequence[str]]
+    pods: pulumi.Output[Sequence[str]]
+    volume_key: pulumi.Output[str]
+    load_balancer_annotations: Mapping[str, pulumi.Input[str]]
+    resource_group: pulumi.Output[str]
+
+    def __init__(
+        self, name: str, *, opts: pulumi.ResourceOptions | None = None, **arguments: Any
+    ) -> None:
+        given = find_provider_in_options(opts, PACKAGE)
+        parsed = _parse_arguments(name, arguments, given)
+        super().__init__("warren:azure:Cluster", name, None, opts)
+        api = parsed.api or Api.model_construct(public=False, authorized=[])
+        settings: AksSettings = parsed.model_copy(update={"api": api})
+        self._inside = use_callers_provider(self, settings)
+        egress = self._create(build_cluster_context(), settings, _describe_network(parsed), given)
+        self.egress = join_ranges(egress)
+        self.pods = join_ranges([settings.network.services, settings.network.pods])
+        self.load_balancer_annotations = service_annotations(self._tags, None)
+        self._register_attributes("resource_group")
+
+    def _reserve_addresses(self, identity: AzureIdentity) -> Sequence[pulumi.Resource]:
+        """Registers addresses that have to outlive the cluster; a cluster by itself has none."""
+        del identity
+        return ()
+
+    def _create(
+        self,
+        context: Context,
+        settings: AksSettings,
+        existing: AzureExistingNetwork | None,
+        given: pulumi.ProviderResource | None,
+    ) -> Sequence[pulumi.Input[str]]:
+        """Registers all resources, and returns the ranges of outgoing connections.
+
+        Args:
+            given: the caller's provider, as which the kubeconfig signs in unless the settings have `login`.
+        """
+        name, inside = self.pulumi_resource_name, self._inside
+        subscription, tenant = as_input(settings.subscription), as_input(settings.tenant)
+        location = as_input(settings.location)
+        own_tags = context.tags(name)
+        self._tags = tags = {**settings.tags, **own_tags}
+        self.cluster_name = cluster_name = context.physical_name(name, NAME_LIMIT)
+        owner = (subscription, context.project, context.stack, name)
+        group = resources.ResourceGroup(
+            name,
+            location=location,
+            tags=tags,
+            # Azure deletes all that is in a group with it, the retained vaults and disks too.
+            opts=pulumi.ResourceOptions.merge(
+                inside,
+                pulumi.ResourceOptions(
+                    protect=settings.protect or None, retain_on_delete=settings.protect or None
+                ),
+            ),
+        )
+        identity = AzureIdentity(
+            name,
+            AzureIdentityArgs(
+                subscription=subscription,
+                resource_group=group.name,
+                tags=tags,
+                flow_logs=not existing,
+                protect=settings.protect,
+            ),
+            inside,
+        )
+        keys = AzureKeys(
+            name,
+            AzureKeysArgs(
+                resource_group=group.name,
+                tenant=tenant,
+                owner=owner,
+                identity=identity,
+                key_tags=own_tags,
+                group=group,
+                protect=settings.protect,
+                tags=tags,
+            ),
+            inside,
+        )
+        if existing:
+            network = AzureExistingVnet(
+                name,
+                AzureExistingVnetArgs(
+                    settings=existing,
+                    subscription=subscription,
+                    location=location,
+                    identity=identity,
+                    private_api=not settings.api.public,
+                    own_tags=own_tags,
+                    refuse=self._refuse_network,
+                    lost=name in context.lost,
+                ),
+                inside,
+            )
+            subnets, egress = network.subnets, list(existing.egress)
+        else:
+            watcher = settings.network.network_watcher or format_input(
+                "NetworkWatcher_{}", location
+            )
+            network = AzureNetwork(
+                name,
+                AzureNetworkArgs(
+                    resource_group=group.name,
+                    location=location,
+                    cidr=settings.network.cidr,
+                    public_ports=settings.network.public_ports,
+                    ports_rule=self._PORTS_RULE,
+                    identity=identity,
+                    owner=owner,
+                    watcher_group=as_input(settings.network.network_watcher_group),
+                    watcher=as_input(watcher),
+                    private_api=not settings.api.public,
+                    log_retention_days=settings.log_retention_days,
+                    tags=tags,
+                ),
+                inside,
+            )
+            subnets, egress = [subnet.id for subnet in network.subnets], list(network.egress)
+        addresses = self._reserve_addresses(identity)
+        # The disk driver uses the control plane's identity, which by default has roles only in the nodes'
+        # group.
+        disks_grant = identity.assign_role(
+            f"{name}-disks-group", identity.cluster, VIRTUAL_MACHINE_CONTRIBUTOR, group.id, identity
+        )
+        cluster = AzureCluster(
+            name,
+            AzureClusterArgs(
+                cluster_name=cluster_name,
+                resource_group=group.name,
+                nodes_group=context.physical_name(f"{name}-nodes", 80),
+                tenant=tenant,
+                version=settings.kubernetes,
+                upgrade_channel=settings.upgrade_channel,
+                maintenance=settings.maintenance,
+                identity=identity,
+                keys=keys,
+                ready=[
+                    *keys.ready,
+                    disks_grant,
+                    *network.ready,
+                    # Deleted after the cluster, whose load balancer may use it until then.
+                    *addresses,
+                ],
+                subnet=subnets[0],
+                pods=settings.network.pods,
+                services=settings.network.services,
+                authorized=settings.api.authorized,
+                egress=derive_list_setting(_list_public_ranges, existing.egress)
+                if existing
+                else egress,
+                outbound_type=existing.outbound_type if existing else "userAssignedNATGateway",
+                public=settings.api.public,
+                admin_groups=settings.admin_groups,
+                login=settings.login,
+                provider=read_provider_settings(
+                    None if "login" in settings.model_fields_set else given
+                ),
+                lost=name in context.lost,
+                environment=apply_inputs(kubelogin_environment, location),
+                nodes=settings.nodes,
+                log_retention_days=settings.log_retention_days,
+                protect=settings.protect,
+                tags=tags,
+                keeps_version=not settings.has_pinned_kubernetes_version(),
+            ),
+            inside,
+        )
+        nodes = AzureNodePools(
+            name,
+            AzureNodePoolsArgs(
+                cluster=cluster.cluster,
+                resource_group=group.name,
+                version=settings.kubernetes,
+                subnets=subnets,
+                node_labels=own_tags,
+                nodes=settings.nodes,
+                tags=tags,
+                keeps_version=not settings.has_pinned_kubernetes_version(),
+            ),
+            inside,
+        )
+        self._cluster, self.volume_key, self.resource_group = cluster, keys.disks.id, group.name
+        self._connect_cluster(context, cluster.kubeconfig, nodes.pools)
+        return egress
+
+
+def _parse_arguments(
+    name: str, arguments: Mapping[str, Any], given: pulumi.ProviderResource | None
+) -> AzureClusterArguments:
+    def look_up(key: str) -> pulumi.Output[str]:
+        client = authorization.get_client_config_output(
+            opts=pulumi.InvokeOutputOptions(provider=given)
+        )
+        return client.apply(lambda known: (getattr(known, key) or "").lower())
+
+    def read_location(provider: pulumi.ProviderResource) -> pulumi.Output[str]:
+        # A provider also takes the display name, such as "West Europe".
+        location = read_provider_setting(provider, "location")
+        return location.apply(lambda known: (known or "").replace(" ", "").lower())
+
+    lookups = {
+        "subscription": partial(look_up, "subscription_id"),
+        "tenant": partial(look_up, "tenant_id"),
+        "location": partial(read_location, given) if given else None,
+    }
+    return parse_cluster_arguments("azure.Cluster", name, AzureClusterArguments, arguments, lookups)
+
+
+def _describe_network(arguments: AzureClusterArguments) -> AzureExistingNetwork | None:
+    """Returns the caller's virtual network as a stack file has it; None for a new one."""
+    if not (ids := arguments.subnet_ids):
+        return None
+    return AzureExistingNetwork.model_construct(
+        cidr="",
+        egress=arguments.egress or [],
+        resource_group=derive_setting(lambda known: parse_subnet_id(known).resource_group, ids[0]),
+        virtual_network=derive_setting(
+            lambda known: parse_subnet_id(known).virtual_network, ids[0]
+        ),
+        subnets=[derive_setting(lambda known: parse_subnet_id(known).subnet, item) for item in ids],
+        outbound_type=arguments.outbound_type or "userAssignedNATGateway",
+    )
+
+
+def _list_public_ranges(ranges: list[str]) -> list[str]:
+    """Returns the ranges that AKS accepts as authorized ranges of its API."""
+    return [cidr for cidr in ranges if not is_private(cidr)]
