@@ -7,7 +7,7 @@ WARREN := $(VENV)/bin/warren
 # `warren up` tells how long the whole took, what came before it included.
 STARTED := $(shell date +%s.%N)
 
-.PHONY: up down status test test-unit test-oracle test-brokers test-walk test-lab test-lab-shared test-lab-own test-lab-area \
+.PHONY: up down status test test-unit test-brokers-quick test-brokers test-walk test-lab test-lab-shared test-lab-own test-lab-area \
 	test-pulumi test-clouds soak bench bench-replication bench-synchronous bench-automatic bench-lost-broker bench-failover lint docs venv lock clean
 
 venv: $(VENV)/.made
@@ -38,16 +38,18 @@ docs: venv ## the documentation as a site, in build/site
 
 PYTEST := $(VENV)/bin/python -m pytest
 
-test: venv ## lint, the tests without a lab, some histories beside plain RabbitMQ, and one walk through the product on real brokers
-	@$(VENV)/bin/python -m scripts.stages lint test-unit test-oracle test-walk
+test: venv ## lint, the tests without a lab, replication and each kind of link on bare brokers, and one walk through the product on a lab
+	@$(VENV)/bin/python -m scripts.stages lint test-unit test-brokers-quick test-walk
 
 test-unit: venv ## the tests without a lab
 	@$(PYTEST) tests --ignore tests/lab --ignore tests/brokers --ignore tests/clouds -m "not soak and not engine" --numprocesses auto
 
-test-oracle: venv
-	@$(PYTEST) tests/brokers/oracle -m "not soak"
+# Histories beside plain RabbitMQ, federation and shovels, and a synchronous queue through a failover.
+test-brokers-quick: venv
+	@$(PYTEST) -m "not soak" tests/brokers/oracle tests/brokers/links \
+		tests/brokers/test_synchronous.py::test_no_confirmed_message_is_lost_with_the_primarys_disks
 
-test-brokers: venv ## the plugin in bare brokers on loopback, without Kubernetes
+test-brokers: venv ## the plugin and the links in bare brokers on loopback, without Kubernetes
 	@$(PYTEST) tests/brokers -m "not soak"
 
 test-walk: venv

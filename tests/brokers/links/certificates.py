@@ -1,0 +1,37 @@
+"""A CA for brokers and links, in place of the certificates that Pulumi's provider makes."""
+
+from datetime import UTC, datetime, timedelta
+from pathlib import Path
+
+from cryptography import x509
+from cryptography.hazmat.primitives import hashes
+from cryptography.hazmat.primitives.asymmetric import ec
+from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
+from cryptography.x509.oid import NameOID
+
+
+class Authority:
+    def __init__(self) -> None:
+        self._key = ec.generate_private_key(ec.SECP256R1())
+        constraints = x509.BasicConstraints(ca=True, path_length=None)
+        self.pem = self._sign("ca", self._key, constraints)
+
+    def write_certificate(self, stem: Path, name: str) -> None:
+        """Writes a certificate for a host or a link's user to `stem.crt`, and its key to `stem.key`."""
+        key = ec.generate_private_key(ec.SECP256R1())
+        certificate = self._sign(name, key, x509.SubjectAlternativeName([x509.DNSName(name)]))
+        Path(f"{stem}.crt").write_bytes(certificate)
+        Path(f"{stem}.key").write_bytes(
+            key.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption())
+        )
+
+    def _sign(self, name: str, key: ec.EllipticCurvePrivateKey, extension) -> bytes:
+        issuer, subject = (
+            x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, text)]) for text in ("ca", name)
+        )
+        now, day = datetime.now(UTC), timedelta(days=1)
+        builder = x509.CertificateBuilder(
+            issuer, subject, key.public_key(), x509.random_serial_number(), now - day, now + day
+        )
+        signed = builder.add_extension(extension, critical=False).sign(self._key, hashes.SHA256())
+        return signed.public_bytes(Encoding.PEM)
