@@ -64,11 +64,13 @@ def read_provider_settings(
     """
     if provider is None:
         return {}
-    # With the URN as a plain value, since an invoke that depends on a new provider is skipped in a preview.
-    answer = provider.urn.apply(
-        lambda urn: pulumi.runtime.invoke_output("pulumi:pulumi:getResource", {"urn": urn})
-    )
-    return answer.apply(lambda resource: (resource or {}).get("state") or {})
+    return pulumi.Output.secret(provider.urn.apply(_fetch_state))
+
+
+async def _fetch_state(urn: str) -> ProviderSettings:
+    # Not as an Output: in a preview a new provider's ID is unknown, and with it the whole answer would be.
+    resource = await pulumi.runtime.invoke_async("pulumi:pulumi:getResource", {"urn": urn})
+    return (resource or {}).get("state") or {}
 
 
 def read_provider_setting(provider: pulumi.ProviderResource, key: str) -> pulumi.Output[Any]:

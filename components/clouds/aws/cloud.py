@@ -1,5 +1,8 @@
 """`warren:clouds:AwsCloud`: all resources of a region on AWS."""
 
+# A region has `egress` and `pods` as lists of inputs, where its base class has one Output for each.
+# pyright: reportIncompatibleVariableOverride=false
+
 from __future__ import annotations
 
 from collections.abc import Sequence
@@ -32,10 +35,10 @@ class AwsCloudArgs:
     settings: AwsRegion
 
 
-class AwsCloud(ManagedCloud, Cluster):  # pyright: ignore[reportIncompatibleVariableOverride]
+class AwsCloud(ManagedCloud, Cluster):
     """An `aws.Cluster` with the brokers' storage class, load balancer addresses and bucket."""
 
-    egress: Sequence[pulumi.Input[str]]  # pyright: ignore[reportIncompatibleVariableOverride]
+    egress: Sequence[pulumi.Input[str]]
 
     def __init__(
         self, name: str, args: AwsCloudArgs, opts: pulumi.ResourceOptions | None = None

@@ -1,5 +1,8 @@
 """`warren:clouds:AzureCloud`: all resources of a region on Azure."""
 
+# A region has `egress` and `pods` as lists of inputs, where its base class has one Output for each.
+# pyright: reportIncompatibleVariableOverride=false
+
 from __future__ import annotations
 
 from collections.abc import Sequence
@@ -27,10 +30,10 @@ class AzureCloudArgs:
     settings: AzureRegion
 
 
-class AzureCloud(ManagedCloud, Cluster):  # pyright: ignore[reportIncompatibleVariableOverride]
+class AzureCloud(ManagedCloud, Cluster):
     """An `azure.Cluster` with the brokers' storage class, load balancer address and bucket."""
 
-    egress: Sequence[pulumi.Input[str]]  # pyright: ignore[reportIncompatibleVariableOverride]
+    egress: Sequence[pulumi.Input[str]]
 
     _PORTS_RULE = ("brokers", "AMQPS")
 

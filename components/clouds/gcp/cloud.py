@@ -1,5 +1,8 @@
 """`warren:clouds:GcpCloud`: all resources of a region on Google Cloud."""
 
+# A region has `egress` and `pods` as lists of inputs, where its base class has one Output for each.
+# pyright: reportIncompatibleVariableOverride=false
+
 from __future__ import annotations
 
 from collections.abc import Sequence
@@ -26,11 +29,11 @@ class GcpCloudArgs:
     settings: GcpRegion
 
 
-class GcpCloud(ManagedCloud, Cluster):  # pyright: ignore[reportIncompatibleVariableOverride]
+class GcpCloud(ManagedCloud, Cluster):
     """A `gcp.Cluster` with the brokers' storage class, load balancer address and bucket."""
 
-    egress: Sequence[pulumi.Input[str]]  # pyright: ignore[reportIncompatibleVariableOverride]
-    pods: Sequence[str]  # pyright: ignore[reportIncompatibleVariableOverride]
+    egress: Sequence[pulumi.Input[str]]
+    pods: Sequence[str]
 
     def __init__(
         self, name: str, args: GcpCloudArgs, opts: pulumi.ResourceOptions | None = None

@@ -11,6 +11,7 @@ import pulumi
 import pytest
 
 from tests.support.cloud_regions import CLOUDS, CONTEXT, OPERATORS, REGIONS, region, values
+from tests.support.global_names import TOPOLOGY
 from tests.support.recorder import UNKNOWN
 from tests.unit.clouds.existing_networks import AWS, FOUND, GCP, within
 from tests.unit.clouds.programs import (
@@ -21,6 +22,7 @@ from tests.unit.clouds.programs import (
     import_components,
     run,
 )
+from warren.components import Estate
 from warren.components.arguments import ArgumentError, parse_arguments, validate_by_model
 from warren.components.clouds import build_cloud
 from warren.components.dns import NamingArgs, RegionAddress, build_naming
@@ -281,3 +283,25 @@ def test_a_managed_bucket_is_not_named_after_a_stand_in(cloud, key, place):
         parse_arguments("Estate", "mq", values({"here": here}, backup=backup), validate)
 
     assert "backup.to.managed: the name of the bucket is derived from" in fail(program).error
+
+
+def test_the_brokers_of_an_estate_get_the_values_of_its_regions_outputs():
+    """Network policies, load balancers and DNS read a region's ranges too."""
+    samples = {sample.name: sample for sample in SAMPLES}
+    chosen = {"aws": "aws-region-in-network", "azure": "azure-region", "gcp": "gcp-region"}
+
+    def run_estate(function):
+        def program():
+            regions = {
+                name: replace_by_outputs(samples[sample], function, whole_lists=True)
+                for name, sample in chosen.items()
+            }
+            stack = values(regions, topology=TOPOLOGY)
+            stack["dr"]["shape"] = "active-passive"
+            naming = replace_by_outputs(samples["azure-zone"], function, whole_lists=True)
+            Estate("mq", **stack, naming=naming)
+
+        return describe(run(program, found=LOOKUPS))
+
+    with_outputs, plain = run_estate(pulumi.Output.from_input), run_estate(lambda value: value)
+    assert [item[:2000] for item in with_outputs - plain] == []
