@@ -98,9 +98,10 @@ class Referring(PlaceholderHandler):
         return {"version": "v1.0.0-eksbuild.1"} if token.endswith(":getAddonVersion") else {}
 
 
-def translate(project, schemas):
-    """The stack's resources on AWS and Google Cloud, by their addresses."""
-    registered = run_program(project, Referring(project, schemas), dry_run=True).registrations
+def translate(project, schemas, handler=None):
+    """The stack's resources on AWS and Google Cloud, by their addresses; `handler` is a `Referring`."""
+    handler = handler or Referring(project, schemas)
+    registered = run_program(project, handler, dry_run=True).registrations
     by_urn = {item.urn: item for item in registered}
     addresses = {item.urn: _address(item, schemas) for item in registered if is_translated(item)}
     resources = {}
