@@ -5,6 +5,7 @@ import json
 import shutil
 import threading
 from contextlib import contextmanager
+from typing import Any
 
 import pytest
 
@@ -13,6 +14,7 @@ from tests.support.paths import DEV_FILE
 from tests.support.patience import PATIENCE
 from tests.support.projects import ignore_progress
 from tests.unit.guards.deployed import ReadyServer, Stack
+from warren.clients.objects import ObjectRef
 from warren.components import replication
 from warren.components.agent import agent
 from warren.components.guards import RefusedError, rollout
@@ -159,14 +161,14 @@ def test_an_update_and_its_retry_stop_at_the_region_that_is_not_ready(voters, mo
     assert read_primary() == before
 
 
-def read_template(voters):
+def read_template(voters: Voters) -> dict[str, Any]:
     [brokers] = [
         one for one in voters.servers["east"].objects.values() if one["kind"] == "StatefulSet"
     ]
     return copy.deepcopy(brokers["spec"]["template"])
 
 
-def read_mounted_plugin(voters, template):
+def read_mounted_plugin(voters: Voters, template: dict[str, Any]) -> dict[str, str] | None:
     """Returns the files that a pod of this template would compile if it started now; None without any."""
     stored = {
         one["metadata"]["name"]: one["data"]
@@ -178,7 +180,7 @@ def read_mounted_plugin(voters, template):
     return stored.get(own, stored.get(lasting))
 
 
-def release_plugin(monkeypatch):
+def release_plugin(monkeypatch: pytest.MonkeyPatch) -> dict[str, str]:
     """Changes the plugin's source, and returns its files."""
     files = agent.pack_erlang_program("warren_replication", {"warren_replication_new.erl": ""})
     monkeypatch.setattr(replication.plugin, "pack_erlang_program", lambda *_: files)
@@ -186,8 +188,12 @@ def release_plugin(monkeypatch):
 
 
 @pytest.mark.parametrize("strategy", ["RollingUpdate", "OnDelete"])
-def test_no_broker_can_compile_a_plugin_that_the_image_check_refuses(voters, monkeypatch, strategy):
-    def refuse(_cluster, ref, body, *_):
+def test_no_broker_can_compile_a_plugin_that_the_image_check_refuses(
+    voters: Voters, monkeypatch: pytest.MonkeyPatch, strategy: str
+) -> None:
+    def refuse(
+        _cluster: object, ref: ObjectRef, body: dict[str, Any], *_: object
+    ) -> dict[str, Any]:
         if "image-check" in ref.name and ref.kind == "Job":
             raise WarrenError("The image lacks a function.", "")
         return body
@@ -205,7 +211,9 @@ def test_no_broker_can_compile_a_plugin_that_the_image_check_refuses(voters, mon
     assert (read_template(voters), read_mounted_plugin(voters, template)) == (template, checked)
 
 
-def test_earlier_plugin_stays_until_its_last_broker_has_restarted(voters, monkeypatch):
+def test_earlier_plugin_stays_until_its_last_broker_has_restarted(
+    voters: Voters, monkeypatch: pytest.MonkeyPatch
+) -> None:
     template, during = read_template(voters), []
     earlier, files = read_mounted_plugin(voters, template), release_plugin(monkeypatch)
     voters.wait = lambda _region: during.append(read_mounted_plugin(voters, template))
@@ -216,7 +224,9 @@ def test_earlier_plugin_stays_until_its_last_broker_has_restarted(voters, monkey
     assert read_mounted_plugin(voters, read_template(voters)) == files
 
 
-def test_pod_that_outlives_an_update_still_finds_a_plugin(voters, monkeypatch):
+def test_pod_that_outlives_an_update_still_finds_a_plugin(
+    voters: Voters, monkeypatch: pytest.MonkeyPatch
+) -> None:
     template = read_template(voters)
     voters.up({"broker.update_strategy": "OnDelete"})
     assert read_template(voters) == template, "`warren upgrade` would restart each broker twice"
