@@ -60,7 +60,9 @@ def test_readme_deploys_previews_and_fails_over(team: Team) -> None:
     assert "amqp.rabbit.example.com" in (team.directory / "consumer.json").read_text()
     team.run(f"{CLIENT} publish --settings producer.json --count 3")
 
-    assert "east-definitions" in team.run(preview)
+    previewed = team.run(preview)
+    assert 'queues.invoices {"type": "quorum"}' in previewed
+    assert len(previewed.splitlines()) < 60
 
     team.wait_until_replicated("west", "east")
     team.lab.cut("east")
