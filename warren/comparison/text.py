@@ -238,7 +238,7 @@ def _format_names(names: Sequence[str], quote: str = "") -> str:
 
 
 def _region_lines(comparison: Comparison) -> list[str]:
-    width = max(len(region.name) for region in comparison.regions)
+    width = max((len(region.name) for region in comparison.regions), default=0)
     return [
         f"{region.name:<{width}}  {region.cloud}, {region.role}: "
         f"{_format_region_status(region, format_place_counts(comparison, region.name))}"
