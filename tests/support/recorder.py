@@ -7,44 +7,20 @@ certificates.
 
 import base64
 import json
-import zlib
 from dataclasses import dataclass, field
 from typing import Any
 
 import pulumi
-import yaml
 from pulumi.runtime import mocks, rpc
 from pulumi.runtime.proto import resource_pb2
 
 from warren.components.engine_protocol import READ_STATE
 from warren.plan.model import Step
+from warren.testing.mocks import IDENTITIES, Mocks
 
 PROJECT, STACK = "warren", "test"
 UNKNOWN = "(known after up)"
 SECRET = "(secret)"
-PRIVATE_KEY = "-----BEGIN PRIVATE KEY-----"
-PASSWORD = "password-of-"
-"""What the answers' private keys and passwords begin with, so that a test can look for them."""
-
-IDENTITIES = {
-    "aws:index/getCallerIdentity:getCallerIdentity": {
-        "accountId": "123456789012",
-        "arn": "arn:aws:sts::123456789012:assumed-role/deploy/session",
-    },
-    "aws:index/getRegion:getRegion": {"region": "us-east-2"},
-    "aws:iam/getSessionContext:getSessionContext": {
-        "issuerArn": "arn:aws:iam::123456789012:role/deploy"
-    },
-    "azure-native:authorization:getClientConfig": {
-        "subscriptionId": "00000000-0000-4000-8000-000000000001",
-        "tenantId": "00000000-0000-4000-8000-000000000002",
-    },
-    "gcp:organizations/getProject:getProject": {
-        "projectId": "example-messaging",
-        "number": "998877665544",
-    },
-}
-"""What providers answer about their login."""
 
 
 @dataclass(frozen=True)
@@ -179,101 +155,27 @@ class Monitor(mocks.MockMonitor):
         return response
 
 
-class Answers(mocks.Mocks):
-    """What the clouds would answer, where the program reads it; in a preview, nothing."""
+class Answers(Mocks):
+    """The mocks that users get, but they fail a call that the program should not make."""
 
     def __init__(self, *, preview: bool, lookup=None) -> None:
-        self._preview, self._lookup = preview, lookup
-
-    def new_resource(self, args):
-        if self._preview:
-            return "", args.inputs
-        state = _identities_as_mapping({**args.inputs, **self._answer(args.typ, args.name)})
-        return (f"{args.name}-id" if args.custom else None, state)
+        super().__init__(preview=preview)
+        self._lookup = lookup
 
     def call(self, args):
-        if args.token == READ_STATE:
-            return {}, []
-        if args.token == "aws:eks/getAddonVersion:getAddonVersion":
-            version = f"v1-of-{args.args['addonName']}-for-{args.args['kubernetesVersion']}"
-            return {**args.args, "version": version}, []
-        if args.token in IDENTITIES:
-            return IDENTITIES[args.token], []
+        if args.token in (READ_STATE, *IDENTITIES) or args.token.endswith(":getAddonVersion"):
+            return super().call(args)
         if self._lookup and ":get" in args.token:
             return self._lookup(args), []
         assert not self._preview, f"{args.token} is asked of a cluster that is not there yet"
-        if args.token == "azure-native:containerservice:listManagedClusterUserCredentials":
-            document = {"clusters": [{"cluster": {"certificate-authority-data": "Q0E="}}]}
-            value = base64.b64encode(yaml.safe_dump(document).encode()).decode()
-            return {"kubeconfigs": [{"name": "clusterUser", "value": value}]}, []
-        raise AssertionError(f"unexpected call {args.token}")
+        assert args.token.endswith(":listManagedClusterUserCredentials"), f"unexpected {args.token}"
+        return super().call(args)
 
-    @staticmethod
-    def _answer(type_: str, name: str) -> dict[str, Any]:
-        package, module, *_ = type_.split(":")
-        if package == "azure-native":
-            answer: dict[str, Any] = {"name": name}
-        elif package == "aws":
-            answer = {"arn": f"arn:aws:{module.split('/')[0]}:::{name}", "name": name}
-        else:
-            answer = {}
-        return {**answer, **mock_outputs(type_, name)}
+    def make_id(self, type_, name):
+        return f"{name}-id"
 
-
-def mock_outputs(type_: str, name: str) -> dict[str, Any]:
-    """Outputs of the types whose outputs the program reads."""
-    # Of the name, so that the same resource of two programs has the same address.
-    number = zlib.crc32(f"{type_}/{name}".encode())
-    ip = f"198.18.{number >> 8 & 255}.{number & 255}"
-    key = f"https://vault.test/keys/{name}"
-    tls = ("certPem", "privateKeyPem", "certRequestPem", "publicKeyPem")
-    address = {"loadBalancer": {"ingress": [{"ip": ip}]}}
-    outputs: dict[str, dict[str, Any]] = {
-        "aws:ec2/eip:Eip": {"publicIp": ip, "allocationId": f"eipalloc-{name}"},
-        "aws:ec2/launchTemplate:LaunchTemplate": {"latestVersion": 1},
-        "aws:eks/cluster:Cluster": {
-            "endpoint": f"https://{name}.eks.test",
-            "certificateAuthority": {"data": "Q0E="},
-            "vpcConfig": {"clusterSecurityGroupId": f"sg-{name}"},
-        },
-        "aws:route53/zone:Zone": {"zoneId": f"Z{name}", "nameServers": ["ns1.test"]},
-        "azure-native:network:PublicIPAddress": {"ipAddress": ip},
-        "azure-native:keyvault:Key": {"keyUri": key, "keyUriWithVersion": f"{key}/1"},
-        "azure-native:containerservice:ManagedCluster": {
-            "fqdn": f"{name}.aks.test",
-            "privateFqdn": f"{name}.private.test",
-            "oidcIssuerProfile": {"enabled": True, "issuerURL": f"https://{name}.issuer.test/"},
-        },
-        "azure-native:managedidentity:UserAssignedIdentity": {
-            "principalId": f"{name}-principal",
-            "clientId": f"{name}-client",
-        },
-        "azure-native:dns:Zone": {"nameServers": ["ns1.test"]},
-        "gcp:compute/address:Address": {
-            "address": ip,
-            "selfLink": f"link-{name}",
-            "name": f"{name}-name",
-        },
-        "gcp:compute/subnetwork:Subnetwork": {"name": f"{name}-subnet"},
-        "gcp:compute/routerNat:RouterNat": {"name": f"{name}-nat"},
-        "gcp:serviceaccount/account:Account": {"email": f"{name}@test.iam.gserviceaccount.com"},
-        "gcp:container/cluster:Cluster": {
-            "endpoint": "198.18.0.1",
-            "masterAuth": {"clusterCaCertificate": "Q0E="},
-        },
-        "gcp:dns/managedZone:ManagedZone": {"nameServers": ["ns1.test"], "name": name},
-        "kubernetes:core/v1:Service": {"status": address},
-        "random:index/randomString:RandomString": {"result": f"{number % 36**6:06x}"[-6:]},
-        "random:index/randomPassword:RandomPassword": {"result": f"{PASSWORD}{name}"},
-    }
-    if type_.startswith("tls:"):
-        private = f"{PRIVATE_KEY} of {name}"
-        return {
-            **{output: f"{output} of {name}" for output in tls},
-            "privateKeyPem": private,
-            "privateKeyPemPkcs8": private,
-        }
-    return outputs.get(type_, {})
+    def make_arn(self, service, name):
+        return f"arn:aws:{service}:::{name}"
 
 
 def record(program, *, preview=False, lookup=None):
@@ -303,18 +205,6 @@ def secret_content(secret: Recorded) -> dict[str, str]:
     plain = secret.inputs.get("stringData", {})
     encoded = secret.inputs.get("data", {})
     return {**plain, **{key: base64.b64decode(value).decode() for key, value in encoded.items()}}
-
-
-def _identities_as_mapping(state: Any) -> Any:
-    """Azure is given a list of identities and answers with a mapping."""
-    if isinstance(state, dict):
-        return {
-            key: {item: {} for item in value}
-            if key == "userAssignedIdentities" and isinstance(value, list)
-            else _identities_as_mapping(value)
-            for key, value in state.items()
-        }
-    return [_identities_as_mapping(item) for item in state] if isinstance(state, list) else state
 
 
 def _to_wire_format(value: Any) -> Any:

@@ -10,7 +10,7 @@ import pulumi_kubernetes as kubernetes
 import pytest
 
 from tests.support.cloud_regions import CLOUDS, SDKS
-from tests.support.recorder import IDENTITIES, UNKNOWN
+from tests.support.recorder import UNKNOWN
 from tests.support.stack_files import ROOT
 from tests.unit.clouds.existing_networks import AWS, FOUND, GCP
 from tests.unit.clouds.plans import ADDRESSES, CLUSTERS, built, everywhere, of_cloud, plan
@@ -27,6 +27,7 @@ from tests.unit.clouds.programs import (
     run,
 )
 from warren.components.settings import SettingsError
+from warren.testing.mocks import IDENTITIES
 
 each_cloud = pytest.mark.parametrize("cloud", CLOUDS)
 EXAMPLES = ROOT / "examples" / "components"

@@ -8,10 +8,11 @@ import pytest
 
 from tests.support.cloud_regions import region, values
 from tests.support.global_names import TOPOLOGY
-from tests.support.recorder import mock_outputs, record
+from tests.support.recorder import record
 from tests.unit.clouds.plans import ADDRESSES
 from warren.components.program import build
 from warren.components.settings import parse
+from warren.testing.mocks import compute_own_outputs
 
 AWS = "service.beta.kubernetes.io/aws-load-balancer-"
 AZURE = "service.beta.kubernetes.io/azure-"
@@ -128,9 +129,9 @@ def test_links_and_certificate_use_the_static_addresses() -> None:
         assert names == {f"{other}.mq.test"}
         return [urlsplit(uri).hostname for uri in uris]
 
-    eips = [mock_outputs(ADDRESSES["aws"], f"use1-entry-{n}")["publicIp"] for n in (1, 2, 3)]
+    eips = [compute_own_outputs(ADDRESSES["aws"], f"use1-entry-{n}")["publicIp"] for n in (1, 2, 3)]
     assert dialled("weu", "use1") == eips
-    azure = mock_outputs(ADDRESSES["azure"], "weu-entry")["ipAddress"]
+    azure = compute_own_outputs(ADDRESSES["azure"], "weu-entry")["ipAddress"]
     assert dialled("use1", "weu") == [azure]
     shown = recording.one("CertRequest", "use1-server").inputs["ipAddresses"]
     assert set(eips) <= set(shown)

@@ -10,7 +10,6 @@ import pytest
 from pulumi_aws import ProviderAssumeRoleArgs
 
 from tests.support.cloud_regions import CLOUDS, CONTEXT, REGIONS, region, values
-from tests.support.recorder import IDENTITIES
 from tests.unit.clouds.existing_networks import within
 from tests.unit.clouds.plans import CLUSTERS, PACKAGES, of_cloud
 from tests.unit.clouds.programs import NAMINGS, create_provider, fail, read_login, run
@@ -18,6 +17,7 @@ from warren.components.backup.buckets import create_buckets
 from warren.components.clouds import build_cloud
 from warren.components.dns import NamingArgs, RegionAddress, build_naming
 from warren.components.settings import parse
+from warren.testing.mocks import IDENTITIES
 
 BACKUP = {
     "to": {"managed": {"aws": "us-west-2", "azure": "northeurope", "gcp": "asia-northeast2"}},

@@ -7,7 +7,7 @@ import pytest
 
 from tests.support.cloud_regions import CLOUDS, region, values
 from tests.support.global_names import FENCED, HOSTS, NAMING, names, stack
-from tests.support.recorder import mock_outputs, record
+from tests.support.recorder import record
 from tests.support.samples import mark_others_as_soak
 from warren.components.dns import (
     health_checker_ranges,
@@ -17,6 +17,7 @@ from warren.components.dns.plan import FailoverPair, build_failover_chain
 from warren.components.program import build
 from warren.components.settings import SettingsError, parse
 from warren.components.settings.models.naming import record_type_of_host
+from warren.testing.mocks import compute_own_outputs
 
 
 @pytest.mark.parametrize("cloud", NAMING)
@@ -89,7 +90,9 @@ def test_cloud_dns_follows_the_addresses_of_a_region_on_aws(signed: bool) -> Non
     recording = record(lambda: build(parse(values(regions, naming=naming))))
     zone = recording.one("gcp:dns/managedZone:ManagedZone").inputs
     assert zone["dnssecConfig"] == {"state": "on" if signed else "off"}
-    eips = [mock_outputs("aws:ec2/eip:Eip", f"use1-entry-{n}")["publicIp"] for n in (1, 2, 3)]
+    eips = [
+        compute_own_outputs("aws:ec2/eip:Eip", f"use1-entry-{n}")["publicIp"] for n in (1, 2, 3)
+    ]
     name = recording.one("gcp:dns/recordSet:RecordSet", "names").inputs
     if signed:
         assert (name["type"], name["rrdatas"]) == ("A", eips)
@@ -98,8 +101,8 @@ def test_cloud_dns_follows_the_addresses_of_a_region_on_aws(signed: bool) -> Non
     assert policy["primary"] == {"externalEndpoints": eips}
     others = [item["healthCheckedTargets"]["externalEndpoints"] for item in policy["backupGeos"]]
     assert others == [
-        [mock_outputs("gcp:compute/address:Address", "ane1-entry")["address"]],
-        [mock_outputs("azure-native:network:PublicIPAddress", "weu-entry")["ipAddress"]],
+        [compute_own_outputs("gcp:compute/address:Address", "ane1-entry")["address"]],
+        [compute_own_outputs("azure-native:network:PublicIPAddress", "weu-entry")["ipAddress"]],
     ]
 
 

@@ -7,7 +7,7 @@ import pytest
 from tests.support.cloud_regions import CONTEXT, region, values
 from tests.support.dev_values import dev
 from tests.support.global_names import TOPOLOGY
-from tests.support.recorder import mock_outputs, record
+from tests.support.recorder import record
 from tests.unit.clouds.plans import ADDRESSES
 from warren.components.broker.ingress import ManagementIngress, ManagementIngressArgs
 from warren.components.broker.names import BROKER, BrokerNames
@@ -15,6 +15,7 @@ from warren.components.broker.network_policy import NetworkPolicies, NetworkPoli
 from warren.components.program import build
 from warren.components.settings import SettingsError, parse
 from warren.components.settings.models.region import ManagementIngress as IngressSettings
+from warren.testing.mocks import compute_own_outputs
 
 LABELS = BROKER.labels(CONTEXT, "east")
 
@@ -236,7 +237,9 @@ def test_link_egress_is_limited_to_known_load_balancer_addresses() -> None:
         return {item["ipBlock"]["cidr"] for item in peers}
 
     def entry(name, *parts):
-        known = [mock_outputs(ADDRESSES[clouds[name]], f"{name}-entry{part}") for part in parts]
+        known = [
+            compute_own_outputs(ADDRESSES[clouds[name]], f"{name}-entry{part}") for part in parts
+        ]
         keys = ("publicIp", "ipAddress", "address")
         return {f"{address[key]}/32" for address in known for key in keys if key in address}
 

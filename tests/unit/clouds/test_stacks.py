@@ -7,10 +7,11 @@ import json
 
 import pytest
 
-from tests.support.recorder import PASSWORD, PRIVATE_KEY, UNKNOWN
+from tests.support.recorder import UNKNOWN
 from tests.support.stack_files import FILES, config, registered, settings
 from tests.unit.clouds.plans import CLUSTERS, PACKAGES
 from warren.components.settings.models.clouds.existing import ExistingRegion
+from warren.testing.mocks import PASSWORD, PRIVATE_KEY
 
 RUNS = [
     *(pytest.param(name, False, id=f"{name}-update") for name in FILES),

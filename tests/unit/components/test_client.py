@@ -9,10 +9,10 @@ import pytest
 from tests.support.client_outputs import CLIENT
 from tests.support.dev_program import recorded
 from tests.support.dev_values import dev_with_changes
-from tests.support.recorder import PASSWORD
 from tests.unit.components.estates import built
 from warren.components.client import build_amqp_uri, build_client_document
 from warren.components.outputs import OutputsError, parse_client_outputs, serialize_outputs
+from warren.testing.mocks import PASSWORD
 
 
 def test_client_outputs_round_trip_with_float_numbers() -> None:

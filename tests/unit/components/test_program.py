@@ -8,11 +8,12 @@ import json
 import pytest
 
 from tests.support.dev_program import recorded, values
-from tests.support.recorder import PASSWORD, PRIVATE_KEY, mock_outputs, record
+from tests.support.recorder import record
 from warren.components.outputs import decode_outputs_copy, serialize_outputs
 from warren.components.program import build
 from warren.components.settings import SettingsError, parse
 from warren.components.settings.rules.warnings import list_warnings
+from warren.testing.mocks import PASSWORD, PRIVATE_KEY, compute_own_outputs
 
 REGIONS = ("east", "west")
 
@@ -142,7 +143,7 @@ def test_each_region_has_its_own_distribution_ca() -> None:
     for name in ("ca", *(f"{region}-distribution-ca" for region in REGIONS)):
         own = recording.one("SelfSignedCert", name)
         assert own.inputs["isCaCertificate"] is True
-        signers[own.inputs["privateKeyPem"], mock_outputs(own.type, name)["certPem"]] = name
+        signers[own.inputs["privateKeyPem"], compute_own_outputs(own.type, name)["certPem"]] = name
     assert len(signers) == 3, "each has a key and a certificate of its own"
     by = {
         item.name: signers[item.inputs["caPrivateKeyPem"], item.inputs["caCertPem"]]
