@@ -124,9 +124,8 @@ class OwnedDefinitions(pulumi.ComponentResource):
             text.apply(lambda known: hashlib.sha256(known.encode()).hexdigest()[:10])
         )
         self.job = batch.v1.Job(
-            name,
+            _name_job(name, args.owner),
             metadata=self._build_metadata(
-                generate_name=f"{args.owner.object_name}-",
                 # A Job that has failed runs again in the next update.
                 annotations={"pulumi.com/replaceUnready": "true"},
             ),
@@ -203,6 +202,12 @@ def build_patch_metadata(
     """Returns the metadata of an owner's patch. With the object's UID, a replaced object is patched anew."""
     annotations = {f"warren.dev/patch-{owner.digest}": uid.apply(lambda known: known or "")}
     return meta.v1.ObjectMetaPatchArgs(name=name, namespace=namespace, annotations=annotations)
+
+
+def _name_job(name: str, owner: OwnerName) -> str:
+    """Returns a name from which Pulumi can make the Job's, so that a new Job can start beside the old one."""
+    valid = re.sub("[^a-z0-9]+", "-", name.lower()).strip("-")
+    return shorten_name(name if valid == name else f"{valid}-{owner.digest}".lstrip("-"), 54)
 
 
 def _build_spec(
