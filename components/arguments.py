@@ -67,13 +67,20 @@ def build_argument_error(component: str, name: str, findings: Iterable[Finding])
 def find_missing_secrets(
     argument: str, given: Mapping[str, object], needed: Mapping[str, str]
 ) -> Iterator[Finding]:
-    """Reports the secrets that an argument lacks, and those that nothing needs.
+    """Reports the secrets that an argument lacks.
 
     Args:
         needed: why each secret is needed, by its name.
     """
     for key in sorted(needed.keys() - given.keys()):
         yield (argument, key), f"missing; {needed[key]}"
+
+
+def validate_secret_names(
+    argument: str, given: Mapping[str, object], needed: Mapping[str, str]
+) -> Iterator[Finding]:
+    """Reports the secrets that an argument lacks, and those that nothing needs."""
+    yield from find_missing_secrets(argument, given, needed)
     for key in sorted(given.keys() - needed.keys()):
         yield (argument, key), f"nothing needs it{suggest_similar(key, needed) or ';'} remove it"
 

@@ -6,6 +6,7 @@ from warren.components.clouds.contract import import_cloud_module
 import_cloud_module("azure")
 
 from warren.components.clouds.azure.aks import Cluster  # noqa: E402
+from warren.components.clouds.azure.cluster_dns import Dns  # noqa: E402
 from warren.components.clouds.azure.storage_class import StorageClass  # noqa: E402
 
-__all__ = ["Cluster", "StorageClass"]
+__all__ = ["Cluster", "Dns", "StorageClass"]

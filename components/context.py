@@ -23,6 +23,8 @@ class Context:
         prefix: begins the names of resources, so that a program can have several estates; "" or "<name>-".
         deployed_providers: package and name of the providers that warren has created for a program which
             passed its own to a release that ignored them.
+        has_own_providers: whether a component that is given no provider creates one from its settings;
+            otherwise it has the program's default provider.
     """
 
     project: str
@@ -33,6 +35,7 @@ class Context:
     lost: tuple[str, ...] = ()
     prefix: str = ""
     deployed_providers: frozenset[tuple[str, str]] = frozenset()
+    has_own_providers: bool = True
 
     def resource_name(self, name: str) -> str:
         """Returns the name in the stack's state of a region, or of what all regions share."""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Any, ClassVar
+from typing import TYPE_CHECKING, ClassVar, Unpack
 
 import pulumi
 
@@ -12,6 +12,9 @@ from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.settings.models.arguments import derive_dns_arguments
 from warren.components.settings.models.clouds.coredns import CorednsNaming
 from warren.components.settings.validation.model import Model
+
+if TYPE_CHECKING:
+    from warren.components.types import CorednsDnsKeywords
 
 __all__ = ["Dns"]
 
@@ -38,7 +41,7 @@ class Dns(DnsBase):
         *,
         clusters: Sequence[RabbitMQCluster],
         opts: pulumi.ResourceOptions | None = None,
-        **arguments: Any,
+        **arguments: Unpack[CorednsDnsKeywords],
     ) -> None:
         """Creates the name servers.
 

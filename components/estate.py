@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from typing import Any, ClassVar
+from typing import TYPE_CHECKING, Any, ClassVar, Unpack
 
 import pulumi
 
@@ -27,9 +27,7 @@ from warren.components.estate_arguments import (
     EstateArgs,
     Providers,
     Secrets,
-    make_secret,
     parse_estate_arguments,
-    validate_secrets,
 )
 from warren.components.guards import Owner, Protection, guard_component
 from warren.components.guards.resources import ESTATE
@@ -46,11 +44,13 @@ from warren.components.region_steps import RegionArgs, build_region_cloud
 from warren.components.running_context import build_context
 from warren.components.settings.load import complete_settings
 from warren.components.settings.models.arguments import EstateArguments
-from warren.components.settings.rules.warnings import list_warnings
 from warren.components.settings.validation.model import Model
 from warren.components.settings.values import duration_seconds
 from warren.components.topology import Users, UsersArgs
 from warren.components.topology.declared import Declared
+
+if TYPE_CHECKING:
+    from warren.components.types import EstateKeywords
 
 __all__ = ["Estate", "EstateArgs", "build_context"]
 
@@ -105,7 +105,7 @@ class Estate(pulumi.ComponentResource):
         logins: Secrets | None = None,
         external_passwords: Secrets | None = None,
         backup_password: pulumi.Input[str] | None = None,
-        **arguments: Any,
+        **arguments: Unpack[EstateKeywords],
     ) -> None:
         """Creates all regions.
 
@@ -122,24 +122,21 @@ class Estate(pulumi.ComponentResource):
             external_passwords: the passwords for the clusters in `external`, by their names.
             backup_password: the password that encrypts the backups.
         """
-        warnings: list[str] = []
+        objects = {
+            "providers": providers,
+            "authority": authority,
+            "passwords": passwords,
+            "receivers": receivers,
+            "logins": logins,
+            "external_passwords": external_passwords,
+            "backup_password": backup_password,
+        }
+        given = {**arguments, **{key: value for key, value in objects.items() if value is not None}}
         if args is None:
-            args = replace(
-                parse_estate_arguments(name, arguments, providers or {}, opts),
-                authority=authority,
-                passwords=make_secret(passwords),
-                receivers=make_secret(receivers),
-                logins=make_secret(logins),
-                external_passwords=make_secret(external_passwords),
-                backup_password=None
-                if backup_password is None
-                else pulumi.Output.secret(backup_password),
-            )
-            refuse_arguments("Estate", name, validate_secrets(args))
-            warnings = list_warnings(args.settings)
+            args = parse_estate_arguments(name, given, opts)
         else:
             text = "has no effect beside EstateArgs; pass all settings as keyword arguments"
-            refuse_arguments("Estate", name, ((key, text) for key in arguments))
+            refuse_arguments("Estate", name, ((key, text) for key in given))
             context = keep_deployed_providers(args.context, opts)
             settings = complete_settings(args.settings, context.stack, context.project)
             args = replace(args, context=context, settings=settings)
@@ -148,8 +145,6 @@ class Estate(pulumi.ComponentResource):
         with guard_component(Owner("Estate", name), args.context, args.settings, opts) as guarded:
             super().__init__(ESTATE, name, None, guarded)
             self._create_regions()
-        for text in warnings:
-            pulumi.log.warn(text, self)
         self._publish_outputs()
 
     def _create_regions(self) -> None:

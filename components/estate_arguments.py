@@ -10,12 +10,14 @@ import pulumi
 
 from warren.components.arguments import find_missing_secrets
 from warren.components.certificates import CertificateAuthority
+from warren.components.certificates.authority import validate_authority
 from warren.components.clouds.existing.given import name_missing_context
 from warren.components.context import Context
 from warren.components.providers import find_provider_in_options
 from warren.components.running_context import build_context
 from warren.components.settings import Settings
 from warren.components.settings.models.arguments import EstateArguments
+from warren.components.settings.rules.warnings import list_warnings
 from warren.components.settings.validation.model import Finding
 from warren.components.settings.validation.suggestions import describe_undeclared
 from warren.components.stack_arguments import StackArguments
@@ -25,6 +27,10 @@ STACK_FILE_NAME = "estate"
 
 NAMING = "naming"
 """The key of the DNS zone's provider among those of regions."""
+
+_MAPS_OF_SECRETS = ("passwords", "receivers", "logins", "external_passwords")
+_OBJECTS = (*_MAPS_OF_SECRETS, "backup_password", "authority", "providers")
+"""The arguments that are not keys of a stack file."""
 
 Secrets = Mapping[str, pulumi.Input[str]]
 Providers = Mapping[str, pulumi.ProviderResource]
@@ -60,14 +66,16 @@ class EstateArgs:
 def parse_estate_arguments(
     name: str,
     arguments: Mapping[str, Any],
-    providers: Providers,
     opts: pulumi.ResourceOptions | None,
 ) -> EstateArgs:
-    """Validates the keyword arguments, and returns them without the secrets and the CA.
+    """Validates all keyword arguments of `Estate`, and logs warnings about valid ones.
 
     Raises:
         ArgumentError: with each wrong argument and what to write instead.
     """
+    objects = {key: arguments.get(key) for key in _OBJECTS}
+    arguments = {key: value for key, value in arguments.items() if key not in _OBJECTS}
+    providers: Providers = objects["providers"] or {}
     prefixed = arguments.get("prefixed")
     prefix = f"{name}-" if (name != STACK_FILE_NAME if prefixed is None else prefixed) else ""
     places = {key: (key,) for key in Settings.model_fields}
@@ -90,8 +98,20 @@ def parse_estate_arguments(
         regions |= {key: {**regions[key], "context": name_missing_context(key)} for key in unnamed}
         arguments = {**arguments, "regions": regions}
     settings = parser.parse(arguments)
-    parser.refuse(_validate_providers(settings, providers))
-    return EstateArgs(build_context(settings, prefix), settings, providers=providers)
+    secrets = {key: _make_secret(objects[key]) for key in _MAPS_OF_SECRETS}
+    backup = objects["backup_password"]
+    args = EstateArgs(
+        build_context(settings, prefix),
+        settings,
+        **secrets,
+        backup_password=None if backup is None else pulumi.Output.secret(backup),
+        authority=objects["authority"],
+        providers=providers,
+    )
+    parser.refuse([*_validate_providers(settings, providers), *_validate_objects(args)])
+    for text in (*list_warnings(settings), *_list_unused_secrets(args)):
+        pulumi.log.warn(f"Estate({name!r}): {text}")
+    return args
 
 
 def _list_regions_without_context(regions: object) -> list[str]:
@@ -125,24 +145,34 @@ def _validate_providers(settings: Settings, providers: Providers) -> Iterator[Fi
             )
 
 
-def validate_secrets(args: EstateArgs) -> Iterator[Finding]:
-    """Reports the secrets that the settings need and that are not given, and those that nothing needs."""
-    settings = args.settings
-    users = {
-        name: f"topology.users.{name}.password is '{user.password}'"
-        for name, user in settings.topology.users.items()
-        if user.password != "generated"  # noqa: S105
+def _list_needed_secrets(settings: Settings) -> dict[str, dict[str, str]]:
+    """Returns why each secret is needed, by argument and name."""
+    return {
+        "passwords": {
+            name: f"topology.users.{name}.password is '{user.password}'"
+            for name, user in settings.topology.users.items()
+            if user.password != "generated"  # noqa: S105
+        },
+        "receivers": dict.fromkeys(settings.monitoring.secrets, "this receiver needs a secret"),
+        "logins": dict.fromkeys(settings.login_secrets, "broker.authentication.secrets lists it"),
+        "external_passwords": dict.fromkeys(settings.external, "this cluster needs a password"),
     }
-    yield from find_missing_secrets("passwords", args.passwords, users)
-    receivers = dict.fromkeys(settings.monitoring.secrets, "this receiver needs a secret")
-    yield from find_missing_secrets("receivers", args.receivers, receivers)
-    logins = dict.fromkeys(settings.login_secrets, "broker.authentication.secrets lists it")
-    yield from find_missing_secrets("logins", args.logins, logins)
-    external = dict.fromkeys(settings.external, "this external cluster needs a password")
-    yield from find_missing_secrets("external_passwords", args.external_passwords, external)
-    if settings.backup is not None and args.backup_password is None:
+
+
+def _validate_objects(args: EstateArgs) -> Iterator[Finding]:
+    for argument, needed in _list_needed_secrets(args.settings).items():
+        yield from find_missing_secrets(argument, getattr(args, argument), needed)
+    if args.settings.backup is not None and args.backup_password is None:
         yield "backup_password", "missing; backups need a password that outlives the stack's state"
+    yield from validate_authority(args.authority)
 
 
-def make_secret(secrets: Secrets | None) -> dict[str, pulumi.Output[str]]:
+def _list_unused_secrets(args: EstateArgs) -> Iterator[str]:
+    for argument, needed in _list_needed_secrets(args.settings).items():
+        for name in sorted(getattr(args, argument).keys() - needed.keys()):
+            advice = "write password: given for that user, or " if argument == "passwords" else ""
+            yield f"{argument}.{name}: no setting needs it, so it has no effect; {advice}remove it"
+
+
+def _make_secret(secrets: Secrets | None) -> dict[str, pulumi.Output[str]]:
     return {name: pulumi.Output.secret(value) for name, value in (secrets or {}).items()}

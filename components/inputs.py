@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
-from typing import Any, TypeVar
+from typing import Any, TypeVar, cast
 
 import pulumi
 from pydantic import BaseModel
@@ -97,4 +97,11 @@ def drop_dependencies(value: pulumi.Input[str]) -> pulumi.Input[str]:
         return value
     return pulumi.Output(
         set(), value.future(with_unknowns=True), value.is_known(), value.is_secret()
+    )
+
+
+def mark_missing_as_unknown(value: pulumi.Output[str]) -> pulumi.Output[str]:
+    """Returns a computed output, which is unknown under a test's mocks that only hand the inputs back."""
+    return value.apply(
+        lambda known: cast("str", pulumi.UNKNOWN) if cast("object", known) is None else known
     )

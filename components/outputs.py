@@ -38,9 +38,12 @@ class RegionOutputs(Generic[Text]):
     Attributes:
         cloud: existing, aws, azure or gcp.
         role: primary, standby, witness or active.
+        context: the cluster's context in the kubeconfig.
         kubeconfig: path or content; None for the user's default.
         cluster_name: RabbitMQ's `cluster_name`.
+        replicas: the number of brokers.
         host: address of the AMQPS load balancer.
+        port: AMQPS port at that address.
         server_name: name in the brokers' certificate.
         amqps: the URI that clients connect to.
         management: the management API's address inside the cluster.
@@ -96,8 +99,12 @@ class StackOutputs(Generic[Text]):
     """All of a stack's outputs.
 
     Attributes:
+        domain: the stack's DNS domain.
         namespace: Kubernetes namespace of the brokers in every region.
+        primary: the declared primary region.
         epoch: number of the present role assignment.
+        regions: the cluster and address of each region.
+        links: the links that carry messages, with what to monitor of each.
         names: the DNS zone, or None.
         ca: the stack's CA certificate (PEM).
         users: passwords by user, the same in every region; secret. Without users with `password: hashed`.

@@ -4,15 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
-from typing import Any, ClassVar, Self
+from typing import TYPE_CHECKING, Any, ClassVar, Self, Unpack
 from weakref import WeakKeyDictionary
 
 import pulumi
+from pulumi.runtime.settings import get_monitor
 
 from warren.components.additions import Additions
-from warren.components.arguments import find_missing_secrets
+from warren.components.arguments import validate_secret_names
 from warren.components.certificates import CertificateAuthority
-from warren.components.certificates.authority import build_authority_args
+from warren.components.certificates.authority import build_authority_args, validate_authority
 from warren.components.client import ClientOutputs
 from warren.components.clouds import Cloud
 from warren.components.clouds.existing.given import GivenCluster, name_missing_context
@@ -36,8 +37,11 @@ from warren.components.settings.validation.model import Finding, Loc, Model
 from warren.components.stack_arguments import DEFAULT_DOMAIN, StackArguments
 from warren.components.topology import Users, UsersArgs
 
-_namespaces: WeakKeyDictionary[pulumi.Resource, dict[str, str]] = WeakKeyDictionary()
-"""The name of the cluster in each namespace, by provider; by the stack for its default provider."""
+if TYPE_CHECKING:
+    from warren.components.types import RabbitMQClusterKeywords
+
+_namespaces: WeakKeyDictionary[object, dict[str, str]] = WeakKeyDictionary()
+"""The name of the cluster in each namespace, by provider; for the default one, by the run's monitor."""
 
 
 class RabbitMQCluster(RegionSteps):
@@ -80,7 +84,7 @@ class RabbitMQCluster(RegionSteps):
         authority: CertificateAuthority | None = None,
         logins: Mapping[str, pulumi.Input[str]] | None = None,
         opts: pulumi.ResourceOptions | None = None,
-        **arguments: Any,
+        **arguments: Unpack[RabbitMQClusterKeywords],
     ) -> None:
         """Creates the cluster.
 
@@ -97,7 +101,7 @@ class RabbitMQCluster(RegionSteps):
         spec = settings.regions[name]
         assert isinstance(spec, ExistingRegion)  # noqa: S101 - by `_describe_arguments`
         needed = dict.fromkeys(settings.login_secrets, "authentication.secrets lists it")
-        parser.refuse(find_missing_secrets("logins", logins or {}, needed))
+        parser.refuse(validate_secret_names("logins", logins or {}, needed))
         provider = find_provider_in_options(opts, "kubernetes")
         parser.refuse(_claim_namespace(name, settings.namespace, provider))
         context = build_context(settings)
@@ -214,15 +218,14 @@ def _validate_shape(arguments: Mapping[str, Any], authority: object) -> Iterator
             ("service", "allowed_sources"),
             "is also an argument of its own; write the ranges once",
         )
-    if not isinstance(authority, CertificateAuthority | None):
-        yield "authority", "should be a CertificateAuthority, which can also hold a CA of your own"
+    yield from validate_authority(authority)
 
 
 def _claim_namespace(
     name: str, namespace: str, provider: pulumi.ProviderResource | None
 ) -> Iterator[Finding]:
     """Reports a namespace that another cluster of the program has, whose brokers would be overwritten."""
-    owner = provider or pulumi.runtime.get_root_resource()
+    owner = provider or get_monitor()
     other = name if owner is None else _namespaces.setdefault(owner, {}).setdefault(namespace, name)
     if other != name:
         yield (

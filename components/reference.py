@@ -55,7 +55,8 @@ class ClusterReference:
     """A cluster of another stack, for `VirtualHost`. This is not a resource.
 
         platform = pulumi.StackReference("acme/platform/prod")
-        east = ClusterReference("east", platform.require_output("east"), provider=my_provider)
+        references = platform.require_output("reference")
+        east = ClusterReference("east", references["east"], provider=my_provider)
 
     Args:
         name: what this program calls the cluster.

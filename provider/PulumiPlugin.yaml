@@ -1,4 +1,4 @@
-# The estate as a component for programs in any Pulumi language: docs/own-project.md#other-pulumi-languages.
+# The components for programs in any Pulumi language: docs/components.md#other-languages.
 runtime:
   name: python
   options:

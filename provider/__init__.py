@@ -1,1 +1,1 @@
-"""A component provider, which makes the estate available in every Pulumi language."""
+"""A component provider, which makes the components available in every Pulumi language."""

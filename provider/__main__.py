@@ -5,11 +5,11 @@ from __future__ import annotations
 import sys
 from pathlib import Path
 
-from pulumi.provider.experimental import component_provider_host
+import pulumi.provider
 
 # Pulumi runs a folder, not an installed package, so add its parent with the components to sys.path.
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
-from provider.estate import NAME, Estate
+from provider.construct import ComponentProvider
 
-component_provider_host(components=[Estate], name=NAME)
+pulumi.provider.main(ComponentProvider(), sys.argv[1:])

@@ -1,4 +1,5 @@
-"""JSON Schema of a stack file and the page of its keys, both made from the settings' models.
+"""Writes what is made from the settings' models: the JSON Schema of a stack file and the page of its keys,
+and the components' types, schema and reference.
 
 `python -m scripts.schema --write` writes them, `--check` fails where one is stale.
 Editors complete `Pulumi.*.yaml` by the schema through the file's first line, `MODELINE`.
@@ -13,7 +14,11 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, cast
 
+from scripts.components.pulumi_schema import render_pulumi_schema
+from scripts.components.python_types import render_python_types
+from scripts.components.reference import render_component_reference
 from scripts.page_head import HEAD, MINIMAL
+from scripts.tables import render_key_rows
 from warren.components.settings.load import PREFIX, list_deprecated_keys
 from warren.components.settings.models.stack import Settings
 
@@ -134,81 +139,9 @@ def _references(value: Any) -> Iterator[str]:
 
 
 def _render_section(name: str, item: Json, description: str) -> str:
-    required = set(cast("list[str]", item.get("required", [])))
     lines = [f"## {name}", "", " ".join(description.split()), ""]
-    lines += ["| key | type | default | meaning |", "|---|---|---|---|"]
-    for key, field in cast("Json", item["properties"]).items():
-        if field.get("deprecated"):
-            continue
-        default = "**required**" if key in required else _format_default(field)
-        meaning = " ".join(str(field.get("description", "")).split())
-        if not meaning and "const" in field:
-            meaning = "Says which kind this is; the other keys depend on it."
-        cells = (f"`{key}`", _format_type(field), default, meaning)
-        lines.append(f"| {' | '.join(_escape_cell(cell) for cell in cells)} |")
+    lines += ["| key | type | default | meaning |", "|---|---|---|---|", *render_key_rows(item)]
     return "\n".join(lines) + "\n"
-
-
-def _escape_cell(text: str) -> str:
-    """Escapes `|` and `<` for a Markdown table; `<` stays between backticks."""
-    parts = text.replace("|", "\\|").split("`")
-    return "`".join(x if n % 2 else x.replace("<", "\\<") for n, x in enumerate(parts))
-
-
-def _format_default(field: Json) -> str:
-    if "default" not in field:
-        return "see there" if "$ref" in field else "empty"
-    value = field["default"]
-    return "none" if value is None else f"`{json.dumps(value)}`"
-
-
-_MAX_LISTED_CHOICES = 20
-"""The most choices that a cell lists. An editor still offers all of them, such as a cloud's locations."""
-
-
-def _format_type(field: Json) -> str:
-    """Describes a type in words, with the bounds that the schema has."""
-    kind = str(field.get("type", "any"))
-    if "$ref" in field:
-        name = str(field["$ref"]).rsplit("/", 1)[-1]
-        text = f"[{name}](#{name.lower()})"
-    elif "const" in field:
-        text = f"`{json.dumps(field['const'])}`"
-    elif "enum" in field and len(field["enum"]) > _MAX_LISTED_CHOICES:
-        text = kind
-    elif "enum" in field:
-        text = " or ".join(f"`{item}`" for item in field["enum"])
-    elif choices := field.get("anyOf") or field.get("oneOf"):
-        kinds = [_format_type(item) for item in choices if item.get("type") != "null"]
-        text = " or ".join(dict.fromkeys(kinds))
-    elif kind == "array":
-        text = f"list of {_format_type(field.get('items', {}))}"
-    elif kind == "object":
-        text = f"map of {_format_type(_map_value_schema(field))}"
-    else:
-        text = f"{kind}{_format_bounds(field)}"
-    return text
-
-
-def _map_value_schema(field: Json) -> Json:
-    """What a map's values are. One with checked keys says it by their pattern."""
-    values = field.get("additionalProperties")
-    if not isinstance(values, dict):
-        values = next(iter(cast("Json", field.get("patternProperties", {})).values()), {})
-    return cast("Json", values)
-
-
-def _format_bounds(field: Json) -> str:
-    words = {
-        "minimum": "≥",
-        "exclusiveMinimum": ">",
-        "maximum": "≤",
-        "exclusiveMaximum": "<",
-    }
-    bounds = [f"{word} {field[key]}" for key, word in words.items() if key in field]
-    if "pattern" in field:
-        bounds.append(f"`{field['pattern']}`")
-    return f" {', '.join(bounds)}" if bounds else ""
 
 
 def render_files() -> dict[str, str]:
@@ -216,6 +149,9 @@ def render_files() -> dict[str, str]:
     return {
         SCHEMA: json.dumps(build_schema(), indent=1, ensure_ascii=False) + "\n",
         PAGE: render_reference(),
+        "components/types.py": render_python_types(),
+        "provider/schema.json": render_pulumi_schema(),
+        "docs/reference.md": render_component_reference(),
     }
 
 
@@ -232,7 +168,7 @@ def main(arguments: list[str] | None = None) -> int:
     """Writes or checks the files; 1 where one is stale."""
     parser = argparse.ArgumentParser(prog="python -m scripts.schema")
     action = parser.add_mutually_exclusive_group(required=True)
-    action.add_argument("--write", action="store_true", help="write the schema and the page")
+    action.add_argument("--write", action="store_true", help="write the files")
     action.add_argument("--check", action="store_true", help="fail if one of them is stale")
     options = parser.parse_args(arguments)
     if options.write:

@@ -2,18 +2,22 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import Any, ClassVar
+from typing import TYPE_CHECKING, ClassVar, Unpack
 
 import pulumi
 import pulumi_tls as tls
 
 from warren.components.arguments import parse_arguments, refuse_arguments, validate_by_model
 from warren.components.context import MAX_COMMON_NAME_LENGTH, shorten_name
-from warren.components.inputs import as_input
+from warren.components.inputs import as_input, mark_missing_as_unknown
 from warren.components.settings.models.arguments import AuthorityArguments
-from warren.components.settings.validation.model import Model
+from warren.components.settings.validation.model import Finding, Model
 from warren.components.settings.values import duration_seconds
+
+if TYPE_CHECKING:
+    from warren.components.types import CertificateAuthorityKeywords
 
 
 @dataclass(frozen=True)
@@ -56,7 +60,7 @@ class CertificateAuthority(pulumi.ComponentResource):
         opts: pulumi.ResourceOptions | None = None,
         *,
         private_key: pulumi.Input[str] | None = None,
-        **arguments: Any,
+        **arguments: Unpack[CertificateAuthorityKeywords],
     ) -> None:
         """Creates a CA, or uses yours.
 
@@ -97,7 +101,7 @@ class CertificateAuthority(pulumi.ComponentResource):
             ),
             opts=pulumi.ResourceOptions(parent=self),
         )
-        self.certificate = self_signed.cert_pem
+        self.certificate = mark_missing_as_unknown(self_signed.cert_pem)
         self.private_key = pulumi.Output.secret(key.private_key_pem)
 
 
@@ -107,3 +111,9 @@ def build_authority_args(name: str, given: AuthorityArguments) -> CertificateAut
         given.common_name or shorten_name(default, MAX_COMMON_NAME_LENGTH),
         duration_seconds(given.validity) // 3600,
     )
+
+
+def validate_authority(given: object) -> Iterator[Finding]:
+    """Reports an argument `authority` that is something else."""
+    if not isinstance(given, CertificateAuthority | None):
+        yield "authority", "should be a CertificateAuthority, which can also hold a CA of your own"

@@ -9,6 +9,7 @@ import pulumi
 import pulumi_tls as tls
 
 from warren.components.certificates.authority import CertificateAuthority
+from warren.components.inputs import mark_missing_as_unknown
 
 
 @dataclass(frozen=True)
@@ -73,7 +74,7 @@ class Certificate(pulumi.ComponentResource):
             allowed_uses=["digital_signature", *args.uses],
             opts=child,
         )
-        self.certificate = signed.cert_pem
-        self.private_key = pulumi.Output.secret(key.private_key_pem_pkcs8)
+        self.certificate = mark_missing_as_unknown(signed.cert_pem)
+        self.private_key = pulumi.Output.secret(mark_missing_as_unknown(key.private_key_pem_pkcs8))
         self.not_after = signed.validity_end_time
         self.register_outputs({"certificate": self.certificate, "not_after": self.not_after})

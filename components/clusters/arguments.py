@@ -52,21 +52,23 @@ def parse_cluster_arguments(
         text = "it names resources in the cloud; write up to 40 lower-case letters, digits and '-'"
         findings.append(("name", f"{text}, a letter first"))
     refuse_arguments(component, name, findings)
-
-    def require_value(key: str, lookup: Lookup) -> pulumi.Output[Any]:
-        def check(value: object) -> object:
-            # An offline plan asks no provider.
-            if not value and not pulumi.runtime.is_dry_run():
-                refuse_arguments(component, name, [(key, _describe_missing(key))])
-            return value or pulumi.UNKNOWN
-
-        return lookup().apply(check)
-
     for key, lookup in missing.items():
         if lookup:
-            value = require_value(key, lookup)
+            value = look_up_argument(component, name, key, lookup)
             values[key] = [value] if key in lists else value
     return parse_arguments(component, name, values, validate_by_model(model))
+
+
+def look_up_argument(component: str, name: str, key: str, lookup: Lookup) -> pulumi.Output[Any]:
+    """Returns the provider's value of an argument that is left out. The Output fails if there is none."""
+
+    def check(value: object) -> object:
+        # An offline plan asks no provider.
+        if not value and not pulumi.runtime.is_dry_run():
+            refuse_arguments(component, name, [(key, _describe_missing(key))])
+        return value or pulumi.UNKNOWN
+
+    return lookup().apply(check)
 
 
 def _describe_missing(key: str) -> str:

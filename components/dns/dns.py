@@ -9,6 +9,7 @@ from typing import Any, ClassVar, cast
 import pulumi
 
 from warren.components.arguments import refuse_arguments
+from warren.components.clusters.arguments import Lookup, build_cluster_context, look_up_argument
 from warren.components.dns import NamingArgs, build_naming, health_checker_ranges, order_regions
 from warren.components.guards.protection import allow_renewals
 from warren.components.inputs import as_input_list
@@ -39,11 +40,25 @@ class DnsBase(pulumi.ComponentResource):
         clusters: Sequence[RabbitMQCluster],
         arguments: Mapping[str, Any],
         opts: pulumi.ResourceOptions | None,
+        **lookups: Lookup,
     ) -> None:
+        """Registers the component. `lookups` ask the provider for arguments that are left out."""
         component = f"{self.CLOUD}.Dns"
         refuse_arguments(component, name, _validate_clusters(clusters))
         by_name = {cluster.region: cluster for cluster in clusters}
-        context = replace(clusters[0].context, prefix=f"{name}-")
+        labels = build_cluster_context()
+        context = replace(
+            clusters[0].context,
+            project=labels.project,
+            stack=labels.stack,
+            prefix=f"{name}-",
+            has_own_providers=False,
+        )
+        looked_up = {
+            key: look_up_argument(component, name, key, lookup)
+            for key, lookup in lookups.items()
+            if arguments.get(key) is None
+        }
         others = {
             **describe_clusters({key: one.settings.regions[key] for key, one in by_name.items()}),
             "domain": context.domain,
@@ -52,7 +67,7 @@ class DnsBase(pulumi.ComponentResource):
         }
         places: dict[str, Loc] = {key: ("naming", key) for key in self.ARGUMENTS.model_fields}
         parser = StackArguments(component, name, self.ARGUMENTS, places, others, ("naming",))
-        settings = parser.parse(arguments)
+        settings = parser.parse({**arguments, **looked_up})
         naming = cast("NamingBase", settings.naming)
         if naming.health_check.kind == "https":
             text = "only the regions of an Estate have the page that https requests; write tcp"

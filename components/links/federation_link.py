@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
-from typing import Any, ClassVar
+from typing import TYPE_CHECKING, Any, ClassVar, Unpack
 
 import pulumi
 
@@ -14,6 +14,9 @@ from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.settings.models.arguments import FederationLinkArguments
 from warren.components.settings.validation.model import Model
 from warren.components.topology.virtual_host import VirtualHost
+
+if TYPE_CHECKING:
+    from warren.components.types import FederationLinkKeywords
 
 
 class FederationLink(Link):
@@ -38,7 +41,7 @@ class FederationLink(Link):
         target: RabbitMQCluster,
         vhost: VirtualHost,
         opts: pulumi.ResourceOptions | None = None,
-        **arguments: Any,
+        **arguments: Unpack[FederationLinkKeywords],
     ) -> None:
         """Creates the link, and waits until it is running.
 

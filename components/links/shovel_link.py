@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any, ClassVar
+from typing import TYPE_CHECKING, Any, ClassVar, Unpack
 
 import pulumi
 
@@ -11,6 +11,9 @@ from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.settings.models.arguments import ShovelLinkArguments
 from warren.components.settings.validation.model import Loc, Model
 from warren.components.topology.virtual_host import VirtualHost
+
+if TYPE_CHECKING:
+    from warren.components.types import ShovelLinkKeywords
 
 
 class ShovelLink(Link):
@@ -38,7 +41,7 @@ class ShovelLink(Link):
         target: RabbitMQCluster,
         vhost: VirtualHost,
         opts: pulumi.ResourceOptions | None = None,
-        **arguments: Any,
+        **arguments: Unpack[ShovelLinkKeywords],
     ) -> None:
         """Creates the shovel, and waits until it is running.
 

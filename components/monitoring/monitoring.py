@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Any, ClassVar
+from typing import TYPE_CHECKING, ClassVar, Unpack
 
 import pulumi
 
-from warren.components.arguments import find_missing_secrets, refuse_arguments
+from warren.components.arguments import refuse_arguments, validate_secret_names
 from warren.components.guards.protection import allow_renewals
 from warren.components.links.link import Link
 from warren.components.monitoring import prometheus
@@ -19,14 +19,18 @@ from warren.components.settings.validation.model import Finding, Loc, Model
 from warren.components.stack_arguments import StackArguments, describe_clusters
 from warren.components.topology.virtual_host import VirtualHost
 
+if TYPE_CHECKING:
+    from warren.components.types import MonitoringKeywords
+
 
 class Monitoring(pulumi.ComponentResource):
     """Alert rules, scrape targets, dashboards and receivers, in the cluster's namespace.
 
     Create it after the cluster's vhosts and links: the rules alert on a queue or link that is missing.
 
-        Monitoring("east", cluster=east, receivers=[{"name": "team", "kind": "slack"}],
-                   receiver_secrets={"team": config.require_secret("slackUrl")})
+        team = {"name": "team", "kind": "slack", "channel": "#rabbitmq"}
+        secrets = {"team": config.require_secret("slackUrl")}
+        Monitoring("east", cluster=east, receivers=[team], receiver_secrets=secrets)
 
     Attributes:
         prometheus: Prometheus' URL inside the Kubernetes cluster; empty with the kind `operator`.
@@ -50,7 +54,7 @@ class Monitoring(pulumi.ComponentResource):
         links: Sequence[Link] | None = None,
         receiver_secrets: Mapping[str, pulumi.Input[str]] | None = None,
         opts: pulumi.ResourceOptions | None = None,
-        **arguments: Any,
+        **arguments: Unpack[MonitoringKeywords],
     ) -> None:
         """Creates the monitoring.
 
@@ -67,7 +71,7 @@ class Monitoring(pulumi.ComponentResource):
         parser = StackArguments("Monitoring", name, self.ARGUMENTS, places, others, ("monitoring",))
         monitoring = parser.parse(arguments).monitoring
         needed = dict.fromkeys(monitoring.secrets, "this receiver needs a secret")
-        parser.refuse(find_missing_secrets("receiver_secrets", receiver_secrets or {}, needed))
+        parser.refuse(validate_secret_names("receiver_secrets", receiver_secrets or {}, needed))
         super().__init__("warren:index:Monitoring", name, None, allow_renewals(opts))
         additions = cluster.additions
         additions.monitoring = name

@@ -13,6 +13,7 @@ from dataclasses import dataclass, field
 import pulumi
 import pulumi_random as random
 
+from warren.components.inputs import mark_missing_as_unknown
 from warren.components.settings.models.topology.users import User, object_name
 from warren.components.topology.passwords import render_boot_definitions
 
@@ -118,11 +119,12 @@ class Users(pulumi.ComponentResource):
         return {**self.shared, **self.operators[region]}
 
     def _generate_password(self, name: str, generation: int) -> pulumi.Output[str]:
-        return random.RandomPassword(
+        password = random.RandomPassword(
             name,
             length=32,
             # Letters and digits only, so that URIs need no escaping; 32 of them are enough.
             special=False,
             keepers={"generation": str(generation)} if generation > 1 else None,
             opts=pulumi.ResourceOptions(parent=self),
-        ).result
+        )
+        return mark_missing_as_unknown(password.result)

@@ -5,12 +5,12 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
-from typing import Any, ClassVar, cast
+from typing import TYPE_CHECKING, Any, ClassVar, Unpack, cast
 
 import pulumi
 
 from warren.components.agent import build_agent_configuration
-from warren.components.arguments import build_argument_error, find_missing_secrets
+from warren.components.arguments import build_argument_error, validate_secret_names
 from warren.components.broker.names import BrokerNames
 from warren.components.guards.protection import allow_renewals
 from warren.components.links import LinkContext, build_link_definitions
@@ -34,6 +34,9 @@ from warren.components.topology.definitions import build_definitions
 from warren.components.topology.owned import OwnedDefinitions, OwnedDefinitionsArgs, OwnerName
 from warren.components.topology.user_secrets import UserSecretsArgs, build_secret_entries
 from warren.components.topology.users import Users, UsersArgs, add_builtin_users
+
+if TYPE_CHECKING:
+    from warren.components.types import VirtualHostKeywords
 
 Cluster = RabbitMQCluster | ClusterReference
 
@@ -67,7 +70,7 @@ class VirtualHost(pulumi.ComponentResource):
         clusters: Sequence[RabbitMQCluster | ClusterReference],
         passwords: Mapping[str, pulumi.Input[str]] | None = None,
         opts: pulumi.ResourceOptions | None = None,
-        **arguments: Any,
+        **arguments: Unpack[VirtualHostKeywords],
     ) -> None:
         """Creates the vhost in each cluster.
 
@@ -174,7 +177,7 @@ class VirtualHost(pulumi.ComponentResource):
             for key, user in users.items()
             if user.password != "generated"  # noqa: S105
         }
-        yield from find_missing_secrets("passwords", passwords, needed)
+        yield from validate_secret_names("passwords", passwords, needed)
         for key, user in users.items():
             if user.is_operator:
                 yield (

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import Any, ClassVar, cast
+from typing import TYPE_CHECKING, Any, ClassVar, Unpack, cast
 
 import pulumi
 import pulumi_kubernetes as kubernetes
@@ -37,6 +37,9 @@ from warren.components.settings.models.clouds.aws.region import EksSettings
 from warren.components.settings.models.clouds.base import ZONES, Api
 from warren.components.settings.validation.model import Model
 from warren.components.settings.validation.pending import Pending
+
+if TYPE_CHECKING:
+    from warren.components.types import AwsClusterKeywords
 
 NAME_LIMIT = 63
 """EKS allows 100 characters, but the name is also used in labels and tags."""
@@ -87,7 +90,11 @@ class Cluster(ManagedCluster):
     load_balancer_annotations: Mapping[str, pulumi.Input[str]]
 
     def __init__(
-        self, name: str, *, opts: pulumi.ResourceOptions | None = None, **arguments: Any
+        self,
+        name: str,
+        *,
+        opts: pulumi.ResourceOptions | None = None,
+        **arguments: Unpack[AwsClusterKeywords],
     ) -> None:
         given = find_provider_in_options(opts, PACKAGE)
         parsed = _parse_arguments(name, arguments, pulumi.InvokeOutputOptions(provider=given))

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any, ClassVar
+from typing import TYPE_CHECKING, ClassVar, Unpack
 
 import pulumi
 
@@ -17,6 +17,9 @@ from warren.components.storage.storage_class import (
     StorageClassSpec,
     parse_storage_arguments,
 )
+
+if TYPE_CHECKING:
+    from warren.components.types import AwsStorageClassKeywords
 
 TAG_PARAMETERS = tuple(
     f"tagSpecification_{number + 1}" for number in range(len(OWN_TAGS) + TAGS.max_tags)
@@ -70,7 +73,11 @@ class StorageClass(StorageClassComponent):
     name: pulumi.Output[str]
 
     def __init__(
-        self, name: str, *, opts: pulumi.ResourceOptions | None = None, **arguments: Any
+        self,
+        name: str,
+        *,
+        opts: pulumi.ResourceOptions | None = None,
+        **arguments: Unpack[AwsStorageClassKeywords],
     ) -> None:
         settings = parse_storage_arguments(
             "aws.StorageClass", name, AwsStorageClassArguments, arguments

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from functools import partial
-from typing import Any, ClassVar
+from typing import TYPE_CHECKING, Any, ClassVar, Unpack
 
 import pulumi
 import pulumi_kubernetes as kubernetes
@@ -46,6 +46,9 @@ from warren.components.settings.models.clouds.azure.region import AksSettings
 from warren.components.settings.models.clouds.base import Api
 from warren.components.settings.models.clouds.values import is_private
 from warren.components.settings.validation.model import Model
+
+if TYPE_CHECKING:
+    from warren.components.types import AzureClusterKeywords
 
 NAME_LIMIT = 63
 
@@ -97,7 +100,11 @@ class Cluster(ManagedCluster):
     resource_group: pulumi.Output[str]
 
     def __init__(
-        self, name: str, *, opts: pulumi.ResourceOptions | None = None, **arguments: Any
+        self,
+        name: str,
+        *,
+        opts: pulumi.ResourceOptions | None = None,
+        **arguments: Unpack[AzureClusterKeywords],
     ) -> None:
         given = find_provider_in_options(opts, PACKAGE)
         parsed = _parse_arguments(name, arguments, given)

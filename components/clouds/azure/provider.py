@@ -38,7 +38,8 @@ def choose_provider(
     If the caller has given none, the children get a new provider.
     """
     name = component.pulumi_resource_name
-    if given := find_given_provider(component, PACKAGE, context):
+    given = find_given_provider(component, PACKAGE, context)
+    if given or not context.has_own_providers:
         return use_callers_provider(component, settings, lost=name in context.lost), given
     own = Provider(
         name,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from functools import partial
-from typing import Any, ClassVar, cast
+from typing import TYPE_CHECKING, Any, ClassVar, Unpack, cast
 
 import pulumi
 import pulumi_kubernetes as kubernetes
@@ -41,6 +41,9 @@ from warren.components.settings.models.clouds.gcp.existing_network import GcpExi
 from warren.components.settings.models.clouds.gcp.facts import default_zone_names
 from warren.components.settings.models.clouds.gcp.region import GkeSettings
 from warren.components.settings.validation.model import Model
+
+if TYPE_CHECKING:
+    from warren.components.types import GcpClusterKeywords
 
 NAME_LIMIT = 40
 """The longest name of a GKE cluster."""
@@ -92,7 +95,11 @@ class Cluster(ManagedCluster):
     load_balancer_annotations: Mapping[str, pulumi.Input[str]]
 
     def __init__(
-        self, name: str, *, opts: pulumi.ResourceOptions | None = None, **arguments: Any
+        self,
+        name: str,
+        *,
+        opts: pulumi.ResourceOptions | None = None,
+        **arguments: Unpack[GcpClusterKeywords],
     ) -> None:
         given = find_provider_in_options(opts, PACKAGE)
         parsed = _parse_arguments(name, arguments, given)

@@ -32,7 +32,8 @@ def choose_provider(
 
     If the caller has given none, the children get a new provider.
     """
-    if given := find_given_provider(component, PACKAGE, context):
+    given = find_given_provider(component, PACKAGE, context)
+    if given or not context.has_own_providers:
         return use_callers_provider(component, project), given
     own = Provider(
         component.pulumi_resource_name,

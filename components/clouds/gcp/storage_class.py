@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any, ClassVar
+from typing import TYPE_CHECKING, ClassVar, Unpack
 
 import pulumi
 
@@ -15,6 +15,9 @@ from warren.components.storage.storage_class import (
     StorageClassSpec,
     parse_storage_arguments,
 )
+
+if TYPE_CHECKING:
+    from warren.components.types import GcpStorageClassKeywords
 
 TAG_PARAMETERS = ("labels",)
 """The parameters that can hold tags."""
@@ -67,7 +70,11 @@ class StorageClass(StorageClassComponent):
     name: pulumi.Output[str]
 
     def __init__(
-        self, name: str, *, opts: pulumi.ResourceOptions | None = None, **arguments: Any
+        self,
+        name: str,
+        *,
+        opts: pulumi.ResourceOptions | None = None,
+        **arguments: Unpack[GcpStorageClassKeywords],
     ) -> None:
         settings = parse_storage_arguments(
             "gcp.StorageClass", name, GcpStorageClassArguments, arguments

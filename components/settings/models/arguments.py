@@ -176,7 +176,14 @@ EstateArguments = create_model(
 
 
 def derive_dns_arguments(naming: type[NamingBase]) -> type[Model]:
-    """Returns the arguments of a cloud's `Dns`. The clusters give the domain and the global name."""
+    """Returns the arguments of a cloud's `Dns`.
+
+    The clusters give the domain and the global name, and the provider gives what a stack file requires.
+    """
     fields = take_fields_except(naming, "cloud", "record")
+    for key, (kind, field) in fields.items():
+        if field.is_required():
+            text = f"{field.description.removesuffix('.')}; the provider's by default."
+            fields[key] = _define_field(Annotated[(kind, *field.metadata)] | None, None, text)
     name = f"{naming.__name__.removesuffix('Naming')}DnsArguments"
     return create_model(name, __base__=Model, __doc__="Arguments of `Dns`.", **fields)

@@ -10,7 +10,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any, Self
 
-from pydantic import GetCoreSchemaHandler, ValidatorFunctionWrapHandler
+from pydantic import GetCoreSchemaHandler, GetJsonSchemaHandler, ValidatorFunctionWrapHandler
 from pydantic_core import core_schema
 
 
@@ -46,6 +46,9 @@ class Pending(str):
         return pending
 
 
+SCHEMA_KEY = "x-accepts-output"
+"""Marks a setting that may be an Output, in JSON schemas."""
+
 MAX_ITEMS = 16
 """The most stand-ins for one list."""
 
@@ -64,6 +67,11 @@ class AcceptsOutput:
         self, source: Any, handler: GetCoreSchemaHandler
     ) -> core_schema.CoreSchema:
         return core_schema.no_info_wrap_validator_function(self._validate, handler(source))
+
+    def __get_pydantic_json_schema__(
+        self, schema: core_schema.CoreSchema, handler: GetJsonSchemaHandler
+    ) -> dict[str, Any]:
+        return {**handler(schema), SCHEMA_KEY: True}
 
     def _validate(self, value: Any, handler: ValidatorFunctionWrapHandler) -> Any:
         return self._replace_output(value) if isinstance(value, Unresolved) else handler(value)

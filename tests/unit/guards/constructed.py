@@ -68,7 +68,7 @@ def _strip_outputs(value: Any) -> Any:
 def construct_resources(project: Project, state: DeployedState | None) -> Construction:
     """Constructs a stack's resources, and lets the guards compare them with a state."""
     with (
-        mock.patch.object(guard, "read_state", lambda: state),
+        mock.patch.object(guard, "read_state_once", lambda: state),
         warnings.catch_warnings(),
     ):
         warnings.filterwarnings("ignore", "coroutine .* was never awaited")

@@ -1,0 +1,29 @@
+"""The public components by name, for what is generated from them and for other languages."""
+
+from __future__ import annotations
+
+from importlib import import_module
+from typing import Any
+
+CLASSES = (
+    *("CertificateAuthority", "RabbitMQCluster", "VirtualHost", "FederationLink", "ShovelLink"),
+    *("Monitoring", "Estate", "coredns.Dns"),
+    *(
+        f"{cloud}.{name}"
+        for cloud in ("aws", "azure", "gcp")
+        for name in ("Cluster", "StorageClass", "Dns")
+    ),
+)
+"""As programs write them, after `from warren.components import ...`."""
+
+
+def import_component(name: str) -> Any:
+    """Returns a class of `CLASSES`."""
+    module, _, own = f"warren.components.{name}".rpartition(".")
+    return getattr(import_module(module), own)
+
+
+def name_type_token(name: str) -> str:
+    """Returns the type of a class of `CLASSES` in Pulumi's schema, such as `warren:aws:Cluster`."""
+    module, _, own = name.rpartition(".")
+    return f"warren:{module or 'index'}:{own}"

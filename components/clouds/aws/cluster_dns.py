@@ -1,0 +1,58 @@
+"""`warren:aws:Dns`: names of clusters on Route 53."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TYPE_CHECKING, ClassVar, Unpack
+
+import pulumi
+from pulumi_aws import get_caller_identity_output
+
+from warren.components.clouds.aws.provider import PACKAGE
+from warren.components.dns.dns import DnsBase
+from warren.components.providers import find_provider_in_options
+from warren.components.rabbitmq_cluster import RabbitMQCluster
+from warren.components.settings.models.arguments import derive_dns_arguments
+from warren.components.settings.models.clouds.aws import AwsNaming
+from warren.components.settings.validation.model import Model
+
+if TYPE_CHECKING:
+    from warren.components.types import AwsDnsKeywords
+
+
+class Dns(DnsBase):
+    """A zone on Route 53 with a record for each cluster. The global name points to the first healthy one.
+
+    Example:
+        names = aws.Dns("names", clusters=[east, west], zone_id="Z0123456789ABC")
+
+    Attributes:
+        name: the global name, `amqp.<domain>`.
+        name_servers: the name servers to delegate the domain to; empty for an existing zone.
+
+    Raises:
+        ArgumentError: the arguments are wrong; nothing is registered.
+    """
+
+    ARGUMENTS: ClassVar[type[Model]] = derive_dns_arguments(AwsNaming)
+    CLOUD: ClassVar[str] = "aws"
+
+    def __init__(
+        self,
+        name: str,
+        *,
+        clusters: Sequence[RabbitMQCluster],
+        opts: pulumi.ResourceOptions | None = None,
+        **arguments: Unpack[AwsDnsKeywords],
+    ) -> None:
+        """Creates the records and the health checks.
+
+        Args:
+            clusters: clusters with the same `domain`, the preferred one first.
+        """
+        asking = pulumi.InvokeOutputOptions(provider=find_provider_in_options(opts, PACKAGE))
+
+        def look_up_account() -> pulumi.Output[str]:
+            return get_caller_identity_output(opts=asking).account_id
+
+        self._create(name, clusters, arguments, opts, account=look_up_account)

@@ -1,0 +1,66 @@
+"""`warren:azure:Dns`: names of clusters on Azure DNS and Traffic Manager."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TYPE_CHECKING, ClassVar, Unpack
+
+import pulumi
+from pulumi_azure_native import authorization
+
+from warren.components.clouds.azure.provider import PACKAGE
+from warren.components.dns.dns import DnsBase
+from warren.components.providers import find_provider_in_options
+from warren.components.rabbitmq_cluster import RabbitMQCluster
+from warren.components.settings.models.arguments import derive_dns_arguments
+from warren.components.settings.models.clouds.azure import AzureNaming
+from warren.components.settings.validation.model import Model
+
+if TYPE_CHECKING:
+    from warren.components.types import AzureDnsKeywords
+
+
+class Dns(DnsBase):
+    """A zone on Azure DNS with a record for each cluster. The global name points to the first healthy one.
+
+    Example:
+        names = azure.Dns("names", clusters=[east, west], checker_ranges=["192.0.2.0/24"])
+
+    Attributes:
+        name: the global name, `amqp.<domain>`.
+        name_servers: the name servers to delegate the domain to; empty for an existing zone.
+
+    Raises:
+        ArgumentError: the arguments are wrong; nothing is registered.
+    """
+
+    ARGUMENTS: ClassVar[type[Model]] = derive_dns_arguments(AzureNaming)
+    CLOUD: ClassVar[str] = "azure"
+
+    def __init__(
+        self,
+        name: str,
+        *,
+        clusters: Sequence[RabbitMQCluster],
+        opts: pulumi.ResourceOptions | None = None,
+        **arguments: Unpack[AzureDnsKeywords],
+    ) -> None:
+        """Creates the records and the health checks.
+
+        Args:
+            clusters: clusters with the same `domain`, the preferred one first.
+        """
+        asking = pulumi.InvokeOutputOptions(provider=find_provider_in_options(opts, PACKAGE))
+
+        def look_up(key: str) -> pulumi.Output[str]:
+            client = authorization.get_client_config_output(opts=asking)
+            return client.apply(lambda known: (getattr(known, key) or "").lower())
+
+        self._create(
+            name,
+            clusters,
+            arguments,
+            opts,
+            subscription=lambda: look_up("subscription_id"),
+            tenant=lambda: look_up("tenant_id"),
+        )

@@ -1,0 +1,63 @@
+"""`warren:gcp:Dns`: names of clusters on Cloud DNS."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import TYPE_CHECKING, ClassVar, Unpack
+
+import pulumi
+from pulumi_gcp import organizations
+
+from warren.components.clouds.gcp.provider import PACKAGE
+from warren.components.dns.dns import DnsBase
+from warren.components.providers import find_provider_in_options
+from warren.components.rabbitmq_cluster import RabbitMQCluster
+from warren.components.settings.models.arguments import derive_dns_arguments
+from warren.components.settings.models.clouds.gcp import GcpNaming
+from warren.components.settings.validation.model import Model
+
+if TYPE_CHECKING:
+    from warren.components.types import GcpDnsKeywords
+
+
+class Dns(DnsBase):
+    """A zone on Cloud DNS with a record for each cluster. The global name points to the first healthy one.
+
+    Example:
+        names = gcp.Dns("names", clusters=[east, west], checker_ranges=["192.0.2.0/24"])
+
+    Attributes:
+        name: the global name, `amqp.<domain>`.
+        name_servers: the name servers to delegate the domain to; empty for an existing zone.
+
+    Raises:
+        ArgumentError: the arguments are wrong; nothing is registered.
+    """
+
+    ARGUMENTS: ClassVar[type[Model]] = derive_dns_arguments(GcpNaming)
+    CLOUD: ClassVar[str] = "gcp"
+
+    def __init__(
+        self,
+        name: str,
+        *,
+        clusters: Sequence[RabbitMQCluster],
+        opts: pulumi.ResourceOptions | None = None,
+        **arguments: Unpack[GcpDnsKeywords],
+    ) -> None:
+        """Creates the records and the health checks.
+
+        Args:
+            clusters: clusters with the same `domain`, the preferred one first.
+        """
+        asking = pulumi.InvokeOutputOptions(provider=find_provider_in_options(opts, PACKAGE))
+
+        def look_up_project() -> pulumi.Output[str | None]:
+            return organizations.get_project_output(opts=asking).project_id
+
+        # Cloud DNS has no shorter interval for external addresses.
+        check: object = arguments.get("health_check") or {}
+        check = {"interval": 30, **check} if isinstance(check, Mapping) else check
+        self._create(
+            name, clusters, {**arguments, "health_check": check}, opts, project=look_up_project
+        )

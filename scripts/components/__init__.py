@@ -1,0 +1,1 @@
+"""What is generated from the public components: their argument types, schema and reference."""

@@ -1,0 +1,109 @@
+"""Describes each public component from its signature, docstrings and `ARGUMENTS`."""
+
+from __future__ import annotations
+
+import functools
+import inspect
+import re
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from typing import Any, cast
+
+from pydantic.json_schema import models_json_schema
+
+from warren.components.catalog import CLASSES, import_component
+
+Json = dict[str, Any]
+
+
+@dataclass(frozen=True)
+class Member:
+    """An argument of a constructor's signature, or an output.
+
+    Attributes:
+        annotation: its type, as the source has it.
+    """
+
+    annotation: str
+    description: str
+    is_required: bool = False
+
+
+@dataclass(frozen=True)
+class Component:
+    """A public class.
+
+    Attributes:
+        name: as programs write it, such as `aws.Cluster`.
+        text: its docstring without the sections; indented paragraphs are examples.
+        objects: the arguments that are not settings, such as other components and secrets.
+        settings: the JSON schema of the other arguments.
+    """
+
+    name: str
+    text: str
+    objects: Mapping[str, Member]
+    settings: Json
+    outputs: Mapping[str, Member]
+
+
+@functools.cache
+def describe_components() -> tuple[list[Component], Json]:
+    """Returns the components, and the JSON schemas of the models that their settings refer to, by name."""
+    classes = {name: import_component(name) for name in CLASSES}
+    _, schema = models_json_schema([(one.ARGUMENTS, "validation") for one in classes.values()])
+    models = cast("Json", schema["$defs"])
+    components = [
+        Component(
+            name,
+            read_text(one),
+            dict(_list_objects(one)),
+            models.pop(one.ARGUMENTS.__name__),
+            dict(_list_outputs(one)),
+        )
+        for name, one in classes.items()
+    ]
+    return components, models
+
+
+def read_section(owner: object, title: str) -> dict[str, str]:
+    """Returns the entries of a docstring's section, such as `Args`, as sentences."""
+    section = re.search(
+        rf"^{title}:\n((?: {{4}}.*\n?)+)", inspect.getdoc(owner) or "", re.MULTILINE
+    )
+    entries = re.findall(
+        r"^ {4}(\w+): (.*(?:\n {8}.*)*)", section[1] if section else "", re.MULTILINE
+    )
+    return {name: " ".join((text[0].upper() + text[1:]).split()) for name, text in entries}
+
+
+def read_text(owner: object) -> str:
+    """Returns a docstring without its sections."""
+    text = re.split(
+        r"^(?:Attributes|Args|Raises):$", inspect.getdoc(owner) or "", flags=re.MULTILINE
+    )[0]
+    return text.replace("Example:\n", "").strip()
+
+
+def _list_objects(component: type) -> Iterator[tuple[str, Member]]:
+    descriptions = read_section(component.__init__, "Args")
+    for name, parameter in inspect.signature(component).parameters.items():
+        if parameter.kind is parameter.KEYWORD_ONLY and name != "opts":
+            annotation = str(parameter.annotation).removesuffix(" | None")
+            yield name, Member(annotation, descriptions[name], parameter.default is parameter.empty)
+
+
+def _list_outputs(component: type) -> Iterator[tuple[str, Member]]:
+    for name, description in read_section(component, "Attributes").items():
+        annotations = (vars(base).get("__annotations__", {}) for base in component.__mro__)
+        yield name, Member(next(found[name] for found in annotations if name in found), description)
+
+
+def list_choices(field: Json) -> list[Json]:
+    """Returns the members of a union, or else the field alone."""
+    members = cast("list[Json]", field.get("anyOf") or field.get("oneOf") or [])
+    return [choice for member in members for choice in list_choices(member)] or [field]
+
+
+def read_model_name(field: Json) -> str:
+    return str(field["$ref"]).rpartition("/")[2]

@@ -1,0 +1,294 @@
+"""Wrong arguments of the public components are refused by name, before anything is registered."""
+
+import re
+
+import pulumi
+import pytest
+from pulumi_kubernetes import Provider
+
+import warren.components as mq
+from tests.support.certificates import CA
+from warren import testing
+from warren.components import coredns
+from warren.components.estate import EstateArgs, build_context
+from warren.components.settings import Settings, SettingsError, parse
+
+OPEN = {"allowed_sources": ["10.0.0.0/8"]}
+later = pulumi.Output.from_input
+
+
+def on(name):
+    return pulumi.ResourceOptions(provider=Provider(name))
+
+
+def make_pair(**arguments):
+    ca = mq.CertificateAuthority("ca")
+    east, west = (
+        mq.RabbitMQCluster(name, authority=ca, opts=on(name), **(OPEN | arguments))
+        for name in ("east", "west")
+    )
+    shop = mq.VirtualHost(
+        "shop",
+        clusters=[east, west],
+        exchanges={"orders": {"type": "fanout"}},
+        queues={"work": {}},
+        users={"app": {"role": "consumer"}},
+    )
+    return east, west, shop
+
+
+def copy_orders(name, source, target, vhost):
+    ends = {"source_exchange": "orders", "destination_exchange": "orders"}
+    mq.ShovelLink(name, source=source, target=target, vhost=vhost, mode="copy", **ends)
+
+
+def make_estate(name="shop", **arguments):
+    regions = {"east": {"cloud": "existing", "context": "east"}}
+    given = {"domain": "mq.example.com", "regions": regions, "dr": {"primary": "east"}}
+    return mq.Estate(name, broker={"service": OPEN}, **(given | arguments))
+
+
+ALONE = {
+    "RabbitMQCluster('east'): 1 error in the arguments.\n  replica: unknown argument; did you mean": (
+        lambda: mq.RabbitMQCluster("east", replica=3)
+    ),
+    "  resources.memory: 'much' is not": lambda: mq.RabbitMQCluster(
+        "east", resources={"memory": "much"}, **OPEN
+    ),
+    "  replicas: is an Output, but": lambda: mq.RabbitMQCluster("east", replicas=later(3), **OPEN),
+    "  allowed_sources: empty, which would open": lambda: mq.RabbitMQCluster("east"),
+    "  allowed_sources[0]: 'all' is not": lambda: mq.RabbitMQCluster(
+        "east", allowed_sources=["all"]
+    ),
+    "'East' is not a name of lower-case": lambda: mq.RabbitMQCluster("East", **OPEN),
+    "  authority: should be a CertificateAuthority": lambda: mq.RabbitMQCluster(
+        "east", authority="pem", **OPEN
+    ),
+    "  clusters: has no cluster": lambda: mq.VirtualHost("shop", clusters=[]),
+    "  clusters[0]: is no cluster; write": lambda: mq.VirtualHost("shop", clusters=[later({})]),
+    "  private_key: missing": lambda: mq.CertificateAuthority("ca", certificate=later(CA)),
+    "  validity: '10' is not a duration": lambda: mq.CertificateAuthority("ca", validity="10"),
+    "Estate('shop'): 1 error in the arguments.\n  dr.primary: ": lambda: make_estate(
+        dr={"primary": "mars"}
+    ),
+    "  regions.east: has no cluster of its own": lambda: make_estate(
+        regions={"east": {"cloud": "existing"}}
+    ),
+    "  domain: is an Output, but": lambda: make_estate(domain=later("mq.example.com")),
+    "  prefixed: write true or false": lambda: make_estate(prefixed="perhaps"),
+    "  passwords.app: missing; topology.users.app.password is 'given'": lambda: make_estate(
+        topology={"users": {"app": {"role": "consumer", "password": "given"}}}
+    ),
+}
+
+
+@pytest.mark.parametrize("message", ALONE, ids=lambda message: message.split("\n")[-1].strip()[:30])
+def test_a_wrong_argument_is_named_before_anything_is_registered(message):
+    def program():
+        with pytest.raises(mq.ArgumentError, match=re.escape(message)):
+            ALONE[message]()
+
+    assert testing.run_program(program, preview=True).resources == []
+
+
+WITH_CLUSTERS = {
+    "  queues.q.type: ": lambda east, *_: mq.VirtualHost(
+        "v", clusters=[east], queues={"q": {"type": "lazy"}}
+    ),
+    "  vhost: 'shop' is already declared in east": lambda east, *_: mq.VirtualHost(
+        "v", vhost="shop", clusters=[east]
+    ),
+    "  users.app: is already declared in east": lambda east, *_: mq.VirtualHost(
+        "v", clusters=[east], users={"app": {"role": "producer"}}
+    ),
+    "  users.boss.role: a user of role administrator is for the whole": lambda east, *_: (
+        mq.VirtualHost("v", clusters=[east], users={"boss": {"role": "administrator"}})
+    ),
+    "  passwords.ap: nothing needs it": lambda east, *_: mq.VirtualHost(
+        "v", clusters=[east], passwords={"ap": "x"}
+    ),
+    "  user: ": lambda east, _, shop: shop.credentials("nobody", east),
+    "  exchanges: '^none$' matches no exchange": lambda east, west, shop: mq.FederationLink(
+        "f", source=east, target=west, vhost=shop, exchanges="^none$"
+    ),
+    "  source_queue: ": lambda east, west, shop: mq.ShovelLink(
+        "s",
+        source=east,
+        target=west,
+        vhost=shop,
+        mode="move",
+        source_queue="no",
+        destination_queue="work",
+    ),
+    "  destination: write exactly one": lambda east, west, shop: mq.ShovelLink(
+        "s", source=east, target=west, vhost=shop, mode="copy", source_exchange="orders"
+    ),
+    "  key_generation: ": lambda east, west, shop: mq.FederationLink(
+        "f", source=east, target=west, vhost=shop, exchanges="orders", key_generation=0
+    ),
+    "  clusters[0]: the certificate of east would not have the names": lambda east, *_: coredns.Dns(
+        "names", clusters=[east]
+    ),
+    "  receiver_secrets.oncall: missing": lambda east, *_: mq.Monitoring(
+        "m", cluster=east, receivers=[{"name": "oncall", "kind": "pagerduty"}]
+    ),
+    "  namespace: the cluster 'east' has 'rabbitmq'": lambda east, *_: mq.RabbitMQCluster(
+        "north", opts=pulumi.ResourceOptions(provider=east.cloud.provider), **OPEN
+    ),
+}
+
+
+def test_wrong_arguments_beside_clusters_are_named_before_anything_is_registered():
+    def program():
+        parts = make_pair()
+        for message, call in WITH_CLUSTERS.items():
+            with pytest.raises(mq.ArgumentError, match=re.escape(message)):
+                call(*parts)
+
+    alone = testing.run_program(make_pair, preview=True)
+    assert len(testing.run_program(program, preview=True).resources) == len(alone.resources)
+
+
+def test_links_of_separate_components_that_loop_are_refused():
+    def program():
+        east, west, shop = make_pair()
+        copy_orders("there", east, west, shop)
+        copy_orders("back", west, east, shop)
+
+    with pytest.raises(mq.ArgumentError, match=r"(?s)ShovelLink\('back'\).*loop"):
+        testing.run_program(program, preview=True)
+
+
+@pytest.mark.parametrize("wrap", [list, later], ids=["plain", "Output"])
+def test_a_link_that_is_not_let_in_names_the_range_to_add(wrap):
+    def program():
+        east, west, shop = make_pair(egress=wrap(["192.0.2.7/32"]))
+        copy_orders("there", east, west, shop)
+
+    with pytest.raises(mq.ArgumentError, match=r"east does not let in 192\.0\.2\.7/32"):
+        testing.run_program(program)
+
+
+def test_clusters_with_different_cas_are_not_linked():
+    def program():
+        east, west = (mq.RabbitMQCluster(name, opts=on(name), **OPEN) for name in ("east", "west"))
+        copy_orders("there", east, west, mq.VirtualHost("shop", clusters=[east, west]))
+
+    with pytest.raises(mq.ArgumentError, match="have different CAs"):
+        testing.run_program(program, preview=True)
+
+
+@pytest.mark.parametrize(
+    ("ranges", "message"), [([], "would open"), (["all"], "is not an address range")]
+)
+def test_a_rule_about_an_output_runs_when_its_value_is_known(ranges, message):
+    with pytest.raises(mq.ArgumentError, match=message):
+        testing.run_program(lambda: mq.RabbitMQCluster("east", allowed_sources=later(ranges)))
+
+
+def test_outputs_give_the_same_resources_as_plain_values():
+    def list_inputs(wrap):
+        def program():
+            mq.RabbitMQCluster(
+                "east",
+                allowed_sources=wrap(["10.0.0.0/8", "192.0.2.0/24"]),
+                storage_class=wrap("fast"),
+                advertise={"host": wrap("192.0.2.1")},
+                service={"pods": [wrap("10.244.0.0/16")], "annotations": {"a": wrap("b")}},
+                management={
+                    "host": "m.example.com",
+                    "tls_secret": "t",
+                    "allowed_sources": wrap(["10.1.0.0/16"]),
+                },
+            )
+
+        found = {
+            (item.type, item.name): item.inputs for item in testing.run_program(program).resources
+        }
+        del found["kubernetes:apps/v1:StatefulSet", "east"]["metadata"][
+            "annotations"
+        ]  # names a plain class
+        return found
+
+    assert list_inputs(later) == list_inputs(lambda value: value)
+
+
+def test_a_reference_that_is_something_else_is_refused():
+    def program():
+        mq.VirtualHost("team", clusters=[mq.ClusterReference("east", later({"host": "x"}))])
+
+    with pytest.raises(mq.ArgumentError, match="is no cluster's reference"):
+        testing.run_program(program)
+
+
+def test_a_vhost_is_checked_against_the_brokers_of_another_stack():
+    def program():
+        east = mq.ClusterReference("east", mq.RabbitMQCluster("east", **OPEN).reference)
+        mq.VirtualHost("team", clusters=[east], exchanges={"e": {"type": "x-random"}})
+
+    with pytest.raises(mq.ArgumentError, match=r"exchanges\.e.*rabbitmq_random_exchange"):
+        testing.run_program(program)
+
+
+def test_a_ca_of_ones_own_signs_all_certificates():
+    def program():
+        make_estate(
+            authority=mq.CertificateAuthority("ours", certificate=CA, private_key="our key")
+        )
+
+    stack = testing.run_program(program)
+    server = stack.find_one("LocallySignedCert", "shop-east-server").inputs
+    assert (server["caCertPem"], server["caPrivateKeyPem"]) == (CA, "our key")
+    assert not stack.find("SelfSignedCert", "shop-ca")
+
+
+VALUES = {
+    "domain": "mq.example.com",
+    "broker": {"service": OPEN},
+    "regions": {name: {"cloud": "existing", "context": name} for name in ("east", "west")},
+    "dr": {
+        "primary": "east",
+        "standby": ["west"],
+        "shape": "active-passive",
+        "replicate": "queues",
+    },
+    "topology": {"vhosts": {"shop": {"exchanges": {"orders": {"type": "fanout"}}}}},
+}
+
+
+def run_with_settings(settings):
+    return testing.run_program(
+        lambda: mq.Estate("estate", EstateArgs(build_context(settings), settings))
+    )
+
+
+def test_constructed_settings_get_the_rules():
+    with pytest.raises(SettingsError, match=r"dr\.primary.*nowhere"):
+        run_with_settings(Settings(**VALUES | {"dr": {"primary": "nowhere"}}))
+    ends = {"mode": "copy", "source": {"exchange": "orders"}, "destination": {"exchange": "orders"}}
+    loop = [
+        {"kind": "shovel", "name": "s", "from": one, "to": other, "vhost": "shop", **ends}
+        for one, other in (("east", "west"), ("west", "east"))
+    ]
+    with pytest.raises(SettingsError, match="loop"):
+        run_with_settings(Settings(**VALUES | {"dr": {"primary": "east"}, "links": loop}))
+
+
+def test_keywords_constructed_settings_and_a_stack_file_give_the_same_resources():
+    stacks = [
+        run_with_settings(parse(VALUES)),
+        run_with_settings(Settings(**VALUES)),
+        testing.run_program(lambda: mq.Estate("estate", **VALUES)),
+    ]
+    parsed, *others = (
+        {(item.type, item.name): item.inputs for item in one.resources} for one in stacks
+    )
+    assert others == [parsed, parsed]
+
+
+def test_parse_does_not_advise_quotes_for_an_output():
+    def program():
+        parse(VALUES | {"domain": later("mq.example.com")})
+
+    with pytest.raises(SettingsError, match="is an Output, which `parse` does not take"):
+        testing.run_program(program)
