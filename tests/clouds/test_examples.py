@@ -36,6 +36,7 @@ def list_class_parameters(cloud, directory, schemas):
     [
         ("cluster_aws", "aws_eks_cluster", 1),
         ("cluster_gcp", "google_container_cluster", 1),
+        ("estate", "aws_eks_cluster", 4),
     ],
 )
 def test_the_providers_plan_the_example(

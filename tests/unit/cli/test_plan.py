@@ -90,6 +90,17 @@ def test_program_and_config_are_compared_with_a_reference(repository):
     assert "`new` against nothing (a new stack)" in comparison.render_markdown(new)
 
 
+def test_a_program_without_an_estate_is_compared_with_a_reference(tmp_path):
+    shutil.copytree(ROOT / "examples" / "own-program", tmp_path, dirs_exist_ok=True)
+    (tmp_path / "Pulumi.dev.yaml").rename(tmp_path / "Pulumi.t.yaml")
+    subprocess.run(["git", "init", "-q"], cwd=tmp_path, check=True)
+    commit(tmp_path)
+    edit(tmp_path, '"invoices": {}', '"invoices": {}, "refunds": {}', "__main__.py")
+    result = warren(tmp_path, "--against", "HEAD")
+    assert result.exit_code == 0, result.output
+    assert "refunds" in result.output
+
+
 @pytest.mark.usefixtures("same_program")
 def test_new_policy_violations_are_separated_from_old_ones(repository: Path) -> None:
     edit(repository, "east: {", "east: { broker: { service: { allowed_sources: [0.0.0.0/0] } },")

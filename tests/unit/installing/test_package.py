@@ -16,6 +16,7 @@ import pytest
 from packaging.requirements import Requirement
 
 from tests.releases.keeping import KEPT
+from tests.support.example_programs import list_examples
 from tests.support.samples import mark_others_as_soak
 from warren.components import __version__
 
@@ -144,6 +145,22 @@ def test_a_program_that_imports_components_is_planned(python, tmp_path):
     made = {step["type"] for step in planned(python, program)["steps"]}
     assert {"warren:region:Region", "orders:worker:Worker"} <= made
     ran(python, "-c", SAME_MODULES, cwd=tmp_path)
+
+
+def test_the_example_programs_run_from_the_wheel(python, tmp_path):
+    shutil.copytree(ROOT / "examples" / "components", tmp_path, dirs_exist_ok=True)
+    shutil.copy(ROOT / "tests" / "support" / "example_programs.py", tmp_path)
+    script = (
+        "import example_programs as e, pathlib, test_links, warren\n"
+        "print(*(len(e.run_example(file).resources) for file in e.list_examples(pathlib.Path())))\n"
+        "test_links.test_west_federates_the_orders_of_east()\n"
+        "folder = pathlib.Path(warren.__file__).parent\n"
+        "assert (folder / 'py.typed').exists()\n"
+        "assert (folder / 'components/topology/removal_chart/templates/job.yaml').exists()\n"
+    )
+    counts = ran(python, "-c", script, cwd=tmp_path).split()
+    assert len(counts) == len(list_examples(ROOT / "examples" / "components"))
+    assert all(map(int, counts))
 
 
 def test_a_cloud_without_its_sdk_names_the_extra(python, tmp_path):

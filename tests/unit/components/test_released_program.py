@@ -1,4 +1,4 @@
-"""The program in examples/own-program: regions and a link of this package beside resources of its own."""
+"""The example program of release 0.5.0, which ran the steps of `Region` itself, still works."""
 
 import functools
 import json
@@ -10,11 +10,12 @@ import pulumi
 import pytest
 import yaml
 
-from tests.support.recorder import PASSWORD, parse_json_document, record, secret_content
+from tests.support.recorder import parse_json_document, record, secret_content
 from warren.components.settings.models.topology.users import User
 from warren.components.topology import Users, UsersArgs
+from warren.testing.mocks import PASSWORD
 
-FOLDER = Path(__file__).parents[3] / "examples" / "own-program"
+FOLDER = Path(__file__).parents[2] / "releases" / "kept" / "0.5.0" / "own-program"
 REGIONS = ["east", "west"]
 WORKER = "orders:worker:Worker"
 

@@ -1,0 +1,64 @@
+"""Fits an example program to the lab: its images, small brokers, and a cluster in place of EKS.
+
+A project imports its copy of this module before it runs the example.
+"""
+
+import functools
+import sys
+from types import SimpleNamespace
+
+import pulumi_kubernetes as kubernetes
+import pulumi_random
+
+import warren.components as mq
+from warren.components import coredns
+
+BROKER = {
+    "image": "lab.local/rabbitmq:4.3",
+    "image_pull_policy": "Never",
+    "replicas": 1,
+    "storage": "1Gi",
+    "resources": {"cpu_request": "50m", "memory": "768Mi"},
+    "configuration": {"disk_free_limit": "100M"},
+    "drain_timeout": "60s",
+}
+SERVER = {"image": "lab.local/monitoring:1", "storage": "1Gi", "resources": {"cpu_request": "20m"}}
+
+
+def add_defaults(component, **defaults):
+    component.__init__ = functools.partialmethod(component.__init__, **defaults)
+
+
+def fit_estates(create=mq.Estate.__init__):
+    def create_small(self, name, *, broker, **arguments):
+        create(self, name, broker=BROKER | broker, **arguments)
+
+    mq.Estate.__init__ = create_small
+
+
+def make_cluster(name, **_):
+    """Returns a cluster whose context is unknown until a resource of the program exists."""
+    context = pulumi_random.RandomPet(name).id.apply(lambda _: name)
+    return SimpleNamespace(provider=kubernetes.Provider(name, context=context), volume_key=None)
+
+
+def make_storage_class(name, *, iops, opts, **_):
+    made = kubernetes.storage.v1.StorageClass(
+        name,
+        metadata={"name": name},
+        provisioner="lab.warren.dev/local-path",
+        volume_binding_mode="WaitForFirstConsumer",
+        parameters={"iops": str(iops)},
+        opts=opts,
+    )
+    return SimpleNamespace(name=made.metadata.name)
+
+
+def fit_to_lab():
+    add_defaults(mq.RabbitMQCluster, **BROKER)
+    add_defaults(coredns.Dns, image="lab.local/coredns:1", image_pull_policy="Never", replicas=1)
+    add_defaults(mq.Monitoring, prometheus=SERVER, alertmanager=SERVER, image_pull_policy="Never")
+    fit_estates()
+    mq.aws = sys.modules["warren.components.aws"] = SimpleNamespace(
+        Cluster=make_cluster, StorageClass=make_storage_class
+    )

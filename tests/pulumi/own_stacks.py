@@ -1,0 +1,149 @@
+"""Stacks of the example programs, which plain `pulumi` deploys to the lab."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import shutil
+import ssl
+import subprocess
+import sys
+from pathlib import Path
+
+import pika
+import yaml
+
+from tests.lab.waiting import poll_until
+from tests.pulumi import lab_defaults
+from tests.support.paths import ROOT
+from warren.lab.parts import fetch_kubernetes
+
+EXAMPLES = ROOT / "examples" / "components"
+_MAIN = "import lab_defaults\n\nlab_defaults.fit_to_lab()\nimport program\n"
+
+
+class Site:
+    """A backend in files, and the lab's clusters under the contexts `east` and `west`."""
+
+    def __init__(self, directory: Path, lab_kubeconfig: Path) -> None:
+        self.directory, self._kubectl = directory, fetch_kubernetes(print) / "kubectl"
+        config = yaml.safe_load(lab_kubeconfig.read_text())
+        for context in config["contexts"]:
+            context["name"] = context["name"].removeprefix("lab-")
+        (directory / "kubeconfig").write_text(yaml.safe_dump(config))
+        (directory / "state").mkdir()
+        self.environment = {
+            **os.environ,
+            "KUBECONFIG": str(directory / "kubeconfig"),
+            "PULUMI_BACKEND_URL": f"file://{directory / 'state'}",
+            "PULUMI_CONFIG_PASSPHRASE": "of the test",
+            "PULUMI_SKIP_UPDATE_CHECK": "true",
+        }
+
+    def run(self, *command, cwd=None, fails=False) -> str:
+        """Returns what a command prints; of one that is to fail, also its errors."""
+        done = subprocess.run(
+            command, cwd=cwd, env=self.environment, capture_output=True, text=True, check=False
+        )
+        said = done.stdout + done.stderr
+        if command[0] == "pulumi" and "--json" not in command:
+            print(f"$ {' '.join(command)}\n{said[-12000:]}", flush=True)
+        assert bool(done.returncode) == fails, said[-12000:]
+        return said if fails else done.stdout
+
+    def kubectl(self, context, *arguments, namespace="rabbitmq") -> str:
+        return self.run(self._kubectl, "--context", context, "--namespace", namespace, *arguments)
+
+    def list_objects(self, context, *command) -> list[dict]:
+        """Returns what a listing of rabbitmqctl has in a cluster."""
+        inside = ("exec", "rabbitmq-0", "--container", "rabbitmq", "--", "rabbitmqctl")
+        return json.loads(self.kubectl(context, *inside, *command, "--formatter", "json"))
+
+    def list_names(self, context, *command) -> set[str]:
+        return {item.get("name") or item["user"] for item in self.list_objects(context, *command)}
+
+
+class OwnStack:
+    """A project with one stack."""
+
+    def __init__(self, site: Site, name: str, project: dict | None = None) -> None:
+        self.site, self.directory = site, site.directory / name
+        self.directory.mkdir()
+        runtime = {"name": "python", "options": {"virtualenv": sys.prefix}}
+        self.write_project(project or {"name": name, "runtime": runtime})
+        self.pulumi("stack", "init", "dev")
+
+    def write_project(self, project: dict) -> None:
+        (self.directory / "Pulumi.yaml").write_text(yaml.safe_dump(project, sort_keys=False))
+
+    def write_program(self, example: str, *changes: tuple[str, str], more: str = "") -> None:
+        """Writes an example as the program, with each first text replaced by its second."""
+        text = (EXAMPLES / f"{example}.py").read_text("utf-8")
+        for old, new in changes:
+            assert old in text
+            text = text.replace(old, new)
+        (self.directory / "program.py").write_text(f"{text}{more}\n")
+        (self.directory / "__main__.py").write_text(_MAIN)
+        shutil.copy(lab_defaults.__file__, self.directory)
+
+    def pulumi(self, *arguments, fails=False) -> str:
+        return self.site.run(
+            "pulumi", *arguments, "--non-interactive", cwd=self.directory, fails=fails
+        )
+
+    def up(self, *, fails=False) -> str:
+        return self.pulumi("up", "--yes", "--skip-preview", fails=fails)
+
+    def assert_no_difference(self) -> None:
+        self.pulumi("preview", "--expect-no-changes", "--diff")
+
+    def destroy(self) -> None:
+        self.pulumi("destroy", "--yes", "--skip-preview")
+
+    def read_outputs(self) -> dict:
+        return json.loads(self.pulumi("stack", "output", "--json", "--show-secrets"))
+
+
+@contextlib.contextmanager
+def open_channel(credentials: dict, region: str):
+    """Connects to a region's load balancer with nothing but the content of a user's Secret."""
+    client = json.loads(credentials["client.json"])
+    endpoint = client["regions"][region]
+    tls = pika.SSLOptions(ssl.create_default_context(cadata=client["ca"]), endpoint["server_name"])
+    login = pika.PlainCredentials(client["user"], client["password"])
+    parameters = pika.ConnectionParameters(
+        endpoint["host"], endpoint["port"], client["virtual_host"], login, ssl_options=tls
+    )
+    with pika.BlockingConnection(parameters) as connection:
+        yield connection.channel()
+
+
+def publish(credentials: dict, region: str, exchange: str, key: str, bodies: set[str]) -> None:
+    """Publishes with confirms, as soon as the region lets the user in."""
+
+    def try_once() -> bool:
+        with open_channel(credentials, region) as channel:
+            channel.confirm_delivery()
+            for body in bodies:
+                channel.basic_publish(exchange, key, body, pika.BasicProperties(delivery_mode=2))
+        return True
+
+    poll_until(try_once)
+
+
+def consume(credentials: dict, region: str, queue: str, bodies: set[str]) -> None:
+    """Consumes until all these messages have come."""
+    missing = set(bodies)
+
+    def has_all() -> bool:
+        with open_channel(credentials, region) as channel:
+            while (body := channel.basic_get(queue, auto_ack=True)[2]) is not None:
+                missing.discard(body.decode())
+        return not missing
+
+    poll_until(has_all, lambda: f"{queue} in {region} lacks {sorted(missing)}")
+
+
+def name_messages(prefix: str) -> set[str]:
+    return {f"{prefix} {number}" for number in range(20)}

@@ -1,0 +1,250 @@
+"""The example programs with the real engine on the lab: deployed, used, changed and destroyed."""
+
+import base64
+import json
+import shutil
+import sys
+import urllib.parse
+
+import dns.resolver
+import pika
+import pytest
+import yaml
+from pydantic.alias_generators import to_camel
+
+from tests.lab.waiting import poll_until
+from tests.pulumi.conftest import REGIONS, needs_pulumi, needs_root
+from tests.pulumi.lab_defaults import BROKER
+from tests.pulumi.own_stacks import (
+    EXAMPLES,
+    OwnStack,
+    Site,
+    consume,
+    name_messages,
+    open_channel,
+    publish,
+)
+from tests.support.paths import ROOT
+from warren.lab.api import Lab
+from warren.lab.images import DEFAULT_RABBITMQ
+from warren.lab.monitoring import MONITORING
+
+pytestmark = [pytest.mark.engine, needs_pulumi, needs_root]
+
+EXPORT = 'pulumi.export("credentials", shop.user_credentials)\n'
+NORTH = """
+north = mq.RabbitMQCluster(
+    "north", authority=ca, namespace="north", allowed_sources=["10.0.0.0/8"], opts=on_east
+)
+shop = mq."""
+FROM_NORTH = (
+    'mq.FederationLink("north", source=north, target=west, vhost=shop, exchanges="^orders$")\n'
+)
+
+
+@pytest.fixture(scope="module")
+def lab(tmp_path_factory):
+    made = Lab(tmp_path_factory.mktemp("lab"))
+    try:
+        made.up(REGIONS, [DEFAULT_RABBITMQ, MONITORING])
+        yield made
+    finally:
+        made.down()
+
+
+@pytest.fixture
+def site(lab, tmp_path, own_pulumi_home):
+    made = Site(tmp_path, lab.kubeconfig)
+    yield made
+    for context in REGIONS:  # what a failed test has left
+        made.kubectl(context, "delete", "namespace", "rabbitmq", "north", "--ignore-not-found")
+
+
+def carry_messages(users, source, exchange, target, queue):
+    bodies = name_messages(f"{exchange} of {source}")
+    publish(users[source]["shop"], source, exchange, "key", bodies)
+    consume(users[target]["worker"], target, queue, bodies)
+
+
+def assert_no_namespace(site):
+    for context in REGIONS:
+        assert site.kubectl(context, "get", "namespace", "rabbitmq", "--ignore-not-found") == ""
+
+
+def test_links_dns_and_monitoring_are_deployed_changed_and_destroyed(site):
+    stack = OwnStack(site, "links")
+    stack.write_program("links", more=EXPORT)
+    stack.pulumi("preview")
+    stack.up()
+    users = stack.read_outputs()["credentials"]
+    carry_messages(users, "east", "orders", "west", "orders.work")
+    carry_messages(users, "west", "billing", "east", "invoices")
+    stack.assert_no_difference()
+
+    queue = ('"invoices": {}', '"invoices": {}, "refunds": {"max_length": 77}')
+    stack.write_program("links", queue, more=EXPORT)
+    assert 'refunds {"max_length": 77}' in stack.pulumi("preview", "--diff")
+
+    # A second source of the same exchange, in another namespace of east's Kubernetes cluster.
+    north = [("\nshop = mq.", NORTH), ("[east, west]", "[east, west, north]")]
+    stack.write_program("links", queue, *north, more=EXPORT + FROM_NORTH)
+    stack.up()
+    users = stack.read_outputs()["credentials"]
+    assert "refunds" in site.list_names("west", "list_queues", "--vhost", "shop", "name")
+    for source in ("north", "east"):
+        carry_messages(users, source, "orders", "west", "orders.work")
+
+    # Without north, the shovel and two queues; with a domain.
+    stack.write_program("dns_and_monitoring", more=EXPORT)
+    stack.up()
+    outputs = stack.read_outputs()
+    users = outputs["credentials"]
+    carry_messages(users, "east", "orders", "west", "orders.work")
+    assert site.list_names("east", "list_parameters", "--vhost", "shop") == {"limits"}
+    assert site.list_names("west", "list_users") == {"admin", "monitoring", "shop", "worker"}
+    assert "north" not in json.dumps(
+        site.list_objects("west", "list_parameters", "--vhost", "shop")
+    )
+    resolver = dns.resolver.Resolver(configure=False)
+    resolver.nameservers = outputs["name_servers"]
+    east = json.loads(users["east"]["shop"]["client.json"])["regions"]["east"]["host"]
+    assert [str(item) for item in resolver.resolve("amqp.mq.example.com")] == [east]
+    poll_until(
+        lambda: query_prometheus(site, "west", 'warren_link_lag_seconds{link="east.west:shop"}')
+    )
+    stack.assert_no_difference()
+
+    stack.destroy()
+    assert_no_namespace(site)
+
+
+def query_prometheus(site, context, query):
+    proxy = "/api/v1/namespaces/rabbitmq/services/https:warren-prometheus:https/proxy"
+    path = f"{proxy}/api/v1/query?{urllib.parse.urlencode({'query': query})}"
+    return json.loads(site.kubectl(context, "get", "--raw", path))["data"]["result"]
+
+
+def test_an_application_gets_its_secret_on_a_cluster_of_the_same_program(site):
+    stack = OwnStack(site, "application")
+    stack.write_program("application")
+    stack.pulumi("config", "set", "image", "lab.local/pause:1")
+    stack.pulumi("config", "set", "--secret", "password", "the first one")
+    stack.pulumi("preview")
+    stack.up()
+
+    def log_in_as_deployment():
+        listed = json.loads(
+            site.kubectl("east", "get", "deployments", "--all-namespaces", "-o", "json")
+        )
+        (worker,) = [
+            item for item in listed["items"] if item["metadata"]["name"].startswith("worker")
+        ]
+        name = worker["spec"]["template"]["spec"]["volumes"][0]["secret"]["secretName"]
+        secret = site.kubectl(
+            "east", "get", "secret", name, "-o", "json", namespace=worker["metadata"]["namespace"]
+        )
+        data = {
+            key: base64.b64decode(value).decode()
+            for key, value in json.loads(secret)["data"].items()
+        }
+        inside = ("exec", "rabbitmq-0", "--container", "rabbitmq", "--", "rabbitmqctl")
+        site.kubectl("east", *inside, "authenticate_user", data["username"], data["password"])
+        return data["password"]
+
+    def identify_broker():
+        return site.kubectl("east", "get", "pod", "rabbitmq-0", "-o", "jsonpath={.metadata.uid}")
+
+    assert log_in_as_deployment() == "the first one"
+    broker = identify_broker()
+    stack.pulumi("config", "set", "--secret", "password", "the second one")
+    stack.write_program("application", ("iops=6000", "iops=7000"))  # which replaces the class
+    stack.up()
+    assert (log_in_as_deployment(), identify_broker()) == ("the second one", broker)
+    stack.assert_no_difference()
+    stack.destroy()
+    assert_no_namespace(site)
+
+
+def test_a_teams_vhost_survives_the_platforms_updates_and_a_failover(site):
+    platform, team = OwnStack(site, "platform"), OwnStack(site, "team")
+    protect = ("    topology=", "    opts=pulumi.ResourceOptions(protect=True),\n    topology=")
+    platform.write_program("platform_stack", protect)
+    platform.up()
+    team.write_program("team_stack")
+    team.pulumi("config", "set", "platform", "organization/platform/dev")
+    team.up()
+    clerk = team.read_outputs()["credentials"]
+    invoices, kept = name_messages("invoice"), name_messages("kept")
+    publish(clerk, "east", "", "invoices", invoices)
+    with pytest.raises(pika.exceptions.AMQPConnectionError), open_channel(clerk, "west"):
+        pass  # a standby is closed to the team's user too
+    team.assert_no_difference()
+
+    rival = OwnStack(site, "rival")
+    rival.write_program("team_stack", ("clusters=[east, west]", "clusters=[east]"))
+    rival.pulumi("config", "set", "platform", "organization/platform/dev")
+    assert "is already declared by team/dev/vhost/billing" in rival.up(fails=True)
+    rival.destroy()
+
+    platform.write_program("platform_stack", protect, ('"audit": {}', '"audit": {}, "more": {}'))
+    platform.pulumi("config", "set-all", "--plaintext", "primary=west", "--plaintext", "epoch=2")
+    platform.up()
+    consume(clerk, "west", "invoices", invoices)
+    platform.assert_no_difference()
+
+    team.write_program("team_stack", ('"drafts": {}', '"notes": {}'))
+    team.up()
+    assert site.list_names("west", "list_queues", "--vhost", "billing", "name") == {
+        "invoices",
+        "notes",
+    }
+    publish(clerk, "west", "", "invoices", kept)
+    team.destroy()
+    left = site.list_objects("west", "list_queues", "--vhost", "billing", "name", "messages")
+    assert left == [{"name": "invoices", "messages": len(kept)}]
+    assert "clerk" not in site.list_names("west", "list_users")
+    assert site.list_names("west", "list_queues", "--vhost", "platform", "name") == {
+        "audit",
+        "more",
+    }
+
+    team.write_program("team_stack", ("    queues=", "    force_destroy=True,\n    queues="))
+    team.up()
+    team.destroy()
+    for context in REGIONS:
+        poll_until(lambda context=context: "billing" not in site.list_names(context, "list_vhosts"))
+
+    assert "protected" in platform.pulumi("destroy", "--yes", fails=True)
+    platform.pulumi("state", "unprotect", "--all", "--yes")
+    platform.destroy()
+    assert_no_namespace(site)
+
+
+@pytest.mark.skipif(
+    not shutil.which("pulumi-language-yaml"), reason="no pulumi-language-yaml on PATH"
+)
+def test_the_links_run_from_a_program_in_yaml(site):
+    checkout = site.directory / "checkout"
+    for folder in ("provider", "warren", "components", "lab", "policies"):
+        shutil.copytree(ROOT / folder, checkout / folder, symlinks=True)
+    # The plugin gets this environment's packages, instead of installing them all once more.
+    plugin = {
+        "runtime": {"name": "python", "options": {"toolchain": "pip", "virtualenv": sys.prefix}}
+    }
+    (checkout / "provider" / "PulumiPlugin.yaml").write_text(yaml.safe_dump(plugin))
+    (checkout / "provider" / "requirements.txt").write_text("")
+    project = yaml.safe_load((EXAMPLES / "yaml" / "Pulumi.yaml").read_text("utf-8"))
+    for name in REGIONS:
+        project["resources"][name]["properties"] |= {
+            to_camel(key): value for key, value in BROKER.items()
+        }
+    stack = OwnStack(site, "yaml", project)
+    stack.pulumi("package", "add", str(checkout / "provider"))
+    stack.pulumi("preview")
+    stack.up()
+    users = stack.read_outputs()["credentials"]
+    carry_messages(users, "east", "orders", "west", "orders.work")
+    carry_messages(users, "west", "billing", "east", "invoices")
+    stack.assert_no_difference()
+    stack.destroy()
+    assert_no_namespace(site)

@@ -1,0 +1,39 @@
+"""Runs the programs of examples/components under `warren.testing`, with what each needs from outside."""
+
+from pathlib import Path
+
+from warren import testing
+
+CONFIG = {"password": "my own secret", "image": "worker:1", "platform": "acme/platform/prod"}
+
+
+def describe_vpc(number):
+    subnets = [f"subnet-0{number}{position}{'a' * 14}" for position in range(6)]
+    return {
+        "id": f"vpc-0{number}{'a' * 15}",
+        "cidr": f"10.{number}.0.0/16",
+        "private_subnets": subnets[:3],
+        "public_subnets": subnets[3:],
+        "egress": [f"198.51.100.{number}/32"],
+    }
+
+
+NETWORK = {
+    "us-east-2": describe_vpc(1),
+    "us-west-2": describe_vpc(2),
+    "offices": ["203.0.113.0/24"],
+}
+
+
+def list_examples(folder: Path) -> list[Path]:
+    """Returns the programs, without the unit test and this module's own copy."""
+    return sorted(
+        file for file in folder.glob("*.py") if not file.stem.startswith(("test_", "example_"))
+    )
+
+
+def run_example(file: Path, *, preview=False) -> testing.Stack:
+    stacks = {"acme/network/prod": NETWORK}
+    if file.stem == "team_stack":
+        stacks[CONFIG["platform"]] = testing.run_program(file.with_stem("platform_stack")).outputs
+    return testing.run_program(file, preview=preview, config=CONFIG, stacks=stacks)
