@@ -37,6 +37,7 @@ nav:
       - Tutorial: tutorial.md
       - Comparison: comparison.md
       - Your own project: own-project.md
+      - Components: components.md
       - Clouds: clouds.md
       - Import: import.md
   - Set up:
@@ -59,6 +60,7 @@ nav:
       - Troubleshooting: troubleshooting.md
   - Look up:
       - Configuration: configuration.md
+      - Reference: reference.md
       - Fencing: fencing.md
       - Architecture: architecture.md
       - Benchmarks: benchmarks.md

@@ -1,0 +1,122 @@
+"""Every snippet of Python in the documents runs."""
+
+import re
+
+import pytest
+
+from tests.support.certificates import certificate
+from tests.support.example_programs import CONFIG
+from tests.support.pages import read_blocks
+from tests.support.paths import ROOT
+from warren import testing
+
+EXAMPLES = ROOT / "examples" / "components"
+FIRST, *LATER, UNIT_TEST = read_blocks("docs/components.md", "python")
+
+
+def run(*blocks, config=CONFIG, **arguments):
+    def program():
+        scope = {}
+        for block in blocks:
+            exec(block, scope)  # noqa: S102
+
+    return testing.run_program(program, config=config, **arguments)
+
+
+def test_the_readmes_program_runs():
+    (block,) = read_blocks("README.md", "python")
+    assert run(block).outputs["credentials"]["username"] == "worker"
+
+
+def test_the_snippets_of_the_components_page_are_one_program():
+    platform = testing.run_program(EXAMPLES / "platform_stack.py").outputs
+    stack = run(FIRST, *LATER, stacks={"acme/platform/prod": platform})
+    made = {
+        item.type.rpartition(":")[2] for item in stack.resources if item.type.startswith("warren:")
+    }
+    assert made >= {
+        "FederationLink",
+        "ShovelLink",
+        "Cluster",
+        "StorageClass",
+        "Dns",
+        "Monitoring",
+        "Estate",
+    }
+
+
+def test_the_unit_test_of_the_components_page_passes(monkeypatch):
+    monkeypatch.chdir(ROOT)
+    scope = {}
+    exec(UNIT_TEST, scope)  # noqa: S102
+    scope["test_west_federates_the_orders_of_east"]()
+
+
+SURROUNDINGS = """
+import pulumi, pulumi_aws, pulumi_kubernetes
+from types import SimpleNamespace
+from pulumi import ResourceOptions
+from pulumi_kubernetes.core.v1 import Secret
+from warren.components import *
+from warren.components import aws, azure, coredns, gcp
+
+config = pulumi.Config()
+root_pem = config.require("root")
+mine = my_provider = east_provider = pulumi_kubernetes.Provider("mine", context="east")
+west_provider = pulumi_kubernetes.Provider("theirs", context="west")
+"""
+CLUSTERS = """
+ca = CertificateAuthority("shared")
+east, west = (
+    RabbitMQCluster(
+        name, authority=ca, domain="mq.example.com", allowed_sources=["10.0.0.0/8"],
+        opts=ResourceOptions(provider=provider),
+    )
+    for name, provider in (("one", east_provider), ("two", west_provider))
+)
+shop = VirtualHost(
+    "market", clusters=[east, west], exchanges={"orders": {}, "billing": {}}, queues={"invoices": {}}
+)
+"""
+NETWORKS = {
+    "aws": """
+assumed = pulumi_aws.Provider("assumed", region="us-east-2")
+vpc = pulumi_aws.ec2.Vpc("vpc")
+subnets = [pulumi_aws.ec2.Subnet(f"subnet-{number}", vpc_id=vpc.id) for number in range(3)]
+""",
+    "azure": """
+import pulumi_azure_native
+provider = pulumi_azure_native.Provider("azure", location="westeurope")
+operators = SimpleNamespace(object_id="00000000-0000-4000-8000-000000000003")
+subnet = SimpleNamespace(id=pulumi.Output.from_input(pulumi.UNKNOWN))
+""",
+    "gcp": """
+import pulumi_gcp
+provider = pulumi_gcp.Provider("gcp", region="asia-east1")
+network = subnet = SimpleNamespace(id=pulumi.Output.from_input(pulumi.UNKNOWN))
+""",
+}
+OWN_CLUSTER = (
+    "cluster = SimpleNamespace(provider=mine, volume_key=pulumi.Output.from_input(pulumi.UNKNOWN))"
+)
+
+
+@pytest.mark.parametrize(
+    "block", read_blocks("docs/reference.md", "python"), ids=lambda text: text[:30]
+)
+def test_an_example_of_the_reference_registers_its_class(block):
+    needs = [text for cloud, text in NETWORKS.items() if f"{cloud}.Cluster(" in block]
+    needs += [CLUSTERS] if re.search(r"[=\[](east|west)\b", block) else []
+    stack = run(
+        SURROUNDINGS,
+        OWN_CLUSTER,
+        *needs,
+        block,
+        config={"root": certificate(), "caKey": "key", "slackUrl": "https://slack.test/hook"},
+        stacks={"acme/platform/prod": testing.run_program(EXAMPLES / "platform_stack.py").outputs}
+        if "StackReference" in block
+        else None,
+        preview=".Cluster(" in block or "StorageClass(" in block,
+    )
+    name = re.search(r'\(\s*"([\w/]+)"', block)[1]
+    assert "ClusterReference(" in block or name in {item.name for item in stack.resources}
