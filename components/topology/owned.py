@@ -191,7 +191,6 @@ class OwnedDefinitions(pulumi.ComponentResource):
                 parent=self,
                 depends_on=[self.job],
                 deleted_with=args.cluster.resource,
-                hide_diffs=["data"],
             ),
         )
 
