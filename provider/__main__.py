@@ -11,5 +11,7 @@ import pulumi.provider
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 from provider.construct import ComponentProvider
+from provider.inputs import References
 
+pulumi.runtime.register_resource_module("warren", "index", References())
 pulumi.provider.main(ComponentProvider(), sys.argv[1:])

@@ -14,8 +14,23 @@ from typing import Any, cast
 
 import pulumi
 from pulumi.output import Unknown
+from pulumi.resource import DependencyResource
+from pulumi.runtime import ResourceModule
 
 _MAPS_OF_SECRETS = ("passwords", "logins", "receivers", "externalPasswords", "receiverSecrets")
+
+
+class References(ResourceModule):
+    """Keeps the URN of a component in an argument.
+
+    YAML sends every resource with an ID, which is unknown for a component. The SDK would keep only that.
+    """
+
+    def version(self) -> None:
+        return None
+
+    def construct(self, name: str, typ: str, urn: str) -> pulumi.Resource:  # noqa: ARG002
+        return DependencyResource(urn)
 
 
 async def resolve_inputs(

@@ -3,8 +3,9 @@
 import base64
 import json
 import shutil
-import sys
+import sysconfig
 import urllib.parse
+import venv
 
 import dns.resolver
 import pika
@@ -228,10 +229,11 @@ def test_the_links_run_from_a_program_in_yaml(site):
     for folder in ("provider", "warren", "components", "lab", "policies"):
         shutil.copytree(ROOT / folder, checkout / folder, symlinks=True)
     # The plugin gets this environment's packages, instead of installing them all once more.
-    plugin = {
-        "runtime": {"name": "python", "options": {"toolchain": "pip", "virtualenv": sys.prefix}}
-    }
-    (checkout / "provider" / "PulumiPlugin.yaml").write_text(yaml.safe_dump(plugin))
+    own = checkout / "provider" / "venv"
+    venv.create(own, with_pip=True)
+    (next(own.glob("lib/*/site-packages")) / "tests.pth").write_text(
+        f"import site; site.addsitedir({sysconfig.get_path('purelib')!r})"
+    )
     (checkout / "provider" / "requirements.txt").write_text("")
     project = yaml.safe_load((EXAMPLES / "yaml" / "Pulumi.yaml").read_text("utf-8"))
     for name in REGIONS:
