@@ -15,6 +15,7 @@ from scripts.components.catalog import (
 from scripts.tables import format_row, render_key_rows
 from warren.components import ClusterReference, VirtualHost
 from warren.components.outputs import RegionOutputs, StackOutputs
+from warren.components.settings import Settings
 
 _HEAD = """# Reference of the components
 
@@ -27,10 +28,15 @@ another resource's Output. The others have to be plain values. `warren.component
 
 
 def render_component_reference() -> str:
-    components, _ = describe_components()
+    components, models = describe_components()
     parts = [_HEAD]
     for component in components:
         parts += _render_component(component)
+    own = sorted(models.keys() - Settings.model_json_schema()["$defs"].keys())
+    for name in own:
+        rows = ["| key | type | default | meaning |", "|---|---|---|---|"]
+        rows += render_key_rows(models[name], "configuration.md")
+        parts += [f"## {name}\n", "\n".join([*rows, ""])]
     parts += ["## ClusterReference\n", _render_text(read_text(ClusterReference))]
     parts.append(_render_list(read_section(ClusterReference, "Args")))
     parts += [
@@ -42,7 +48,10 @@ def render_component_reference() -> str:
         "Each entry of `regions` has:\n",
         _render_list(read_section(RegionOutputs, "Attributes")),
     ]
-    return "\n".join(parts)
+    text = "\n".join(parts)
+    for name in own:  # no stack file has them
+        text = text.replace(f"(configuration.md#{name.lower()})", f"(#{name.lower()})")
+    return text
 
 
 def _describe_reference() -> str:

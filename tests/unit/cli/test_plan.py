@@ -92,7 +92,7 @@ def test_program_and_config_are_compared_with_a_reference(repository):
 
 def test_a_program_without_an_estate_is_compared_with_a_reference(tmp_path):
     shutil.copytree(ROOT / "examples" / "own-program", tmp_path, dirs_exist_ok=True)
-    (tmp_path / "Pulumi.dev.yaml").rename(tmp_path / "Pulumi.t.yaml")
+    (tmp_path / "Pulumi.t.yaml").write_text("config: { orders:image: worker }\n", "utf-8")
     subprocess.run(["git", "init", "-q"], cwd=tmp_path, check=True)
     commit(tmp_path)
     edit(tmp_path, '"invoices": {}', '"invoices": {}, "refunds": {}', "__main__.py")

@@ -118,5 +118,5 @@ def test_an_example_of_the_reference_registers_its_class(block):
         else None,
         preview=".Cluster(" in block or "StorageClass(" in block,
     )
-    name = re.search(r'\(\s*"([\w/]+)"', block)[1]
+    name = re.search(r'[A-Z]\w+\(\s*"([\w/]+)"', block)[1]
     assert "ClusterReference(" in block or name in {item.name for item in stack.resources}

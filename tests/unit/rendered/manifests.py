@@ -21,7 +21,7 @@ from warren.runtime.project import Project
 from warren.sdk import monitor
 from warren.values import is_unknown, reveal_secrets
 
-STACKS = [name for name in stack_files.VARIANTS if name not in ("everything", "own-program")]
+STACKS = [name for name in stack_files.VARIANTS if name != "everything"]
 VARIANTS = [*STACKS, "everything"]
 """The last is judged for being right, not for being wise: the policies and linters are for the stacks."""
 

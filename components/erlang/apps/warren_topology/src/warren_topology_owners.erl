@@ -53,9 +53,9 @@ list_claimed(Records) -> lists:usort([Item || _ := #{claimed := Claimed} <- Reco
 %% Fails if another owner has claimed one of these items.
 -spec refuse_claimed([item()], records()) -> ok.
 refuse_claimed(Items, Others) ->
-    Wanted = sets:from_list(Items, [{version, 2}]),
+    Wanted = maps:from_keys(Items, true),
     Taken = [{Item, Id} || Id := #{claimed := Claimed} <- Others, Item <- Claimed,
-                           sets:is_element(Item, Wanted)],
+                           is_map_key(Item, Wanted)],
     case lists:reverse(warren_topology_document:sort_for_deletion([Item || {Item, _} <- Taken])) of
         [] -> ok;
         [{_, Path} = Outermost | Rest] ->
@@ -63,7 +63,7 @@ refuse_claimed(Items, Others) ->
               "~ts~ts is already declared by ~ts, and an object can have only one owner. Choose another "
               "name, or remove it there first. Nothing was changed.",
               [Path, [io_lib:format(" (and ~b more)", [length(Rest)]) || Rest =/= []],
-               proplists:get_value(Outermost, Taken)])
+               hd([Id || {Item, Id} <- Taken, Item =:= Outermost])])
     end.
 
 %% Returns the document with what other owners share of these items. An upstream set gets the members of all.
