@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import json
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -80,9 +81,13 @@ class Agent(pulumi.ComponentResource):
         self.configuration = core.v1.ConfigMap(
             f"{name}-warden-orders",
             metadata=build_metadata(orders),
-            data={"orders.json": pack_document(document)},
+            data={
+                "orders.json": pack_document(document),
+                # If every change is hidden, Pulumi prints the whole resource instead.
+                "digest": hashlib.sha256(document.encode()).hexdigest()[:10],
+            },
             # Pulumi would print all of the JSON in each region. `Declared` shows what has changed.
-            opts=pulumi.ResourceOptions(parent=self, hide_diffs=["data"]),
+            opts=pulumi.ResourceOptions(parent=self, hide_diffs=['data["orders.json"]']),
         )
         dependencies: list[pulumi.Resource] = [program, self.configuration]
         plugin_source: list[pulumi.Resource] = []

@@ -38,6 +38,15 @@ def read_workflow_script(command: str) -> str:
     return script
 
 
+def list_preview_lines(printed: str) -> list[str]:
+    """Returns a preview without its progress, and without warnings about this machine's plugins."""
+    return [
+        line
+        for line in printed.splitlines()
+        if line and not line.startswith(("@ ", "warning: using"))
+    ]
+
+
 def clone_work_tree(directory: Path) -> None:
     """Clones the repository, with the uncommitted changes of the files that git tracks."""
     subprocess.run(["git", "clone", "--quiet", ROOT, directory], check=True)

@@ -10,7 +10,7 @@ import pytest
 import yaml
 
 from tests.pulumi.conftest import REGIONS, needs_pulumi, needs_root
-from tests.pulumi.team import Team
+from tests.pulumi.team import Team, list_preview_lines
 from tests.support.dev import config_without_monitoring
 from tests.support.pages import read_blocks
 from tests.support.patience import PATIENCE
@@ -62,7 +62,7 @@ def test_readme_deploys_previews_and_fails_over(team: Team) -> None:
 
     previewed = team.run(preview)
     assert 'queues.invoices {"type": "quorum"}' in previewed
-    assert len(previewed.splitlines()) < 60
+    assert len(list_preview_lines(previewed)) < 60
 
     team.wait_until_replicated("west", "east")
     team.lab.cut("east")

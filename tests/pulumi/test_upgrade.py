@@ -16,7 +16,7 @@ from tests.lab.automatic.ledger import publishing_everywhere
 from tests.lab.kube import delete_pod
 from tests.lab.replication.estate import USER
 from tests.pulumi.conftest import REGIONS, needs_pulumi, needs_root
-from tests.pulumi.team import STACK, Team
+from tests.pulumi.team import STACK, Team, list_preview_lines
 from tests.releases import COMMITS
 from warren.lab.api import Lab
 
@@ -77,7 +77,7 @@ def test_one_update_upgrades_the_last_release_and_loses_no_confirmed_message(tea
 def test_one_more_queue_is_a_short_preview_with_its_name_and_arguments(team: Team) -> None:
     queue = "topology.vhosts.shop.queues.invoices"
     with team.change_config({f"{queue}.type": "quorum", f"{queue}.max_length": 5000}):
-        lines = team.run(PREVIEW).splitlines()
+        lines = list_preview_lines(team.run(PREVIEW))
     [added] = [line for line in lines if "invoices" in line]
     assert added.split(maxsplit=2) == ["+", queue, '{"max_length": 5000, "type": "quorum"}']
     assert len(lines) < 60

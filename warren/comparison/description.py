@@ -215,6 +215,8 @@ def _comparable_inputs(item: Registration, salt: str) -> dict[str, Any]:
             content = reveal_secrets(item.inputs.get(field))
             if isinstance(content, dict):
                 inputs[field] = _secret_content(cast("dict[str, Any]", content), salt)
+    elif item.name.endswith("-warden-orders"):
+        inputs["data"].pop("digest", None)  # it repeats the difference of the file beside it
     return inputs
 
 

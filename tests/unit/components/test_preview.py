@@ -57,7 +57,7 @@ def test_one_more_queue_is_one_visible_line_with_its_name_and_arguments() -> Non
     showing = [
         item
         for item in after.resources
-        if "invoices" in json.dumps({key: item.seen[key] for key in item.seen.keys() - item.hidden})
+        if "invoices" in json.dumps(item.seen) and item.hidden != ('data["orders.json"]',)
     ]
     assert [item.type for item in showing] == ["warren:topology:Declared"]
     texts = (stack.one("Declared").seen["declared"] for stack in (record_readme_stack(), after))
