@@ -215,6 +215,9 @@ def apiserver_flags(place: RegionAddresses, paths: RegionPaths) -> list[str]:
         "--service-account-issuer=https://kubernetes.default.svc.cluster.local",
         "--authorization-mode=Node,RBAC",
         "--enable-admission-plugins=NodeRestriction",
+        # Kubernetes 1.36 has these policies by default. Tests imitate OpenShift's user IDs with one.
+        "--feature-gates=MutatingAdmissionPolicy=true",
+        "--runtime-config=admissionregistration.k8s.io/v1beta1=true",
         # Nothing in the lab needs it: kube-proxy and the firewall are processes of the node.
         "--allow-privileged=false",
         "--profiling=false",

@@ -55,7 +55,7 @@ def put_client_ca(api: Cluster, authority: CertificateAuthority) -> None:
 
 def assign_ids(api: Cluster) -> None:
     """Gives pods without a user one and an fsGroup, and leaves them group 0, as OpenShift does."""
-    version = "admissionregistration.k8s.io/v1"
+    version = "admissionregistration.k8s.io/v1beta1"
     ids = f"Object.spec.securityContext{{runAsUser: {ASSIGNED_ID}, fsGroup: {ASSIGNED_ID}}}"
     patch = {"expression": f"Object{{spec: Object.spec{{securityContext: {ids}}}}}"}
     pods = {
