@@ -192,6 +192,8 @@ def test_locked_versions_satisfy_the_declared_ranges():
     extras = (item for items in PROJECT["optional-dependencies"].values() for item in items)
     wanted = [Requirement(text) for text in (*PROJECT["dependencies"], *extras)]
     ranges = {item.name: item.specifier for item in wanted}
-    pins = [pin.partition(";")[0].split("==") for pin in PYPROJECT["dependency-groups"]["runtime"]]
+    groups = PYPROJECT["dependency-groups"]
+    of_the_lab = [pin for pin in groups["dev"] if str(pin).startswith("py-rattler")]
+    pins = [pin.partition(";")[0].split("==") for pin in (*groups["runtime"], *of_the_lab)]
     assert ranges.keys() == {name for name, _ in pins} - {"pytest", "hypothesis", "jsonschema"}
     assert [name for name, version in pins if name in ranges and version not in ranges[name]] == []

@@ -21,6 +21,7 @@ def read_toolchain(file):
 
 def test_programs_policy_pack_and_provider_run_without_uv():
     patterns = ["*Pulumi.yaml", "*PulumiPolicy.yaml", "*PulumiPlugin.yaml", ":!tests/releases/kept"]
+    patterns.append(":!examples/components/yaml")  # it has no Python
     files = subprocess.check_output(["git", "ls-files", *patterns], cwd=ROOT, text=True).split()
     assert {"Pulumi.yaml", "policies/PulumiPolicy.yaml"} < set(files)
     assert {name: read_toolchain(ROOT / name) for name in files} == dict.fromkeys(files, "pip")

@@ -59,11 +59,14 @@ refuse_claimed(Items, Others) ->
     case lists:reverse(warren_topology_document:sort_for_deletion([Item || {Item, _} <- Taken])) of
         [] -> ok;
         [{_, Path} = Outermost | Rest] ->
+            More = case Rest of
+                       [] -> "";
+                       _ -> io_lib:format(" (and ~b more)", [length(Rest)])
+                   end,
             warren_topology_log:fail(
               "~ts~ts is already declared by ~ts, and an object can have only one owner. Choose another "
               "name, or remove it there first. Nothing was changed.",
-              [Path, [io_lib:format(" (and ~b more)", [length(Rest)]) || Rest =/= []],
-               hd([Id || {Item, Id} <- Taken, Item =:= Outermost])])
+              [Path, More, hd([Id || {Item, Id} <- Taken, Item =:= Outermost])])
     end.
 
 %% Returns the document with what other owners share of these items. An upstream set gets the members of all.
