@@ -81,6 +81,7 @@ class CrossRegion:
         external_passwords: the passwords for the clusters of `settings.external`, by cluster.
         backup_password: the password that encrypts the backups.
         buckets: the buckets of the regions whose backups have `managed` storage.
+        external_certificates: client certificates with their keys (PEM), by external cluster.
     """
 
     context: Context
@@ -98,6 +99,9 @@ class CrossRegion:
     )
     backup_password: pulumi.Output[str] | None = None
     buckets: Mapping[str, ManagedBucket] = field(default_factory=dict[str, ManagedBucket])
+    external_certificates: Mapping[str, pulumi.Output[str]] = field(
+        default_factory=dict[str, pulumi.Output[str]]
+    )
 
     def __post_init__(self) -> None:
         complete = complete_settings(self.settings, self.context.stack, self.context.project)
@@ -129,6 +133,11 @@ class CrossRegion:
             logins={key: self.logins[key] for key in settings.regions[name].broker.login_secrets},
             fenced=name in fenced_regions(settings.dr),
             external=settings.external,
+            external_certificates={
+                key: self.external_certificates[key]
+                for key, cluster in settings.external.items()
+                if cluster.client_certificate
+            },
             classic_queues=has_classic_queues(settings.topology, name),
             replicated=settings.dr.replicates_queues and name in settings.dr.candidates,
             watchdog=has_watchdog(settings.dr, name, settings.regions[name].broker),

@@ -104,6 +104,7 @@ class Estate(pulumi.ComponentResource):
         receivers: Secrets | None = None,
         logins: Secrets | None = None,
         external_passwords: Secrets | None = None,
+        external_certificates: Secrets | None = None,
         backup_password: pulumi.Input[str] | None = None,
         **arguments: Unpack[EstateKeywords],
     ) -> None:
@@ -120,6 +121,8 @@ class Estate(pulumi.ComponentResource):
             receivers: the secrets of alert receivers, by the receivers' names.
             logins: the secrets of `broker.authentication`, by their keys in rabbitmq.conf.
             external_passwords: the passwords for the clusters in `external`, by their names.
+            external_certificates: the certificate and private key (PEM) for each cluster in `external` with
+                `client_certificate`.
             backup_password: the password that encrypts the backups.
         """
         objects = {
@@ -129,6 +132,7 @@ class Estate(pulumi.ComponentResource):
             "receivers": receivers,
             "logins": logins,
             "external_passwords": external_passwords,
+            "external_certificates": external_certificates,
             "backup_password": backup_password,
         }
         given = {**arguments, **{key: value for key, value in objects.items() if value is not None}}
@@ -191,6 +195,7 @@ class Estate(pulumi.ComponentResource):
             args.external_passwords,
             args.backup_password,
             create_buckets(context, settings, clouds),
+            args.external_certificates,
         )
         for name, region in self.regions.items():
             region.start_brokers(joined.brokers(name))

@@ -28,7 +28,13 @@ STACK_FILE_NAME = "estate"
 NAMING = "naming"
 """The key of the DNS zone's provider among those of regions."""
 
-_MAPS_OF_SECRETS = ("passwords", "receivers", "logins", "external_passwords")
+_MAPS_OF_SECRETS = (
+    "passwords",
+    "receivers",
+    "logins",
+    "external_passwords",
+    "external_certificates",
+)
 _OBJECTS = (*_MAPS_OF_SECRETS, "backup_password", "authority", "providers")
 """The arguments that are not keys of a stack file."""
 
@@ -48,6 +54,7 @@ class EstateArgs:
         backup_password: the password that encrypts the backups.
         authority: the CA of all regions; None for a new one.
         providers: the caller's provider of each region, and of `NAMING`.
+        external_certificates: client certificates with their keys (PEM), by external cluster.
     """
 
     context: Context
@@ -61,6 +68,9 @@ class EstateArgs:
     backup_password: pulumi.Output[str] | None = None
     authority: CertificateAuthority | None = None
     providers: Providers = field(default_factory=dict[str, pulumi.ProviderResource])
+    external_certificates: Mapping[str, pulumi.Output[str]] = field(
+        default_factory=dict[str, pulumi.Output[str]]
+    )
 
 
 def parse_estate_arguments(
@@ -155,7 +165,16 @@ def _list_needed_secrets(settings: Settings) -> dict[str, dict[str, str]]:
         },
         "receivers": dict.fromkeys(settings.monitoring.secrets, "this receiver needs a secret"),
         "logins": dict.fromkeys(settings.login_secrets, "broker.authentication.secrets lists it"),
-        "external_passwords": dict.fromkeys(settings.external, "this cluster needs a password"),
+        "external_passwords": {
+            name: "this cluster needs a password"
+            for name, cluster in settings.external.items()
+            if cluster.user is not None
+        },
+        "external_certificates": {
+            name: "this cluster needs a client certificate with its key"
+            for name, cluster in settings.external.items()
+            if cluster.client_certificate
+        },
     }
 
 

@@ -8,6 +8,9 @@ OWN_PARAMETERS_KEY = "warren_parameters"
 """Global parameter with a region's own shovels and upstreams: `{"primary": the region that fetches from
 external clusters, or "", "declared": [{"vhost", "component", "name"}]}`."""
 
+CERTIFICATE_SUFFIX = ".pem"
+"""Ends the key of the stack's secret with a client certificate: `warren:external-<name>.pem`."""
+
 MIGRATION_KEY = "warren_migration"
 """Global parameter with the old cluster of a migration: `{"from", "management", "ca"}`."""
 

@@ -12,6 +12,7 @@ from warren.components.settings import Settings
 from warren.components.settings.running import (
     given_backup,
     given_external,
+    given_external_certificates,
     given_logins,
     given_passwords,
     given_receivers,
@@ -39,6 +40,7 @@ def build(settings: Settings | None = None) -> Estate:
         receivers=given_receivers(settings.monitoring),
         logins=given_logins(settings),
         external_passwords=given_external(settings),
+        external_certificates=given_external_certificates(settings),
         backup_password=given_backup(settings),
     )
     with guard_update(args.context, settings, read_checked_losses(), read_live_role()) as guarded:

@@ -67,6 +67,7 @@ class BrokersArgs:
         warden_orders: configuration of the region's agents.
         logins: secrets of `broker.authentication`, by their keys in rabbitmq.conf.
         external: clusters outside the stack that the brokers connect to, by name.
+        external_certificates: client certificates with their keys (PEM), by external cluster.
         fenced: whether brokers refuse connections until their agent has applied the region's role.
         classic_queues: whether the region's topology may have any; they are then spread over the brokers.
         replicated: whether the brokers run the plugin that replicates queues.
@@ -87,6 +88,9 @@ class BrokersArgs:
     classic_queues: bool = True
     replicated: bool = False
     watchdog: bool = False
+    external_certificates: Mapping[str, pulumi.Input[str]] = field(
+        default_factory=dict[str, pulumi.Input[str]]
+    )
 
 
 def build_region_cloud(
@@ -193,6 +197,7 @@ class RegionSteps(pulumi.ComponentResource):
                 companions=[self.agent.sidecar],
                 logins=args.logins,
                 external=args.external,
+                external_certificates=args.external_certificates,
                 fenced=args.fenced,
                 classic_queues=args.classic_queues,
                 plugin=plugin,

@@ -17,7 +17,14 @@ from pulumi.output import Unknown
 from pulumi.resource import DependencyResource
 from pulumi.runtime import ResourceModule
 
-_MAPS_OF_SECRETS = ("passwords", "logins", "receivers", "externalPasswords", "receiverSecrets")
+_MAPS_OF_SECRETS = (
+    "passwords",
+    "logins",
+    "receivers",
+    "externalPasswords",
+    "externalCertificates",
+    "receiverSecrets",
+)
 
 
 class References(ResourceModule):

@@ -66,6 +66,7 @@ class BrokerArgs:
         companions: sidecars of each broker.
         logins: secrets of `broker.authentication`, by their keys in rabbitmq.conf.
         external: clusters outside the stack that the brokers connect to, by name.
+        external_certificates: client certificates with their keys (PEM), by external cluster.
         fenced: whether brokers refuse connections when they start (`configuration.render_rabbitmq_conf`),
             and the load balancer also serves the page /primary.
         classic_queues: whether the region's topology may have any; they are then spread over the brokers.
@@ -101,6 +102,9 @@ class BrokerArgs:
     classic_queues: bool = True
     volumes_after: Sequence[pulumi.Resource] = ()
     plugin: SourcePlugin | None = None
+    external_certificates: Mapping[str, pulumi.Input[str]] = field(
+        default_factory=dict[str, pulumi.Input[str]]
+    )
 
 
 class Broker(pulumi.ComponentResource):
@@ -368,6 +372,7 @@ class Broker(pulumi.ComponentResource):
                 distribution=nodes,
                 links=args.links,
                 external_cas={key: item.ca for key, item in args.external.items() if item.ca},
+                external_certificates=args.external_certificates,
                 cookie_generation=args.settings.cookie_generation,
             ),
             self,

@@ -106,3 +106,8 @@ class BrokerNames:
 def external_ca_file(name: str) -> str:
     """Returns the file in `LINKS_DIRECTORY` with the CA of an external cluster."""
     return f"external.{name}.pem"
+
+
+def external_client_file(name: str) -> str:
+    """Returns the file in `LINKS_DIRECTORY` with the client certificate and key for an external cluster."""
+    return f"external.{name}.client.pem"

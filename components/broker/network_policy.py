@@ -163,7 +163,7 @@ def _build_broker_policy(args: NetworkPoliciesArgs) -> NetworkPolicyArgs:
     for cluster in args.external:
         inside = [] if cluster.namespace is None else [select_namespace(cluster.namespace)]
         peers = [*select_ip_blocks(cluster.egress_ranges, without=[METADATA_SERVICE]), *inside]
-        egress.append(allow_to(peers, select_ports(cluster.port)))
+        egress.append(allow_to(peers, select_ports(*cluster.ports)))
     if args.kubernetes_api:
         egress.append(allow_kubernetes_api())
     return NetworkPolicyArgs(

@@ -10,7 +10,7 @@ import pulumi_random as random
 from pulumi_kubernetes import core, meta
 
 from warren.components.broker import configuration
-from warren.components.broker.names import BrokerNames, external_ca_file
+from warren.components.broker.names import BrokerNames, external_ca_file, external_client_file
 from warren.components.certificates import Certificate
 from warren.components.kubernetes import encode_secret_data
 
@@ -30,6 +30,7 @@ class SecretsArgs:
         distribution: files for inter-node TLS.
         links: certificates of the links that this region runs, by link name.
         external_cas: CA certificates (PEM) of external clusters, by their names.
+        external_certificates: client certificates with their keys (PEM), by external cluster.
         cookie_generation: raising it creates a new Erlang cookie.
     """
 
@@ -42,6 +43,7 @@ class SecretsArgs:
     distribution: Files
     links: Mapping[str, Certificate]
     external_cas: Files
+    external_certificates: Files
     cookie_generation: int = 1
 
 
@@ -60,6 +62,8 @@ def create_broker_secrets(
         link_files[f"{link}.crt"] = certificate.certificate
         link_files[f"{link}.key"] = certificate.private_key
     link_files |= {external_ca_file(cluster): ca for cluster, ca in args.external_cas.items()}
+    for cluster, pem in args.external_certificates.items():
+        link_files[external_client_file(cluster)] = pulumi.Output.secret(pem)
     boot: dict[str, pulumi.Input[str]] = {"definitions.json": args.boot_definitions}
     if args.logins:
         boot["secret.conf"] = build_secret_conf(args.logins)

@@ -11,6 +11,7 @@ import pulumi
 from pulumi.runtime import config as runtime_config
 
 from warren.components.engine_protocol import CHECKED_LOSSES, LIVE_ROLE
+from warren.components.external_names import CERTIFICATE_SUFFIX
 from warren.components.settings.errors import build_settings_error, format_findings
 from warren.components.settings.load import (
     PREFIX,
@@ -42,7 +43,7 @@ LOGIN = "login-"
 """Prefix of keys with a secret of brokers' logins: `warren:login-<key of rabbitmq.conf>`."""
 
 EXTERNAL = "external-"
-"""Prefix of a key with the password for an external cluster: `warren:external-<name>`."""
+"""Prefix of keys with the password or certificate for an external cluster: `warren:external-<name>`."""
 
 BACKUP = "backup-"
 """Prefix of the key with the password of backups: `warren:backup-password`."""
@@ -190,12 +191,60 @@ def given_external(settings: Settings) -> dict[str, pulumi.Output[str]]:
     Raises:
         SettingsError: as for `given_passwords`.
     """
-    return _read_secrets(
-        EXTERNAL,
-        {name: (("external", name, "user"), "needs a password") for name in settings.external},
-        lambda name: f"there is no external cluster '{name}'",
-        "declare it under warren:external",
-    )
+    secrets = _read_external_secrets(settings)
+    return {name: secrets[name] for name in settings.external if name in secrets}
+
+
+def given_external_certificates(settings: Settings) -> dict[str, pulumi.Output[str]]:
+    """Reads the client certificates with their keys as secrets, by the names of the external clusters.
+
+    Raises:
+        SettingsError: as for `given_passwords`, or one lacks the certificate or an unencrypted key.
+    """
+    secrets = _read_external_secrets(settings)
+    keys = {
+        name: f"{name}{CERTIFICATE_SUFFIX}"
+        for name, cluster in settings.external.items()
+        if cluster.client_certificate
+    }
+    errors: list[Finding] = [
+        (
+            f"{EXTERNAL}{key}",
+            "needs a certificate and its private key in PEM, without a passphrase; run: cat tls.crt "
+            f"tls.key | {suggest_secret_command(f'{PREFIX}:{EXTERNAL}{key}', pulumi.get_stack())}",
+        )
+        for key in keys.values()
+        if not _has_certificate_and_key(_read_raw_config()[f"{PREFIX}:{EXTERNAL}{key}"])
+    ]
+    if errors:
+        raise build_settings_error(f"Pulumi.{pulumi.get_stack()}.yaml", format_findings(errors))
+    return {name: secrets[key] for name, key in keys.items()}
+
+
+def _has_certificate_and_key(pem: str) -> bool:
+    is_locked = "BEGIN ENCRYPTED" in pem or "Proc-Type: 4,ENCRYPTED" in pem
+    return "-----BEGIN CERTIFICATE-----" in pem and "PRIVATE KEY-----" in pem and not is_locked
+
+
+def _read_external_secrets(settings: Settings) -> dict[str, pulumi.Output[str]]:
+    """Reads passwords and certificates together, since their keys have the same prefix."""
+    required: dict[str, Finding] = {}
+    for name, cluster in settings.external.items():
+        if cluster.user is not None:
+            required[name] = ("external", name, "user"), "needs a password"
+        if cluster.client_certificate:
+            required[f"{name}{CERTIFICATE_SUFFIX}"] = (
+                ("external", name, "client_certificate"),
+                "needs a certificate and its private key in PEM",
+            )
+
+    def describe_unused(key: str) -> str:
+        name = key.removesuffix(CERTIFICATE_SUFFIX)
+        if name not in settings.external:
+            return f"there is no external cluster '{name}'"
+        return f"external cluster '{name}' has no {'user' if name == key else 'client_certificate'}"
+
+    return _read_secrets(EXTERNAL, required, describe_unused, "declare it under warren:external")
 
 
 def given_backup(settings: Settings) -> pulumi.Output[str] | None:

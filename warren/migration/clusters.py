@@ -32,7 +32,7 @@ class OldCluster:
 
     Attributes:
         name: Its key under `warren:external`.
-        uris: The secret URIs by which brokers connect to it, by vhost.
+        uris: The secret URIs by which brokers connect to it, by vhost: one, or a list.
 
     Raises:
         WarrenError: No migration is declared; exit code 2.
@@ -40,7 +40,7 @@ class OldCluster:
 
     def __init__(self, document: Item, url: str | None = None) -> None:
         declared = get_declared_parameter(document, MIGRATION_KEY)
-        self.uris: Mapping[str, str] = {
+        self.uris: Mapping[str, str | list[str]] = {
             item["vhost"]: item["value"]["uri"]
             for item in document["parameters"]
             if item["name"] == MIGRATION_UPSTREAM
@@ -54,7 +54,8 @@ class OldCluster:
             )
         self.name: str = declared["from"]
         self._url: str = url or declared["management"]
-        uri = urlsplit(next(iter(self.uris.values())))
+        given = next(iter(self.uris.values()))
+        uri = urlsplit(given if isinstance(given, str) else given[0])
         self._login = Login(
             unquote(uri.username or ""), unquote(uri.password or ""), declared["ca"], ""
         )

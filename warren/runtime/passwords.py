@@ -19,6 +19,14 @@ UNKNOWN = "given when the stack is brought up"
 UNKNOWN_HASH = base64.b64encode(UNKNOWN.encode().ljust(36)[:36]).decode()
 """Placeholder for a password hash: as long as one of SHA-256."""
 
+UNKNOWN_CERTIFICATE = "\n".join(
+    f"-----BEGIN {label}-----\n{UNKNOWN}" for label in ("CERTIFICATE", "PRIVATE KEY")
+)
+"""Placeholder for a client certificate and its key."""
+
+CERTIFICATE = ".pem"
+"""After an external cluster's name in the key of its client certificate."""
+
 HASH = "hash-"
 """Before the user's name in the key and the variable of a password hash."""
 
@@ -39,6 +47,11 @@ def login_variable(key: str) -> str:
 
 def external_variable(name: str) -> str:
     return f"WARREN_EXTERNAL_{re.sub(r'[^A-Za-z0-9]', '_', name).upper()}"
+
+
+def certificate_variable(name: str) -> str:
+    """Returns the name of the environment variable with the client certificate for an external cluster."""
+    return f"WARREN_CERTIFICATE_{re.sub(r'[^A-Za-z0-9]', '_', name).upper()}"
 
 
 def read_secrets(
@@ -76,7 +89,11 @@ def read_secrets(
         ),
         *(
             (EXTERNAL, name, external_variable(name), "the password for external cluster")
-            for name in _list_external_clusters(project)
+            for name in _list_external_clusters(project, "user")
+        ),
+        *(
+            (EXTERNAL, f"{name}{CERTIFICATE}", certificate_variable(name), "the client certificate")
+            for name in _list_external_clusters(project, "client_certificate")
         ),
     ]
     if project.section("backup") is not None:
@@ -92,6 +109,8 @@ def read_secrets(
                 exit_code=2,
             )
         unknown = UNKNOWN_HASH if prefix.endswith(HASH) else UNKNOWN
+        if prefix == EXTERNAL and name.endswith(CERTIFICATE):
+            unknown = UNKNOWN_CERTIFICATE
         found[f"{OWN}:{prefix}{_user_names(name)[1]}"] = value or unknown
     return found
 
@@ -141,5 +160,7 @@ def _list_login_keys(project: Project) -> list[str]:
     )
 
 
-def _list_external_clusters(project: Project) -> list[str]:
-    return sorted(map(str, mapping_at(project.section("external"))))
+def _list_external_clusters(project: Project, key: str) -> list[str]:
+    """Returns the external clusters that set this key."""
+    clusters = mapping_at(project.section("external"))
+    return sorted(str(name) for name, cluster in clusters.items() if value_at(cluster, key))

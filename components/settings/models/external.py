@@ -5,7 +5,7 @@ from __future__ import annotations
 import ipaddress
 import re
 from collections.abc import Collection, Iterable, Iterator
-from typing import Annotated
+from typing import Annotated, Literal
 from urllib.parse import urlsplit
 
 from pydantic import AfterValidator, Field
@@ -16,7 +16,12 @@ from warren.components.settings.models.topology.routing import bindings_from
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.models.topology.vhost import Vhost, effective_policy, exchange_type
 from warren.components.settings.rabbitmq.patterns import matches_pattern
-from warren.components.settings.validation.model import Finding, Model
+from warren.components.settings.validation.model import (
+    Finding,
+    Model,
+    chain_findings,
+    find_duplicates,
+)
 from warren.components.settings.values import (
     CaCertificates,
     Cidr,
@@ -47,22 +52,41 @@ def _require_uri_format(pattern: str, expected: str) -> AfterValidator:
     return AfterValidator(check)
 
 
+_AmqpUri = Annotated[
+    str,
+    _require_uri_format(
+        f"amqps?://{_HOST}/?",
+        "scheme, host and port alone, such as amqps://rabbit.example.com:5671; user and vhost have keys "
+        "of their own",
+    ),
+]
+
+
 class External(Model):
     """A RabbitMQ cluster outside the stack. The stack's brokers connect to it, never the other way round."""
 
-    uri: Annotated[
-        str,
-        _require_uri_format(
-            f"amqps?://{_HOST}/?",
-            "scheme, host and port alone, such as amqps://rabbit.example.com:5671; user and vhost have keys "
-            "of their own",
-        ),
-    ] = Field(
-        description="Its address as brokers reach it: amqps://host:port, or amqp:// without TLS."
+    uri: _AmqpUri | None = Field(
+        default=None,
+        description="Its address as brokers reach it: amqps://host:port, or amqp:// without TLS.",
     )
-    user: ObjectName = Field(
+    uris: list[_AmqpUri] = Field(
+        default_factory=list[str],
+        description="In place of `uri`: the addresses of several of its brokers. Each connection takes one "
+        "at random. Shovels of AMQP 1.0 only use the first.",
+    )
+    user: ObjectName | None = Field(
+        default=None,
         description="The user to log in as. Its password is in the stack's secret `warren:external-<name>` "
-        "(pulumi config set --secret)."
+        "(pulumi config set --secret).",
+    )
+    client_certificate: bool = Field(
+        default=False,
+        description="Brokers present the certificate and private key (PEM) in the stack's secret "
+        "`warren:external-<name>.pem`. Without `user`, they log in by that certificate.",
+    )
+    sasl: Literal["external", "anonymous"] = Field(
+        default="external",
+        description="SASL mechanism of AMQP 1.0 shovels that have a client certificate and no `user`.",
     )
     ca: CaCertificates | None = Field(
         default=None,
@@ -70,6 +94,13 @@ class External(Model):
     )
     server_name: DnsName | None = Field(
         default=None, description="Name in its certificate for AMQPS; the host of `uri` by default."
+    )
+    tls_versions: list[Literal["tlsv1.2", "tlsv1.3"]] = Field(
+        default_factory=list[Literal["tlsv1.2", "tlsv1.3"]],
+        description="TLS versions that shovels of AMQP 1.0 offer; both by default.",
+    )
+    heartbeat: Annotated[int, Field(ge=1, le=65535)] = Field(
+        default=30, description="Heartbeat timeout of AMQP 0-9-1 connections, in seconds."
     )
     management: (
         Annotated[
@@ -93,25 +124,48 @@ class External(Model):
     )
 
     def find_errors(self) -> Iterator[Finding]:
-        if self.server_name is not None and not self.is_encrypted:
-            yield "server_name", "has no effect without TLS; write amqps:// in uri, or remove it"
+        yield from chain_findings(self._find_address_errors(), self._find_login_errors())
+
+    def _find_address_errors(self) -> Iterator[Finding]:
+        if self.uri is not None and self.uris:
+            yield "uris", "takes the place of uri; remove one of them"
+        elif not self.all_uris:
+            yield "uri", "missing; write its address, such as amqps://rabbit.example.com:5671"
+        elif len({urlsplit(uri).scheme for uri in self.all_uris}) > 1:
+            yield "uris", "mixes amqp:// and amqps://; write the same scheme in all"
+        elif not self.is_encrypted:
+            for key in ("server_name", "client_certificate", "tls_versions"):
+                if getattr(self, key):
+                    yield key, "has no effect without TLS; write amqps:// in uri, or remove it"
+        yield from find_duplicates("uris", self.uris)
+
+    def _find_login_errors(self) -> Iterator[Finding]:
+        if self.user is None and not self.client_certificate:
+            yield "user", "missing; write the user to log in as, or client_certificate: true"
+        elif self.user is not None and self.sasl != "external":
+            yield "sasl", "has no effect with user, who logs in by password; remove one of them"
+
+    @property
+    def all_uris(self) -> list[str]:
+        """Its addresses, whichever of `uri` and `uris` has them."""
+        return self.uris if self.uri is None else [self.uri]
 
     @property
     def is_encrypted(self) -> bool:
         """Whether brokers connect by TLS."""
-        return self.uri.startswith("amqps:")
+        return all(uri.startswith("amqps:") for uri in self.all_uris)
 
     @property
-    def port(self) -> int:
-        """The port that brokers connect to."""
-        parts = urlsplit(self.uri)
-        return parts.port or PORTS[parts.scheme]
+    def ports(self) -> list[int]:
+        """The ports that brokers connect to."""
+        return sorted({parts.port or PORTS[parts.scheme] for parts in map(urlsplit, self.all_uris)})
 
     @property
     def egress_ranges(self) -> list[str]:
         """Address ranges that brokers may connect to."""
+        hosts = dict.fromkeys(urlsplit(uri).hostname or "" for uri in self.all_uris)
         try:
-            return self.addresses or [str(ipaddress.ip_network(urlsplit(self.uri).hostname or ""))]
+            return self.addresses or [str(ipaddress.ip_network(host)) for host in hosts]
         except ValueError:
             return ["0.0.0.0/0"]
 

@@ -185,6 +185,12 @@ def validate_migration(settings: Settings) -> Iterator[Finding]:
             "missing; `warren migrate` asks it what the old cluster still holds. Write the URL of its "
             "management UI",
         )
+    if old is not None and old.user is None:
+        yield (
+            ("external", migration.from_, "user"),
+            "missing; `warren migrate` logs in to the management API with a user and a password. Write "
+            "the user",
+        )
     names = [queue for vhost in settings.topology.vhosts.values() for queue in vhost.queues]
     yield from validate_match_time(("migration", "federated"), migration.federated, names)
     count = len(list(migration.list_federated_queues(settings.topology, settings.links)))

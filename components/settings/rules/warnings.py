@@ -13,6 +13,7 @@ from warren.components.settings.rules.automatic import list_automatic_failover_w
 from warren.components.settings.rules.backup import list_identity_warnings
 from warren.components.settings.rules.converted_queues import list_quorum_default_warnings
 from warren.components.settings.rules.designs import list_settings_designs
+from warren.components.settings.rules.external_warnings import list_external_warnings
 from warren.components.settings.rules.maintenance_windows import list_window_warnings
 from warren.components.settings.rules.protection import list_protection_warnings
 from warren.components.settings.rules.synchronous import list_synchronous_warnings
@@ -32,12 +33,7 @@ def list_warnings(settings: Settings) -> list[str]:
         *list_quorum_default_warnings(settings),
         *_list_backup_warnings(settings),
         *list_window_warnings(settings),
-        *(
-            f"external.{name}.uri: the password and all messages cross the network unencrypted; write "
-            "amqps:// if that cluster has TLS"
-            for name, cluster in settings.external.items()
-            if not cluster.is_encrypted
-        ),
+        *list_external_warnings(settings),
     ]
     for name, region in settings.regions.items():
         own = prefix_findings(("regions", name), region.find_warnings())

@@ -8,6 +8,8 @@ import shlex
 from collections.abc import Iterator, Mapping
 from typing import Any, cast
 
+from warren.components.external_names import CERTIFICATE_SUFFIX
+
 _CREDENTIAL_KEYS = re.compile(
     r"(pass(word|wd|phrase)?|secret|token|(access|account|api|private|secret|storage)[_-]?key"
     r"|connection[_-]?string|cookie|sas)$",
@@ -80,7 +82,10 @@ def _suggest_remedy(path: str, stack: str) -> str:
     if not path.startswith("warren:"):
         return f"Pass it by the environment, or encrypt it: {suggest_secret_command(path, stack)}"
     if path.startswith("warren:external."):
-        key = f"warren:external-{path.split('.')[1]}"
+        suffix = (
+            CERTIFICATE_SUFFIX if re.search(r"certificate|key$", path.rpartition(".")[2]) else ""
+        )
+        key = f"warren:external-{path.split('.')[1]}{suffix}"
         return f"Encrypt it: {suggest_secret_command(key, stack)}"
     if path in ("warren:backup.password", "warren:backup-password"):
         return f"Encrypt it: {suggest_secret_command('warren:backup-password', stack)}"

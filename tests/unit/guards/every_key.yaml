@@ -63,6 +63,7 @@ stacks:
     external:
       new: &external { uri: "amqps://old.example.com:5671", user: mover, management: "https://old.example.com", addresses: [192.0.2.0/28] }
       old: *external
+      feed: { uris: ["amqps://a.example.com", "amqps://b.example.com"], client_certificate: true }
     migration: { from: old }
     topology:
       password_generations: { till: 2 }
@@ -237,6 +238,8 @@ values:
   queue: [spare]
   queues: [^spare$]
   external: [new]
+  uris: [["amqps://c.example.com"]]
+  properties: [{ subject: problem }]
   accept_loss: [[ca]]
   secrets: [[auth_ldap.dn_lookup_bind.password]]
   lost: [[west]]

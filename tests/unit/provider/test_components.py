@@ -69,7 +69,14 @@ def test_every_argument_of_a_class_is_in_the_schema_and_described(name):
 
 def test_the_estate_keeps_the_arguments_and_outputs_of_its_releases():
     resource = SCHEMA["resources"][ESTATE]
-    secrets = {"passwords", "receivers", "logins", "externalPasswords", "backupPassword"}
+    secrets = {
+        "passwords",
+        "receivers",
+        "logins",
+        "externalPasswords",
+        "externalCertificates",
+        "backupPassword",
+    }
     assert set(resource["inputProperties"]) >= {*map(to_camel, Settings.model_fields), *secrets} - {
         "lab"
     }

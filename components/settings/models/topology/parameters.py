@@ -6,12 +6,21 @@ Those between the stack's regions are links (`components/settings/models/links`)
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Annotated
+from typing import Annotated, Literal
 
-from pydantic import Field
+from pydantic import AfterValidator, Field
 
+from warren.components.settings.rabbitmq.arguments import MAX_TTL_MS
 from warren.components.settings.validation.model import Finding, Model
-from warren.components.settings.values import Duration, Label, ObjectName, RoutingKey, Scalar
+from warren.components.settings.values import (
+    Duration,
+    Label,
+    ObjectName,
+    RoutingKey,
+    Scalar,
+    Seconds,
+    duration_ms,
+)
 
 UPSTREAM_KEY = "federation-upstream"
 """The key of a policy that names an upstream, and the component of an upstream's parameter."""
@@ -21,6 +30,30 @@ UPSTREAM_PATTERN_KEY = "federation-upstream-pattern"
 
 # AMQP has 16 bits for it. RabbitMQ also takes 0, with which a link could fill its broker's memory.
 _Prefetch = Annotated[int, Field(ge=1, le=65535)]
+
+AMQP_1_0_SECTIONS = ("properties", "application_properties", "message_annotations")
+"""Keys of a shovel that set a section of AMQP 1.0 messages."""
+
+# Those that RabbitMQ can set from a text (`amqp10_msg:set_properties`). Any other crashes the shovel.
+_AMQP_1_0_PROPERTIES = (
+    *("message_id", "user_id", "to", "subject", "reply_to", "correlation_id"),
+    *("content_type", "content_encoding", "group_id", "reply_to_group_id"),
+)
+
+
+def _require_delay(value: str) -> str:
+    if duration_ms(value) == 0:
+        raise ValueError(f"with '{value}' RabbitMQ would never reconnect; write for example 5s")
+    return value
+
+
+def _validate_message_ttl(value: str) -> str:
+    if duration_ms(value) > MAX_TTL_MS:
+        raise ValueError(f"'{value}' is longer than RabbitMQ allows; write 3650d or less")
+    return value
+
+
+_ReconnectDelay = Annotated[Seconds, AfterValidator(_require_delay)]
 
 
 class ShovelEnd(Model):
@@ -79,9 +112,27 @@ class VhostShovel(Model):
     publish_properties: dict[str, Scalar] = Field(
         default_factory=dict, description="Properties to overwrite, such as delivery_mode."
     )
+    properties: dict[str, str] = Field(
+        default_factory=dict,
+        description="With a destination `address`: AMQP 1.0 properties to overwrite, such as subject. "
+        "RabbitMQ 4.2 and later ignore them.",
+    )
+    application_properties: dict[str, str] = Field(
+        default_factory=dict,
+        description="With a destination `address`: application properties to add. RabbitMQ 4.2 and later "
+        "ignore them.",
+    )
+    message_annotations: dict[str, str] = Field(
+        default_factory=dict,
+        description="With a destination `address`: message annotations to add. RabbitMQ 4.2 and later "
+        "ignore them.",
+    )
     forward_headers: bool = Field(default=False, description="Adds the header x-shovelled.")
     timestamp_header: bool = Field(
         default=False, description="Adds the header x-shovelled-timestamp."
+    )
+    reconnect_delay: _ReconnectDelay = Field(
+        default="5s", description="Delay before a failed shovel reconnects."
     )
     regions: list[Label] | None = Field(
         default=None,
@@ -100,6 +151,15 @@ class VhostShovel(Model):
             yield "destination", "messages of AMQP 1.0 name no exchange; write queue or exchange"
         if target.address and self.publish_properties:
             yield "publish_properties", "RabbitMQ does not set them by AMQP 1.0; remove them"
+        for key in AMQP_1_0_SECTIONS:
+            if getattr(self, key) and not target.address:
+                yield key, "only for a destination with address; write publish_properties"
+        for name in self.properties:
+            if name not in _AMQP_1_0_PROPERTIES:
+                yield (
+                    ("properties", name),
+                    f"RabbitMQ can't set it; write one of {', '.join(_AMQP_1_0_PROPERTIES)}",
+                )
 
     @property
     def has_external_source(self) -> bool:
@@ -132,6 +192,19 @@ class VhostUpstream(Model):
         default=None,
         description="Time without a connection after which that cluster deletes the queue that it keeps for "
         "a federated exchange; never by default.",
+    )
+    message_ttl: Annotated[Duration, AfterValidator(_validate_message_ttl)] | None = Field(
+        default=None,
+        description="Age at which messages expire in the queue that the other cluster keeps for a federated "
+        "exchange; never by default.",
+    )
+    queue_type: Literal["classic", "quorum"] | None = Field(
+        default=None,
+        description="Type of the queue that the other cluster keeps for a federated exchange; classic by "
+        "default.",
+    )
+    reconnect_delay: _ReconnectDelay = Field(
+        default="5s", description="Delay before a failed link reconnects."
     )
     trust_user_id: bool = Field(default=False, description="Keeps the user-id of messages.")
     regions: list[Label] | None = Field(
