@@ -750,10 +750,15 @@ class ExternalArgs(TypedDict, total=False):
     """A RabbitMQ cluster outside the stack. The stack's brokers connect to it, never the other way
     round."""
 
-    uri: Required[str]
-    user: Required[str]
+    uri: str | None
+    uris: Sequence[str]
+    user: str | None
+    client_certificate: bool
+    sasl: Literal["external", "anonymous"]
     ca: str | None
     server_name: str | None
+    tls_versions: Sequence[Literal["tlsv1.2", "tlsv1.3"]]
+    heartbeat: int
     management: str | None
     addresses: Sequence[str]
     namespace: str | None
@@ -1420,8 +1425,12 @@ class VhostShovelArgs(TypedDict, total=False):
     prefetch: int
     consumer_arguments: Mapping[str, str | int | float | bool]
     publish_properties: Mapping[str, str | int | float | bool]
+    properties: Mapping[str, str]
+    application_properties: Mapping[str, str]
+    message_annotations: Mapping[str, str]
     forward_headers: bool
     timestamp_header: bool
+    reconnect_delay: str
     regions: Sequence[str] | None
 
 
@@ -1436,6 +1445,9 @@ class VhostUpstreamArgs(TypedDict, total=False):
     prefetch: int
     max_hops: int
     expires: str | None
+    message_ttl: str | None
+    queue_type: Literal["classic", "quorum"] | None
+    reconnect_delay: str
     trust_user_id: bool
     regions: Sequence[str] | None
 
