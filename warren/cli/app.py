@@ -36,6 +36,7 @@ from warren.cli.outputs import outputs
 from warren.cli.pause import pause, resume
 from warren.cli.plan import plan, preview
 from warren.cli.recording import RecordingCommand
+from warren.cli.renew import renew
 from warren.cli.restart import restart
 from warren.cli.restore import restore
 from warren.cli.rotate import rotate
@@ -83,7 +84,7 @@ GROUPS = {
     "Set up": (init, import_, migrate, aws_policy, docs),
     "Deploy": (plan, preview, up, outputs, client, down),
     "Observe": (status, health, dashboard, history, load),
-    "Maintain": (scale, upgrade, restart, rotate, forget, disconnect, backup),
+    "Maintain": (scale, upgrade, restart, renew, rotate, forget, disconnect, backup),
     "Recover": (failover, switchover, failback, pause, resume, drill, restore),
 }
 """The commands under the headings of `--help`."""

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from typing import Any, Protocol
 
 from warren.plan.model import Plan
+from warren.plan.state import StateEntry
 from warren.runtime.progress import Progress
 from warren.values import Properties, mask_secrets
 
@@ -76,6 +77,14 @@ class Engine(Protocol):
 
     def down(self, progress: Progress) -> EngineResult:
         """Deletes all resources of the stack."""
+        ...
+
+    def read_resources(self) -> list[StateEntry]:
+        """The resources in the state, secrets marked; none when the stack is not up."""
+        ...
+
+    def renew(self, provider: str, progress: Progress) -> None:
+        """Carries out `plan_renewal` for one Kubernetes provider. Does not run the program."""
         ...
 
     def outputs(self) -> Properties | None:

@@ -9,6 +9,7 @@ from warren.engines.embedded import preflight
 from warren.engines.embedded.apply import ApplyHandler
 from warren.engines.embedded.clusters import Clusters
 from warren.engines.embedded.deletion import Deletion
+from warren.engines.embedded.renewal import renew_certificates
 from warren.engines.embedded.steady import is_plan_unchanged, replay_registrations
 from warren.plan import offline
 from warren.plan.lost import KUBERNETES_PROVIDER, LostRegions
@@ -125,6 +126,20 @@ class EmbeddedEngine:
         if kept:
             counts["kept"] = len(kept)
         return EngineResult(dict(counts), changed, {}, lost.count_by_region(kept))
+
+    def read_resources(self) -> list[StateEntry]:
+        """The entries of the state."""
+        return list(StackState(self.directory).entries.values())
+
+    def renew(self, provider: str, progress: Progress) -> None:
+        """Signs the certificates again that are due in one cluster, and updates their Secrets."""
+        stop = Stop("renew")
+        with (
+            lock_stack(self.directory, f"renew --stack {self.project.stack}"),
+            stop_on_signals(stop, progress),
+        ):
+            clusters = Clusters(self.project, stop, rebuilt=False)
+            renew_certificates(StackState(self.directory), provider, clusters, progress, stop)
 
     def outputs(self) -> Properties | None:
         """The outputs of the last `up`."""

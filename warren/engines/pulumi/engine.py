@@ -13,9 +13,11 @@ from warren.engines.pulumi import recovery as pulumi_recovery
 from warren.engines.pulumi import state as pulumi_state
 from warren.engines.pulumi.errors import explain_pulumi_errors
 from warren.engines.pulumi.events import EventCollector
+from warren.engines.pulumi.renewal import export_resources, list_entries, renew_certificates
 from warren.engines.pulumi.silence import report_during_silence
 from warren.plan.model import Plan
 from warren.plan.nodes_ca import refuse_cluster_split
+from warren.plan.state import StateEntry
 from warren.runtime.progress import Progress
 from warren.runtime.project import Project
 from warren.values import MASK, Properties, mark_secret
@@ -145,6 +147,28 @@ class PulumiEngine:
             )
             pulumi_state.forget_backend(self.project)
         return EngineResult(operation.events.counts, operation.events.change_lines, {})
+
+    def read_resources(self) -> list[StateEntry]:
+        """`pulumi stack export`."""
+        with explain_pulumi_errors(self.project):
+            backend = pulumi_state.select_backend(self.project)
+            stack = self._select_stack(backend, lambda _text: None)
+            return [] if stack is None else list_entries(export_resources(stack))
+
+    def renew(self, provider: str, progress: Progress) -> None:
+        """`pulumi up --target`, with a program that is made from the state."""
+        backend = pulumi_state.select_backend(self.project)
+        with (
+            explain_pulumi_errors(self.project, backend) as operation,
+            report_during_silence(progress, "renewing certificates") as progress,  # noqa: PLR1704
+        ):
+            stack = self._select_stack(backend, progress)
+            if stack is None:
+                return
+            self._break_dead_lock(stack, backend, progress)
+            operation.set_collector(EventCollector(progress))
+            settings = pulumi_state.write_settings_copy(self.project)
+            renew_certificates(stack, provider, settings, operation.events)
 
     def outputs(self) -> Properties | None:
         """`pulumi stack output`; None when the stack is not there or holds nothing."""
