@@ -239,10 +239,8 @@ def running_stack(directory: Path, kind: Callable[[Path], Kind], **dr: Any) -> G
         estate.up("east", 1, **dr)
         yield estate
     finally:
-        if estate.lab.status()["regions"]:
-            for region in estate.lab.state().cut:
-                estate.lab.heal(region)
-            warren("down", *ARGUMENTS, "--yes", "--lab", cwd=directory)
+        # `warren down` needs a stack that loads and regions that answer, which a failure may not leave.
+        estate.lab.down()
 
 
 @dataclass
