@@ -43,6 +43,7 @@ def regions(tmp_path_factory):
 @pytest.fixture
 def voters(regions, refusals_are_expected):
     regions.settle()
+    assert regions.sides()[0] == "east", "an earlier test has ended in a failover"
     return regions
 
 
@@ -56,6 +57,14 @@ def read_grant_of_west(voters):
 @contextlib.contextmanager
 def surviving_a_fault(voters, region, pod):
     """Keeps the block's fault until west has granted renewals for a whole lease, and then ends it."""
+
+    def is_healthy():
+        # After a failover the stack file is behind, and the verdict would never come.
+        assert voters.sides()[0] == "east", (
+            f"the fault has caused a failover: {voters.promotions()}"
+        )
+        return voters.status_now()["verdict"] == "healthy"
+
     with publishing_everywhere(voters) as ledger, expecting_no_event(voters, region, pod):
         ledger.wait_for_confirms("east")
         grant = read_grant_of_west(voters)
@@ -64,7 +73,7 @@ def surviving_a_fault(voters, region, pod):
         ledger.wait_for_confirms("east")
         voters.settle()
         wait_for_ready_brokers(region_cluster(voters, region), voters)
-        poll_until(lambda: voters.status_now()["verdict"] == "healthy", voters.status_now)
+        poll_until(is_healthy, voters.status_now)
     assert ledger.count("west") == 0
     check_ledger(voters, ledger)
 
