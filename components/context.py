@@ -45,6 +45,15 @@ class Context:
         """Returns the context for a region's cloud, which knows the region by its `resource_name` alone."""
         return replace(self, prefix="", lost=tuple(map(self.resource_name, self.lost)))
 
+    def may_be_lost(self, name: str, *, is_global: bool = False) -> bool:
+        """Returns whether a component's cloud may not answer.
+
+        Args:
+            is_global: whether the component belongs to no region. Any lost region may have taken it along,
+                as us-east-1 does Route 53's API.
+        """
+        return bool(self.lost) if is_global else name in self.lost
+
     @property
     def global_name(self) -> str:
         """Returns the name that follows the primary. Every server certificate contains it, also if the

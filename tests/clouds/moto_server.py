@@ -122,7 +122,7 @@ def application(request):
     path, body = urlsplit(request.environ["RAW_URI"]).path.rstrip("/"), request.get_data()
     request.environ["wsgi.input"] = io.BytesIO(body)
     operation = name_operation(service, request, path, body.decode())
-    call = {"caller": caller, "service": service, "operation": operation}
+    call = {"caller": caller, "region": region, "service": service, "operation": operation}
     call["request"] = f"{unquote(path)} {unquote_plus(body.decode())}"
     with lock:
         with Path(sys.argv[1]).open("a") as log:

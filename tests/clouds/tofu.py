@@ -101,7 +101,10 @@ class Tofu:
             type_, name = address.split(".")
             cloud, alias = _cloud(address), _alias(resource)
             login = LOGIN[cloud]
-            if cloud == "aws" and not self._has_aws:
+            if cloud == "aws" and self._has_aws:
+                login = login | resource.checks
+                alias += "".join(f"_{key}" for key, value in resource.checks.items() if value)
+            elif cloud == "aws":
                 login = login | dict.fromkeys(ASKS_NOBODY, True)
             providers.setdefault(cloud, {})[alias] = {**login, **resource.provider, "alias": alias}
             blocks.setdefault(type_, {})[name] = {

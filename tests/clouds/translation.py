@@ -7,7 +7,7 @@ up, inside JSON policies too.
 import hashlib
 import json
 import re
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 
 from warren.comparison.description import PlaceholderHandler
 from warren.components.settings.models.clouds import registry
@@ -36,12 +36,19 @@ NESTED_OUTPUTS = {
     },
     "google_container_cluster": {"masterAuth": {"clusterCaCertificate": "Y2E="}},
 }
+CHECKS = ("allowedAccountIds", "skipCredentialsValidation", "skipRequestingAccountId")
 REFERENCE = re.compile(r"\$\{((?:aws|google)_\w+\.\w+)\.(\w+)\}")
 
 
 @dataclass(frozen=True)
 class Resource:
-    """A resource of Terraform's; `provider` has its provider's settings, `after` its dependencies."""
+    """A resource of Terraform's.
+
+    Attributes:
+        provider: the settings that say where its provider works.
+        after: its dependencies.
+        checks: the settings that say what its provider checks when it starts.
+    """
 
     urn: str
     arguments: dict
@@ -49,6 +56,7 @@ class Resource:
     after: list
     ignored: list
     is_retained: bool = False
+    checks: dict = field(default_factory=dict)
 
     def references(self):
         """Pairs of an address and an attribute."""
@@ -65,6 +73,7 @@ class Referring(PlaceholderHandler):
     def __init__(self, project, schemas):
         super().__init__({})
         self._project, self._schemas = project, schemas
+        self.lookups = []
 
     def register(self, registration):
         item, seed = registration, digest(registration.urn)
@@ -95,6 +104,7 @@ class Referring(PlaceholderHandler):
         return RegistrationResult(f"${{{own}.id}}", {**references, **outputs, **nested})
 
     def invoke(self, token, arguments):
+        self.lookups.append(token)
         return {"version": "v1.0.0-eksbuild.1"} if token.endswith(":getAddonVersion") else {}
 
 
@@ -123,6 +133,7 @@ def translate(project, schemas, handler=None):
             [addresses[other] for other in item.dependencies if other in addresses],
             [_snake(path) for path in item.ignore_changes],
             item.retain_on_delete,
+            {_snake(key): json.loads(settings[key]) for key in CHECKS if key in settings},
         )
     return resources
 

@@ -40,7 +40,9 @@ class AwsNames(pulumi.ComponentResource):
         super().__init__("warren:clouds:AwsNames", name, None, opts)
         self._settings, self._args = settings, args
         self._tags = {**settings.tags, **args.context.tags("global")}
-        self._child, _ = choose_provider(self, args.context, settings.account, CONTROL_PLANE_REGION)
+        self._child, _ = choose_provider(
+            self, args.context, settings.account, CONTROL_PLANE_REGION, is_global=True
+        )
         self._zone, self.name_servers = self._create_zone(name)
         for region, address in args.regions.items():
             self._create_record(

@@ -242,7 +242,8 @@ class Cluster(ManagedCluster):
                 disk_key=keys.volumes.arn,
                 spot=settings.nodes.spot,
                 node_labels=own_tags,
-                lost=name in context.lost,
+                # Also in the surviving regions, whose promotion would wait for an upgrade.
+                keeps_addons=bool(context.lost),
                 tags=tags,
                 keeps_version=not settings.has_pinned_kubernetes_version(),
             ),

@@ -33,7 +33,7 @@ class AwsNodePoolsArgs:
         tags: the tags of all resources, including instances and volumes.
         keeps_version: whether existing nodes keep their Kubernetes version.
         node_labels: Kubernetes labels of the nodes, which have stricter rules; `tags` by default.
-        lost: whether the region is unavailable. A lookup would fail the whole `up`, so there is none.
+        keeps_addons: whether existing add-ons keep their versions, which are not looked up then.
     """
 
     cluster: eks.Cluster
@@ -53,7 +53,7 @@ class AwsNodePoolsArgs:
     keeps_version: bool = False
     spot: bool = False
     node_labels: Mapping[str, str] | None = None
-    lost: bool = False
+    keeps_addons: bool = False
 
 
 class AwsNodePools(pulumi.ComponentResource):
@@ -117,7 +117,7 @@ class AwsNodePools(pulumi.ComponentResource):
         return eks.Addon(
             f"{name}-{addon}",
             addon_name=addon,
-            addon_version=None if self._args.lost else self._look_up_addon_version(addon),
+            addon_version=None if self._args.keeps_addons else self._look_up_addon_version(addon),
             cluster_name=self._args.cluster.name,
             configuration_values=json.dumps(settings) if settings else None,
             pod_identity_associations=associations,
@@ -127,7 +127,7 @@ class AwsNodePools(pulumi.ComponentResource):
             opts=pulumi.ResourceOptions(
                 parent=self,
                 depends_on=[*self._args.role_ready, *self._args.network_ready, *after],
-                ignore_changes=["addonVersion"] if self._args.lost else None,
+                ignore_changes=["addonVersion"] if self._args.keeps_addons else None,
             ),
         )
 

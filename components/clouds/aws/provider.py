@@ -25,20 +25,33 @@ PACKAGE = "aws"
 
 
 def choose_provider(
-    component: pulumi.ComponentResource, context: Context, account: str, region: str
+    component: pulumi.ComponentResource,
+    context: Context,
+    account: str,
+    region: str,
+    *,
+    is_global: bool = False,
 ) -> tuple[pulumi.ResourceOptions, pulumi.ProviderResource | None]:
     """Returns the options of a component's children, and the caller's provider.
 
     If the caller has given none, the children get a new provider.
+
+    Args:
+        is_global: whether the component belongs to no region of the stack, like a DNS zone.
     """
     name = component.pulumi_resource_name
     given = find_given_provider(component, PACKAGE, context)
     if given or not context.has_own_providers:
-        return use_callers_provider(component, account, region, lost=name in context.lost), given
+        # The caller's provider may serve several regions, and sign in at the lost one.
+        return use_callers_provider(component, account, region, lost=bool(context.lost)), given
+    # Each of these three checks calls STS in `region` when the provider starts, and is fatal.
+    is_lost = context.may_be_lost(name, is_global=is_global)
     own = Provider(
         name,
         region=region,
-        allowed_account_ids=[as_input(account)],
+        allowed_account_ids=None if is_lost else [as_input(account)],
+        skip_credentials_validation=is_lost or None,
+        skip_requesting_account_id=is_lost or None,
         opts=pulumi.ResourceOptions(parent=component),
     )
     return pulumi.ResourceOptions(parent=component, providers={PACKAGE: own}), None
@@ -50,7 +63,7 @@ def use_callers_provider(
     """Returns options that put children into `region`, and fail if the provider has another account.
 
     Args:
-        lost: whether the region is unavailable. A lookup would fail the whole `up`, so there is none.
+        lost: whether a region is unavailable. A lookup would fail the whole `up`, so there is none.
     """
 
     def require_account(signed_in: str | None, wanted: str) -> None:

@@ -42,7 +42,7 @@ class AzureNames(pulumi.ComponentResource):
         self._settings, self._args = settings, args
         self._metadata = args.context.tags("global")
         self._tags = {**settings.tags, **self._metadata}
-        self._child, _ = choose_provider(self, args.context, settings)
+        self._child, _ = choose_provider(self, args.context, settings, is_global=True)
         # For the resource group too, since deleting it deletes the zone.
         self._kept = pulumi.ResourceOptions.merge(
             self._child,

@@ -31,16 +31,24 @@ _SECRET_VARIABLES = {
 
 
 def choose_provider(
-    component: pulumi.ComponentResource, context: Context, settings: AksSettings | AzureNaming
+    component: pulumi.ComponentResource,
+    context: Context,
+    settings: AksSettings | AzureNaming,
+    *,
+    is_global: bool = False,
 ) -> tuple[pulumi.ResourceOptions, pulumi.ProviderResource | None]:
     """Returns the options of a component's children, and the caller's provider.
 
     If the caller has given none, the children get a new provider.
+
+    Args:
+        is_global: whether the component belongs to no region of the stack, like a DNS zone.
     """
     name = component.pulumi_resource_name
     given = find_given_provider(component, PACKAGE, context)
     if given or not context.has_own_providers:
-        return use_callers_provider(component, settings, lost=name in context.lost), given
+        is_lost = context.may_be_lost(name, is_global=is_global)
+        return use_callers_provider(component, settings, lost=is_lost), given
     own = Provider(
         name,
         subscription_id=as_input(settings.subscription),

@@ -130,6 +130,8 @@ def _warn_of_other_owner(change: ResourceChange) -> Iterator[Consequence]:
     """A resource keeps the place that its state has, unless its own inputs name another."""
     for path, key in _OWNERS.get(change.type, {}).items():
         for item in change.changes_matching(rf"{path}($|\[)"):
+            if not (item.old and item.new):
+                continue  # the provider of a lost region names no account
             yield Consequence(
                 f"Resources can't move to another {key}, {item.old} -> {item.new}: clusters, keys "
                 "and zones stay where they are, and `up` fails or replaces only some resources. To "
