@@ -15,7 +15,7 @@ config:
   warren:production: true
   warren:broker:
     # The digest stands for your image's: docker buildx imagetools inspect <image>
-    image: rabbitmq:4.3.5-management@sha256:0000000000000000000000000000000000000000000000000000000000000000
+    image: rabbitmq:4.3.6-management@sha256:0000000000000000000000000000000000000000000000000000000000000000
     version: "4.3"
     replicas: 3
     storage: 100Gi

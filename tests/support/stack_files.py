@@ -38,6 +38,12 @@ def values(name):
     return {key.removeprefix("warren:"): x for key, x in every if key.startswith("warren:")}
 
 
+def read_sample(name):
+    """Returns what stands under the `warren:` keys of a stack in tests/unit/settings/stacks."""
+    text = (ROOT / "tests/unit/settings/stacks" / f"{name}.yaml").read_text("utf-8")
+    return {key.removeprefix("warren:"): x for key, x in yaml.safe_load(text)["config"].items()}
+
+
 @cache
 def settings(name):
     return parse(values(name), name)
