@@ -12,6 +12,7 @@ from collections.abc import Collection, Mapping
 
 import pulumi
 
+from warren.components.engine_protocol import LOST_CONTEXT
 from warren.components.guards.resources import (
     NAMESPACE,
     PROVIDER,
@@ -24,8 +25,6 @@ from warren.components.kubernetes.workload import INSTANCE
 
 POSTPONED = "warren.dev/postponed"
 """The annotation of an object that is in the state only, since its region was lost when it was declared."""
-
-_NO_CONTEXT = "none, since the region is in dr.lost"
 
 
 def is_postponed(outputs: Mapping[str, object]) -> bool:
@@ -59,7 +58,7 @@ class LostRegions:
             if args.type_ != PROVIDER or args.name not in self._names:
                 return None
             self.providers[args.name] = args.resource
-            skipping = {"context": _NO_CONTEXT, "skip_update_unreachable": "true"}
+            skipping = {"context": LOST_CONTEXT, "skip_update_unreachable": "true"}
             return pulumi.ResourceTransformationResult({**args.props, **skipping}, args.opts)
         if args.type_ == NAMESPACE and args.name in self._names and args.opts.provider is not None:
             self._add_given_provider(args.name, args.opts.provider)

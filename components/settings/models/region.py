@@ -152,6 +152,16 @@ class RegionBase(Model):
         """Returns the address ranges of a network that the region uses but does not create, by their key."""
         return {}
 
+    def has_new_network(self) -> bool:
+        """Returns whether the stack creates the region's network, which it joins with no other."""
+        return False
+
+    def find_internal_obstacle(self, peer: RegionBase) -> str | None:
+        """Returns why the cloud keeps a peer in a joined network from an internal load balancer here, with
+        the remedy; None if it does not."""
+        del peer
+        return None
+
     def cluster_internal_ranges(self) -> Mapping[str | Loc, str]:
         """Returns the address ranges that are used inside this region's cluster only, by their key."""
         return {}

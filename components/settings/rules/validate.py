@@ -39,6 +39,7 @@ from warren.components.settings.rules.converted_queues import validate_conversio
 from warren.components.settings.rules.designs import Rule, list_settings_designs
 from warren.components.settings.rules.disk_budget import validate_disk_budget
 from warren.components.settings.rules.fence import is_fenced_by_default, validate_fence
+from warren.components.settings.rules.load_balancers import find_unusable_load_balancers
 from warren.components.settings.rules.replication import (
     add_default_replication,
     has_federation_policy_in_standby,
@@ -180,6 +181,7 @@ _RULES_OF_ALL_LINKS: tuple[Rule, ...] = (
     topology.validate_queue_limits,
     ranges.validate_source_range_counts,
     ranges.find_open_load_balancers,
+    find_unusable_load_balancers,
     dns_names.validate_zone_labels,
     dns_names.validate_advertised_addresses,
     dns_names.validate_global_name_targets,

@@ -78,8 +78,6 @@ SEVERAL = link(VERIFIED.format("a"), VERIFIED.format("b"))
          "can't be changed while it is in use"),
         # Kubernetes: without loadBalancerSourceRanges traffic from every address is allowed.
         (SERVICE, service("192.0.2.0/24"), service(), "opened to the public internet"),
-        (SERVICE, service("192.0.2.0/24", **{"networking.gke.io/load-balancer-type": "Internal"}),
-         service("192.0.2.0/24"), "from an internal to a public address"),
         ("kubernetes:policy/v1:PodDisruptionBudget", {"spec": {"maxUnavailable": 1}},
          {"spec": {"maxUnavailable": 2}}, "evict 2 brokers at once"),
         ("kubernetes:core/v1:Namespace", security("restricted"), security("privileged"),

@@ -60,6 +60,9 @@ ALONE = {
     "  allowed_sources[0]: 'all' is not": lambda: mq.RabbitMQCluster(
         "east", allowed_sources=["all"]
     ),
+    "  service.annotations.example.com/proxy-protocol: makes the load": lambda: mq.RabbitMQCluster(
+        "east", service={"annotations": {"example.com/proxy-protocol": "true"}}, **OPEN
+    ),
     "'East' is not a name of lower-case": lambda: mq.RabbitMQCluster("East", **OPEN),
     "  authority: should be a CertificateAuthority": lambda: mq.RabbitMQCluster(
         "east", authority="pem", **OPEN

@@ -10,6 +10,7 @@ from warren.comparison.consequences.clouds import describe_cloud_change
 from warren.comparison.consequences.generated import GENERATED_RULES
 from warren.comparison.consequences.kubernetes import KUBERNETES_RULES
 from warren.comparison.consequences.model import ChangeKind, Consequence, ResourceChange
+from warren.comparison.consequences.providers import KUBERNETES_PROVIDER, describe_provider_change
 from warren.comparison.consequences.stack import describe_stack_changes
 
 __all__ = [
@@ -30,6 +31,8 @@ def list_consequences(change: ResourceChange) -> list[Consequence]:
             if is_backup_object(change)
             else KUBERNETES_RULES.get(change.type.rpartition(":")[2])
         )
+    elif change.type == KUBERNETES_PROVIDER:
+        rule = describe_provider_change
     elif is_of_backup_bucket(change):
         rule = describe_bucket
     else:

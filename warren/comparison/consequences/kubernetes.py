@@ -7,9 +7,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any, cast
 
 from warren.comparison.consequences.access import (
-    describe_access_change,
     is_open_to_internet,
-    ranges_at,
 )
 from warren.comparison.consequences.configuration import describe_configuration_change
 from warren.comparison.consequences.definitions import describe_definitions_change
@@ -19,11 +17,8 @@ from warren.comparison.consequences.monitoring import (
     describe_monitoring_change,
     is_monitoring_server,
 )
+from warren.comparison.consequences.services import describe_service_change
 from warren.components.settings.models.broker.service import OWN_PORTS
-from warren.components.settings.models.clouds.load_balancer import (
-    ADDRESS_ANNOTATIONS,
-    is_internal_load_balancer,
-)
 from warren.plan.differences import PropertyChange
 from warren.runtime.suggestions import suggest_command
 
@@ -212,62 +207,6 @@ def _describe_storage_class_change(change: ResourceChange) -> Iterator[Consequen
             )
 
 
-def _describe_service_change(change: ResourceChange) -> Iterator[Consequence]:
-    was_load_balancer = _is_load_balancer(change.old)
-    if was_load_balancer and change.kind == "replaced" and _has_same_addresses(change):
-        yield Consequence(
-            "The load balancer is replaced, and clients can't connect until the new one is ready. "
-            "Its addresses stay.",
-            is_dangerous=True,
-        )
-        return
-    if was_load_balancer and (change.is_deleted or not _is_load_balancer(change.new)):
-        yield Consequence(
-            "Its address is lost: clients and links that use it are disconnected.",
-            is_dangerous=True,
-        )
-        return
-    if change.kind != "changed":
-        return
-    if _is_load_balancer(change.new):
-        yield from describe_access_change(change, _read_source_ranges, "the AMQPS load balancer")
-        if is_internal_load_balancer(_annotations(change.old)) and not is_internal_load_balancer(
-            _annotations(change.new)
-        ):
-            yield Consequence(
-                "The load balancer changes from an internal to a public address.",
-                is_dangerous=True,
-            )
-    for item in change.changes_matching(r"spec\.ports\[.*\]\.port$"):
-        yield Consequence(
-            f"Its port changes, {item.old} -> {item.new}: clients that use the old one can't "
-            "connect.",
-            is_dangerous=True,
-        )
-    for item in change.changes_matching(r"spec\.externalTrafficPolicy$"):
-        if item.new == "Cluster":
-            yield Consequence(
-                "Brokers no longer see client addresses, so network policies allow all connections "
-                "through the load balancer."
-            )
-
-
-_read_source_ranges = ranges_at("spec.loadBalancerSourceRanges")
-
-
-def _is_load_balancer(inputs: Mapping[str, Any]) -> bool:
-    return (inputs.get("spec") or {}).get("type") == "LoadBalancer"
-
-
-def _annotations(inputs: Mapping[str, Any]) -> Mapping[str, str]:
-    return (inputs.get("metadata") or {}).get("annotations") or {}
-
-
-def _has_same_addresses(change: ResourceChange) -> bool:
-    old, new = _annotations(change.old), _annotations(change.new)
-    return any(key in old and old[key] == new.get(key) for key in ADDRESS_ANNOTATIONS)
-
-
 def _describe_network_policy_change(change: ResourceChange) -> Iterator[Consequence]:
     if change.is_region_removed:
         return
@@ -346,7 +285,7 @@ KUBERNETES_RULES: Mapping[str, ConsequenceRule] = {
     "StorageClass": _describe_storage_class_change,
     "ConfigMap": describe_configuration_change,
     "Secret": describe_definitions_change,
-    "Service": _describe_service_change,
+    "Service": describe_service_change,
     "Job": _describe_job_change,
     "NetworkPolicy": _describe_network_policy_change,
     "PodDisruptionBudget": _describe_disruption_budget_change,

@@ -8,6 +8,10 @@ from typing import Annotated, Literal
 
 from pydantic import AfterValidator, Field
 
+from warren.components.settings.models.broker.annotations import (
+    find_annotation_warnings,
+    validate_annotations,
+)
 from warren.components.settings.models.broker.authentication import Authentication
 from warren.components.settings.models.broker.autoscaling import Autoscaling, require_odd
 from warren.components.settings.models.broker.certificates import ClientCa, OwnCertificate
@@ -206,6 +210,9 @@ class Broker(Model):
             )
         yield from validate_listener_keys(self)
         yield from validate_extra_ports(self.service, enabled_protocol_ports(self))
+        yield from validate_annotations(
+            self.service, enabled_protocol_ports(self), self.configuration.additional
+        )
         if (
             self.configuration.log_format == "json"
             and _LOG_FORMATTER in self.configuration.additional
@@ -237,6 +244,7 @@ class Broker(Model):
                 self.configuration.additional, self.version, self.image, enabled_plugins(self)
             ),
             *find_extra_port_warnings(self.service, enabled_protocol_ports(self)),
+            *find_annotation_warnings(self.service),
         ]
 
     @property

@@ -134,6 +134,9 @@ class CloudRegion(ClusterSettings, RegionBase):
         """Returns the machine type of the brokers' nodes, and their number in each zone."""
         raise NotImplementedError
 
+    def has_new_network(self) -> bool:
+        return not self.existing_ranges()
+
     def count_reserved_addresses(self) -> int:
         own = self.advertise is None and needs_reserved_address(self.broker.service)
         return self.reserved if own else 0

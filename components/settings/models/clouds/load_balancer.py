@@ -42,6 +42,21 @@ ADDRESS_SOURCE_ANNOTATIONS = (
 )
 """Annotations by which a stack sets the addresses, or where they come from."""
 
+GCP_NETWORK_TIER = "cloud.google.com/network-tier"
+GCP_GLOBAL_ACCESS = "networking.gke.io/internal-load-balancer-allow-global-access"
+
+REPLACING_ANNOTATIONS = (
+    *ADDRESS_SOURCE_ANNOTATIONS,
+    *(f"{_AWS}-{key}" for key in ("type", "name", "private-ipv4-addresses", "ipv6-addresses")),
+    *(f"{_AZURE}-{key}" for key in ("load-balancer-internal-subnet", "load-balancer-ipv6")),
+    f"{_AZURE}-pip-ip-tags",
+    "cloud.google.com/l4-rbs",
+    GCP_NETWORK_TIER,
+    "networking.gke.io/internal-load-balancer-subnet",
+    "networking.gke.io/load-balancer-subnet",
+)
+"""Annotations whose change takes another load balancer, or another address."""
+
 
 def needs_reserved_address(service: Service) -> bool:
     """Returns whether the Service is a load balancer with public addresses that the stack does not set
@@ -62,3 +77,13 @@ def is_internal_load_balancer(annotations: Mapping[str, str]) -> bool:
         for key, value in INTERNAL_ANNOTATIONS.items()
         if key in annotations
     )
+
+
+def has_private_address(annotations: Mapping[str, str]) -> bool:
+    """Returns whether a load balancer is internal, also by the default of the AWS Load Balancer Controller,
+    which reads its scheme first."""
+    if annotations.get(f"{_AWS}-type") not in ("external", "nlb-ip"):
+        return is_internal_load_balancer(annotations)
+    if scheme := annotations.get(f"{_AWS}-scheme"):
+        return scheme != "internet-facing"
+    return annotations.get(f"{_AWS}-internal") != "false"

@@ -31,13 +31,18 @@ from warren.components.settings.models.clouds.gcp.rules import (
     validate_disk_type,
     validate_zone_names,
 )
+from warren.components.settings.models.clouds.load_balancer import (
+    GCP_GLOBAL_ACCESS,
+    GCP_NETWORK_TIER,
+    needs_reserved_address,
+)
 from warren.components.settings.models.clouds.values import (
     NetworkCidr,
     accept_output,
     is_known,
     require_quoted_digits,
 )
-from warren.components.settings.models.region import AddressType
+from warren.components.settings.models.region import AddressType, RegionBase
 from warren.components.settings.validation.model import Finding, Loc, Model, prefix_findings
 from warren.components.settings.values import StringFormat
 
@@ -162,6 +167,20 @@ class GcpRegion(GkeSettings, CloudRegion):
             yield from prefix_findings(
                 EXISTING, existing.validate_pod_range_size(self.nodes.per_zone)
             )
+        service = self.broker.service
+        tier = service.annotations.get(GCP_NETWORK_TIER, "")
+        if tier.lower() == "standard" and needs_reserved_address(service):
+            yield (
+                ("broker", "service", "annotations", GCP_NETWORK_TIER),
+                "the address that warren reserves is of the Premium tier; remove it, or name an address of "
+                "your own in networking.gke.io/load-balancer-ip-addresses",
+            )
+
+    def find_internal_obstacle(self, peer: RegionBase) -> str | None:
+        is_global = self.broker.service.annotations.get(GCP_GLOBAL_ACCESS) == "true"
+        if is_global or not isinstance(peer, GcpRegion) or peer.region == self.region:
+            return None
+        return f'only clients in {self.region} reach it. Add the annotation {GCP_GLOBAL_ACCESS}: "true"'
 
     def exclusive_ranges(self) -> Mapping[str | Loc, str]:
         existing = self.network.existing
