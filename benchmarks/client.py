@@ -83,11 +83,14 @@ class LoadClient:
     binary: Path
     outputs: StackOutputs[str]
     window: int = WINDOW
+    vhost: str = VHOST
 
     def url(self, region: str, user: str, password: str) -> str:
         """Returns the AMQPS URL with the region's exported address, which its certificate contains."""
         spec = self.outputs.regions[region]
-        return f"amqps://{quote(user)}:{quote(password, safe='')}@{spec.host}:{spec.port}/{VHOST}"
+        return (
+            f"amqps://{quote(user)}:{quote(password, safe='')}@{spec.host}:{spec.port}/{self.vhost}"
+        )
 
     def publish(
         self, exchange: str, seconds: float, rate: float = 0, reading: QueueReader | None = None

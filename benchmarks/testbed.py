@@ -15,7 +15,7 @@ import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Generator
+from collections.abc import Generator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
@@ -96,11 +96,11 @@ class Testbed:
         self.deploy(build_stack_file(queues))
         self.lab.up(REGIONS, cpus=self.cpus)
 
-    def deploy(self, content: dict[str, Any]) -> None:
+    def deploy(self, content: dict[str, Any], regions: Sequence[str] = REGIONS) -> None:
         """Deploys this stack file, without CPU limits."""
         text = yaml.safe_dump(content)
         (self.directory / "Pulumi.dev.yaml").write_text(text, "utf-8")
-        self.lab.up(REGIONS, cpus=0, memory_volumes=VOLUME_MEBIBYTES)
+        self.lab.up(regions, cpus=0, memory_volumes=VOLUME_MEBIBYTES)
         self.lab.delay(*REGIONS, 60)
         self.run_warren("up")
         shown = self.run_warren("outputs", "--json", "--show-secrets")

@@ -184,9 +184,11 @@ class CrossRegion:
             ],
             probe=(fence.probe_vhost(name), PROBE_QUEUE),
             exchanges=list_application_only_exchanges(
-                topology_in_region(self.settings.narrow_to_region(name).topology, name),
+                topology_in_region(self.settings.topology, name),
                 [link for link in self.settings.links if link.to == name],
-            ),
+            )
+            if name != dr.witness
+            else (),
             exempt=list(exempt)
             if has_watchdog(dr, name, self.settings.regions[name].broker)
             else None,
@@ -279,7 +281,7 @@ class CrossRegion:
             regions={
                 region: item.endpoint
                 for region, item in self.regions.items()
-                if region != self.settings.dr.witness
+                if region != self.settings.bare_witness
             },
             vhosts=self.settings.topology.vhosts_by_application_user(),
             # These servers answer only for the stack's own names.

@@ -237,7 +237,7 @@ class Estate(pulumi.ComponentResource):
         self.register_outputs({"regions": sorted(self.regions)})
 
     def _list_references(self) -> dict[str, pulumi.Input[Mapping[str, Any]]]:
-        witness = self._args.settings.dr.witness
+        witness = self._args.settings.bare_witness
         return {
             name: one.as_reference.entries for name, one in self.regions.items() if name != witness
         }

@@ -6,13 +6,14 @@ from urllib.parse import quote
 
 OWN_PARAMETERS_KEY = "warren_parameters"
 """Global parameter with a region's own shovels and upstreams: `{"primary": the region that fetches from
-external clusters, or "", "declared": [{"vhost", "component", "name"}]}`."""
+external clusters until the next `up`, or "", "declared": [{"vhost", "component", "name"}]}`."""
 
 CERTIFICATE_SUFFIX = ".pem"
 """Ends the key of the stack's secret with a client certificate: `warren:external-<name>.pem`."""
 
 MIGRATION_KEY = "warren_migration"
-"""Global parameter with the old cluster of a migration: `{"from", "management", "ca"}`."""
+"""Global parameter with the old cluster of a migration: `{"from", "management", "ca"}`, and
+`"primaries"`, the regions that can become primary, if its shovels follow the primary."""
 
 MIGRATION_UPSTREAM = "warren.migration"
 """The name of a migration's upstream, upstream set and consumers, and the prefix of its other names."""

@@ -123,6 +123,7 @@ class LinkMonitoring:
         states: the states of its parts, which all have to be healthy.
         feeds: the bindings that all have to exist for the link to carry messages.
         beats: heartbeats; the slowest one is the link's lag in seconds.
+        only_while_open: whether the link runs only while its downstream region is the open primary.
     """
 
     things: str
@@ -131,10 +132,13 @@ class LinkMonitoring:
     feeds: tuple[RequiredBinding, ...] = ()
     beats: tuple[HeartbeatRoute, ...] = ()
     copies: tuple[CopiedExchange, ...] = ()
+    only_while_open: bool = False
 
     def to_data(self) -> dict[str, Any]:
         """Serializes it for the stack's outputs."""
         data = asdict(self)
+        if not self.only_while_open:
+            del data["only_while_open"]
         return {
             **data,
             **{key: list(data[key]) for key in ("backlog", "feeds", "beats")},
@@ -160,6 +164,7 @@ class LinkMonitoring:
                 CopiedExchange(**_convert_to_tuple(item, "queues"))
                 for item in data.get("copies", ())
             ),
+            data.get("only_while_open", False),
         )
 
 

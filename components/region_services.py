@@ -140,15 +140,16 @@ def build_declared_fence(region: str, settings: Settings) -> DeclaredFence | Non
     if region not in fenced_regions(dr):
         return None
     taken = dict.fromkeys(dr.lost, dr.primary) if dr.shape == "active-active" else None
-    users = fenced_users(settings.topology.users)
+    # A witness is never primary, and its applications go on whoever is.
+    users = {} if region == dr.witness else fenced_users(settings.topology.users)
     return DeclaredFence(dr.primary, dr.epoch, users, taken, dr.lost)
 
 
 def _select_users(
     by_user: Mapping[str, _Value], region: str, args: RegionServicesArgs
 ) -> dict[str, _Value]:
-    """Returns the entries of the users that a region has: a witness has none of an application."""
-    is_witness = region == args.settings.dr.witness
+    """Returns the entries of the users that a region has: a bare witness has none of an application."""
+    is_witness = region == args.settings.bare_witness
     return {
         user: value
         for user, value in by_user.items()

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from dataclasses import replace
 
 from warren.components.link_monitoring import LinkMonitoring
-from warren.components.links import orphaned_queues, roles
+from warren.components.links import following, orphaned_queues, roles
 from warren.components.links.contract import (
     DefinitionAdditions,
     LinkContext,
@@ -25,10 +26,12 @@ def build_link_definitions(
     Raises:
         ValueError: two kinds create an object with the same name. This is a bug, not an error of the stack.
     """
+    stack = replace(stack, linked_queues=following.list_linked_queues(region, links, stack))
     parts = [
         import_link_module(of_kind[0]).build_additions(region, of_kind, stack)
         for of_kind in _group_by_kind(links).values()
     ]
+    parts.append(following.build_additions(region, links, stack))
     if stack.fence is not None:
         parts.append(roles.build_additions(region, stack.fence, stack))
     if not stack.owner:  # otherwise the vhost's own owner declares these

@@ -15,6 +15,7 @@ from urllib.parse import quote, urlencode
 from warren.components.broker.configuration import link_file_path
 from warren.components.broker.names import LINKS_DIRECTORY
 from warren.components.link_monitoring import LinkMonitoring
+from warren.components.primary_templates import name_template_component
 from warren.components.settings.models.dr import Synchronous
 from warren.components.settings.models.fence import Fence
 from warren.components.settings.models.links import (
@@ -68,6 +69,8 @@ class LinkContext:
         synchronous: `dr.synchronous`.
         owner: for a link that is applied alone, what tells its user and key from those of other links; ""
             for the links of an estate, which share them by pair of regions.
+        linked_queues: by vhost, patterns of the queues that links from the primary consume in the region
+            whose definitions are built.
     """
 
     topology: Topology
@@ -81,6 +84,7 @@ class LinkContext:
     ordered: Mapping[str, Sequence[str] | None] = field(default_factory=dict)
     synchronous: Synchronous | None = None
     owner: str = ""
+    linked_queues: Mapping[str, Sequence[str]] = field(default_factory=dict)
 
     def link_user(self, link: LinkBase) -> str:
         """Returns the user of a link in its upstream region, and its certificate's common name."""
@@ -174,6 +178,11 @@ class LinkModule(Protocol):
     def describe_monitoring(self, link: Any, stack: LinkContext) -> LinkMonitoring:
         """Returns the monitoring data of a link. Does not need `Estate.upstreams`."""
         ...
+
+
+def choose_component(link: LinkBase, component: str) -> str:
+    """Returns the component of a link's parameter: a template's, if only the open region may run it."""
+    return name_template_component(component) if link.primary_end == "to" else component
 
 
 def import_link_module(link: LinkBase) -> LinkModule:

@@ -12,11 +12,14 @@ from warren.components.external_names import (
     SHOVEL_USER,
 )
 from warren.components.links.external_parameters import ExternalParameters
+from warren.components.primary_templates import name_template_component
 from warren.components.settings import Settings
 from warren.components.settings.models.topology.topology import (
     list_parameters_in_region,
+    needs_template,
     topology_in_region,
 )
+from warren.components.settings.rules.primary_links import can_follow_primary
 from warren.components.topology.definitions import Item, LinkDefinitions, QueuePolicy
 from warren.components.topology.passwords import ALGORITHM
 
@@ -27,19 +30,20 @@ def add_external_definitions(
     """Adds the definitions for external clusters and a migration to those of a region's links."""
     external = ExternalParameters(settings.external, passwords, settings.regions[region].broker)
     topology, primary = settings.topology, settings.dr.primary
-    parameters = [
-        external.define(vhost, name, item)
-        for vhost, name, item in list_parameters_in_region(topology, region, primary)
-    ]
-    follows_primary = any(
+    parameters: list[Item] = []
+    for vhost, name, item in list_parameters_in_region(topology, region, primary):
+        parameters.append(parameter := external.define(vhost, name, item))
+        if needs_template(item, can_be_primary=region in settings.dr.candidates):
+            parameter["component"] = name_template_component(parameter["component"])
+    moves_with_up = any(
         item.has_external_source and item.regions is None
         for _, _, item in list_parameters_in_region(topology, primary, primary)
     )
     global_values: dict[str, Item] = {}
-    if parameters or follows_primary:
+    if parameters or moves_with_up:
         names = [{key: item[key] for key in ("vhost", "component", "name")} for item in parameters]
         global_values[OWN_PARAMETERS_KEY] = {
-            "primary": primary if follows_primary else "",
+            "primary": primary if moves_with_up else "",
             "declared": names,
         }
     policies: list[QueuePolicy] = []
@@ -49,6 +53,11 @@ def add_external_definitions(
             "from": migration.from_,
             "management": old.management,
             "ca": old.ca or "",
+            **(
+                {"primaries": sorted(settings.dr.candidates)}
+                if can_follow_primary(settings)
+                else {}
+            ),
         }
         parameters += [
             external.define_migration_upstream(vhost, migration.from_) for vhost in topology.vhosts
@@ -69,10 +78,14 @@ def add_external_definitions(
             *({"name": name, "value": value} for name, value in global_values.items()),
         ],
     )
-    return _add_shovel_user(links, settings) if settings.external else links
+    if not settings.external:
+        return links
+    return _add_shovel_user(links, settings, is_fenced=region != settings.dr.witness)
 
 
-def _add_shovel_user(links: LinkDefinitions, settings: Settings) -> LinkDefinitions:
+def _add_shovel_user(
+    links: LinkDefinitions, settings: Settings, *, is_fenced: bool
+) -> LinkDefinitions:
     user = {
         "name": SHOVEL_USER,
         "password_hash": "",
@@ -88,5 +101,5 @@ def _add_shovel_user(links: LinkDefinitions, settings: Settings) -> LinkDefiniti
         links,
         users=[*links.users, user],
         permissions=[*links.permissions, *rights],
-        fenced_users=[user],
+        fenced_users=[user] if is_fenced else [],
     )

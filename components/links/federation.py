@@ -18,7 +18,12 @@ from warren.components.link_monitoring import (
     RequiredBinding,
 )
 from warren.components.links import heartbeats
-from warren.components.links.contract import DefinitionAdditions, LinkContext, LinkPermission
+from warren.components.links.contract import (
+    DefinitionAdditions,
+    LinkContext,
+    LinkPermission,
+    choose_component,
+)
 from warren.components.links.objects import (
     FEDERATION_POLICY_PREFIX,
     build_backlog_limits,
@@ -46,22 +51,21 @@ def build_additions(
     """Returns what the links add to the definitions of `region`."""
     outgoing = [link for link in links if link.from_ == region]
     incoming = [link for link in links if link.to == region]
+    beating = [link for link in (*outgoing, *incoming) if _has_heartbeats(link)]
     sources = {
-        vhost: sorted({link.from_ for link in incoming if link.vhost == vhost})
-        for vhost in sorted({link.vhost for link in incoming})
+        vhost: sorted({link.from_ for link in beating if (link.to, link.vhost) == (region, vhost)})
+        for vhost in sorted({link.vhost for link in beating if link.to == region})
     }
     return DefinitionAdditions(
         permissions=[_build_permission(link, stack) for link in outgoing],
-        exchanges=heartbeats.define_exchanges(
-            sorted({link.vhost for link in (*outgoing, *incoming)})
-        ),
+        exchanges=heartbeats.define_exchanges(sorted({link.vhost for link in beating})),
         queues=heartbeats.define_queues(list(sources)),
         bindings=heartbeats.define_bindings(list(sources)),
         parameters=[
             *(
                 {
                     "vhost": link.vhost,
-                    "component": "federation-upstream",
+                    "component": choose_component(link, "federation-upstream"),
                     "name": link.from_,
                     "value": build_upstream_value(link, stack),
                 }
@@ -86,6 +90,7 @@ def build_additions(
                     link.vhost, link.to, _link_queue_name(heartbeats.EXCHANGE, link, stack)
                 )
                 for link in outgoing
+                if _has_heartbeats(link)
             ),
         ],
     )
@@ -99,8 +104,10 @@ def describe_monitoring(link: FederationLink, stack: LinkContext) -> LinkMonitor
     # Without bindings in the downstream region, the exchange's upstream queue has none either.
     downstream = topology_in_region(stack.topology, link.to).vhosts[link.vhost]
     bound_exchanges = {binding.exchange for binding in downstream.bindings} | {heartbeats.EXCHANGE}
+    watched = [*federated, heartbeats.EXCHANGE] if _has_heartbeats(link) else federated
     return LinkMonitoring(
         things="exchanges",
+        only_while_open=link.primary_end == "to",
         backlog=tuple(
             BacklogQueue(link.from_, link.vhost, _link_queue_name(exchange, link, stack))
             for exchange in federated
@@ -114,7 +121,7 @@ def describe_monitoring(link: FederationLink, stack: LinkContext) -> LinkMonitor
                 good="running",
                 thing=_exchange_label(exchange),
             )
-            for exchange in (*federated, heartbeats.EXCHANGE)
+            for exchange in watched
         ),
         feeds=tuple(
             RequiredBinding(
@@ -124,7 +131,7 @@ def describe_monitoring(link: FederationLink, stack: LinkContext) -> LinkMonitor
                 _link_queue_name(exchange, link, stack),
                 _exchange_label(exchange),
             )
-            for exchange in (*federated, heartbeats.EXCHANGE)
+            for exchange in watched
             if exchange in bound_exchanges
         ),
         beats=(
@@ -136,8 +143,15 @@ def describe_monitoring(link: FederationLink, stack: LinkContext) -> LinkMonitor
                 target=link.to,
                 queue=heartbeats.QUEUE,
             ),
-        ),
+        )
+        if _has_heartbeats(link)
+        else (),
     )
+
+
+def _has_heartbeats(link: FederationLink) -> bool:
+    """A closed region runs no link to the primary, so such a link's lag is the age of its backlog."""
+    return link.primary_end != "to"
 
 
 def _exchange_label(exchange: str) -> str:
@@ -182,9 +196,12 @@ def _federated_exchanges(link: FederationLink, topology: Topology) -> Sequence[s
     return link.readable_exchanges(topology.vhosts[link.vhost])
 
 
-def _queue_name_pattern(exchanges: Sequence[str], link: FederationLink, stack: LinkContext) -> str:
-    """Returns the pattern of the exchanges' upstream queues, without anchors."""
-    cluster = re.escape(stack.cluster_names[link.to])
+def _queue_name_pattern(
+    exchanges: Sequence[str], targets: Sequence[str], stack: LinkContext
+) -> str:
+    """Returns the pattern of the exchanges' upstream queues for these regions, without anchors."""
+    cluster = "|".join(re.escape(stack.cluster_names[region]) for region in targets)
+    cluster = cluster if len(targets) == 1 else f"({cluster})"
     names = build_bounded_name_pattern(exchanges, LINK_NAMES_BYTES)
     return f"{_QUEUE_PREFIX}({names}){_QUEUE_ARROW}{cluster}"
 
@@ -200,11 +217,11 @@ def _build_permission(link: FederationLink, stack: LinkContext) -> LinkPermissio
     back.)
 
     Its own objects contain the downstream cluster's name, so that a region's link can't access those of
-    another region. The internal exchange has the queue's name with the suffix A or B
-    (`rabbit_federation_exchange_link.erl`, upstream_exchange_name).
+    another region; but a primary takes over those of earlier primaries. The internal exchange has the queue's
+    name with the suffix A or B (`rabbit_federation_exchange_link.erl`, upstream_exchange_name).
     """
     federated = [*_federated_exchanges(link, stack.topology), heartbeats.EXCHANGE]
-    own = f"{_queue_name_pattern(federated, link, stack)}( [AB])?"
+    own = f"{_queue_name_pattern(federated, link.targets, stack)}( [AB])?"
     return LinkPermission(
         user=stack.link_user(link),
         vhost=link.vhost,
@@ -221,7 +238,7 @@ def _define_backlog_policy(link: FederationLink, stack: LinkContext) -> Item:
     )
     # A disconnected link returns all its unacknowledged messages, and a quorum queue's default limit is 20.
     limits["delivery-limit"] = -1
-    pattern = _queue_name_pattern(_federated_exchanges(link, stack.topology), link, stack)
+    pattern = _queue_name_pattern(_federated_exchanges(link, stack.topology), [link.to], stack)
     return define_queue_policy(
         link.vhost, f"warren.backlog.{link.to}", pattern, limits, BACKLOG_PRIORITY
     )

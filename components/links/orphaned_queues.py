@@ -19,7 +19,7 @@ _TTL_MS = 24 * 60 * 60 * 1000
 """A day, in which you can restore a link that was removed by mistake without losing messages."""
 
 _OUTBOUND_QUEUES = r"warren\.tee\.[^.]+\.shovel:.+"
-"""Outbound queues of shovels (`warren.components.links.shovel.outbound_queue_name`)."""
+"""Outbound queues of shovels (`ShovelLink.outbound_queue`)."""
 
 
 def build_additions(region: str, stack: LinkContext) -> DefinitionAdditions:

@@ -11,7 +11,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from warren.components.link_monitoring import LinkMonitoring, LinkStateProbe
-from warren.components.links.contract import DefinitionAdditions, LinkContext, LinkPermission
+from warren.components.links.contract import (
+    DefinitionAdditions,
+    LinkContext,
+    LinkPermission,
+    choose_component,
+)
 from warren.components.settings.models.links import QueueFederationLink
 from warren.components.settings.models.links.transports import UPSTREAM
 from warren.components.settings.models.topology.topology import Topology
@@ -41,7 +46,7 @@ def build_additions(
             *(
                 {
                     "vhost": link.vhost,
-                    "component": "federation-upstream",
+                    "component": choose_component(link, "federation-upstream"),
                     "name": upstream_name(link.from_),
                     "value": {
                         "uri": stack.upstream_uri(link, link.heartbeat),
@@ -82,6 +87,7 @@ def describe_monitoring(link: QueueFederationLink, stack: LinkContext) -> LinkMo
     """
     return LinkMonitoring(
         things="queues",
+        only_while_open=link.primary_end == "to",
         states=tuple(
             LinkStateProbe(
                 region=link.to,

@@ -66,11 +66,14 @@ def build_additions(
         "vhost": VHOST,
         "peers": {link.from_: stack.upstream_uris(link, HEARTBEAT) for link in incoming},
         "excluded": stack.exclusions,
+        "clusters": sorted(stack.cluster_names[link.from_] for link in incoming),
         # Also when empty: the key tells the plugin that all brokers know converted queues.
         "converting": sorted(
             name for name, vhost in stack.topology.vhosts.items() if vhost.convert_classic_queues
         ),
     }
+    if stack.linked_queues:
+        configuration["linked"] = stack.linked_queues
     if stack.ordered:
         configuration["ordered"] = stack.ordered
     if stack.synchronous is not None:

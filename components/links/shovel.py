@@ -14,7 +14,12 @@ import re
 from collections.abc import Sequence
 
 from warren.components.link_monitoring import BacklogQueue, LinkMonitoring, RequiredBinding
-from warren.components.links.contract import DefinitionAdditions, LinkContext, LinkPermission
+from warren.components.links.contract import (
+    DefinitionAdditions,
+    LinkContext,
+    LinkPermission,
+    choose_component,
+)
 from warren.components.links.objects import build_backlog_limits, define_queue, define_queue_policy
 from warren.components.links.outbound_queues import define_outbound_bindings
 from warren.components.links.shovel_parameters import (
@@ -29,13 +34,6 @@ from warren.components.settings.values import duration_seconds
 from warren.components.topology.definitions import BACKLOG_PRIORITY, Item
 
 
-def outbound_queue_name(link: ShovelLink) -> str:
-    """Returns the name of the link's outbound queue. It can't collide with that of a standby copy, since
-    no exchange whose name begins with `shovel:` has one.
-    """
-    return f"warren.tee.{link.to}.shovel:{link.name_}"
-
-
 def shovel_name(link: ShovelLink) -> str:
     return f"warren.shovel.{link.from_}.{link.name_}"
 
@@ -46,7 +44,10 @@ def build_additions(
     """Returns what the links add to the definitions of `region`."""
     outgoing = [link for link in links if link.from_ == region]
     copying = [
-        (link, link.source.exchange) for link in outgoing if link.source.exchange is not None
+        (link, link.source.exchange)
+        for link in outgoing
+        # The links to all regions that can become primary share one outbound queue.
+        if link.source.exchange is not None and link.to == link.targets[0]
     ]
     return DefinitionAdditions(
         permissions=[
@@ -58,7 +59,7 @@ def build_additions(
         queues=[
             define_queue(
                 link.vhost,
-                outbound_queue_name(link),
+                link.outbound_queue,
                 # Each reconnect counts as a delivery, and a quorum queue drops messages after 20 by default.
                 {"x-queue-type": "quorum", "x-delivery-limit": -1},
             )
@@ -70,7 +71,7 @@ def build_additions(
             for binding in define_outbound_bindings(
                 link.vhost,
                 exchange,
-                outbound_queue_name(link),
+                link.outbound_queue,
                 topology_in_region(stack.topology, region).vhosts[link.vhost],
             )
         ],
@@ -88,6 +89,7 @@ def describe_monitoring(link: ShovelLink, stack: LinkContext) -> LinkMonitoring:
     has_backlog = exchange is not None or link.mode == "move"
     return LinkMonitoring(
         things="shovels",
+        only_while_open=link.primary_end == "to",
         backlog=(BacklogQueue(link.from_, link.vhost, _source_queue(link)),) if has_backlog else (),
         states=(
             shovel_state_probe(
@@ -98,18 +100,18 @@ def describe_monitoring(link: ShovelLink, stack: LinkContext) -> LinkMonitoring:
                 ends=link.deletes_itself,
             ),
         ),
-        feeds=(RequiredBinding(link.from_, link.vhost, exchange, outbound_queue_name(link)),)
+        feeds=(RequiredBinding(link.from_, link.vhost, exchange, link.outbound_queue),)
         if exchange is not None
         else (),
     )
 
 
 def _source_queue(link: ShovelLink) -> str:
-    return outbound_queue_name(link) if link.source.queue is None else link.source.queue
+    return link.outbound_queue if link.source.queue is None else link.source.queue
 
 
 def _define_link_shovel(link: ShovelLink, stack: LinkContext) -> Item:
-    return define_shovel(
+    shovel = define_shovel(
         shovel_name(link),
         SourceEndpoint(
             stack.upstream_uri(link, link.heartbeat),
@@ -127,10 +129,11 @@ def _define_link_shovel(link: ShovelLink, stack: LinkContext) -> Item:
         reconnect_delay=duration_seconds(link.reconnect_delay),
         ack_mode=link.ack_mode,
     )
+    return {**shovel, "component": choose_component(link, shovel["component"])}
 
 
 def _define_backlog_policy(link: ShovelLink, stack: LinkContext) -> Item:
-    queue = outbound_queue_name(link)
+    queue = link.outbound_queue
     limits = build_backlog_limits(
         link.max_backlog, link.message_ttl, stack.max_backlog_bytes[link.from_]
     )

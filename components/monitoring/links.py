@@ -22,6 +22,7 @@ from warren.components.monitoring.model import RecordingRule, Rule, RuleGroup
 from warren.components.monitoring.scope import RegionScope
 from warren.components.prometheus_names import AGENT_JOB
 from warren.components.settings.models.links import registry
+from warren.components.settings.models.links.base import PRIMARY
 from warren.components.settings.values import duration_seconds
 
 UNREACHABLE = "RegionUnreachable"
@@ -99,8 +100,14 @@ def _exclude_lost_regions(scope: RegionScope, labels: Sequence[str]) -> str:
 
 
 def _record_expected_links(scope: RegionScope) -> Iterator[Rule]:
+    when_closed = scope.count_expected_links(is_open=False)
     for (carrier, peer), count in sorted(scope.count_expected_links().items()):
-        yield RecordingRule(_LINKS_WANTED, f"vector({count})", {"carrier": carrier, "peer": peer})
+        always = when_closed.get((carrier, peer), 0)
+        wanted = f"vector({always})"
+        if count > always:
+            is_open = f"max({_agent_metric('warren_region_open')}) or vector(0)"
+            wanted += f" + {count - always} * ({is_open})"
+        yield RecordingRule(_LINKS_WANTED, wanted, {"carrier": carrier, "peer": peer})
 
 
 def _build_reachability_rules(scope: RegionScope) -> Iterator[Rule]:
@@ -142,7 +149,14 @@ def _build_lag_rules(scope: RegionScope) -> Iterator[Rule]:
     if scope.heartbeat_links():
         yield build_alert("LinkSilent")
     yield from _build_binding_rules(scope)
-    yield build_alert("LinkVanished", LINKS_ABSENT=_absent_links_expression(expected))
+    # A region that has never been primary has no federation queue upstream.
+    if lasting := [(link, by) for link, by in expected if not _takes_turns(link)]:
+        yield build_alert("LinkVanished", LINKS_ABSENT=_absent_links_expression(lasting))
+
+
+def _takes_turns(link: WatchedLink) -> bool:
+    """Returns whether a link makes its own bindings, and only while its target is the primary."""
+    return link.watch.only_while_open and any(feed.thing for feed in link.watch.feeds)
 
 
 def _build_binding_rules(scope: RegionScope) -> Iterator[Rule]:
@@ -153,10 +167,22 @@ def _build_binding_rules(scope: RegionScope) -> Iterator[Rule]:
     if not any(item.region == scope.region for item in feeds):
         return
     labels = "link, kind, from, to, vhost, exchange"
-    yield RecordingRule(
-        _FED,
-        f"max by ({labels}) ({_agent_metric('warren_link_fed', _exclude_lost_regions(scope, ('to',)))})",
-    )
+    matchers = _exclude_lost_regions(scope, ("to",))
+    turns: dict[tuple[str, ...], list[WatchedLink]] = {}
+    for link in filter(_takes_turns, scope.outgoing_links()):
+        turns.setdefault((link.kind, link.watch.feeds[0].vhost), []).append(link)
+        matchers += f",link!={_quote_promql(link.name)}"
+    yield RecordingRule(_FED, f"max by ({labels}) ({_agent_metric('warren_link_fed', matchers)})")
+    # Of the links to the regions that can become primary, one has to be bound.
+    for links in turns.values():
+        either = " or ".join(
+            _agent_metric("warren_link_fed", f",link={_quote_promql(link.name)}") for link in links
+        )
+        yield RecordingRule(
+            _FED,
+            f"max by (kind, from, vhost, exchange) ({either})",
+            {"link": f"{scope.region}.{PRIMARY}", "to": PRIMARY},
+        )
     yield build_alert("LinkUnfed")
 
 

@@ -24,6 +24,7 @@ from warren.components.settings.models.topology.routing import dead_letter_targe
 from warren.components.settings.models.topology.topology import (
     Topology,
     list_parameters_in_region,
+    needs_template,
     topology_in_region,
     vhost_limits,
 )
@@ -68,7 +69,8 @@ class RegionScope:
         alert_overrides: the stack's overrides of alerts, by alert.
         primary: the declared primary.
         lost: the regions of `dr.lost`; links to and from them raise no alerts.
-        shovels: number of the vhosts' own shovels that run here.
+        shovels: number of the vhosts' own shovels that always run here.
+        shovels_while_open: number of those that run only while the region is open.
         backed_up: whether it takes backups on a schedule.
         votes: whether it is a voter of the automatic failover.
         synchronous: whether it has synchronous queues while it is primary.
@@ -91,6 +93,7 @@ class RegionScope:
     lost: Sequence[str] = ()
     alert_overrides: Mapping[str, AlertChange] = field(default_factory=dict[str, AlertChange])
     shovels: int = 0
+    shovels_while_open: int = 0
     backed_up: bool = False
     votes: bool = False
     synchronous: bool = False
@@ -136,7 +139,7 @@ class RegionScope:
             if any(item.region == self.region for item in link.watch.backlog)
         ]
 
-    def count_expected_links(self) -> Mapping[tuple[str, str], int]:
+    def count_expected_links(self, *, is_open: bool = True) -> Mapping[tuple[str, str], int]:
         """Returns how many federation links and shovels should run here, by plugin and peer region. Those
         that delete themselves are not counted.
         """
@@ -147,7 +150,7 @@ class RegionScope:
         counts: dict[tuple[str, str], int] = {}
         for link in self.live_links():
             other = link.source if link.target == self.region else link.target
-            for state in link.watch.states:
+            for state in link.watch.states if is_open or not link.watch.only_while_open else ():
                 if state.region == self.region and not state.ends and state.path in plugins:
                     key = (plugins[state.path], other)
                     counts[key] = counts.get(key, 0) + 1
@@ -155,8 +158,8 @@ class RegionScope:
         for other in self.role_sources:
             key = (SHOVEL.plugin, other)
             counts[key] = counts.get(key, 0) + 1
-        if self.shovels:
-            counts[SHOVEL.plugin, self.region] = self.shovels
+        if own := self.shovels + is_open * self.shovels_while_open:
+            counts[SHOVEL.plugin, self.region] = own
         return counts
 
 
@@ -169,6 +172,11 @@ def build_region_scope(
     fence = build_fence(settings.dr, settings.links)
     pods = [
         f"{BrokerNames(context.namespace).name}-{number}" for number in range(broker.max_replicas)
+    ]
+    are_templates = [
+        needs_template(item, can_be_primary=region in settings.dr.candidates)
+        for _, _, item in list_parameters_in_region(topology, region, settings.dr.primary)
+        if isinstance(item, VhostShovel)
     ]
     return RegionScope(
         stack=context.stack,
@@ -192,10 +200,8 @@ def build_region_scope(
         lost=settings.dr.lost,
         alert_overrides=settings.monitoring.alerts,
         backed_up=settings.backup is not None and settings.backup.schedule is not None,
-        shovels=sum(
-            isinstance(item, VhostShovel)
-            for _, _, item in list_parameters_in_region(topology, region, settings.dr.primary)
-        ),
+        shovels=are_templates.count(False),
+        shovels_while_open=are_templates.count(True),
     )
 
 

@@ -15,7 +15,7 @@ from warren.components.settings.errors import (
 )
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.rules.name_lengths import DEFAULT_PROJECT, validate_name_lengths
-from warren.components.settings.rules.validate import validate_settings
+from warren.components.settings.rules.validate import list_link_ends, validate_settings
 from warren.components.settings.validation.credentials import find_plaintext_secrets
 from warren.components.settings.validation.model import Finding, Loc, prefix_findings
 from warren.components.settings.validation.suggestions import suggest_similar
@@ -104,7 +104,7 @@ def merge_common_broker(values: Mapping[str, Any]) -> Mapping[str, Any]:
     common, regions = {"broker": values.get("broker", {})}, values.get("regions")
     if not isinstance(regions, dict):
         return values
-    witness = _read_witness(values)
+    witness = _read_bare_witness(values)
     small = _merge_values(common, {"broker": {"replicas": 1, "autoscaling": None}})
     merged = {
         name: _merge_values(small if name == witness else common, region)
@@ -113,10 +113,12 @@ def merge_common_broker(values: Mapping[str, Any]) -> Mapping[str, Any]:
     return {**values, "regions": merged}
 
 
-def _read_witness(values: Any) -> Any:
+def _read_bare_witness(values: Mapping[str, Any]) -> Any:
+    """Returns `Settings.bare_witness`, from values that are not validated yet."""
+    witness: Any = values
     for key in ("dr", "automatic", "witness"):
-        values = cast("dict[str, Any]", values).get(key) if isinstance(values, Mapping) else None
-    return values
+        witness = cast("dict[str, Any]", witness).get(key) if isinstance(witness, Mapping) else None
+    return None if witness in list_link_ends(values) else witness
 
 
 def _merge_values(common: Any, own: Any) -> Any:

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../schema/warren.schema.json
-# Two data centres that both trade: orders and executions in quorum queues, each region with a standby copy of what
-# the other takes. Market data has a stack of its own (Pulumi.trading-market.yaml); README.md has the flow and the sizing.
+# Two data centres that both trade: orders and executions in quorum queues, each region with a replica of the
+# other's queues. Market data has a stack of its own (Pulumi.trading-market.yaml); README.md has the flow and the sizing.
 # Encrypts the state's secrets (the CA's key, passwords); docs/security.md has how it is made.
 secretsprovider: hashivault://warren-state
 config:
@@ -90,6 +90,6 @@ config:
   warren:dr:
     primary: dc1
     standby: [dc2]
-    shape: active-active # both take orders; each keeps a copy of the other's
-    copies:
-      - { vhost: trading, exchanges: "^(orders|executions)$", max_age: 12h, prefetch: 10000 }
+    shape: active-active # both take orders
+    replicate: queues # each keeps a replica of the other's queues
+    fence: true # a data centre whose traffic was taken over stays closed

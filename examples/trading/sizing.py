@@ -30,7 +30,6 @@ class Flow:
         size: bytes of a message.
         quorum: quorum queues that each goes into.
         streams: streams that each goes into.
-        copied: kept in the other data centre too, by way of one quorum queue more here, and a stream there.
         both: published in each data centre, and not half of it in either.
     """
 
@@ -39,7 +38,6 @@ class Flow:
     size: int
     quorum: int = 0
     streams: int = 0
-    copied: bool = False
     both: bool = False
 
     def here(self, share: float) -> float:
@@ -48,24 +46,29 @@ class Flow:
 
     def quorum_writes(self, share: float) -> float:
         """Messages a second into quorum queues there."""
-        return self.here(share) * (self.quorum + self.copied)
+        return self.here(share) * self.quorum
 
     def stream_writes(self, share: float) -> float:
-        """Messages a second into streams there, without the other's copies."""
+        """Messages a second into streams there."""
         return self.here(share) * self.streams
 
     def disk(self, share: float) -> float:
-        """Bytes a second that all of a data centre's volumes take together, without the other's copies."""
-        return (self.quorum_writes(share) + self.stream_writes(share)) * self.size * MEMBERS
+        """Bytes a second that all of a data centre's volumes take together, with the other's replica."""
+        replicated = self.quorum_writes(1 - share)
+        return (
+            (self.quorum_writes(share) + self.stream_writes(share) + replicated)
+            * self.size
+            * MEMBERS
+        )
 
     def wan(self, share: float) -> float:
         """Bytes a second on the way to the other data centre."""
-        return self.here(share) * self.size if self.copied else 0
+        return self.quorum_writes(share) * self.size
 
 
 ORDERS = [
-    Flow("orders", 5_000, 512, quorum=1, copied=True),
-    Flow("executions", 5_000, 512, quorum=2, copied=True),
+    Flow("orders", 5_000, 512, quorum=1),
+    Flow("executions", 5_000, 512, quorum=2),
 ]
 MARKET = [Flow("ticks", 90_000, 200, streams=1, both=True)]
 

@@ -10,6 +10,7 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 from warren.components.external_names import MIGRATION_UPSTREAM, OWN_PARAMETERS_KEY, SHOVEL_USER
+from warren.components.primary_templates import name_running_component
 from warren.components.settings.models.links import registry
 from warren.components.settings.models.links.federation import UNFETCHED_POLICY
 from warren.components.settings.models.links.users import parse_downstream_region, parse_link_user
@@ -30,7 +31,7 @@ def _check_upstream_safety(resources: Sequence[RegisteredResource], _: bool) -> 
     for item, text in find_definitions(resources):
         others = _list_non_link_parameters(text)
         for entry in as_mappings(text.get("parameters")):
-            carrier = carriers.get(str(entry.get("component")))
+            carrier = carriers.get(name_running_component(str(entry.get("component"))))
             if carrier is None or entry in others:
                 continue
             for fault in carrier.find_unsafe_settings(entry.get("value") or {}):
@@ -186,7 +187,10 @@ def _find_consumed_queues(
         upstreams: dict[tuple[Any, Any], set[str | None]] = {}
         parameters = as_mappings(text.get("parameters"))
         for entry in parameters:
-            carrier, value = carriers.get(str(entry.get("component"))), entry.get("value") or {}
+            carrier, value = (
+                carriers.get(name_running_component(str(entry.get("component")))),
+                entry.get("value") or {},
+            )
             if carrier is None:
                 continue
             users = {parse_link_user(uri) for uri in carrier.list_remote_uris(value)}

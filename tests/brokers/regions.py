@@ -31,6 +31,12 @@ warren_bed:direct(#{binary_to_atom(Key) => case Value of null -> none; _ -> Valu
                     || Key := Value <- Directive})
 """
 
+# As in warren_agent_broker_store:write_memory/3.
+_REMEMBER = """
+#{<<"epoch">> := Epoch, <<"open">> := Open} = Directive,
+Memory = #{role => {Epoch, none}, opened => case Open of true -> Epoch; false -> none end},
+application:set_env(rabbit, warren_memory, {whereis(rabbit_sup), Memory}),
+"""
 
 _FORGET_SYNCHRONIZER = """
 whereis(warren_replication_synchronizer) =:= undefined
@@ -57,7 +63,7 @@ class Region(Cluster):
         self.directive |= changes
         for broker in self.brokers:
             if broker.is_running and changes:
-                broker.evaluate(_DIRECT, Directive=self.directive)
+                broker.evaluate(_REMEMBER + _DIRECT, Directive=self.directive)
         return wait_until(lambda: self.evaluate(_DIRECT, Directive=self.directive))
 
     def wait_for_voters(self) -> None:

@@ -119,6 +119,13 @@ class MigrationClusters:
     primary: LiveRegion
     regions: Mapping[str, LiveRegion]
 
+    def list_possible_primaries(self) -> list[LiveRegion]:
+        """Returns the regions that can become primary; none if shovels can't follow the primary."""
+        declared = get_declared_parameter(self.primary.declared.document, MIGRATION_KEY)
+        return [
+            self.regions[name] for name in declared.get("primaries", ()) if name in self.regions
+        ]
+
 
 def connect_clusters(
     outputs: StackOutputs[str], directory: Path, url: str | None = None

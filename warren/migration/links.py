@@ -11,8 +11,9 @@ from typing import Literal
 
 from warren.clients.rabbitmq import Management
 from warren.components.external_names import MIGRATION_UPSTREAM, fenced_local_uri
+from warren.components.primary_templates import name_template_component
 from warren.migration.clusters import MigrationClusters
-from warren.running.queues import delete_shovel, list_shovels
+from warren.running.queues import Shovels, delete_shovel, list_shovels
 from warren.running.region import Item, api_path
 
 Direction = Literal["in", "back"]
@@ -20,6 +21,8 @@ Direction = Literal["in", "back"]
 UPSTREAM_SET = "federation-upstream-set"
 CONSUMER_ARGUMENT = "x-warren-migration"
 """Argument that tells the shovels' consumers from those of applications."""
+
+_TEMPLATES = name_template_component("shovel")
 
 
 def shovel_name(direction: Direction, queue: str) -> str:
@@ -53,43 +56,68 @@ def set_federated_vhosts(clusters: MigrationClusters, vhosts: Iterable[str]) -> 
 def add_shovels_and_exchanges(
     clusters: MigrationClusters, direction: Direction, queues: Sequence[tuple[str, str]]
 ) -> None:
-    """Has the primary move the messages of queues, by vhost and name, until
-    `remove_shovels_and_exchanges`."""
-    # Through an exchange of its own, so that messages keep their routing keys and reach no other queue.
-    with (clusters.primary if direction == "in" else clusters.old).management() as management:
-        for vhost, queue in queues:
-            name = shovel_name(direction, queue)
-            management.put(api_path("exchanges", vhost, name), {"type": "fanout", "durable": True})
-            management.post(api_path("bindings", vhost, "e", name, "q", queue), {"routing_key": ""})
-    with clusters.primary.management() as management:
-        for vhost, queue in queues:
-            name, old, new = (
-                shovel_name(direction, queue),
-                clusters.old.uris[vhost],
-                fenced_local_uri(vhost),
-            )
-            value = {
-                "src-uri": old if direction == "in" else new,
-                "src-queue": queue,
-                "src-predeclared": True,
-                "src-consumer-args": {
-                    "x-priority": -1,
-                    CONSUMER_ARGUMENT: True,
-                },  # applications come first
-                "dest-uri": new if direction == "in" else old,
-                "dest-exchange": name,
-                "ack-mode": "on-confirm",
-                "reconnect-delay": 5,
-            }
-            management.put(api_path("parameters", "shovel", vhost, name), {"value": value})
+    """Has the primary move the messages of queues, by vhost and name, until `remove_shovels_and_exchanges`.
+
+    With the replication of queues each standby gets the shovels too, and runs them once it is promoted.
+    """
+    if direction == "back":
+        with clusters.old.management() as management:
+            for vhost, queue in queues:
+                _add_exchange(management, vhost, shovel_name(direction, queue), queue)
+    primaries = clusters.list_possible_primaries()
+    component = _TEMPLATES if primaries else "shovel"
+    for region in primaries or [clusters.primary]:
+        with region.management() as management:
+            for vhost, queue in queues:
+                # A queue of some regions only.
+                if management.get(api_path("queues", vhost, queue)) is None:
+                    continue
+                name = shovel_name(direction, queue)
+                if direction == "in":
+                    _add_exchange(management, vhost, name, queue)
+                value = _define_shovel(direction, clusters.old.uris[vhost], vhost, queue)
+                management.put(api_path("parameters", component, vhost, name), {"value": value})
+
+
+def _add_exchange(management: Management, vhost: str, name: str, queue: str) -> None:
+    """Through an exchange of their own, messages keep their routing keys and reach no other queue."""
+    management.put(api_path("exchanges", vhost, name), {"type": "fanout", "durable": True})
+    management.post(api_path("bindings", vhost, "e", name, "q", queue), {"routing_key": ""})
+
+
+def _define_shovel(direction: Direction, old: str | list[str], vhost: str, queue: str) -> Item:
+    new = fenced_local_uri(vhost)
+    return {
+        "src-uri": old if direction == "in" else new,
+        "src-queue": queue,
+        "src-predeclared": True,
+        # Applications come first.
+        "src-consumer-args": {"x-priority": -1, CONSUMER_ARGUMENT: True},
+        "dest-uri": new if direction == "in" else old,
+        "dest-exchange": shovel_name(direction, queue),
+        "ack-mode": "on-confirm",
+        "reconnect-delay": 5,
+    }
+
+
+def list_migration_shovels(management: Management) -> Shovels:
+    """Returns the vhost and name of a region's shovels, with those that it has yet to start."""
+    return list_shovels(management) | _list_templates(management)
+
+
+def _list_templates(management: Management) -> Shovels:
+    found: Sequence[Item] = management.get(api_path("parameters", _TEMPLATES)) or ()
+    return frozenset((str(item["vhost"]), str(item["name"])) for item in found)
 
 
 def remove_shovels_and_exchanges(clusters: MigrationClusters, direction: Direction) -> None:
     """Deletes the shovels of one direction in all regions, and their exchanges there."""
     for region in clusters.regions.values():
         with region.management() as management:
-            for vhost, name in list_shovels(management):
+            for vhost, name in list_migration_shovels(management):
                 if name.startswith(f"{MIGRATION_UPSTREAM}.{direction}."):
+                    # First, or an open region would start the shovel again.
+                    management.delete(api_path("parameters", _TEMPLATES, vhost, name))
                     delete_shovel(management, vhost, name)
             remove_exchanges(management, direction)
 

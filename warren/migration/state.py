@@ -15,9 +15,9 @@ from warren.migration.links import (
     UPSTREAM_SET,
     connection_name,
     list_federated_vhosts,
+    list_migration_shovels,
     shovel_name,
 )
-from warren.running.queues import list_shovels
 from warren.running.region import Item, read_parameter
 from warren.status.parameters import explain_fault
 
@@ -140,7 +140,7 @@ def fetch_migration_state(sides: MigrationClusters) -> MigrationState:
         new, federating_vhosts, declared_shovels = (
             _fetch_queues(management),
             list_federated_vhosts(management),
-            list_shovels(management),
+            list_migration_shovels(management),
         )
         finished = read_parameter(management, FINISHED_PARAMETER) == sides.old.name
         running = {(x.get("vhost"), x["name"]): x for x in _fetch_list(management, "shovels")}

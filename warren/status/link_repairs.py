@@ -28,7 +28,7 @@ from warren.status.connections import close_connections
 from warren.status.links import LinkStatus
 from warren.status.status_model import StackStatus
 
-_STATES_WITHOUT_ORPHANS = ("running", "ended", "silent", "incomplete", "unknown")
+_STATES_WITHOUT_ORPHANS = ("running", "ended", "silent", "incomplete", "unknown", "standby")
 
 
 def restart_silent_links(

@@ -23,6 +23,8 @@ from warren.recovery.detection import agent_reports
 from warren.recovery.detection.replicas import read_replica
 from warren.status.designs import Depths, list_status_designs
 
+STANDBY = "standby"
+
 Report = Mapping[str, Any]
 """A list item of RabbitMQ's management API: one node's report on one part of a link, or a binding."""
 
@@ -72,7 +74,8 @@ class LinkStatus:
         state: as RabbitMQ reports it ("running", "starting", ...). Also "missing" if there is no report,
             "unknown" if the region does not answer, "ended" if its work is done, "silent" if it is running
             without its upstream binding, "incomplete" if it is running and a copy has a gap, "contended" if
-            an orphaned connection consumes from the same queue.
+            an orphaned connection consumes from the same queue, "standby" if it leads to the primary and
+            its region is closed.
         copies: its standby copies.
         lag_messages: messages that wait in the upstream; None if unknown.
         waits: whether it has an upstream queue of its own. Links that read a stream or an application's queue
@@ -173,6 +176,13 @@ def assess_link_of_lost_region(
         status.problems = status.lasting
     status.state, status.lasting = "unknown", list(status.problems)
     return status
+
+
+def assess_standby_link(spec: LinkOutputs) -> LinkStatus:
+    """Returns the status of a link to the primary in a region that is closed, where it does not run."""
+    return LinkStatus(
+        spec.name, spec.kind, spec.from_, spec.to, STANDBY, None, waits=False, timed=False
+    )
 
 
 def _assess_replication(spec: LinkOutputs, states: agent_reports.States) -> LinkStatus:

@@ -7,6 +7,7 @@ from collections.abc import Sequence
 
 from warren.clients.rabbitmq import Management
 from warren.components.external_names import MIGRATION_UPSTREAM, OWN_PARAMETERS_KEY
+from warren.components.primary_templates import is_template, name_running_component
 from warren.running.region import Item
 
 _LONGEST = 200
@@ -65,8 +66,11 @@ def _translate_reason(reason: str) -> str:
     return next(known, "the broker's log has the reason")
 
 
-def list_stopped_links(management: Management, document: Item) -> list[str]:
+def list_stopped_links(management: Management, document: Item, *, is_open: bool) -> list[str]:
     """Describes the shovels and upstreams that do not run, and the links of a migration.
+
+    Args:
+        is_open: whether the region should run those that follow the primary.
 
     Raises:
         ManagementError: the broker does not answer.
@@ -75,6 +79,7 @@ def list_stopped_links(management: Management, document: Item) -> list[str]:
         *get_declared_parameter(document, OWN_PARAMETERS_KEY).get("declared", ()),
         *(item for item in document.get("parameters") or () if item["name"] == MIGRATION_UPSTREAM),
     ]
+    declared = [item for item in declared if is_open or not is_template(item["component"])]
     if not declared:
         return []
     shovels = {(x.get("vhost"), x["name"]): x for x in management.get("/api/shovels") or ()}
@@ -82,7 +87,7 @@ def list_stopped_links(management: Management, document: Item) -> list[str]:
     found: list[str] = []
     for item in declared:
         vhost, name = item["vhost"], item["name"]
-        if item["component"] == "shovel":
+        if name_running_component(item["component"]) == "shovel":
             what, reports = "shovel", [shovels.get((vhost, name))]
         else:
             what = "federation from upstream"

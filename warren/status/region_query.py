@@ -282,9 +282,11 @@ def _compare_definitions(
     except UnansweredError as error:
         return [str(error)]
     answers.fetching = parameters.get_fetching_region(wanted.document)
-    answers.stopped = (
-        [] if region.drift else parameters.list_stopped_links(management, wanted.document)
-    )
+    if not region.drift:
+        role = roles.parse_role(answers.measured)
+        answers.stopped = parameters.list_stopped_links(
+            management, wanted.document, is_open=role is not None and role.open
+        )
     return drift.describe_drift(region.drift)
 
 

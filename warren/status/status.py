@@ -20,7 +20,7 @@ from warren.runtime.declared_roles import DeclaredRoles
 from warren.runtime.suggestions import suggest_command
 from warren.status import region_query, unprotected
 from warren.status.designs import list_status_designs
-from warren.status.links import assess_link, assess_link_of_lost_region
+from warren.status.links import assess_link, assess_link_of_lost_region, assess_standby_link
 from warren.status.region_query import RegionAnswers
 from warren.status.status_model import RegionStatus, StackStatus
 from warren.status.synchronous import add_synchronous_queues
@@ -60,14 +60,16 @@ def fetch_status(
     bindings = {key: value for item in found.values() for key, value in item.bindings.items()}
     consumers = {key: value for item in found.values() for key, value in item.consumers.items()}
     states = {name: item.measured for name, item in found.items()}
+    regions = {name: item.region for name, item in found.items()}
+    primary, epoch = assign_roles(outputs, regions)
     links = [
         assess_link_of_lost_region(spec, depths, states)
         if {spec.from_, spec.to} & gone
+        else assess_standby_link(spec)
+        if spec.watch.only_while_open and spec.to != primary
         else assess_link(spec, reports, depths, bindings, consumers, states)
         for spec in outputs.links
     ]
-    regions = {name: item.region for name, item in found.items()}
-    primary, epoch = assign_roles(outputs, regions)
     _add_external_problems(primary, found)
     voters = parse_voters(states)
     for name, voter in voters.items():

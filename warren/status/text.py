@@ -155,7 +155,8 @@ def format_status(status: StackStatus) -> str:
             lines.append(f"{name:<12}{trouble.kind:<10}{seen:<24}{trouble.text}")
     fences = {name: region.fence for name, region in sorted(status.regions.items()) if region.fence}
     if fences:
-        lines += ["", *roles.format_roles(fences)]
+        witnesses = [name for name, region in status.regions.items() if region.role == "witness"]
+        lines += ["", *roles.format_roles(fences, witnesses)]
     if status.links:
         lines += ["", *_format_links(status.links)]
     lines += _describe_standbys(status)

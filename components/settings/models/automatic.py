@@ -21,8 +21,9 @@ class AutomaticFailover(Model):
 
     witness: Label | None = Field(
         default=None,
-        description="A region that only votes, for a stack with one standby. It has one broker unless its "
-        "own `broker.replicas` says otherwise, gets none of the topology, and is never primary.",
+        description="The third voter, for a stack with one standby. It is never primary. Unless it is the "
+        "end of a link, it gets none of the topology, and has one broker unless its own "
+        "`broker.replicas` says otherwise.",
     )
     lease: Duration = Field(
         default=DEFAULT_LEASE,

@@ -208,9 +208,16 @@ class Settings(Model):
         """The links that carry messages: all but those of a witness."""
         return [link for link in self.links if not isinstance(link, WitnessLink)]
 
+    @property
+    def bare_witness(self) -> str | None:
+        """The witness, if it only votes. One that is the end of a link serves applications too."""
+        witness = self.dr.witness
+        is_linked = any(witness in (link.from_, link.to) for link in self.message_links)
+        return None if is_linked else witness
+
     def narrow_to_region(self, region: str) -> Settings:
-        """Returns the settings that apply in a region: a witness gets nothing of applications."""
-        if region != self.dr.witness:
+        """Returns the settings that apply in a region: a bare witness gets nothing of applications."""
+        if region != self.bare_witness:
             return self
         operators = {name: user for name, user in self.topology.users.items() if user.is_operator}
         users = {name: user.model_copy(update={"vhosts": None}) for name, user in operators.items()}

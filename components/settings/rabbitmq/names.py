@@ -21,7 +21,7 @@ ANY_DECLARED_NAME = "(?!warren[.])[^:]+"
 
 ANY_DECLARED_NAME_WITH_COLONS = "(?!warren[.]|shovel:).+"
 """Any name that may be declared, and that a link may carry: what begins with `shovel:` is a shovel's
-(`warren.components.links.shovel.outbound_queue_name`)."""
+(`ShovelLink.outbound_queue`)."""
 
 MAX_UNFACTORED_BYTES = 200
 """Bytes up to which names stand beside each other as they are."""

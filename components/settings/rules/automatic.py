@@ -34,7 +34,7 @@ def make_witness_links(dr: Dr) -> list[WitnessLink]:
 
 
 def validate_witness(settings: Settings) -> Iterator[Finding]:
-    """Reports a witness that is undeclared, or that would hold applications' data."""
+    """Reports a witness that is undeclared, or that only votes and would hold applications' data."""
     witness, key = settings.dr.witness, ("dr", "automatic", "witness")
     if witness is None:
         return
@@ -42,11 +42,8 @@ def validate_witness(settings: Settings) -> Iterator[Finding]:
         yield key, describe_undeclared("region", witness, settings.regions)
     elif witness in settings.dr.candidates:
         yield key, f"'{witness}' can become primary, and so votes already; name another region"
-    else:
-        holds_nothing = f"'{witness}' is the witness, which holds no messages"
-        for number, link in enumerate(settings.links):
-            if witness in (link.from_, link.to):
-                yield ("links", number), f"{holds_nothing}; remove the link"
+    elif settings.bare_witness is not None:
+        holds_nothing = f"'{witness}' is a witness without links, which holds no messages"
         for name, vhost in settings.topology.vhosts.items():
             for loc, item in vhost.list_objects():
                 if witness in (item.regions or ()):

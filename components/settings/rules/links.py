@@ -4,23 +4,26 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from warren.components.settings.models.links.base import LinkBase
+from warren.components.settings.models.links.base import LinkBase, enumerate_links
 from warren.components.settings.models.links.users import MAX_COMMON_NAME_LENGTH, link_user_name
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.models.topology.topology import is_in_region
 from warren.components.settings.rabbitmq.arguments import APPLY_TO_EXCHANGES
 from warren.components.settings.rabbitmq.patterns import matches_pattern, validate_match_time
+from warren.components.settings.rules.primary_links import has_primary_end
 from warren.components.settings.validation.model import Finding, chain_findings, prefix_findings
 from warren.components.settings.validation.suggestions import describe_undeclared
 
 
 def validate_links(settings: Settings) -> Iterator[Finding]:
-    for number, link in enumerate(settings.links):
+    for number, link in enumerate_links(settings.links):
         yield from chain_findings(validate_link(settings, number, link))
 
 
 def validate_link(settings: Settings, number: int, link: LinkBase) -> Iterator[Finding]:
     """Reports undeclared regions and vhosts, and what the link's kind finds."""
+    if has_primary_end(settings, link):
+        return  # `validate_primary_links` has said why it stands for no region
     vhosts, regions = settings.topology.vhosts, settings.regions
     ends = (("from", link.from_, regions), ("to", link.to, regions), ("vhost", link.vhost, vhosts))
     errors = [
@@ -44,7 +47,7 @@ def validate_link(settings: Settings, number: int, link: LinkBase) -> Iterator[F
 def validate_link_names(settings: Settings) -> Iterator[Finding]:
     """Reports links with the same name, and names that do not fit into a certificate."""
     seen: dict[str, int] = {}
-    for number, link in enumerate(settings.links):
+    for number, link in enumerate_links(settings.links):
         user = link_user_name(link.pair, settings.tls.link_generations.get(link.to, 1))
         if len(user) > MAX_COMMON_NAME_LENGTH:
             yield (
@@ -86,7 +89,7 @@ def find_unreachable_upstreams(settings: Settings) -> Iterator[Finding]:
 
 def find_overriding_policies(settings: Settings) -> Iterator[Finding]:
     """Reports policies that would disable a link, since only one applies to an exchange."""
-    for number, link in enumerate(settings.links):
+    for number, link in enumerate_links(settings.links):
         vhost = link.find_vhost(settings.topology.vhosts)
         for name in link.exchanges_with_policy(vhost):
             for key, policy in vhost.policies.items():
@@ -105,7 +108,7 @@ def find_overriding_policies(settings: Settings) -> Iterator[Finding]:
 
 def find_auto_delete_ends(settings: Settings) -> Iterator[Finding]:
     """Reports links of exchanges and queues that RabbitMQ may delete by itself."""
-    for number, link in enumerate(settings.links):
+    for number, link in enumerate_links(settings.links):
         vhost = link.find_vhost(settings.topology.vhosts)
         ends = {end for way in link.list_routes(vhost) for end in (way.source, way.target)}
         for what, name in sorted(ends):
@@ -120,7 +123,7 @@ def find_auto_delete_ends(settings: Settings) -> Iterator[Finding]:
 
 def find_ends_missing_in_region(settings: Settings) -> Iterator[Finding]:
     """Reports links whose exchange or queue is not declared in one of their regions."""
-    for number, link in enumerate(settings.links):
+    for number, link in enumerate_links(settings.links):
         vhost = link.find_vhost(settings.topology.vhosts)
         for what, region, names in (
             ("exchange", link.from_, link.source_exchanges(vhost)),

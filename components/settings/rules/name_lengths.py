@@ -6,6 +6,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from warren.components.settings.models.links.base import enumerate_links
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.rabbitmq.names import (
     MAX_PATTERN_BYTES,
@@ -56,7 +57,7 @@ def validate_name_lengths(
             )
     yield from _validate_stream_names(settings)
     yield from _validate_permission_lengths(settings)
-    for number, link in enumerate(settings.links):
+    for number, link in enumerate_links(settings.links):
         long = link.validate_name_lengths(
             link.find_vhost(settings.topology.vhosts), f"{project}-{stack}-{link.to}"
         )
@@ -83,7 +84,7 @@ def _validate_permission_lengths(settings: Settings) -> Iterator[Finding]:
     for pair in sorted({(link.from_, link.to, link.vhost) for link in settings.links}):
         together = [
             (number, link)
-            for number, link in enumerate(settings.links)
+            for number, link in enumerate_links(settings.links)
             if (link.from_, link.to, link.vhost) == pair
         ]
         vhost = together[0][1].find_vhost(settings.topology.vhosts)

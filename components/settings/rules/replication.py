@@ -8,6 +8,7 @@ from typing import Any, cast
 
 from warren.components.settings.models.backup import Backup
 from warren.components.settings.models.dr import Dr, OrderedQueues
+from warren.components.settings.models.links.base import LinkBase, enumerate_links
 from warren.components.settings.models.links.copy import CopyLink
 from warren.components.settings.models.links.replication import ReplicationLink
 from warren.components.settings.models.stack import Settings
@@ -23,6 +24,7 @@ from warren.components.settings.rabbitmq.patterns import (
     matches_pattern,
     validate_match_time,
 )
+from warren.components.settings.rules.primary_links import has_primary_end
 from warren.components.settings.validation.model import Finding
 
 
@@ -107,14 +109,15 @@ def _find_fed_standbys(settings: Settings) -> Iterator[Finding]:
     """Reports whatever fills a standby's queues: the primary would get those messages back as duplicates."""
     dr = settings.dr
     whole = {item.vhost for item in dr.exclude if item.queues is None}
-    for number, link in enumerate(settings.links):
-        fills_queues = not isinstance(link, CopyLink)
+    for number, link in enumerate_links(settings.links):
+        follows = link.primary_end == "to" or has_primary_end(settings, link)
+        fills_queues = not isinstance(link, CopyLink) and not follows
         if fills_queues and link.to in dr.candidates and link.vhost not in whole:
             yield (
                 ("links", number),
                 f"puts messages into the queues of '{link.to}', from where dr.replicate would move them "
-                f"to the primary as duplicates; add {{vhost: {link.vhost}}} to dr.exclude, or remove "
-                "the link",
+                f"to the primary as duplicates; {_suggest_following(dr, link)}add "
+                f"{{vhost: {link.vhost}}} to dr.exclude, or remove the link",
             )
     for name, vhost in settings.topology.vhosts.items():
         if dr.shape == "active-passive" and name not in whole:
@@ -122,8 +125,14 @@ def _find_fed_standbys(settings: Settings) -> Iterator[Finding]:
                 yield (
                     ("topology", "vhosts", name, *place),
                     "runs in a standby too, so with dr.replicate its messages would come twice; write "
-                    f"regions: [{dr.primary}], or add {{vhost: {name}}} to dr.exclude",
+                    f"regions: [primary]{' for its upstreams' if place[0] == 'policies' else ''}, or add "
+                    f"{{vhost: {name}}} to dr.exclude",
                 )
+
+
+def _suggest_following(dr: Dr, link: LinkBase) -> str:
+    is_possible = dr.shape == "active-passive" and link.from_ not in dr.candidates
+    return "write to: primary, or " if is_possible else ""
 
 
 def has_federation_policy_in_standby(settings: Settings) -> bool:
@@ -158,7 +167,7 @@ def list_duplicating_upstreams(dr: Dr, vhost: Vhost, policy: Policy) -> list[str
         for name, upstream in vhost.upstreams.items()
         if name == policy.definition.get(UPSTREAM_KEY)
         or (is_pattern and matches_pattern(str(pattern), name))
-        if upstream.regions or not upstream.has_external_source
+        if not upstream.follows_primary and (upstream.regions or not upstream.has_external_source)
         if _is_in_several_candidates(dr, policy) and _is_in_several_candidates(dr, upstream)
     ]
 
@@ -180,7 +189,11 @@ def list_duplicating_shovels(settings: Settings, vhost: Vhost) -> Iterator[str]:
             doubles = bool(shovel.regions) and shovel.source.queue is None
         else:
             doubles = queue is not None and queue.type == "stream"
-        if doubles and _is_in_several_candidates(settings.dr, shovel):
+        if (
+            doubles
+            and not shovel.follows_primary
+            and _is_in_several_candidates(settings.dr, shovel)
+        ):
             yield key
 
 

@@ -10,7 +10,7 @@ from collections import deque
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from warren.components.settings.models.links.base import LinkBase, LinkRoute
+from warren.components.settings.models.links.base import LinkBase, LinkRoute, enumerate_links
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.models.topology.exchanges import BUILT_IN_EXCHANGES
 from warren.components.settings.models.topology.routing import (
@@ -21,7 +21,7 @@ from warren.components.settings.models.topology.routing import (
 from warren.components.settings.models.topology.topology import Topology, topology_in_region
 from warren.components.settings.models.topology.vhost import Vhost
 from warren.components.settings.rabbitmq.patterns import matches_pattern
-from warren.components.settings.validation.model import Finding
+from warren.components.settings.validation.model import Finding, Loc, prefix_findings
 
 
 @dataclass(frozen=True)
@@ -54,11 +54,34 @@ class _Message:
 
 def validate_link_routes(settings: Settings) -> Iterator[Finding]:
     """Reports competing consumers, loops and duplicate deliveries among the links of each vhost."""
-    topology = settings.topology
+    primaries = {_find_primary(link) for link in settings.links} - {None}
+    reported: dict[Loc, str | None] = {}
+    for primary in sorted(primaries, key=lambda name: (name != settings.dr.primary, name)) or [
+        None
+    ]:
+        links = [
+            (number, link)
+            for number, link in enumerate_links(settings.links)
+            if _find_primary(link) in (None, primary)
+        ]
+        for finding in prefix_findings((), _validate_routes(settings.topology, links)):
+            # The same fault with another primary is no news.
+            if reported.setdefault(finding[0], primary) == primary:
+                yield finding
+
+
+def _find_primary(link: LinkBase) -> str | None:
+    """Returns the region that has to be the primary for the link to carry messages, if any."""
+    return {"from": link.from_, "to": link.to}.get(link.primary_end)
+
+
+def _validate_routes(
+    topology: Topology, links: Sequence[tuple[int, LinkBase]]
+) -> Iterator[Finding]:
     for name in topology.vhosts:
         steps = [
             _Step(number, link, route)
-            for number, link in enumerate(settings.links)
+            for number, link in links
             if link.vhost == name
             for route in link.list_routes(topology.vhosts[name])
         ]

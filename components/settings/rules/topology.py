@@ -10,9 +10,11 @@ from warren.components.settings.models.broker.broker import (
     suggest_plugin_remedy,
 )
 from warren.components.settings.models.fence import build_fence
+from warren.components.settings.models.links.base import PARKING_QUEUE, PRIMARY
 from warren.components.settings.models.links.replication import ReplicationLink
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.models.topology.limits import UNLIMITED
+from warren.components.settings.models.topology.parameters import VhostShovel, VhostUpstream
 from warren.components.settings.models.topology.permissions import (
     find_matching_link_object,
     validate_permissions,
@@ -36,9 +38,14 @@ def validate_object_regions(settings: Settings) -> Iterator[Finding]:
 def _validate_regions_of_object(
     vhost: Vhost, item: VhostObject, regions: Collection[str]
 ) -> Iterator[Finding]:
+    may_follow = isinstance(item, VhostShovel | VhostUpstream)
     for number, region in enumerate(item.regions or ()):
-        if region not in regions:
+        if region in regions:
+            continue
+        if not may_follow or region != PRIMARY:
             yield ("regions", number), describe_undeclared("region", region, regions)
+        elif item.regions != [PRIMARY]:
+            yield ("regions", number), "stands alone; write [primary], or only regions' names"
     if item.regions == []:
         yield "regions", "empty; remove the key for all regions, or remove the object"
     for loc, section, name in list_references(item):
@@ -177,6 +184,11 @@ def validate_queue_limits(settings: Settings) -> Iterator[Finding]:
         (link.to, link.vhost, end)
         for link in settings.links
         for end in link.own_downstream_queues(link.find_vhost(vhosts))
+    }
+    ends |= {
+        (link.from_, link.vhost, PARKING_QUEUE)
+        for link in settings.links
+        if link.primary_end == "from"
     }
     carried.update((region, vhost) for region, vhost, _ in ends)
     for name, vhost in vhosts.items():

@@ -8,11 +8,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
-from typing import Any
+from typing import Any, cast
 
 from pydantic import ValidationError
 
 from warren.components.settings.errors import translate_validation_error
+from warren.components.settings.models.links.base import PRIMARY, enumerate_links
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.rules import (
     dns_names,
@@ -40,6 +41,11 @@ from warren.components.settings.rules.designs import Rule, list_settings_designs
 from warren.components.settings.rules.disk_budget import validate_disk_budget
 from warren.components.settings.rules.fence import is_fenced_by_default, validate_fence
 from warren.components.settings.rules.load_balancers import find_unusable_load_balancers
+from warren.components.settings.rules.primary_links import (
+    has_primary_end,
+    resolve_primary,
+    validate_primary_links,
+)
 from warren.components.settings.rules.replication import (
     add_default_replication,
     has_federation_policy_in_standby,
@@ -63,9 +69,24 @@ def validate_settings(values: Mapping[str, Any]) -> tuple[Settings, list[Finding
         settings, errors = _validate_as_given(with_replication)
         # Deployed stacks with such a policy have copies alone; the replication would restart their brokers.
         is_default = not errors and not has_federation_policy_in_standby(settings)
-        if is_default or {"exclude", "ordered", "synchronous", "automatic"} & values["dr"].keys():
+        needs_it = {"exclude", "ordered", "synchronous", "automatic"} & values["dr"].keys()
+        follows = PRIMARY in list_link_ends(values) and PRIMARY not in vars(settings).get(
+            "regions", ()
+        )
+        if is_default or needs_it or follows:
             return settings, errors
     return _validate_as_given(values)
+
+
+def list_link_ends(values: Mapping[str, Any]) -> list[Any]:
+    """Returns `from` and `to` of all links, from values that are not validated yet."""
+    links = values.get("links")
+    return [
+        cast("Mapping[str, Any]", link).get(end)
+        for link in (cast("list[Any]", links) if isinstance(links, list) else ())
+        if isinstance(link, Mapping)
+        for end in ("from", "to")
+    ]
 
 
 def _validate_as_given(values: Mapping[str, Any]) -> tuple[Settings, list[Finding]]:
@@ -77,6 +98,8 @@ def _validate_as_given(values: Mapping[str, Any]) -> tuple[Settings, list[Findin
         errors += translate_validation_error(error)
         settings = Settings.model_validate(values, context=PARTIAL)
         errors += report_and_drop_invalid(settings)
+    with suppress(InvalidValueError):
+        settings = resolve_primary(settings)
     errors += chain_findings(*(rule(settings) for rule in _RULES))
     try:
         settings = _add_derived_settings(settings)
@@ -95,8 +118,8 @@ def _add_derived_settings(settings: Settings) -> Settings:
     """
     if any(regions.validate_roles(settings)) or any(validate_witness(settings)):
         raise InvalidValueError("dr")
-    for number, link in enumerate(settings.links):
-        if any(links.validate_link(settings, number, link)):
+    for number, link in enumerate_links(settings.links):
+        if has_primary_end(settings, link) or any(links.validate_link(settings, number, link)):
             raise InvalidValueError("links")
     all_links = [
         *settings.links,
@@ -146,6 +169,7 @@ _RULES: tuple[Rule, ...] = (
     _validate_designs,
     validate_replication,
     validate_conversion,
+    validate_primary_links,
     links.validate_links,
     ranges.find_overlapping_ranges,
     topology.validate_object_regions,

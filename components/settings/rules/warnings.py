@@ -15,6 +15,7 @@ from warren.components.settings.rules.converted_queues import list_quorum_defaul
 from warren.components.settings.rules.designs import list_settings_designs
 from warren.components.settings.rules.external_warnings import list_external_warnings
 from warren.components.settings.rules.maintenance_windows import list_window_warnings
+from warren.components.settings.rules.primary_links import list_failover_warnings
 from warren.components.settings.rules.protection import list_protection_warnings
 from warren.components.settings.rules.synchronous import list_synchronous_warnings
 from warren.components.settings.validation.model import format_key_path, prefix_findings
@@ -26,6 +27,7 @@ def list_warnings(settings: Settings) -> list[str]:
     messages = [
         *list_shared_name_warnings(settings.links, settings.topology),
         *list_protection_warnings(settings.dr, settings.links, settings.topology),
+        *dict.fromkeys(list_failover_warnings(settings)),
         *list_automatic_failover_warnings(settings),
         *list_synchronous_warnings(settings),
         *_list_broker_warnings(settings),

@@ -42,16 +42,16 @@ class LinkedRegions:
     network: Link
 
 
-def configure_broker(cluster: Cluster, authority: Authority) -> None:
+def configure_broker(cluster: Cluster, authority: Authority, settings=SETTINGS) -> None:
     """Gives a broker its name, the links' plugins, a TLS listener and the links' certificate."""
     broker = cluster.broker
     broker.directory.mkdir()
     (broker.directory / "ca.crt").write_bytes(authority.pem)
     authority.write_certificate(broker.directory / "server", CONTEXT.host(cluster.name))
-    for pair in {link.pair for link in SETTINGS.links if link.to == cluster.name}:
+    for pair in {link.pair for link in settings.links if link.to == cluster.name}:
         stem = broker.directory / certificate_file_stem(pair, 1)
         authority.write_certificate(stem, link_user_name(pair, 1))
-    plugins = enabled_plugins(SETTINGS.regions[cluster.name].broker)
+    plugins = enabled_plugins(settings.regions[cluster.name].broker)
     broker.plugins = [name for name in plugins if not any(x in name for x in _NOT_ON_LOOPBACK)]
     broker.ports["amqps"] = find_free_port()
     broker.settings = {

@@ -234,7 +234,7 @@ def test_shovels_and_upstreams_connect_a_partner(stack):
         management.put(f"/api/vhosts/{PARTNER}", {})
         for queue in ("to us", "from us", "files"):
             management.put(f"/api/queues/{PARTNER}/{queue.replace(' ', '%20')}", {"durable": True})
-    del stack.imported["warren:migration"]
+    stack.migration = stack.imported.pop("warren:migration")
     shop = stack.imported["warren:topology"]["vhosts"][VHOST]
     theirs = {"external": "old", "vhost": PARTNER}
     shop["queues"] |= {name: {"delivery_limit": -1} for name in ("inbox", "outbox", "files")}
@@ -253,14 +253,28 @@ def test_shovels_and_upstreams_connect_a_partner(stack):
     poll_until(lambda: stack.status_now()["verdict"] == "healthy", stack.status_now)
 
 
-def test_only_the_primary_fetches_from_an_external_cluster(stack):
+def test_the_next_primary_fetches_from_an_external_cluster_without_an_up(stack):
     poll_until(lambda: not stack.in_the_way("switchover", "--to", "west"))
     done = stack.run("switchover", "--to", "west", "--yes")
     assert done.returncode == 0, done.stderr
-    poll_until(lambda: "shovel fetch in vhost shop does not run" in json.dumps(stack.status_now()))
-    assert "still in east" in str(stack.status_now()["regions"]["west"]["problems"])
-    stack.send(PARTNER, "admin", "", ["to us"])
-    poll_until(lambda: stack.old.get(f"/api/queues/{PARTNER}/to%20us").get("messages_ready") == 1)
-    stack.up("west", 2)
+    stack.send(PARTNER, "admin", "", ["to us", "files"])
     assert stack.take(PARTNER, "admin", "from us", 1)[0][2] == b"to us"
+    assert stack.take("west", "consumer", "files", 1)[0][2] == b"files"
     poll_until(lambda: stack.status_now()["verdict"] == "healthy", stack.status_now)
+
+
+def test_a_drain_goes_on_in_the_next_primary(stack):
+    stack.imported["warren:migration"] = stack.migration
+    stack.up("west", 2)
+    stack.send("old", "producer", EXCHANGE, ["parked.before"])
+    stack.migrate("start")
+    stack.advises("drain")
+    stack.migrate("drain")
+    assert stack.take("west", "consumer", PARKED, 1)[0][2] == b"parked.before"
+    poll_until(lambda: not stack.in_the_way("switchover", "--to", "east"))
+    done = stack.run("switchover", "--to", "east", "--yes")
+    assert done.returncode == 0, done.stderr
+    stack.send("old", "producer", EXCHANGE, ["parked.after"])
+    assert stack.take("east", "consumer", PARKED, 1)[0][2] == b"parked.after"
+    stack.migrate("stop")
+    poll_until(lambda: "warren.migration.in" not in json.dumps(stack.old.get("/api/connections")))

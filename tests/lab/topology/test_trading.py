@@ -1,7 +1,7 @@
-"""examples/trading on real brokers: its topology, users and copies, and each way that an order can go.
+"""examples/trading on real brokers: its topology and users, and each way that an order can go.
 
 In a vhost of its own beside what the tests' stack has. `east` stands for the data centre that trades, `west`
-for the one that keeps a copy.
+for the one that keeps a replica.
 """
 
 from __future__ import annotations
@@ -37,7 +37,6 @@ EXAMPLE: dict[str, Any] = yaml.safe_load(
 VHOST = "trading"
 CONTENT: dict[str, Any] = EXAMPLE["warren:topology"]["vhosts"][VHOST]
 SHARDS = [name for name, queue in CONTENT["queues"].items() if "single_active_consumer" in queue]
-COPIES = "^warren[.]copy[.]"
 
 DESK = "desk"
 """Who looks after what is parked or came for nobody. The example leaves that to its operators."""
@@ -51,7 +50,7 @@ ROUNDS = "x-rounds"
 
 
 def declared(config: dict[str, Any]) -> None:
-    """Adds the example's vhost, users, and copies from east to west."""
+    """Adds the example's vhost and users."""
     topology, wanted = config["warren:topology"], EXAMPLE["warren:topology"]
     shop = {"vhosts": list(topology["vhosts"])}
     topology["vhosts"] |= wanted["vhosts"]
@@ -61,11 +60,6 @@ def declared(config: dict[str, Any]) -> None:
         DESK: {"role": "consumer", "vhosts": [VHOST]},
         **wanted["users"],
     }
-    config["warren:dr"]["exclude"].append({"vhost": VHOST})
-    config["warren:links"] += [
-        {"kind": "copy", "from": "east", "to": "west", **copy}
-        for copy in EXAMPLE["warren:dr"]["copies"]
-    ]
 
 
 @pytest.fixture(scope="module")
@@ -76,12 +70,9 @@ def trading(estate: Estate, tmp_path_factory: pytest.TempPathFactory) -> Iterato
         done = warren("up", *EMBEDDED, cwd=directory)
         assert done.returncode == 0, done.stderr[-3000:]
         shown = warren("outputs", "--json", "--show-secrets", *EMBEDDED, cwd=directory)
-        # No application may read a copy.
-        rights = ("set_permissions", "-p", VHOST, DESK, "^$", "^$", COPIES)
-        run_in_broker(estate, "west", "rabbitmqctl", *rights)
         yield Estate(parse_stack_outputs(json.loads(shown.stdout)))
     finally:
-        # `up` keeps queues that hold messages, and streams do for ever.
+        # `up` keeps queues that hold messages.
         delete = ("rabbitmqctl", "delete_vhost", VHOST)
         with ThreadPoolExecutor() as pool:
             gone = [pool.submit(run_in_broker, estate, name, *delete) for name in ("east", "west")]
@@ -137,7 +128,6 @@ def taken(
     wanted: Collection[str],
     *,
     settled: bool = True,
-    arguments: Mapping[str, Any] | None = None,
 ) -> list[Message]:
     """The messages with these texts, in the order in which they came; others are settled and left out.
 
@@ -146,7 +136,6 @@ def taken(
         queues: one of which each of them is in.
         wanted: texts; it waits until all of them were there.
         settled: False leaves these messages unsettled.
-        arguments: of the consumers.
     """
     found: list[Message] = []
     missing, tags = set(wanted), {f"test.{queue}": queue for queue in queues}
@@ -166,7 +155,7 @@ def taken(
             channel.basic_ack(method.delivery_tag or 0)
 
     for tag, queue in tags.items():
-        channel.basic_consume(queue, take, consumer_tag=tag, arguments=dict(arguments or {}))
+        channel.basic_consume(queue, take, consumer_tag=tag)
     end = time.monotonic() + PATIENCE
     while missing:
         assert time.monotonic() < end, f"{len(missing)} never came, such as {min(missing)}"
@@ -203,13 +192,6 @@ def test_orders_keep_their_order_and_executions_reach_all_consumers(trading: Est
     for user in ("risk", "settlement"):
         with working(trading, user) as reader:
             assert len(taken(reader, [f"executions.{user}"], done)) == len(done)
-    # The other data centre has both.
-    first = {"x-stream-offset": "first"}
-    with working(trading, DESK, "west") as reader:
-        copied = taken(reader, ["warren.copy.east.orders"], texts, arguments=first)
-        taken(reader, ["warren.copy.east.executions"], done, arguments=first)
-    # A link that was interrupted brings some twice.
-    assert {name: list(dict.fromkeys(kept)) for name, kept in by_instrument(copied).items()} == sent
 
 
 def test_retried_order_returns_to_its_queue_after_5_s(trading: Estate) -> None:

@@ -52,5 +52,5 @@ def test_the_first_stack_file_plans_with_a_name_for_applications(tmp_path: Path)
 def test_the_links_plan_in_the_first_stack_file(tmp_path: Path) -> None:
     first, links = (yaml.safe_load(block)["config"] for block in read_blocks("README.md", "yaml"))
     plan = plan_stack(tmp_path, yaml.safe_dump({"config": first | links}))
-    assert "link:east.west:1" in plan
-    assert "link:west.east:1" in plan
+    for pair in ("east.asia", "west.asia", "asia.east", "asia.west"):
+        assert f"link:{pair}:1" in plan

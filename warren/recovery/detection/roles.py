@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass, field
 from typing import Any, cast
 
@@ -162,12 +162,14 @@ def list_role_problems(name: str, roles: Mapping[str, Role | None]) -> Iterator[
                 yield f"open to applications at epoch {own.epoch}, and so is {other} at epoch {item.epoch}"
 
 
-def format_roles(roles: Mapping[str, Role | None]) -> list[str]:
-    """Returns the regions' roles, one line each."""
+def format_roles(roles: Mapping[str, Role | None], witnesses: Collection[str] = ()) -> list[str]:
+    """Returns the regions' roles, one line each. A promotion neither opens nor closes a witness."""
     lines = [f"{'region':<12}{'epoch':<8}{'applications':<14}why"]
     for name, role in roles.items():
         if role is None:
             lines.append(f"{name:<12}{'-':<8}{'-':<14}does not answer")
+        elif name in witnesses:
+            lines.append(f"{name:<12}{role.epoch:<8}{'-':<14}it votes, and is never primary")
         else:
             state = "open" if role.open else "closed"
             lines.append(f"{name:<12}{role.epoch:<8}{state:<14}{role.why}")

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Annotated, Self
+from typing import Annotated, Literal, Self
 
 from pydantic import AfterValidator, Field, PrivateAttr
 
@@ -18,6 +18,12 @@ from warren.components.settings.rabbitmq.arguments import MAX_TTL_MS
 from warren.components.settings.rabbitmq.patterns import matches_pattern
 from warren.components.settings.validation.model import Finding, Loc, Model
 from warren.components.settings.values import Duration, Label, Seconds, duration_ms, parse_quantity
+
+PRIMARY = "primary"
+"""In the place of a region's name: whichever region is the primary."""
+
+PARKING_QUEUE = "warren.parked"
+"""The empty queue that links from the primary consume in a closed region."""
 
 
 def validate_ttl(value: str) -> str:
@@ -70,15 +76,22 @@ class LinkBase(Model):
     """
 
     kind: str
-    from_: Label = Field(alias="from", description="Upstream region, where messages are published.")
+    from_: Label = Field(
+        alias="from",
+        description="Upstream region, where messages are published; `primary` follows a failover.",
+    )
     to: Label = Field(
-        description="Downstream region, which runs the link and republishes the messages."
+        description="Downstream region, which runs the link and republishes the messages; `primary` follows "
+        "a failover."
     )
     vhost: VhostName = Field(
         default="/", description="The vhost, which has the same name in both regions."
     )
 
     _origin: Loc = PrivateAttr(default=())
+    _number: int | None = PrivateAttr(default=None)
+    _primary_end: Literal["", "from", "to"] = PrivateAttr(default="")
+    _primaries: tuple[str, ...] = PrivateAttr(default=())
 
     def find_errors(self) -> Iterator[Finding]:
         if self.from_ == self.to:
@@ -89,6 +102,44 @@ class LinkBase(Model):
         made = self.model_copy()
         made._origin = loc
         return made
+
+    def with_number(self, number: int) -> Self:
+        """Returns a copy that knows its index in the stack's `links`."""
+        made = self.model_copy()
+        made._number = number
+        return made
+
+    def get_number(self, default: int) -> int:
+        """Returns its index in the stack's `links`, if it was declared there."""
+        return default if self._number is None else self._number
+
+    def resolve_primary(self, number: int, regions: Sequence[str], *, follows: bool) -> list[Self]:
+        """Returns a link for each region that `primary` stands for.
+
+        Args:
+            number: its index in the stack's `links`.
+            follows: whether only the open region's link carries messages.
+        """
+        field = "from_" if self.from_ == PRIMARY else "to"
+        links = [self.with_number(number).model_copy(update={field: name}) for name in regions]
+        for link in links if follows else ():
+            link._primary_end = "to" if field == "to" else "from"
+            link._primaries = tuple(regions)
+        return links
+
+    @property
+    def primary_end(self) -> Literal["", "from", "to"]:
+        """The end that follows the primary, if any. The link is then that of one possible primary."""
+        return self._primary_end
+
+    @property
+    def targets(self) -> tuple[str, ...]:
+        """The regions that take turns in fetching its messages: `to`, or all that can become primary."""
+        return self._primaries if self._primary_end == "to" else (self.to,)
+
+    def find_obstacles_to_following(self, end: str) -> Iterator[tuple[str, str]]:
+        """Yields the keys that keep this end, `from` or `to`, from following the primary, with the reason."""
+        yield end, f"a link of kind {self.kind} joins two fixed regions; write a region's name"
 
     def find_vhost(self, vhosts: Mapping[str, Vhost]) -> Vhost:
         """Returns what the stack declares in the link's vhost."""
@@ -229,6 +280,11 @@ class LinkBase(Model):
             f"'{getattr(self, key)}' matches no {key.removesuffix('s')} of vhost '{self.vhost}' "
             f"(declared: {declared})"
         )
+
+
+def enumerate_links(links: Sequence[LinkBase]) -> Iterator[tuple[int, LinkBase]]:
+    """Yields links with their index in the stack's `links`, which those that follow the primary share."""
+    return ((link.get_number(place), link) for place, link in enumerate(links))
 
 
 def find_consumer_hazard(vhost: Vhost, name: str) -> str | None:

@@ -75,6 +75,10 @@ class FederationLink(LinkBase):
         """Pair and vhost. For compatibility, this kind is not part of its name."""
         return f"{self.pair}:{self._escaped_vhost}"
 
+    def find_obstacles_to_following(self, end: str) -> Iterator[tuple[str, str]]:
+        del end
+        return iter(())
+
     def names_by_pattern_key(self, vhost: Vhost) -> Mapping[str, Collection[str]]:
         return {"exchanges": [*vhost.exchanges, *BUILT_IN_EXCHANGES]}
 
@@ -116,6 +120,10 @@ class FederationLink(LinkBase):
         """Counts the queue for heartbeats."""
         del vhost
         return 1
+
+    def count_connections(self, vhost: Vhost) -> int:
+        """A primary also fetches from the queues that other regions had while they were primary."""
+        return self.count_backlog_queues(vhost) * len(self.targets) + 1
 
     def list_routes(self, vhost: Vhost) -> Sequence[LinkRoute]:
         """Returns a route from each exchange to the one with the same name."""

@@ -50,6 +50,10 @@ class QueueFederationLink(LinkBase):
         default=10, description="Seconds; how soon a silent WAN is noticed (twice this)."
     )
 
+    def find_obstacles_to_following(self, end: str) -> Iterator[tuple[str, str]]:
+        del end
+        return iter(())
+
     def names_by_pattern_key(self, vhost: Vhost) -> Mapping[str, Collection[str]]:
         return {"queues": vhost.queues}
 

@@ -8,6 +8,7 @@ from typing import Annotated, Literal
 from pydantic import Field
 
 from warren.components.settings.models.links.base import (
+    PRIMARY,
     LinkBase,
     LinkRoute,
     ReconnectDelay,
@@ -144,6 +145,22 @@ class ShovelLink(LinkBase):
     def deletes_itself(self) -> bool:
         return self.delete_after != "never"
 
+    @property
+    def outbound_queue(self) -> str:
+        """The queue that is bound to a copied exchange. All regions that can become primary share one.
+
+        It can't collide with that of a standby copy, since no exchange whose name begins with `shovel:`
+        has one.
+        """
+        return f"warren.tee.{PRIMARY if self.primary_end == 'to' else self.to}.shovel:{self.name_}"
+
+    def find_obstacles_to_following(self, end: str) -> Iterator[tuple[str, str]]:
+        if self.deletes_itself:
+            yield (
+                "delete_after",
+                f"each new primary would run the shovel again; write never, or name a region in `{end}`",
+            )
+
     def validate_in_vhost(self, vhost: Vhost) -> Iterator[Finding]:
         """Source and destination have to be declared, and fit the mode."""
         for end in ("source", "destination"):
@@ -238,7 +255,7 @@ class ShovelLink(LinkBase):
     def readable_names(self, vhost: Vhost) -> Sequence[str]:
         """Returns its source, or the outbound queue of a copied exchange."""
         del vhost
-        return [self.source.queue or f"warren.tee.{self.to}.shovel:{self.name_}"]
+        return [self.source.queue or self.outbound_queue]
 
     def drained_queues(self, vhost: Vhost) -> Sequence[str]:
         return [name for name in self.readable_queues(vhost) if self.mode == "move"]

@@ -6,9 +6,9 @@ Those between the stack's regions are links (`components/settings/models/links`)
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Annotated, Literal
+from typing import Annotated, Literal, Self
 
-from pydantic import AfterValidator, Field
+from pydantic import AfterValidator, Field, PrivateAttr
 
 from warren.components.settings.rabbitmq.arguments import MAX_TTL_MS
 from warren.components.settings.validation.model import Finding, Model
@@ -97,7 +97,24 @@ class ShovelEnd(Model):
             yield "routing_key", "has no effect without exchange; remove it"
 
 
-class VhostShovel(Model):
+class _Follower(Model):
+    """A shovel or upstream, which may follow the primary."""
+
+    _follows_primary: bool = PrivateAttr(default=False)
+
+    @property
+    def follows_primary(self) -> bool:
+        """Whether the regions that can become primary run it only while they are open."""
+        return self._follows_primary
+
+    def follow_primary(self, regions: list[str] | None) -> Self:
+        """Returns a copy that follows the primary, and is in these regions; in all with None."""
+        made = self.model_copy(update={"regions": regions})
+        made._follows_primary = True
+        return made
+
+
+class VhostShovel(_Follower):
     """A shovel within a region's cluster, or from or to a cluster outside the stack."""
 
     source: ShovelEnd = Field(description="What it consumes.")
@@ -136,7 +153,8 @@ class VhostShovel(Model):
     )
     regions: list[Label] | None = Field(
         default=None,
-        description="Regions that run it. By default `dr.primary` if its source is external, otherwise all.",
+        description="Regions that run it; `[primary]` follows a failover. By default the primary if its "
+        "source is external, otherwise all.",
     )
 
     def find_errors(self) -> Iterator[Finding]:
@@ -167,7 +185,7 @@ class VhostShovel(Model):
         return self.source.external is not None
 
 
-class VhostUpstream(Model):
+class VhostUpstream(_Follower):
     """A federation upstream. Policies name it by `federation-upstream` or `federation-upstream-pattern`."""
 
     external: Label | None = Field(
@@ -209,7 +227,8 @@ class VhostUpstream(Model):
     trust_user_id: bool = Field(default=False, description="Keeps the user-id of messages.")
     regions: list[Label] | None = Field(
         default=None,
-        description="Regions that have it. By default `dr.primary` if it is external, otherwise all.",
+        description="Regions that have it; `[primary]` follows a failover. By default the primary if it is "
+        "external, otherwise all.",
     )
 
     @property

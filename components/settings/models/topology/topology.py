@@ -171,6 +171,16 @@ def list_parameters_in_region(
                 yield name, key, item
 
 
+def needs_template(item: VhostShovel | VhostUpstream, *, can_be_primary: bool) -> bool:
+    """Returns whether a region runs a shovel or upstream only while it is open.
+
+    An upstream within the cluster always runs: it gets nothing in a closed region, and would miss the first
+    messages after a promotion.
+    """
+    is_local_upstream = isinstance(item, VhostUpstream) and not item.has_external_source
+    return can_be_primary and item.follows_primary and not is_local_upstream
+
+
 def has_classic_queues(topology: Topology, region: str) -> bool:
     return any(
         queue.type == "classic"

@@ -2,7 +2,8 @@
 %% Its records are written as tuples, since not every image has RabbitMQ's header files.
 -module(warren_replication_amqp).
 
--export([connect_locally/1, connect/1, consume/3, publish/4, reply/3, correlation_id/1, acknowledge/2]).
+-export([connect_locally/1, connect/1, connect/2, parse_vhost/2, inspect/2, consume/3, publish/4, reply/3,
+         correlation_id/1, acknowledge/2]).
 
 -export_type([channel/0]).
 
@@ -12,6 +13,8 @@
 %% Positions in #'P_basic'{}.
 -define(CORRELATION_ID, 7).
 -define(REPLY_TO, 8).
+%% Position in #amqp_params_network{}.
+-define(VIRTUAL_HOST, 4).
 %% Milliseconds.
 -define(TIMEOUT, 5000).
 -define(CHUNK, 262_144).
@@ -23,12 +26,35 @@ connect_locally(Vhost) ->
 
 %% Connects to any of these URIs.
 -spec connect([binary(), ...]) -> channel().
-connect(Uris) ->
-    Connect = fun(Uri) ->
-                      {ok, Parameters} = amqp_uri:parse(binary_to_list(Uri)),
-                      start_connection(Parameters)
-              end,
+connect(Uris) -> connect(Uris, <<"/">>).
+
+-spec connect([binary(), ...], DefaultVhost :: binary()) -> channel().
+connect(Uris, Vhost) ->
+    Connect = fun(Uri) -> start_connection(parse_uri(Uri, Vhost)) end,
     open_channel(warren_replication_dialer:connect_first(Uris, Connect, fun close_connection/1)).
+
+-spec parse_uri(binary(), binary()) -> tuple().
+parse_uri(Uri, Vhost) ->
+    case amqp_uri:parse(binary_to_list(Uri), Vhost) of
+        {ok, Parameters} -> Parameters;
+        %% The reason has the URI with its password.
+        {error, _} -> exit(invalid_uri)
+    end.
+
+-spec parse_vhost(Uri :: binary(), Default :: binary()) -> binary().
+parse_vhost(Uri, Default) -> element(?VIRTUAL_HOST, parse_uri(Uri, Default)).
+
+%% Calls a passive declaration, in a channel of its own: the broker closes it if the object is missing.
+-spec inspect(pid(), tuple()) -> missing | tuple().
+inspect(Connection, Method) ->
+    {ok, Channel} = amqp_connection:open_channel(Connection),
+    try amqp_channel:call(Channel, Method) of
+        Answer ->
+            _ = amqp_channel:close(Channel),
+            Answer
+    catch
+        exit:{{shutdown, {server_initiated_close, 404, _}}, _} -> missing
+    end.
 
 -spec start_connection(tuple()) -> {ok, pid()} | {error, term()}.
 start_connection(Parameters) -> amqp_connection:start(Parameters, ?NAME).

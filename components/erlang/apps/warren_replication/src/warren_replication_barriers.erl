@@ -40,7 +40,8 @@ list_selected(#{synchronous := #{queues := Selection}} = Config) ->
     Records = [Record || Vhost := _ <- Selection, Record <- rabbit_db_queue:get_all(Vhost),
                          amqqueue:is_durable(Record), not amqqueue:is_auto_delete(Record),
                          {resource, _, _, Name} <- [amqqueue:get_name(Record)],
-                         not warren_replication_config:is_reserved(Name),
+                         not warren_replication_config:is_reserved(Name)
+                             orelse warren_replication_config:is_linked(Vhost, Name, Config),
                          warren_replication_config:is_selected(Vhost, Name, Selection)],
     Covered = [amqqueue:get_name(Record)
                || Record <- Records, amqqueue:get_type(Record) =:= rabbit_quorum_queue,

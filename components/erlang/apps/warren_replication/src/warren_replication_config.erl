@@ -3,17 +3,20 @@
 -module(warren_replication_config).
 
 -export([read/0, decode/1, is_vhost_included/2, is_queue_included/3, is_ordered/2, is_backed_up/2,
-         is_reserved/1, read_text/0, is_synchronous/2, is_selected/3]).
+         is_reserved/1, read_text/0, is_synchronous/2, is_selected/3, is_linked/3,
+         is_name_included/3]).
 
 -export_type([config/0]).
 
 %% vhost: warren's own. peers: the URIs of each other region. excluded: by vhost, the patterns of the queues
 %% that are left out, or all; ordered: of those that keep their order. backed_up: the pattern of the queues
 %% whose messages this region backs up. converting: the vhosts that convert queues which ask for `classic`;
-%% none until all brokers know converted queues.
+%% none until all brokers know converted queues. linked: the queues that links from the primary consume.
+%% clusters: the other regions' cluster names.
 -type config() :: #{region := binary(), vhost := binary(), peers := #{binary() => [binary()]},
                     excluded := selection(), ordered := selection(), backed_up := none | binary(),
-                    converting := none | [binary()], synchronous := none | synchronous()}.
+                    converting := none | [binary()], synchronous := none | synchronous(),
+                    linked := selection(), clusters := [binary()]}.
 %% without_standby: `refuse` or `continue`. timeout: milliseconds after which a publish is rejected.
 -type synchronous() :: #{queues := selection(), without_standby := binary(), timeout := pos_integer()}.
 -type selection() :: #{binary() => all | [binary()]}.
@@ -32,6 +35,8 @@ decode(Text) ->
     #{region => Region, vhost => Vhost, peers => Peers, backed_up => maps:get(<<"backed_up">>, Json, none),
       excluded => decode_selection(Excluded), converting => maps:get(<<"converting">>, Json, none),
       synchronous => decode_synchronous(maps:get(<<"synchronous">>, Json, none)),
+      linked => decode_selection(maps:get(<<"linked">>, Json, #{})),
+      clusters => maps:get(<<"clusters">>, Json, []),
       ordered => decode_selection(maps:get(<<"ordered">>, Json, #{}))}.
 
 -spec decode_synchronous(none | map()) -> none | synchronous().
@@ -51,8 +56,17 @@ is_vhost_included(Vhost, #{excluded := Excluded}) -> maps:get(Vhost, Excluded, [
 
 -spec is_queue_included(binary(), binary(), config()) -> boolean().
 is_queue_included(Vhost, Name, #{excluded := Excluded} = Config) ->
-    is_vhost_included(Vhost, Config) andalso not is_reserved(Name)
-        andalso not is_selected(Vhost, Name, Excluded).
+    is_name_included(Vhost, Name, Config) andalso not is_selected(Vhost, Name, Excluded).
+
+%% Of warren's and RabbitMQ's own queues, only the outbound queues of links from the primary are.
+-spec is_name_included(binary(), binary(), config()) -> boolean().
+is_name_included(Vhost, Name, #{linked := Linked} = Config) ->
+    is_vhost_included(Vhost, Config) andalso (not is_reserved(Name) orelse is_selected(Vhost, Name, Linked)).
+
+%% Says whether a link from the primary consumes a queue whose messages the next primary gets.
+-spec is_linked(binary(), binary(), config()) -> boolean().
+is_linked(Vhost, Name, #{linked := Linked} = Config) ->
+    is_selected(Vhost, Name, Linked) andalso is_queue_included(Vhost, Name, Config).
 
 -spec is_ordered(#{vhost := binary(), name := binary(), arguments := list(), _ => _}, config()) -> boolean().
 is_ordered(#{vhost := Vhost, name := Name, arguments := Arguments}, #{ordered := Ordered} = Config) ->
@@ -74,7 +88,7 @@ is_selected(Vhost, Name, Selection) ->
 
 -spec is_backed_up(#{id := binary(), name := binary(), _ => _}, config()) -> boolean().
 is_backed_up(#{id := Id, name := Name}, #{backed_up := Pattern}) ->
-    Pattern =/= none andalso not warren_replication_streams:is_stream(Id)
+    Pattern =/= none andalso not warren_replication_streams:is_stream(Id) andalso not is_reserved(Name)
         andalso re:run(Name, Pattern, [{capture, none}]) =:= match.
 
 %% Says whether a name is one of warren's or RabbitMQ's own.

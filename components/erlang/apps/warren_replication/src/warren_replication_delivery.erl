@@ -81,9 +81,7 @@ find_next(Key, Tried) ->
 
 -spec ensure_queue(key(), map(), warren_replication_config:config()) -> tuple().
 ensure_queue({_, Id}, #{vhost := Vhost, name := Name} = Queue, Config) ->
-    warren_replication_config:is_vhost_included(Vhost, Config)
-        andalso not warren_replication_config:is_reserved(Name)
-        orelse exit({blocked, excluded}),
+    warren_replication_config:is_name_included(Vhost, Name, Config) orelse exit({blocked, excluded}),
     {Type, Module} = case warren_replication_streams:is_stream(Id) of
                          true -> {<<"stream">>, rabbit_stream_queue};
                          false -> {<<"quorum">>, rabbit_quorum_queue}
@@ -106,11 +104,19 @@ deliver(Key, #{count := Count, clock_offset := Offset} = Queue, Record, Messages
             [];
         {deliver, []} -> exit({retry, full, ?FULL});
         {deliver, Fitting} ->
-            Ttl = rabbit_queue_type_util:args_policy_lookup(<<"message-ttl">>, fun min/2, Record),
+            Ttl = read_queue_ttl(Queue, Record),
             There = os:system_time(millisecond) - Offset,
             warren_replication_enqueue:force(Record, [age_message(Content, Ttl, There - Time)
                                                       || {_, Time, Content} <- Fitting]),
             list_indexes(Fitting)
+    end.
+
+%% That of a link's outbound queue must not become the message's own, which would cross the link with it.
+-spec read_queue_ttl(map(), tuple()) -> undefined | integer().
+read_queue_ttl(#{name := Name}, Record) ->
+    case warren_replication_config:is_reserved(Name) of
+        true -> undefined;
+        false -> rabbit_queue_type_util:args_policy_lookup(<<"message-ttl">>, fun min/2, Record)
     end.
 
 %% Those of streams count as no restored messages, and are no other region's to drop.

@@ -1,5 +1,5 @@
 %% Changes the AMQP 0-9-1 methods of applications that were written for classic queues, so that they get
-%% converted queues (warren_replication_conversion).
+%% converted queues (warren_replication_conversion), and those of links in a closed region (_parking).
 %%
 %% It runs in each channel, before RabbitMQ checks the method. A method that it fails on passes unchanged.
 -module(warren_replication_methods).
@@ -15,6 +15,9 @@
 -record('queue.declare', {ticket, queue, passive, durable, exclusive, auto_delete, nowait, arguments}).
 -record('queue.delete', {ticket, queue, if_unused, if_empty, nowait}).
 -record('basic.consume', {ticket, queue, consumer_tag, no_local, no_ack, exclusive, nowait, arguments}).
+
+%% Position in #user{}.
+-define(USERNAME, 2).
 
 -type client() :: {Vhost :: binary(), User :: tuple()}.
 -type arguments() :: warren_replication_conversion:arguments().
@@ -73,7 +76,18 @@ change_method(#'queue.delete'{queue = Name, if_unused = IfUnused, if_empty = IfE
     else
         _ -> Method
     end;
-change_method(#'basic.consume'{queue = Name, exclusive = IsExclusive, arguments = Given} = Method, Client) ->
+change_method(#'basic.consume'{queue = Asked, arguments = Given} = Method, {Vhost, User} = Client) ->
+    {Name, Arguments} =
+        warren_replication_parking:admit_consumer(Vhost, element(?USERNAME, User), {Asked, Given}),
+    admit_consumer(Method#'basic.consume'{queue = Name, arguments = Arguments}, Client);
+%% A transaction's messages are delivered only now.
+change_method({'tx.commit'} = Method, {Vhost, _}) ->
+    warren_replication_publishers:prepare(Vhost, amqp091),
+    Method;
+change_method(Method, _) -> Method.
+
+-spec admit_consumer(#'basic.consume'{}, client()) -> #'basic.consume'{}.
+admit_consumer(#'basic.consume'{queue = Name, exclusive = IsExclusive, arguments = Given} = Method, Client) ->
     maybe
         {ok, Record} ?= find_converted(Name, Client),
         true ?= is_permitted(Record, read, Client),
@@ -83,12 +97,7 @@ change_method(#'basic.consume'{queue = Name, exclusive = IsExclusive, arguments 
         end
     else
         _ -> Method
-    end;
-%% A transaction's messages are delivered only now.
-change_method({'tx.commit'} = Method, {Vhost, _}) ->
-    warren_replication_publishers:prepare(Vhost, amqp091),
-    Method;
-change_method(Method, _) -> Method.
+    end.
 
 -spec change_arguments(binary(), arguments(), client()) -> arguments().
 change_arguments(Name, Arguments, {Vhost, _} = Client) ->

@@ -106,7 +106,7 @@ arguments(Object) ->
 %% them.
 -spec check_imported(warren_topology_http:client(), warren_topology_document:document()) -> ok.
 check_imported(Client, Document) ->
-    case [Path || {Kind, Path} <- warren_topology_document:list_items(Document),
+    case [Path || {Kind, Path} <- warren_topology_document:list_imported_items(Document),
                   Kind =/= <<"bindings">>, Kind =/= <<"queues">>,
                   element(1, warren_topology_http:get(Client, Path)) =/= 200] of
         [] -> ok;

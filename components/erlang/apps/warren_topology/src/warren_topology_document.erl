@@ -2,8 +2,8 @@
 -module(warren_topology_document).
 
 -export([unpack/1, drop_finished_shovels/2, drop_shovel_items/1, drop_self_deleting/1]).
--export([list_items/1, section/2, api_path/1, sort_for_deletion/1, can_hold_messages/1, user_names/1,
-         summarize/1]).
+-export([list_items/1, list_imported_items/1, section/2, api_path/1, sort_for_deletion/1, can_hold_messages/1,
+         user_names/1, summarize/1]).
 -export([build_item/3, policy_item/3, path_parts/1, item_vhost/1, exact_pattern/1]).
 
 -export_type([document/0, kind/0, item/0, object/0]).
@@ -14,6 +14,9 @@
 -type kind() :: binary().
 %% The section and the path of an object; for a binding, the values by which it can be found.
 -type item() :: {kind(), binary()}.
+
+%% How the paths of the templates of links that follow the primary begin.
+-define(TEMPLATE, "/api/parameters/warren-primary-").
 
 %% The JSON text of a document; one that is too large for a Secret is compressed (`packing.py`).
 -spec unpack(binary()) -> binary().
@@ -57,8 +60,15 @@ exact_pattern(Name) ->
     Escaped = re:replace(Name, "[][\\\\^$.|?*+(){}]", "\\\\&", [global, unicode, {return, binary}]),
     <<"^", Escaped/binary, "$">>.
 
+%% With the copy of each template, which exists while the region is open (warren_replication_primary_links).
 -spec list_items(document()) -> [item()].
 list_items(Document) ->
+    Items = list_imported_items(Document),
+    lists:usort(Items ++ [{Kind, <<"/api/parameters/", Rest/binary>>}
+                          || {Kind, <<?TEMPLATE, Rest/binary>>} <- Items]).
+
+-spec list_imported_items(document()) -> [item()].
+list_imported_items(Document) ->
     lists:usort([{Kind, object_path(Kind, Object)}
                  || Kind <- kinds(), Object <- section(Kind, Document)]).
 
@@ -125,8 +135,11 @@ deletion_ranks() ->
 -spec sort_for_deletion([item()]) -> [item()].
 sort_for_deletion(Items) ->
     Ranks = maps:from_list(deletion_ranks()),
-    [Item || {_, Item} <- lists:sort([{maps:get(Kind, Ranks, 10), Item}
-                                      || {Kind, _} = Item <- Items])].
+    %% An open region would copy a template again, so that goes first.
+    Rank = fun({_, <<?TEMPLATE, _/binary>>}) -> 0;
+              ({Kind, _}) -> maps:get(Kind, Ranks, 10)
+           end,
+    [Item || {_, Item} <- lists:sort([{Rank(Item), Item} || Item <- Items])].
 
 %% Whether an item may hold messages, or lead to queues that do.
 -spec can_hold_messages(item()) -> boolean().

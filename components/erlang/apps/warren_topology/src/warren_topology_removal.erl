@@ -99,6 +99,7 @@ is_buffer_name(<<"warren.replication.", _/binary>>) -> true;
 is_buffer_name(<<"warren.role.", _/binary>>) -> true;
 is_buffer_name(<<"warren.primary">>) -> true;
 is_buffer_name(<<"warren.heartbeats">>) -> true;
+is_buffer_name(<<"warren.parked">>) -> true;
 is_buffer_name(_) -> false.
 
 -spec log_kept_queue(binary(), none | binary(), string()) -> kept.

@@ -81,3 +81,12 @@ user_names_are_unescaped_test() ->
     ?assertEqual([<<"a/b">>, <<"link:east.west:1">>],
                  lists:sort(
                    warren_topology_document:user_names(warren_topology_document:list_items(Document)))).
+
+a_removed_template_goes_first_and_takes_its_copy_along_test() ->
+    Template = #{<<"component">> => <<"warren-primary-shovel">>, <<"vhost">> => <<"v">>,
+                 <<"name">> => <<"s">>},
+    Document = #{<<"parameters">> => [Template]},
+    Own = {<<"parameters">>, <<"/api/parameters/warren-primary-shovel/v/s">>},
+    ?assertEqual([Own, {<<"parameters">>, <<"/api/parameters/shovel/v/s">>}],
+                 warren_topology_document:sort_for_deletion(warren_topology_document:list_items(Document))),
+    ?assertEqual([Own], warren_topology_document:list_imported_items(Document)).

@@ -1,0 +1,158 @@
+"""`python -m benchmarks.following_links`: what links that follow the primary cost, and their pause."""
+
+from __future__ import annotations
+
+import contextlib
+import statistics
+import sys
+import time
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
+from itertools import combinations
+from typing import Any
+
+import pika
+import yaml
+
+from benchmarks.client import VHOST, QueueReader
+from benchmarks.generated_stacks import STACKS
+from benchmarks.intervals import format_interval
+from benchmarks.replication import PAIRS, SECONDS
+from benchmarks.testbed import BROKER_MEMORY, Testbed, describe_machine, empty_testbed
+from benchmarks.traffic import connection_parameters
+from examples.client.connection import Lost
+
+REGIONS = ("east", "west", "asia")
+ROUND_TRIP_MS = 60
+FIXED = "fixed"
+"""A vhost whose exchange `orders` is federated from east by name."""
+
+LINKS = {
+    "orders": ("federation", "primary", "asia"),
+    "audit": ("shovel", "primary", "asia"),
+    "news": ("federation", "asia", "primary"),
+    "billing": ("shovel", "asia", "primary"),
+}
+"""Kind and ends, by the exchange that a link fetches from. It fills the queue `EXCHANGE.work`."""
+
+PATIENCE_SECONDS = 300
+
+
+def make_stack() -> dict[str, Any]:
+    """Returns the stack file: `dev` with one broker a region, and asia. Only links fill the queues."""
+    content = yaml.safe_load((STACKS / "Pulumi.dev.yaml").read_text("utf-8"))
+    config = content["config"]
+    del config["warren:monitoring"], config["warren:naming"]
+    config["warren:lab"] = {"regions": list(REGIONS)}
+    config["warren:regions"]["asia"] = {**config["warren:regions"]["west"], "context": "lab-asia"}
+    config["warren:broker"] |= {"replicas": 1, "storage": "4Gi"}
+    config["warren:broker"]["resources"]["memory"] = BROKER_MEMORY
+    config["warren:links"], config["warren:topology"]["vhosts"] = [], {}
+    for name, link in LINKS.items():
+        _add_link(config, VHOST, name, link)
+    _add_link(config, FIXED, "orders", ("federation", "east", "asia"))
+    return content
+
+
+def _add_link(config: dict[str, Any], vhost: str, name: str, link: tuple[str, str, str]) -> None:
+    kind, source, target = link
+    empty: dict[str, Any] = {"exchanges": {}, "queues": {}, "bindings": []}
+    objects = config["warren:topology"]["vhosts"].setdefault(vhost, empty)
+    queue, place = f"{name}.work", {"regions": ["asia"] if target == "asia" else ["east", "west"]}
+    objects["exchanges"][name] = {"type": "topic"}
+    objects["queues"][queue] = {"type": "quorum", **place}
+    keys: dict[str, Any] = {"exchanges": f"^{name}$"}
+    if kind == "shovel":
+        route = {"source": {"exchange": name}, "destination": {"queue": queue}}
+        keys = {"name": name, "mode": "copy", **route}
+    else:
+        objects["bindings"].append({"exchange": name, "queue": queue, "routing_key": "#", **place})
+    config["warren:links"].append(
+        {"kind": kind, "from": source, "to": target, "vhost": vhost, **keys}
+    )
+
+
+def measure_rate(bed: Testbed, vhost: str) -> float:
+    """Returns the confirmed messages a second, once all have crossed the link."""
+    reader = QueueReader("asia", "orders.work", "consumer", bed.client.outputs.users["consumer"])
+    result = replace(bed.client, vhost=vhost).publish("orders", SECONDS, reading=reader)
+    if result.refused:
+        sys.exit(f"{result.refused} messages were refused")
+    return result.published.rate
+
+
+def compare_rates(bed: Testbed) -> None:
+    """Prints the ratio of the publish rates. Each side goes first in half of the pairs."""
+    orders = [(VHOST, FIXED) if pair % 2 else (FIXED, VHOST) for pair in range(PAIRS + 1)]
+    # The first pair warms the brokers up.
+    _, *pairs = [{vhost: measure_rate(bed, vhost) for vhost in order} for order in orders]
+    own, other = (statistics.median(pair[vhost] for pair in pairs) for vhost in (VHOST, FIXED))
+    ratios = format_interval([pair[VHOST] / pair[FIXED] for pair in pairs])
+    print(f"publish rate, following to fixed: {ratios}; medians {own:.0f}/s, {other:.0f}/s")
+
+
+def _connect(bed: Testbed, region: str, user: str) -> pika.BlockingConnection:
+    """Returns a connection as soon as the region is open."""
+    end = time.monotonic() + PATIENCE_SECONDS
+    while time.monotonic() < end:
+        with contextlib.suppress(*Lost):
+            return pika.BlockingConnection(connection_parameters(bed.client.outputs, region, user))
+        time.sleep(0.1)
+    sys.exit(f"{region} did not open")
+
+
+def publish_probes(bed: Testbed, region: str, end: str) -> float:
+    """Publishes a message for each link with this upstream end. Returns the time of the first confirm."""
+    confirms: list[float] = []
+    with contextlib.closing(_connect(bed, region, "producer")) as connection:
+        channel = connection.channel()
+        channel.confirm_delivery()
+        for exchange in (name for name, (_, source, _) in LINKS.items() if source == end):
+            channel.basic_publish(
+                exchange, "probe", b"probe", pika.BasicProperties(delivery_mode=2)
+            )
+            confirms.append(time.monotonic())
+    return confirms[0]
+
+
+def await_probe(bed: Testbed, exchange: str) -> float:
+    """Returns the time at which the probe arrives at the far end of a link."""
+    region = "asia" if LINKS[exchange][2] == "asia" else "west"
+    with contextlib.closing(_connect(bed, region, "consumer")) as connection:
+        deliveries = connection.channel().consume(
+            f"{exchange}.work", auto_ack=True, inactivity_timeout=PATIENCE_SECONDS
+        )
+        for method, _, body in deliveries:
+            if method is None:
+                break
+            if body == b"probe":
+                return time.monotonic()
+    sys.exit(f"no message crossed the link of {exchange}")
+
+
+def measure_pause(bed: Testbed) -> None:
+    """Cuts east off, fails over, and prints how long after west's first confirm each link delivers."""
+    bed.lab.cut("east")
+    publish_probes(bed, "asia", "asia")
+    with ThreadPoolExecutor(len(LINKS) + 1) as pool:
+        arrivals = {name: pool.submit(await_probe, bed, name) for name in LINKS}
+        opened = pool.submit(publish_probes, bed, "west", "primary")
+        bed.run_warren("failover", "--to", "west", "--lost", "east", "--yes")
+    for name, (kind, source, target) in LINKS.items():
+        seconds = arrivals[name].result() - opened.result()
+        print(f"{kind} from {source} to {target}: {seconds:.1f} s after the first confirm")
+
+
+def main() -> None:
+    """Prints the figures of one run."""
+    print(f"machine: {describe_machine()}")
+    with empty_testbed(lambda text: print(f"[{text}]", file=sys.stderr, flush=True)) as bed:
+        bed.deploy(make_stack(), REGIONS)
+        for pair in combinations(REGIONS, 2):
+            bed.lab.delay(*pair, ROUND_TRIP_MS)
+        compare_rates(bed)
+        measure_pause(bed)
+
+
+if __name__ == "__main__":
+    main()

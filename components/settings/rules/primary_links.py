@@ -1,0 +1,145 @@
+"""Links, shovels and upstreams that follow the primary: their rules, and what they stand for.
+
+The word `primary` stands for each region that can become primary. So all that a promotion needs exists
+beforehand, and the brokers' plugin lets only the open region's part work.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import TypeVar
+
+from warren.components.settings.models.dr import list_exclusions
+from warren.components.settings.models.links.base import PRIMARY, LinkBase, enumerate_links
+from warren.components.settings.models.stack import Settings
+from warren.components.settings.models.topology.parameters import VhostShovel, VhostUpstream
+from warren.components.settings.rabbitmq.patterns import matches_pattern
+from warren.components.settings.validation.model import Finding
+
+_Parameter = TypeVar("_Parameter", VhostShovel, VhostUpstream)
+
+
+def can_follow_primary(settings: Settings) -> bool:
+    """Returns whether the stack has one open region at a time, and the plugin that acts on that."""
+    return settings.dr.shape == "active-passive" and settings.dr.replicates_queues
+
+
+def has_primary_end(settings: Settings, link: LinkBase) -> bool:
+    """Returns whether an end of a link is the word `primary`, and no region has that name."""
+    return PRIMARY in (link.from_, link.to) and PRIMARY not in settings.regions
+
+
+def validate_primary_links(settings: Settings) -> Iterator[Finding]:
+    """Reports the links that can't follow the primary."""
+    for number, link in enumerate_links(settings.links):
+        if has_primary_end(settings, link):
+            for loc, text in _find_obstacles(settings, link):
+                yield ("links", number, loc), text
+
+
+def _find_obstacles(settings: Settings, link: LinkBase) -> Iterator[tuple[str, str]]:
+    dr = settings.dr
+    key, other_key, other = (
+        ("from", "to", link.to) if link.from_ == PRIMARY else ("to", "from", link.from_)
+    )
+    if dr.shape == "active-active":
+        yield key, "with dr.shape: active-active several regions are open; write a region's name"
+    elif dr.shape != "none" and not dr.replicates_queues:
+        yield (
+            key,
+            "follows the primary only with the replication of queues, which keeps its backlog; write "
+            "dr.replicate: queues, or a region's name",
+        )
+    elif other in _list_primaries(settings):
+        yield (
+            other_key,
+            f"'{other}' can be the primary itself, and the link would then lead from it to it; write "
+            "another region. A standby gets the primary's messages by dr.replicate",
+        )
+    elif dr.shape != "none":
+        yield from link.find_obstacles_to_following(key)
+
+
+def _list_primaries(settings: Settings) -> list[str]:
+    """Sorted, so that another primary changes no link."""
+    return sorted(settings.dr.candidates) if can_follow_primary(settings) else [settings.dr.primary]
+
+
+def resolve_primary(settings: Settings) -> Settings:
+    """Returns the settings with regions in the place of `primary`. Links with errors keep the word."""
+    links: list[LinkBase] = []
+    for number, link in enumerate(settings.links):
+        if has_primary_end(settings, link) and not any(_find_obstacles(settings, link)):
+            links += link.resolve_primary(
+                number, _list_primaries(settings), follows=can_follow_primary(settings)
+            )
+        else:
+            links.append(link if len(links) == number else link.with_number(number))
+    vhosts = {
+        name: vhost.model_copy(
+            update={
+                section: {
+                    key: _resolve_parameter(settings, name, item)
+                    for key, item in getattr(vhost, section).items()
+                }
+                for section in ("shovels", "upstreams")
+            }
+        )
+        for name, vhost in settings.topology.vhosts.items()
+    }
+    topology = settings.topology.model_copy(update={"vhosts": vhosts})
+    return settings.model_copy(update={"links": links, "topology": topology})
+
+
+def _resolve_parameter(settings: Settings, vhost: str, item: _Parameter) -> _Parameter:
+    is_asked = item.regions == [PRIMARY] and PRIMARY not in settings.regions
+    if not can_follow_primary(settings):
+        regions = None if item.has_external_source else [settings.dr.primary]
+        return item.model_copy(update={"regions": regions}) if is_asked else item
+    if is_asked or (item.regions is None and item.has_external_source):
+        return item.follow_primary(_list_primaries(settings))
+    if isinstance(item, VhostShovel) and _exports_replicated_queue(settings, vhost, item):
+        return item.follow_primary(None)
+    return item
+
+
+def _exports_replicated_queue(settings: Settings, vhost: str, shovel: VhostShovel) -> bool:
+    """A returned region would send such a queue's messages that the new primary has sent already."""
+    source = shovel.source
+    if shovel.regions is not None or shovel.destination.external is None or source.queue is None:
+        return False
+    declared = settings.topology.vhosts.get(source.vhost or vhost)
+    queue = None if declared is None else declared.queues.get(source.queue)
+    patterns = list_exclusions(settings.dr, settings.topology).get(source.vhost or vhost, [])
+    return (
+        queue is not None
+        and queue.type == "quorum"
+        and patterns is not None
+        and not any(matches_pattern(pattern, source.queue) for pattern in patterns)
+    )
+
+
+def list_failover_warnings(settings: Settings) -> Iterator[str]:
+    """Says what a failover does to each link that names one of the regions that can become primary."""
+    if not can_follow_primary(settings):
+        return
+    candidates = settings.dr.candidates
+    for number, link in enumerate_links(settings.links):
+        if link.primary_end or not link.list_routes(link.find_vhost(settings.topology.vhosts)):
+            continue
+        if link.from_ in candidates and link.to not in candidates:
+            yield (
+                f"links[{number}]: carries only what is published in '{link.from_}', so nothing while "
+                "another region is primary, and what waits for it stays there. To follow a failover, "
+                "write from: primary"
+            )
+        elif link.to in candidates and link.from_ not in candidates:
+            yield (
+                f"links[{number}]: delivers only to '{link.to}', also while that is closed, and its "
+                "messages wait while it is lost. To follow a failover, write to: primary"
+            )
+        elif link.to in candidates:
+            yield (
+                f"links[{number}]: keeps its direction after a failover: from '{link.from_}' to "
+                f"'{link.to}', whichever of them is open"
+            )

@@ -1,0 +1,1 @@
+"""Links that follow the primary, through an automatic failover and a failback."""

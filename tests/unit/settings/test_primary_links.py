@@ -1,0 +1,211 @@
+"""`primary` as an end of a link: what it stands for, what it is refused for, and what each region gets."""
+
+import json
+
+import pytest
+
+from tests.support.cloud_regions import region
+from tests.support.dev_values import collect_errors
+from warren.components.context import Context
+from warren.components.cross_region import list_watched_links
+from warren.components.links import Upstream, build_link_definitions
+from warren.components.links.external import add_external_definitions
+from warren.components.monitoring import build_region_scope
+from warren.components.region_services import build_declared_fence, build_link_context
+from warren.components.settings import parse
+from warren.components.settings.rules.warnings import list_warnings
+
+CONTEXT = Context("warren", "dev", "mq.example.com", "rabbitmq")
+OUTBOUND = {"kind": "federation", "from": "primary", "to": "asia", "exchanges": "^orders$"}
+INBOUND = {**OUTBOUND, "from": "asia", "to": "primary"}
+SHOVEL = {"kind": "shovel", "name": "billing", "from": "asia", "to": "primary"}
+COPY = {**SHOVEL, "mode": "copy", "source": {"exchange": "billing"}, "destination": {"queue": "in"}}
+MOVE = {**COPY, "mode": "move", "shared": True, "source": {"queue": "out"}}
+FETCH = {"source": {"external": "partner", "queue": "theirs"}, "destination": {"queue": "in"}}
+SEND = {"source": {"queue": "out"}, "destination": {"external": "partner", "queue": "theirs"}}
+WITHIN = {"source": {"queue": "out"}, "destination": {"queue": "in"}}
+
+
+def make_values(*links, names=("east", "west", "asia"), shovels=None, **dr):
+    vhost = {
+        "exchanges": {"orders": {"type": "topic"}, "billing": {"type": "fanout"}},
+        "queues": {"in": {"type": "quorum"}, "out": {"type": "quorum", "delivery_limit": -1}},
+        "shovels": shovels or {},
+    }
+    partner = {"uri": "amqps://partner.example", "user": "shop", "addresses": ["192.0.2.0/28"]}
+    roles = {"primary": names[0], "standby": [names[1]], "shape": "active-passive"}
+    return {
+        "domain": CONTEXT.domain,
+        "regions": {name: region("existing", context=name) for name in names},
+        "dr": {
+            key: value for key, value in (roles | {"replicate": "queues"} | dr).items() if value
+        },
+        "broker": {"service": {"allowed_sources": ["10.0.0.0/8"]}},
+        "links": list(links),
+        "external": {"partner": partner},
+        "topology": {"vhosts": {"/": vhost}},
+    }
+
+
+def join_errors(values):
+    return "\n".join(collect_errors(values))
+
+
+def define(values, name):
+    settings = parse(values, "dev")
+    upstreams = {one: Upstream((one,), 5671, one) for one in settings.regions}
+    links = build_link_definitions(
+        name, settings.links, build_link_context(CONTEXT, settings, upstreams)
+    )
+    return add_external_definitions(links, name, settings, {"partner": "secret"})
+
+
+def list_components(values, name):
+    parameters = define(values, name).parameters
+    return {
+        x["name"]: x["component"] for x in parameters if not x["name"].startswith("warren.role")
+    }
+
+
+def list_ends(values):
+    links = parse(values, "dev").links
+    return [(x.from_, x.to, x.primary_end) for x in links if x.kind in ("federation", "shovel")]
+
+
+def test_a_shovel_into_the_primary_does_not_cost_its_vhost_the_replication():
+    assert list_ends(make_values(COPY)) == [("asia", "east", "to"), ("asia", "west", "to")]
+    assert "write to: primary" in join_errors(make_values({**COPY, "to": "east"}))
+
+
+def test_a_failover_changes_no_definition_of_a_link():
+    before = make_values(OUTBOUND, INBOUND, COPY, shovels={"fetch": FETCH})
+    after = {**before, "dr": {**before["dr"], "primary": "west", "standby": ["east"], "epoch": 2}}
+    for name in before["regions"]:
+        one, other = define(before, name), define(after, name)
+        for section in ("parameters", "queues", "policies", "global_parameters"):
+            assert sorted(map(repr, getattr(one, section))) == sorted(
+                map(repr, getattr(other, section))
+            )
+
+
+def test_a_region_named_primary_keeps_its_links():
+    values = make_values(OUTBOUND, names=("primary", "west", "asia"))
+    assert list_ends(values) == [("primary", "asia", "")]
+
+
+def test_a_stack_without_a_standby_takes_the_same_links():
+    values = make_values(OUTBOUND, COPY, standby=None, shape=None, replicate=None)
+    assert list_ends(values) == [("east", "asia", ""), ("asia", "east", "")]
+
+
+def test_the_default_replication_does_not_hide_an_error_of_such_a_link():
+    assert list_ends(make_values(COPY, replicate=None))[0] == ("asia", "east", "to")
+    errors = join_errors(make_values({**OUTBOUND, "exchanges": "^typo$"}, replicate=None))
+    assert errors.count("links[0]") == errors.count("matches no exchange") == 1
+
+
+@pytest.mark.parametrize(
+    ("link", "dr", "said"),
+    [
+        ({**OUTBOUND, "to": "west"}, {}, "links[1].to: 'west' can be the primary itself"),
+        (OUTBOUND, {"replicate": "exchanges"}, "links[1].from: follows the primary only with"),
+        (INBOUND, {"shape": "active-active"}, "links[1].to: with dr.shape: active-active several"),
+        (
+            {**MOVE, "name": "once", "delete_after": 5},
+            {},
+            "links[1].delete_after: each new primary",
+        ),
+        ({**OUTBOUND, "kind": "copy"}, {}, "links[1].from: a link of kind copy joins two fixed"),
+        ({**OUTBOUND, "to": "asai"}, {}, "links[1].to: "),
+        (COPY, {}, "links[1]: links[0] already links asia to east"),
+    ],
+)
+def test_what_cannot_follow_is_refused_at_its_own_key(link, dr, said):
+    errors = join_errors(make_values(COPY, link, **dr))
+    assert said in errors
+    assert "links[2]" not in errors
+    assert "puts messages into" not in errors
+    assert "no region 'primary'" not in errors
+
+
+def test_the_shovels_of_two_possible_primaries_do_not_count_as_competitors():
+    assert len(list_ends(make_values(MOVE))) == 2
+
+
+def test_a_loop_through_the_primary_is_reported_once():
+    there = {**COPY, "destination": {"exchange": "billing"}}
+    back = {**there, "name": "back", "from": "primary", "to": "asia"}
+    errors = join_errors(make_values(there, back))
+    assert (errors.count("links[0]: what"), errors.count("links[1]: what")) == (1, 1)
+
+
+def test_plan_says_what_a_failover_does_to_a_link_that_names_a_region():
+    def list_link_warnings(values):
+        return [text for text in list_warnings(parse(values, "dev")) if text.startswith("links[")]
+
+    [warning] = list_link_warnings(make_values(COPY, {**OUTBOUND, "from": "east"}))
+    assert warning.startswith("links[1]: carries only what is published in 'east'")
+    [warning] = list_link_warnings(make_values({**COPY, "to": "east"}, exclude=[{"vhost": "/"}]))
+    assert warning.endswith("write to: primary")
+    assert list_link_warnings(make_values(COPY, OUTBOUND)) == []
+
+
+def test_all_possible_primaries_fetch_from_one_outbound_queue():
+    queues = [queue["name"] for queue in define(make_values(COPY), "asia").queues]
+    assert queues == ["warren.tee.primary.shovel:billing"]
+
+
+def test_only_the_queues_of_links_from_the_primary_are_parked():
+    fixed = {**MOVE, "from": "east", "to": "asia"}
+    [parameter, *_] = define(make_values(OUTBOUND, fixed), "east").global_parameters
+    [pattern] = json.loads(parameter["value"])["linked"]["/"]
+    assert pattern.replace("\\", "") == "^(federation: orders -> warren-dev-asia)$"
+
+
+@pytest.mark.parametrize(
+    ("shovel", "in_standby", "in_asia"),
+    [
+        (FETCH, "warren-primary-shovel", None),
+        (SEND, "warren-primary-shovel", "shovel"),
+        (WITHIN, "shovel", "shovel"),
+        ({**WITHIN, "regions": ["primary"]}, "warren-primary-shovel", None),
+        ({**FETCH, "regions": ["west"]}, "shovel", None),
+    ],
+)
+def test_a_vhosts_shovel_follows_the_primary_where_two_would_do_harm(shovel, in_standby, in_asia):
+    values = make_values(shovels={"one": shovel})
+    assert [list_components(values, name).get("one") for name in ("west", "asia")] == [
+        in_standby,
+        in_asia,
+    ]
+
+
+def test_without_the_plugin_an_external_shovel_stays_in_the_declared_primary():
+    values = make_values(
+        shovels={"one": {**FETCH, "regions": ["primary"]}}, shape=None, replicate=None
+    )
+    assert [list_components(values, name).get("one") for name in ("east", "west")] == [
+        "shovel",
+        None,
+    ]
+
+
+def test_a_closed_region_is_not_expected_to_run_the_primarys_links():
+    settings = parse(make_values(COPY, INBOUND, shovels={"one": FETCH}), "dev")
+    scope = build_region_scope("west", CONTEXT, settings, list_watched_links(CONTEXT, settings))
+    roles = {("shovel", "east"): 1}
+    assert scope.count_expected_links(is_open=False) == roles
+    links = {("shovel", "asia"): 1, ("federation", "asia"): 1, ("shovel", "west"): 1}
+    assert scope.count_expected_links() == roles | links
+
+
+def test_a_linked_witness_keeps_its_brokers_and_is_closed_to_nobody():
+    linked = parse(make_values(OUTBOUND, automatic={"witness": "asia"}), "dev")
+    bare = parse(make_values(automatic={"witness": "asia"}), "dev")
+    assert [one.regions["asia"].broker.replicas for one in (linked, bare)] == [3, 1]
+    assert [list(one.narrow_to_region("asia").topology.vhosts) for one in (linked, bare)] == [
+        ["/"],
+        [],
+    ]
+    assert build_declared_fence("asia", linked).users == {}
+    assert build_declared_fence("west", linked).users != {}
