@@ -108,7 +108,7 @@ IN_A_BROKER = {
     *(f"warren_replication_{name}" for name in ("sync_config", "synchronizer")),
     *(
         f"warren_replication_{name}"
-        for name in ("expiry", "order", "parameters", "role", "upgrade")
+        for name in ("expiry", "order", "parameters", "parking", "role", "upgrade")
     ),
 }
 """Modules that consist of calls to RabbitMQ and Ra; `tests/brokers` and the lab run them."""

@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from warren.clients.rabbitmq import Management
+from warren.components.primary_templates import is_template, name_running_component
 from warren.errors import WarrenError
 from warren.running.region import RESERVED_PREFIXES
 from warren.runtime.suggestions import suggest_command
@@ -55,6 +56,17 @@ def index_restorable_objects(document: Document) -> dict[tuple[str, ...], Item]:
     connection."""
     found = {
         key: item for key, item in index_objects(document).items() if _is_restorable(key[0], item)
+    }
+    # The open region makes these from its templates.
+    copies = {
+        (item["vhost"], name_running_component(item["component"]), item["name"])
+        for item in document.get("parameters") or ()
+        if is_template(item["component"])
+    }
+    found = {
+        key: item
+        for key, item in found.items()
+        if (item.get("vhost"), item.get("component"), item.get("name")) not in copies
     }
     there = _collect_names(found)
     return {key: item for key, item in found.items() if _list_dependencies(key[0], item) <= there}

@@ -162,3 +162,11 @@ def test_definitions_of_a_later_series_are_refused():
         definitions.refuse_newer_series(
             {"rabbitmq_version": "4.10.0"}, {"rabbitmq_version": "4.3.1"}
         )
+
+
+def test_a_removed_link_to_the_primary_is_not_restored_by_its_running_copy():
+    shovel = {"vhost": "shop", "name": "parcels", "value": {}}
+    template, copy = ({**shovel, "component": x} for x in ("warren-primary-shovel", "shovel"))
+    live = {"vhosts": [{"name": "shop"}]}
+    saved, then = live | {"parameters": [template, copy]}, {"parameters": [template]}
+    assert definitions.plan_changes(saved, live, then=then, now={}, replace=False).objects == []
