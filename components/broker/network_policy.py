@@ -20,6 +20,7 @@ from warren.components.kubernetes.network_rules import (
     METADATA_SERVICE,
     METRICS_NAMESPACE,
     Egress,
+    Ingress,
     allow_dns,
     allow_from,
     allow_kubernetes_api,
@@ -116,11 +117,10 @@ def _build_broker_policy(args: NetworkPoliciesArgs) -> NetworkPolicyArgs:
     """Returns the policy that allows the brokers' incoming and outgoing connections."""
     selector = names.BROKER.selector()
     brokers = select_pods(selector)
-    inter_node_ports = select_ports(
-        names.EPMD_PORT, names.DISTRIBUTION_PORT, names.CLI_PORTS, names.STREAM_PORTS
-    )
+    # All ports between brokers: streams and CLI tools use ranges, and Cilium, which GKE's Dataplane V2
+    # is built on, may ignore the end of a range (cilium#28684).
     ingress = [
-        allow_from([brokers], inter_node_ports),
+        Ingress(from_=[brokers]),
         allow_from(
             [
                 *select_ip_blocks(args.allowed_sources, without=args.pods),
@@ -145,7 +145,7 @@ def _build_broker_policy(args: NetworkPoliciesArgs) -> NetworkPolicyArgs:
                 [select_namespaces({CLIENT_NAMESPACE: "true"})], select_ports(names.MANAGEMENT_PORT)
             )
         )
-    egress = [allow_to([brokers], inter_node_ports), allow_dns()]
+    egress = [Egress(to=[brokers]), allow_dns()]
     if args.upstreams:
         egress.append(
             allow_to(

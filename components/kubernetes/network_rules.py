@@ -90,16 +90,9 @@ def _filter_subranges(cidr: pulumi.Input[str], ranges: Sequence[str]) -> list[st
     ]
 
 
-def select_ports(*numbers: int | tuple[int, int], protocol: str = "TCP") -> list[Port]:
-    """Selects ports, or ranges of them (first and last)."""
-    return [
-        Port(
-            protocol=protocol,
-            port=number if isinstance(number, int) else number[0],
-            end_port=None if isinstance(number, int) else number[1],
-        )
-        for number in numbers
-    ]
+def select_ports(*numbers: int, protocol: str = "TCP") -> list[Port]:
+    """Selects single ports. Some network plugins ignore the end of a range."""
+    return [Port(protocol=protocol, port=number) for number in numbers]
 
 
 def allow_from(peers: Sequence[Peers], allowed: list[Port]) -> Ingress:

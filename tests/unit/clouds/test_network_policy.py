@@ -35,7 +35,8 @@ def block(cidr, *excepted):
 
 
 BROKERS, OURS = pods(name="rabbitmq", component="broker"), pods(**{"part-of": "warren"})
-METRICS, BETWEEN = namespace("warren/metrics"), [4369, 25672, (35672, 35682), (6000, 6500)]
+METRICS, BETWEEN = namespace("warren/metrics"), []
+"""A rule without ports allows all of them. A range would not work on every network plugin."""
 NAMES = [namespace("kubernetes.io/metadata.name", "kube-system"), block("169.254.0.0/16")]
 
 
@@ -50,9 +51,9 @@ def policies(sources=("198.51.100.0/24", "192.0.2.1/32"), **changes):
 
 def ports(rule):
     """Those of TCP as numbers; UDP is told."""
-    every = [(x["port"], x["endPort"]) if "endPort" in x else x["port"] for x in rule["ports"]]
-    told = zip(rule["ports"], every, strict=True)
-    return [port if item["protocol"] == "TCP" else ("UDP", port) for item, port in told]
+    listed = rule.get("ports", ())
+    assert not any("endPort" in item for item in listed)
+    return [x["port"] if x["protocol"] == "TCP" else ("UDP", x["port"]) for x in listed]
 
 
 def rules(spec, way):

@@ -142,7 +142,9 @@ def test_agent_config_maps_are_created_before_the_brokers(region, recording):
 
 def test_agent_port_is_open_only_to_own_pods_and_metrics_namespaces(recording):
     rules = recording.one("NetworkPolicy", "east-brokers").inputs["spec"]["ingress"]
-    who = [rule["from"] for rule in rules if 15681 in [port["port"] for port in rule["ports"]]]
+    who = [
+        rule["from"] for rule in rules if 15681 in [port["port"] for port in rule.get("ports", ())]
+    ]
     assert who == [
         [{"podSelector": {"matchLabels": {"app.kubernetes.io/part-of": "warren"}}}],
         [{"namespaceSelector": {"matchLabels": {"warren/metrics": "true"}}}],
