@@ -30,6 +30,8 @@ _AUTOSCALER = "kubernetes:autoscaling/v2:HorizontalPodAutoscaler"
 _PASSWORD = "random:index/randomPassword:RandomPassword"  # noqa: S105
 _AUTHORITY = "warren:certificates:CertificateAuthority"
 LINK_CERTIFICATE = ("warren:links:LinkCertificates", "warren:certificates:Certificate")
+_DRIVERS_OF_LASTING_DISKS = ("ebs.csi.aws.com", "pd.csi.storage.gke.io")
+"""On Azure a region's resource group takes its disks along."""
 _REGIONS = {REGION, CLUSTER}
 
 _NAMES = ("metadata.name", "metadata.namespace")
@@ -73,6 +75,8 @@ def find_losses(deployed: DeployedResources, planned: _Plan, stack: str) -> Iter
             yield from _find_region_loss(key, outputs, new)
         elif key.type in (STATEFUL_SET, _CLAIM):
             yield from _find_volume_loss(key, outputs, new)
+        elif key.type == _CLASS and new is None:
+            yield from _find_retained_disks(key, outputs)
         elif key.type == _PASSWORD:
             yield from _find_password_loss(key, outputs, new)
         elif key.types[-2:-1] == (_AUTHORITY,):
@@ -240,6 +244,16 @@ def _find_volume_loss(
         yield Loss(None, f"{what}. Its volume stays until the namespace is deleted")
     else:
         yield Loss(f"volume/{key.name}", f"{what}, with the data on its volume")
+
+
+def _find_retained_disks(key: ResourceKey, outputs: _Outputs) -> Iterator[Loss]:
+    is_retained = outputs.get("reclaimPolicy") == "Retain"
+    if is_retained and outputs.get("provisioner") in _DRIVERS_OF_LASTING_DISKS:
+        yield Loss(
+            None,
+            f"{key.name}: its disks would stay in the cloud, and be billed until you delete them. They "
+            "can't be read once the region's key is deleted (docs/clouds.md#disks-of-a-removed-region)",
+        )
 
 
 def _find_password_loss(

@@ -8,6 +8,7 @@ from typing import Any
 from warren.comparison.consequences.azure_disks import describe_disk_groups
 from warren.comparison.consequences.model import Consequence
 from warren.comparison.consequences.protection import compare_protection
+from warren.comparison.consequences.retained_disks import describe_retained_disks
 from warren.components.link_monitoring import REPLICATION
 from warren.components.settings.models.links.registry import find_link_kind
 from warren.components.settings.rules.automatic import TCP_CHECK_WARNING
@@ -33,6 +34,7 @@ def describe_stack_changes(before: Spec, after: Spec) -> Iterator[Consequence]:
     )
     yield from _describe_conversion_changes(before.get("converting") or {}, after)
     yield from describe_disk_groups(before.get("resources", ()), after.get("resources", ()))
+    yield from describe_retained_disks(before.get("resources", ()), after.get("resources", ()))
     if _has_tcp_check_warning(after) and not _has_tcp_check_warning(before):
         yield Consequence(
             "The global name does not follow an automatic failover, and its clients can't connect until the "
