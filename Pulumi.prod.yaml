@@ -5,6 +5,7 @@
 # Accounts, subscriptions, projects, groups and address ranges stand for yours; 203.0.113.0/26 are the
 # operators' and runners' addresses, 198.51.100.0/24 the clients'. docs/clouds.md leads from empty
 # accounts to the first `pulumi up`.
+# About $2,450 a month idle, and $3,450 at 1,000 messages a second (prices of 2025: docs/clouds.md#costs).
 # Encrypts the state's secrets (the CA's key, passwords); docs/security.md has how it is made. Like the
 # state's bucket it is in none of the stack's regions: a failover by this file needs both.
 secretsprovider: awskms://alias/warren-prod-state?region=us-west-2
@@ -31,6 +32,7 @@ config:
       admins:
         - arn:aws:iam::123456789012:role/warren-deploy
         - arn:aws:iam::123456789012:role/operators
+      readers: [arn:aws:iam::123456789012:role/warren-read]
       api: { authorized: [203.0.113.0/26] }
       network: { cidr: 10.10.0.0/16 }
       nodes: { machine_type: m7i.xlarge, per_zone: 1 }
@@ -40,6 +42,7 @@ config:
       tenant: 00000000-0000-4000-8000-000000000002
       location: westeurope
       admin_groups: [00000000-0000-4000-8000-000000000003]
+      readers: [00000000-0000-4000-8000-000000000004]
       api: { authorized: [203.0.113.0/26] }
       network: { cidr: 10.20.0.0/16 }
       nodes: { machine_type: Standard_D4s_v5, per_zone: 1 }
@@ -49,6 +52,7 @@ config:
       project: example-messaging
       project_number: "123456789012"
       region: asia-northeast1
+      readers: [warren-read@example-messaging.iam.gserviceaccount.com]
       api: { authorized: [203.0.113.0/26] }
       network: { cidr: 10.30.0.0/16 }
       nodes: { machine_type: n2-standard-4, per_zone: 1 }

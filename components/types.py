@@ -177,6 +177,7 @@ class AwsClusterKeywords(TypedDict, total=False):
     zones: Sequence[str] | None
     kubernetes: str
     admins: Sequence[Input[str]] | None
+    readers: Sequence[Input[str]]
     network: EksNetworkArgs
     nodes: AwsNodesArgs
     vpc_id: Input[str] | None
@@ -222,6 +223,7 @@ class AzureClusterKeywords(TypedDict, total=False):
     upgrade_channel: Literal["patch", "stable", "node-image", "none"]
     maintenance: MaintenanceArgs
     admin_groups: Required[Input[Sequence[Input[str]]]]
+    readers: Sequence[Input[str]]
     login: Literal["azurecli", "workloadidentity", "msi", "devicecode", "azd"]
     network: AksNetworkArgs
     nodes: AzureNodesArgs
@@ -268,6 +270,7 @@ class GcpClusterKeywords(TypedDict, total=False):
     zones: Sequence[str] | None
     release_channel: Literal["RAPID", "REGULAR", "STABLE", "EXTENDED"]
     maintenance: MaintenanceArgs
+    readers: Sequence[Input[str]]
     network: GkeNetworkArgs
     nodes: GcpNodesArgs
     vpc_id: Input[str] | None
@@ -419,6 +422,7 @@ class AwsNodesArgs(TypedDict, total=False):
     per_zone: int
     disk_gb: int
     spot: bool
+    release_version: str | None
 
 
 class AwsRegionArgs(TypedDict, total=False):
@@ -437,6 +441,7 @@ class AwsRegionArgs(TypedDict, total=False):
     zones: Sequence[str] | None
     kubernetes: str
     admins: Required[Sequence[Input[str]]]
+    readers: Sequence[Input[str]]
     network: AwsNetworkArgs
     nodes: AwsNodesArgs
     storage: AwsStorageArgs
@@ -526,6 +531,7 @@ class AzureRegionArgs(TypedDict, total=False):
     upgrade_channel: Literal["patch", "stable", "node-image", "none"]
     maintenance: MaintenanceArgs
     admin_groups: Required[Input[Sequence[Input[str]]]]
+    readers: Sequence[Input[str]]
     login: Literal["azurecli", "workloadidentity", "msi", "devicecode", "azd"]
     network: AzureNetworkArgs
     nodes: AzureNodesArgs
@@ -851,6 +857,7 @@ class GcpRegionArgs(TypedDict, total=False):
     zones: Sequence[str] | None
     release_channel: Literal["RAPID", "REGULAR", "STABLE", "EXTENDED"]
     maintenance: MaintenanceArgs
+    readers: Sequence[Input[str]]
     network: GcpNetworkArgs
     nodes: GcpNodesArgs
     storage: GcpStorageArgs

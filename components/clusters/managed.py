@@ -10,6 +10,7 @@ import pulumi_kubernetes as kubernetes
 
 from warren.components.arguments import refuse_arguments
 from warren.components.clusters.provider import create_kubernetes_provider
+from warren.components.clusters.readers import Readers, grant_read_access
 from warren.components.context import Context
 from warren.components.inputs import as_input_list, join_lists
 from warren.components.settings.validation.model import Finding
@@ -33,9 +34,13 @@ class ManagedCluster(pulumi.ComponentResource):
     cluster_name: str
 
     def _connect_cluster(
-        self, context: Context, kubeconfig: pulumi.Output[str], after: Sequence[pulumi.Resource]
+        self,
+        context: Context,
+        kubeconfig: pulumi.Output[str],
+        after: Sequence[pulumi.Resource],
+        readers: Readers,
     ) -> None:
-        """Registers the cluster's Kubernetes provider, whose objects wait for `after`."""
+        """Registers the cluster's Kubernetes provider, whose objects wait for `after`, and its readers."""
         name = self.pulumi_resource_name
         self.kubeconfig = kubeconfig
         self.provider = create_kubernetes_provider(
@@ -45,6 +50,8 @@ class ManagedCluster(pulumi.ComponentResource):
             cluster_identifier=context.cluster_name(name),
             opts=pulumi.ResourceOptions(parent=self, depends_on=list(after)),
         )
+        inside = pulumi.ResourceOptions(parent=self, provider=self.provider)
+        grant_read_access(name, context, readers, inside)
 
     def _refuse_network(self, findings: Sequence[Finding]) -> None:
         """Raises an error for what a lookup has found wrong with the existing network."""

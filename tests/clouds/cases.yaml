@@ -32,6 +32,7 @@ aws:
     region.admins:
       from: { region.admins: ["arn:aws:iam::123456789012:role/a", "arn:aws:iam::123456789012:role/b"] }
       to: ["arn:aws:iam::123456789012:role/b"]
+    region.readers: { to: ["arn:aws:iam::123456789012:role/read"] }
     region.api.authorized: { to: [203.0.113.64/26] }
     region.api.public: { to: false }
     region.protect: { to: false, danger: no longer protected }
@@ -48,6 +49,9 @@ aws:
       danger: Its nodes are deleted
     region.network.existing.public_subnets: { to: [subnet-0000001a, subnet-0000001b, subnet-0000001d] }
     region.nodes.machine_type: { to: m7i.2xlarge }
+    region.nodes.release_version:
+      from: { region.kubernetes: "1.36", region.nodes.release_version: 1.36.1-20261110 }
+      to: 1.36.1-20261210
     region.nodes.machine_type to Arm: { to: m7g.xlarge, danger: Its nodes are deleted }
     region.nodes.per_zone: { to: 2 }
     region.nodes.disk_gb: { to: 100 }
@@ -90,6 +94,7 @@ gcp:
       from: { region.region: us-central1, region.zones: [us-central1-a, us-central1-b, us-central1-c] }
       to: [us-central1-a, us-central1-b, us-central1-f]
       danger: Volumes stay in us-central1-c
+    region.readers: { to: [read@example-messaging.iam.gserviceaccount.com] }
     region.release_channel: { to: REGULAR }
     region.maintenance.day: { to: Monday }
     region.maintenance.start: { to: "03:00" }
@@ -156,6 +161,7 @@ azure:
     region.kubernetes: { from: { region.kubernetes: "1.35" }, to: "1.36" }
     region.upgrade_channel: { to: none }
     region.admin_groups: { to: [*other] }
+    region.readers: { to: [*other] }
     region.login: { to: workloadidentity }
     region.maintenance.day: { to: Monday }
     region.maintenance.start: { to: "03:00" }

@@ -1,5 +1,6 @@
 """The stacks of the repository that have resources in a cloud."""
 
+from tests.support.changes import copy_with_value
 from tests.support.paths import ROOT
 from tests.support.stack_files import FILES, config
 from warren.comparison.description import describe_project
@@ -12,6 +13,12 @@ BACKUP = {
 }
 """Added to `prod`, since no example has buckets on every cloud."""
 
+READERS = {
+    "use1": "arn:aws:iam::123456789012:role/read",
+    "weu": "00000000-0000-4000-8000-000000000004",
+    "ane1": "read@example-messaging.iam.gserviceaccount.com",
+}
+
 
 def list_clouds(project):
     places = [*project.section("regions").values(), project.section("naming") or {}]
@@ -22,6 +29,10 @@ def find_stacks(*clouds):
     """`prod` and the examples that have one of the clouds, by name."""
     configs = {name: config(name) for name in FILES}
     configs["prod"] = {**configs["prod"], "warren:backup": BACKUP}
+    for name, reader in READERS.items():
+        configs["prod"] = copy_with_value(
+            configs["prod"], f"warren:regions.{name}.readers", [reader]
+        )
     projects = {name: Project(ROOT, "warren", name, item) for name, item in configs.items()}
     return {name: item for name, item in projects.items() if list_clouds(item) & set(clouds)}
 

@@ -180,11 +180,11 @@ def test_failover_from_use1_asks_aws_nothing_and_changes_nothing_there(lifecycle
     assert actions == {address: ["no-op"] for address in lifecycle.update.plan}
 
 
-def read_policy(stack):
+def read_policy(stack, *, read_only=False):
     """The statements that `warren aws-policy` prints."""
-    return build_aws_policy(validate_settings(STACKS[stack]), "warren", stack, MOTOS_ACCOUNT)[
-        "Statement"
-    ]
+    settings = validate_settings(STACKS[stack])
+    policy = build_aws_policy(settings, "warren", stack, MOTOS_ACCOUNT, read_only=read_only)
+    return policy["Statement"]
 
 
 def is_allowed(action, arns, statements):
@@ -212,20 +212,30 @@ def find_named(call, arns):
     ]
 
 
-@pytest.mark.parametrize("stack", STACKS)
-def test_the_policy_allows_every_call(lifecycle, stack):
-    statements = read_policy(stack)
+def list_refused(lifecycle, stack, calls, statements):
     arns = [
         values["arn"]
         for address, values in lifecycle.created.items()
         if values.get("arn") and lifecycle.resources[address].provider["access_key"] == stack
     ]
-    calls = [call for call in lifecycle.calls if call["caller"] == stack]
     refused = set()
     for call in calls:
         action, named = f"{call['service']}:{call['operation']}", find_named(call, arns)
         action = ACTIONS.get(action, action)
         if action not in NEED_NO_RIGHT and not is_allowed(action, named, statements):
             refused.add(f"{action} on {', '.join(named) or '*'}")
+    return sorted(refused)
+
+
+@pytest.mark.parametrize("stack", STACKS)
+def test_the_policy_allows_every_call(lifecycle, stack):
+    calls = [call for call in lifecycle.calls if call["caller"] == stack]
     assert {"CreateCluster", "DeleteCluster"} <= {call["operation"] for call in calls}
-    assert sorted(refused) == []
+    assert list_refused(lifecycle, stack, calls, read_policy(stack)) == []
+
+
+@pytest.mark.parametrize("stack", STACKS)
+def test_the_reading_policy_allows_every_call_of_a_refresh(lifecycle, stack):
+    calls = [call for call in lifecycle.refresh_calls if call["caller"] == stack]
+    assert "DescribeCluster" in {call["operation"] for call in calls}
+    assert list_refused(lifecycle, stack, calls, read_policy(stack, read_only=True)) == []

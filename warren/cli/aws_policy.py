@@ -29,6 +29,12 @@ def aws_policy(
         str | None,
         typer.Option(metavar="ARN", help="Also allow this KMS key, for the state's secrets."),
     ] = None,
+    read_only: Annotated[
+        bool,
+        typer.Option(
+            "--read-only", help="Allow only previews and the search for drift, for `readers`."
+        ),
+    ] = False,
     part: Annotated[
         int | None,
         typer.Option(min=1, help="Print only this part, which fits into a managed policy."),
@@ -63,6 +69,7 @@ def aws_policy(
         _select_account(list_accounts(settings), account, stack),
         state_bucket=bucket[1] if bucket else None,
         state_key=state_key,
+        read_only=read_only,
     )
     parts = split_policy(policy)
     if part is not None and part > len(parts):

@@ -21,6 +21,7 @@ MANAGED_POLICY_LIMIT = 6144
 
 _PLACEHOLDER = re.compile(r"\b[A-Z][A-Z_]{3,}\b")
 _READ = "Read"
+_READING_ACTION = re.compile(r"\w+:(Describe|Get|List)|kms:Decrypt")
 _NETWORK_ACTION = re.compile(r"ec2:.*(Vpc|Subnet|Route|Gateway|FlowLogs)")
 
 
@@ -38,6 +39,7 @@ def build_aws_policy(
     *,
     state_bucket: str | None = None,
     state_key: str | None = None,
+    read_only: bool = False,
 ) -> Policy:
     """Returns the policy that allows `up` and `destroy` of a stack's resources in one account.
 
@@ -46,6 +48,7 @@ def build_aws_policy(
         account: one of `list_accounts`.
         state_bucket: the S3 bucket with Pulumi's state; without it the policy allows nothing there.
         state_key: ARN of the KMS key of the state's secrets; likewise.
+        read_only: whether to allow only previews and refreshes.
     """
     regions = {
         name: region
@@ -77,6 +80,8 @@ def build_aws_policy(
     has_networks = any(region.network.existing is None for region in regions.values())
 
     def is_needed(action: str) -> bool:
+        if read_only and not _READING_ACTION.match(action):
+            return False
         if action.startswith("route53:"):
             return has_names
         return has_networks or not _NETWORK_ACTION.match(action)

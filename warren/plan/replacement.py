@@ -44,9 +44,13 @@ _IMMUTABLE_BY_KIND: dict[str, tuple[str, ...]] = {
 
 
 def paths_hidden_from_plan(ignored: Sequence[str]) -> list[str]:
-    """Returns the `ignore_changes` paths that plans hide: all but claim templates, which `up` changes
-    itself."""
-    return [path for path in ignored if path != "spec.volumeClaimTemplates"]
+    """Returns the `ignore_changes` paths that plans hide.
+
+    They show claim templates, which `up` changes itself, and AKS' pools, which Pulumi's previews ignore.
+    """
+    return [
+        path for path in ignored if path not in ("spec.volumeClaimTemplates", "agentPoolProfiles")
+    ]
 
 
 def changes_outside(

@@ -29,6 +29,7 @@ from warren.components.clusters.given_provider import (
 )
 from warren.components.clusters.kubeconfig import render_kubeconfig
 from warren.components.clusters.managed import label_items
+from warren.components.clusters.readers import READERS
 from warren.components.inputs import (
     apply_inputs,
     as_input,
@@ -56,6 +57,7 @@ class AwsClusterArgs:
         secrets_key: ARN of the key that encrypts secrets and logs.
         log_retention_days: how long control-plane logs are kept.
         admins: ARNs of roles that administer the cluster.
+        readers: ARNs of roles that may only read the cluster.
         has_default_admin: whether the cluster may have been deployed with the provider's identity as its only
             administrator.
         keeps_version: whether `version` applies to a new cluster only.
@@ -80,6 +82,7 @@ class AwsClusterArgs:
     admins: Sequence[str]
     protect: bool
     tags: Mapping[str, str]
+    readers: Sequence[str] = ()
     has_default_admin: bool = False
     keeps_version: bool = False
     outlived_by: Sequence[pulumi.Resource] = ()
@@ -164,6 +167,16 @@ class AwsCluster(pulumi.ComponentResource):
             self._grant_admin_access(f"{name}-admin", position, label, admin, args)
             for position, (label, admin) in enumerate(label_items(args.admins).items(), start=1)
         ]
+        for label, reader in label_items(args.readers).items():
+            eks.AccessEntry(
+                f"{name}-reader-{_shorten_arn(label)}",
+                cluster_name=self.cluster.name,
+                principal_arn=as_input(reader),
+                type="STANDARD",
+                kubernetes_groups=[READERS],
+                tags=dict(args.tags),
+                opts=pulumi.ResourceOptions(parent=self),
+            )
         if not args.public:
             self.access += [
                 self._allow_api_access(f"{name}-api-{label}", cidr, args)
@@ -222,8 +235,7 @@ class AwsCluster(pulumi.ComponentResource):
     def _grant_admin_access(
         self, prefix: str, position: int, label: str, principal: str, args: AwsClusterArgs
     ) -> pulumi.Resource:
-        # By account and name, since '::' separates the parts of a URN.
-        name = f"{prefix}-{label.rpartition('::')[2].replace(':', '-')}"
+        name = f"{prefix}-{_shorten_arn(label)}"
         # Earlier releases named it by its position, and took no Outputs.
         former = [f"{prefix}-{position}"] if is_known(principal) else []
         if args.has_default_admin and position == 1 and all(map(is_known, args.admins)):
@@ -250,6 +262,11 @@ class AwsCluster(pulumi.ComponentResource):
             access_scope=eks.AccessPolicyAssociationAccessScopeArgs(type="cluster"),
             opts=pulumi.ResourceOptions.merge(child, pulumi.ResourceOptions(depends_on=[entry])),
         )
+
+
+def _shorten_arn(arn: str) -> str:
+    """Returns a principal's account and name, since '::' separates the parts of a URN."""
+    return arn.rpartition("::")[2].replace(":", "-")
 
 
 def _build_vpc_check(vpc_id: str | None) -> Check:

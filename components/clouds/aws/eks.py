@@ -22,6 +22,7 @@ from warren.components.clusters.given_provider import (
     read_provider_settings,
 )
 from warren.components.clusters.managed import ManagedCluster, join_ranges
+from warren.components.clusters.readers import READERS, Readers
 from warren.components.context import Context
 from warren.components.inputs import (
     apply_inputs,
@@ -214,6 +215,7 @@ class Cluster(ManagedCluster):
                 secrets_key=keys.cluster.arn,
                 log_retention_days=settings.log_retention_days,
                 admins=settings.admins,
+                readers=settings.readers,
                 has_default_admin=isinstance(settings, AwsClusterArguments),
                 protect=settings.protect,
                 tags=tags,
@@ -241,6 +243,7 @@ class Cluster(ManagedCluster):
                 disk_gb=settings.nodes.disk_gb,
                 disk_key=keys.volumes.arn,
                 spot=settings.nodes.spot,
+                release_version=settings.nodes.release_version,
                 node_labels=own_tags,
                 # Also in the surviving regions, whose promotion would wait for an upgrade.
                 keeps_addons=bool(context.lost),
@@ -250,7 +253,8 @@ class Cluster(ManagedCluster):
             inside,
         )
         self._cluster, self.volume_key = cluster, keys.volumes.arn
-        self._connect_cluster(context, cluster.kubeconfig, [*cluster.access, *nodes.ready])
+        readers = Readers("Group", [READERS] if settings.readers else [])
+        self._connect_cluster(context, cluster.kubeconfig, [*cluster.access, *nodes.ready], readers)
         return egress
 
 

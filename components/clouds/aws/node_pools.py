@@ -32,6 +32,7 @@ class AwsNodePoolsArgs:
         disk_key: ARN of the key that encrypts the root volume.
         tags: the tags of all resources, including instances and volumes.
         keeps_version: whether existing nodes keep their Kubernetes version.
+        release_version: the release of the nodes' image; without it, existing nodes keep theirs.
         node_labels: Kubernetes labels of the nodes, which have stricter rules; `tags` by default.
         keeps_addons: whether existing add-ons keep their versions, which are not looked up then.
     """
@@ -52,6 +53,7 @@ class AwsNodePoolsArgs:
     tags: Mapping[str, str]
     keeps_version: bool = False
     spot: bool = False
+    release_version: str | None = None
     node_labels: Mapping[str, str] | None = None
     keeps_addons: bool = False
 
@@ -194,6 +196,7 @@ class AwsNodePools(pulumi.ComponentResource):
             ami_type=ami_type(args.machine_type),
             capacity_type="SPOT" if args.spot else "ON_DEMAND",
             version=args.cluster.version,
+            release_version=args.release_version,
             launch_template=eks.NodeGroupLaunchTemplateArgs(
                 id=template.id, version=template.latest_version.apply(str)
             ),

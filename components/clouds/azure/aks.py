@@ -28,6 +28,7 @@ from warren.components.clusters.given_provider import (
     read_provider_settings,
 )
 from warren.components.clusters.managed import ManagedCluster, join_ranges
+from warren.components.clusters.readers import Readers
 from warren.components.context import Context
 from warren.components.inputs import (
     apply_inputs,
@@ -253,6 +254,9 @@ class Cluster(ManagedCluster):
                 outbound_type=existing.outbound_type if existing else "userAssignedNATGateway",
                 public=settings.api.public,
                 admin_groups=settings.admin_groups,
+                readers=settings.readers,
+                subscription=subscription,
+                is_any_region_lost=bool(context.lost),
                 login=settings.login,
                 provider=read_provider_settings(
                     None if "login" in settings.model_fields_set else given
@@ -282,7 +286,9 @@ class Cluster(ManagedCluster):
             inside,
         )
         self._cluster, self.volume_key, self.resource_group = cluster, keys.disks.id, group.name
-        self._connect_cluster(context, cluster.kubeconfig, nodes.pools)
+        self._connect_cluster(
+            context, cluster.kubeconfig, nodes.pools, Readers("Group", settings.readers)
+        )
         return egress
 
 

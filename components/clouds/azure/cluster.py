@@ -10,8 +10,8 @@ from typing import Any, cast
 import pulumi
 import pulumi_random as random
 import yaml
+from pulumi_azure_native import authorization, monitor, operationalinsights
 from pulumi_azure_native import containerservice as aks
-from pulumi_azure_native import monitor, operationalinsights
 
 from warren.components.clouds.azure.checks import (
     validate_api_access,
@@ -20,6 +20,7 @@ from warren.components.clouds.azure.checks import (
 )
 from warren.components.clouds.azure.identity import AzureIdentity, identity_id_list
 from warren.components.clouds.azure.keys import AzureKeys
+from warren.components.clouds.azure.names import AKS_CLUSTER_USER, role_definition_id
 from warren.components.clouds.azure.node_pools import system_pool_profile
 from warren.components.clouds.azure.provider import build_login
 from warren.components.clouds.azure.role_propagation import build_role_retry_hook
@@ -32,6 +33,7 @@ from warren.components.clusters.given_provider import (
     ProviderSettings,
 )
 from warren.components.clusters.kubeconfig import render_kubeconfig
+from warren.components.clusters.managed import label_items
 from warren.components.inputs import (
     apply_inputs,
     as_input,
@@ -78,6 +80,7 @@ class AzureClusterArgs:
         egress: the region's egress addresses, from which nodes call the API's public address.
         public: whether the API has a public address.
         admin_groups: Entra groups that administer the cluster.
+        readers: Entra groups that may only read the cluster.
         login: how kubelogin gets a token.
         environment: the Azure cloud that kubelogin gets its token from, by kubelogin's name for it.
         log_retention_days: how long control-plane logs are kept.
@@ -104,6 +107,8 @@ class AzureClusterArgs:
     egress: Sequence[pulumi.Input[str]]
     public: bool
     admin_groups: Sequence[str]
+    readers: Sequence[str]
+    subscription: pulumi.Input[str]
     login: str
     environment: pulumi.Input[str]
     nodes: AzureNodes
@@ -113,6 +118,7 @@ class AzureClusterArgs:
     keeps_version: bool = False
     outbound_type: Outbound = "userAssignedNATGateway"
     lost: bool = False
+    is_any_region_lost: bool = False
     provider: pulumi.Input[ProviderSettings] = field(default_factory=dict[str, str])
 
 
@@ -133,6 +139,7 @@ class AzureCluster(pulumi.ComponentResource):
         self.cluster = self._create_cluster(name, args)
         self._create_maintenance_windows(name, args)
         self._create_log_workspace(name, args)
+        self._admit_readers(name, args)
         self.kubeconfig = self._build_kubeconfig(name, args)
         self.register_outputs({"name": args.cluster_name})
 
@@ -243,6 +250,20 @@ class AzureCluster(pulumi.ComponentResource):
             opts=child,
         )
 
+    def _admit_readers(self, name: str, args: AzureClusterArgs) -> None:
+        """Lets the readers make the lookup of `_look_up_api_ca`, which the role Reader does not allow."""
+        for label, group in label_items(args.readers).items():
+            authorization.RoleAssignment(
+                f"{name}-reader-{label}",
+                principal_id=as_input(group),
+                principal_type=authorization.PrincipalType.GROUP,
+                role_definition_id=apply_inputs(
+                    role_definition_id, args.subscription, AKS_CLUSTER_USER
+                ),
+                scope=self.cluster.id,
+                opts=pulumi.ResourceOptions(parent=self),
+            )
+
     def _look_up_api_ca(self, name: str, args: AzureClusterArgs) -> pulumi.Output[str]:
         """Returns the API's CA. The cluster has no such output, so it is read from the user credentials,
         which hold no token while local accounts are off.
@@ -300,10 +321,14 @@ class AzureCluster(pulumi.ComponentResource):
 
 
 def _list_ignored_properties(args: AzureClusterArgs) -> list[str]:
-    """Returns the properties that the stack file does not set, whose defaults apply to new clusters only."""
+    """Returns the properties whose defaults apply to new clusters only, and those that a refresh spoils."""
     ignored = ["kubernetesVersion"] if args.keeps_version else []
     if "system_machine_type" not in args.nodes.model_fields_set:
         ignored.append("agentPoolProfiles[0].vmSize")
+    # A refresh copies the zones' pools into this list, which is neither drift nor a failover's business.
+    # Other updates restore the list, or a later one would send stale pools (pulumi-azure-native#2719).
+    if pulumi.runtime.is_dry_run() or args.is_any_region_lost:
+        ignored.append("agentPoolProfiles")
     return ignored
 
 

@@ -58,8 +58,9 @@ class AzureNodePools(pulumi.ComponentResource):
         super().__init__("warren:clouds:AzureNodePools", name, None, opts)
         spot = args.nodes.spot
         labels = {**(args.node_labels or args.tags), **({SPOT_KEY: "spot"} if spot else {})}
-        self.pools = [
-            aks.AgentPool(
+        self.pools = []
+        for zone, subnet in zip(ZONES, args.subnets, strict=True):
+            pool = aks.AgentPool(
                 f"{name}-{zone}",
                 # AKS can't change a pool's priority; another name replaces the pool.
                 agent_pool_name=f"spot{zone}" if spot else f"zone{zone}",
@@ -94,11 +95,12 @@ class AzureNodePools(pulumi.ComponentResource):
                 opts=pulumi.ResourceOptions(
                     parent=self,
                     delete_before_replace=True,
+                    # One pool at a time, since AKS may refuse an operation while another runs.
+                    depends_on=self.pools[-1:],
                     ignore_changes=["orchestratorVersion"] if args.keeps_version else None,
                 ),
             )
-            for zone, subnet in zip(ZONES, args.subnets, strict=True)
-        ]
+            self.pools.append(pool)
         self.register_outputs({"pools": [pool.name for pool in self.pools]})
 
 

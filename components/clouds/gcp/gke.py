@@ -25,6 +25,7 @@ from warren.components.clusters.given_provider import (
     read_provider_settings,
 )
 from warren.components.clusters.managed import ManagedCluster, join_ranges
+from warren.components.clusters.readers import Readers
 from warren.components.context import Context
 from warren.components.inputs import (
     apply_inputs,
@@ -245,7 +246,9 @@ class Cluster(ManagedCluster):
             inside,
         )
         self._cluster, self.volume_key = cluster, keys.volumes.id
-        self._connect_cluster(context, cluster.kubeconfig, nodes.pools)
+        self._connect_cluster(
+            context, cluster.kubeconfig, nodes.pools, Readers("User", settings.readers)
+        )
         return egress, network.pods
 
 

@@ -227,6 +227,7 @@ values:
   vhost: [audit]
   zone_id: [Z0123456789ABC]
   source_regions: [[us-east-1, us-west-1, eu-west-1], [us-east1, us-west1, europe-west1]]
+  readers: [["arn:aws:iam::123456789012:role/read"], [00000000-0000-4000-8000-000000000004], [read@example.com]]
   gateway: [istio-system/public]
   field: [spec.nodeName]
   advertise: [{ host: east.example.net }]
@@ -285,6 +286,7 @@ changes:
   User.permissions: { permissions: { audit: { read: ^work$ } } }
   User.topics: { topics: { shop: { events: {} } } }
   Migration.from: { from: new }
+  AwsNodes.release_version: { release_version: 1.36.1-20261210, STACK: { regions: { east: { kubernetes: "1.36" } } } }
   Issuer.kind: { kind: ClusterIssuer }
   Receiver.kind: { kind: pagerduty, url: REMOVED }
   AzureStorage.iops: { sku: PremiumV2_LRS, iops: 4000 }

@@ -80,7 +80,9 @@ def describe_cloud_change(change: ResourceChange) -> Iterator[Consequence]:
                 )
         if change.type.endswith(":NodePool") and change.changes_matching("nodeLocations"):
             yield Consequence("Its nodes are replaced by nodes in another zone, without volumes.")
-        elif change.type.endswith(_MACHINES) and _has_changes_beyond_labels(change):
+        elif change.changes_matching("releaseVersion$") or (
+            change.type.endswith(_MACHINES) and _has_changes_beyond_labels(change)
+        ):
             yield Consequence(
                 "Its nodes are replaced one by one. Each broker restarts on a new node with its "
                 "volume."

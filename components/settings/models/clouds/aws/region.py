@@ -74,6 +74,13 @@ AwsPrincipal = Annotated[
     ),
     accept_output("arn:aws:iam::999999999999:role/output-{}"),
 ]
+EksRelease = Annotated[
+    str,
+    StringFormat(
+        r"^[0-9]+\.[0-9]+\.[0-9]+-[0-9]{8}$",
+        "a release of EKS' node image; write for example 1.36.1-20261210",
+    ),
+]
 
 
 class EksNetwork(Model):
@@ -121,6 +128,11 @@ class AwsNodes(Model):
         default=50, description="Root volume in GiB."
     )
     spot: Spot = False
+    release_version: EksRelease | None = Field(
+        default=None,
+        description="Release of the nodes' image, such as 1.36.1-20261210. Raise it to patch the nodes, "
+        "which replaces them. Without it, existing nodes keep their image.",
+    )
 
 
 class AwsStorage(Model):
@@ -158,6 +170,11 @@ class EksSettings(ClusterSettings):
         min_length=1,
         description="ARNs of the IAM roles that administer the cluster, including the one that deploys.",
     )
+    readers: list[AwsPrincipal] = Field(
+        default_factory=list,
+        description="ARNs of the IAM roles that preview and search for drift. They may read the cluster's "
+        "objects, including Secrets.",
+    )
     network: EksNetwork = Field(default_factory=EksNetwork, description="Address ranges.")
     nodes: AwsNodes = Field(default_factory=AwsNodes, description="Nodes.")
 
@@ -173,6 +190,19 @@ class EksSettings(ClusterSettings):
         if is_known(self.region):
             yield from validate_zone_ids(self.region, self.zones or ())
         yield from find_duplicates("admins", self.admins or [])
+        yield from find_duplicates("readers", self.readers)
+        for arn in self.readers:
+            if is_known(arn) and arn in (self.admins or ()):
+                yield "readers", f"{arn} is in admins too, and EKS admits a role once; remove one"
+        release = self.nodes.release_version
+        if release and not (
+            self.has_pinned_kubernetes_version() and release.startswith(f"{self.kubernetes}.")
+        ):
+            yield (
+                ("nodes", "release_version"),
+                f'{release} needs kubernetes: "{release.rsplit(".", 1)[0]}"; write that, or a release '
+                "of the cluster's version",
+            )
         if is_known(self.network.services):
             yield from validate_eks_service_cidr(self.network.services)
         if self.api and not self.api.public and is_list_output(self.api.authorized):

@@ -199,6 +199,11 @@ class AksSettings(ClusterSettings):
         description="Object IDs of the Entra groups that administer the cluster. The deploying identity "
         "has to be in one of them.",
     )
+    readers: list[Uuid] = Field(
+        default_factory=list,
+        description="Object IDs of the Entra groups that preview and search for drift. They may read the "
+        "cluster's objects, including Secrets.",
+    )
     login: Literal["azurecli", "workloadidentity", "msi", "devicecode", "azd"] = Field(
         default="azurecli",
         description="Login method of kubelogin; workloadidentity in a pipeline. With devicecode, log in "
@@ -216,6 +221,7 @@ class AksSettings(ClusterSettings):
         yield from TAGS.validate_tags(self.tags)
         yield from validate_kubernetes_version("AKS", self.kubernetes, AKS)
         yield from find_duplicates("admin_groups", self.admin_groups)
+        yield from find_duplicates("readers", self.readers)
         yield from validate_aks_service_cidr(self.network.services)
         yield from validate_system_vm_size(self.nodes.system_machine_type)
         yield from validate_log_retention(self.log_retention_days)

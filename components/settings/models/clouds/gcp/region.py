@@ -43,7 +43,13 @@ from warren.components.settings.models.clouds.values import (
     require_quoted_digits,
 )
 from warren.components.settings.models.region import AddressType, RegionBase
-from warren.components.settings.validation.model import Finding, Loc, Model, prefix_findings
+from warren.components.settings.validation.model import (
+    Finding,
+    Loc,
+    Model,
+    find_duplicates,
+    prefix_findings,
+)
 from warren.components.settings.values import StringFormat
 
 GcpRegionName = Annotated[
@@ -59,6 +65,15 @@ GcpProjectNumber = Annotated[
     BeforeValidator(require_quoted_digits),
     StringFormat(r"^[0-9]{6,20}$", "a project's number: digits in quotes"),
     accept_output("999999{:06d}"),
+]
+GcpPrincipal = Annotated[
+    str,
+    StringFormat(
+        r"^[A-Za-z0-9._+-]+@[a-z0-9.-]+$",
+        "an email address without a prefix; write for example read@example.iam.gserviceaccount.com",
+        254,
+    ),
+    accept_output("output-{}@stand-in.invalid"),
 ]
 
 
@@ -139,12 +154,18 @@ class GkeSettings(ClusterSettings):
         description="Release channel, by which GKE chooses and upgrades the Kubernetes version.",
     )
     maintenance: Maintenance = Field(default_factory=Maintenance, description="Upgrade window.")
+    readers: list[GcpPrincipal] = Field(
+        default_factory=list,
+        description="Email addresses of the service accounts or users that preview and search for drift. "
+        "They may read the cluster's objects, including Secrets.",
+    )
     network: GkeNetwork = Field(default_factory=GkeNetwork, description="Address ranges.")
     nodes: GcpNodes = Field(default_factory=GcpNodes, description="Nodes.")
 
     def find_errors(self) -> Iterator[Finding]:
         yield from super().find_errors()
         yield from TAGS.validate_tags(self.tags)
+        yield from find_duplicates("readers", self.readers)
         if is_known(self.region):
             yield from validate_zone_names(self.region, self.zones or ())
 
