@@ -24,7 +24,7 @@ from warren.cli.common import (
 from warren.cli.procedure import Proposal
 from warren.cli.promotion import PromotionOptions, report_done_and_write_roles, run_promotion
 from warren.cli.recovery import BreakGlass, Kubeconfig
-from warren.cli.roles_file import write_roles
+from warren.cli.roles_file import declare_roles, write_roles
 from warren.deployment.outputs import load_declared_roles, load_outputs
 from warren.errors import WarrenError
 from warren.recovery.decision.readiness import MARGIN_SECONDS
@@ -63,6 +63,14 @@ def failover(
         typer.Option("--force", help="Fail over though the primary still sends heartbeats."),
     ] = False,
     keep_file: KeepFile = False,
+    file_only: Annotated[
+        bool,
+        typer.Option(
+            "--file-only",
+            help="Only write the new roles into the stack file, with an epoch above the surviving regions'. "
+            "The next `pulumi up` fails over.",
+        ),
+    ] = False,
     dry_run: DryRun = False,
     yes: Yes = False,
     as_json: Json = False,
@@ -79,6 +87,12 @@ def failover(
     invalid arguments, not confirmed, or the region is not lost. Example: warren failover --to west --lost
     east
     """
+    if file_only and (break_glass or keep_file or order or as_json):
+        raise WarrenError(
+            "--file-only does not go with --break-glass, --keep-file, --order or --json.",
+            "Leave out one of them.",
+            2,
+        )
     directory = cwd.resolve()
     outputs = load_outputs(directory, stack, engine, break_glass, kubeconfig)
     print_progress(f"checking {to}; {lost} is not contacted")
@@ -88,6 +102,10 @@ def failover(
     declared = load_declared_roles(directory, stack, break_glass)
     choice = declared.without_standby if declared else None
     preflight = retry_while_silent(partial(promotion.run_preflight, choice), print_progress)
+    if file_only:
+        stack_file = directory / f"Pulumi.{stack}.yaml"
+        print_result(declare_roles(stack_file, to, lost, preflight.epoch, dry_run=dry_run))
+        return
     procedure = promotion.plan(preflight, round(margin * 1000), order=order)
     document = {"schema": SCHEMA, "to": to, "lost": lost, **preflight.to_json()}
     file = None if break_glass else directory / f"Pulumi.{stack}.yaml"

@@ -1,4 +1,4 @@
-"""Writes the new roles into the stack file after a promotion."""
+"""Writes the new roles into the stack file, after a promotion or for one."""
 
 from __future__ import annotations
 
@@ -74,6 +74,23 @@ def write_roles(
         else f"{file.name} was written. Commit it:"
     )
     return StackFileChange(change, not keep, f"{heading}\n{change}")
+
+
+def declare_roles(file: Path, to: str, lost: str, epoch: int, *, dry_run: bool) -> str:
+    """Writes the roles of a failover that the next update makes, and returns what has changed.
+
+    Raises:
+        WarrenError: the file can't be changed.
+    """
+    text = file.read_text("utf-8")
+    after = stack_file.edit_roles(text, to, lost, epoch)
+    if after == text:
+        return NO_CHANGE.text
+    if not dry_run:
+        stack_file.replace_file(file, after)
+    done = "would be changed" if dry_run else "was written"
+    change = stack_file.format_diff(file.name, text, after)
+    return f"{file.name} {done}. No region was changed; the next update fails over.\n{change}"
 
 
 def _update_outputs(file: Path) -> None:
