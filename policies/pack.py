@@ -33,12 +33,16 @@ _LEVELS: dict[Level, EnforcementLevel] = {
 }
 
 
-def serve_policy_pack() -> PolicyPack:
-    """Creates the policy pack, which starts the analyzer's server. That stops with the engine."""
-    return PolicyPack("warren", build_policies())
+def serve_policy_pack(project: Path | None = None) -> PolicyPack:
+    """Creates the policy pack, which starts the analyzer's server. That stops with the engine.
+
+    Args:
+        project: the directory with the stack files; warren's checkout by default.
+    """
+    return PolicyPack("warren", build_policies(project))
 
 
-def build_policies() -> list[Policy]:
+def build_policies(project: Path | None = None) -> list[Policy]:
     """Returns all rules as Pulumi policies.
 
     The engine passes inputs to policies of resources, and then outputs to those of the stack. A preview has
@@ -48,12 +52,12 @@ def build_policies() -> list[Policy]:
     return [
         *(_build_resource_policy(rule, inputs_by_urn) for rule in RULES),
         *(_build_stack_policy(rule, inputs_by_urn) for rule in STACK_RULES),
-        _build_secrets_policy(),
-        _build_key_location_policy(),
+        _build_secrets_policy(project),
+        _build_key_location_policy(project),
     ]
 
 
-def _build_secrets_policy() -> Policy:
+def _build_secrets_policy(project: Path | None) -> Policy:
     """Returns the policy on the stack's secrets provider. The engine does not pass it to a pack, so this
     reads the stack file of this project, and does nothing if there is none.
     """
@@ -61,7 +65,7 @@ def _build_secrets_policy() -> Policy:
     def validate(args: StackValidationArgs, report: Callable[..., None]) -> None:
         del args
         stack = pulumi.get_stack()
-        provider = secrets.read_secrets_provider(PROJECT, stack)
+        provider = secrets.read_secrets_provider(project or PROJECT, stack)
         if provider is None:
             return
         for violation in secrets.check_secrets_provider(
@@ -77,11 +81,11 @@ def _build_secrets_policy() -> Policy:
     )
 
 
-def _build_key_location_policy() -> Policy:
+def _build_key_location_policy(project: Path | None) -> Policy:
     def validate(args: StackValidationArgs, report: Callable[..., None]) -> None:
         del args
         stack, config = pulumi.get_stack(), pulumi.Config("warren")
-        provider = secrets.read_secrets_provider(PROJECT, stack) or ""
+        provider = secrets.read_secrets_provider(project or PROJECT, stack) or ""
         regions, dr = config.get_object("regions"), config.get_object("dr")
         for violation in secrets.check_key_location(provider, stack, regions, dr):
             report(f"{violation.urn}: {violation.message} {violation.remedy}")

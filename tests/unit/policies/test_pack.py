@@ -98,6 +98,15 @@ def test_secrets_provider_is_read_from_the_stack_file(
     assert (secrets.NAME in whole(analyzer, [])) is broken_by
 
 
+def test_a_teams_pack_reads_the_teams_stack_file(monkeypatch, tmp_path):
+    monkeypatch.setattr(pulumi, "get_stack", lambda: "t")
+    (tmp_path / "Pulumi.t.yaml").write_text("config: {}\n", "utf-8")
+    pulumi.runtime.set_all_config({"warren:production": "true"})
+    policies = build_policies(tmp_path)
+    own = _PolicyAnalyzerServicer("warren", "1.0.0", policies, EnforcementLevel.MANDATORY, None)
+    assert secrets.NAME in whole(own, [])
+
+
 def test_the_pack_warns_of_a_key_in_the_primarys_region(analyzer, monkeypatch, tmp_path):
     monkeypatch.setattr(pack, "PROJECT", tmp_path)
     monkeypatch.setattr(pulumi, "get_stack", lambda: "t")
