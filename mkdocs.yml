@@ -50,6 +50,7 @@ nav:
       - Security: security.md
   - Operate:
       - Changes: changes.md
+      - Pipeline: pipeline.md
       - Monitoring: monitoring.md
       - Maintenance: maintenance.md
       - Backup: backup.md

@@ -13,14 +13,20 @@ from setuptools.command.build_py import build_py
 
 FOLDERS = ("components", "lab", "policies", "docs", "schema")
 OLD_IMPORTS = "warren-old-imports.pth"
+WORKFLOWS = ("pulumi", "preview", "comment", "up", "drift", "renew", "failover")
+FOR_NEW_PROJECTS = ("requirements.txt", *(f".github/workflows/{name}.yaml" for name in WORKFLOWS))
 
 
-class BuildWithOldImports(build_py):
-    """Adds the file that lets programs import `components`."""
+class BuildWithLooseFiles(build_py):
+    """Adds the file that lets programs import `components`, and those that new projects get."""
 
     def run(self) -> None:
         super().run()
         self.copy_file(OLD_IMPORTS, str(Path(self.build_lib) / OLD_IMPORTS))
+        for name in FOR_NEW_PROJECTS:
+            target = Path(self.build_lib) / "warren" / name
+            self.mkpath(str(target.parent))
+            self.copy_file(name, str(target))
 
 
 # Without the links in warren/, which a checkout on Windows lacks.
@@ -39,5 +45,5 @@ else:
             for name in (*CODE, "docs", "schema")
         ],
         package_dir={f"warren.{name}": name for name in FOLDERS},
-        cmdclass={"build_py": BuildWithOldImports},
+        cmdclass={"build_py": BuildWithLooseFiles},
     )

@@ -1,7 +1,8 @@
 """`make bench-failover`: cuts off a primary under load at a random moment, and fails over.
 
 Each run loses the primary that the last one promoted. Messages that were only in the lost region are
-counted after its return. The last line has the worst results of all runs.
+counted after its return. Then a new project fails over by its workflow, with the real Pulumi. The last
+line has the worst results of all runs of the command.
 """
 
 from __future__ import annotations
@@ -29,6 +30,7 @@ from benchmarks.application import run_example_client, watch_dns_record
 from benchmarks.drills import add_drill_topology
 from benchmarks.generated_stacks import ROOT, STACKS
 from benchmarks.leaders import transfer_leadership_expression
+from benchmarks.pipeline import PipelineError, Repository, measure_workflow_failover
 from benchmarks.testbed import REGIONS, describe_machine
 from benchmarks.traffic import QUEUE, VHOST, Consumer, Publisher, drain_queue
 from examples.client.names import addresses
@@ -258,12 +260,29 @@ def _wait_until(seconds: float, condition: Callable[[], bool], failure: str) -> 
         time.sleep(0.25)
 
 
+def measure_workflow() -> str:
+    """Deploys a new project by its workflow, fails over by its workflow, and returns a line of times."""
+    if shutil.which("pulumi") is None:
+        return "by the workflow: not measured, there is no pulumi on PATH (pulumi.com/docs/install)"
+    with _lab_directory() as directory:
+        _print_progress("making a project with pulumi new")
+        repository, lab = Repository(directory), Lab(directory / ".lab", _print_progress)
+        repository.create_project()
+        lab.up(REGIONS)
+        lab.delay(*REGIONS, ROUND_TRIP_MS)
+        repository.create_prod_on_lab(lab)
+        repository.push()
+        _print_progress("running its workflows")
+        repository.run_workflow("up")
+        return measure_workflow_failover(repository, lab).describe()
+
+
 @contextmanager
-def _running_pair(replicas: int) -> Generator[RegionPair]:
+def _lab_directory() -> Generator[Path]:
     directory = Path(tempfile.mkdtemp(prefix="warren-bench-"))
     try:
         with interrupt_as_error("Run it again; what there was is taken away."):
-            yield RegionPair(directory, replicas)
+            yield directory
     finally:
         _print_progress("taking the lab away")
         Lab(directory / ".lab", _print_progress).down()
@@ -300,7 +319,8 @@ def main() -> None:
     )
     runs: list[FailoverResult] = []
     try:
-        with _running_pair(options.replicas) as pair:
+        with _lab_directory() as directory:
+            pair = RegionPair(directory, options.replicas)
             lost, to = REGIONS
             for number in range(options.runs):
                 run = measure_failover(pair, number, lost, to, options.rate, chance.uniform(4, 12))
@@ -316,7 +336,8 @@ def main() -> None:
                 )
                 lost, to = to, lost
             print(measure_drill(pair, to, options.rate))
-    except LabError as error:
+        print(measure_workflow())
+    except (LabError, PipelineError) as error:
         sys.exit(f"benchmarks: {error}")
     except KeyboardInterrupt:
         sys.exit(130)

@@ -21,6 +21,10 @@ jobs:
       group: drift-${{ matrix.stack }}
       cancel-in-progress: false
     uses: ./.github/workflows/pulumi.yaml
+    secrets:
+      KUBECONFIG_TEXT: ${{ secrets.KUBECONFIG_TEXT }}
+      PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
+      PULUMI_CONFIG_PASSPHRASE: ${{ secrets.PULUMI_CONFIG_PASSPHRASE }}
     with:
       stack: ${{ matrix.stack }}
       environment: ${{ matrix.stack }}-read

@@ -35,13 +35,17 @@ jobs:
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
           python-version: "3.12"
-      - run: make venv
+      - name: Install what the program needs
+        run: |
+          python -m venv .venv
+          .venv/bin/pip install --quiet --no-compile --requirement requirements.txt
+          echo "$PWD/.venv/bin" >> "$GITHUB_PATH"
       - name: Plan against the base branch
         run: |
           mkdir plans
           # The comment is written whatever the outcome: a broken policy is what it has to show.
           code=0
-          .venv/bin/warren plan --stack "$STACK" --against "origin/$BASE" --policies --markdown \
+          python -m warren plan --stack "$STACK" --against "origin/$BASE" --policies --markdown \
             > "plans/plan-$STACK.md" || code=$?
           cat "plans/plan-$STACK.md" >> "$GITHUB_STEP_SUMMARY"
           exit "$code"
@@ -89,6 +93,10 @@ jobs:
       matrix:
         stack: [prod]
     uses: ./.github/workflows/pulumi.yaml
+    secrets:
+      KUBECONFIG_TEXT: ${{ secrets.KUBECONFIG_TEXT }}
+      PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
+      PULUMI_CONFIG_PASSPHRASE: ${{ secrets.PULUMI_CONFIG_PASSPHRASE }}
     with:
       stack: ${{ matrix.stack }}
       environment: ${{ matrix.stack }}-preview

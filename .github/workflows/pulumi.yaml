@@ -1,19 +1,8 @@
-# One stack, one command, signed in to the clouds by OIDC: no lasting key is kept anywhere.
+# One stack, one command, signed in to the clouds by OIDC. The other workflows call this one.
 #
-# A GitHub environment holds, as variables (they are names, not secrets):
-#   PULUMI_BACKEND_URL           where the state is, such as s3://state-of-warren?region=us-west-2
-#   AWS_ROLE, AWS_REGION         role that trusts this repository's environment, and where to sign in
-#   AZURE_CLIENT, AZURE_TENANT, AZURE_SUBSCRIPTION
-#   GCP_PROVIDER, GCP_ACCOUNT    workload identity provider, and the service account that it may be
-# Keep the state, AWS_REGION and the runner out of the primary's region, or they are lost with it.
-# What a stack does not use is left empty. docs/clouds.md lists the permissions that each needs. The repository
-# itself holds the variable RUNNER, the label of a runner whose addresses the clusters let in. A stack
-# such as prod has three:
-#   prod           brings up; main alone, required reviewers
-#   prod-read      previews what was merged, and looks for drift; main alone
-#   prod-preview   previews pull requests; required reviewers, since a branch's code runs in it
-# The last two get roles that only read. Who may preview may decrypt the state, the CA's key included:
-# that is what its reviewers are for.
+# `warren docs pipeline` lists the GitHub environments to create, with their variables and secrets.
+# `warren docs clouds` has the permissions of the deploying role and, under "Reading roles", of the other one.
+# Keep the state, its key, AWS_REGION and the runner out of the primary's region, or they are lost with it.
 name: pulumi
 
 on:
@@ -28,9 +17,25 @@ on:
         type: string
         required: true
       command:
-        description: preview, up or drift
+        description: preview, up, drift, renew or failover
         type: string
         required: true
+      to:
+        description: In a failover, the new primary
+        type: string
+        default: ""
+      lost:
+        description: In a failover, the lost region
+        type: string
+        default: ""
+    # The environment holds them, but GitHub passes on only those that the caller names.
+    secrets:
+      KUBECONFIG_TEXT:
+        description: The kubeconfig of clusters that the stack does not create
+      PULUMI_ACCESS_TOKEN:
+        description: For a state in Pulumi Cloud
+      PULUMI_CONFIG_PASSPHRASE:
+        description: For a stack without a secrets provider
 
 permissions: {}
 
@@ -58,50 +63,112 @@ jobs:
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
           python-version: "3.12"
+          cache: pip
+          cache-dependency-path: "*.txt"
       - name: Install the Pulumi CLI
         uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
         with:
           pulumi-version: 3.272.0
       - name: Install what the program needs
-        run: make venv
+        run: |
+          python -m venv .venv
+          .venv/bin/pip install --quiet --no-compile --requirement requirements.txt
+          echo "$PWD/.venv/bin" >> "$GITHUB_PATH"
       - name: Refuse a runner that no cluster lets in
         env:
           RUNNER_LABEL: ${{ vars.RUNNER }}
-        run: .venv/bin/python -m scripts.reachable "$STACK" "$RUNNER_LABEL"
+        run: python -m warren.scaffold.runner_check "$STACK" "$RUNNER_LABEL"
 
+      - name: Sign in to the state and to existing clusters
+        env:
+          KUBECONFIG_TEXT: ${{ secrets.KUBECONFIG_TEXT }}
+          PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
+          PULUMI_CONFIG_PASSPHRASE: ${{ secrets.PULUMI_CONFIG_PASSPHRASE }}
+        run: |
+          for name in PULUMI_ACCESS_TOKEN PULUMI_CONFIG_PASSPHRASE; do
+            [ -z "${!name}" ] || echo "$name=${!name}" >> "$GITHUB_ENV"
+          done
+          if [ -n "$KUBECONFIG_TEXT" ]; then
+            (umask 077 && printf '%s\n' "$KUBECONFIG_TEXT" > "$RUNNER_TEMP/kubeconfig")
+            echo "KUBECONFIG=$RUNNER_TEMP/kubeconfig" >> "$GITHUB_ENV"
+          fi
+
+      # No sign-in ends the job, since its cloud may be the lost one. If the command needs that cloud, the
+      # command fails.
       - name: Sign in to AWS
+        id: aws
         if: vars.AWS_ROLE != ''
+        continue-on-error: true
+        timeout-minutes: 1
         uses: aws-actions/configure-aws-credentials@e6de054238d6b7531b4efff3b6587d9aade6a06c # v6.2.3
         with:
           role-to-assume: ${{ vars.AWS_ROLE }}
           aws-region: ${{ vars.AWS_REGION }}
           role-session-name: warren-${{ github.run_id }}
-          role-duration-seconds: 7200 # an IAM role allows 3600 unless told (docs/clouds.md#aws)
+          role-duration-seconds: 7200 # an IAM role allows 3600 unless told (warren docs clouds)
+          retry-max-attempts: 3
+      - name: Go on without AWS
+        if: steps.aws.outcome == 'failure'
+        run: |
+          echo "::warning::The sign-in to AWS failed. Whatever needs AWS will fail too."
+          # AWS' provider does not start without credentials, even for a lost region that it asks nothing.
+          printf '%s=not-signed-in\n' AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY >> "$GITHUB_ENV"
 
       - name: Sign in to Azure
         if: vars.AZURE_CLIENT != ''
+        continue-on-error: true
+        timeout-minutes: 1
+        run: |
+          set -o pipefail
+          # Each program trades a fresh token of GitHub's for one of Entra's, whenever it needs one.
+          # AAD_LOGIN_METHOD overrides the login of every kubeconfig, in this job only.
+          token="$RUNNER_TEMP/azure-token"
+          {
+            echo "AAD_LOGIN_METHOD=workloadidentity"
+            echo "AZURE_CLIENT_ID=$ARM_CLIENT_ID"
+            echo "AZURE_TENANT_ID=$ARM_TENANT_ID"
+            echo "AZURE_FEDERATED_TOKEN_FILE=$token"
+          } >> "$GITHUB_ENV"
+          # Pulumi's state and key in Azure take the token only from a file, and the token lasts minutes.
+          umask 077
+          write_token() {
+            curl --fail --silent --show-error --retry 3 --max-time 20 \
+              --header "Authorization: bearer $ACTIONS_ID_TOKEN_REQUEST_TOKEN" \
+              "$ACTIONS_ID_TOKEN_REQUEST_URL&audience=api://AzureADTokenExchange" |
+              jq --join-output --exit-status .value > "$token.new" && mv "$token.new" "$token"
+          }
+          write_token
+          # The runner ends this loop with the job.
+          while sleep 120; do write_token || true; done > /dev/null 2>&1 &
+      - name: Install the AKS sign-in plugin
+        if: vars.AZURE_CLIENT != ''
+        continue-on-error: true
+        timeout-minutes: 2
         run: |
           az aks install-cli --client-version 1.35.4 --install-location "$RUNNER_TEMP/kubectl" \
             --kubelogin-version 0.2.22 --kubelogin-install-location "$HOME/.local/bin/kubelogin"
           echo "$HOME/.local/bin" >> "$GITHUB_PATH"
-          token=$(curl --fail --silent --show-error --retry 3 \
-            --header "Authorization: bearer $ACTIONS_ID_TOKEN_REQUEST_TOKEN" \
-            "$ACTIONS_ID_TOKEN_REQUEST_URL&audience=api://AzureADTokenExchange" | jq --raw-output .value)
-          echo "::add-mask::$token"
-          az login --service-principal --username "$ARM_CLIENT_ID" --tenant "$ARM_TENANT_ID" \
-            --federated-token "$token" --allow-no-subscriptions --output none
-          # GitHub's token is good for minutes only: the one for AKS (its server's well-known
-          # application) is taken now, and kept by az until the cluster is there to be asked.
-          az account get-access-token --output none --resource 6dae42f8-4368-4678-94ff-3960e28e3630
 
       - name: Sign in to Google Cloud
+        id: gcp
         if: vars.GCP_PROVIDER != ''
+        continue-on-error: true
+        timeout-minutes: 1
         uses: google-github-actions/auth@7c6bc770dae815cd3e89ee6cdf493a5fab2cc093 # v3.0.0
         with:
           workload_identity_provider: ${{ vars.GCP_PROVIDER }}
           service_account: ${{ vars.GCP_ACCOUNT }}
+      - name: Go on without Google Cloud
+        if: steps.gcp.outcome == 'failure'
+        run: |
+          echo "::warning::The sign-in to Google Cloud failed. Whatever needs Google Cloud will fail too."
+          # Google's provider does not start without credentials either.
+          echo "GOOGLE_OAUTH_ACCESS_TOKEN=not-signed-in" >> "$GITHUB_ENV"
+          echo "PULUMI_GCP_SKIP_REGION_VALIDATION=true" >> "$GITHUB_ENV"
       - name: Install the GKE sign-in plugin
         if: vars.GCP_PROVIDER != ''
+        continue-on-error: true
+        timeout-minutes: 5
         uses: google-github-actions/setup-gcloud@aa5489c8933f4cc7a4f7d45035b3b1440c9c10db # v3.0.1
         with:
           install_components: gke-gcloud-auth-plugin
@@ -133,7 +200,7 @@ jobs:
         if: inputs.command == 'up'
         run: |
           pulumi up --stack "$STACK" --yes --non-interactive --color never --policy-pack policies
-          .venv/bin/warren status --stack "$STACK" --wait
+          python -m warren status --stack "$STACK" --wait
 
       - name: Look for drift
         if: inputs.command == 'drift'
@@ -147,3 +214,31 @@ jobs:
               echo "::error::$STACK is not as its settings say; the job's summary shows where"
               exit 1
             }
+
+      - name: Renew the certificates that are due
+        if: inputs.command == 'renew'
+        run: python -m warren renew --stack "$STACK" --yes
+
+      - name: Write the new roles
+        id: roles
+        if: inputs.command == 'failover'
+        env:
+          TO: ${{ inputs.to }}
+          LOST: ${{ inputs.lost }}
+        run: python -m warren failover --stack "$STACK" --to="$TO" --lost="$LOST" --file-only
+      - name: Fail over
+        if: inputs.command == 'failover'
+        # A preview would run the program twice, a refresh would ask the lost region, and a policy may refuse.
+        run: pulumi up --stack "$STACK" --yes --skip-preview --refresh=false --non-interactive --color never
+      - name: Keep the stack file for the pull request
+        # An update that fails may have changed the roles before.
+        if: always() && steps.roles.outcome == 'success'
+        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: stack-file
+          path: Pulumi.${{ inputs.stack }}.yaml
+          overwrite: true
+          if-no-files-found: error
+      - name: Show the regions
+        if: inputs.command == 'failover'
+        run: python -m warren status --stack "$STACK" --wait

@@ -9,7 +9,6 @@ on:
 permissions: {}
 
 jobs:
-  # Only the tests that need no lab, so that a failover does not wait for one. ci.yaml runs the others.
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 20
@@ -34,6 +33,10 @@ jobs:
       contents: read
       id-token: write # to sign in to the clouds by OIDC
     uses: ./.github/workflows/pulumi.yaml
+    secrets:
+      KUBECONFIG_TEXT: ${{ secrets.KUBECONFIG_TEXT }}
+      PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
+      PULUMI_CONFIG_PASSPHRASE: ${{ secrets.PULUMI_CONFIG_PASSPHRASE }}
     with:
       stack: prod
       environment: prod-read
@@ -49,6 +52,10 @@ jobs:
       contents: read
       id-token: write # to sign in to the clouds by OIDC
     uses: ./.github/workflows/pulumi.yaml
+    secrets:
+      KUBECONFIG_TEXT: ${{ secrets.KUBECONFIG_TEXT }}
+      PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
+      PULUMI_CONFIG_PASSPHRASE: ${{ secrets.PULUMI_CONFIG_PASSPHRASE }}
     with:
       stack: prod
       environment: prod

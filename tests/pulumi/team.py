@@ -116,7 +116,7 @@ class Team(Roles):
 
     def run_workflow(self, command: str, code: int | None = 0) -> str:
         shutil.rmtree(self.directory / "plans", ignore_errors=True)
-        return self.run(read_workflow_script(command), code)
+        return self.run(f'PATH="$PWD/.venv/bin:$PATH"\n{read_workflow_script(command)}', code)
 
     def set_config(self, values: dict[str, object]) -> None:
         for path, value in values.items():

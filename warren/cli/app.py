@@ -43,6 +43,7 @@ from warren.cli.rotate import rotate
 from warren.cli.scale import scale
 from warren.cli.status import status
 from warren.cli.switchover import switchover
+from warren.cli.template import template
 from warren.cli.up import up
 from warren.cli.upgrade import upgrade
 from warren.components import __version__
@@ -81,7 +82,7 @@ def _options(
 
 
 GROUPS = {
-    "Set up": (init, import_, migrate, aws_policy, docs),
+    "Set up": (init, template, import_, migrate, aws_policy, docs),
     "Deploy": (plan, preview, up, outputs, client, down),
     "Observe": (status, health, dashboard, history, load),
     "Maintain": (scale, upgrade, restart, renew, rotate, forget, disconnect, backup),

@@ -9,16 +9,19 @@ from warren.cli.common import Cwd, StackName, print_progress, print_result
 from warren.cli.new_project import (
     DOMAIN,
     AllowedSources,
+    Cloud,
     Domain,
     Image,
     Kubeconfig,
     RegionContexts,
     ServiceType,
 )
+from warren.errors import WarrenError
 from warren.runtime.suggestions import suggest_command
 
 
 def init(
+    cloud: Cloud = "existing",
     region: RegionContexts = None,
     allow: AllowedSources = None,
     domain: Domain = DOMAIN,
@@ -28,10 +31,11 @@ def init(
     stack: StackName = "dev",
     cwd: Cwd = Path(),
 ) -> None:
-    """Start a project, with a stack that fits the clusters of your kubeconfig.
+    """Start a project: the program, a dev and a prod stack, a unit test, and workflows for GitHub.
 
-    Reads the clusters' nodes, storage classes and load balancers, and changes nothing there. Without --region
-    it uses the kubeconfig's one or two contexts. Files that exist are kept. Exit codes: 0 success; 2 invalid
+    Without --cloud, the stack fits the clusters of your kubeconfig. The command reads their nodes, storage
+    classes and load balancers, and changes nothing there. Without --region it uses the kubeconfig's one or
+    two contexts. Other stack files are samples. Files that exist are kept. Exit codes: 0 success; 2 invalid
     arguments.
 
     Example: warren init --region east=kind-east --region west=kind-west
@@ -40,21 +44,44 @@ def init(
     from warren.runtime import stack_text
     from warren.scaffold import project
     from warren.scaffold.contexts import choose_contexts
+    from warren.scaffold.files import STACKS, build_project_files, check_cloud
+    from warren.scaffold.requirements import find_origin
     from warren.scaffold.stack import NewStackOptions, build_starter_settings, survey_clusters
 
+    check_cloud(cloud)
     directory = cwd.resolve()
-    file = project.stack_file_path(directory, stack)
-    contexts = choose_contexts(region or [], kubeconfig, directory, suggest_command("warren init"))
-    clusters = survey_clusters(contexts, directory, print_progress)
-    target = NewStackOptions(contexts, domain, clusters, allow or (), image, service_type)
-    values, remarks = build_starter_settings(target, stack)
-    text = stack_text.format_stack_file(values, remarks, project.schema_comment(directory))
-    written = project.write_project(directory, stack, text)
+    file, schema = project.stack_file_path(directory, stack), project.schema_comment(directory)
+    has_options = any((region, allow, kubeconfig, image, service_type, domain != DOMAIN))
+    if cloud != "existing" and (has_options or stack not in STACKS):
+        raise WarrenError(
+            f"--cloud {cloud} writes samples of the stacks dev and prod, and takes no option but --cwd.",
+            "Leave out the other options, and edit the stack files afterwards.",
+            2,
+        )
+    origin = find_origin()
+    files = build_project_files(cloud, origin, schema)
+    samples, notes = [f"Pulumi.{name}.yaml" for name in STACKS], list[str]()
+    if cloud == "existing" and not file.exists():
+        command = suggest_command("warren init")
+        contexts = choose_contexts(region or [], kubeconfig, directory, command)
+        clusters = survey_clusters(contexts, directory, print_progress)
+        target = NewStackOptions(contexts, domain, clusters, allow or (), image, service_type)
+        values, remarks = build_starter_settings(target, stack)
+        files[file.name] = stack_text.format_stack_file(values, remarks, schema).encode()
+        samples = [name for name in samples if name != file.name]
+        notes = [f"  {format_key_path(loc)}: {text}" for loc in remarks for text in remarks[loc]]
+    written = project.write_named_project(directory, files)
     new_project.print_written_files(written)
-    if not written[file.name]:
-        print_result("For a new stack on these clusters, choose another --stack or --cwd.")
+    for name in filter(written.get, samples):
+        print_result(f"{name} is a sample: write your own clusters, addresses and queues.")
+    if not written["requirements.txt"]:
+        lines = files["requirements.txt"].decode().splitlines()
+        print_result("The workflows need these lines in requirements.txt:\n  " + "\n  ".join(lines))
+    if not origin.is_shared:
+        print_result(new_project.UNSHARED_ORIGIN)
+    if not written.get(file.name):
+        print_result("For a new stack, choose another --stack or --cwd.")
         return
-    for loc, texts in remarks.items():
-        for remark in texts:
-            print_result(f"  {format_key_path(loc)}: {remark}")
+    if notes:
+        print_result("\n".join([f"In {file.name}:", *notes]))
     new_project.print_next_commands()

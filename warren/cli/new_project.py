@@ -1,4 +1,4 @@
-"""Options and output that `warren init` and `warren import` share."""
+"""Options and output that `warren init`, `template` and `import` share."""
 
 from __future__ import annotations
 
@@ -27,6 +27,9 @@ AllowedSources = Annotated[
         "the private networks of the nodes.",
     ),
 ]
+Cloud = Annotated[
+    str, typer.Option(help="aws, azure or gcp to create the clusters; existing if you have them.")
+]
 Domain = Annotated[str, typer.Option(help="Domain of the regions' host names.")]
 Kubeconfig = Annotated[
     Path | None, typer.Option(help="The kubeconfig; $KUBECONFIG or ~/.kube/config by default.")
@@ -39,6 +42,11 @@ ServiceType = Annotated[
 ]
 
 DOMAIN = "rabbit.example.com"
+
+UNSHARED_ORIGIN = (
+    "A pipeline can't install warren from the address in requirements.txt. Write that of warren's "
+    "repository there: git+https://ADDRESS@COMMIT"
+)
 
 
 def print_written_files(written: Mapping[str, bool]) -> None:

@@ -1,4 +1,4 @@
-"""Locates the pages of the documentation and the schema of stack files."""
+"""Locates what the wheel has besides code: the documentation, the schema and the workflows."""
 
 from __future__ import annotations
 
@@ -10,5 +10,5 @@ PACKAGE = Path(__file__).parents[1]
 
 
 def locate_shipped_folder(folder: str) -> Path:
-    """Returns a folder of the package (`docs` or `schema`). In a checkout it is beside the package."""
+    """Returns a folder or file of the package, such as `docs`. In a checkout it is beside the package."""
     return (PACKAGE.parent if IS_CHECKOUT else PACKAGE) / folder

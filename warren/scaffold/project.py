@@ -1,32 +1,28 @@
-"""The files of a new project, which `warren init` and `warren import` write."""
+"""Writes a new project, or a template from which `pulumi new` makes one."""
 
 from __future__ import annotations
 
 import os
 import re
+import sys
+from collections.abc import Generator
+from contextlib import contextmanager
 from pathlib import Path
 
 from warren.errors import WarrenError
 from warren.runtime.project import check_stack_name
 from warren.runtime.shipped import locate_shipped_folder
 from warren.runtime.stack_text import format_scalar
+from warren.scaffold.files import (
+    PROJECT_NAME,
+    Files,
+    build_project_files,
+    read_program_files,
+    use_active_environment,
+)
+from warren.scaffold.requirements import Origin
 
-_PROJECT = """\
-name: {name}
-description: RabbitMQ across clouds and regions
-runtime:
-  name: python
-  options:
-    toolchain: pip
-"""
-
-_PROGRAM = '''\
-"""The Pulumi program: `pulumi up --stack <environment>` or `warren up --stack <environment>`."""
-
-from warren.components.program import build
-
-build()
-'''
+_SCHEMA_COMMENT = "# yaml-language-server: $schema="
 
 
 def stack_file_path(directory: Path, stack: str) -> Path:
@@ -42,11 +38,11 @@ def stack_file_path(directory: Path, stack: str) -> Path:
 def schema_comment(directory: Path) -> str:
     """Returns the first line of a stack file, which tells editors where its JSON Schema is."""
     schema = locate_shipped_folder("schema") / "warren.schema.json"
-    return f"# yaml-language-server: $schema={os.path.relpath(schema, directory)}"
+    return f"{_SCHEMA_COMMENT}{os.path.relpath(schema, directory)}"
 
 
 def write_project(directory: Path, stack: str, settings: str) -> dict[str, bool]:
-    """Writes the project's files. Files that exist are kept.
+    """Writes the program and one stack file. Files that exist are kept.
 
     Args:
         settings: the text of the stack file.
@@ -57,26 +53,60 @@ def write_project(directory: Path, stack: str, settings: str) -> dict[str, bool]
     Raises:
         WarrenError: a file can't be written; exit code 2.
     """
-    files = {
-        "Pulumi.yaml": _PROJECT.format(name=format_scalar(_project_name(directory))),
-        "__main__.py": _PROGRAM,
-        ".gitignore": ".warren/\n__pycache__/\n",
-        stack_file_path(directory, stack).name: settings,
-    }
-    try:
+    stack_file = {stack_file_path(directory, stack).name: settings.encode()}
+    return write_named_project(directory, read_program_files() | stack_file)
+
+
+def write_named_project(directory: Path, files: Files) -> dict[str, bool]:
+    """Writes files of the template for the project in a directory; otherwise as `write_project`."""
+    files, name = use_active_environment(files), _project_name(directory)
+    for path, text in (("Pulumi.yaml", format_scalar(name)), ("README.md", name)):
+        if path in files:
+            files[path] = files[path].replace(PROJECT_NAME, text.encode())
+    with _explain_write_errors(directory, "--cwd"):
         # Passwords and keys go there, and a .gitignore that is kept may not name the directory.
         (directory / ".warren").mkdir(parents=True, exist_ok=True, mode=0o700)
         (directory / ".warren" / ".gitignore").write_text("*\n", "utf-8")
-        new = {name: not (directory / name).exists() for name in files}
-        for name in filter(new.get, files):
-            (directory / name).write_text(files[name], "utf-8")
+        return _write_missing_files(directory, files)
+
+
+def write_template(directory: Path, cloud: str, origin: Origin) -> None:
+    """Writes a template for `pulumi new`.
+
+    Raises:
+        WarrenError: the directory is not empty, or a file can't be written; exit code 2.
+    """
+    python = f"python{sys.version_info.major}.{sys.version_info.minor}"
+    schema = f".venv/lib/{python}/site-packages/warren/schema/warren.schema.json"
+    files = build_project_files(cloud, origin, _SCHEMA_COMMENT + schema)
+    clusters = "clusters that exist" if cloud == "existing" else cloud
+    files["Pulumi.yaml"] += f"template:\n  description: RabbitMQ on {clusters}\n".encode()
+    with _explain_write_errors(directory, "--to"):
+        if directory.exists() and any(directory.iterdir()):
+            raise WarrenError(
+                f"{directory} is not empty.", "Choose another directory with --to.", 2
+            )
+        _write_missing_files(directory, files)
+
+
+def _write_missing_files(directory: Path, files: Files) -> dict[str, bool]:
+    is_new = {name: not (directory / name).exists() for name in files}
+    for name in filter(is_new.get, files):
+        (directory / name).parent.mkdir(parents=True, exist_ok=True)
+        (directory / name).write_bytes(files[name])
+    return is_new
+
+
+@contextmanager
+def _explain_write_errors(directory: Path, option: str) -> Generator[None]:
+    try:
+        yield
     except OSError as error:
         raise WarrenError(
             f"Cannot write {error.filename or directory}: {error.strerror}.",
-            "Choose another directory with --cwd.",
+            f"Choose another directory with {option}.",
             2,
         ) from None
-    return new
 
 
 def _project_name(directory: Path) -> str:

@@ -45,7 +45,7 @@ from warren.components.settings.models.clouds.base import Maintenance
 
 ENTRA_SERVER = "6dae42f8-4368-4678-94ff-3960e28e3630"
 """Application identifier of AKS' API server, the same in every tenant (kubelogin's documentation,
-"How to use kubelogin with AKS"). The pipeline asks for a token for it too: a test compares them."""
+"How to use kubelogin with AKS")."""
 
 ENTRA_CLIENT = "80faf920-1908-4b52-b5ef-a8e7bedfc67a"
 """The application ID of AKS' own client, for the device code login."""

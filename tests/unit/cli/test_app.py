@@ -26,6 +26,7 @@ ROOT = Path(__file__).parents[3]
 COMMANDS = (
     *(
         "init",
+        "template",
         "docs",
         "up",
         "preview",

@@ -38,6 +38,7 @@ WRITTEN = (
     *("importing/configuration.py", "importing/definitions.py", "importing/external.py"),
     *("importing/helm.py", "importing/queues.py", "importing/secrets_file.py"),
     *("importing/standby.py", "importing/users.py", "scaffold/project.py", "scaffold/region.py"),
+    "scaffold/requirements.py",
 )
 """Their texts go into the project's files, where this machine's paths would be wrong."""
 

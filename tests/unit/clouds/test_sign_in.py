@@ -1,16 +1,13 @@
 """How a kubeconfig of ours gets its token: the real kubelogin and gke-gcloud-auth-plugin, run without a
-network, and what the pipeline is told.
+network. tests/unit/workflows runs kubelogin with the workflow's environment.
 
 gke-gcloud-auth-plugin is no Go module that can be had from a proxy: it is run where it is on PATH (Google's
 package google-cloud-cli-gke-gcloud-auth-plugin).
 """
 
 import json
-import os
-import re
 import shutil
 import subprocess
-from functools import cache
 from http.server import BaseHTTPRequestHandler
 from typing import get_args
 
@@ -20,14 +17,11 @@ from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption,
 
 from tests.support.cloud_regions import REGIONS
 from tests.support.loopback import serving_on_loopback
-from tests.support.paths import ROOT
+from tests.support.programs import kubelogin
 from tests.unit.clouds.plans import built
 from warren.components.clouds.azure.cluster import ENTRA_SERVER
 from warren.components.settings.models.clouds.azure import AzureRegion
-from warren.lab.parts import cache_root
 
-KUBELOGIN = "v0.2.21"
-"""The newest that Go 1.26.8 builds."""
 LOGINS = [
     login for login in get_args(AzureRegion.model_fields["login"].annotation) if login != "msi"
 ]
@@ -37,29 +31,7 @@ LOGIN_SERVERS = {
     "chinanorth3": "login.chinacloudapi.cn:443",
     "usgovvirginia": "login.microsoftonline.us:443",
 }
-BUILD_SECONDS, RUN_SECONDS = 1800, 480
-
-
-@cache
-def kubelogin():
-    """Built once, into the cache, by its version and Go's."""
-    go = shutil.which("go")
-    assert go, "Go is not on PATH; the lab's prerequisites in the README say how to get it"
-    version = subprocess.run([go, "env", "GOVERSION"], capture_output=True, text=True, check=True)
-    folder = cache_root() / f"kubelogin-{KUBELOGIN}-{version.stdout.strip()}"
-    program = folder / "kubelogin"
-    if not program.exists():
-        done = subprocess.run(
-            [go, "install", f"github.com/Azure/kubelogin@{KUBELOGIN}"],
-            env={**os.environ, "GOBIN": str(folder), "GOFLAGS": ""},
-            capture_output=True,
-            text=True,
-            check=False,
-            timeout=BUILD_SECONDS,
-        )
-        assert done.returncode == 0, done.stderr
-    return program
-
+RUN_SECONDS = 480
 
 GKE_PLUGIN = shutil.which("gke-gcloud-auth-plugin")
 
@@ -98,7 +70,7 @@ def environment(folder, proxy_url):
     token.write_text("x.y.z", "utf-8")
     return {
         **shut_in(folder, proxy_url),
-        # What the workload identity webhook, or a pipeline, sets.
+        # What the workload identity webhook sets.
         "AZURE_CLIENT_ID": "00000000-0000-4000-8000-000000000009",
         "AZURE_FEDERATED_TOKEN_FILE": str(token),
     }
@@ -166,13 +138,6 @@ def test_kubelogin_gives_kubectl_the_token_that_az_has(tmp_path):
     asked = (tmp_path / "asked").read_text("utf-8")
     assert ENTRA_SERVER in asked
     assert REGIONS["azure"]["tenant"] in asked
-
-
-def test_workflow_prefetches_the_token_for_kubelogin() -> None:
-    """Else az has none when it is asked, and the federated token that could get one is long over."""
-    workflow = (ROOT / ".github" / "workflows" / "pulumi.yaml").read_text("utf-8")
-    found = re.findall(r"az account get-access-token .*--resource (\S+)", workflow)
-    assert found == [ENTRA_SERVER]
 
 
 def test_gke_plugin_uses_application_default_credentials() -> None:

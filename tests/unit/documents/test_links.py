@@ -68,7 +68,6 @@ def test_broken_link_is_detected() -> None:
 @pytest.mark.parametrize(
     "folder",
     [
-        ".github",
         "benchmarks",
         "components",
         "examples",

@@ -139,6 +139,13 @@ def test_project_with_shadowing_folder_names_is_planned(wanted, tmp_path, reques
     assert json.loads((tmp_path / schema[1]).read_text("utf-8"))["title"]
 
 
+def test_the_wheel_has_the_template_and_puts_itself_into_it(python, wheel, tmp_path):
+    ran(python, "-m", "warren", "template", "--to", tmp_path, cwd=tmp_path)
+    assert (tmp_path / "wheels" / wheel.name).read_bytes() == wheel.read_bytes()
+    failover = Path(".github/workflows/failover.yaml")
+    assert (tmp_path / failover).read_bytes() == (ROOT / failover).read_bytes()
+
+
 def test_a_program_that_imports_components_is_planned(python, tmp_path):
     program = tmp_path / "program"
     shutil.copytree(KEPT / "0.2.0" / "own-program", program)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import re
-import shutil
 import subprocess
 import sys
 from collections.abc import Iterator
@@ -15,11 +14,12 @@ import pytest
 import yaml
 
 from tests.support.paths import PROJECT
+from tests.support.programs import run_actionlint
+from warren.scaffold import runner_check
 
 ROOT = Path(__file__).parents[3]
 FOLDER = ROOT / ".github" / "workflows"
 FILES = sorted(FOLDER.glob("*.yaml"))
-ACTIONLINT = "github.com/rhysd/actionlint/cmd/actionlint@v1.7.12"
 
 UNSAFE = """\
 on: pull_request_target
@@ -60,15 +60,19 @@ def zizmor(*paths: Path) -> subprocess.CompletedProcess[str]:
     return run(str(program), "--offline", "--no-progress", *map(str, paths))
 
 
-def actionlint(*paths: Path) -> subprocess.CompletedProcess[str]:
-    """The linter, built from its pinned Go module: the lab needs Go too."""
-    go = shutil.which("go")
-    assert go, "Go is not on PATH; the lab's prerequisites in the README say how to get it"
-    return run(go, "run", ACTIONLINT, "-shellcheck=", "-pyflakes=", *map(str, paths))
-
-
 def test_expected_workflows_exist() -> None:
-    names = {"ci", "preview", "comment", "up", "drift", "nightly", "pulumi", "soak"}
+    names = {
+        "ci",
+        "preview",
+        "comment",
+        "up",
+        "drift",
+        "nightly",
+        "pulumi",
+        "soak",
+        "renew",
+        "failover",
+    }
     assert {path.stem for path in FILES} == names
 
 
@@ -92,7 +96,7 @@ def test_zizmor_finds_nothing() -> None:
 
 @pytest.mark.soak
 def test_actionlint_finds_nothing() -> None:
-    result = actionlint(*FILES)
+    result = run_actionlint(*FILES, cwd=ROOT)
     assert result.returncode == 0, result.stdout + result.stderr
 
 
@@ -113,7 +117,7 @@ def test_zizmor_detects_an_unsafe_workflow(tmp_path: Path) -> None:
 
 @pytest.mark.soak
 def test_actionlint_detects_an_unsafe_workflow(tmp_path: Path) -> None:
-    assert "untrusted" in actionlint(unsafe(tmp_path)).stdout
+    assert "untrusted" in run_actionlint(unsafe(tmp_path), cwd=ROOT).stdout
 
 
 @pytest.mark.parametrize("path", FILES, ids=lambda path: path.stem)
@@ -137,11 +141,13 @@ def test_an_action_has_one_version() -> None:
 @pytest.mark.parametrize("path", FILES, ids=lambda path: path.stem)
 def test_permissions_are_granted_only_per_job(path: Path) -> None:
     assert parsed(path)["permissions"] == {}
-    allowed = {"contents": "read", "id-token": "write", "actions": "read", "pull-requests": "write"}
-    for _, job in jobs(path):
-        assert job["permissions"].items() <= allowed.items()
-        if job["permissions"].get("pull-requests"):
-            assert path.stem == "comment"
+    allowed = {"contents": "read", "id-token": "write", "actions": "read"}
+    writers = {
+        ("comment", "comment"): {"actions": "read", "pull-requests": "write"},
+        ("failover", "propose"): {"contents": "write", "pull-requests": "write"},
+    }
+    for name, job in jobs(path):
+        assert job["permissions"].items() <= writers.get((path.stem, name), allowed).items()
 
 
 @pytest.mark.parametrize("path", FILES, ids=lambda path: path.stem)
@@ -154,9 +160,10 @@ def test_jobs_have_timeouts_and_checkouts_keep_no_credentials(path: Path) -> Non
 
 
 @pytest.mark.parametrize("path", FILES, ids=lambda path: path.stem)
-def test_no_secret_is_named_and_no_expression_is_run_as_a_command(path: Path) -> None:
+def test_no_cloud_key_is_named_and_no_expression_is_run_as_a_command(path: Path) -> None:
     text = path.read_text("utf-8")
-    assert "secrets." not in text, "identities come by OIDC"
+    allowed = {"KUBECONFIG_TEXT", "PULUMI_ACCESS_TOKEN", "PULUMI_CONFIG_PASSPHRASE"}
+    assert set(re.findall(r"secrets\.(\w+)", text)) <= allowed, "clouds' identities come by OIDC"
     assert "pull_request_target" not in text
     for step in steps(path):
         assert "${{" not in str(step.get("run", "")), step
@@ -207,7 +214,7 @@ def test_unreviewed_identity_is_detected(tmp_path: Path) -> None:
 
 
 def test_environments_of_merged_code_are_not_those_of_branches() -> None:
-    for name in ("up", "drift"):
+    for name in ("up", "drift", "renew", "failover"):
         for _, job in jobs(FOLDER / f"{name}.yaml"):
             assert not str(job.get("with", {}).get("environment", "")).endswith("-preview")
 
@@ -293,7 +300,7 @@ def test_the_comment_holds_every_plan() -> None:
 def test_up_waits_for_tests_preview_and_approval() -> None:
     found = dict(jobs(FOLDER / "up.yaml"))
     assert found["preview"]["needs"] == "test"
-    assert "sudo" not in str(found["test"]["steps"]), "a failover would wait for a lab"
+    assert "sudo" not in str(found["test"]["steps"]), "a deployment would wait for a lab"
     assert found["prod"]["needs"] == "preview"
     assert found["prod"]["with"]["environment"] == "prod"
     assert found["prod"]["concurrency"]["cancel-in-progress"] is False
@@ -301,8 +308,23 @@ def test_up_waits_for_tests_preview_and_approval() -> None:
     assert job["environment"] == "${{ inputs.environment }}"
 
 
+def test_failover_starts_by_hand_and_waits_for_nothing_but_the_approval() -> None:
+    workflow = parsed(FOLDER / "failover.yaml")
+    assert list(workflow["on"]) == ["workflow_dispatch"]
+    job, deployment = workflow["jobs"]["failover"], dict(jobs(FOLDER / "up.yaml"))["prod"]
+    assert "needs" not in job
+    assert job["with"]["environment"] == deployment["with"]["environment"]
+    assert job["concurrency"]["group"] != deployment["concurrency"]["group"]
+
+
+def test_a_sign_in_that_hangs_is_given_up() -> None:
+    clouds = [step for step in steps(FOLDER / "pulumi.yaml") if "vars." in step.get("if", "")]
+    assert len(clouds) == 5
+    assert all(step["continue-on-error"] and step["timeout-minutes"] <= 5 for step in clouds)
+
+
 def test_planned_stacks_exist() -> None:
-    for name in ("preview", "up", "drift"):
+    for name in ("preview", "up", "drift", "renew"):
         for _, job in jobs(FOLDER / f"{name}.yaml"):
             for stack in job.get("strategy", {}).get("matrix", {}).get("stack", []):
                 assert (ROOT / f"Pulumi.{stack}.yaml").is_file()
@@ -318,14 +340,14 @@ def test_pulumi_cli_version_matches_the_sdk() -> None:
 
 
 def _reached(stack: str, runner: str) -> subprocess.CompletedProcess[str]:
-    command = [sys.executable, ROOT / "scripts" / "reachable.py", stack, runner]
+    command = [sys.executable, runner_check.__file__, stack, runner]
     return subprocess.run(command, capture_output=True, text=True, check=False, cwd=PROJECT)
 
 
 def test_runner_without_allowed_addresses_is_refused_before_deploying() -> None:
     """The APIs of the stack's own clusters answer named ranges, and GitHub's runners have none."""
     found = [step.get("run", "") for step in steps(FOLDER / "pulumi.yaml")]
-    checks = [number for number, text in enumerate(found) if "scripts.reachable" in text]
+    checks = [number for number, text in enumerate(found) if runner_check.__name__ in text]
     assert checks
     assert checks[0] < min(n for n, text in enumerate(found) if "pulumi preview" in text)
     refused = _reached("prod", "")

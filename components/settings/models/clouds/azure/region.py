@@ -206,7 +206,7 @@ class AksSettings(ClusterSettings):
     )
     login: Literal["azurecli", "workloadidentity", "msi", "devicecode", "azd"] = Field(
         default="azurecli",
-        description="Login method of kubelogin; workloadidentity in a pipeline. With devicecode, log in "
+        description="Login method of kubelogin; AAD_LOGIN_METHOD overrides it. With devicecode, log in "
         "with kubelogin first, since an `up` does not show the code. By default the method of a provider "
         "that your program passes, if its settings name one.",
     )

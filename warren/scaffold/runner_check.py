@@ -1,4 +1,4 @@
-"""Whether a pipeline's runner can reach a stack's clusters: `python -m scripts.reachable prod`.
+"""Checks that a runner can reach a stack: `python -m warren.scaffold.runner_check prod LABEL`.
 
 The APIs of clusters that the stack makes answer named ranges alone, and GitHub's own runners have addresses
 that nobody can name. Without this check the first Kubernetes object would time out, half an hour later.
@@ -15,7 +15,7 @@ import yaml
 
 REMEDY = (
     "give the repository a variable RUNNER with the label of a runner whose addresses api.authorized names "
-    "(docs/changes.md#pipelines)"
+    "(docs/pipeline.md#runner)"
 )
 
 

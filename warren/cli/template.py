@@ -1,0 +1,39 @@
+"""`warren template`."""
+
+from __future__ import annotations
+
+import tempfile
+from pathlib import Path
+from typing import Annotated
+
+import typer
+
+from warren.cli.common import print_progress
+from warren.cli.new_project import UNSHARED_ORIGIN, Cloud
+
+
+def template(
+    cloud: Cloud = "existing",
+    to: Annotated[
+        Path | None,
+        typer.Option(help="An empty directory for the template; a temporary one by default."),
+    ] = None,
+) -> None:
+    """Write a template for `pulumi new`, and print its directory.
+
+    It has the files of `warren init`, with samples as stack files, and installs this release of warren. Exit
+    codes: 0 success; 2 invalid arguments.
+
+    Example: warren template --cloud aws --to templates/aws
+    """
+    from warren.scaffold.files import check_cloud
+    from warren.scaffold.project import write_template
+    from warren.scaffold.requirements import find_origin
+
+    check_cloud(cloud)
+    directory = (to or Path(tempfile.mkdtemp(prefix="warren-template-"))).resolve()
+    origin = find_origin()
+    write_template(directory, cloud, origin)
+    if not origin.is_shared:
+        print_progress(UNSHARED_ORIGIN)
+    typer.echo(directory)

@@ -1,0 +1,3 @@
+config:
+  warren:regions:
+    east: { cloud: existing, context: dev } # a context of your kubeconfig

@@ -1,0 +1,28 @@
+# Encrypts the state's secrets. Keep this key, like the state, outside the stack's regions.
+secretsprovider: gcpkms://projects/example-messaging/locations/us-central1/keyRings/state/cryptoKeys/warren-prod
+config:
+  pulumi:disable-default-providers: [gcp, kubernetes]
+  warren:regions:
+    east:
+      cloud: gcp
+      project: example-messaging
+      project_number: "123456789012"
+      region: us-east4
+      readers: [warren-read@example-messaging.iam.gserviceaccount.com] # previews and drift
+      api: { authorized: [203.0.113.0/26] } # your operators and runners
+      network: { cidr: 10.10.0.0/16 }
+      maintenance: { day: Tuesday, start: "00:00" }
+    west:
+      cloud: gcp
+      project: example-messaging
+      project_number: "123456789012"
+      region: us-west1
+      readers: [warren-read@example-messaging.iam.gserviceaccount.com] # previews and drift
+      api: { authorized: [203.0.113.0/26] } # your operators and runners
+      network: { cidr: 10.11.0.0/16 }
+      maintenance: { day: Thursday, start: "00:00" }
+  warren:naming: # amqp.mq.example.com follows the primary
+    cloud: gcp
+    project: example-messaging
+    checker_ranges: [192.0.2.0/24] # write those of Cloud DNS' external checkers
+    health_check: { interval: 30 }
