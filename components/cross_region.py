@@ -154,6 +154,7 @@ class CrossRegion:
             certificate_files(
                 self._select_certificates(name),
                 has_own_certificate=self.settings.regions[name].broker.certificate is not None,
+                external=self.external_certificates,
             ),
             self._build_fence_configuration(name),
             backup=self.settings.backup is not None,

@@ -1337,7 +1337,7 @@ class TlsArgs(TypedDict, total=False):
 
     ca_validity: str
     certificate_validity: str
-    link_validity: str
+    link_validity: str | None
     link_generations: Mapping[str, int]
     server_generations: Mapping[str, int]
     renew_before: str

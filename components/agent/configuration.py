@@ -16,6 +16,7 @@ from warren.components.broker.names import (
     OWN_TLS_DIRECTORY,
     PRIMARY_PORT,
     TLS_DIRECTORY,
+    external_client_file,
 )
 from warren.components.designs import import_design_modules
 from warren.components.link_monitoring import REPLICATION, LinkMonitoring
@@ -189,12 +190,15 @@ def build_agent_configuration(
     }
 
 
-def certificate_files(links: Iterable[str], *, has_own_certificate: bool = False) -> dict[str, str]:
+def certificate_files(
+    links: Iterable[str], *, has_own_certificate: bool = False, external: Iterable[str] = ()
+) -> dict[str, str]:
     """Returns the paths of the certificates in a broker's pod, by purpose.
 
     Args:
         links: file names of the certificates of the links that the region runs, without extension.
         has_own_certificate: whether the brokers have `broker.certificate`.
+        external: the external clusters to which the brokers present a client certificate.
     """
     return {
         "server": f"{TLS_DIRECTORY}/tls.crt",
@@ -202,6 +206,10 @@ def certificate_files(links: Iterable[str], *, has_own_certificate: bool = False
         "nodes": f"{DIST_DIRECTORY}/tls.crt",
         **({"applications": f"{OWN_TLS_DIRECTORY}/tls.crt"} if has_own_certificate else {}),
         **{f"link {name}": f"{LINKS_DIRECTORY}/{name}.crt" for name in links},
+        **{
+            f"external {name}": f"{LINKS_DIRECTORY}/{external_client_file(name)}"
+            for name in external
+        },
     }
 
 

@@ -24,6 +24,7 @@ class CertificateArgs:
         dns_names: subject alternative names.
         ip_addresses: subject alternative addresses.
         generation: raising it creates a new key, which a renewal does not.
+        keeps_validity: another `validity_hours` alone does not replace an existing certificate.
     """
 
     authority: CertificateAuthority
@@ -34,6 +35,7 @@ class CertificateArgs:
     dns_names: pulumi.Input[Sequence[pulumi.Input[str]]] = field(default_factory=tuple)
     ip_addresses: pulumi.Input[Sequence[pulumi.Input[str]]] = field(default_factory=tuple)
     generation: int = 1
+    keeps_validity: bool = False
 
 
 class Certificate(pulumi.ComponentResource):
@@ -72,7 +74,9 @@ class Certificate(pulumi.ComponentResource):
             validity_period_hours=args.validity_hours,
             early_renewal_hours=args.renewal_hours,
             allowed_uses=["digital_signature", *args.uses],
-            opts=child,
+            opts=pulumi.ResourceOptions(
+                parent=self, ignore_changes=["validityPeriodHours"] if args.keeps_validity else None
+            ),
         )
         self.certificate = mark_missing_as_unknown(signed.cert_pem)
         self.private_key = pulumi.Output.secret(mark_missing_as_unknown(key.private_key_pem_pkcs8))

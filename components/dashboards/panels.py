@@ -137,7 +137,7 @@ def certificate_expiry_panel(width: int = 12) -> Panel:
     return stat_panel(
         "Certificates expire in",
         Query(f"min by (certificate) ({expiry}) - time()", "{{certificate}}"),
-        "The earliest of all brokers. `warren up` renews them from `tls.renew_before` on.",
+        "The earliest of all brokers. `warren renew` renews them from `tls.renew_before` on.",
         unit=Unit.SECONDS,
         width=width,
         levels=((0, Level.BAD), (7 * 86400, Level.WARNING), (30 * 86400, Level.GOOD)),

@@ -148,7 +148,7 @@
   severity: warning
   summary: Certificate `{{ $labels.certificate }}` expires in {{ $value | humanizeDuration }}
   description: Once it has expired, clients, links or nodes that are shown it refuse to connect.
-  remedy: Run `warren up`, which renews certificates from `tls.renew_before` on; brokers keep running.
+  remedy: Run `warren renew`, which renews certificates from `tls.renew_before` on; brokers keep running.
 
 - alert: CertificateExpiringSoon
   expr: >-
@@ -158,7 +158,7 @@
   severity: critical
   summary: Certificate `{{ $labels.certificate }}` expires in {{ $value | humanizeDuration }}
   description: Once it has expired, clients, links or nodes that are shown it refuse to connect.
-  remedy: Run `warren up`, which renews certificates from `tls.renew_before` on; brokers keep running.
+  remedy: Run `warren renew`, which renews certificates from `tls.renew_before` on; brokers keep running.
 
 # Queues
 - alert: QueueDeep

@@ -31,6 +31,12 @@ config:
       admins: [arn:aws:iam::123456789012:role/warren-deploy]
       api: { authorized: [203.0.113.0/26] }
       network: { cidr: 10.11.0.0/16 }
+  warren:monitoring:
+    kind: own # a Prometheus and an Alertmanager in each region: docs/monitoring.md
+    prometheus: { image: "prom/prometheus:v3.5.3@sha256:0000000000000000000000000000000000000000000000000000000000000000" }
+    alertmanager: { image: "prom/alertmanager:v0.33.1@sha256:0000000000000000000000000000000000000000000000000000000000000000" }
+    receivers:
+      - { name: oncall, kind: webhook, url: "https://alerts.example.com/rabbitmq" }
   warren:topology:
     vhosts:
       shop:

@@ -35,6 +35,13 @@ config:
   warren:links:
     - { kind: federation, from: beijing, to: shanghai, vhost: orders, exchanges: ^orders$ }
     - { kind: federation, from: shanghai, to: beijing, vhost: orders, exchanges: ^orders$ }
+  warren:monitoring:
+    kind: own # a Prometheus and an Alertmanager in each region: docs/monitoring.md
+    prometheus: { image: "registry.example.cn/prom/prometheus:v3.5.3@sha256:0000000000000000000000000000000000000000000000000000000000000000" }
+    alertmanager: { image: "registry.example.cn/prom/alertmanager:v0.33.1@sha256:0000000000000000000000000000000000000000000000000000000000000000" }
+    image_pull_secrets: [registry]
+    receivers:
+      - { name: oncall, kind: webhook, url: "https://alerts.example.com/rabbitmq" }
   warren:topology:
     vhosts:
       orders:

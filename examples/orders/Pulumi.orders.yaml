@@ -37,6 +37,12 @@ config:
       network: { cidr: 10.41.0.0/16 }
       nodes: { machine_type: Standard_D4s_v5, per_zone: 1 }
       maintenance: { day: Thursday, start: "00:00" }
+  warren:monitoring:
+    kind: own # a Prometheus and an Alertmanager in each region: docs/monitoring.md
+    prometheus: { image: "prom/prometheus:v3.5.3@sha256:0000000000000000000000000000000000000000000000000000000000000000" }
+    alertmanager: { image: "prom/alertmanager:v0.33.1@sha256:0000000000000000000000000000000000000000000000000000000000000000" }
+    receivers:
+      - { name: oncall, kind: webhook, url: "https://alerts.example.com/rabbitmq" }
   warren:topology:
     vhosts:
       shop:

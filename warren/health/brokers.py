@@ -81,7 +81,10 @@ CHECKS = {
     "certificate-expiration/7/days": Check(
         "certificate",
         "warning",
-        lambda _: f"Run `{suggest_command('warren up')}`, which renews the stack's certificates.",
+        lambda _: (
+            f"Run `{suggest_command('warren renew')}`. `{suggest_command('warren status')}` checks all "
+            "certificates, also those of links and CAs."
+        ),
         "alerts#certificateexpiring",
     ),
 }

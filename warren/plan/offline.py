@@ -45,12 +45,18 @@ class PlanHandler:
             return last_known_outputs(registration, entry)
         if entry is None or entry.intent:
             return RegistrationResult("", dict(registration.inputs))
-        changes = diff(entry.inputs, registration.inputs)
+        is_generated = registration.type.startswith(("random:", "tls:"))
+        changes = (
+            _input_changes(registration, entry)
+            if is_generated
+            else diff(entry.inputs, registration.inputs)
+        )
         if not changes and not renewal.is_renewal_due(registration.type, entry.outputs):
             return RegistrationResult(entry.id, entry.outputs)
-        if replacement_paths(
-            registration.type, changes, registration.ignore_changes
-        ) or registration.type.startswith(("random:", "tls:")):
+        if (
+            replacement_paths(registration.type, changes, registration.ignore_changes)
+            or is_generated
+        ):
             return RegistrationResult("", dict(registration.inputs))
         unknown_outputs = {key: UNKNOWN for key in entry.outputs if key not in registration.inputs}
         return RegistrationResult(entry.id, {**unknown_outputs, **registration.inputs})

@@ -29,6 +29,7 @@ from warren.running.region import (
 from warren.runtime.suggestions import suggest_command, suggest_kubectl
 from warren.status import drift, parameters, separation
 from warren.status import undeclared as kept
+from warren.status.certificates import fetch_certificates
 from warren.status.designs import list_status_designs
 from warren.status.links import Report
 from warren.status.status_model import RegionStatus
@@ -138,12 +139,24 @@ def query_region(name: str, outputs: StackOutputs[str], directory: Path) -> Regi
     region.problems += unscaled
     if pods:
         _query_pods(brokers, answers)
+    _add_certificates(brokers, live, region)
     if region.fenced:
         with contextlib.suppress(SilentJournalError):
             answers.journal = Journal(
                 name, cluster, namespace, lambda: answers.measured
             ).read_entries()
     return answers
+
+
+def _add_certificates(
+    brokers: RegionBrokers, live: Mapping[str, Any], region: RegionStatus
+) -> None:
+    region.certificates, unread = fetch_certificates(brokers.cluster, brokers.namespace, live)
+    for item in region.certificates:
+        if item.problem:
+            region.add_lasting_problem(item.problem)
+    if unread:
+        region.notes = [*region.notes, f"certificates not checked: cannot read {', '.join(unread)}"]
 
 
 def _is_autoscaled(brokers: Mapping[str, Any]) -> bool:

@@ -13,6 +13,7 @@ from warren.recovery.detection.roles import Role
 from warren.recovery.detection.synchronous import SynchronousReport
 from warren.recovery.detection.trouble import Trouble
 from warren.recovery.detection.voters import Voter
+from warren.status.certificates import CertificateStatus
 from warren.status.drift import Drift
 from warren.status.links import LinkStatus
 
@@ -48,6 +49,7 @@ class RegionStatus:
         removable: undeclared queues and vhosts that were kept, and that the topology job would delete now.
         separated: ready brokers that have formed a cluster of their own; they are not in `nodes_ready`.
         silent: brokers that do not answer the others; nor are these.
+        certificates: all that its pods have; those that end soon are also in `problems`.
     """
 
     reachable: bool
@@ -72,6 +74,7 @@ class RegionStatus:
     removable: list[str] = field(default_factory=list[str])
     separated: list[str] = field(default_factory=list[str])
     silent: list[str] = field(default_factory=list[str])
+    certificates: list[CertificateStatus] = field(default_factory=list[CertificateStatus])
 
     def add_lasting_problem(self, text: str) -> None:
         """Adds a problem that waiting does not solve."""

@@ -32,10 +32,11 @@ class Tls(Model):
     certificate_validity: Duration = Field(
         default="365d", description="Lifetime of server certificates."
     )
-    link_validity: Duration = Field(
-        default="180d",
-        description="Lifetime of links' client certificates. Their keys are stored in another region, and "
-        "can only be revoked by `link_generations`.",
+    link_validity: Duration | None = Field(
+        default=None,
+        description="Lifetime of links' client certificates. By default a new one lasts 395d, or "
+        "`ca_validity` if that is less, and an existing one keeps its lifetime. Their keys are stored in "
+        "another region, and can only be revoked by `link_generations`.",
     )
     # Generations only count upwards; their maximum catches a mistyped one.
     link_generations: dict[Label, Annotated[int, Field(ge=1, le=9999)]] = Field(
@@ -51,8 +52,8 @@ class Tls(Model):
     )
     renew_before: Duration = Field(
         default="90d",
-        description="`up` renews certificates that expire within this time, without a restart of the "
-        "brokers.",
+        description="`warren renew` and `up` renew certificates that expire within this time, without a "
+        "restart of the brokers.",
     )
     nodes_ca: Literal["region", "both"] = Field(
         default="region",
@@ -62,13 +63,21 @@ class Tls(Model):
         "can join the cluster.",
     )
 
+    @property
+    def effective_link_validity(self) -> str:
+        """The lifetime of a new link certificate."""
+        return self.link_validity or min(_LINK_VALIDITY, self.ca_validity, key=duration_ms)
+
     def find_errors(self) -> Iterator[Finding]:
         """Reports lifetimes that are too short, or longer than that of the CA."""
         ca = duration_ms(self.ca_validity)
         if ca < _MIN_VALIDITY_MS:
             yield "ca_validity", f"{self.ca_validity} is too short; write 1h or more"
-        for key in ("certificate_validity", "link_validity"):
-            text = getattr(self, key)
+        lifetimes = {"certificate_validity": self.certificate_validity}
+        # A default that the CA's lifetime has cut would only repeat the errors of certificate_validity.
+        if self.link_validity or ca > duration_ms(_LINK_VALIDITY):
+            lifetimes["link_validity"] = self.effective_link_validity
+        for key, text in lifetimes.items():
             validity = duration_ms(text)
             if validity < _MIN_VALIDITY_MS:
                 yield key, f"{text} is too short; write 1h or more"
@@ -90,6 +99,9 @@ class Tls(Model):
                 f"{self.renew_before} is too short for an `up` to renew in time; write 1h or more",
             )
 
+
+_LINK_VALIDITY = "395d"
+"""A month more than the servers' certificates, whose end is noticed at once, and within the policy's 398."""
 
 _MIN_VALIDITY_MS = 3_600_000
 """An hour, the unit of Pulumi's TLS provider."""

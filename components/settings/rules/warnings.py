@@ -40,6 +40,12 @@ def list_warnings(settings: Settings) -> list[str]:
     for name, region in settings.regions.items():
         own = prefix_findings(("regions", name), region.find_warnings())
         messages += [f"{format_key_path(loc)}: {text}" for loc, text in own]
+    if settings.production and settings.monitoring.kind == "none":
+        messages.append(
+            "monitoring.kind: is none in a production stack, so nobody is alerted of a broker that is down, "
+            "a link that has stopped or a certificate that expires; write own or operator, with receivers "
+            "(docs/monitoring.md)"
+        )
     if settings.tls.nodes_ca == "both":
         messages.append(
             "tls.nodes_ca: with 'both', any certificate of the stack, together with the Erlang "

@@ -43,10 +43,10 @@ def test_a_raised_generation_makes_another_key_another_name_and_another_user() -
         } == files
 
 
-def test_link_certificate_is_valid_for_180_days_by_default() -> None:
-    """Its key lies in another region, and nothing but a generation calls it back."""
+def test_link_certificate_is_valid_for_395_days_by_default() -> None:
+    """That is longer than the servers' certificates, whose end is noticed at once."""
     (own,) = of_links(stack(), CERTIFICATE).values()
-    assert (own["validityPeriodHours"], own["earlyRenewalHours"]) == (180 * 24, 90 * 24)
+    assert (own["validityPeriodHours"], own["earlyRenewalHours"]) == (395 * 24, 90 * 24)
 
 
 def test_the_first_generation_may_be_written_down() -> None:

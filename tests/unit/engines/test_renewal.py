@@ -156,3 +156,9 @@ def test_a_stack_without_state_is_not_reported_as_renewed(make_project) -> None:
     error = CliRunner().invoke(app, arguments).exception
     assert isinstance(error, WarrenError)
     assert error.exit_code == 3
+
+
+def test_a_new_default_lifetime_replaces_no_running_certificate(stack: Stack) -> None:
+    longer = PROGRAM.replace("365 * 24, hours", "395 * 24, hours, keeps_validity=True")
+    (stack.directory / "__main__.py").write_text(longer)
+    assert set(run_embedded_up(read_project(stack.directory, "dev"))) == {"same"}

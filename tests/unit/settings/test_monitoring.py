@@ -8,6 +8,7 @@ import pytest
 
 from tests.support.dev_values import collect_errors, dev
 from warren.components.settings import parse
+from warren.components.settings.rules.warnings import list_warnings
 
 LAB_IMAGE = {"image": "lab.local/monitoring:1"}
 
@@ -55,3 +56,24 @@ def test_the_labs_image_has_to_be_built(server: str) -> None:
     assert told.startswith(f"warren:monitoring.{server}.image: lab.local/monitoring:1 ")
     assert told.endswith("write lab.monitoring: true")
     parse(watched(monitoring, lab={"monitoring": True}), "dev")
+
+
+@pytest.mark.parametrize(
+    ("production", "kind", "is_warned"),
+    [(True, "none", True), (True, "own", False), (False, "none", False)],
+)
+def test_production_without_monitoring_is_warned(
+    production: bool, kind: str, is_warned: bool
+) -> None:
+    warnings = list_warnings(parse(watched({"kind": kind}) | {"production": production}, "dev"))
+    assert any(text.startswith("monitoring.kind: ") for text in warnings) is is_warned
+
+
+@pytest.mark.parametrize(
+    ("tls", "lifetime"),
+    [({}, "395d"), ({"ca_validity": "365d"}, "365d"), ({"link_validity": "180d"}, "180d")],
+)
+def test_links_certificates_do_not_end_first_unless_asked(
+    tls: dict[str, str], lifetime: str
+) -> None:
+    assert parse(watched({}, tls=tls), "dev").tls.effective_link_validity == lifetime

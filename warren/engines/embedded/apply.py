@@ -159,7 +159,7 @@ class ApplyHandler:
         self, registration: Registration, entry: StateEntry, old: StateEntry | None
     ) -> RegistrationResult:
         due = old is not None and renewal.is_renewal_due(registration.type, old.outputs)
-        if old is not None and not due and not diff(old.inputs, entry.inputs):
+        if old is not None and not due and not offline.has_pending_change(registration, old):
             self.record_operation("same", entry)
             return RegistrationResult(old.id, old.outputs)
         create = (
