@@ -363,6 +363,12 @@ class AuthenticationArgs(TypedDict, total=False):
     secrets: Sequence[str]
 
 
+class AuthorizationArgs(TypedDict, total=False):
+    """A login by a bearer token."""
+
+    secret_name: Required[str]
+
+
 class AutomaticFailoverArgs(TypedDict, total=False):
     """A standby replaces a lost primary without a person, if a majority of the voters agrees."""
 
@@ -454,6 +460,13 @@ class AwsStorageArgs(TypedDict, total=False):
     iops: int
     throughput: int | None
     reclaim: Literal["Retain", "Delete"]
+
+
+class AzureAdArgs(TypedDict, total=False):
+    """A login to an Azure Monitor workspace, by Microsoft Entra Workload ID."""
+
+    data_collection_rule: str | None
+    client_id: str | None
 
 
 class AzureBlobArgs(TypedDict, total=False):
@@ -577,6 +590,13 @@ class BackupVolumeArgs(TypedDict, total=False):
     """An existing volume."""
 
     claim: Required[str]
+
+
+class BasicAuthArgs(TypedDict, total=False):
+    """A login by user and password."""
+
+    username: Required[str]
+    secret_name: Required[str]
 
 
 class BindingArgs(TypedDict, total=False):
@@ -1129,6 +1149,7 @@ class PrometheusArgs(TypedDict, total=False):
     retention: str
     storage: str
     resources: MonitoringResourcesArgs
+    remote_write: Sequence[RemoteWriteArgs]
 
 
 class QueueArgs(TypedDict, total=False):
@@ -1179,6 +1200,19 @@ class ReceiverArgs(TypedDict, total=False):
     sender: str | None
     smarthost: str | None
     username: str | None
+
+
+class RemoteWriteArgs(TypedDict, total=False):
+    """A server that receives Prometheus' samples, so that they outlive their region."""
+
+    url: Required[str]
+    regions: Sequence[str]
+    basic_auth: BasicAuthArgs | None
+    authorization: AuthorizationArgs | None
+    sigv4: SigV4Args | None
+    azuread: AzureAdArgs | None
+    ca: str | None
+    namespace: str | None
 
 
 class RequirementArgs(TypedDict, total=False):
@@ -1278,6 +1312,12 @@ class ShovelSourceArgs(TypedDict, total=False):
     queue: str | None
     exchange: str | None
     offset: Literal["first", "last", "next"] | int | str | None
+
+
+class SigV4Args(TypedDict, total=False):
+    """A login to Amazon Managed Service for Prometheus, by the pod's identity."""
+
+    role_arn: str | None
 
 
 class SpreadConstraintArgs(TypedDict, total=False):

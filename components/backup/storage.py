@@ -15,6 +15,7 @@ from warren.components.backup.buckets import ManagedBucket
 from warren.components.kubernetes.network_rules import (
     EVERYWHERE,
     METADATA_SERVICE,
+    POD_IDENTITY_AGENT,
     Egress,
     allow_to,
     select_ip_blocks,
@@ -26,8 +27,6 @@ from warren.components.settings.models.clouds.azure.facts import azure_environme
 
 REPOSITORY_MOUNT_PATH = "/warren/volume"
 
-_POD_IDENTITY = "169.254.170.23/32"
-"""The EKS Pod Identity Agent, on port 80."""
 _GKE_METADATA = "169.254.169.252/32"
 """The GKE metadata server, on port 988; with Dataplane V2 it is `METADATA`, on port 80."""
 _BLOB_SUFFIXES = {"china": "core.chinacloudapi.cn", "usgovernment": "core.usgovcloudapi.net"}
@@ -128,7 +127,7 @@ def _build_gcs_access(gcs: CloudStorage, folder: str) -> StorageAccess:
 def _build_s3_access(s3: S3, folder: str) -> StorageAccess:
     egress = [_allow_internet_egress(s3.port)]
     if s3.uses_pod_identity:
-        egress.append(allow_to(select_ip_blocks([_POD_IDENTITY]), select_ports(80)))
+        egress.append(allow_to(select_ip_blocks([POD_IDENTITY_AGENT]), select_ports(80)))
     if s3.namespace is not None:
         egress.append(allow_to([select_namespace(s3.namespace)], select_ports(s3.port)))
     return StorageAccess(

@@ -11,6 +11,7 @@ import pulumi
 from warren.components.agent import WatchedLink
 from warren.components.certificates import CertificateAuthority
 from warren.components.context import Context
+from warren.components.monitoring.remote_write import WriterIdentity, create_writer_identity
 from warren.components.monitoring.scope import RegionScope, build_region_scope
 from warren.components.settings import Settings
 from warren.components.settings.models.broker.placement import Toleration
@@ -30,6 +31,7 @@ class MonitoringArgs:
         secrets: the receivers' secrets, by receiver.
         pods: the region's settings of all pods.
         volumes_after: resources that must exist before a volume is claimed, such as the storage class.
+        writer: Prometheus' workload identity for `remote_write`; None if it needs none.
     """
 
     context: Context
@@ -43,6 +45,7 @@ class MonitoringArgs:
     secrets: Mapping[str, pulumi.Input[str]] = field(default_factory=dict[str, pulumi.Input[str]])
     pods: Pods = field(default_factory=Pods)
     volumes_after: Sequence[pulumi.Resource] = ()
+    writer: WriterIdentity | None = None
 
 
 class VolumeSource(Protocol):
@@ -61,7 +64,9 @@ def build_monitoring_args(
     authority: CertificateAuthority,
     secrets: Mapping[str, pulumi.Input[str]],
 ) -> MonitoringArgs:
-    """Returns the arguments of a region's monitoring. `links` may be those of the whole stack."""
+    """Returns the arguments of a region's monitoring, and has its cloud create the identity for
+    `remote_write`. `links` may be those of the whole stack.
+    """
     broker = settings.regions[region].broker
     return MonitoringArgs(
         context=context,
@@ -75,4 +80,5 @@ def build_monitoring_args(
         tolerations=broker.placement.tolerations,
         pods=broker.pods,
         secrets=secrets,
+        writer=create_writer_identity(settings.monitoring.list_remote_writes(region), volumes),
     )

@@ -109,7 +109,7 @@ class PrometheusRuleSpec:
     scope: RegionScope
 
     def to_spec(self) -> dict[str, Any]:
-        return {"groups": render_rule_groups(self.scope)}
+        return {"groups": render_rule_groups(self.scope, is_shared=True)}
 
 
 @dataclass(frozen=True)

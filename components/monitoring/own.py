@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import hashlib
 import json
+from collections.abc import Mapping
 
 import pulumi
 from pulumi_kubernetes import apps, core, meta
@@ -33,7 +34,7 @@ from warren.components.kubernetes.network_rules import (
     select_pods,
     select_ports,
 )
-from warren.components.monitoring import alertmanager, prometheus
+from warren.components.monitoring import alertmanager, prometheus, remote_write
 from warren.components.monitoring.cardinality import MAX_SERIES_INPUT, estimate_max_series
 from warren.components.monitoring.contract import MonitoringArgs
 from warren.components.monitoring.rules import render_rule_file
@@ -61,6 +62,7 @@ class OwnMonitoring(pulumi.ComponentResource):
             opts,
         )
         self._base, self._region, self._args = name, args.scope.region, args
+        self._remote_writes = args.settings.list_remote_writes(self._region)
         for server in (self._describe_alertmanager(), self._describe_prometheus()):
             self._create_server(server)
         self._create_network_policies()
@@ -68,7 +70,8 @@ class OwnMonitoring(pulumi.ComponentResource):
 
     def _describe_prometheus(self) -> MonitoringServer:
         server_settings = self._args.settings.prometheus or Prometheus()
-        files, scope = prometheus.render_prometheus_files(self._args.scope), self._args.scope
+        scope = self._args.scope
+        files = prometheus.render_prometheus_files(scope, self._remote_writes)
         retention_bytes = int(parse_quantity(server_settings.storage) * _MAX_VOLUME_USAGE)
         return MonitoringServer(
             name=prometheus.PROMETHEUS,
@@ -91,6 +94,8 @@ class OwnMonitoring(pulumi.ComponentResource):
                 prometheus.RULES_DIRECTORY: {"rules.yaml": render_rule_file(scope)},
             },
             reloads=True,
+            logins=remote_write.list_login_secrets(self._remote_writes),
+            identity=self._args.writer,
             storage=server_settings.storage,
             resources=server_settings.resources,
         )
@@ -123,7 +128,10 @@ class OwnMonitoring(pulumi.ComponentResource):
         )
 
     def _build_metadata(
-        self, server: MonitoringServer, suffix: str = "", annotations: dict[str, str] | None = None
+        self,
+        server: MonitoringServer,
+        suffix: str = "",
+        annotations: Mapping[str, pulumi.Input[str]] | None = None,
     ) -> meta.v1.ObjectMetaArgs:
         return meta.v1.ObjectMetaArgs(
             name=f"{server.name}{suffix}",
@@ -160,6 +168,17 @@ class OwnMonitoring(pulumi.ComponentResource):
                     metadata=self._build_metadata(server, "-receivers"),
                     data=encode_secret_data({item: args.secrets[item] for item in server.secrets}),
                     opts=child,
+                )
+            )
+        if server.identity is not None:
+            dependencies.append(
+                core.v1.ServiceAccount(
+                    base,
+                    metadata=self._build_metadata(
+                        server, annotations=server.identity.annotations or None
+                    ),
+                    automount_service_account_token=False,
+                    opts=pulumi.ResourceOptions(parent=self, depends_on=server.identity.ready),
                 )
             )
         service = core.v1.Service(
@@ -214,8 +233,8 @@ class OwnMonitoring(pulumi.ComponentResource):
         }
 
     def _create_network_policies(self) -> None:
-        """Lets Prometheus reach the brokers and Alertmanager, and Alertmanager the receivers. Namespaces
-        that may scrape the brokers may also query both servers.
+        """Lets Prometheus reach the brokers, Alertmanager and its `remote_write`, and Alertmanager the
+        receivers. Namespaces that may scrape the brokers may also query both servers.
         """
         args = self._args
         if not args.network_policies:
@@ -238,6 +257,7 @@ class OwnMonitoring(pulumi.ComponentResource):
                         select_ports(prometheus.ALERTMANAGER_PORT),
                     ),
                     allow_dns(),
+                    *remote_write.list_egress_rules(self._remote_writes),
                 ],
             ),
             ALERTMANAGER: (
@@ -283,5 +303,9 @@ class OwnMonitoring(pulumi.ComponentResource):
 def _compute_config_checksum(server: MonitoringServer) -> str:
     """Returns a digest of the command line and of the files that a running server does not reload."""
     files = {} if server.reloads else {key: dict(item) for key, item in server.files.items()}
-    text = json.dumps([server.command, files])
+    # A pod gets its identity when it is created. The client ID that a cloud makes is not known yet.
+    annotations = server.identity.annotations.values() if server.identity else ()
+    text = json.dumps(
+        [server.command, files, *(item for item in annotations if isinstance(item, str))]
+    )
     return hashlib.sha256(text.encode()).hexdigest()[:16]

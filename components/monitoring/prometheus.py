@@ -5,10 +5,11 @@ The format is that of Prometheus, "Configuration" and "HTTPS and authentication"
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from warren.components.broker.names import BrokerNames
+from warren.components.monitoring.remote_write import render_remote_write
 from warren.components.monitoring.scope import RegionScope
 from warren.components.monitoring.scraping import (
     SCRAPE_INTERVAL,
@@ -20,6 +21,7 @@ from warren.components.monitoring.scraping import (
 from warren.components.monitoring.yaml_files import render_yaml
 from warren.components.prometheus_names import PROMETHEUS as PROMETHEUS_SERVICE
 from warren.components.prometheus_names import PROMETHEUS_PORT
+from warren.components.settings.models.remote_write import RemoteWrite
 
 CONFIG_DIRECTORY, RULES_DIRECTORY, TLS_DIRECTORY, DATA_DIRECTORY = (
     "/etc/warren-prometheus",
@@ -47,22 +49,25 @@ def service_host(service: str, namespace: str) -> str:
     return f"{service}.{namespace}.svc"
 
 
-def render_prometheus_files(scope: RegionScope) -> Mapping[str, str]:
-    """Returns the configuration files, by name."""
+def render_prometheus_files(
+    scope: RegionScope, servers: Sequence[RemoteWrite] = ()
+) -> Mapping[str, str]:
+    """Returns the configuration files, by name. `servers` are the region's `remote_write`."""
     return {
-        "prometheus.yaml": render_yaml(_build_config(scope)),
+        "prometheus.yaml": render_yaml(_build_config(scope, servers)),
         "web.yaml": render_yaml(WEB_CONFIG),
     }
 
 
-def _build_config(scope: RegionScope) -> dict[str, Any]:
+def _build_config(scope: RegionScope, servers: Sequence[RemoteWrite]) -> dict[str, Any]:
     alertmanager = service_host(ALERTMANAGER, scope.namespace)
     return {
         "global": {
             "scrape_interval": SCRAPE_INTERVAL,
             "scrape_timeout": SCRAPE_TIMEOUT,
             "evaluation_interval": SCRAPE_INTERVAL,
-            "external_labels": {"stack": scope.stack, "region": scope.region},
+            "external_labels": {"stack": scope.stack, "region": scope.region}
+            | ({"namespace": scope.namespace} if servers else {}),
         },
         "rule_files": [f"{RULES_DIRECTORY}/*.yaml"],
         "alerting": {
@@ -78,6 +83,7 @@ def _build_config(scope: RegionScope) -> dict[str, Any]:
             ]
         },
         "scrape_configs": [_build_scrape_job(page, scope) for page in list_scrape_jobs(scope)],
+        **({"remote_write": [render_remote_write(item) for item in servers]} if servers else {}),
     }
 
 

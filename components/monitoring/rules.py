@@ -12,6 +12,7 @@ from warren.components.monitoring.model import Alert, Rule, RuleGroup, Severity
 from warren.components.monitoring.queues import build_queue_rules
 from warren.components.monitoring.roles import build_role_rules
 from warren.components.monitoring.scope import RegionScope
+from warren.components.monitoring.selectors import confine_rule
 from warren.components.monitoring.yaml_files import render_yaml
 
 EVALUATION_INTERVAL = "15s"
@@ -55,9 +56,20 @@ def common_alert_labels(scope: RegionScope) -> dict[str, str]:
     }
 
 
-def render_rule_groups(scope: RegionScope) -> list[dict[str, Any]]:
-    """Returns the value of `groups` in a rule file, and of `spec.groups` in a PrometheusRule."""
-    common = common_alert_labels(scope)
+def render_rule_groups(scope: RegionScope, *, is_shared: bool = False) -> list[dict[str, Any]]:
+    """Returns the value of `groups` in a rule file, and of `spec.groups` in a PrometheusRule.
+
+    Args:
+        is_shared: whether the Prometheus may have other stacks too. The rules then select by the labels
+            that the PodMonitor gives to the region's series.
+    """
+    common, groups = common_alert_labels(scope), build_rules(scope)
+    if is_shared:
+        own = {"namespace": scope.namespace, "region": scope.region}
+        groups = [
+            replace(group, rules=[confine_rule(rule, own) for rule in group.rules])
+            for group in groups
+        ]
     return [
         {
             "name": group.name,
@@ -67,7 +79,7 @@ def render_rule_groups(scope: RegionScope) -> list[dict[str, Any]]:
                 for rule in group.rules
             ],
         }
-        for group in build_rules(scope)
+        for group in groups
     ]
 
 

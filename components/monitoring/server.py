@@ -13,6 +13,7 @@ from warren.components.kubernetes import Workload, container_security, pod_secur
 from warren.components.monitoring import alertmanager
 from warren.components.monitoring.contract import MonitoringArgs
 from warren.components.monitoring.prometheus import DATA_DIRECTORY, TLS_DIRECTORY
+from warren.components.monitoring.remote_write import SECRETS_DIRECTORY, WriterIdentity
 from warren.components.settings.models.monitoring import MonitoringResources
 
 USER_ID = 65534
@@ -30,6 +31,8 @@ class MonitoringServer:
         reloads: whether it reloads changed files; otherwise a change restarts it.
         secrets: names of the receivers whose secrets it has as files.
         storage: size of its volume.
+        logins: names of the user's Secrets for `remote_write`.
+        identity: its workload identity, with a ServiceAccount of its name; None for the namespace's default.
     """
 
     name: str
@@ -42,6 +45,8 @@ class MonitoringServer:
     resources: MonitoringResources
     secrets: Sequence[str] = field(default_factory=tuple)
     reloads: bool = False
+    logins: Sequence[str] = ()
+    identity: WriterIdentity | None = None
 
 
 def build_stateful_set_spec(
@@ -52,12 +57,14 @@ def build_stateful_set_spec(
     Args:
         checksum: a digest of what the server does not reload, so that a change restarts it.
     """
-    settings = args.settings
+    settings, identity = args.settings, server.identity
     template = core.v1.PodTemplateSpecArgs(
         metadata=meta.v1.ObjectMetaArgs(
-            labels=dict(labels), annotations={"warren.dev/config-checksum": checksum}
+            labels={**labels, **(identity.labels if identity else {})},
+            annotations={"warren.dev/config-checksum": checksum},
         ),
         spec=core.v1.PodSpecArgs(
+            service_account_name=server.name if identity else None,
             automount_service_account_token=False,
             enable_service_links=False,
             security_context=pod_security(USER_ID),
@@ -101,6 +108,10 @@ def _build_container(server: MonitoringServer, pull_policy: str) -> core.v1.Cont
         **{f"config-{number}": path for number, path in enumerate(server.files)},
         "tls": TLS_DIRECTORY,
         **({"receivers": alertmanager.SECRETS_DIRECTORY} if server.secrets else {}),
+        **{
+            f"login-{number}": f"{SECRETS_DIRECTORY}/{name}"
+            for number, name in enumerate(server.logins)
+        },
     }
     return core.v1.ContainerArgs(
         name=server.workload.name,
@@ -154,5 +165,15 @@ def _build_volumes(server: MonitoringServer) -> list[core.v1.VolumeArgs]:
                 secret=core.v1.SecretVolumeSourceArgs(secret_name=secret, default_mode=0o440),
             )
             for name, secret in secrets.items()
+        ),
+        # Optional, so that a missing Secret stops the remote write and not the alerts.
+        *(
+            core.v1.VolumeArgs(
+                name=f"login-{number}",
+                secret=core.v1.SecretVolumeSourceArgs(
+                    secret_name=secret, default_mode=0o440, optional=True
+                ),
+            )
+            for number, secret in enumerate(server.logins)
         ),
     ]

@@ -135,6 +135,10 @@ def test_waits_and_warnings_are_printed_and_noise_is_dropped() -> None:
         ),
         ("configured Kubernetes cluster is unreachable: dial tcp", "python -m lab up"),
         ('resource "x" cannot be deleted because it is protected.', "protect: false"),
+        (
+            'no matches for kind "PodMonitor" in version "monitoring.coreos.com/v1"',
+            "lacks the CRDs",
+        ),
         ("something new", "Fix the cause"),
     ],
 )

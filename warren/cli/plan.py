@@ -155,6 +155,8 @@ def _print_comparison(
     from warren.comparison import text
     from warren.comparison.compare import compare_with_reference
 
+    for notice in read_project(directory, stack).list_notices():
+        print_progress(f"warning: {notice}")
     comparison = compare_with_reference(directory, stack, reference, policies=policies)
     if form == "json":
         print_json(comparison.to_json(unchanged=unchanged))

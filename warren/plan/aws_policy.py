@@ -64,10 +64,17 @@ def build_aws_policy(
         name: {"BACKUP_BUCKET": bucket.name, "BACKUP_ROLE": f"{name}-backup"}
         for name, bucket in plan_buckets(settings.backup, regions, project, stack).items()
     }
+    metrics = {
+        name: {"METRICS_ROLE": f"{name}-metrics"}
+        for name in regions
+        for server in settings.monitoring.list_remote_writes(name)
+        if server.sigv4 is not None and server.sigv4.role_arn is None
+    }
     values = [
         {
             **common,
             **backups.get(name, {}),
+            **metrics.get(name, {}),
             "ACCOUNT": account,
             "PROJECT": project,
             "NAME": name,

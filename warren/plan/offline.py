@@ -96,6 +96,10 @@ def make_plan_with_run(
         # Python runs a full collection at exit even with the collector off; it skips frozen objects.
         atexit.register(gc.freeze)
     lost = LostRegions.from_project(project)
+    if progress is not None:
+        # Before the program, which may fail for a value that it does not get.
+        for notice in project.list_notices():
+            progress(f"warning: {notice}")
     result = run_program(project, PlanHandler(state.entries, lost, guarded=guarded), dry_run=True)
     if progress is not None:
         for warning in result.warnings:

@@ -47,6 +47,7 @@ class Project:
         config: values by full key, as written; without the encrypted ones.
         encrypted: keys whose values only the pulumi CLI can read.
         secrets_provider: what encrypts the stack's secrets, as pulumi names it; empty for its default.
+        has_environment: whether the stack file imports values from Pulumi ESC, which only pulumi reads.
     """
 
     directory: Path
@@ -55,6 +56,7 @@ class Project:
     config: Mapping[str, Any]
     encrypted: Sequence[str] = ()
     secrets_provider: str = ""
+    has_environment: bool = False
 
     def accept_losses(self, losses: Sequence[str]) -> Project:
         """Returns the project with losses that the program's guards accept in this run alone."""
@@ -80,6 +82,14 @@ class Project:
         return [
             key for key in self.encrypted if key.startswith(f"{OWN}:") and not key.startswith(GIVEN)
         ]
+
+    def list_notices(self) -> list[str]:
+        """Returns what a command that reads the settings without pulumi has to say first."""
+        text = (
+            f"Pulumi.{self.stack}.yaml: environment: only pulumi opens Pulumi ESC, so warren does not see "
+            "the values there. Keep all warren: settings in the stack file, and only credentials in ESC."
+        )
+        return [text] if self.has_environment else []
 
     def refuse_encrypted(self) -> None:
         """Refuses to run the program if it needs values that only pulumi can decrypt.
@@ -174,7 +184,10 @@ def read_project(directory: Path, stack: str) -> Project:
             encrypted.append(key)
         else:
             config[key] = value
-    return Project(directory, name, stack, config, encrypted, str(own.get("secretsprovider") or ""))
+    provider = str(own.get("secretsprovider") or "")
+    return Project(
+        directory, name, stack, config, encrypted, provider, bool(own.get("environment"))
+    )
 
 
 _NAME = re.compile(r"[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?")

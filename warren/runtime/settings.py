@@ -63,4 +63,5 @@ def parse_settings(project: Project) -> Settings | None:
     try:
         return parse(values, project.stack, project.name)
     except SettingsError as error:
-        raise WarrenError(str(error), "Nothing was changed.", exit_code=2) from None
+        remedy = " ".join([*project.list_notices(), "Nothing was changed."])
+        raise WarrenError(str(error), remedy, exit_code=2) from None

@@ -13,6 +13,7 @@ import pulumi
 from warren.components.clouds.aws.backup_bucket import AwsBackupBucket, AwsBackupBucketArgs
 from warren.components.clouds.aws.eks import Cluster
 from warren.components.clouds.aws.load_balancer import ALLOCATIONS, service_annotations
+from warren.components.clouds.aws.metrics_writer import AwsMetricsWriter, AwsMetricsWriterArgs
 from warren.components.clouds.aws.provider import choose_provider
 from warren.components.clouds.aws.reserved_addresses import AwsEntry, AwsEntryArgs
 from warren.components.clouds.aws.storage_class import TAG_PARAMETERS, storage_class_spec
@@ -27,6 +28,7 @@ from warren.components.settings.models.clouds.load_balancer import (
     is_public_load_balancer,
     needs_reserved_address,
 )
+from warren.components.settings.models.remote_write import RemoteWrite
 
 
 @dataclass(frozen=True)
@@ -84,6 +86,19 @@ class AwsCloud(ManagedCloud, Cluster):
             tags=self._tags,
         )
         return AwsBackupBucket(self.pulumi_resource_name, args, self._inside)
+
+    def create_metrics_writer(
+        self, servers: Sequence[RemoteWrite]
+    ) -> tuple[None, Sequence[pulumi.Resource]]:
+        """Registers the role of the region's Prometheus; implements `MetricsWriterHost`."""
+        args = AwsMetricsWriterArgs(
+            [item.workspace for item in servers if item.sigv4 is not None and item.workspace],
+            cluster=self._cluster.cluster.name,
+            cluster_arn=self._cluster_arn,
+            namespace=self._namespace,
+            tags=self._tags,
+        )
+        return None, AwsMetricsWriter(self.pulumi_resource_name, args, self._inside).ready
 
 
 def _load_balancer_subnets(settings: AwsRegion) -> Sequence[str]:

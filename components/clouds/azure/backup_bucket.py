@@ -9,15 +9,13 @@ import pulumi
 from pulumi_azure_native import authorization, containerservice, managedidentity, resources, storage
 
 from warren.components.backup_names import BACKUP_OBJECT_NAME
+from warren.components.clouds.azure.identity import create_pod_credential
 from warren.components.clouds.azure.names import (
     STORAGE_BLOB_DATA_CONTRIBUTOR,
     STORAGE_BLOB_DATA_READER,
     role_definition_id,
 )
 from warren.components.settings.models.backup import CONTAINER, OLD_VERSION_DAYS, PlannedBucket
-
-_AUDIENCE = "api://AzureADTokenExchange"
-"""The audience of the tokens that AKS' webhook projects into pods."""
 
 
 @dataclass(frozen=True)
@@ -53,17 +51,9 @@ class AzureBackupBucket(pulumi.ComponentResource):
         self._identity = managedidentity.UserAssignedIdentity(
             self._own, resource_group_name=args.resource_group, tags=dict(args.tags), opts=child
         )
-        # The profile is an input too, so a preview has it without the issuer of a new cluster.
-        profile = args.cluster.id.apply(lambda _: args.cluster.oidc_issuer_profile)
-        self._credential = managedidentity.FederatedIdentityCredential(
-            self._own,
-            resource_group_name=args.resource_group,
-            resource_name_=self._identity.name,
-            federated_identity_credential_resource_name=BACKUP_OBJECT_NAME,
-            issuer=profile.apply(lambda resolved: resolved.issuer_url if resolved else ""),
-            subject=f"system:serviceaccount:{args.namespace}:{BACKUP_OBJECT_NAME}",
-            audiences=[_AUDIENCE],
-            opts=child,
+        account = (args.namespace, BACKUP_OBJECT_NAME)
+        self._credential = create_pod_credential(
+            self._own, self._identity, args.resource_group, args.cluster, account, child
         )
         self.client_id = self._identity.client_id
         self.register_outputs({"account": args.bucket.name})

@@ -14,6 +14,7 @@ from warren.components.clouds.azure.aks import Cluster
 from warren.components.clouds.azure.backup_bucket import AzureBackupBucket, AzureBackupBucketArgs
 from warren.components.clouds.azure.identity import AzureIdentity
 from warren.components.clouds.azure.load_balancer import service_annotations
+from warren.components.clouds.azure.metrics_writer import AzureMetricsWriter, AzureMetricsWriterArgs
 from warren.components.clouds.azure.provider import choose_provider
 from warren.components.clouds.azure.reserved_addresses import AzureEntry, AzureEntryArgs
 from warren.components.clouds.azure.storage_class import list_ignored_parameters, storage_class_spec
@@ -22,6 +23,7 @@ from warren.components.context import Context
 from warren.components.settings.models.backup import PlannedBucket
 from warren.components.settings.models.clouds.azure import AzureRegion
 from warren.components.settings.models.clouds.load_balancer import needs_reserved_address
+from warren.components.settings.models.remote_write import RemoteWrite
 
 
 @dataclass(frozen=True)
@@ -79,3 +81,18 @@ class AzureCloud(ManagedCloud, Cluster):
             tags=self._tags,
         )
         return AzureBackupBucket(self.pulumi_resource_name, args, self._inside)
+
+    def create_metrics_writer(
+        self, servers: Sequence[RemoteWrite]
+    ) -> tuple[pulumi.Output[str], Sequence[pulumi.Resource]]:
+        """Registers the identity of the region's Prometheus; implements `MetricsWriterHost`."""
+        rules = (item.azuread.data_collection_rule for item in servers if item.azuread is not None)
+        args = AzureMetricsWriterArgs(
+            [rule for rule in rules if rule is not None],
+            resource_group=self.resource_group,
+            cluster=self._cluster.cluster,
+            namespace=self._namespace,
+            tags=self._tags,
+        )
+        writer = AzureMetricsWriter(self.pulumi_resource_name, args, self._inside)
+        return writer.client_id, writer.ready

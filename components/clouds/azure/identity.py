@@ -10,12 +10,15 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 
 import pulumi
-from pulumi_azure_native import authorization, managedidentity
+from pulumi_azure_native import authorization, containerservice, managedidentity
 
 from warren.components.clouds.azure.names import role_definition_id
 from warren.components.inputs import (
     apply_inputs,
 )
+
+_AUDIENCE = "api://AzureADTokenExchange"
+"""The audience of the tokens that AKS' webhook projects into pods."""
 
 
 @dataclass(frozen=True)
@@ -97,3 +100,27 @@ def identity_id_list(identity: managedidentity.UserAssignedIdentity) -> pulumi.O
     item as it is, and the SDK would fail to read that as the mapping.
     """
     return identity.id.apply(lambda identity_id: [identity_id])
+
+
+def create_pod_credential(
+    name: str,
+    identity: managedidentity.UserAssignedIdentity,
+    resource_group: pulumi.Input[str],
+    cluster: containerservice.ManagedCluster,
+    service_account: tuple[str, str],
+    opts: pulumi.ResourceOptions,
+) -> managedidentity.FederatedIdentityCredential:
+    """Lets the pods of one ServiceAccount, given by namespace and name, log in as an identity."""
+    namespace, account = service_account
+    # The profile is an input too, so a preview has it without the issuer of a new cluster.
+    profile = cluster.id.apply(lambda _: cluster.oidc_issuer_profile)
+    return managedidentity.FederatedIdentityCredential(
+        name,
+        resource_group_name=resource_group,
+        resource_name_=identity.name,
+        federated_identity_credential_resource_name=account,
+        issuer=profile.apply(lambda resolved: resolved.issuer_url if resolved else ""),
+        subject=f"system:serviceaccount:{namespace}:{account}",
+        audiences=[_AUDIENCE],
+        opts=opts,
+    )

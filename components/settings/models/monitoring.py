@@ -8,6 +8,7 @@ from typing import Annotated, Literal
 from pydantic import Field
 
 from warren.components.settings.models.receivers import Receiver
+from warren.components.settings.models.remote_write import RemoteWrite
 from warren.components.settings.rabbitmq.images import Image
 from warren.components.settings.validation.model import Finding, Model
 from warren.components.settings.validation.suggestions import suggest_similar
@@ -151,6 +152,10 @@ class Prometheus(Model):
     resources: MonitoringResources = Field(
         default_factory=MonitoringResources, description="CPU and memory."
     )
+    remote_write: list[RemoteWrite] = Field(
+        default_factory=list[RemoteWrite],
+        description="Servers that also get all samples, such as a cloud's managed Prometheus.",
+    )
 
 
 class Alertmanager(Model):
@@ -172,7 +177,7 @@ class Monitoring(Model):
 
     kind: Literal["none", "operator", "own"] = Field(
         default="none",
-        description="operator: ServiceMonitors and PrometheusRules for the Prometheus Operator in each "
+        description="operator: PodMonitors and PrometheusRules for the Prometheus Operator in each "
         "region's cluster. own: a Prometheus and an Alertmanager in each region. none: no "
         "monitoring.",
     )
@@ -229,6 +234,11 @@ class Monitoring(Model):
                     ("receivers", number, "name"),
                     f"'{name}' is already the name of another receiver; write a different one",
                 )
+
+    def list_remote_writes(self, region: str) -> list[RemoteWrite]:
+        """Returns the servers to which a region's own Prometheus writes."""
+        servers = self.prometheus.remote_write if self.prometheus else []
+        return [server for server in servers if server.applies_to(region)]
 
     @property
     def secrets(self) -> list[str]:

@@ -41,6 +41,7 @@ from warren.components.settings.rules.designs import Rule, list_settings_designs
 from warren.components.settings.rules.disk_budget import validate_disk_budget
 from warren.components.settings.rules.fence import is_fenced_by_default, validate_fence
 from warren.components.settings.rules.load_balancers import find_unusable_load_balancers
+from warren.components.settings.rules.monitoring import validate_remote_write
 from warren.components.settings.rules.primary_links import (
     has_primary_end,
     resolve_primary,
@@ -184,6 +185,7 @@ _RULES: tuple[Rule, ...] = (
     validate_standby_certificates,
     validate_standby_client_ca,
     _validate_lab_monitoring_image,
+    validate_remote_write,
     validate_backup,
     validate_storage,
 )

@@ -15,6 +15,7 @@ from warren.components.settings.rules.converted_queues import list_quorum_defaul
 from warren.components.settings.rules.designs import list_settings_designs
 from warren.components.settings.rules.external_warnings import list_external_warnings
 from warren.components.settings.rules.maintenance_windows import list_window_warnings
+from warren.components.settings.rules.monitoring import list_monitoring_warnings
 from warren.components.settings.rules.primary_links import list_failover_warnings
 from warren.components.settings.rules.protection import list_protection_warnings
 from warren.components.settings.rules.synchronous import list_synchronous_warnings
@@ -35,17 +36,12 @@ def list_warnings(settings: Settings) -> list[str]:
         *list_quorum_default_warnings(settings),
         *_list_backup_warnings(settings),
         *list_window_warnings(settings),
+        *list_monitoring_warnings(settings),
         *list_external_warnings(settings),
     ]
     for name, region in settings.regions.items():
         own = prefix_findings(("regions", name), region.find_warnings())
         messages += [f"{format_key_path(loc)}: {text}" for loc, text in own]
-    if settings.production and settings.monitoring.kind == "none":
-        messages.append(
-            "monitoring.kind: is none in a production stack, so nobody is alerted of a broker that is down, "
-            "a link that has stopped or a certificate that expires; write own or operator, with receivers "
-            "(docs/monitoring.md)"
-        )
     if settings.tls.nodes_ca == "both":
         messages.append(
             "tls.nodes_ca: with 'both', any certificate of the stack, together with the Erlang "

@@ -100,6 +100,17 @@ stacks:
         - { name: chat, kind: slack, channel: "#mq" }
         - { name: mail, kind: email, to: a@example.com, sender: b@example.com, smarthost: "smtp.example.com:587", username: b }
 
+  forwarded:
+    monitoring:
+      kind: own
+      prometheus:
+        remote_write:
+          - { url: "https://a.example.com/write", regions: [east], namespace: metrics, basic_auth: { username: a, secret_name: a } }
+          - { url: "https://b.example.com/write", authorization: { secret_name: b } }
+          - url: https://aps-workspaces.us-east-1.amazonaws.com/workspaces/ws-1/api/v1/remote_write
+            sigv4: { role_arn: "arn:aws:iam::123456789012:role/metrics" }
+          - { url: "https://c.example.com/write", azuread: { client_id: 00000000-0000-4000-8000-000000000001 } }
+
   operated:
     monitoring: { kind: operator, labels: { release: prometheus } }
 
@@ -197,6 +208,15 @@ stacks:
         admin_groups: [*uuid]
         api: *api
     naming: { cloud: azure, subscription: *uuid, tenant: *uuid, checker_ranges: [192.0.2.64/28] }
+  azure-forwarded:
+    regions: { east: *azure }
+    monitoring:
+      kind: own
+      prometheus:
+        remote_write:
+          - url: https://c.example.com/write
+            azuread:
+              data_collection_rule: /subscriptions/00000000-0000-4000-8000-000000000001/resourceGroups/g/providers/Microsoft.Insights/dataCollectionRules/r1
   azure-network:
     regions:
       east:
@@ -280,6 +300,7 @@ changes:
   Queue.durable: { durable: false, STACK: { broker: { version: "4.2", image: "rabbitmq:4.2-management" } } }
   ShovelLink.mode: { mode: copy, shared: REMOVED, source: { queue: log, offset: first } }
   Topology.password_generations: { password_generations: { till: 3 } }
+  Tls.link_validity: { link_validity: 200d }
   Tls.link_generations: { link_generations: { west: 3 } }
   Tls.server_generations: { server_generations: { west: 3 } }
   Backup.regions: { regions: REMOVED }

@@ -12,6 +12,7 @@ from warren.clients.objects import ObjectRef, make_reference
 from warren.engines.embedded.ignore_changes import drop_foreign_fields, keep_ignored_fields
 from warren.engines.embedded.unchanged import is_same_revision
 from warren.engines.embedded.waiting import DEFAULT_SECONDS, job_failure, wait_until_ready
+from warren.engines.missing_kinds import INSTALL_OPERATOR, OPERATOR_GROUP
 from warren.errors import WarrenError
 from warren.runtime.progress import Progress
 from warren.runtime.suggestions import suggest_command, suggest_kubectl
@@ -139,6 +140,8 @@ def _explain_rejection(cluster: Cluster, ref: ObjectRef, error: ApiError) -> War
         403: "Grant the kubeconfig's user this permission, or use another context.",
         404: "Check that the cluster supports this kind, and that the namespace exists.",
     }.get(error.status, f"Correct the settings, and run `{suggest_command('warren up')}` again.")
+    if error.status == 404 and ref.api_version.startswith(f"{OPERATOR_GROUP}/"):
+        remedy = INSTALL_OPERATOR
     return WarrenError(f"{ref} in context {cluster.context} was rejected: {error}.", remedy)
 
 

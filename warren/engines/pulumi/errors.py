@@ -8,6 +8,7 @@ import shlex
 from collections.abc import Generator
 from typing import TYPE_CHECKING
 
+from warren.engines.missing_kinds import INSTALL_OPERATOR, OPERATOR_GROUP
 from warren.engines.pulumi.recovery import advise_unprotect
 from warren.engines.unreachable import advise_unreachable
 from warren.errors import WarrenError
@@ -36,6 +37,7 @@ def _list_remedies(*, is_down: bool) -> dict[str, str]:
             "once with PULUMI_K8S_UPSERT_EXISTING_OBJECTS=true to adopt it. Otherwise choose another "
             "`warren:namespace`, or delete the other stack."
         ),
+        rf'no matches for kind "\w+" in version "{re.escape(OPERATOR_GROUP)}/': INSTALL_OPERATOR,
         r"it is protected|protected resource": advise_unprotect(),
         r"(?i)incorrect passphrase|passphrase must be set": (
             "Set the stack's passphrase in PULUMI_CONFIG_PASSPHRASE or PULUMI_CONFIG_PASSPHRASE_FILE."

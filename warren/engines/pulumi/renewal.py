@@ -62,7 +62,7 @@ def renew_certificates(
         program=lambda: _run_program(resources, export_resources(stack), renewal),
         target=[item.urn for item in (*renewal.due, *renewal.secrets)],
         replace=[item.urn for item in renewal.due],
-        message=f"warren renew: {renewal.cluster}",
+        message=f"Renew the certificates of {renewal.cluster}",
         on_event=collector,
         show_secrets=False,
         config_file=str(settings),
