@@ -2,22 +2,27 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from functools import partial
 from typing import Any, ClassVar, cast
 
 import pulumi
 
 from warren.components.arguments import refuse_arguments
-from warren.components.clusters.arguments import Lookup, build_cluster_context, look_up_argument
+from warren.components.clusters.arguments import build_cluster_context, look_up_argument
 from warren.components.dns import NamingArgs, build_naming, health_checker_ranges, order_regions
 from warren.components.guards.protection import allow_renewals
 from warren.components.inputs import as_input_list
+from warren.components.providers import find_provider_in_options
 from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.settings.models.naming import NamingBase
 from warren.components.settings.validation.model import Finding, Loc, Model
 from warren.components.settings.validation.open_ranges import list_uncovered_ranges
 from warren.components.stack_arguments import DEFAULT_DOMAIN, StackArguments, describe_clusters
+
+ProviderLookup = Callable[[pulumi.InvokeOutputOptions], pulumi.Output[Any]]
+"""Asks the provider of these options for the value of an argument."""
 
 
 class DnsBase(pulumi.ComponentResource):
@@ -30,6 +35,7 @@ class DnsBase(pulumi.ComponentResource):
 
     ARGUMENTS: ClassVar[type[Model]]
     CLOUD: ClassVar[str]
+    _PACKAGE: ClassVar[str] = "kubernetes"
 
     name: pulumi.Output[str]
     name_servers: pulumi.Output[Sequence[str]]
@@ -40,7 +46,7 @@ class DnsBase(pulumi.ComponentResource):
         clusters: Sequence[RabbitMQCluster],
         arguments: Mapping[str, Any],
         opts: pulumi.ResourceOptions | None,
-        **lookups: Lookup,
+        **lookups: ProviderLookup,
     ) -> None:
         """Registers the component. `lookups` ask the provider for arguments that are left out."""
         component = f"{self.CLOUD}.Dns"
@@ -54,8 +60,9 @@ class DnsBase(pulumi.ComponentResource):
             prefix=f"{name}-",
             has_own_providers=False,
         )
+        asking = pulumi.InvokeOutputOptions(provider=find_provider_in_options(opts, self._PACKAGE))
         looked_up = {
-            key: look_up_argument(component, name, key, lookup)
+            key: look_up_argument(component, name, key, partial(lookup, asking))
             for key, lookup in lookups.items()
             if arguments.get(key) is None
         }

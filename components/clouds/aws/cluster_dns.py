@@ -10,7 +10,6 @@ from pulumi_aws import get_caller_identity_output
 
 from warren.components.clouds.aws.provider import PACKAGE
 from warren.components.dns.dns import DnsBase
-from warren.components.providers import find_provider_in_options
 from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.settings.models.arguments import derive_dns_arguments
 from warren.components.settings.models.clouds.aws import AwsNaming
@@ -36,6 +35,7 @@ class Dns(DnsBase):
 
     ARGUMENTS: ClassVar[type[Model]] = derive_dns_arguments(AwsNaming)
     CLOUD: ClassVar[str] = "aws"
+    _PACKAGE: ClassVar[str] = PACKAGE
 
     def __init__(
         self,
@@ -50,9 +50,8 @@ class Dns(DnsBase):
         Args:
             clusters: clusters with the same `domain`, the preferred one first.
         """
-        asking = pulumi.InvokeOutputOptions(provider=find_provider_in_options(opts, PACKAGE))
+        self._create(name, clusters, arguments, opts, account=_look_up_account)
 
-        def look_up_account() -> pulumi.Output[str]:
-            return get_caller_identity_output(opts=asking).account_id
 
-        self._create(name, clusters, arguments, opts, account=look_up_account)
+def _look_up_account(opts: pulumi.InvokeOutputOptions) -> pulumi.Output[str]:
+    return get_caller_identity_output(opts=opts).account_id

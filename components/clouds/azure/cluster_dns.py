@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import partial
 from typing import TYPE_CHECKING, ClassVar, Unpack
 
 import pulumi
@@ -10,7 +11,6 @@ from pulumi_azure_native import authorization
 
 from warren.components.clouds.azure.provider import PACKAGE
 from warren.components.dns.dns import DnsBase
-from warren.components.providers import find_provider_in_options
 from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.settings.models.arguments import derive_dns_arguments
 from warren.components.settings.models.clouds.azure import AzureNaming
@@ -36,6 +36,7 @@ class Dns(DnsBase):
 
     ARGUMENTS: ClassVar[type[Model]] = derive_dns_arguments(AzureNaming)
     CLOUD: ClassVar[str] = "azure"
+    _PACKAGE: ClassVar[str] = PACKAGE
 
     def __init__(
         self,
@@ -50,17 +51,16 @@ class Dns(DnsBase):
         Args:
             clusters: clusters with the same `domain`, the preferred one first.
         """
-        asking = pulumi.InvokeOutputOptions(provider=find_provider_in_options(opts, PACKAGE))
-
-        def look_up(key: str) -> pulumi.Output[str]:
-            client = authorization.get_client_config_output(opts=asking)
-            return client.apply(lambda known: (getattr(known, key) or "").lower())
-
         self._create(
             name,
             clusters,
             arguments,
             opts,
-            subscription=lambda: look_up("subscription_id"),
-            tenant=lambda: look_up("tenant_id"),
+            subscription=partial(_look_up_client, "subscription_id"),
+            tenant=partial(_look_up_client, "tenant_id"),
         )
+
+
+def _look_up_client(key: str, opts: pulumi.InvokeOutputOptions) -> pulumi.Output[str]:
+    client = authorization.get_client_config_output(opts=opts)
+    return client.apply(lambda known: (getattr(known, key) or "").lower())

@@ -10,7 +10,6 @@ from pulumi_gcp import organizations
 
 from warren.components.clouds.gcp.provider import PACKAGE
 from warren.components.dns.dns import DnsBase
-from warren.components.providers import find_provider_in_options
 from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.settings.models.arguments import derive_dns_arguments
 from warren.components.settings.models.clouds.gcp import GcpNaming
@@ -36,6 +35,7 @@ class Dns(DnsBase):
 
     ARGUMENTS: ClassVar[type[Model]] = derive_dns_arguments(GcpNaming)
     CLOUD: ClassVar[str] = "gcp"
+    _PACKAGE: ClassVar[str] = PACKAGE
 
     def __init__(
         self,
@@ -50,14 +50,13 @@ class Dns(DnsBase):
         Args:
             clusters: clusters with the same `domain`, the preferred one first.
         """
-        asking = pulumi.InvokeOutputOptions(provider=find_provider_in_options(opts, PACKAGE))
-
-        def look_up_project() -> pulumi.Output[str | None]:
-            return organizations.get_project_output(opts=asking).project_id
-
         # Cloud DNS has no shorter interval for external addresses.
         check: object = arguments.get("health_check") or {}
         check = {"interval": 30, **check} if isinstance(check, Mapping) else check
         self._create(
-            name, clusters, {**arguments, "health_check": check}, opts, project=look_up_project
+            name, clusters, {**arguments, "health_check": check}, opts, project=_look_up_project
         )
+
+
+def _look_up_project(opts: pulumi.InvokeOutputOptions) -> pulumi.Output[str | None]:
+    return organizations.get_project_output(opts=opts).project_id
