@@ -1,5 +1,6 @@
 """Every snippet of Python in the documents runs."""
 
+import json
 import re
 
 import pytest
@@ -101,8 +102,29 @@ OWN_CLUSTER = (
 )
 
 
+REFERENCE_BLOCKS = read_blocks("docs/reference.md", "python")
+
+
+def test_the_example_of_cluster_reference_leads_a_vhost_to_the_platforms_cluster():
+    (block,) = [block for block in REFERENCE_BLOCKS if "ClusterReference(" in block]
+    platform = testing.run_program(EXAMPLES / "platform_stack.py").outputs
+    stack = run(
+        SURROUNDINGS,
+        block,
+        'VirtualHost("billing", clusters=[east], queues={"invoices": {}})',
+        config={"root": certificate()},
+        stacks={"acme/platform/prod": platform},
+    )
+    job = stack.find_one("Job", "billing-east")
+    facts = json.loads(platform["reference"]["east"]["cluster"])
+    assert job.provider == "mine"
+    assert job.inputs["metadata"]["namespace"] == facts["context"]["namespace"]
+
+
 @pytest.mark.parametrize(
-    "block", read_blocks("docs/reference.md", "python"), ids=lambda text: text[:30]
+    "block",
+    [block for block in REFERENCE_BLOCKS if "ClusterReference(" not in block],
+    ids=lambda text: text[:30],
 )
 def test_an_example_of_the_reference_registers_its_class(block):
     needs = [text for cloud, text in NETWORKS.items() if f"{cloud}.Cluster(" in block]
@@ -113,10 +135,7 @@ def test_an_example_of_the_reference_registers_its_class(block):
         *needs,
         block,
         config={"root": certificate(), "caKey": "key", "slackUrl": "https://slack.test/hook"},
-        stacks={"acme/platform/prod": testing.run_program(EXAMPLES / "platform_stack.py").outputs}
-        if "StackReference" in block
-        else None,
         preview=".Cluster(" in block or "StorageClass(" in block,
     )
     name = re.search(r'[A-Z]\w+\(\s*"([\w/]+)"', block)[1]
-    assert "ClusterReference(" in block or name in {item.name for item in stack.resources}
+    assert name in {item.name for item in stack.resources}
