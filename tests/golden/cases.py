@@ -150,12 +150,12 @@ CASES: Mapping[str, Case] = {
 
 
 @cache
-def compared(name: str) -> Comparison:
+def compare_named_case(name: str) -> Comparison:
     """What a case's change amounts to."""
-    return compared_case(CASES[name], CASES[name].before)
+    return compare_case(CASES[name], CASES[name].before)
 
 
-def compared_case(case: Case, before: Callable[[Config], object] | None = None) -> Comparison:
+def compare_case(case: Case, before: Callable[[Config], object] | None = None) -> Comparison:
     """What a change amounts to, from the stack's file or from what `before` has made of it."""
     return compare_descriptions(case.stack, "main", *describe_versions(case, before))
 

@@ -22,7 +22,7 @@ from warren.recovery.promotion.actions import build_role
 FOLDER = Path(__file__).parent / "erlang"
 
 
-def recorded(*links: dict[str, Any]) -> Recording:
+def record_stack_with_links(*links: dict[str, Any]) -> Recording:
     """The stack `dev` with some users, and further links."""
     values = stack_with_shape()
     values["topology"]["users"] = {
@@ -56,8 +56,10 @@ def _federation(source: str, target: str, exchange: str) -> dict[str, Any]:
 
 def documents() -> dict[str, Any]:
     """Those that Python produces, by file name without its extension."""
-    dev = recorded()
-    linked = recorded(_federation("east", "west", "news"), _federation("west", "east", "audit"))
+    dev = record_stack_with_links()
+    linked = record_stack_with_links(
+        _federation("east", "west", "news"), _federation("west", "east", "audit")
+    )
     maps = {
         region: dev.one("kubernetes:core/v1:ConfigMap", f"{region}-warden-orders").inputs["data"]
         for region in ("east", "west")

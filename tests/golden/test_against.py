@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.golden.cases import CASES, compared
+from tests.golden.cases import CASES, compare_named_case
 from tests.golden.comparisons import ANSWERS, IN_FULL, render_answers
 from tests.golden.documents import REWRITE
 from warren.comparison import text as comparison
@@ -21,7 +21,7 @@ def test_comparison_matches_the_golden_file(name: str) -> None:
 
 @pytest.mark.parametrize("name", CASES)
 def test_comparison_lists_every_changed_resource(name: str) -> None:
-    found = compared(name)
+    found = compare_named_case(name)
     told = comparison.render_text(found)
     for item in found.differences:
         folded = "-".join("{region}" if x == item.place else x for x in item.name.split("-"))

@@ -57,7 +57,7 @@ class Broker:
         page = self._evaluate("io:put_chars(prometheus_text_format:format()).")
         return sum(map(float, re.findall(rf"^{name}(?:{{.*}})? (\S+)$", page, re.MULTILINE)))
 
-    def made(self) -> set[tuple[str, ...]]:
+    def list_scratch_queues(self) -> set[tuple[str, ...]]:
         """Its scratch queues: vhost, name and type."""
         lines = [line.split(" ") for line in self._evaluate(QUEUES).splitlines()]
         return {
@@ -130,4 +130,6 @@ def assert_broker_accepts_all(broker: Broker, samples: Sequence[Settings]) -> No
         raise AssertionError(
             "\n\n".join(f"{text}\n{why}" for text, why in refused.items()) or done.stderr
         )
-    assert sorted(broker.made() ^ wanted) == [], "of another type than declared, or not there"
+    assert sorted(broker.list_scratch_queues() ^ wanted) == [], (
+        "of another type than declared, or not there"
+    )

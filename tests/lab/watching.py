@@ -60,7 +60,9 @@ class Hook:
             == (alert, region, status)
         ]
 
-    def told(self, alert: str, status: str, region: str, since: float = 0.0) -> float | None:
+    def find_first_notice(
+        self, alert: str, status: str, region: str, since: float = 0.0
+    ) -> float | None:
         """When it was told first of an alert of a region."""
         found = self.about(alert, status, region, since)
         return found[0][0] if found else None

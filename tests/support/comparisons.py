@@ -1,6 +1,6 @@
 """Compares a stack with a changed copy of itself."""
 
-from tests.golden.cases import Case, compared_case
+from tests.golden.cases import Case, compare_case
 
 
 def lay(values, config):
@@ -13,7 +13,7 @@ def lay(values, config):
             config[key] = value
 
 
-def planned(stack, change, before=None, **_):
+def compare_change(stack, change, before=None, **_):
     """What changes of one stack amount to that are made at once."""
     case = Case(stack, lambda config: lay(change, config))
-    return compared_case(case, before and (lambda config: lay(before, config)))
+    return compare_case(case, before and (lambda config: lay(before, config)))

@@ -14,6 +14,6 @@ def values():
 
 
 @functools.cache
-def recorded(preview):
+def record_dev_program(preview):
     settings = parse(values(), "dev")
     return record(lambda: build(settings), preview=preview)

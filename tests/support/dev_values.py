@@ -56,7 +56,7 @@ def collect_errors(values: dict[str, Any]) -> list[str]:
     return [line.strip() for line in str(caught.value).splitlines()[1:]]
 
 
-def placed() -> dict[str, Any]:
+def build_values_with_west_objects() -> dict[str, Any]:
     """`dev` with an exchange, a queue and a binding that only west has."""
     values = dev()
     shop = values["topology"]["vhosts"]["shop"]

@@ -30,7 +30,7 @@ def _ledger() -> ProbeLog:
     return ProbeLog([0.1, 0.2, 0.3, 1.8, 1.9], confirmed, [0.4], consumed, {"d.0-2"})
 
 
-def drilled() -> DrillOutcome:
+def build_failed_drill() -> DrillOutcome:
     """One that has failed."""
     found = DrillOutcome("east", WANTED, "2026-01-01T00:00:00Z", "west", _ledger(), seconds=2.5)
     found.finished_steps = [drill.TimelineStep(0.6, "west", "1. epoch: <b>")]

@@ -123,7 +123,7 @@ def test_existing_upstream_queue_is_reused_and_deleted_with_its_link(three_regio
     """Also one of an earlier version, which has the age of its messages as an argument."""
     queue = f"federation: {EXCHANGE} -> warren-links-west"
 
-    def told(*command: str) -> str:
+    def ask_broker(*command: str) -> str:
         """What a broker says; a busy machine may not let the command reach it in time."""
         end = time.monotonic() + PATIENCE
         while "unable to perform" in (
@@ -133,7 +133,7 @@ def test_existing_upstream_queue_is_reused_and_deleted_with_its_link(three_regio
         return said
 
     def kept() -> list[str]:
-        listed = told("-q", "list_queues", "--vhost", VHOST, "name").splitlines()
+        listed = ask_broker("-q", "list_queues", "--vhost", VHOST, "name").splitlines()
         assert QUEUE in listed
         return [line for line in listed if line.startswith("federation: ")]
 
@@ -147,7 +147,7 @@ def test_existing_upstream_queue_is_reused_and_deleted_with_its_link(three_regio
         f'element(1, rabbit_amqqueue:declare(rabbit_misc:r(<<"{VHOST}">>, queue, <<"{queue}">>), '
         f'true, false, [{arguments}], none, <<"hand">>)).'
     )
-    assert "new" in told("eval", made).splitlines()
+    assert "new" in ask_broker("eval", made).splitlines()
     three_regions.up(
         [{**link, "message_ttl": "2h"} for link in federation_links([("east", "west")])]
     )

@@ -217,7 +217,9 @@ def test_each_fault_fires_its_alert_with_the_right_severity(stack: Watched) -> N
     hidden = "CopyIncomplete"  # what a copy lacks is heard of by what comes through it
     waiting = {key for key in FIRED if key[0] != hidden}
     try:
-        poll_until(lambda: all(stack.hook.told(name, "firing", at) for name, at in waiting))
+        poll_until(
+            lambda: all(stack.hook.find_first_notice(name, "firing", at) for name, at in waiting)
+        )
     finally:
         print(
             "told:",
@@ -228,14 +230,14 @@ def test_each_fault_fires_its_alert_with_the_right_severity(stack: Watched) -> N
         stack.uses_at_most("west", "0.6")
     begins(hidden)
     stack.up("east", 1)
-    poll_until(lambda: stack.hook.told(hidden, "firing", "west"))
+    poll_until(lambda: stack.hook.find_first_notice(hidden, "firing", "west"))
     for (name, region), severity in FIRED.items():
         moment, item = stack.hook.about(name, "firing", region)[0]
         assert item["labels"]["severity"] == severity, name
         print(f"{name} in {region}: told after {moment - began[name]:.0f} s")
     # Whoever sees links stand still is not told that a region is gone.
-    assert not stack.hook.told("RegionUnreachable", "firing", "west")
-    assert not stack.hook.told("RegionUnreachable", "firing", "east")
+    assert not stack.hook.find_first_notice("RegionUnreachable", "firing", "west")
+    assert not stack.hook.find_first_notice("RegionUnreachable", "firing", "east")
 
 
 def test_each_alert_resolves_after_the_repair(stack: Watched) -> None:
@@ -246,7 +248,9 @@ def test_each_alert_resolves_after_the_repair(stack: Watched) -> None:
     waiting = {key for key in FIRED if key[0] != "ClosedRegionReached"}
 
     def lasting() -> list[tuple[str, str]]:
-        return [key for key in waiting if not stack.hook.told(key[0], "resolved", key[1])]
+        return [
+            key for key in waiting if not stack.hook.find_first_notice(key[0], "resolved", key[1])
+        ]
 
     try:
         poll_until(lambda: not lasting())
@@ -259,7 +263,9 @@ def test_a_lost_region_pages_once_with_its_name(stack: Watched) -> None:
     began = time.monotonic()
     stack.lab.cut("east")
     try:
-        moment = poll_until(lambda: stack.hook.told("RegionUnreachable", "firing", "west", began))
+        moment = poll_until(
+            lambda: stack.hook.find_first_notice("RegionUnreachable", "firing", "west", began)
+        )
         print(f"RegionUnreachable in west: told after {moment - began:.0f} s")
         # It works alone, and goes on telling.
         assert len(query_series(stack, "west", "up == 1")) == 3
@@ -277,9 +283,11 @@ def test_a_lost_region_pages_once_with_its_name(stack: Watched) -> None:
     finally:
         stack.lab.heal("east")
     healed = time.monotonic()
-    moment = poll_until(lambda: stack.hook.told("RegionUnreachable", "resolved", "west", began))
+    moment = poll_until(
+        lambda: stack.hook.find_first_notice("RegionUnreachable", "resolved", "west", began)
+    )
     print(f"its end: told {moment - healed:.0f} s after it was back")
-    poll_until(lambda: stack.hook.told("ClosedRegionReached", "resolved", "west"))
+    poll_until(lambda: stack.hook.find_first_notice("ClosedRegionReached", "resolved", "west"))
 
 
 def _selectors(expr: str) -> set[str]:

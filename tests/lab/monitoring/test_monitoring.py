@@ -143,7 +143,7 @@ def test_broker_down_alert_reaches_the_webhook_and_resolves(
     scaled(2)
     begun = time.monotonic()
     try:
-        moment = poll_until(lambda: hook.told("BrokerDown", "firing", "west"))
+        moment = poll_until(lambda: hook.find_first_notice("BrokerDown", "firing", "west"))
         (alert,) = [
             item
             for _, item in hook.heard
@@ -155,6 +155,6 @@ def test_broker_down_alert_reaches_the_webhook_and_resolves(
         print(f"told {moment - begun:.0f} s after the broker was taken away")
     finally:
         scaled(3)
-    poll_until(lambda: hook.told("BrokerDown", "resolved", "west"))
-    assert hook.told("BrokerDown", "firing", "east") is None
-    assert hook.told("BrokersWithoutMajority", "firing", "west") is None
+    poll_until(lambda: hook.find_first_notice("BrokerDown", "resolved", "west"))
+    assert hook.find_first_notice("BrokerDown", "firing", "east") is None
+    assert hook.find_first_notice("BrokersWithoutMajority", "firing", "west") is None

@@ -96,7 +96,7 @@ class Devices(Roles):
         write = f"^(amq[.]topic|{STREAM})$"
         topology["users"][USER] = {"role": "application", "permissions": {VHOST: {"write": write}}}
 
-    def told(self, region: str, protocol: str) -> dict[str, Any]:
+    def read_client_settings(self, region: str, protocol: str) -> dict[str, Any]:
         """What the stack's outputs tell a client of a protocol."""
         assert self.outputs.client is not None
         password = self.outputs.users[USER]
@@ -116,11 +116,11 @@ class Devices(Roles):
         return dict(part[0] for part in found["subject"])["commonName"]
 
     def device(self, region: str):
-        return connecting_device(self.told(region, "mqtts"), self.outputs.ca)
+        return connecting_device(self.read_client_settings(region, "mqtts"), self.outputs.ca)
 
     def stream(self, region: str) -> None:
         """Publishes to the stream, and waits for the confirm."""
-        where = self.told(region, "streams")
+        where = self.read_client_settings(region, "streams")
 
         async def publish() -> None:
             async with make_stream_producer(where, self.outputs.ca) as producer:

@@ -71,4 +71,4 @@ def test_a_primary_that_goes_on_alone_pages_until_its_standby_is_back(stack):
     assert page["labels"]["severity"] == "critical"
     stack.lab.heal("west")
     poll_until(lambda: not query_series(stack, "east", f'ALERTS{{alertname="{alert}"}}'))
-    poll_until(lambda: stack.hook.told(alert, "resolved", "east", began))
+    poll_until(lambda: stack.hook.find_first_notice(alert, "resolved", "east", began))

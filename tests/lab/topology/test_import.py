@@ -28,7 +28,7 @@ FILE = Path(__file__).parents[2] / "unit" / "importing" / "files" / "definitions
 VHOST, TILL, REPORT = (f"{PREFIX}-{name}" for name in ("shop", "till", "report"))
 
 
-def imported(original: Item) -> Item:
+def import_definitions(original: Item) -> Item:
     """The definitions that the topology job gives the brokers of the imported stack."""
     source = ImportSource()
     source.add_definitions(original)
@@ -72,7 +72,7 @@ def test_the_broker_exports_the_original_definitions(estate: Estate) -> None:
     for name in ("shop", "till", "report"):
         text = text.replace(f'"{name}"', f'"{PREFIX}-{name}"')
     with Broker(estate, "east").scratch() as broker:
-        done = broker.take(imported(json.loads(text)))
+        done = broker.take(import_definitions(json.loads(text)))
         assert done.code == 0, done.stdout + done.stderr
         found = normalised(broker.exported())
     wanted = normalised(json.loads(text))

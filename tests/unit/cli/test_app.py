@@ -45,28 +45,28 @@ COMMANDS = (
 INTERRUPTED = "warren: interrupted; run the same command again to go on.\n"
 
 
-def told(*arguments: str) -> tuple[int, str]:
+def run_command(*arguments: str) -> tuple[int, str]:
     done = CliRunner().invoke(cli.app, list(arguments), env={"COLUMNS": "120"})
     return done.exit_code, done.output
 
 
 def test_version_flag_prints_the_version_and_help_offers_completion():
-    code, text = told("--version")
+    code, text = run_command("--version")
     assert (code, text) == (0, f"warren {__version__}\n")
-    assert "--show-completion" in told("--help")[1]
+    assert "--show-completion" in run_command("--help")[1]
 
 
 @pytest.mark.parametrize("command", COMMANDS)
 def test_each_help_has_exit_codes_and_an_example(command: str) -> None:
-    code, text = told(command, "-h")
+    code, text = run_command(command, "-h")
     assert code == 0
     assert "Exit codes: 0 " in text
     assert f"Example: warren {command}" in text
 
 
 def test_misspelt_command_option_or_stack_gets_a_suggestion() -> None:
-    assert "plan" in told("plann")[1].partition("Did you mean")[2]
-    assert "--policies" in told("plan", "--polices")[1]
+    assert "plan" in run_command("plann")[1].partition("Did you mean")[2]
+    assert "--policies" in run_command("plan", "--polices")[1]
     with pytest.raises(WarrenError, match=r"Did you mean 'prod'\?"):
         read_project(PROJECT, "prd")
 
@@ -175,8 +175,8 @@ def test_detailed_exitcode_is_4_only_with_changes(
     monkeypatch.setattr("warren.plan.offline.make_plan_with_run", lambda *_, **__: found)
     embedded = ("--engine", "embedded")
     for command in (("plan",), ("preview", *embedded)):
-        assert told(*command, "--cwd", str(PROJECT), "--detailed-exitcode")[0] == code
-        assert told(*command, "--cwd", str(PROJECT))[0] == 0
+        assert run_command(*command, "--cwd", str(PROJECT), "--detailed-exitcode")[0] == code
+        assert run_command(*command, "--cwd", str(PROJECT))[0] == 0
 
 
 def test_preview_refuses_what_up_would_refuse() -> None:

@@ -21,7 +21,7 @@ def no_clusters(monkeypatch):
     monkeypatch.setenv("KUBECONFIG", os.devnull)
 
 
-def told(*arguments):
+def run_command(*arguments):
     done = CliRunner().invoke(cli.app, list(arguments), env={"COLUMNS": "120"})
     if isinstance(done.exception, WarrenError):
         return done.exception.exit_code, str(done.exception)
@@ -45,7 +45,7 @@ def told(*arguments):
 )
 def test_the_stack_file_has_the_regions_as_given(regions, roles, tmp_path):
     given = [part for region in regions for part in ("--region", region)]
-    assert told("init", *given, *ALLOW, "--cwd", str(tmp_path / "new"))[0] == 0
+    assert run_command("init", *given, *ALLOW, "--cwd", str(tmp_path / "new"))[0] == 0
     config = yaml.safe_load((tmp_path / "new" / "Pulumi.dev.yaml").read_text("utf-8"))["config"]
     settings = parse({key.removeprefix("warren:"): value for key, value in config.items()})
     contexts = [f"{name}={region.context}" for name, region in settings.regions.items()]
@@ -55,7 +55,7 @@ def test_the_stack_file_has_the_regions_as_given(regions, roles, tmp_path):
 
 def test_files_that_exist_are_kept(tmp_path):
     (tmp_path / "__main__.py").write_text("mine\n", "utf-8")
-    code, text = told("init", *EAST, *ALLOW, "--cwd", str(tmp_path))
+    code, text = run_command("init", *EAST, *ALLOW, "--cwd", str(tmp_path))
     assert (code, "__main__.py: kept, it exists" in text) == (0, True)
     assert (tmp_path / "__main__.py").read_text("utf-8") == "mine\n"
 
@@ -74,15 +74,15 @@ def test_files_that_exist_are_kept(tmp_path):
     ],
 )
 def test_init_with_wrong_arguments_writes_no_file(arguments, message, tmp_path):
-    code, text = told("init", *arguments, "--cwd", str(tmp_path))
+    code, text = run_command("init", *arguments, "--cwd", str(tmp_path))
     assert (code, message in text) == (2, True), text
     assert not any(tmp_path.iterdir())
 
 
 def test_docs_prints_a_page_by_name_and_suggests_near_ones():
-    assert "disaster-recovery" in told("docs")[1]
-    assert told("docs", "docs/upgrading.md")[1].startswith("# Upgrades")
-    code, text = told("docs", "upgradin")
+    assert "disaster-recovery" in run_command("docs")[1]
+    assert run_command("docs", "docs/upgrading.md")[1].startswith("# Upgrades")
+    code, text = run_command("docs", "upgradin")
     assert (code, "Did you mean 'upgrading'?" in text) == (2, True)
 
 

@@ -36,7 +36,7 @@ def asked(*arguments, answer=None):
     return CliRunner().invoke(app, every, input=answer)
 
 
-def told(*arguments):
+def read_json_answer(*arguments):
     done = asked(*arguments, "--json")
     assert done.exit_code == 0, done.output
     return dict(json.loads(done.stdout))
@@ -67,7 +67,7 @@ def test_leftovers_without_an_action_only_lists_queues(east: East) -> None:
     assert "east, closed to applications" in text
     assert ["shop/work", "quorum", "12", "0"] in [line.split() for line in text.splitlines()]
     assert "Streams, which are not touched: shop/log" in text
-    found = told()
+    found = read_json_answer()
     assert (found["schema"], found["in"], found["closed"]) == ("warren.leftovers/1", "east", True)
     assert [item["messages"] for item in found["queues"]] == [0, 12]
     assert len(east.queues["work"]) == 12
@@ -87,7 +87,7 @@ def test_unknown_queue_depth_is_not_shown_as_zero(east, monkeypatch):
     "action", [["--set-aside"], ["--bring-back"], ["--discard"], ["--discard", "--json"]]
 )
 def test_actions_change_nothing_without_confirmation(east: East, action: list[str]) -> None:
-    told("--set-aside", "--yes", "--queue", "shop/work")
+    read_json_answer("--set-aside", "--yes", "--queue", "shop/work")
     east.fill("work", 1)
     before = {name: list(messages) for name, messages in east.queues.items()}
     dry = asked(*action, "--dry-run")
@@ -107,16 +107,18 @@ def test_quarantine_is_confirmed_by_typing_the_region(east, monkeypatch, answer,
 
 
 def test_quarantine_show_bring_back_and_discard_in_sequence(east: East) -> None:
-    (found,) = told("--set-aside", "--yes")["results"]
+    (found,) = read_json_answer("--set-aside", "--yes")["results"]
     assert (found["name"], found["left"], found["arrived"]) == ("shop/work", 12, 12)
     assert "  work-0   a.0   3 bytes" in asked("--show", "2").stdout
-    assert [item["message_id"] for item in told("--show", "2")["messages"]["shop/work"]] == [
+    assert [
+        item["message_id"] for item in read_json_answer("--show", "2")["messages"]["shop/work"]
+    ] == [
         "work-0",
         "work-1",
     ]
     assert "shop/work: 12 moved" in asked("--bring-back", "--yes").stdout
     assert len(east.queues["work"]) == 12
-    told("--set-aside", "--yes")
+    read_json_answer("--set-aside", "--yes")
     assert "shop/work: 12 deleted" in asked("--discard", "--yes").stdout
     assert quarantine_queue_name("work") not in east.queues
     assert "Nothing to do." in asked("--discard", "--yes").stdout

@@ -8,7 +8,7 @@ import yaml
 
 from tests.support.changes import copy_with_value
 from tests.support.cloud_regions import CLOUDS, OPERATORS, region, values
-from tests.support.comparisons import planned
+from tests.support.comparisons import compare_change
 from tests.support.global_names import TOPOLOGY
 from tests.support.paths import ROOT
 from tests.support.recorder import record
@@ -78,18 +78,20 @@ def entry(name):
     return next(item for item in services if item.inputs["spec"].get("type") == "LoadBalancer")
 
 
-def compared(changes):
+def compare_region_changes(changes):
     """The offline comparison for changes of a region on each cloud."""
     regions = {
         cloud: region(cloud, network={"cidr": f"10.10{n}.0.0/16"}) for n, cloud in enumerate(CLOUDS)
     }
     service = {"service": {"allowed_sources": [OPERATORS]}}
     before = {"warren:regions": {name: x | {"broker": service} for name, x in regions.items()}}
-    return planned("shop", {"warren:regions": changes}, before)
+    return compare_change("shop", {"warren:regions": changes}, before)
 
 
 @cache
-def switched():
+def compare_switch_to_existing_networks():
     """To existing networks and spot nodes."""
     networks = {x: {"cidr": None, **NETWORKS[x]["network"]} for x in CLOUDS}
-    return compared({x: {"network": networks[x], "nodes": {"spot": True}} for x in CLOUDS})
+    return compare_region_changes(
+        {x: {"network": networks[x], "nodes": {"spot": True}} for x in CLOUDS}
+    )

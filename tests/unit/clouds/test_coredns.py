@@ -28,7 +28,7 @@ ZONE = Zone(
 
 
 @functools.cache
-def recorded(fence=True, primary="east"):
+def record_dev_stack(fence=True, primary="east"):
     """The stack `dev`; its regions have roles where there is a fence."""
     given = stack_values()
     standby = {"east": "west", "west": "east"}[primary]
@@ -38,11 +38,11 @@ def recorded(fence=True, primary="east"):
 
 
 def spec(kind, region="east", *, fence=False):
-    return recorded(fence).one(kind, f"{region}-names").inputs["spec"]
+    return record_dev_stack(fence).one(kind, f"{region}-names").inputs["spec"]
 
 
 def files(region, **given):
-    return recorded(**given).one("ConfigMap", f"{region}-names-zone").inputs["data"]
+    return record_dev_stack(**given).one("ConfigMap", f"{region}-names-zone").inputs["data"]
 
 
 def checksum(*, fence):
@@ -184,7 +184,7 @@ def test_the_process_stands_beside_the_server_in_the_brokers_image() -> None:
 
 
 def test_follower_program_is_mounted_and_changes_the_pod_checksum() -> None:
-    found = recorded().one("ConfigMap", "east-names-follower").inputs["data"]
+    found = record_dev_stack().one("ConfigMap", "east-names-follower").inputs["data"]
     assert found == dict(follower.read_follower_program())
     assert "compile.escript" in found
     pod = spec("Deployment", fence=True)["template"]["spec"]
@@ -204,4 +204,4 @@ def test_unfenced_stack_has_no_follower() -> None:
     containers = spec("Deployment")["template"]["spec"]["containers"]
     assert [item["name"] for item in containers] == ["coredns"]
     assert set(files("east", fence=False)) == {"zone"}
-    assert not [item for item in recorded(False).of("ConfigMap") if "follower" in item.name]
+    assert not [item for item in record_dev_stack(False).of("ConfigMap") if "follower" in item.name]

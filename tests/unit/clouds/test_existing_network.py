@@ -19,9 +19,9 @@ from tests.unit.clouds.existing_networks import (
     PRIVATE,
     PUBLIC,
     answer,
+    compare_switch_to_existing_networks,
     entry,
     estate,
-    switched,
     within,
 )
 from tests.unit.clouds.plans import ADDRESSES, CLUSTERS, POOLS
@@ -261,6 +261,6 @@ def test_moving_a_running_cluster_to_another_network_is_refused(problems, wanted
 
 
 def test_the_offline_comparison_warns_of_a_switch():
-    found = switched()
+    found = compare_switch_to_existing_networks()
     moved = [x for x in found.differences if "It moves to other subnets" in str(x.consequences)]
     assert {x.type for x in moved if x.dangerous} == {*CLUSTERS.values(), POOLS["azure"]}

@@ -56,12 +56,16 @@ def registered(program, cloud, preview):
     return plan(cloud, preview, public=public[program])
 
 
-def recorded(value, preview):
+def resolve_later_values(value, preview):
     if isinstance(value, Later):
         return UNKNOWN if preview else value.value
     if isinstance(value, dict):
-        return {key: recorded(item, preview) for key, item in value.items()}
-    return [recorded(item, preview) for item in value] if isinstance(value, list) else value
+        return {key: resolve_later_values(item, preview) for key, item in value.items()}
+    return (
+        [resolve_later_values(item, preview) for item in value]
+        if isinstance(value, list)
+        else value
+    )
 
 
 def at(value, path):
@@ -87,4 +91,4 @@ def test_cloud_resources_have_the_expected_inputs(cloud, program, behaviour, pre
             has = {path: at(item.inputs, path) for path in properties}
             absent = {path for path, value in properties.items() if value is None}
             has |= {path: None for path in absent if has[path] == UNKNOWN}
-            assert has == recorded(properties, preview), f"{item.type} {item.name}"
+            assert has == resolve_later_values(properties, preview), f"{item.type} {item.name}"

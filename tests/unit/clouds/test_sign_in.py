@@ -54,7 +54,7 @@ def proxy():
         yield url, asked
 
 
-def told(cloud="azure", **changes):
+def read_exec_entry(cloud="azure", **changes):
     """The exec entry of a region's kubeconfig."""
     return json.loads(built(cloud, **changes)[1]["kubeconfig"])["users"][0]["user"]["exec"]
 
@@ -88,7 +88,7 @@ def run(program, arguments, env):
 @pytest.mark.parametrize("location", LOGIN_SERVERS)
 def test_kubelogin_asks_the_login_server_of_the_regions_cloud(location, proxy, tmp_path):
     url, asked = proxy
-    entry = told(login="workloadidentity", location=location)
+    entry = read_exec_entry(login="workloadidentity", location=location)
     code, _, errors = run(kubelogin(), entry["args"], environment(tmp_path, url))
     assert code == 1
     assert "failed to get token" in errors
@@ -112,7 +112,7 @@ def test_every_kubelogin_mode_accepts_its_arguments(login, proxy, tmp_path):
     if login != "workloadidentity":
         # Nobody sets these for a person at a terminal.
         env = {key: value for key, value in env.items() if not key.startswith("AZURE_")}
-    code, _, errors = run(kubelogin(), told(login=login)["args"], env)
+    code, _, errors = run(kubelogin(), read_exec_entry(login=login)["args"], env)
     assert code == 1
     assert REFUSED_AT[login] in errors, errors
 
@@ -129,11 +129,13 @@ def test_kubelogin_gives_kubectl_the_token_that_az_has(tmp_path):
     az.write_text(AZ, "utf-8")
     az.chmod(0o755)
     env = {"PATH": f"{tmp_path}:/bin:/usr/bin", "HTTPS_PROXY": "http://127.0.0.1:1"}
-    code, output, errors = run(kubelogin(), told()["args"], {**env, "HOME": str(tmp_path)})
+    code, output, errors = run(
+        kubelogin(), read_exec_entry()["args"], {**env, "HOME": str(tmp_path)}
+    )
     assert code == 0, errors
     credential = json.loads(output)
     assert credential["kind"] == "ExecCredential"
-    assert credential["apiVersion"] == told()["apiVersion"]
+    assert credential["apiVersion"] == read_exec_entry()["apiVersion"]
     assert credential["status"]["token"] == "a.b.c"
     asked = (tmp_path / "asked").read_text("utf-8")
     assert ENTRA_SERVER in asked
@@ -141,7 +143,7 @@ def test_kubelogin_gives_kubectl_the_token_that_az_has(tmp_path):
 
 
 def test_gke_plugin_uses_application_default_credentials() -> None:
-    entry = told("gcp")
+    entry = read_exec_entry("gcp")
     assert entry["command"] == "gke-gcloud-auth-plugin"
     assert entry["args"] == ["--use_application_default_credentials"]
 
@@ -183,7 +185,7 @@ def google(tmp_path):
 @pytest.mark.skipif(GKE_PLUGIN is None, reason="gke-gcloud-auth-plugin is not on PATH")
 def test_the_gke_plugin_gives_kubectl_a_token_without_gcloud(google):
     environment, asked = google
-    entry = told("gcp")
+    entry = read_exec_entry("gcp")
     # As kubectl tells it (client-go, exec credential plugins).
     asking = {"kind": "ExecCredential", "spec": {"interactive": False}}
     asking |= {"apiVersion": entry["apiVersion"]}

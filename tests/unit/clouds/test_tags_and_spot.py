@@ -5,7 +5,12 @@ import pytest
 from tests.support.cloud_regions import CLOUDS, CONTEXT, errors, region, settings, values
 from tests.support.global_names import HOSTS, NAMING, names, stack
 from tests.support.recorder import record
-from tests.unit.clouds.existing_networks import compared, entry, estate, switched
+from tests.unit.clouds.existing_networks import (
+    compare_region_changes,
+    compare_switch_to_existing_networks,
+    entry,
+    estate,
+)
 from tests.unit.clouds.plans import POOLS, of_cloud, tags_of
 from warren.components.clouds import build_cloud
 from warren.components.settings import parse
@@ -70,14 +75,14 @@ def test_tags_reach_instances_and_the_load_balancer():
 
 
 def test_new_tags_replace_no_resource_but_roll_nodes():
-    found = compared({cloud: {"tags": TAGS[cloud]} for cloud in CLOUDS}).differences
+    found = compare_region_changes({cloud: {"tags": TAGS[cloud]} for cloud in CLOUDS}).differences
     assert [x.type for x in found if x.kind != "changed" or x.dangerous] == []
     rolled = {x.place for x in found if "nodes are replaced" in str(x.consequences)}
     assert rolled == {"aws", "gcp"}
 
 
 def test_switching_to_spot_replaces_the_pools_with_a_warning():
-    found = switched()
+    found = compare_switch_to_existing_networks()
     reasons = {reason for x in found.differences if x.dangerous for reason in x.reasons}
     assert reasons >= {"capacityType", "agentPoolName", "nodeConfig.spot"}
     assert all(f"regions.{cloud}.nodes.spot: the brokers" in str(found.notes) for cloud in CLOUDS)

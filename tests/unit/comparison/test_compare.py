@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.golden.cases import compared
+from tests.golden.cases import compare_named_case
 from tests.unit.clouds.made_up.facts import FACTS
 from warren.comparison import text as comparison
 from warren.comparison.cloud_replacement import cloud_replacement_paths
@@ -25,7 +25,7 @@ NAMED, FORMATTED = {"name": "d"}, "the same content, formatted differently"
 
 @pytest.mark.parametrize("case", ["shorter-certificates", "new-user", "removed-link"])
 def test_comparison_shows_no_secret(case: str) -> None:
-    found = compared(case)
+    found = compare_named_case(case)
     for told in (
         json.dumps(found.to_json()),
         comparison.render_text(found),
@@ -165,7 +165,7 @@ def test_rule_check_detects_an_unknown_property() -> None:
 
 
 def test_markdown_details_are_truncated_to_fit_a_comment() -> None:
-    found = compared("new-user")
+    found = compare_named_case("new-user")
     item = next(x for x in found.differences if x.changes)
     many = [replace(item, name=f"x{number}") for number in range(500)]
     told = comparison.render_markdown(replace(found, differences=many))
@@ -174,7 +174,7 @@ def test_markdown_details_are_truncated_to_fit_a_comment() -> None:
 
 
 def test_config_values_cannot_escape_the_markdown_comment() -> None:
-    found = compared("queue-limit")
+    found = compare_named_case("queue-limit")
     hostile = PropertyChange("a", "change", "x", "```\n</details><img src=x>")
     told = comparison.render_markdown(
         replace(found, differences=[replace(found.differences[0], changes=[hostile])])

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from tests.support.comparisons import planned
+from tests.support.comparisons import compare_change
 from warren.comparison import text as comparison
 
 CASES = yaml.safe_load(Path(__file__).with_name("dangers.yaml").read_text("utf-8"))
@@ -22,7 +22,7 @@ def sentences(found):
     "case", CASES, ids=lambda case: case.get("says", "nothing").partition("\n")[0]
 )
 def test_each_change_reports_exactly_its_dangers(case):
-    found = planned(**case)
+    found = compare_change(**case)
     told = sentences(found)
     wanted = case.get("says", "").splitlines()
     assert not found.is_empty
@@ -34,21 +34,21 @@ def test_each_change_reports_exactly_its_dangers(case):
 
 def test_management_api_access_and_unlimited_channels_are_no_dangers():
     broker = {"service": {"management_api": True}, "configuration": {"channel_max": 0}}
-    found = planned("shop", {"warren:broker": broker})
+    found = compare_change("shop", {"warren:broker": broker})
     assert "New access to the management API" in comparison.render_text(found)
     assert sentences(found) == []
 
 
 def test_a_downgrade_is_never_a_rolling_restart():
     older = {"image": "rabbitmq:4.2-management", "version": "4.2"}
-    found = planned("shop", {"warren:broker": older})
+    found = compare_change("shop", {"warren:broker": older})
     assert "restart one by one" not in comparison.render_text(found)
 
 
 def test_a_change_of_ordered_queues_is_explained_and_restarts_nothing():
     dr = {"shape": "active-passive", "replicate": "queues", "ordered": [{"vhost": "audit"}]}
     change = {"warren:dr": {"ordered": [{"vhost": "shop", "queues": "^orders"}]}}
-    found = planned("shop", change, {"warren:dr": dr, "warren:links": []})
+    found = compare_change("shop", change, {"warren:dr": dr, "warren:links": []})
     text = comparison.render_text(found)
     assert "now names the quorum queues of vhost 'shop' that match '^orders'" in text
     assert "no longer names all quorum queues of vhost 'audit'" in text
@@ -74,7 +74,7 @@ def test_a_change_of_synchronous_queues_is_explained_and_restarts_nothing(
 ):
     dr = {"shape": "active-passive", "replicate": "queues"}
     dr |= {"synchronous": before} if before else {}
-    found = planned(
+    found = compare_change(
         "shop", {"warren:dr": {"synchronous": after}}, {"warren:dr": dr, "warren:links": []}
     )
     assert text in comparison.render_text(found)
@@ -88,10 +88,10 @@ def test_a_change_of_converting_vhosts_is_explained_and_restarts_nothing():
         return {"warren:topology": {"vhosts": keys}}
 
     base = {"warren:dr": {"shape": "active-passive", "replicate": "queues"}, "warren:links": []}
-    found = planned("shop", convert(shop=True, jobs=False), base | convert(jobs=True))
+    found = compare_change("shop", convert(shop=True, jobs=False), base | convert(jobs=True))
     text = comparison.render_text(found)
     assert "'shop' gets convert_classic_queues" in text
     assert "restart" not in text
     assert "'jobs' loses convert_classic_queues" in str(sentences(found))
-    found = planned("shop", {"warren:dr": {"replicate": "exchanges"}}, base)
+    found = compare_change("shop", {"warren:dr": {"replicate": "exchanges"}}, base)
     assert "declarations of converted queues" in str(sentences(found))

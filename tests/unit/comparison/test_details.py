@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from tests.golden.cases import compared
+from tests.golden.cases import compare_named_case
 from warren.comparison import text as comparison
 from warren.comparison.compare import Difference
 from warren.plan.differences import PropertyChange
@@ -24,7 +24,7 @@ def changed(path: str, old: object, new: object) -> PropertyChange:
 
 
 def of(*differences):
-    return replace(compared("queue-limit"), differences=differences)
+    return replace(compare_named_case("queue-limit"), differences=differences)
 
 
 def sections(*differences):

@@ -51,11 +51,13 @@ def test_agent_config_does_not_depend_on_the_primary() -> None:
     """Regions and links come in the order of the roles."""
     links = [*LINKS, WatchedLink("back", "copy", "west", "east", LinkMonitoring("exchanges"))]
 
-    def told(links, *members):
+    def build_configuration(links, *members):
         fence = FenceConfiguration(members, "closed", (), (), ("shop", "probe"))
         return build_agent_configuration("west", TOPOLOGY, links, None, fence)
 
-    assert told(links, "east", "west") == told(links[::-1], "west", "east")
+    assert build_configuration(links, "east", "west") == build_configuration(
+        links[::-1], "west", "east"
+    )
 
 
 @pytest.fixture(scope="module")

@@ -61,7 +61,7 @@ def test_each_region_backs_up_the_others_messages_under_its_own_identity(recordi
 
 
 def test_comparison_warns_of_backups_that_can_no_longer_be_restored(recording):
-    def told(kind, type_, after):
+    def list_dangers(kind, type_, after):
         before = recording.one(type_, "west-backup")
         change = ResourceChange(
             kind, before.type, "", {"inputs": before.inputs}, {"inputs": after}, []
@@ -69,13 +69,13 @@ def test_comparison_warns_of_backups_that_can_no_longer_be_restored(recording):
         return [item.text for item in list_consequences(change) if item.is_dangerous]
 
     less = built({"warren:backup-password": "hunter2"}, keep="1d", exchanges=None)
-    assert told("changed", "ConfigMap", less.one("ConfigMap", "west-backup").inputs) == [
+    assert list_dangers("changed", "ConfigMap", less.one("ConfigMap", "west-backup").inputs) == [
         "The next backup deletes those older than the new limit.",
         "Messages of orders are no longer backed up from a standby copy.",
         "Restores no longer find the backups in the old storage.",
     ]
-    assert "Scheduled backups stop" in told("removed", "CronJob", {})[0]
-    assert told("removed", "NetworkPolicy", {}) == []
+    assert "Scheduled backups stop" in list_dangers("removed", "CronJob", {})[0]
+    assert list_dangers("removed", "NetworkPolicy", {}) == []
 
 
 def test_missing_backup_password_is_refused():

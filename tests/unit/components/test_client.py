@@ -7,7 +7,7 @@ import pika
 import pytest
 
 from tests.support.client_outputs import CLIENT
-from tests.support.dev_program import recorded
+from tests.support.dev_program import record_dev_program
 from tests.support.dev_values import dev_with_changes
 from tests.unit.components.estates import built
 from warren.components.client import build_amqp_uri, build_client_document
@@ -53,7 +53,7 @@ def test_uris_omit_a_missing_password_and_vhost() -> None:
 
 
 def _secret(name):
-    return recorded(False).one("Secret", name).inputs["stringData"]
+    return record_dev_program(False).one("Secret", name).inputs["stringData"]
 
 
 def test_user_secret_has_all_client_settings() -> None:

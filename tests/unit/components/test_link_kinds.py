@@ -88,16 +88,16 @@ def test_status_judges_a_new_kind_from_its_watch() -> None:
     spec = parse_link_outputs(json.loads(json.dumps(built[1])), "links[1]")
     waiting = {("east", "shop", "tee: pigeon"): 3}
 
-    def told(reports):
+    def assess_reports(reports):
         found = assess_link(spec, {("west", "/api/shovels"): reports}, waiting)
         return found.state, found.lag_messages, found.problems
 
     for state, problems in (("flying", []), ("lost", ["the pigeon: it is lost"])):
         report = {"name": "pigeon of east", "state": state}
         expected = "running" if state == "flying" else "lost"
-        assert told([report, {"name": "another"}]) == (expected, 3, problems)
-    assert told([])[2] == ["0 of 1 pigeons have a link; missing: the pigeon"]
-    assert told(None)[0] == "unknown"
+        assert assess_reports([report, {"name": "another"}]) == (expected, 3, problems)
+    assert assess_reports([])[2] == ["0 of 1 pigeons have a link; missing: the pigeon"]
+    assert assess_reports(None)[0] == "unknown"
 
 
 def test_rights_of_one_user_and_vhost_are_merged() -> None:

@@ -47,7 +47,7 @@ def stacks(draw):
     return stack(links, vhosts)
 
 
-def told(settings):
+def list_warned_paths(settings):
     """Paths of the queues that are called like a linked exchange."""
     return {
         text.partition(":")[0]
@@ -69,7 +69,7 @@ def test_no_right_of_a_link_matches_a_declared_queue(values):
             vhost = permission["vhost"]
             for queue in settings.topology.vhosts[vhost].queues:
                 rights = ["configure", "write"]
-                if f"topology.vhosts.{vhost}.queues.{queue}" not in told(settings):
+                if f"topology.vhosts.{vhost}.queues.{queue}" not in list_warned_paths(settings):
                     rights.append("read")
                 for right in rights:
                     assert not re.search(permission[right], queue), (permission, queue)
@@ -80,4 +80,4 @@ def test_the_rule_is_met_by_some_stacks_and_others_are_warned() -> None:
     links = [{"from": "a", "to": "b", "vhost": "v", "exchanges": ".*"}]
     for queue, warned in (("y", set()), ("x", {"topology.vhosts.v.queues.x"})):
         settings = parse(stack(links, {"v": {"exchanges": {"x": {}}, "queues": {queue: {}}}}))
-        assert told(settings) == warned
+        assert list_warned_paths(settings) == warned

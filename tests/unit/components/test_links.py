@@ -60,7 +60,7 @@ HOW |= {"server_name_indication=east.rabbit.lab"}
 SHOVEL = WANTED["every shovel"]
 
 
-def told(found):
+def list_definitions(found):
     """Definitions by their names, without what all have in common."""
     for user in found.users:
         assert (user["password_hash"], user["tags"]) == ("", [])
@@ -97,7 +97,7 @@ def told(found):
 @pytest.mark.parametrize("kind", LINKS)
 def test_each_kind_adds_exactly_its_definitions(kind: str, region: str) -> None:
     found = build_link_definitions(region, [LINKS[kind]], ESTATE)
-    assert dict(told(found)) == WANTED[kind].get(region, {})
+    assert dict(list_definitions(found)) == WANTED[kind].get(region, {})
     for value in (item["value"] for item in found.parameters if isinstance(item["value"], dict)):
         host, _, options = value.get("uri", value.get("src-uri")).partition("?")
         assert host == "amqps://10.0.0.1:5671/shop"
@@ -107,7 +107,7 @@ def test_each_kind_adds_exactly_its_definitions(kind: str, region: str) -> None:
 def test_federations_share_policies_and_heartbeats_take_one_hop() -> None:
     links = [link(), link("north", "west"), link("west", "east", max_hops=3)]
     for region, sources in (("west", ["east", "north"]), ("east", ["west"]), ("north", [])):
-        found = dict(told(build_link_definitions(region, links, ESTATE)))
+        found = dict(list_definitions(build_link_definitions(region, links, ESTATE)))
         members = found.get("federation-upstream-set warren.heartbeat", [])
         assert [member["upstream"] for member in members] == sources
         # The link's own max_hops would bring the beats of others by it, and its lag would be theirs.
@@ -128,7 +128,7 @@ def test_a_federated_queue_keeps_its_one_policy_which_names_its_upstreams() -> N
     (work,) = (item for item in policies if re.search(item["pattern"], "work"))
     both = "east.queues+north.queues"
     assert work["definition"] == {"max-length": 5, "federation-upstream-set": both}
-    sets = dict(told(found))
+    sets = dict(list_definitions(found))
     names = [{"upstream": "east.queues"}, {"upstream": "north.queues"}]
     assert sets[f"federation-upstream-set {both}"] == names
     assert sets["federation-upstream-set north.queues"] == names[1:]

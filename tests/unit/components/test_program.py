@@ -7,7 +7,7 @@ import json
 
 import pytest
 
-from tests.support.dev_program import recorded, values
+from tests.support.dev_program import record_dev_program, values
 from tests.support.recorder import record
 from warren.components.outputs import decode_outputs_copy, serialize_outputs
 from warren.components.program import build
@@ -20,7 +20,7 @@ REGIONS = ("east", "west")
 
 @pytest.fixture(params=[True, False], ids=["preview", "update"])
 def recording(request):
-    return recorded(request.param)
+    return record_dev_program(request.param)
 
 
 def test_resources_have_a_parent_a_provider_and_their_namespace_dependency(recording):
@@ -117,7 +117,7 @@ def test_nodes_are_kept_apart_by_host_and_zone(recording):
 
 
 def test_certificates_have_the_expected_names_and_key_usages() -> None:
-    recording = recorded(False)
+    recording = record_dev_program(False)
     server = recording.one("CertRequest", "east-server").inputs
     wanted = {"east.rabbit.lab", "amqp.rabbit.lab", "rabbitmq.rabbitmq.svc"}
     assert wanted <= set(server["dnsNames"])
@@ -138,7 +138,7 @@ def test_certificates_have_the_expected_names_and_key_usages() -> None:
 
 def test_each_region_has_its_own_distribution_ca() -> None:
     """It signs one certificate: a link's and another region's, with the cookie, join no distribution."""
-    recording = recorded(False)
+    recording = record_dev_program(False)
     signers = {}
     for name in ("ca", *(f"{region}-distribution-ca" for region in REGIONS)):
         own = recording.one("SelfSignedCert", name)
@@ -175,7 +175,7 @@ def test_nodes_trust_what_is_in_the_distributions_secret(recording):
             told = f'{{{option},"{path}/{file}"}}'
             assert config["inter_node_tls.config"].count(told) == 2, option
     # In a preview its content is one unknown.
-    assert distributed(recorded(False)) == {
+    assert distributed(record_dev_program(False)) == {
         "ca.crt": "certPem of east-distribution-ca",
         "tls.crt": "certPem of east-distribution",
         "tls.key": f"{PRIVATE_KEY} of east-distribution",
@@ -197,7 +197,9 @@ def test_nodes_of_an_earlier_release_and_todays_join_while_both_cas_are_trusted(
         "tls.crt": "certPem of east-server",
         "tls.key": f"{PRIVATE_KEY} of east-server",
     }
-    old, new = (x.one("ConfigMap", "east-config").inputs["data"] for x in (both, recorded(False)))
+    old, new = (
+        x.one("ConfigMap", "east-config").inputs["data"] for x in (both, record_dev_program(False))
+    )
     assert old == new
 
 
@@ -231,7 +233,7 @@ def test_cluster_names_differ_or_regions_would_share_an_upstream_queue(recording
 
 def test_break_glass_secret_describes_the_stack_without_passwords() -> None:
     for region in REGIONS:
-        kept = recorded(False).one("Secret", f"{region}-estate").inputs["stringData"]
+        kept = record_dev_program(False).one("Secret", f"{region}-estate").inputs["stringData"]
         known = decode_outputs_copy(kept["estate.json.gz.base64"])
         assert set(known.regions) == set(REGIONS)
         assert known.links

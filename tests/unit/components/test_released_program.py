@@ -31,7 +31,7 @@ def config() -> dict[str, str]:
 
 
 @functools.cache
-def recorded(preview):
+def record_program(preview):
     return run(config(), preview=preview)
 
 
@@ -54,7 +54,7 @@ def run(written, secrets=(), *, preview):
 
 @pytest.fixture(params=[True, False], ids=["preview", "update"])
 def recording(request):
-    return recorded(request.param)
+    return record_program(request.param)
 
 
 def ancestors(item, recording):
@@ -88,10 +88,10 @@ def test_own_program_registers_no_stack_component(recording):
 
 
 def test_the_link_runs_from_east_to_west() -> None:
-    east, west = (recorded(False).definitions(region) for region in REGIONS)
+    east, west = (record_program(False).definitions(region) for region in REGIONS)
     upstreams = [x for x in west["parameters"] if x["component"] == "federation-upstream"]
     assert [(item["vhost"], item["name"]) for item in upstreams] == [("orders", "east")]
-    entry = recorded(False).one("Service", "east-amqps")
+    entry = record_program(False).one("Service", "east-amqps")
     assert entry.inputs["spec"]["type"] == "LoadBalancer"
     uri = upstreams[0]["value"]["uri"]
     assert uri.startswith("amqps://198.18.")
@@ -137,7 +137,7 @@ def test_worker_namespace_may_reach_the_brokers(recording):
 
 @pytest.mark.parametrize("region", REGIONS)
 def test_the_worker_gets_its_users_credentials_and_waits_for_its_queue(region: str) -> None:
-    recording = recorded(False)
+    recording = record_program(False)
     secret = recording.one("Secret", f"{region}-rabbitmq")
     theirs = recording.one("Secret", f"{region}-user-worker").inputs
     data = secret.inputs["stringData"]

@@ -27,7 +27,7 @@ def stack(**dr):
 
 
 @functools.cache
-def recorded(fence):
+def record_stack(fence):
     values = stack(fence=fence)
     reader = {"role": "consumer", "fenced": False}
     values["topology"]["users"] = {"producer": {"role": "producer"}, "reader": reader}
@@ -44,7 +44,7 @@ def ours(items):
 
 
 def test_role_queue_keeps_the_newest_message_and_is_shovelled_to_the_peer() -> None:
-    east, west = map(recorded(True).definitions, REGIONS)
+    east, west = map(record_stack(True).definitions, REGIONS)
     found = ours(east["queues"])
     assert set(found) == {"warren.role.to.west", "warren.role.from.west", "warren.primary"}
     newest = {"x-queue-type": "quorum", "x-max-length": 1, "x-overflow": "drop-head"}
@@ -70,7 +70,7 @@ def test_no_default_limit_makes_a_new_connection_ask_all_brokers():
 
 def test_fencing_adds_the_role_queue_to_the_links_rights_and_limits() -> None:
     def user(fence):
-        east = recorded(fence).definitions("east")
+        east = record_stack(fence).definitions("east")
         (rights,) = (item for item in east["permissions"] if item["user"] == "link:east.west:1")
         (known,) = (item for item in east["users"] if item["name"] == "link:east.west:1")
         return rights, known["limits"]["max-connections"]
@@ -83,21 +83,23 @@ def test_fencing_adds_the_role_queue_to_the_links_rights_and_limits() -> None:
 
 def test_unfenced_stack_has_no_role_queues_or_parameters() -> None:
     for region in REGIONS:
-        found = recorded(False).definitions(region)
+        found = record_stack(False).definitions(region)
         assert (ours(found["queues"]), ours(found["parameters"])) == ({}, {})
         assert "global_parameters" not in found
 
 
 def test_unfenced_agent_config_has_no_fence():
     for region in REGIONS:
-        told = recorded(False).one("ConfigMap", f"{region}-warden-orders").inputs["data"]
+        told = record_stack(False).one("ConfigMap", f"{region}-warden-orders").inputs["data"]
         assert "fence" not in json.loads(told["orders.json"])
 
 
 @BOTH
 @pytest.mark.parametrize("region", REGIONS)
 def test_fenced_brokers_start_with_connection_max_zero(region: str, fence: bool) -> None:
-    config = recorded(fence).one("ConfigMap", f"{region}-config").inputs["data"]["rabbitmq.conf"]
+    config = (
+        record_stack(fence).one("ConfigMap", f"{region}-config").inputs["data"]["rabbitmq.conf"]
+    )
     assert ("connection_max = 0\n" in config) == fence
 
 
@@ -105,12 +107,12 @@ def test_fenced_brokers_start_with_connection_max_zero(region: str, fence: bool)
 @pytest.mark.parametrize(("name", "without"), [("rabbitmq-amqps", 1), ("rabbitmq", 4)])
 def test_fenced_load_balancer_exposes_the_primary_port(name, without, fence):
     page = {"name": "primary", "port": 15682, "targetPort": 15682}
-    services = [item.inputs for item in recorded(fence).of("Service")]
+    services = [item.inputs for item in record_stack(fence).of("Service")]
     found = [item["spec"]["ports"] for item in services if item["metadata"]["name"] == name]
     assert [len(ports) for ports in found] == [without + fence] * 2
     assert [page in ports for ports in found] == [fence] * 2
     # Nothing of it is in the pods, whose change would restart them: another page is no reason.
-    for item in recorded(True).of("StatefulSet"):
+    for item in record_stack(True).of("StatefulSet"):
         assert "15682" not in json.dumps(item.inputs["spec"]["template"], default=str)
 
 
@@ -131,7 +133,7 @@ def test_fence_parameter_has_the_epoch_primary_and_fenced_users() -> None:
     limits = {"max-connections": 1000, "max-channels": -1}
     value = {"primary": "east", "epoch": 1, "users": {"producer": limits}}
     for region in REGIONS:
-        found = recorded(True).definitions(region)
+        found = record_stack(True).definitions(region)
         assert found["global_parameters"] == [{"name": FENCE_PARAMETER, "value": value}]
         users = {item["name"]: item["limits"] for item in found["users"]}
         assert users["producer"] == users["reader"] == limits

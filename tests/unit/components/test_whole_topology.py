@@ -6,7 +6,7 @@ import json
 
 import pytest
 
-from tests.support.dev_values import dev_with_changes, placed
+from tests.support.dev_values import build_values_with_west_objects, dev_with_changes
 from tests.unit.components.estates import built
 from warren.components.settings import SettingsError
 
@@ -20,7 +20,7 @@ USER = {
 
 
 def test_each_region_gets_what_is_declared_for_it() -> None:
-    east, west = map(built(placed(), {}).definitions, ("east", "west"))
+    east, west = map(built(build_values_with_west_objects(), {}).definitions, ("east", "west"))
 
     def more(section):
         """Names that west has besides."""

@@ -72,7 +72,7 @@ def test_panel_level_follows_the_highest_threshold_reached() -> None:
 
 def faults(document):
     """What Grafana's own types have to say (`scripts/grafana_schema.py`)."""
-    yield from map(_told, Draft7Validator(SCHEMA["dashboard"]).iter_errors(document))
+    yield from map(_describe_error, Draft7Validator(SCHEMA["dashboard"]).iter_errors(document))
     for panel in _panels(document["panels"]):
         custom = panel.get("fieldConfig", {}).get("defaults", {}).get("custom")
         for key, value in (("options", panel.get("options")), ("custom", custom)):
@@ -80,10 +80,10 @@ def faults(document):
             schema = SCHEMA["panels"][panel["type"]].get(key, False)
             if value is not None:
                 errors = Draft7Validator(schema).iter_errors(value)
-                yield from (f"{panel['title']}: {key}{_told(error)}" for error in errors)
+                yield from (f"{panel['title']}: {key}{_describe_error(error)}" for error in errors)
 
 
-def _told(error):
+def _describe_error(error):
     deepest = min(error.context, key=lambda item: len(item.context or []), default=error)
     return f"{error.json_path}: {deepest.message}"
 
@@ -154,14 +154,14 @@ def test_dashboard_uids_are_unique_and_at_most_40_characters() -> None:
     assert all(len(uid) <= 40 for uid in found)
 
 
-def placed(recording):
+def find_dashboard_maps(recording):
     found = [item for item in recording.of("ConfigMap") if item.name.endswith("-dashboards")]
     return {item.provider_name: item.inputs for item in found}
 
 
 @pytest.mark.parametrize("kind", ["own", "operator"])
 def test_each_monitored_region_has_the_dashboards(kind: str) -> None:
-    found = placed(registered(stack(kind=kind)))
+    found = find_dashboard_maps(registered(stack(kind=kind)))
     assert found.keys() == {"east", "west"}
     assert SIDECAR_LABEL == {"grafana_dashboard": "1"}
     for made in found.values():
@@ -170,8 +170,8 @@ def test_each_monitored_region_has_the_dashboards(kind: str) -> None:
 
 
 def test_no_dashboards_are_deployed_when_monitoring_or_dashboards_are_off() -> None:
-    assert placed(registered(stack())) == {}
-    assert placed(registered(stack(kind="own", dashboards=False))) == {}
+    assert find_dashboard_maps(registered(stack())) == {}
+    assert find_dashboard_maps(registered(stack(kind="own", dashboards=False))) == {}
 
 
 def test_dashboard_command_writes_the_json_files(tmp_path: Path) -> None:

@@ -12,7 +12,7 @@ PASSWORD = "random:index/randomPassword:RandomPassword"
 PLAIN = set(string.ascii_letters + string.digits)
 
 
-def made(inputs):
+def create_password(inputs):
     identity, outputs = create_resource(PASSWORD, inputs)
     assert identity == "none"
     assert is_secret(outputs["result"])
@@ -21,22 +21,24 @@ def made(inputs):
 
 
 def test_passwords_have_the_requested_length_and_differ() -> None:
-    found = {made({"length": 32, "special": False}) for _ in range(50)}
+    found = {create_password({"length": 32, "special": False}) for _ in range(50)}
     assert len(found) == 50
     assert {len(password) for password in found} == {32}
 
 
 def test_password_without_special_characters_uses_all_letters_and_digits() -> None:
-    assert set(made({"length": 20_000, "special": False})) == PLAIN
+    assert set(create_password({"length": 20_000, "special": False})) == PLAIN
 
 
 def test_keepers_are_accepted_and_do_not_affect_the_length() -> None:
-    assert len(made({"length": 32, "special": False, "keepers": {"generation": "2"}})) == 32
+    assert (
+        len(create_password({"length": 32, "special": False, "keepers": {"generation": "2"}})) == 32
+    )
 
 
 @pytest.mark.parametrize("inputs", [{}, {"special": True}])
 def test_special_characters_are_used_by_default(inputs):
-    assert set(made({"length": 20_000, **inputs})) == PLAIN | set(SPECIAL)
+    assert set(create_password({"length": 20_000, **inputs})) == PLAIN | set(SPECIAL)
 
 
 @pytest.mark.parametrize(

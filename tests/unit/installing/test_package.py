@@ -83,7 +83,7 @@ def python(wheel, tmp_path_factory):
     return environment(tmp_path_factory.mktemp("environment"), wheel)
 
 
-def planned(python, project, *arguments):
+def run_plan(python, project, *arguments):
     return json.loads(ran(python, "-m", "warren", "plan", "--json", *arguments, cwd=project))
 
 
@@ -111,7 +111,7 @@ def test_a_checkout_runs_without_being_installed(symlinks, source, tmp_path):
     python, clone = environment(tmp_path / "environment"), tmp_path / "clone"
     ran("git", "clone", "--quiet", "-c", f"core.symlinks={symlinks}", source, clone, cwd=tmp_path)
     assert (clone / "warren" / "components").is_dir() == (symlinks == "true")
-    assert len(planned(python, clone)["steps"]) > 50
+    assert len(run_plan(python, clone)["steps"]) > 50
     assert "down" in ran(python, "-m", "lab", "--help", cwd=clone)
     ran(python, "-c", SAME_MODULES, cwd=clone)
     project = ran(python, "-c", "from warren.policies import pack; print(pack.PROJECT)", cwd=clone)
@@ -134,7 +134,7 @@ def test_project_with_shadowing_folder_names_is_planned(wanted, tmp_path, reques
     program = tmp_path / "__main__.py"
     own = "import components.own, lab.own, policies.own\n"
     program.write_text(f"{own}{program.read_text('utf-8')}", "utf-8")
-    assert len(planned(python, tmp_path)["steps"]) > 50
+    assert len(run_plan(python, tmp_path)["steps"]) > 50
     schema = re.search(r"\$schema=(\S+)", (tmp_path / "Pulumi.dev.yaml").read_text("utf-8"))
     assert json.loads((tmp_path / schema[1]).read_text("utf-8"))["title"]
 
@@ -149,7 +149,7 @@ def test_the_wheel_has_the_template_and_puts_itself_into_it(python, wheel, tmp_p
 def test_a_program_that_imports_components_is_planned(python, tmp_path):
     program = tmp_path / "program"
     shutil.copytree(KEPT / "0.2.0" / "own-program", program)
-    made = {step["type"] for step in planned(python, program)["steps"]}
+    made = {step["type"] for step in run_plan(python, program)["steps"]}
     assert {"warren:region:Region", "orders:worker:Worker"} <= made
     ran(python, "-c", SAME_MODULES, cwd=tmp_path)
 

@@ -31,18 +31,18 @@ def test_failed_build_is_not_cached(tmp_path: Path) -> None:
         (target / "half").touch()
         raise LabError("No.", "Yes.")
 
-    def made(build):
+    def build_part(build):
         return parts.build_cached(tmp_path, "p-1", build, lambda _text: None, "a part")
 
     with pytest.raises(LabError):
-        made(fails)
+        build_part(fails)
     assert not [item for item in tmp_path.iterdir() if item.is_dir()]
     # What a killed build has left is taken away by the next one.
     (tmp_path / "p-1.part-old").mkdir()
-    built = made(lambda target, _log: (target / "whole").touch())
+    built = build_part(lambda target, _log: (target / "whole").touch())
     assert [item.name for item in built.iterdir()] == ["whole"]
     assert not (tmp_path / "p-1.part-old").exists()
-    assert made(fails) == built, "a built one was built again"
+    assert build_part(fails) == built, "a built one was built again"
 
 
 @pytest.mark.parametrize(

@@ -26,7 +26,7 @@ def answers(kind: PanelKind, value: float, count: int) -> list[Series]:
     ]
 
 
-def known(region: str, value: float = 1.0, count: int = 1) -> RegionMetrics:
+def build_region_metrics(region: str, value: float = 1.0, count: int = 1) -> RegionMetrics:
     return RegionMetrics(
         region,
         {
@@ -38,5 +38,5 @@ def known(region: str, value: float = 1.0, count: int = 1) -> RegionMetrics:
     )
 
 
-def made(*figures: RegionMetrics) -> str:
+def render_page(*figures: RegionMetrics) -> str:
     return render_dashboards_page("prod", figures, TimeSpan(END, SINCE))

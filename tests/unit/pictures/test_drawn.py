@@ -13,8 +13,8 @@ from pathlib import Path
 import pytest
 
 from scripts.pictures import BROWSERS, render_terminal, run_browser
-from tests.support.drills import drilled
-from tests.unit.pictures.pages import known, made
+from tests.support.drills import build_failed_drill
+from tests.unit.pictures.pages import build_region_metrics, render_page
 from warren.recovery.drill.report import render_drill_page as report
 
 needs_browser = pytest.mark.skipif(
@@ -71,8 +71,8 @@ def faults(page: str, folder: Path) -> list[str]:
 @pytest.mark.parametrize(
     "page",
     [
-        lambda: made(known("east"), known("west", 12345.6, 3)),
-        lambda: report(drilled()),
+        lambda: render_page(build_region_metrics("east"), build_region_metrics("west", 12345.6, 3)),
+        lambda: report(build_failed_drill()),
     ],
     ids=["dashboards", "drill"],
 )

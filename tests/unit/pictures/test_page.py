@@ -8,7 +8,7 @@ from xml.etree import ElementTree
 
 import pytest
 
-from tests.unit.pictures.pages import known, made
+from tests.unit.pictures.pages import build_region_metrics, render_page
 from warren.clients.prometheus import Series
 from warren.components.dashboards import list_dashboards
 from warren.components.dashboards.model import PanelKind, Unit
@@ -37,7 +37,7 @@ class Tags(HTMLParser):
 
 
 def test_every_panel_is_there_for_every_region() -> None:
-    text = made(known("east"), known("west"))
+    text = render_page(build_region_metrics("east"), build_region_metrics("west"))
     panels = [panel for item in list_dashboards() for panel in item.panels()]
     assert text.count("<h4>") == 2 * len(panels)
     assert text.count("<svg") == 2 * sum(panel.kind is PanelKind.LINES for panel in panels)
@@ -45,7 +45,7 @@ def test_every_panel_is_there_for_every_region() -> None:
 
 
 def test_page_is_well_formed_and_self_contained() -> None:
-    text = made(known("east"), RegionMetrics("west", silent="x"))
+    text = render_page(build_region_metrics("east"), RegionMetrics("west", silent="x"))
     tags = Tags()
     tags.feed(text)
     assert tags.wrong == []
@@ -58,30 +58,35 @@ def test_page_is_well_formed_and_self_contained() -> None:
 
 
 def test_silent_region_is_named_once_per_dashboard() -> None:
-    text = made(known("east"), RegionMetrics("west", silent="its API <did> not answer"))
+    text = render_page(
+        build_region_metrics("east"), RegionMetrics("west", silent="its API <did> not answer")
+    )
     assert text.count("No figures: its API &lt;did&gt; not answer.") == len(list_dashboards())
 
 
 def test_label_values_are_html_escaped() -> None:
-    text = made(known("east"))
+    text = render_page(build_region_metrics("east"))
     assert "<shop>" not in text
     assert "east.west:&lt;shop&gt;" in text
 
 
 def test_panel_without_series_shows_a_placeholder() -> None:
-    text = made(RegionMetrics("east"))
+    text = render_page(RegionMetrics("east"))
     for words in ("no data", "no copies", "fencing is off", "no shovels"):
         assert f'<div class="none">{words}</div>' in text
 
 
 def test_bad_value_has_a_symbol_besides_its_colour() -> None:
-    good, bad = made(known("east", 1.0)), made(known("east", 0.0))
+    good, bad = (
+        render_page(build_region_metrics("east", 1.0)),
+        render_page(build_region_metrics("east", 0.0)),
+    )
     assert '<div class="good"><b>reachable</b><span>west</span></div>' in good
     assert '<div class="bad"><b>✖ unreachable</b><span>west</span></div>' in bad
 
 
 def test_series_beyond_the_palette_are_counted() -> None:
-    text = made(known("east", 1.0, 11))
+    text = render_page(build_region_metrics("east", 1.0, 11))
     assert "<li>and 3 smaller ones</li>" in text
     assert "key-8" not in text
 
@@ -142,4 +147,4 @@ def test_line_is_broken_at_missing_samples() -> None:
 
 
 def test_page_is_deterministic() -> None:
-    assert made(known("east")) == made(known("east"))
+    assert render_page(build_region_metrics("east")) == render_page(build_region_metrics("east"))

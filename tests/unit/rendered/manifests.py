@@ -83,7 +83,7 @@ def manifests(stack):
         Manifest(
             region=step.provider.rpartition("::")[2],
             urn=step.urn,
-            document=known(reveal_secrets(step.inputs)),
+            document=fill_unknowns(reveal_secrets(step.inputs)),
         )
         for step in steps(stack)
         if step.type.startswith("kubernetes:")
@@ -100,14 +100,17 @@ def versions(stack, region):
     return UNCHOSEN if chosen is None else (chosen,)
 
 
-def known(value: Any, path: str = "") -> Any:
+def fill_unknowns(value: Any, path: str = "") -> Any:
     """The value with stand-ins for what is unknown in it, at any depth."""
     if is_unknown(value):
         return next(stand_in for pattern, stand_in in _STAND_INS if re.fullmatch(pattern, path))
     if isinstance(value, dict):
-        return {key: known(item, f"{path}.{key}" if path else key) for key, item in value.items()}
+        return {
+            key: fill_unknowns(item, f"{path}.{key}" if path else key)
+            for key, item in value.items()
+        }
     if isinstance(value, list):
-        return [known(item, f"{path}[{index}]") for index, item in enumerate(value)]
+        return [fill_unknowns(item, f"{path}[{index}]") for index, item in enumerate(value)]
     return value
 
 

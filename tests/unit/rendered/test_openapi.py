@@ -14,7 +14,7 @@ from tests.support import recorder, stack_files
 from tests.support.changes import MISSING, copy_with_value
 from tests.support.openapi import faults
 from tests.support.samples import mark_others_as_soak
-from tests.unit.rendered.manifests import VARIANTS, Manifest, known, manifests, versions
+from tests.unit.rendered.manifests import VARIANTS, Manifest, fill_unknowns, manifests, versions
 from warren.values import UNKNOWN
 
 
@@ -84,7 +84,7 @@ def test_a_wrong_field_is_refused(path, value, complaint):
 def test_only_unknown_values_get_placeholders() -> None:
     spec = {"a": UNKNOWN, "cidr": UNKNOWN, "b": 3, "c": ["x", UNKNOWN]}
     stood = "known-after-up"
-    assert known({"data": UNKNOWN, "spec": spec}) == {
+    assert fill_unknowns({"data": UNKNOWN, "spec": spec}) == {
         "data": {"stand-in": "known after up"},
         "spec": {"a": stood, "cidr": "192.0.2.0/24", "b": 3, "c": ["x", stood]},
     }

@@ -151,7 +151,7 @@ def counted() -> Generator[list[int]]:
         sys.setprofile(before)
 
 
-def planned(regions: int) -> int:
+def count_planned_resources(regions: int) -> int:
     """Plans so many regions; how many resources they are."""
     found = Project(ROOT, "warren", f"of{regions}", generated_stacks.build_stack_config(regions))
     return len(program.run_program(found, PlanHandler({}), dry_run=True).registrations)
@@ -159,12 +159,12 @@ def planned(regions: int) -> int:
 
 @pytest.mark.soak
 def test_work_grows_no_faster_than_regions() -> None:
-    planned(3)  # Imports the SDKs, which is not counted.
+    count_planned_resources(3)  # Imports the SDKs, which is not counted.
     resources: list[int] = []
     work: list[int] = []
     for regions in (3, 6, 12):
         with counted() as count:
-            resources.append(planned(regions))
+            resources.append(count_planned_resources(regions))
         work.append(count[0])
     assert resources[2] - resources[1] == pytest.approx(2 * (resources[1] - resources[0]), rel=0.05)
     # Linear growth has 2; one comparison of each registration with each would have 2.2.

@@ -8,14 +8,14 @@ from warren.components.program import build
 from warren.components.settings import parse
 
 
-def replicated(**dr):
+def build_replicating_stack(**dr):
     values = stack_with_shape()
     values["dr"] |= {"replicate": "queues", **dr}
     return values
 
 
 def read_plugin_configuration(**dr):
-    stack = record(lambda: build(parse(replicated(**dr), "dev")))
+    stack = record(lambda: build(parse(build_replicating_stack(**dr), "dev")))
     secret = stack.one("kubernetes:core/v1:Secret", "west-definitions").inputs["stringData"]
     parameters = json.loads(secret["definitions.json"])["global_parameters"]
     return json.loads({one["name"]: one["value"] for one in parameters}["warren_replication"])

@@ -5,7 +5,7 @@ import copy
 import pytest
 
 from tests.support.dev_values import collect_errors
-from tests.unit.settings.replicated import replicated
+from tests.unit.settings.replicated import build_replicating_stack
 from warren.components.settings import parse
 from warren.components.settings.rules.warnings import list_warnings
 from warren.components.topology import LinkDefinitions, build_definitions
@@ -16,7 +16,7 @@ CONVERTED = {"x-queue-type": "quorum", "x-warren-converted": True}
 
 def make_values(replicate="queues", configure="^jobs", **vhost):
     user = {"role": "application", "permissions": {"jobs": {"configure": configure}}}
-    values = copy.deepcopy(replicated(replicate=replicate))
+    values = copy.deepcopy(build_replicating_stack(replicate=replicate))
     values["topology"]["vhosts"]["jobs"] = vhost
     values["topology"]["users"] = {"app": user}
     return values

@@ -200,7 +200,7 @@ def _imported() -> None:
         import_cloud_module(cloud.key)
 
 
-def _planned(found: Project | None) -> bool:
+def _can_plan(found: Project | None) -> bool:
     """Whether there is a plan of a project; it is made as `warren plan` makes it."""
     if found is None:
         return False
@@ -247,7 +247,7 @@ def test_accepted_stack_file_can_be_planned(
     @given(made)
     @example(whole)
     def ends(given_: Any) -> None:
-        plans.append(_planned(project(given_)))
+        plans.append(_can_plan(project(given_)))
 
     ends()
     assert sum(plans) > 1, "none but the stack as it is was taken"
@@ -317,12 +317,12 @@ def test_fuzzer_detects_a_faulty_program(
 ) -> None:
     """That a plan of what is taken can fail."""
 
-    def planned() -> bool:
+    def can_plan_sample() -> bool:
         if way == "text":
-            return _planned(_read(STACKS[0].read_text("utf-8")))
-        return _planned(_valued(values_of(STACKS[0])))
+            return _can_plan(_read(STACKS[0].read_text("utf-8")))
+        return _can_plan(_valued(values_of(STACKS[0])))
 
-    assert planned()  # what the limit is not about is imported
+    assert can_plan_sample()  # what the limit is not about is imported
 
     def fails(*_arguments: object) -> None:
         list(_make_faulty_rule(what)(None))
@@ -331,4 +331,4 @@ def test_fuzzer_detects_a_faulty_program(
     if what == "sleeps":
         monkeypatch.setattr(f"{__name__}.PATIENCE", 1.0)
     with pytest.raises(seen):
-        planned()
+        can_plan_sample()

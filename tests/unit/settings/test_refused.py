@@ -23,7 +23,7 @@ def rows(section: str) -> list[Any]:
     ]
 
 
-def told(lines: list[str], path: str, key: str, words: str) -> None:
+def assert_refusal(lines: list[str], path: str, key: str, words: str) -> None:
     """Asserts that a line has the words, and begins with the path of the key below this path."""
     path = re.sub(r"/(\d+)(?=/|$)", r"[\1]", path).replace("/", ".")
     path = f"warren:{path}{'' if key[:1] in ('', '[') else '.'}{key}"
@@ -35,11 +35,13 @@ def told(lines: list[str], path: str, key: str, words: str) -> None:
 def test_invalid_stack_value_is_refused_at_its_key(
     path: str, value: Any, key: str, words: str
 ) -> None:
-    told(collect_errors(dev_with_changes(path, value)), path, key, words)
+    assert_refusal(collect_errors(dev_with_changes(path, value)), path, key, words)
 
 
 @pytest.mark.parametrize(("cloud", "changes", "key", "words"), rows("regions"))
 def test_invalid_cloud_region_value_is_refused_at_its_key(
     cloud: str, changes: dict[str, Any], key: str, words: str
 ) -> None:
-    told(collect_errors(values({"here": region(cloud, **changes)})), "regions/here", key, words)
+    assert_refusal(
+        collect_errors(values({"here": region(cloud, **changes)})), "regions/here", key, words
+    )

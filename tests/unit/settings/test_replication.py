@@ -3,7 +3,7 @@
 import pytest
 
 from tests.support.dev_values import FEDERATION, collect_errors, stack_with_shape
-from tests.unit.settings.replicated import read_plugin_configuration, replicated
+from tests.unit.settings.replicated import build_replicating_stack, read_plugin_configuration
 from warren.components.copies.settings import list_caveats
 from warren.components.settings import parse
 from warren.components.settings.models.dr import list_exclusions
@@ -19,7 +19,7 @@ def kinds(values):
 
 
 def test_a_stack_without_topology_is_replicated_and_fenced():
-    values = {**replicated(), "topology": {}}
+    values = {**build_replicating_stack(), "topology": {}}
     assert kinds(values) == [("replication", "east", "west"), ("replication", "west", "east")]
     settings = parse(values, "dev")
     assert settings.dr.fence is True
@@ -27,7 +27,7 @@ def test_a_stack_without_topology_is_replicated_and_fenced():
 
 
 def without_the_key(**dr):
-    values = replicated(**dr)
+    values = build_replicating_stack(**dr)
     del values["dr"]["replicate"]
     return values
 
@@ -72,12 +72,14 @@ def test_default_replicate_does_not_duplicate_errors():
     ],
 )
 def test_backup_queues_pattern_reaches_the_replication_links(keys, pattern):
-    links = parse({**replicated(), "backup": BACKUP | keys}, "dev").links
+    links = parse({**build_replicating_stack(), "backup": BACKUP | keys}, "dev").links
     assert [link.backed_up for link in links] == [pattern, pattern]
 
 
 def test_an_upstream_that_would_feed_the_standby_too_is_refused():
-    values = replicated() | {"external": {"old": {"uri": "amqps://old.example.com", "user": "u"}}}
+    values = build_replicating_stack() | {
+        "external": {"old": {"uri": "amqps://old.example.com", "user": "u"}}
+    }
     shop = values["topology"]["vhosts"]["shop"]
     policy = {
         "pattern": "^orders$",
@@ -108,13 +110,16 @@ def test_an_upstream_that_would_feed_the_standby_too_is_refused():
     ],
 )
 def test_settings_that_conflict_with_replication_are_refused(dr, said):
-    assert any(said in line for line in collect_errors(replicated(**dr)))
+    assert any(said in line for line in collect_errors(build_replicating_stack(**dr)))
 
 
 def test_a_link_that_fills_a_standbys_queues_needs_its_vhost_excluded():
-    [line] = collect_errors({**replicated(), "links": [FEDERATION]})
+    [line] = collect_errors({**build_replicating_stack(), "links": [FEDERATION]})
     assert "add {vhost: shop} to dr.exclude" in line
-    assert len(kinds({**replicated(exclude=[{"vhost": "shop"}]), "links": [FEDERATION]})) == 3
+    assert (
+        len(kinds({**build_replicating_stack(exclude=[{"vhost": "shop"}]), "links": [FEDERATION]}))
+        == 3
+    )
 
 
 def test_replication_link_cannot_be_declared():
@@ -124,14 +129,16 @@ def test_replication_link_cannot_be_declared():
 
 def test_wildcard_permissions_are_accepted_only_without_copies():
     users = {"app": {"role": "application", "permissions": {"shop": EVERYTHING}}}
-    alone, beside = replicated(), replicated(replicate="both")
+    alone, beside = build_replicating_stack(), build_replicating_stack(replicate="both")
     alone["topology"]["users"] = beside["topology"]["users"] = users
     assert parse(alone, "dev").topology.users.keys() == {"app"}
     assert "a queue of a link" in collect_errors(beside)[0]
 
 
 def test_every_quorum_queue_is_protected_and_the_others_are_named():
-    values = replicated(exclude=[{"vhost": "shop", "queues": "^cache"}, {"vhost": "private"}])
+    values = build_replicating_stack(
+        exclude=[{"vhost": "shop", "queues": "^cache"}, {"vhost": "private"}]
+    )
     values["topology"]["vhosts"]["shop"]["queues"] |= {
         "unbound": {},
         "expiring": {"arguments": {"x-expires": 60_000}},

@@ -4,7 +4,7 @@ import pytest
 
 from tests.support.dev_values import collect_errors
 from tests.support.monitored_estate import CONTEXT
-from tests.unit.settings.replicated import read_plugin_configuration, replicated
+from tests.unit.settings.replicated import build_replicating_stack, read_plugin_configuration
 from warren.components.monitoring import build_region_scope, render_rule_groups
 from warren.components.settings import parse
 from warren.components.settings.rules.warnings import list_warnings
@@ -45,17 +45,21 @@ def test_a_lost_region_stays_a_peer_while_the_choice_changes():
     ],
 )
 def test_a_setting_that_cannot_hold_is_refused(dr, text):
-    assert text in "\n".join(collect_errors(replicated(**{"synchronous": SHOP, **dr})))
+    assert text in "\n".join(collect_errors(build_replicating_stack(**{"synchronous": SHOP, **dr})))
 
 
 def test_a_slow_pattern_is_refused():
-    values = replicated(synchronous=SHOP | {"queues": [{"vhost": "shop", "queues": "^(a|a)+$"}]})
+    values = build_replicating_stack(
+        synchronous=SHOP | {"queues": [{"vhost": "shop", "queues": "^(a|a)+$"}]}
+    )
     values["topology"]["vhosts"]["shop"]["queues"]["a" * 60 + "b"] = {}
     assert "dr.synchronous.queues[0].queues: '^(a|a)+$' takes more" in collect_errors(values)[0]
 
 
 def test_declared_queues_that_cannot_be_synchronous_are_named():
-    values = replicated(synchronous=SHOP, exclude=[{"vhost": "shop", "queues": "^cache"}])
+    values = build_replicating_stack(
+        synchronous=SHOP, exclude=[{"vhost": "shop", "queues": "^cache"}]
+    )
     assert list_own_warnings(values) == []
     queues = {"old": {"type": "classic"}, "log": {"type": "stream"}, "cache": {}}
     values["topology"]["vhosts"]["shop"]["queues"] |= queues
@@ -71,13 +75,13 @@ def test_declared_queues_that_cannot_be_synchronous_are_named():
     ],
 )
 def test_a_setting_that_may_protect_nothing_gets_a_warning(change, text):
-    [warning] = list_own_warnings(replicated(synchronous=SHOP | change))
+    [warning] = list_own_warnings(build_replicating_stack(synchronous=SHOP | change))
     assert text in warning
 
 
 @pytest.mark.parametrize("synchronous", [SHOP, None])
 def test_only_stacks_with_the_setting_get_its_alerts(synchronous):
     scope = build_region_scope(
-        "west", CONTEXT, parse(replicated(synchronous=synchronous), "dev"), []
+        "west", CONTEXT, parse(build_replicating_stack(synchronous=synchronous), "dev"), []
     )
     assert ("QueuesNotSynchronous" in str(render_rule_groups(scope))) is bool(synchronous)

@@ -7,7 +7,12 @@ from typing import Any
 
 import pytest
 
-from tests.support.dev_values import collect_errors, dev, dev_with_changes, placed
+from tests.support.dev_values import (
+    build_values_with_west_objects,
+    collect_errors,
+    dev,
+    dev_with_changes,
+)
 from warren.components.settings import parse
 from warren.components.settings.models.topology.topology import topology_in_region
 
@@ -45,7 +50,7 @@ def test_policy_key_of_a_newer_series_is_refused() -> None:
 
 
 def test_a_region_has_what_is_declared_for_it() -> None:
-    topology = parse(placed(), "dev").topology
+    topology = parse(build_values_with_west_objects(), "dev").topology
     west, east = (topology_in_region(topology, name).vhosts["shop"] for name in ("west", "east"))
     assert west == topology.vhosts["shop"]
     for section in ("exchanges", "queues", "policies", "operator_policies"):
@@ -78,7 +83,7 @@ def test_a_region_has_what_is_declared_for_it() -> None:
 def test_reference_to_an_object_of_another_region_is_refused(
     place: str, value: Any, said: str
 ) -> None:
-    values = placed()
+    values = build_values_with_west_objects()
     shop = values["topology"]["vhosts"]["shop"]
     if place == "bindings":
         del shop["bindings"][-1]["regions"]
@@ -92,7 +97,7 @@ def test_reference_to_an_object_of_another_region_is_refused(
 
 
 def test_linked_exchange_must_exist_in_both_regions() -> None:
-    values = placed()
+    values = build_values_with_west_objects()
     values["links"] = [
         {
             "kind": "federation",

@@ -26,7 +26,7 @@ def connected(*names: str, user: str = "producer") -> list[dict[str, Any]]:
     return [{"name": name, "user": user, "node": "a@b"} for name in names]
 
 
-def told(*arguments: str) -> tuple[int, list[str]]:
+def run_disconnect(*arguments: str) -> tuple[int, list[str]]:
     done = CliRunner().invoke(app, ["disconnect", *arguments])
     return done.exit_code, done.stdout.splitlines()
 
@@ -35,11 +35,11 @@ def test_disconnect_closes_only_the_users_connections(brokers: dict[str, Any]) -
     many = [str(number) for number in range(9)]
     brokers["east"].connections = connected(*many) + connected("w", user="worker")
     brokers["west"].connections = connected("hangs", "other")
-    assert told("--user", "producer", "--dry-run") == (
+    assert run_disconnect("--user", "producer", "--dry-run") == (
         *(0, ["east: 9 open", "north: 0 open", "west: 2 open"]),
     )
     assert brokers["east"].deleted == []
-    assert told("--user", "producer") == (
+    assert run_disconnect("--user", "producer") == (
         0,
         [
             "east: 9 closed",
@@ -54,7 +54,7 @@ def test_disconnect_closes_only_the_users_connections(brokers: dict[str, Any]) -
 
 def test_json_lists_only_the_chosen_regions(brokers: dict[str, Any]) -> None:
     brokers["west"].connections = connected("hangs")
-    code, lines = told("--user", "producer", "--in", "west", "--json")
+    code, lines = run_disconnect("--user", "producer", "--in", "west", "--json")
     (region,) = json.loads("".join(lines))["regions"]
     assert (code, region["region"], region["hanging"]) == (0, "west", {"hangs": "a@b"})
 
@@ -63,7 +63,7 @@ def test_unreachable_region_is_reported_and_exits_with_1(brokers: dict[str, Any]
     """A refusal is no connection that hangs."""
     brokers["west"].answers = False
     brokers["east"].connections = connected("refused")
-    code, lines = told("--user", "producer")
+    code, lines = run_disconnect("--user", "producer")
     silent = "connections may still be open, since the region did not answer: "
     assert code == 1
     assert lines[0].startswith(f"east: {silent}RabbitMQ denied access (403)")
@@ -75,4 +75,4 @@ def test_unknown_user_or_region_exits_with_2(
     brokers: dict[str, Any], wrong: tuple[str, ...]
 ) -> None:
     del brokers
-    assert told(*wrong)[0] == 2
+    assert run_disconnect(*wrong)[0] == 2

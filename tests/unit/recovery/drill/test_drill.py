@@ -13,7 +13,7 @@ from typing import Any, ClassVar
 import pytest
 from typer.testing import CliRunner
 
-from tests.support.drills import KNOWN, PLACE, WANTED, _ledger, drilled
+from tests.support.drills import KNOWN, PLACE, WANTED, _ledger, build_failed_drill
 from tests.unit.recovery.places import Place as Region
 from tests.unit.recovery.places import answering, journal
 from tests.unit.recovery.queues import faked
@@ -68,7 +68,7 @@ def places(monkeypatch: pytest.MonkeyPatch) -> dict[str, Region]:
     state = Region.state.fget
     assert state is not None
 
-    def told(place: Region) -> dict[str, Any]:
+    def report_marks(place: Region) -> dict[str, Any]:
         now = 4_000_000_000_000
         source = {"east": "west", "west": "east"}[place.name]
         marks = [
@@ -79,7 +79,7 @@ def places(monkeypatch: pytest.MonkeyPatch) -> dict[str, Region]:
         inventory = {name: {**one, "at": now} for name, one in found["inventory"].items()}
         return {**found, "now": now, "marks": marks, "inventory": inventory}
 
-    monkeypatch.setattr(Region, "state", property(told))
+    monkeypatch.setattr(Region, "state", property(report_marks))
     found["east"].source = "west"
     return found
 
@@ -261,7 +261,7 @@ class Tags(HTMLParser):
 
 
 def test_the_report_is_one_self_contained_file() -> None:
-    written = render_drill_page(drilled())
+    written = render_drill_page(build_failed_drill())
     tags = Tags()
     tags.feed(written)
     assert (tags.open, tags.links) == ([], []), "nothing is fetched"
@@ -271,9 +271,11 @@ def test_the_report_is_one_self_contained_file() -> None:
     assert re.search(r'class="failed">failed<', written)
     for name in ("published", "confirmed", "refused", "consumed"):
         assert f"{name}, at most" in written
-    shown = drill_to_json(drilled())
+    shown = drill_to_json(build_failed_drill())
     assert json.loads(json.dumps(shown))["timeline"]["confirmed"][1:3] == [1, 1]
-    assert format_drill_report(drilled()).endswith("rto_s=1.60 rpo_messages=1 lost=1 duplicates=1")
+    assert format_drill_report(build_failed_drill()).endswith(
+        "rto_s=1.60 rpo_messages=1 lost=1 duplicates=1"
+    )
 
 
 @pytest.mark.parametrize(("limit", "code"), [("3s", 0), ("0s", 4)])

@@ -153,14 +153,14 @@ def test_a_run_that_was_taken_over_stops(api: ConfigMaps) -> None:
             )
         )
 
-        def told() -> bool:
+        def notices_takeover() -> bool:
             try:
                 promotion.refuse_if_taken_over()
             except WarrenError as error:
                 return "somebody@elsewhere has taken over this promotion" in str(error)
             return False
 
-        _until(told)
+        _until(notices_takeover)
 
 
 def test_a_journal_that_fails_at_the_end_is_reported(api: ConfigMaps) -> None:

@@ -77,14 +77,14 @@ JOB = {
 }
 
 
-def _told(*jobs: dict[str, Any]) -> str:
+def _encode_progress(*jobs: dict[str, Any]) -> str:
     return json.dumps({"v": 1, "id": "one", "jobs": jobs})
 
 
 def test_progress_is_parsed_and_rendered() -> None:
-    found = parse_progress(_told(JOB, {**JOB, "state": "done"}))
+    found = parse_progress(_encode_progress(JOB, {**JOB, "state": "done"}))
     assert (found.identity, found.is_done, found.delivered) == ("one", False, 16)
-    assert parse_progress(_told({**JOB, "state": "done"})).is_done
+    assert parse_progress(_encode_progress({**JOB, "state": "done"})).is_done
     assert "16 delivered, 1 of 2 copies done; full, retrying: shop/work" in format_progress(found)
     assert format_progress(found).endswith(
         "restarted after an error, see the agent's log: shop/work"
