@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import TYPE_CHECKING, ClassVar, Unpack
+from typing import TYPE_CHECKING, ClassVar, Unpack, cast
 
 import pulumi
 from pulumi_gcp import organizations
@@ -51,7 +51,7 @@ class Dns(DnsBase):
             clusters: clusters with the same `domain`, the preferred one first.
         """
         # Cloud DNS has no shorter interval for external addresses.
-        check: object = arguments.get("health_check") or {}
+        check = cast("object", arguments.get("health_check") or {})
         check = {"interval": 30, **check} if isinstance(check, Mapping) else check
         self._create(
             name, clusters, {**arguments, "health_check": check}, opts, project=_look_up_project
