@@ -35,16 +35,16 @@ def to_bitnami_values(values: Item) -> Item:
         if key in config:
             translated[key] = config.pop(key)
     lines: list[str] = []
-    if level := mapping_at(config.pop("logging", None)).get("level"):
+    logging = config["logging"] = dict(mapping_at(config, "logging"))
+    if level := logging.pop("level", None):
         lines.append(f"log.console.level = {level}")
     balancing = translated["queueBalancing"] = dict(mapping_at(values, "queueBalancing"))
     if balancing.pop("enabled", False):
         lines.append(f"queue_leader_locator = {balancing.pop('queueLeaderLocator', 'balanced')}")
-    else:
-        balancing.clear()
-    translated.setdefault("configuration", "\n".join(lines))
-    if plugins := translated.pop("additionalPlugins", None):
-        translated["extraPlugins"] = plugins
+    translated["configuration"] = "\n".join(
+        [*lines, str(values.get("configuration") or "")]
+    ).lstrip()
+    _rename_key(translated, "additionalPlugins", "extraPlugins")
     if ports := translated.pop("extraPorts", None):
         translated["extraContainerPorts"] = ports
         translated["service"] = {**mapping_at(values, "service"), "extraPorts": ports}
@@ -59,12 +59,17 @@ def to_bitnami_values(values: Item) -> Item:
 def _translate_ingress(ingress: Item) -> Item:
     _rename_key(ingress, "className", "ingressClassName")
     if hosts := ingress.get("hosts"):
-        ingress["hostname"], ingress["hosts"] = hosts[0].get("host"), hosts[1:]
+        first = dict(hosts[0])
+        ingress["hostname"] = first.pop("host", None)
+        if [item.get("path") for item in first.get("paths") or ()] == ["/"]:
+            del first["paths"]
+        ingress["hosts"] = [first, *hosts[1:]] if first else hosts[1:]
     if isinstance(ingress.get("tls"), list) and ingress["tls"]:
         ingress["existingSecret"] = ingress["tls"][0].get("secretName")
+        ingress["extraTls"] = ingress["tls"][1:]
     return ingress
 
 
 def _rename_key(values: Item, old: str, new: str) -> None:
-    if old in values:
+    if old in values and not values.get(new):
         values[new] = values.pop(old)

@@ -11,6 +11,8 @@ from warren.components.settings.rabbitmq.plugins import DEFAULT_PLUGINS, DEFAULT
 from warren.components.settings.rabbitmq.releases import load_releases
 from warren.errors import WarrenError
 from warren.importing import kubernetes_fields, listeners
+from warren.importing.erlang_terms import ERLANG_TERMS_ADVICE
+from warren.importing.known_keys import note_replaced_values
 from warren.importing.logins import convert_authentication
 from warren.importing.notes import Notes
 from warren.importing.placeholders import PLACEHOLDER_REASON, is_placeholder
@@ -88,7 +90,7 @@ _FILE_KEY = re.compile(r"(cacert|cert|key|dh)file$|\.signing_keys\.")
 _SIZE = re.compile(r"([0-9]+)\s*([kmgt]?)(i?)b?", re.IGNORECASE)
 
 
-def parse_rabbitmq_conf(text: str, name: str) -> dict[str, str]:
+def parse_rabbitmq_conf(text: str, name: str, notes: Notes) -> dict[str, str]:
     """Parses the text of a rabbitmq.conf; `name` is the file's name in errors.
 
     Raises:
@@ -102,11 +104,12 @@ def parse_rabbitmq_conf(text: str, name: str) -> dict[str, str]:
         if match is None:
             raise WarrenError(
                 f"{name}, line {number}: not a setting of rabbitmq.conf, which has the form key = value.",
-                "Correct the line. The older Erlang format (rabbitmq.config, advanced.config) can't be "
-                "imported: write its settings as keys of rabbitmq.conf.",
+                f"Correct the line. As for rabbitmq.config and advanced.config: {ERLANG_TERMS_ADVICE}.",
                 2,
             )
-        keys[match[1]] = match[2].strip().strip("'")
+        setting = {match[1]: match[2].strip().strip("'")}
+        note_replaced_values(keys, setting, "", notes)
+        keys |= setting
         if len(keys) > _MAX_KEYS:
             raise WarrenError(f"{name} has more than {_MAX_KEYS} keys.", "Name a rabbitmq.conf.", 2)
     return keys
@@ -121,19 +124,19 @@ def convert_rabbitmq_conf(source: ImportSource, notes: Notes) -> dict[str, Any]:
     keys = {key: text for key, text in keys.items() if key not in DEFINITIONS_PATH_KEYS}
     listeners.convert_listeners(keys, source, notes)
     broker: dict[str, Any] = dict(source.broker)
-    if (
-        keys.get("ssl_options.verify") == "verify_peer"
-        and keys.pop("ssl_options.cacertfile", "")
-        and "client_ca" not in broker
-    ):
-        kubernetes_fields.convert_client_ca("client-ca", broker, notes)
+    if keys.get("ssl_options.verify") == "verify_peer" and keys.pop("ssl_options.cacertfile", ""):
+        notes.add_change(("broker", "client_ca"), "in place of ssl_options.cacertfile")
+        if "client_ca" not in broker:
+            kubernetes_fields.convert_client_ca("client-ca", broker, notes)
     _replace_obsolete_keys(keys, broker, notes)
     if logins := convert_authentication(keys, notes):
         broker["authentication"] = logins
     for key, text in keys.items():
         if key in TYPED_SETTINGS:
             name = TYPED_SETTINGS[key]
-            settings[name] = _to_quantity(text) if name == "disk_free_limit" else _parse_value(text)
+            value = _to_quantity(text) if name == "disk_free_limit" else _parse_value(text)
+            note_replaced_values(settings, {name: value}, "broker.configuration.", notes)
+            settings[name] = value
             continue
         instead = next(
             (

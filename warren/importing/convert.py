@@ -17,7 +17,17 @@ from warren.components.settings.models.broker.broker import (
 )
 from warren.components.settings.rules.protection import Protection, judge_protection
 from warren.components.settings.rules.topology import PERMIT
-from warren.importing import applications, configuration, definitions, files, ingress, mqtt, standby
+from warren.importing import (
+    applications,
+    configuration,
+    definitions,
+    files,
+    ingress,
+    mqtt,
+    regional_values,
+    shovel_safety,
+    standby,
+)
 from warren.importing.invalid_settings import drop_invalid_settings
 from warren.importing.logins import PRIVATE_RANGES
 from warren.importing.notes import Notes
@@ -81,15 +91,19 @@ def convert_to_stack(
             source.configuration.get("default_queue_type"),
             has_plugin=has_plugin,
         )
+        shovel_safety.lift_delivery_limits(topology.get("vhosts", {}), notes)
         values = _assemble_values(source, target, topology, deepcopy(broker), notes)
         with _without_conversion(topology):
-            obstacles = _add_dr_settings(values, stack, notes)
+            obstacles = _add_dr_settings(values, source, stack, notes)
             is_settled = not (has_plugin and obstacles) or parse(values, stack).dr.replicates_queues
         if is_settled:
             break
         has_plugin, source.clusters = False, clusters
         del notes.entries[noted:]
+    shovel_safety.drop_unused_clusters(values, source.clusters, notes)
+    notes.drop_changes_of_omitted()
     final = parse(values, stack)
+    shovel_safety.note_unread_destinations(final, notes)
     outcome = "standby copies too" if final.dr.replicates_queues else "queues are not replicated"
     for obstacle in obstacles:
         notes.add_change(("dr",), f"{outcome}: {obstacle}")
@@ -125,6 +139,11 @@ def _assemble_values(
     for loc, texts in remarks.items():
         for remark in texts:
             notes.add_change(loc, remark)
+    regional_values.separate_service_annotations(values, notes)
+    unasked = [name for name in target.contexts if name not in target.clusters]
+    regional_values.note_storage_class(source.storage_class, values, unasked, notes)
+    if target.allow and broker.get("service", {}).get("allowed_sources"):
+        notes.add_omission("service.loadBalancerSourceRanges", "--allow takes its place")
     drop_global_qos_permit(values["broker"], notes)
     keep_old_defaults(source.version, values["broker"], notes)
     applications.note_application_needs(topology, notes)
@@ -143,13 +162,17 @@ def _assemble_values(
     return values
 
 
-def _add_dr_settings(values: Item, stack: str, notes: Notes) -> list[str]:
+def _add_dr_settings(values: Item, source: ImportSource, stack: str, notes: Notes) -> list[str]:
     """Drops invalid values and chooses what standbys get. Returns why queues can't be replicated."""
     # First without links, whose rules would remove what the standby can't copy or fence.
     values["dr"].pop("shape", None)
     values["dr"].pop("replicate", None)
     drop_invalid_settings(values, stack, notes)
     settings = parse(values, stack)
+    if shovel_safety.drop_shovels_without_reader(
+        values, settings, source.definitions, source.clusters, notes
+    ):
+        settings = parse(values, stack)
     standby.restrict_feeders_to_primary(values, settings, notes)
     obstacles = standby.find_replication_obstacles(values, settings, stack)
     values["dr"] |= standby.choose_dr_settings(settings, notes, replicated=not obstacles)

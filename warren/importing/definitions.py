@@ -5,14 +5,20 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any, cast
 
+from warren.components.settings.models.topology.parameters import UPSTREAM_KEY
 from warren.components.settings.models.topology.vhost import BUILT_IN_EXCHANGE_TYPES
 from warren.errors import WarrenError
 from warren.importing import external
+from warren.importing.definition_keys import select_items
+from warren.importing.external_clusters import ExternalClusters
+from warren.importing.known_keys import is_empty, note_replaced_values
 from warren.importing.notes import Notes
 from warren.importing.policies import convert_policies
 from warren.importing.queues import choose_queue_defaults, convert_queues
 from warren.importing.references import declare_missing_exchanges
+from warren.importing.upstream_sets import UPSTREAM_SET, UpstreamSets
 from warren.importing.users import Credential, convert_limits, convert_users, parse_tags
+from warren.values import mapping_at
 
 Item = dict[str, Any]
 
@@ -20,6 +26,17 @@ SECTIONS = (
     *("vhosts", "users", "permissions", "topic_permissions", "parameters", "global_parameters"),
     *("policies", "queues", "exchanges", "bindings"),
 )
+
+_VHOST_SECTIONS = (
+    *("exchanges", "queues", "bindings", "policies", "parameters"),
+    *("permissions", "topic_permissions"),
+)
+"""The sections whose items are in a vhost."""
+
+_COMPONENTS = ("vhost-limits", "operator_policy", "shovel", UPSTREAM_KEY, UPSTREAM_SET)
+"""The components of the runtime parameters that are converted."""
+
+_VHOST_LIMITS = ("max-connections", "max-queues")
 
 _OWN_PARAMETERS = ("cluster_name", "internal_cluster_id", "cluster_tags", "warren_fence")
 """Global parameters that each cluster makes for itself."""
@@ -44,7 +61,7 @@ def section_items(document: Mapping[str, Any], section: str) -> Iterator[Item]:
 def convert_topology(
     document: Mapping[str, Any],
     notes: Notes,
-    clusters: external.ExternalClusters,
+    clusters: ExternalClusters,
     default_type: str | None,
     *,
     has_plugin: bool,
@@ -59,13 +76,8 @@ def convert_topology(
     """
     _note_unexpected_content(document, notes)
     old = str(document.get("rabbitmq_version") or document.get("rabbit_version") or "")
-    vhosts: dict[str, Item] = {
-        str(item.get("name")): _convert_vhost_metadata(item)
-        for item in section_items(document, "vhosts")
-    }
-    for section in ("exchanges", "queues", "bindings", "policies", "permissions", "parameters"):
-        for item in section_items(document, section):
-            vhosts.setdefault(_vhost_of(item), {})
+    document = {key: select_items(key, section_items(document, key), notes) for key in SECTIONS}
+    vhosts = _convert_vhosts(document, notes)
     by_vhost = {
         section: _group_by_vhost(document, section)
         for section in ("exchanges", "queues", "bindings", "policies", "parameters")
@@ -80,25 +92,23 @@ def convert_topology(
         if exchanges := {
             str(item.get("name")): _convert_exchange(item)
             for item in sections["exchanges"]
-            if item["name"] not in ("", *BUILT_IN_EXCHANGE_TYPES)
+            if not _is_built_in(item, notes)
         }:
             vhost["exchanges"] = exchanges
         queues, converted = convert_queues(sections, (*loc, "queues"), notes, has_plugin=has_plugin)
         if queues:
             vhost["queues"] = queues
         if bindings := [
-            _convert_binding(item) for item in sections["bindings"] if item.get("source")
+            _convert_binding(item) for item in sections["bindings"] if not _is_implicit(item, notes)
         ]:
             vhost["bindings"] = bindings
         if old.startswith("3."):
             # Quorum queues have a default delivery limit since RabbitMQ 4.0.
             converted = [key for key, item in queues.items() if item["type"] == "quorum"]
-        vhost.update(external.convert_parameters(sections["parameters"], loc, clusters, notes))
-        upstreams = list(vhost.get("upstreams", ()))
-        given = [
-            external.rewrite_federation_keys(x, sections["parameters"], upstreams, notes)
-            for x in sections["policies"]
-        ]
+        sets = UpstreamSets(sections["parameters"], sections["policies"], loc, notes)
+        parameters = [*sections["parameters"], *sets.added]
+        vhost.update(external.convert_parameters(parameters, loc, clusters, notes))
+        given = [sets.rewrite_policy(x, vhost.get("upstreams", ())) for x in sections["policies"]]
         vhost.update(
             convert_policies(
                 given, sections["parameters"], converted, loc, queues, notes, has_plugin=has_plugin
@@ -106,7 +116,7 @@ def convert_topology(
         )
         _note_unsupported_parameters(sections["parameters"], name, notes)
     for name, vhost in vhosts.items():
-        _add_vhost_limits(vhost, by_vhost["parameters"].get(name, []))
+        _add_vhost_limits(name, vhost, by_vhost["parameters"].get(name, []), notes)
         declare_missing_exchanges(name, vhost, notes)
     declared, secrets = convert_users(
         list(section_items(document, "users")),
@@ -131,39 +141,75 @@ def convert_topology(
     )
     unlimited = {
         "users": convert_limits({}, ("max-connections", "max-channels")),
-        "vhosts": convert_limits({}, ("max-connections", "max-queues")),
+        "vhosts": convert_limits({}, _VHOST_LIMITS),
     }
     return {"vhosts": vhosts, "users": declared, "limits": unlimited}, secrets
 
 
 def _note_unexpected_content(document: Mapping[str, Any], notes: Notes) -> None:
-    """Notes unknown sections and parameters, objects without a vhost, and duplicate names."""
+    """Notes unknown sections and parameters, and objects without a vhost."""
     for key in document:
         if key not in (*SECTIONS, "rabbit_version", "rabbitmq_version"):
             notes.add_omission(f"'{key}'", "RabbitMQ's definitions have no such section")
     for item in section_items(document, "global_parameters"):
-        if item.get("name") not in _OWN_PARAMETERS and item.get("value") not in ({}, []):
+        if not is_empty(item.get("value")):
             notes.add_omission(
                 f"global parameter '{item.get('name')}'",
-                "warren has no such setting; set it with rabbitmqctl after `warren up`",
+                "each cluster has its own"
+                if item.get("name") in _OWN_PARAMETERS
+                else "warren has no such setting; set it with rabbitmqctl after `warren up`",
             )
-    if any(
-        "vhost" not in item
-        for key in ("queues", "exchanges")
-        for item in section_items(document, key)
-    ):
+    if any("vhost" not in item for key in _VHOST_SECTIONS for item in section_items(document, key)):
         notes.add_change(
             ("topology", "vhosts", "/"),
             "the export does not name its vhost; rename it if it was another",
         )
-    for section in ("users", "exchanges", "queues", "policies"):
-        seen: dict[tuple[str, str], Item] = {}
-        for item in section_items(document, section):
-            if seen.setdefault((_vhost_of(item), item["name"]), item) != item:
-                notes.add_omission(
-                    f"the first '{item['name']}' of {section}",
-                    "a later one of this name replaces it",
+
+
+def _convert_vhosts(document: Mapping[str, Any], notes: Notes) -> dict[str, Item]:
+    """Returns the declared vhosts, and those that only their objects name."""
+    vhosts = {item["name"]: _convert_vhost_metadata(item, notes) for item in document["vhosts"]}
+    # RabbitMQ creates the vhost `/` unless it loads others.
+    expected = set(vhosts) or {"/"}
+    for name in (_vhost_of(item) for key in _VHOST_SECTIONS for item in document[key]):
+        if name not in vhosts:
+            vhosts[name] = {}
+            if name not in expected:
+                notes.add_change(
+                    ("topology", "vhosts", name),
+                    "added: no file declares this vhost, but objects or permissions name it",
                 )
+    return vhosts
+
+
+def _is_built_in(exchange: Item, notes: Notes) -> bool:
+    """Returns whether each vhost has this exchange anyway, and notes if the file's differs."""
+    name = exchange["name"]
+    if name and name not in BUILT_IN_EXCHANGE_TYPES:
+        return False
+    kind = BUILT_IN_EXCHANGE_TYPES.get(name, "direct")
+    usual = {"type": kind} | ({"internal": True} if name == "amq.rabbitmq.trace" else {})
+    if _convert_exchange(usual | exchange) != usual:
+        notes.add_omission(
+            f"exchange '{name}' in vhost '{_vhost_of(exchange)}'",
+            "RabbitMQ declares this exchange itself, with other properties",
+        )
+    return True
+
+
+def _is_implicit(binding: Item, notes: Notes) -> bool:
+    """Returns whether a binding is of the default exchange, and notes if RabbitMQ does not make it."""
+    queue = binding["destination"]
+    if not binding["source"] and _convert_binding(binding) != {
+        "exchange": "",
+        "queue": queue,
+        "routing_key": queue,
+    }:
+        notes.add_omission(
+            f"binding from '' to '{queue}' in vhost '{_vhost_of(binding)}'",
+            "the default exchange routes by the names of queues alone",
+        )
+    return not binding["source"]
 
 
 def _vhost_of(item: Item) -> str:
@@ -201,29 +247,42 @@ def _convert_binding(item: Item) -> Item:
     return settings | ({"arguments": dict(item["arguments"])} if item.get("arguments") else {})
 
 
-def _convert_vhost_metadata(item: Item) -> Item:
-    """Returns a vhost's description, tags and default queue type. Old exports have them beside `metadata`."""
+def _convert_vhost_metadata(item: Item, notes: Notes) -> Item:
+    """Returns a vhost's own settings. Old exports have them beside `metadata`."""
     vhost: Item = {}
-    metadata = {**item, **(item.get("metadata") or {})}
+    path = f"vhosts['{item['name']}']."
+    inner = {key: value for key, value in item.get("metadata", {}).items() if not is_empty(value)}
+    note_replaced_values(item, inner, path, notes)
+    metadata = item | inner
     if metadata.get("description"):
         vhost["description"] = metadata["description"]
     if metadata.get("tags"):
         vhost["tags"] = parse_tags(metadata["tags"])
-    if metadata.get("default_queue_type") in ("classic", "quorum", "stream"):
-        vhost["default_queue_type"] = metadata["default_queue_type"]
+    kind = metadata.get("default_queue_type")
+    if kind in ("classic", "quorum", "stream"):
+        vhost["default_queue_type"] = kind
+    elif kind and kind != "undefined":
+        notes.add_omission(f"{path}default_queue_type", "RabbitMQ has no such type of queue")
+    if mapping_at(item, "limits"):
+        vhost["limits"] = convert_limits(item["limits"], _VHOST_LIMITS)
     return vhost
 
 
-def _add_vhost_limits(vhost: Item, parameters: list[Item]) -> None:
+def _add_vhost_limits(name: str, vhost: Item, parameters: list[Item], notes: Notes) -> None:
     for item in parameters:
         if item.get("component") == "vhost-limits":
-            vhost["limits"] = convert_limits(item.get("value"), ("max-connections", "max-queues"))
+            limits = convert_limits(item.get("value"), _VHOST_LIMITS)
+            if vhost.get("limits", limits) != limits:
+                notes.add_omission(
+                    f"vhosts['{name}'].limits", "the parameter of vhost-limits replaces them"
+                )
+            vhost["limits"] = limits
 
 
 def _note_unsupported_parameters(parameters: list[Item], vhost: str, notes: Notes) -> None:
     for item in parameters:
         component, name = item.get("component"), item.get("name")
-        if component not in ("vhost-limits", "operator_policy", *external.COMPONENTS):
+        if component not in _COMPONENTS:
             notes.add_omission(
                 f"parameter '{name}' of {component} in vhost '{vhost}'",
                 "warren has no such setting; create it with rabbitmqctl after `warren up`",

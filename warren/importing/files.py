@@ -2,57 +2,38 @@
 
 from __future__ import annotations
 
-import json
 import re
 from collections.abc import Generator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from functools import reduce
 from pathlib import Path, PureWindowsPath
-from typing import Any, cast
-
-import yaml
+from typing import Any
 
 from warren.errors import WarrenError
 from warren.importing import configuration, helm, operators, placeholders, releases
+from warren.importing.chart_user import add_chart_user
 from warren.importing.definitions import SECTIONS
+from warren.importing.erlang_terms import refuse_erlang_terms
 from warren.importing.manifests import Manifests, is_manifest
 from warren.importing.notes import Notes
 from warren.importing.operator_users import complete_users
+from warren.importing.parsing import (
+    normalize_documents,
+    nothing_to_import_error,
+    parse_json,
+    parse_yaml_mappings,
+    read_text,
+    strip_json_comments,
+)
 from warren.importing.source import ImportSource
-from warren.importing.validation import has_more_values
 
 Item = dict[str, Any]
-
-MAX_FILE_BYTES = 32 * 2**20
-"""Definitions of 100,000 queues have about 20 MB."""
-
-_MAX_YAML_BYTES = 4 * 2**20
-"""YAML takes a hundred times as long to read as JSON."""
-
-_MAX_YAML_VALUES = 1_000_000
-"""Limits the keys and values of a YAML file: with aliases, a kilobyte can expand to a billion."""
 
 _PLUGINS = re.compile(r"\s*\[([\w\s,]*)\]\s*\.\s*")
 """Matches the content of `enabled_plugins`."""
 
-_ERLANG = re.compile(r"(?:\s|%.*\n)*+\[(?:\s|%.*\n)*+\{\s*[a-z]\w*\s*,")
-"""Matches the beginning of a list of Erlang terms."""
-
 _TERRAFORM = re.compile(r'^(resource|module|provider|variable) +"[^"\n]+"[^\n{]*\{', re.MULTILINE)
-
-_BARE_TEMPLATE = re.compile(r"^( *(?:- )?[\w.-]+: +)(\{\{.*\}\}.*)$", re.MULTILINE)
-
-_JSON_OR_COMMENT = re.compile(
-    r'((?:"(?:[^"\\]++|\\.)*+"?|[^"/#]++)++)|(?://|#)[^\n]*|/\*.*?(?:\*/|\Z)', re.DOTALL
-)
-"""Matches a comment, or in its group the JSON up to the next one."""
-
-_KINDS = (
-    "RabbitMQ's definitions (rabbitmqctl export_definitions FILE), a rabbitmq.conf, Helm values of a chart "
-    "for RabbitMQ (also in a HelmRelease, an Application or a helmfile), or objects of RabbitMQ's "
-    "Kubernetes operators"
-)
 
 
 @dataclass(frozen=True)
@@ -85,6 +66,7 @@ def read_files(paths: Sequence[Path], source: ImportSource, notes: Notes) -> lis
     manifests = Manifests(item for file in loaded for item in file.documents or ())
     counts_before = {key: len(source.definitions.get(key, ())) for key in SECTIONS}
     releases_by_file = [_take_releases(file, manifests, notes) for file in loaded]
+    _take_overlays(loaded, releases_by_file, notes)
     charts = [
         file for file, file_releases in zip(loaded, releases_by_file, strict=True) if file_releases
     ]
@@ -100,13 +82,13 @@ def read_files(paths: Sequence[Path], source: ImportSource, notes: Notes) -> lis
         kinds.append(kind or ("Helm values" if file_releases else ""))
         # In the place of the last of them, since a later file overrides an earlier one.
         if file_releases and file is charts[-1]:
-            with _errors_naming_file(name):
+            with _errors_naming_file(name), source.noting_replacements(notes):
                 helm.convert_release(release, name, manifests, source, notes)
     if paths and not any(kinds) and not source.has_export:
-        raise _nothing_to_import_error(paths[0])
+        raise nothing_to_import_error(paths[0])
     if charts:
         with _errors_naming_file(name):
-            helm.add_chart_user(release, manifests, source, notes)
+            add_chart_user(release, manifests, source, notes)
     documents = (item for file in loaded for item in file.documents or ())
     with _errors_naming_file(", ".join(map(str, paths))):
         complete_users([*filter(operators.is_operator_object, documents)], manifests, source, notes)
@@ -122,13 +104,8 @@ def read_files(paths: Sequence[Path], source: ImportSource, notes: Notes) -> lis
 
 
 def _load_file(file: Path) -> _File:
-    text = _read_text(file)
-    if _ERLANG.match(text):
-        raise WarrenError(
-            f"{file} has Erlang terms, as rabbitmq.config and advanced.config do.",
-            "Write its settings as keys of a rabbitmq.conf, and import that.",
-            2,
-        )
+    text = read_text(file)
+    refuse_erlang_terms(text, str(file))
     if file.suffix in (".tf", ".tfvars", ".hcl") or _TERRAFORM.search(text):
         raise WarrenError(
             f"{file} is a file of Terraform, which warren can't read.",
@@ -139,20 +116,15 @@ def _load_file(file: Path) -> _File:
     is_yaml = bool({".yaml", ".yml"} & set(file.suffixes))
     if _PLUGINS.fullmatch(text) or (not is_yaml and _is_configuration(text, file)):
         return _File(file, text, None)
-    bare = "" if is_yaml else _strip_json_comments(text)
+    bare = "" if is_yaml else strip_json_comments(text)
     is_json = not is_yaml and (
         (file.suffix == ".json" and "{" in bare)
         or text.lstrip()[:1] in ("{", "[")
         or re.match(r'\s*\{\s*"', bare)
     )
-    documents = [_parse_json(bare, file)] if is_json else _parse_yaml_mappings(text, file)
+    documents = [parse_json(bare, file)] if is_json else parse_yaml_mappings(text, file)
     with _errors_naming_file(str(file)):
-        return _File(file, text, _normalize_documents(documents, file))
-
-
-def _strip_json_comments(text: str) -> str:
-    """Replaces comments by white space, so that errors keep their line numbers."""
-    return _JSON_OR_COMMENT.sub(lambda match: match[1] or re.sub(r"[^\n]", " ", match[0]), text)
+        return _File(file, text, normalize_documents(documents, file))
 
 
 def _is_configuration(text: str, file: Path) -> bool:
@@ -197,6 +169,19 @@ def _take_releases(file: _File, manifests: Manifests, notes: Notes) -> list[rele
     return file_releases
 
 
+def _take_overlays(
+    files: Sequence[_File], releases_by_file: Sequence[list[releases.Release]], notes: Notes
+) -> None:
+    """Adds the values files that have too few keys to be recognized by themselves."""
+    base = next((item for found in releases_by_file for item in found), None)
+    for file, file_releases in zip(files, releases_by_file, strict=True):
+        if base is None or file_releases:
+            continue
+        for document in file.documents or ():
+            if not is_manifest(document) and not document.keys() & set(SECTIONS):
+                file_releases.extend(releases.find_overlay(document, base, helm.KNOWN_KEYS, notes))
+
+
 def _add_file_content(
     file: _File, manifests: Manifests, source: ImportSource, notes: Notes, *, is_values: bool
 ) -> str:
@@ -207,7 +192,8 @@ def _add_file_content(
             return "enabled plugins"
         if "=" not in file.text:
             return ""
-        source.configuration |= configuration.parse_rabbitmq_conf(file.text, str(file.path))
+        keys = configuration.parse_rabbitmq_conf(file.text, str(file.path), notes)
+        source.add_configuration(keys, notes)
         return "rabbitmq.conf"
     kinds: dict[str, None] = {}
     for document in file.documents:
@@ -217,12 +203,17 @@ def _add_file_content(
         elif not (is_values or is_manifest(document)) and document.keys() & set(SECTIONS):
             source.add_export(document)
             kinds["definitions"] = None
+        elif not (is_values or is_manifest(document)) and len(file.documents) > 1:
+            notes.add_omission(
+                f"the document with {', '.join(document)} in {file.path}",
+                "it has nothing to import",
+            )
     return ", ".join(kinds)
 
 
 def _parse_values(text: str, file: Path) -> Item:
     return reduce(
-        releases.merge_values, _normalize_documents(_parse_yaml_mappings(text, file), file), {}
+        releases.merge_values, normalize_documents(parse_yaml_mappings(text, file), file), {}
     )
 
 
@@ -235,7 +226,7 @@ def _read_values_file(path: str, release: Path) -> Item | None:
         is_empty = not file.stat().st_size
     except OSError:
         return None
-    return {} if is_empty else _parse_values(_read_text(file), file)
+    return {} if is_empty else _parse_values(read_text(file), file)
 
 
 def load_definitions(source: ImportSource, notes: Notes) -> None:
@@ -268,110 +259,3 @@ def _find_definitions_files(name: str, directories: list[Path]) -> list[Path]:
             if path.exists():
                 return sorted(path.glob("*.json")) if path.is_dir() else [path]
     return []
-
-
-def _normalize_documents(documents: list[Any], file: Path) -> list[Any]:
-    """Reduces the documents to JSON types, and replaces each `kind: List` by its items."""
-    try:
-        normalized = json.loads(json.dumps(documents, default=str, ensure_ascii=False).encode())
-    except RecursionError:
-        raise _nothing_to_import_error(file) from None
-    except UnicodeEncodeError:
-        raise WarrenError(
-            f"{file} contains an unpaired surrogate (\\ud800 to \\udfff).", "Export it again.", 2
-        ) from None
-    return [
-        item
-        for one in normalized
-        for item in (one["items"] if one.get("kind") == "List" else [one])
-    ]
-
-
-def _read_text(file: Path) -> str:
-    try:
-        if not file.is_file():
-            raise WarrenError(f"{file} is not a file.", f"Name a file with {_KINDS}.", 2)
-        size = file.stat().st_size
-        if size > MAX_FILE_BYTES:
-            raise WarrenError(
-                f"{file} has {size / 2**20:.0f} MiB, and {MAX_FILE_BYTES // 2**20} are the most.",
-                "Export each vhost by itself.",
-                2,
-            )
-        data = file.read_bytes()
-    except OSError as error:
-        raise WarrenError(f"Cannot read {file}: {error.strerror}.", "Check the file.", 2) from None
-    try:
-        # UTF-8, 16 or 32, with or without a byte order mark: PowerShell redirects output as UTF-16.
-        text = data.decode(json.detect_encoding(data))
-    except UnicodeDecodeError:
-        raise WarrenError(f"{file} is not UTF-8 text.", "Save it as UTF-8.", 2) from None
-    if not text.strip():
-        raise WarrenError(f"{file} is empty.", "Export it again.", 2)
-    return text
-
-
-def _parse_json(text: str, file: Path) -> dict[str, Any]:
-    try:
-        document = json.loads(text)
-    except json.JSONDecodeError as error:
-        if error.msg.startswith("Unterminated") or re.fullmatch(r"[\w.-]*\s*", text[error.pos :]):
-            raise WarrenError(
-                f"{file} ends in the middle, after {len(text)} characters.", "Export it again.", 2
-            ) from None
-        raise WarrenError(
-            f"{file}, line {error.lineno}: invalid JSON: {error.msg}.", "Export it again.", 2
-        ) from None
-    except (RecursionError, ValueError):
-        raise _nothing_to_import_error(file) from None
-    if not isinstance(document, dict):
-        raise _nothing_to_import_error(file)
-    return cast("dict[str, Any]", document)
-
-
-def _parse_yaml_mappings(text: str, file: Path) -> list[Any]:
-    if len(text) > _MAX_YAML_BYTES:
-        raise WarrenError(
-            f"{file} has more than {_MAX_YAML_BYTES // 2**20} MiB, the most for YAML.",
-            "Import definitions as JSON: rabbitmqctl export_definitions FILE.",
-            2,
-        )
-    try:
-        parsed = _parse_yaml(operators.separate_documents(text))
-    except RecursionError:
-        raise _nothing_to_import_error(file) from None
-    except yaml.MarkedYAMLError as error:
-        line = error.problem_mark.line + 1 if error.problem_mark else 1
-        if re.search(r"^\s*\{[{%]", text, re.MULTILINE):
-            raise WarrenError(
-                f"{file} is a template, and no YAML until it is rendered.",
-                "Import the output of `helm get values RELEASE -o yaml` or `helmfile write-values`.",
-                2,
-            ) from None
-        # Its message quotes an unknown tag or alias, which may be a password that begins with ! or *.
-        problem = re.sub(r"(tag|alias|handle) ['\"].*", r"\1", str(error.problem))
-        raise WarrenError(
-            f"{file}, line {line}: invalid YAML: {problem}.", "Correct it.", 2
-        ) from None
-    except (yaml.YAMLError, ValueError):
-        raise _nothing_to_import_error(file) from None
-    if has_more_values(parsed, _MAX_YAML_VALUES):
-        raise WarrenError(
-            f"{file} has more than {_MAX_YAML_VALUES} values.", "Remove its aliases.", 2
-        )
-    return [item for item in parsed if isinstance(item, dict)]
-
-
-def _parse_yaml(text: str) -> list[Any]:
-    try:
-        return list(yaml.safe_load_all(text))
-    except yaml.MarkedYAMLError:
-        # In the templates of helmfile and Ansible, a value may be an action without quotes.
-        quoted = _BARE_TEMPLATE.sub(lambda match: match[1] + json.dumps(match[2]), text)
-        if quoted == text:
-            raise
-        return list(yaml.safe_load_all(quoted))
-
-
-def _nothing_to_import_error(file: Path) -> WarrenError:
-    return WarrenError(f"{file} has nothing to import.", f"Name a file with {_KINDS}.", 2)

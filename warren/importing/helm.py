@@ -8,30 +8,43 @@ from typing import Any
 
 from warren.importing import cloudpirates, configuration, ingress, kubernetes_fields, scheduling
 from warren.importing.definitions import SECTIONS
+from warren.importing.erlang_terms import ERLANG_TERMS_ADVICE
+from warren.importing.known_keys import (
+    KnownKeys,
+    carried,
+    note_disabled_keys,
+    note_unconverted_keys,
+)
 from warren.importing.manifests import Manifests
 from warren.importing.notes import Notes
-from warren.importing.placeholders import PLACEHOLDER_REASON, drop_placeholders
+from warren.importing.placeholders import drop_placeholders
 from warren.importing.releases import Release, is_unknown_chart, merge_values
 from warren.importing.source import ImportSource
 from warren.importing.templates import render_configuration, render_values
-from warren.values import mapping_at
+from warren.values import mapping_at, value_at
 
 Item = dict[str, Any]
 
-_LEFT_OUT_REASONS = {
+_PORT_KEYS = carried("name", "port", "targetPort", "containerPort")
+
+KNOWN_KEYS: KnownKeys = {
     **dict.fromkeys(
         (
-            *("replicaCount", "auth", "persistence", "resources", "service", "nodeSelector"),
+            *("replicaCount", "auth", "resources", "service", "nodeSelector"),
             *("tolerations", "priorityClassName", "plugins", "extraPlugins", "configuration"),
             *("extraConfiguration", "memoryHighWatermark", "extraSecrets", "storageClass"),
             *("commonAnnotations", "podAnnotations", "commonLabels", "podLabels", "extraEnvVars"),
-            *("podSecurityContext", "containerSecurityContext", "ingress", "extraContainerPorts"),
+            *("podSecurityContext", "containerSecurityContext", "ingress"),
             *("affinity", "topologySpreadConstraints", "podAffinityPreset"),
-            *("podAntiAffinityPreset", "nodeAffinityPreset", "loadDefinition", "definitions"),
-            *("config", "queueBalancing", "queue_leader_locator"),
+            *("podAntiAffinityPreset", "loadDefinition", "definitions", "queue_leader_locator"),
         ),
         "",
     ),
+    "persistence": carried("enabled", "size", "storageClass"),
+    "nodeAffinityPreset": carried("type", "key", "values"),
+    "extraContainerPorts": _PORT_KEYS,
+    "config": {},
+    "queueBalancing": {},
     "image": "brokers run RabbitMQ's official image; for another one write broker.image",
     "metrics": "monitoring is under warren:monitoring: docs/monitoring.md",
     "networkPolicy": "warren writes the network policies",
@@ -47,23 +60,34 @@ _LEFT_OUT_REASONS = {
         ("communityPlugins", "installPlugins"),
         "brokers download no plugins; build them into broker.image: docs/rabbitmq.md",
     ),
-    "advancedConfiguration": "Erlang terms can't be imported; write them as keys of rabbitmq.conf",
+    "advancedConfiguration": ERLANG_TERMS_ADVICE,
     "ldap": "see broker.authentication in docs/configuration.md",
-    "global": "only its storage class is needed",
+    "global": {
+        **carried("storageClass", "defaultStorageClass"),
+        "compatibility": {"openshift": carried("adaptSecurityContext")},
+    },
     "tls": "for a certificate of your own write broker.certificate: docs/applications.md",
     "extraEnvVarsCM": "name each variable under broker.pods.env: docs/rabbitmq.md",
     "extraEnvVarsSecret": "name each variable under broker.pods.env: docs/rabbitmq.md",
 }
 
 
-_TEMPLATED = (
+TEMPLATED = (
     *("configuration", "extraConfiguration", "extraSecrets", "definitions", "loadDefinition"),
     *("affinity", "topologySpreadConstraints", "extraEnvVars", "username", "password"),
     *("commonAnnotations", "podAnnotations", "commonLabels", "podLabels"),
 )
 """Keys whose placeholders are handled where they are converted."""
 
-_USERNAME = "user"
+_SWITCHED_OFF = [(key, {"enabled": False}) for key in ("metrics", "ldap", "tls")]
+
+_STORAGE_CLASS_PATHS = (
+    *("persistence.storageClass", "storageClass"),
+    *("global.storageClass", "global.defaultStorageClass"),
+)
+"""The first one that has a value counts."""
+
+USERNAME = "user"
 """The default user of Bitnami's chart."""
 
 _DEFAULTS = {"replicaCount": 1, "persistence": {"size": "8Gi"}}
@@ -79,10 +103,10 @@ def convert_release(
         name: the names of the values files, for messages.
         manifests: searched for the Secrets that the values name.
     """
-    given, username = _with_bitnami_keys(release)
+    given, username = with_bitnami_keys(release)
     # Templates refer to the chart's own keys.
     context = merge_values({**_DEFAULTS, "auth": {"username": username}}, release.values)
-    values = drop_placeholders(given, _TEMPLATED, notes)
+    values = drop_placeholders(given, TEMPLATED, notes)
     if is_unknown_chart(release):
         context = release.values
         notes.add_change(
@@ -93,70 +117,100 @@ def convert_release(
     else:
         _apply_chart_defaults(given, source.broker, notes)
     source.add_image_tag(mapping_at(values, "image").get("tag"))
+    if service := values.get("fullnameOverride"):
+        namespace = str(values.get("namespaceOverride") or "")
+        source.clusters.own.services |= {
+            (f"{service}{end}", namespace) for end in ("", "-headless")
+        }
     kubernetes_fields.convert_replicas(values.get("replicaCount"), source.broker, notes)
-    kubernetes_fields.convert_resources(values.get("resources"), source.broker)
+    kubernetes_fields.convert_resources(values.get("resources"), source.broker, notes)
     kubernetes_fields.convert_placement(values, source.broker)
-    kubernetes_fields.convert_service(values.get("service"), source.broker, notes)
-    persistence: Item = values.get("persistence") or {}
-    if persistence.get("size"):
-        source.broker["storage"] = str(persistence["size"])
-    source.storage_class = str(
-        persistence.get("storageClass")
-        or values.get("storageClass")
-        or mapping_at(values, "global").get("storageClass")
-        or mapping_at(values, "global").get("defaultStorageClass")
-        or source.storage_class
+    kubernetes_fields.convert_service(
+        values.get("service"), source.broker, notes, {"extraPorts": _PORT_KEYS}
     )
-    reasons: dict[str, str] = dict.fromkeys(("enabled", "size", "storageClass"), "")
-    kubernetes_fields.note_unconverted_keys(persistence, reasons, "persistence.", notes)
+    _convert_storage(values, source, notes)
     for key in ("plugins", "extraPlugins"):
         plugins = values.get(key) or []
         source.plugins += (
             re.split(r"[\s,]+", plugins.strip()) if isinstance(plugins, str) else plugins
         )
+    if locator := values.get("queue_leader_locator"):
+        source.add_configuration({"queue_leader_locator": str(locator)}, notes)
     for key in ("configuration", "extraConfiguration"):
         if isinstance(text := values.get(key), str):
             text = render_configuration(text, context, key, notes)
-            source.configuration |= configuration.parse_rabbitmq_conf(text, f"{name}: {key}")
-    if locator := values.get("queue_leader_locator"):
-        source.configuration.setdefault("queue_leader_locator", str(locator))
-    watermark: Item = values.get("memoryHighWatermark") or {}
-    if watermark.get("enabled", "value" in watermark):
-        kind = watermark.get("type", "relative")
-        source.configuration[f"vm_memory_high_watermark.{kind}"] = str(watermark.get("value", 0.4))
+            keys = configuration.parse_rabbitmq_conf(text, f"{name}: {key}", notes)
+            source.add_configuration(keys, notes)
+        elif text:
+            notes.add_omission(key, "it is not the text of a rabbitmq.conf")
+    _convert_memory_watermark(mapping_at(values, "memoryHighWatermark"), source, notes)
     _convert_pod_values(values, source.broker, notes)
     _convert_tls(mapping_at(values, "auth", "tls"), source.broker, notes)
     _add_definitions(values, context, manifests, source, notes)
+    _convert_extra_ports(values, source, notes)
+    source.management = (
+        ingress.convert_ingress(mapping_at(values, "ingress"), notes) or source.management
+    )
+    names = [values.get("nameOverride"), values.get("fullnameOverride")]
+    affinity = scheduling.choose_chart_affinity(values, notes)
+    scheduling.convert_scheduling(values | {"affinity": affinity}, names, source.broker, notes)
+    # What is switched off in the chart, and off by default in a stack, stays as it was.
+    active = {key: value for key, value in values.items() if (key, value) not in _SWITCHED_OFF}
+    note_unconverted_keys(active, KNOWN_KEYS, "", notes)
+
+
+def _convert_storage(values: Item, source: ImportSource, notes: Notes) -> None:
+    persistence: Item = values.get("persistence") or {}
+    if persistence.get("size"):
+        source.broker["storage"] = str(persistence["size"])
+    if persistence.get("enabled") is False:
+        notes.add_omission("persistence.enabled", "each broker has a persistent volume")
+    classes = {
+        path: str(name)
+        for path in _STORAGE_CLASS_PATHS
+        if (name := value_at(values, *path.split(".")))
+    }
+    source.storage_class = next(iter(classes.values()), source.storage_class)
+    for path, name in classes.items():
+        if name != source.storage_class:
+            notes.add_omission(path, f"the storage class is {source.storage_class}")
+
+
+def _convert_memory_watermark(watermark: Item, source: ImportSource, notes: Notes) -> None:
+    if not watermark.get("enabled", "value" in watermark):
+        note_disabled_keys(watermark, "memoryHighWatermark", notes)
+        return
+    key = f"vm_memory_high_watermark.{watermark.get('type', 'relative')}"
+    source.add_configuration({key: str(watermark.get("value", 0.4))}, notes)
+    known = carried("enabled", "type", "value")
+    note_unconverted_keys(watermark, known, "memoryHighWatermark.", notes)
+
+
+def _convert_extra_ports(values: Item, source: ImportSource, notes: Notes) -> None:
     container_ports = {
         item.get("name"): item.get("containerPort")
         for item in values.get("extraContainerPorts") or ()
     }
     for port in (values.get("service") or {}).get("extraPorts") or []:
-        target = port.get("targetPort") or port["port"]
+        target = port.get("targetPort") or port.get("containerPort") or port["port"]
         source.extra_ports[str(port.get("name") or f"port-{port['port']}")] = {
             "port": port["port"],
             "target_port": container_ports.get(target, target),
         }
-    source.management = (
-        ingress.convert_ingress(mapping_at(values, "ingress"), notes) or source.management
-    )
-    scheduling.convert_scheduling(
-        values | {"affinity": values.get("affinity") or scheduling.affinity_from_presets(values)},
-        [values.get("nameOverride"), values.get("fullnameOverride")],
-        source.broker,
-        notes,
-    )
-    for key in ("config", "queueBalancing"):
-        kubernetes_fields.note_unconverted_keys(mapping_at(values, key), {}, f"{key}.", notes)
-    kubernetes_fields.note_unconverted_keys(values, _LEFT_OUT_REASONS, "", notes)
+    targets = [item["target_port"] for item in source.extra_ports.values()]
+    for name, port in container_ports.items():
+        if port not in targets:
+            notes.add_omission(
+                f"extraContainerPorts '{name}'", "no port of the Service leads to it"
+            )
 
 
-def _with_bitnami_keys(release: Release) -> tuple[Item, str]:
+def with_bitnami_keys(release: Release) -> tuple[Item, str]:
     """Returns the values with Bitnami's keys, and the default user of their chart."""
     given = {key: value for key, value in release.values.items() if key != "sops"}
     if cloudpirates.is_cloudpirates(given, release.chart):
         return cloudpirates.to_bitnami_values(given), cloudpirates.USERNAME
-    return given, _USERNAME
+    return given, USERNAME
 
 
 def _apply_chart_defaults(values: Item, broker: Item, notes: Notes) -> None:
@@ -175,15 +229,20 @@ def _convert_pod_values(values: Item, broker: Item, notes: Notes) -> None:
                 key, values.get(values_key), values_key, broker, notes
             )
     kubernetes_fields.convert_environment(values.get("extraEnvVars"), "extraEnvVars", broker, notes)
-    contexts = [
-        mapping_at(values, key) for key in ("podSecurityContext", "containerSecurityContext")
-    ]
+    keys = ("podSecurityContext", "containerSecurityContext")
+    contexts = [mapping_at(values, key) for key in keys]
     enabled = [item for item in contexts if item.get("enabled") is not False]
     openshift = mapping_at(values, "global", "compatibility", "openshift")
     # Older charts have the pod's context only, so switching that one off is enough.
-    if openshift.get("adaptSecurityContext") == "force" or (
+    is_left_to_platform = openshift.get("adaptSecurityContext") == "force" or (
         contexts[0] not in enabled and not any(enabled)
-    ):
+    )
+    for key, context in zip(keys, contexts, strict=True):
+        if context not in enabled:
+            note_disabled_keys(context, key, notes)
+        elif context and is_left_to_platform:
+            notes.add_omission(key, "the cluster assigns user and groups")
+    if is_left_to_platform:
         kubernetes_fields.use_platform_ids(broker, notes)
         return
     merged = {key: value for item in enabled for key, value in item.items()}
@@ -192,6 +251,8 @@ def _convert_pod_values(values: Item, broker: Item, notes: Notes) -> None:
 
 def _convert_tls(tls: Item, broker: Item, notes: Notes) -> None:
     if not tls.get("enabled"):
+        if tls:
+            notes.add_omission("auth.tls", "clients always connect by TLS: docs/security.md")
         return
     kubernetes_fields.convert_certificate(tls.get("existingSecret"), broker, notes)
     # The chart verifies clients by default. With a full chain its Secret has no ca.crt.
@@ -202,78 +263,15 @@ def _convert_tls(tls: Item, broker: Item, notes: Notes) -> None:
         **dict.fromkeys(
             ("enabled", "existingSecret", "existingSecretFullChain", "autoGenerated"), ""
         ),
-        **dict.fromkeys(("caCertificate", "sslOptionsVerify"), ""),
+        "sslOptionsVerify": "",
+        "caCertificate": "put it into a Secret, and write broker.client_ca: docs/applications.md",
         "failIfNoPeerCert": "clients may also log in with a password alone, as warren's commands do",
         **dict.fromkeys(
             ("serverCertificate", "serverKey"),
             "put it into a Secret, and write broker.certificate: docs/applications.md",
         ),
     }
-    kubernetes_fields.note_unconverted_keys(tls, reasons, "auth.tls.", notes)
-
-
-def add_chart_user(
-    release: Release, manifests: Manifests, source: ImportSource, notes: Notes
-) -> None:
-    """Adds the chart's one user, which applications use too. Call it after all definitions are read."""
-    if is_unknown_chart(release):
-        kubernetes_fields.note_unconverted_keys(
-            mapping_at(release.values, "auth"), {"tls": ""}, "auth.", notes
-        )
-        return
-    values, default = _with_bitnami_keys(release)
-    # `convert` has noted the placeholders.
-    auth = drop_placeholders(values.get("auth") or {}, _TEMPLATED, Notes())
-    name = str(auth.get("username") or default)
-    secret = manifests.use_data("Secret", auth.get("existingPasswordSecret"))
-    password = secret.get(auth.get("existingSecretPasswordKey") or "rabbitmq-password")
-    login = {"password": str(given)} if (given := password or auth.get("password")) else {}
-    if isinstance(auth.get("password"), dict | list):
-        notes.add_omission("auth.password", PLACEHOLDER_REASON)
-        login = {}
-    users: list[Item] = source.definitions.get("users", [])
-    if declared := [user for user in users if user["name"] == name]:
-        # RabbitMQ creates no default user where it loads definitions, and an export has the present password.
-        if not declared[-1].get("password_hash") and not declared[-1].get("password"):
-            declared[-1].update(login)
-    elif not users and _is_user_in_rabbitmq_conf(auth.get("username"), source):
-        # The chart's configuration has RabbitMQ's own keys for this user, which are converted later.
-        default_user_keys = {"default_user": name} | (
-            {"default_pass": login["password"]} if login else {}
-        )
-        source.configuration = default_user_keys | source.configuration
-    elif auth.get("enabled") is not False and (auth.get("username") or login or not users):
-        if not auth.get("username"):
-            owner = "Bitnami's" if default == _USERNAME else "CloudPirates'"
-            notes.add_change(
-                ("topology", "users"),
-                f"user '{name}' is the default of {owner} chart, with all permissions in vhost '/'; "
-                "remove it if your chart is another",
-            )
-        allowed = dict.fromkeys(("configure", "write", "read"), ".*")
-        source.add_definitions(
-            {
-                "users": [{"name": name, "tags": "administrator", **login}],
-                "permissions": [{"user": name, "vhost": "/", **allowed}],
-            }
-        )
-    reasons = {
-        **dict.fromkeys(("username", "password", "tls", "existingSecretPasswordKey"), ""),
-        "existingPasswordSecret": "" if password else "name the file with this Secret too",
-        **dict.fromkeys(("erlangCookie", "existingErlangSecret"), "warren makes the Erlang cookie"),
-    }
-    kubernetes_fields.note_unconverted_keys(
-        {key: value for key, value in auth.items() if value is not True}, reasons, "auth.", notes
-    )
-
-
-def _is_user_in_rabbitmq_conf(username: Any, source: ImportSource) -> bool:
-    """Returns whether rabbitmq.conf says more about the chart's user, or names one where the values do
-    not."""
-    keys = source.configuration
-    if "default_user" in keys:
-        return not username or keys["default_user"] == str(username)
-    return "default_vhost" in keys
+    note_unconverted_keys(tls, reasons, "auth.tls.", notes)
 
 
 def _add_definitions(
@@ -288,13 +286,18 @@ def _add_definitions(
     for key in ("loadDefinition", "definitions"):
         given = mapping_at(values, key)
         if not given.get("enabled"):
-            if any(given.get(name) for name in SECTIONS):
-                notes.add_omission(key, "the chart does not load them without enabled: true")
+            note_disabled_keys(given, key, notes)
             continue
+        known = carried("enabled", "existingSecret", "existingConfigMap", *SECTIONS)
+        note_unconverted_keys(given, known, f"{key}.", notes)
         stored = {
             **manifests.use_data("Secret", given.get("existingSecret")),
             **manifests.use_data("ConfigMap", given.get("existingConfigMap")),
         }
+        for name in ("existingSecret", "existingConfigMap"):
+            is_created = str(given.get(name)) in mapping_at(values, "extraSecrets")
+            if given.get(name) and not stored and not is_created:
+                notes.add_omission(f"{key}.{name}", "no imported file has this object")
         texts |= {f"{key}: {name}": text for name, text in stored.items()}
         if sections := {name: given[name] for name in SECTIONS if given.get(name)}:
             source.add_export(sections)

@@ -7,6 +7,7 @@ from typing import Any
 
 from warren.components.settings.validation.open_ranges import is_public
 from warren.importing import kubernetes_fields
+from warren.importing.known_keys import carried, note_disabled_keys, note_unconverted_keys
 from warren.importing.logins import PRIVATE_RANGES
 from warren.importing.notes import Notes
 
@@ -27,6 +28,7 @@ _CONVERTED_KEYS = (
 def convert_ingress(ingress: Item, notes: Notes) -> Item:
     """Converts the values under `ingress`; the result is empty if it is not enabled."""
     if not ingress.get("enabled"):
+        note_disabled_keys(ingress, "ingress", notes)
         return {}
     host = ingress.get("hostname") or "rabbitmq.local"  # the chart's default
     annotations = kubernetes_fields.usable_entries(
@@ -35,7 +37,10 @@ def convert_ingress(ingress: Item, notes: Notes) -> Item:
         "regions.<name>.management.annotations",
         notes,
     )
-    annotations.pop(f"{_NGINX}/backend-protocol", None)  # brokers answer by HTTPS only
+    if annotations.pop(f"{_NGINX}/backend-protocol", "HTTPS") != "HTTPS":
+        notes.add_omission(
+            f"ingress.annotations: {_NGINX}/backend-protocol", "brokers answer by HTTPS only"
+        )
     older_class = annotations.pop("kubernetes.io/ingress.class", None)
     ranges = [
         cidr if "/" in cidr else f"{cidr}/{128 if ':' in cidr else 32}"
@@ -45,9 +50,12 @@ def convert_ingress(ingress: Item, notes: Notes) -> Item:
     converted_keys = (
         (*_CONVERTED_KEYS, "path") if ingress.get("path") in ("/", "/*") else _CONVERTED_KEYS
     )
-    kubernetes_fields.note_unconverted_keys(
-        ingress, dict.fromkeys(converted_keys, ""), "ingress.", notes
-    )
+    known = carried(*converted_keys)
+    if ingress.get("tls") is False:
+        known["tls"] = "the Ingress serves HTTPS only"
+    if ingress.get("pathType") not in ("Prefix", "ImplementationSpecific"):
+        known["pathType"] = "the Ingress leads all paths to the management UI"
+    note_unconverted_keys(ingress, known, "ingress.", notes)
     settings = {
         "host": host,
         "ingress_class": ingress.get("ingressClassName") or older_class,

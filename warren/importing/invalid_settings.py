@@ -11,6 +11,7 @@ from warren.components.settings.validation.model import Loc, format_key_path
 from warren.errors import WarrenError
 from warren.importing.notes import Notes
 from warren.importing.references import binding_name, drop_dangling_bindings
+from warren.values import value_at
 
 _MAX_ROUNDS = 10
 """Removing a value can make another one invalid, so validation is repeated up to this many times."""
@@ -42,7 +43,8 @@ def drop_invalid_settings(values: dict[str, Any], stack: str, notes: Notes) -> N
         for name, vhost in values.get("topology", {}).get("vhosts", {}).items():
             drop_dangling_bindings(name, vhost, notes)
         errors = [
-            (_common_broker_path(loc), text) for loc, text in find_settings_errors(values, stack)
+            (_locate_broker_value(values, loc), text)
+            for loc, text in find_settings_errors(values, stack)
         ]
         if not errors:
             return
@@ -67,9 +69,18 @@ def drop_invalid_settings(values: dict[str, Any], stack: str, notes: Notes) -> N
     )
 
 
-def _common_broker_path(loc: Loc) -> Loc:
-    """Maps a path in a region's broker settings to the common ones that the region inherits."""
-    return loc[2:] if loc[:1] == ("regions",) and loc[2:3] == ("broker",) else loc
+def _locate_broker_value(values: dict[str, Any], loc: Loc) -> Loc:
+    """Maps a path in a region's broker settings to the common ones, if the region inherits the value."""
+    if loc[:1] != ("regions",) or loc[2:3] != ("broker",):
+        return loc
+    is_own = _is_regional_annotation(loc) and value_at(values, *map(str, loc)) is not None
+    return loc if is_own else loc[2:]
+
+
+def _is_regional_annotation(loc: Loc) -> bool:
+    return (
+        len(loc) == 6 and loc[0] == "regions" and loc[2:5] == ("broker", "service", "annotations")
+    )
 
 
 def _path_sort_key(loc: Loc) -> list[tuple[int, str]]:
@@ -79,7 +90,7 @@ def _path_sort_key(loc: Loc) -> list[tuple[int, str]]:
 def _is_imported(loc: Loc) -> bool:
     """Returns whether a value is from the files, and not from the command's options."""
     if loc[:1] == ("regions",):
-        return loc[2:3] == ("management",)
+        return loc[2:3] == ("management",) or _is_regional_annotation(loc)
     return bool(loc) and loc[0] in _IMPORTED_SECTIONS and loc[1:2] not in (("image",), ("version",))
 
 
@@ -98,7 +109,7 @@ def _path_to_drop(loc: Loc) -> Loc:
     That is the whole object if a default in the value's place would route other messages or grant more.
     """
     if loc[:1] == ("regions",):
-        return loc[:3]
+        return loc if _is_regional_annotation(loc) else loc[:3]
     if loc[:1] == ("broker",) and loc[2:3] in (("affinity",), ("spread",), ("extra_ports",)):
         return loc[:4]
     if loc[:2] == ("topology", "users") and loc[3:4] == ("topics",) and len(loc) > 6:

@@ -7,6 +7,12 @@ from typing import Any
 
 from warren.components.settings.models.broker.certificates import is_own_secret
 from warren.components.settings.validation.credentials import is_credential
+from warren.importing.known_keys import (
+    KnownKeys,
+    carried,
+    note_replaced_values,
+    note_unconverted_keys,
+)
 from warren.importing.notes import Notes
 from warren.importing.placeholders import is_placeholder
 from warren.importing.scraping import drop_unserved_targets
@@ -14,20 +20,28 @@ from warren.values import mapping_at
 
 Item = dict[str, Any]
 
-UNKNOWN_KEY_REASON = "unknown to the import; docs/configuration.md may have a setting for it"
-
 _IDS = {
     "runAsUser": "run_as_user",
     "runAsGroup": "run_as_group",
     "fsGroup": "fs_group",
     "supplementalGroups": "supplemental_groups",
 }
+_RESOURCE_KEYS: KnownKeys = dict.fromkeys(("requests", "limits"), carried("cpu", "memory"))
+_VARIABLE_KEYS: KnownKeys = {
+    **carried("name", "value"),
+    "valueFrom": {
+        "fieldRef": carried("fieldPath"),
+        **dict.fromkeys(("secretKeyRef", "configMapKeyRef"), carried("name", "key")),
+    },
+}
+
 _IMAGE_USER = 999
 """The user of RabbitMQ's official image."""
 
 
-def convert_resources(requirements: Any, broker: Item) -> None:
+def convert_resources(requirements: Any, broker: Item, notes: Notes) -> None:
     """Sets the CPU and memory of `broker`."""
+    note_unconverted_keys(requirements, _RESOURCE_KEYS, "resources.", notes)
     if not isinstance(requirements, dict):
         return
     requests, limits = requirements.get("requests") or {}, requirements.get("limits") or {}
@@ -37,7 +51,12 @@ def convert_resources(requirements: Any, broker: Item) -> None:
         "memory": limits.get("memory") or requests.get("memory"),
     }
     if settings := {key: str(value) for key, value in wanted.items() if value is not None}:
-        broker["resources"] = settings
+        broker["resources"] = {**broker.get("resources", {}), **settings}
+    if requests.get("memory") not in (None, wanted["memory"]):
+        notes.add_change(
+            ("broker", "resources", "memory"),
+            f"a broker requests its limit, instead of resources.requests.memory {requests['memory']}",
+        )
 
 
 def convert_replicas(count: Any, broker: Item, notes: Notes) -> None:
@@ -70,8 +89,12 @@ def convert_placement(pod: Item, broker: Item) -> None:
         broker["placement"] = {**broker.get("placement", {}), **settings}
 
 
-def convert_service(spec: Any, broker: Item, notes: Notes) -> None:
-    """Sets the type, annotations and allowed sources of the brokers' Service."""
+def convert_service(spec: Any, broker: Item, notes: Notes, more: KnownKeys) -> None:
+    """Sets the type, annotations and allowed sources of the brokers' Service.
+
+    Args:
+        more: the keys that the caller converts.
+    """
     if not isinstance(spec, dict):
         return
     settings = {
@@ -81,24 +104,13 @@ def convert_service(spec: Any, broker: Item, notes: Notes) -> None:
     }
     if settings := {key: value for key, value in settings.items() if value}:
         broker["service"] = {**broker.get("service", {}), **settings}
-    reasons: dict[str, str] = dict.fromkeys(
-        ("type", "annotations", "loadBalancerSourceRanges", "extraPorts"), ""
-    )
-    reasons["externalTrafficPolicy"] = "write broker.service.external_traffic_policy"
-    note_unconverted_keys(spec, reasons, "service.", notes)
-
-
-def note_unconverted_keys(values: Item, reasons: dict[str, str], path: str, notes: Notes) -> None:
-    """Notes each key that has a value and was not converted.
-
-    Args:
-        reasons: why a key is left out; "" for a key that was converted.
-        path: the prefix of the keys in the report.
-    """
-    for key, value in values.items():
-        if value in (None, {}, [], "", False, {"enabled": False}) or reasons.get(key) == "":
-            continue
-        notes.add_omission(f"{path}{key}", reasons.get(key, UNKNOWN_KEY_REASON))
+    known = {
+        **carried("type", "annotations", "loadBalancerSourceRanges"),
+        "externalTrafficPolicy": "write broker.service.external_traffic_policy",
+        "loadBalancerIP": "the old Service has this address; each region gets one of its own",
+        **more,
+    }
+    note_unconverted_keys(spec, known, "service.", notes)
 
 
 def add_pod_entries(key: str, values: Any, path: str, broker: Item, notes: Notes) -> None:
@@ -111,7 +123,9 @@ def add_pod_entries(key: str, values: Any, path: str, broker: Item, notes: Notes
     if key == "annotations":
         values = drop_unserved_targets(values, path, notes)
     if usable := usable_entries(values, path, f"broker.pods.{key}", notes):
-        broker.setdefault("pods", {}).setdefault(key, {}).update(usable)
+        entries = broker.setdefault("pods", {}).setdefault(key, {})
+        note_replaced_values(entries, usable, f"{path}: ", notes)
+        entries.update(usable)
 
 
 def usable_entries(values: Any, path: str, setting: str, notes: Notes) -> Item:
@@ -149,6 +163,9 @@ def convert_environment(variables: Any, path: str, broker: Item, notes: Notes) -
     values: Item = {}
     for item in map(mapping_at, variables):
         name, source = str(item.get("name", "")), mapping_at(item, "valueFrom")
+        note_unconverted_keys(item, _VARIABLE_KEYS, f"{path}: {name}.", notes)
+        if name in values:
+            notes.add_omission(f"{path}: the first {name}", "a later one of this name replaces it")
         if not source:
             values[name] = item.get("value", "")
         elif field := mapping_at(source, "fieldRef"):

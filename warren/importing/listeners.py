@@ -51,6 +51,8 @@ def convert_listeners(keys: dict[str, str], source: ImportSource, notes: Notes) 
         if port != "none":
             listener_by_port[port] = listener, ".ssl." in key
             source.plugins.append(listener.plugin)
+            if not match[1]:
+                source.clusters.own.ports.add(port)
             if listener_by_port[port] != (listener, True) or port != str(listener.tls):
                 _note_moved_port(listener, f"{key} = {port}", notes)
     for name, item in source.extra_ports.items():

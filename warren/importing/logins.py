@@ -11,6 +11,7 @@ from urllib.parse import urlsplit
 
 from warren.components.settings.validation.credentials import is_credential
 from warren.importing.notes import Notes
+from warren.runtime.passwords import login_variable
 
 PRIVATE_RANGES = ("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16")
 """Private address ranges (RFC 1918)."""
@@ -44,9 +45,12 @@ def convert_authentication(keys: dict[str, str], notes: Notes) -> dict[str, Any]
         "servers": servers,
         "ports": sorted({port for _, port in endpoints}),
     }
-    secrets = [key for key in backend_keys if is_credential(key.rpartition(".")[2], "text")]
-    for key in secrets:
+    by_variable: dict[str, str] = {}
+    for key in (key for key in backend_keys if is_credential(key.rpartition(".")[2], "text")):
         del keys[key]
+        if (owner := by_variable.setdefault(login_variable(key), key)) != key:
+            notes.add_omission(key, f"{login_variable(key)} holds the secret of {owner}")
+    secrets = list(by_variable.values())
     return settings | ({"secrets": secrets} if secrets else {})
 
 

@@ -52,6 +52,11 @@ class Notes:
             Note("left out", escape_control_characters(what), escape_control_characters(text))
         )
 
+    def drop_changes_of_omitted(self) -> None:
+        """Removes the notes on changes of settings that were left out afterwards."""
+        omitted = {note.what for note in self.entries if note.kind == "left out"}
+        self.entries = [x for x in self.entries if x.kind == "left out" or x.what not in omitted]
+
     def comments_by_path(self) -> dict[Loc, list[str]]:
         """Returns the distinct texts by the path of their setting, for comments in the stack file."""
         result: dict[Loc, list[str]] = {}
@@ -62,13 +67,11 @@ class Notes:
 
     def group_by_text(self) -> Iterator[tuple[str, str, list[str]]]:
         """Yields each kind and text with the names that it applies to, changes first."""
-        groups: dict[tuple[str, str], list[str]] = {}
+        groups: dict[tuple[str, str], dict[str, None]] = {}
         for note in sorted(self.entries, key=lambda note: note.kind):
-            names = groups.setdefault((note.kind, note.text), [])
-            if note.what not in names[-1:]:
-                names.append(note.what)
+            groups.setdefault((note.kind, note.text), {})[note.what] = None
         for (kind, text), names in groups.items():
-            yield kind, text, names
+            yield kind, text, list(names)
 
     def format_report(self, counts: Mapping[str, int]) -> str:
         """Returns the report: how many vhosts, queues and so on were imported, then the notes."""

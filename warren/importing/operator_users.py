@@ -34,11 +34,23 @@ def complete_users(
 
     Call it with the operators' objects, after all definitions are read.
     """
+    objects = [item for item in objects if not manifests.find_other_cluster(item)]
     unread: dict[str, str] = {}
     for item in objects:
         secret = mapping_at(item, "spec", "importCredentialsSecret").get("name")
-        if secret and not read_username(manifests.use_data("Secret", secret)):
+        if secret and not read_username(manifests.use_data("Secret", secret, item, ())):
             unread[str(mapping_at(item, "metadata").get("name"))] = str(secret)
+    references = (mapping_at(item, "spec", "rabbitmqClusterReference") for item in objects)
+    names = {str(name) for item in references if (name := item.get("name"))}
+    names |= {
+        str(mapping_at(item, "metadata").get("name"))
+        for item in objects
+        if item.get("kind") == "RabbitmqCluster"
+    }
+    if len(names) > 1:
+        notes.add_change(
+            ("topology",), f"combines the objects of several clusters: {', '.join(sorted(names))}"
+        )
     if unread:
         _name_users_by_permissions(unread, source.definitions, notes)
     for item in objects:
@@ -112,7 +124,7 @@ def _add_default_user(
         mapping_at(cluster, "spec", "secretBackend", "externalSecret").get("name")
         or f"{mapping_at(cluster, 'metadata').get('name')}-default-user"
     )
-    secret = manifests.use_data("Secret", secret_name)
+    secret = manifests.use_data("Secret", secret_name, cluster, ("username", "password"))
     name = read_username(secret)
     if not name:
         if source.definitions.get("permissions") and source.definitions.get("users"):

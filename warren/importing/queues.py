@@ -64,8 +64,9 @@ def convert_queues(
             else:
                 converted.append(name)
                 _make_quorum_queue(queue, arguments, has_plugin=has_plugin)
-        if queue["type"] != "classic":
-            arguments.pop(MASTER_LOCATOR, None)
+        for key in _list_unused_arguments(queue):
+            if arguments.pop(key, None) is not None:
+                notes.add_change((*loc, name), f"without {key}, which only classic queues have")
         if arguments:
             queue["arguments"] = arguments
     if converted:
@@ -96,6 +97,10 @@ def _read_queue(item: Item, loc: Loc, notes: Notes) -> Item:
     exported = item.get("arguments") or {}
     arguments = drop_conversion_arguments(exported, {})
     kind = arguments.pop("x-queue-type", None) or item.get("type") or "classic"
+    if item.get("type", kind) != kind and kind != "undefined":
+        notes.add_change(
+            loc, f"a {kind} queue, as x-queue-type says, and not of type {item['type']}"
+        )
     # RabbitMQ 3.13 exports "undefined" for a vhost without a default type.
     if kind == "undefined" or exported.get(CONVERTED) is True:
         kind = "classic"
@@ -134,5 +139,9 @@ def _make_quorum_queue(queue: Item, arguments: Item, *, has_plugin: bool) -> Non
         # The validation reports any other value.
         if QUEUE_ARGUMENTS["x-max-priority"].check(arguments.get("x-max-priority")) is None:
             queue["max_priority"] = max(arguments.pop("x-max-priority"), 1)
-        for name in ("x-queue-mode", "x-queue-version"):
-            arguments.pop(name, None)
+
+
+def _list_unused_arguments(queue: Item) -> tuple[str, ...]:
+    if "converted" in queue:
+        return MASTER_LOCATOR, "x-queue-mode", "x-queue-version"
+    return () if queue["type"] == "classic" else (MASTER_LOCATOR,)

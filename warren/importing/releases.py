@@ -7,11 +7,16 @@ HelmChart, or a kustomization's `helmCharts`.
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass
-from functools import reduce
+from collections.abc import Callable, Collection, Iterator, Sequence
+from dataclasses import dataclass, replace
 from typing import Any
 
+from warren.importing.known_keys import (
+    KnownKeys,
+    carried,
+    note_replaced_values,
+    note_unconverted_keys,
+)
 from warren.importing.manifests import Manifests, is_manifest
 from warren.importing.notes import Notes
 from warren.values import mapping_at
@@ -48,6 +53,26 @@ _AUTH_KEYS = frozenset(
 )
 """Keys under `auth` in Bitnami's or CloudPirates' chart."""
 
+_ARGO_SOURCE_KEYS: KnownKeys = {
+    **carried("chart", "path", "repoURL"),
+    "helm": carried("valueFiles", "values", "valuesObject", "parameters"),
+}
+_ARGO_KEYS: KnownKeys = {"source": _ARGO_SOURCE_KEYS, "sources": _ARGO_SOURCE_KEYS}
+
+_TOOL_KEYS: KnownKeys = {
+    **carried("apiVersion", "kind", "metadata", "status"),
+    "spec": {
+        **carried("chart", "chartRef", "repo", "values", "valuesFrom", "valuesContent", "set"),
+        **_ARGO_KEYS,
+        "template": {**carried("metadata"), "spec": _ARGO_KEYS},
+    },
+    "helmCharts": carried(
+        *("name", "releaseName", "repo", "valuesFile", "additionalValuesFiles", "valuesInline")
+    ),
+    "releases": carried("name", "chart", "installed", "values", "secrets", "set"),
+}
+"""The keys of GitOps tools that lead to a chart's values. Others, such as patches, are reported."""
+
 _MAX_DEPTH = 4
 """Subcharts are searched for in this many levels of keys."""
 
@@ -59,11 +84,13 @@ class Release:
     Attributes:
         name: what a GitOps tool calls the release; empty for a values file.
         chart: the chart's name and repository, as far as the file has them.
+        path: the keys above the values of a subchart, joined by dots.
     """
 
     values: Item
     name: str = ""
     chart: str = ""
+    path: str = ""
 
 
 @dataclass(frozen=True)
@@ -73,12 +100,14 @@ class ValuesReader:
     Attributes:
         parse: returns the values in a text of YAML.
         read_file: returns the values in a file, by its path relative to the release's; None if it is missing.
+        referrer: the object that installs the release.
     """
 
     parse: Callable[[str], Item]
     read_file: Callable[[str], Item | None]
     manifests: Manifests
     notes: Notes
+    referrer: Item | None = None
 
 
 def find_releases(document: Item, reader: ValuesReader) -> Iterator[Release]:
@@ -87,12 +116,57 @@ def find_releases(document: Item, reader: ValuesReader) -> Iterator[Release]:
     if not (is_manifest(document) or has_releases):
         yield from _rabbitmq_releases_in(Release(document), reader.notes)
         return
+    releases: list[Release] = []
+    others: list[str] = []
     for name, chart, layers in _find_charts(document):
         # Of other charts' files, only a subchart matters: missing ones are not worth a note.
         notes = reader.notes if _is_rabbitmq(f"{name} {chart}") else Notes()
-        chart_reader = ValuesReader(reader.parse, reader.read_file, reader.manifests, notes)
-        values = reduce(merge_values, (_load_layer(layer, chart_reader) for layer in layers), {})
-        yield from _rabbitmq_releases_in(Release(values, name, chart), reader.notes)
+        chart_reader = replace(reader, notes=notes, referrer=document)
+        values = _merge_layers([_load_layer(layer, chart_reader) for layer in layers], notes)
+        found = list(_rabbitmq_releases_in(Release(values, name, chart), reader.notes))
+        releases += found
+        others += [] if found else [chart or name]
+    if releases:
+        note_unconverted_keys(document, _TOOL_KEYS, "", reader.notes)
+        for chart in others:
+            reader.notes.add_omission(f"chart '{chart}'", "it is no RabbitMQ")
+    yield from releases
+
+
+def find_overlay(
+    document: Item, base: Release, chart_keys: Collection[str], notes: Notes
+) -> Iterator[Release]:
+    """Yields the values that a further values file has for the release `base`, if it has any."""
+    if base.path:
+        values = _select_subchart(document, base.path, notes)
+    else:
+        is_of_application = any(_is_rabbitmq(key) and mapping_at(document, key) for key in document)
+        is_of_chart = any(key in chart_keys or key in base.values for key in document)
+        values = document if is_of_chart and not is_of_application else {}
+    if values:
+        yield Release(values)
+
+
+def _select_subchart(values: Item, path: str, notes: Notes) -> Item:
+    """Returns the values of the subchart at `path` with the global ones, and notes all others."""
+    level, prefix, others = values, "", list[str]()
+    for part in path.split("."):
+        others += [
+            f"{prefix}{key}" for key in level if key != part and f"{prefix}{key}" != "global"
+        ]
+        level, prefix = mapping_at(level, part), f"{prefix}{part}."
+    if others:
+        notes.add_omission(", ".join(others), f"only the values under {path} are RabbitMQ's")
+    inherited = {"global": values["global"]} if mapping_at(values, "global") else {}
+    return merge_values({key: value for key, value in level.items() if key != "enabled"}, inherited)
+
+
+def _merge_layers(layers: Sequence[Item], notes: Notes) -> Item:
+    values: Item = {}
+    for layer in layers:
+        note_replaced_values(values, layer, "", notes)
+        values = merge_values(values, layer)
+    return values
 
 
 def combine_releases(releases: Sequence[Release], notes: Notes) -> Release:
@@ -103,7 +177,7 @@ def combine_releases(releases: Sequence[Release], notes: Notes) -> Release:
             f"release '{other}'", "it is another RabbitMQ; import it into its own stack"
         )
     selected = [item for item in releases if item.name in ("", name)]
-    values = reduce(merge_values, (item.values for item in selected), {})
+    values = _merge_layers([item.values for item in selected], notes)
     return Release(values, name, " ".join(item.chart for item in selected))
 
 
@@ -142,12 +216,8 @@ def _rabbitmq_releases_in(release: Release, notes: Notes) -> Iterator[Release]:
         if subchart.get("enabled") is False:
             notes.add_omission(path, "this subchart is not enabled")
             continue
-        if others := [key for key in values if key not in (path.partition(".")[0], "global")]:
-            notes.add_omission(", ".join(others), f"only the values under {path} are RabbitMQ's")
-        inherited = {"global": values["global"]} if mapping_at(values, "global") else {}
-        subchart_values = {key: value for key, value in subchart.items() if key != "enabled"}
         name = f"{release.name} {path}".strip() if number else release.name
-        yield Release(merge_values(subchart_values, inherited), name)
+        yield Release(_select_subchart(values, path, notes), name, path=path)
     if subcharts:
         return
     is_rabbitmq_chart = is_rabbitmq_chart or bool(values.keys() & _RABBITMQ_CHART_KEYS)
@@ -174,7 +244,7 @@ def _find_subcharts(values: Item, path: str, depth: int) -> Iterator[tuple[str, 
     """Yields path and values of each mapping with the keys of a RabbitMQ chart. An alias can have any
     name."""
     for key, value in values.items():
-        if not isinstance(value, dict) or key == "global" or not depth:
+        if not isinstance(value, dict) or key == "global" or "." in key or not depth:
             continue
         is_named = _is_rabbitmq(key) and not re.search("external|exporter", key, re.IGNORECASE)
         has_keys = value.keys() & {*_COMMON_CHART_KEYS, "resources"} or value.keys() == {"enabled"}
@@ -253,8 +323,11 @@ def _load_layer(layer: _Layer, reader: ValuesReader) -> Item:
         description, values = f"values file '{given}'", reader.read_file(given)
     else:
         description = f"values of {given.get('kind')} '{given.get('name')}'"
-        data = reader.manifests.use_data(str(given.get("kind")), given.get("name"))
-        values = data.get(given.get("valuesKey", "values.yaml"))
+        key = given.get("valuesKey", "values.yaml")
+        data = reader.manifests.use_data(
+            str(given.get("kind")), given.get("name"), reader.referrer, [key]
+        )
+        values = data.get(key)
         if values is not None:
             path = given.get("targetPath")
             values = _nest_value(path, values, reader.notes) if path else reader.parse(values)

@@ -6,6 +6,7 @@ from collections.abc import Collection
 from typing import Any
 
 from warren.components.settings.models.broker.placement import HOST, PREFERRED, REQUIRED
+from warren.importing.known_keys import is_empty
 from warren.importing.notes import Notes
 from warren.values import mapping_at
 
@@ -52,6 +53,11 @@ def convert_scheduling(pod: Item, names: Collection[Any], broker: Item, notes: N
         for item in anti_affinity.pop(key, None) or ():
             if item.get("podAffinityTerm", item) == by_node:
                 placement["host"] = host
+                if key == PREFERRED:
+                    notes.add_change(
+                        ("broker", "placement"),
+                        "host: preferred in place of a rule of podAntiAffinity and its weight",
+                    )
             else:
                 anti_affinity.setdefault(key, []).append(item)
     if remaining := {key: rules for key, rules in affinity.items() if rules}:
@@ -60,8 +66,20 @@ def convert_scheduling(pod: Item, names: Collection[Any], broker: Item, notes: N
         broker.setdefault("placement", {}).update(placement)
 
 
-def affinity_from_presets(values: Item) -> Item:
-    """Returns the affinity that a chart makes of its presets."""
+def choose_chart_affinity(values: Item, notes: Notes) -> Any:
+    """Returns a chart's affinity, or else the one that the chart makes of its presets."""
+    affinity = values.get("affinity") or _affinity_from_presets(values)
+    for kind in ("podAffinity", "podAntiAffinity", "nodeAffinity"):
+        if is_empty(values.get(f"{kind}Preset")):
+            continue
+        if values.get("affinity"):
+            notes.add_omission(f"{kind}Preset", "the chart ignores its presets beside affinity")
+        elif not affinity[kind]:
+            notes.add_omission(f"{kind}Preset", "it is neither soft nor hard")
+    return affinity
+
+
+def _affinity_from_presets(values: Item) -> Item:
     affinity: Item = {}
     for kind in ("podAffinity", "podAntiAffinity"):
         term = {"topologyKey": HOST, "labelSelector": {"matchLabels": {"app": "rabbitmq"}}}

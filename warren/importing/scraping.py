@@ -11,6 +11,15 @@ from warren.importing.notes import Notes
 _PLAINTEXT_PORTS = ("5672", "9419", "15672", "15692")
 """The ports of AMQP, Bitnami's metrics, the management API and RabbitMQ's metrics, without TLS."""
 
+_CLOSED_PORTS = {
+    str(
+        OWN_PORTS["management"]
+    ): "broker.service.management_api is true, and the agent's namespace has "
+    'the label warren/client: "true"',
+    str(OWN_PORTS["metrics"]): 'the agent\'s namespace has the label warren/metrics: "true"',
+}
+"""What opens each port to a monitoring agent."""
+
 _POD_ADDRESS = re.compile(r"(?:%%host%%|\$\{data\.host\}|localhost|127\.0\.0\.1|^):(\d{1,5})\b")
 
 _SCRAPE_KEY_SUFFIX = re.compile(
@@ -39,6 +48,17 @@ def drop_unserved_targets(given: Any, path: str, notes: Notes) -> Any:
             )
         else:
             remaining[key] = value
+            for port in sorted(_CLOSED_PORTS.keys() & _POD_ADDRESS.findall(str(value))):
+                notes.add_change(
+                    (
+                        "broker",
+                        "service" if path.startswith("service") else "pods",
+                        "annotations",
+                        key,
+                    ),
+                    f"network policies refuse this check of port {port} until {_CLOSED_PORTS[port]}. The "
+                    "check also needs the stack's CA, and one of the stack's users",
+                )
     return remaining
 
 

@@ -3,20 +3,29 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Generator
+from contextlib import contextmanager
+from copy import deepcopy
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
 from warren.importing.definitions import SECTIONS, section_items
-from warren.importing.external import ExternalClusters
+from warren.importing.external_clusters import ExternalClusters
+from warren.importing.known_keys import is_empty, note_replaced_values
+from warren.importing.notes import Notes
 from warren.importing.validation import validate_item
 
 _METADATA_KEYS = (
     *("rabbit_version", "rabbitmq_version", "product_name", "product_version", "explanation"),
     *("rabbitmq_definition_format", "original_cluster_name", "original_vhost_name"),
-    *("metadata", "description", "limits"),
 )
-"""Keys that describe an export, or its one vhost, whose limits are among the parameters too."""
+"""Keys that describe an export."""
+
+_GLOBAL_SECTIONS = ("vhosts", "users", "global_parameters")
+
+_VHOST_KEYS = ("metadata", "description", "limits")
+"""Keys that describe the vhost in an export of one vhost."""
 
 
 @dataclass
@@ -60,6 +69,23 @@ class ImportSource:
         if not self.version and re.match(r"[34]\.\d", str(tag)):
             self.definitions["rabbit_version"] = str(tag)
 
+    def add_configuration(self, keys: dict[str, str], notes: Notes) -> None:
+        """Adds keys of rabbitmq.conf, and notes the values that they replace."""
+        note_replaced_values(self.configuration, keys, "", notes)
+        self.configuration |= keys
+
+    @contextmanager
+    def noting_replacements(self, notes: Notes) -> Generator[None]:
+        """Notes the brokers' settings that the enclosed code replaces."""
+
+        def copy_settings() -> dict[str, Any]:
+            others = {"storage_class": self.storage_class, "management": self.management}
+            return deepcopy({"broker": self.broker, **others})
+
+        earlier = copy_settings()
+        yield
+        note_replaced_values(earlier, copy_settings(), "", notes)
+
     def add_export(self, document: dict[str, Any]) -> None:
         """Adds a whole definitions document, as `add_definitions` does."""
         self.add_definitions(document)
@@ -74,20 +100,19 @@ class ImportSource:
         own: dict[str, Any] = {}
         if vhost := document.get("original_vhost_name"):
             own = {"vhost": vhost}
-            document = {
-                "vhosts": [{"name": vhost, "metadata": document.get("metadata")}],
-                **document,
-            }
+            document = dict(document)
+            described = {key: document.pop(key, None) for key in _VHOST_KEYS}
+            document.setdefault("vhosts", [{"name": vhost, **described}])
         for section in SECTIONS:
             self.definitions.setdefault(section, []).extend(
-                validate_item(section, number, own | item)
+                validate_item(section, number, item if section in _GLOBAL_SECTIONS else own | item)
                 for number, item in enumerate(section_items(document, section))
             )
         # Only their names, for the report.
         self.definitions |= {
             key: None
             for key, value in document.items()
-            if value and key not in SECTIONS + _METADATA_KEYS
+            if not is_empty(value) and key not in SECTIONS + _METADATA_KEYS
         }
         for key in ("rabbit_version", "rabbitmq_version"):
             if key in document:

@@ -17,6 +17,7 @@ from warren.components.settings.models.topology.users import (
 )
 from warren.components.settings.rabbitmq.patterns import find_pattern_error
 from warren.importing.notes import Notes
+from warren.runtime.passwords import HASH, password_variable
 
 Item = dict[str, Any]
 
@@ -38,6 +39,7 @@ def convert_users(
     """Converts exported users with their permissions; returns their settings and credentials by name."""
     declared: dict[str, Item] = {}
     secrets: dict[str, Credential] = {}
+    owners: dict[str, str] = {}
     rights, topic_rights = _group_by_user(permissions), _group_by_user(topics)
     names = {item["name"] for item in definitions}
     for name in sorted({*rights, *topic_rights} - names):
@@ -59,6 +61,7 @@ def convert_users(
             continue
         declared[name] = user
         if user["role"] != "application":
+            _note_unused_operator_keys(item, user["role"], topic_rights.get(old, []), notes)
             continue
         for entry in topic_rights.get(old, []):
             if not entry.get("exchange"):
@@ -70,10 +73,35 @@ def convert_users(
             of_vhost = user.setdefault("topics", {}).setdefault(entry.get("vhost", "/"), {})
             of_vhost[entry["exchange"]] = {key: entry.get(key) or "^$" for key in ("write", "read")}
         secret = _read_credential(item, name, notes)
-        if secret is not None:
+        if secret is None:
+            continue
+        variable = password_variable(f"{HASH if secret.hashed else ''}{name}")
+        owner = owners.setdefault(variable, name)
+        if owner != name:
+            notes.add_change(
+                ("topology", "users", name),
+                f"gets a new password, since {variable} holds that of '{owner}': `warren client`",
+            )
+        else:
             user["password"] = "hashed" if secret.hashed else "given"
             secrets[name] = secret
     return declared, secrets
+
+
+def _note_unused_operator_keys(item: Item, role: str, topics: Sequence[Item], notes: Notes) -> None:
+    unused = {
+        "tags": set(parse_tags(item.get("tags") or [])) - {role},
+        **{
+            key: item.get(key)
+            for key in ("password", "password_hash", "hashing_algorithm", "limits")
+        },
+        "topic_permissions": topics,
+    }
+    for key in (key for key, value in unused.items() if value):
+        notes.add_omission(
+            f"{key} of user '{item['name']}'",
+            f"warren sets the password and rights of the role {role}",
+        )
 
 
 def _group_by_user(entries: Sequence[Item]) -> dict[str, list[Item]]:
@@ -161,14 +189,24 @@ def exclude_link_queues(pattern: str) -> str:
 def _read_credential(item: Item, name: str, notes: Notes) -> Credential | None:
     """Returns the user's password or hash; None if it needs a new password."""
     if item.get("password"):
+        if item.get("password_hash"):
+            notes.add_omission(
+                f"password_hash of user '{item['name']}'", "its password is imported"
+            )
         return Credential(str(item["password"]), hashed=False)
     given = str(item.get("password_hash") or "")
     try:
-        detect_hash_algorithm(name, given)
+        algorithm = detect_hash_algorithm(name, given)
     except ValueError:
         notes.add_change(
             ("topology", "users", name),
-            "gets a new password, since the files have no password or valid password hash: `warren client`",
+            "gets a new password, since the files have no password, and no password_hash of a known "
+            "hashing_algorithm: `warren client`",
         )
         return None
+    if item.get("hashing_algorithm", algorithm) != algorithm:
+        notes.add_change(
+            ("topology", "users", name),
+            f"with hashing_algorithm {algorithm}, since its hash has the length of that one",
+        )
     return Credential(given, hashed=True)

@@ -72,6 +72,8 @@ def _validate_keys(path: str, item: Mapping[str, Any], needed: tuple[str, ...]) 
             faults.append(f"'{key}' is not {type_name}")
         elif key in _TEXTS and "\0" in values[key]:
             faults.append(f"'{key}' contains NUL")
+    if values.get("destination_type", "queue") not in ("queue", "exchange"):
+        faults.append("'destination_type' is neither queue nor exchange")
     if faults:
         raise WarrenError(f"{path}: {faults[0]}.", "Correct it, or export the file again.", 2)
     return values

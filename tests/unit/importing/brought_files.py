@@ -22,6 +22,8 @@ class Import:
         self.values, self.text, self.report = result.values, result.text, notes.format_report({})
         self.protection = result.protection_report
         self.broker = result.values["broker"]
+        self.external = result.values.get("external", {})
+        self.external_passwords = source.clusters.passwords
         self.vhosts = result.values.get("topology", {}).get("vhosts", {})
         self.users = result.values.get("topology", {}).get("users", {})
         self.passwords = {name: secret.value for name, secret in result.secrets.items()}

@@ -19,7 +19,7 @@ QUEUE = {"name": "work"}
 def converted(conf="", **document):
     """Settings and report."""
     source, notes = (
-        ImportSource(configuration=configuration.parse_rabbitmq_conf(conf, "conf")),
+        ImportSource(configuration=configuration.parse_rabbitmq_conf(conf, "conf", Notes())),
         Notes(),
     )
     source.add_definitions(document)

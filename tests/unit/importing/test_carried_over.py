@@ -26,6 +26,7 @@ from warren.importing.source import ImportSource
 LEFT_OUT = {
     "definitions-3.13.json": {
         "policy 'ha' in vhost 'shop'",  # no mirrored queues
+        "global parameter 'cluster_name'",  # each cluster has its own
         "user 'guest'",  # refused from other hosts
         "user 'idle'",  # refused without permissions
     },

@@ -84,4 +84,8 @@ def test_a_claim_template_overrides_persistence_and_other_volumes_are_named(writ
     found = Import(write(cluster))
     assert found.broker["storage"] == "150Gi"
     assert found.values["regions"]["east"]["storage_class"] == {"name": "fast"}
-    assert [*found.left_out] == ["override.statefulSet.spec.volumeClaimTemplates.wal"]
+    assert [*found.left_out] == [
+        "override.statefulSet.spec.volumeClaimTemplates.wal",
+        "the earlier value of broker.storage",
+        "the earlier value of storage_class",
+    ]

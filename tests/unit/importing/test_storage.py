@@ -10,7 +10,8 @@ from warren.components.settings.rules.warnings import list_warnings
 @pytest.mark.parametrize(("size", "raised"), [("2Gi", "4Gi"), ("500Mi", "4Gi"), ("3Gi", "3Gi")])
 def test_a_small_volume_is_raised_and_reported(write, size, raised):
     found = Import("volume-2Gi.yaml", write({"persistence": {"size": size}}))
-    assert (found.broker["storage"], found.left_out) == (raised, {})
+    assert found.broker["storage"] == raised
+    assert found.left_out.keys() <= {"the earlier value of persistence.size"}
     assert (f"broker.storage: {raised} instead of {size}" in found.report) == (size != raised)
 
 
