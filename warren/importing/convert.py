@@ -94,7 +94,7 @@ def convert_to_stack(
         shovel_safety.lift_delivery_limits(topology.get("vhosts", {}), notes)
         values = _assemble_values(source, target, topology, deepcopy(broker), notes)
         with _without_conversion(topology):
-            obstacles = _add_dr_settings(values, source, stack, notes)
+            obstacles = _add_dr_settings(values, source, stack, notes, has_plugin=has_plugin)
             is_settled = not (has_plugin and obstacles) or parse(values, stack).dr.replicates_queues
         if is_settled:
             break
@@ -162,7 +162,9 @@ def _assemble_values(
     return values
 
 
-def _add_dr_settings(values: Item, source: ImportSource, stack: str, notes: Notes) -> list[str]:
+def _add_dr_settings(
+    values: Item, source: ImportSource, stack: str, notes: Notes, *, has_plugin: bool
+) -> list[str]:
     """Drops invalid values and chooses what standbys get. Returns why queues can't be replicated."""
     # First without links, whose rules would remove what the standby can't copy or fence.
     values["dr"].pop("shape", None)
@@ -173,7 +175,7 @@ def _add_dr_settings(values: Item, source: ImportSource, stack: str, notes: Note
         values, settings, source.definitions, source.clusters, notes
     ):
         settings = parse(values, stack)
-    standby.restrict_feeders_to_primary(values, settings, notes)
+    standby.restrict_feeders_to_primary(values, settings, notes, has_plugin=has_plugin)
     obstacles = standby.find_replication_obstacles(values, settings, stack)
     values["dr"] |= standby.choose_dr_settings(settings, notes, replicated=not obstacles)
     if values["dr"].get("shape") == "active-passive" and obstacles:

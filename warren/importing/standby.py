@@ -13,6 +13,7 @@ from warren.components.settings.errors import escape_control_characters
 from warren.components.settings.load import find_settings_errors
 from warren.components.settings.models.broker.broker import enabled_protocols
 from warren.components.settings.models.dr import list_application_exchanges
+from warren.components.settings.models.links.base import PRIMARY
 from warren.components.settings.models.links.copy import find_copy_obstacle
 from warren.components.settings.models.topology.exchanges import build_exact_pattern
 from warren.components.settings.models.topology.vhost import Binding, Vhost
@@ -40,21 +41,32 @@ _CLASSIC = (
 )
 
 
-def restrict_feeders_to_primary(values: dict[str, Any], settings: Settings, notes: Notes) -> None:
-    """Writes `regions` for the shovels and upstreams that would duplicate replicated messages."""
+def restrict_feeders_to_primary(
+    values: dict[str, Any], settings: Settings, notes: Notes, *, has_plugin: bool
+) -> None:
+    """Writes `regions` for the shovels and upstreams that would duplicate replicated messages.
+
+    Args:
+        has_plugin: whether the brokers will have the plugin that lets them follow a promotion.
+    """
     if not settings.broker.is_at_least(*MIN_FENCING_SERIES):
         return
     dr = settings.dr
+    region, advice = PRIMARY, "It follows a failover by itself"
+    if PRIMARY in settings.regions:
+        region = dr.primary
+        advice = "After a promotion, write the new primary under regions and run `warren up`"
+    elif not has_plugin:
+        advice = "After a promotion, run `warren up`"
     for name, vhost in settings.topology.vhosts.items():
         feeders = {("shovels", key) for key in list_duplicating_shovels(settings, vhost)}
         for policy in vhost.policies.values():
             feeders |= {("upstreams", key) for key in list_duplicating_upstreams(dr, vhost, policy)}
         for section, key in sorted(feeders):
-            values["topology"]["vhosts"][name][section][key]["regions"] = [dr.primary]
+            values["topology"]["vhosts"][name][section][key]["regions"] = [region]
             notes.add_change(
                 ("topology", "vhosts", name, section, key),
-                f"runs in {dr.primary} alone, since a standby would move the same messages again. After a "
-                "failover or switchover, write the new primary under regions and run `warren up`",
+                f"moves messages in the primary alone, since a standby would move them again. {advice}",
             )
 
 

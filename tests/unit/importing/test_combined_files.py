@@ -126,3 +126,14 @@ def test_a_vhost_that_no_file_declares_is_reported():
     assert "topology.vhosts.shpo: added: no file declares this vhost" in report
     _, report = converted(policies=[{"name": "a", "pattern": "a", "definition": {"expires": 5}}])
     assert "the export does not name its vhost" in report
+
+
+def test_patches_of_a_release_and_unused_entries_of_a_secret_are_named(write):
+    spec = {
+        "chart": {"spec": {"chart": "rabbitmq"}},
+        "values": {"auth": {"existingPasswordSecret": "mq"}},
+        "postRenderers": [{"kustomize": {"patches": ["a"]}}],
+    }
+    secret = manifest("Secret", stringData={"rabbitmq-password": "a", "ldap-password": "b"})
+    found = Import(write(manifest("HelmRelease", spec=spec), secret))
+    assert found.left_out.keys() == {"spec.postRenderers", "ldap-password of Secret 'mq'"}

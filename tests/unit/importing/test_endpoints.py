@@ -210,7 +210,7 @@ def test_a_left_out_shovel_leaves_no_cluster_or_password_behind(write):
 
 def test_an_upstream_to_the_clusters_own_service_stays_within_the_cluster():
     found = Import("links/own-cluster.yaml", "links/upstream-to-own-service.json")
-    assert found.vhosts["b"]["upstreams"]["from-a"] == {"vhost": "a", "regions": ["east"]}
+    assert found.vhosts["b"]["upstreams"]["from-a"] == {"vhost": "a", "regions": ["primary"]}
     assert not found.external
     assert "instead of to amqp://mq.default.svc.cluster.local as user 'app'" in found.report
 

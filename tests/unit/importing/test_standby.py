@@ -1,17 +1,18 @@
 """Federation and shovels do not cost an imported stack its replication; what does is named."""
 
+from dataclasses import replace
+
 from tests.unit.importing.brought_files import OLD_SERIES, Import
-from tests.unit.importing.conversion import converted, parameter
+from tests.unit.importing.conversion import TARGET, converted, parameter
 from warren.components.settings import parse
-from warren.components.settings.models.topology.topology import list_parameters_in_region
 
 
 def test_external_federation_keeps_the_replication_and_follows_the_primary():
     settings = parse(Import("federated-dr.json").values)
     assert settings.dr.replicate == "queues"
     assert settings.topology.vhosts["shop"].policies["fed"].regions is None
-    for region, upstreams in (("east", 0), ("west", 1)):
-        assert len([*list_parameters_in_region(settings.topology, region, "west")]) == upstreams
+    upstream = settings.topology.vhosts["shop"].upstreams["site-b"]
+    assert (upstream.follows_primary, upstream.regions) == (True, ["east", "west"])
 
 
 def test_a_federated_stack_with_copies_gets_no_replication_unasked():
@@ -28,8 +29,16 @@ def test_a_shovel_from_a_stream_runs_in_the_primary_alone():
         parameters=[parameter("shovel", "feed", ends)],
     )
     assert settings.dr.replicate == "queues"
-    assert settings.topology.vhosts["/"].shovels["feed"].regions == ["east"]
-    assert "shovels.feed: runs in east alone" in report
+    assert settings.topology.vhosts["/"].shovels["feed"].follows_primary
+    assert "shovels.feed: moves messages in the primary alone" in report
+
+
+def test_a_standby_that_is_named_primary_gets_no_feeder():
+    contexts = dict(zip(("east", "primary"), TARGET.contexts.values(), strict=True))
+    files = "links/own-cluster.yaml", "links/upstream-to-own-service.json"
+    found = Import(*files, target=replace(TARGET, contexts=contexts))
+    assert found.vhosts["b"]["upstreams"]["from-a"]["regions"] == ["east"]
+    assert "write the new primary under regions" in found.report
 
 
 def test_federation_between_vhosts_leaves_the_standby_its_policy():
@@ -41,8 +50,8 @@ def test_federation_between_vhosts_leaves_the_standby_its_policy():
     )
     vhost = settings.topology.vhosts["/"]
     assert (settings.dr.replicate, vhost.policies["fed"].regions) == ("queues", None)
-    assert [item.regions for item in vhost.upstreams.values()] == [["east"], ["east"]]
-    assert "After a failover" in report
+    assert [item.follows_primary for item in vhost.upstreams.values()] == [True, True]
+    assert "It follows a failover by itself" in report
 
 
 def test_the_cause_of_standby_copies_is_named():
