@@ -40,7 +40,7 @@ def find_classic_policy_keys(
             name: item["definition"]
             for item in sorted(items, key=lambda item: item.get("priority", 0))
             if (item.get("apply-to") or "all") in _APPLY_TO_CLASSIC
-            for name in _matching_names(item["pattern"] or ".*", queues)
+            for name in find_matching_names(item["pattern"] or ".*", queues)
         }
         for items in (policies, operators)
     )
@@ -76,7 +76,7 @@ def convert_policies(
                 notes.add_change(
                     policy_loc, "does not apply to the classic queues that become quorum queues"
                 )
-            if _matching_names(policy["pattern"], LINK_OBJECT_EXAMPLES):
+            if find_matching_names(policy["pattern"], LINK_OBJECT_EXAMPLES):
                 policy["pattern"] = exclude_link_queues(policy["pattern"])
                 notes.add_change(policy_loc, "a narrower pattern, without the queues of links")
     _renumber_priorities(operators, (), (*loc, "operator_policies"), notes)
@@ -123,10 +123,10 @@ def _convert_policies_and_lift_delivery_limit(
             )
         definition = policy["definition"] if policy else {}
         is_for_later_queues = (
-            has_plugin and applied == "classic_queues" and not _matching_names(pattern, queues)
+            has_plugin and applied == "classic_queues" and not find_matching_names(pattern, queues)
         )
         if "delivery-limit" in definition or not (
-            is_for_later_queues or _matching_names(pattern, converted)
+            is_for_later_queues or find_matching_names(pattern, converted)
         ):
             continue
         if applied == "quorum_queues":
@@ -207,7 +207,7 @@ def _no_delivery_limit_policy(pattern: str, priority: int, definition: Item) -> 
     }
 
 
-def _matching_names(pattern: str, names: Collection[str]) -> set[str]:
+def find_matching_names(pattern: str, names: Collection[str]) -> set[str]:
     """Returns the names that a pattern matches; none if the settings' rules will refuse it."""
     if find_pattern_error(pattern) is not None or any(
         validate_match_time((), pattern, tuple(names))
@@ -232,7 +232,7 @@ def _renumber_priorities(
             matched = (
                 ()
                 if policy["apply_to"] == "exchanges"
-                else _matching_names(policy["pattern"], queues)
+                else find_matching_names(policy["pattern"], queues)
             )
             ranks[name] = max(
                 (rank_by_queue[queue] + 1 for queue in matched if queue in rank_by_queue),

@@ -7,10 +7,10 @@ from typing import Any
 
 from warren.components.settings import Settings
 from warren.components.settings.models.topology.routing import reachable_nodes
-from warren.components.settings.rabbitmq.patterns import find_pattern_error, matches_pattern
 from warren.importing.definitions import section_items
 from warren.importing.external_clusters import ExternalClusters
 from warren.importing.notes import Notes
+from warren.importing.policies import find_matching_names
 from warren.importing.uris import LeftOutError, convert_uris
 from warren.values import mapping_at
 
@@ -42,8 +42,7 @@ def _has_default_limit(vhost: Item, name: str) -> bool:
         and not any(f"x-{key}" in queue.get("arguments", ()) for key in _LIMITING_KEYS)
         and not any(
             policy["definition"].keys() & _LIMITING_KEYS
-            and find_pattern_error(policy["pattern"]) is None
-            and matches_pattern(policy["pattern"], name)
+            and find_matching_names(policy["pattern"], [name])
             for policy in vhost.get("policies", {}).values()
         )
     )

@@ -7,9 +7,9 @@ from collections.abc import Collection, Sequence
 from typing import Any
 
 from warren.components.settings.models.topology.parameters import UPSTREAM_KEY, UPSTREAM_PATTERN_KEY
-from warren.components.settings.rabbitmq.patterns import find_pattern_error, matches_pattern
 from warren.components.settings.validation.model import Loc
 from warren.importing.notes import Notes
+from warren.importing.policies import find_matching_names
 from warren.importing.users import exclude_link_queues
 from warren.values import mapping_at
 
@@ -85,8 +85,8 @@ class UpstreamSets:
         if (one, group, pattern) == (None, None, None):
             return policy
         named = [one, *self._members.get(str(group), ())]
-        if isinstance(pattern, str) and find_pattern_error(pattern) is None:
-            named += [name for name in self._upstreams if matches_pattern(pattern, name)]
+        if isinstance(pattern, str):
+            named += find_matching_names(pattern, self._upstreams)
         selected = [name for name in converted if name in named]
         if not selected:
             self._notes.add_omission(
