@@ -12,8 +12,9 @@ from tests.lab.automatic.faults import Faults
 from tests.lab.fenced import running_stack
 from tests.lab.following.partner import LOGIN, Partner
 from tests.lab.messaging import VHOST, Lost
-from tests.lab.replication.estate import EVERYTHING, USER, Replicated, consume_all
+from tests.lab.replication.estate import USER, Replicated, consume_all
 from tests.lab.waiting import poll_until
+from warren.components.settings.models.topology.permissions import ALL_BUT_LINK_OBJECTS
 from warren.recovery.detection.voters import parse_voter
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
@@ -62,7 +63,8 @@ class Linked(Replicated):
             ],
             "shovels": {"parcels": {"source": parcels, "destination": {"queue": "parcels"}}},
         }
-        user = {"role": "application", "permissions": {VHOST: EVERYTHING}}
+        rights = dict.fromkeys(("configure", "write", "read"), ALL_BUT_LINK_OBJECTS)
+        user = {"role": "application", "permissions": {VHOST: rights}}
         config["warren:topology"] = {"vhosts": {VHOST: vhost}, "users": {USER: user}}
 
     def wait_until_armed(self) -> None:
