@@ -5,10 +5,11 @@ import re
 import pytest
 import yaml
 
-from tests.support.pages import read_section
+from tests.support.pages import CLOUD_TITLES, read_section
 from tests.support.paths import ROOT
 from warren.components.settings import parse
 from warren.components.settings.values import parse_quantity
+from warren.scaffold.files import read_sample_stack
 
 FILES = [
     file
@@ -18,7 +19,8 @@ FILES = [
 SECTION = read_section("docs/clouds.md", "Costs")
 PRICES = {
     place: [int(price) for price in re.findall(r"\$(\d+)", cells)]
-    for place, cells in re.findall(r"^\| [A-Z][\w ]+ `([a-z0-9-]+)` \|(.*)", SECTION, re.MULTILINE)
+    for places, cells in re.findall(r"^\| [A-Z][\w ]+ (`.*?`) \|(.*)", SECTION, re.MULTILINE)
+    for place in re.findall(r"`(.*?)`", places)
 }
 """For each place: the fixed costs, a node, 100 GiB, and the traffic between its zones."""
 
@@ -46,9 +48,8 @@ def compute_costs(settings):
     return [f"${round(cost / 50) * 50:,}" for cost in (idle, idle + traffic)]
 
 
-@pytest.mark.parametrize("file", FILES, ids=lambda file: file.stem)
-def test_sample_states_its_monthly_cost(file):
-    text, name = file.read_text("utf-8"), file.stem.removeprefix("Pulumi.")
+def check_stated_costs(text, name):
+    """Returns the two costs, once the stack file is seen to state them."""
     config = yaml.safe_load(text)["config"]
     own = {key.removeprefix("warren:"): x for key, x in config.items() if key.startswith("warren:")}
     idle, busy = compute_costs(parse(own, name))
@@ -56,4 +57,17 @@ def test_sample_states_its_monthly_cost(file):
         f"# About {idle} a month idle, and {busy} at 1,000 messages a second (prices of 2025"
         in text
     )
+    return idle, busy
+
+
+@pytest.mark.parametrize("file", FILES, ids=lambda file: file.stem)
+def test_sample_states_its_monthly_cost(file):
+    name = file.stem.removeprefix("Pulumi.")
+    idle, busy = check_stated_costs(file.read_text("utf-8"), name)
     assert f"| `{name}` | {idle} | {busy} |" in SECTION
+
+
+@pytest.mark.parametrize("stack", ["dev", "prod"])
+@pytest.mark.parametrize("cloud", CLOUD_TITLES)
+def test_new_projects_stack_states_its_monthly_cost(cloud, stack):
+    check_stated_costs(read_sample_stack(cloud, stack), stack)
