@@ -32,7 +32,8 @@ def test_prod_and_example_stacks_are_discovered() -> None:
 @pytest.mark.parametrize(("name", "preview"), RUNS)
 def test_registers_a_broker_and_a_cluster_for_each_region(name: str, preview: bool) -> None:
     spec, recording = settings(name), registered(name, preview=preview)
-    assert [item.provider_name for item in recording.of("StatefulSet")] == sorted(spec.regions)
+    brokers = [x for x in recording.of("StatefulSet") if x.inputs["metadata"]["name"] == "rabbitmq"]
+    assert [item.provider_name for item in brokers] == sorted(spec.regions)
     for cloud, type_ in CLUSTERS.items():
         expected = sorted(key for key, region in spec.regions.items() if region.cloud == cloud)
         assert [item.name for item in recording.of(type_)] == expected
