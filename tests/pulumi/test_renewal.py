@@ -42,8 +42,7 @@ import pulumi, pulumi_kubernetes as k
 from warren.components.certificates import Certificate, CertificateArgs, CertificateAuthority
 config = pulumi.Config("warren")
 ca = CertificateAuthority("ca")
-provider = k.Provider("east", kubeconfig="kubeconfig", render_yaml_to_directory="rendered",
-                      enable_secret_mutable=True)
+provider = k.Provider("east", render_yaml_to_directory="rendered", enable_secret_mutable=True)
 for name in ("link", "server"):
     hours = config.require_int("days") * 24
     made = Certificate(name, CertificateArgs(ca, name, ["client_auth"], hours, 90 * 24, keeps_validity=True))
@@ -125,10 +124,14 @@ def state_in_files(own_pulumi_home: Path, monkeypatch: pytest.MonkeyPatch) -> No
 
 
 def test_a_renewal_deploys_no_other_change_of_the_same_secret(
-    make_project: MakeProject, server
+    make_project: MakeProject, server, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     stack = Stack(make_project(SMALL, note="deployed", days=180).directory)
-    (stack.directory / "kubeconfig").write_text(server.kubeconfig())
+    # A provider that renders files takes no kubeconfig, and must not find the user's.
+    (stack.directory / ".kube").mkdir()
+    (stack.directory / ".kube" / "config").write_text(server.kubeconfig())
+    monkeypatch.setenv("HOME", str(stack.directory))
+    monkeypatch.delenv("KUBECONFIG", raising=False)
     stack.run_pulumi("stack", "init", "dev")
     stack.run_pulumi("up", "--yes", "--skip-preview")
     # As in an upgrade of warren: it replaces no certificate.
