@@ -42,7 +42,8 @@ import pulumi, pulumi_kubernetes as k
 from warren.components.certificates import Certificate, CertificateArgs, CertificateAuthority
 config = pulumi.Config("warren")
 ca = CertificateAuthority("ca")
-provider = k.Provider("east", render_yaml_to_directory="rendered", enable_secret_mutable=True)
+# As with a provider of the user, the Secret is replaced; on the lab it changes in place.
+provider = k.Provider("east", render_yaml_to_directory="rendered")
 for name in ("link", "server"):
     hours = config.require_int("days") * 24
     made = Certificate(name, CertificateArgs(ca, name, ["client_auth"], hours, 90 * 24, keeps_validity=True))

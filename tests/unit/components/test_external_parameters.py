@@ -9,7 +9,7 @@ import pytest
 
 from tests.support.certificates import CA
 from tests.support.dev_values import collect_errors
-from tests.support.recorder import record, secret_content
+from tests.support.recorder import parse_json_document, record, secret_content
 from tests.support.stack_files import read_sample
 from warren.components.links.external_parameters import ExternalParameters
 from warren.components.program import build
@@ -192,3 +192,14 @@ def test_an_image_before_4_3_6_is_warned_of_for_hosted_brokers():
 )
 def test_what_rabbitmq_ignores_by_amqp_1_0_is_warned_of(values, text):
     assert text in "\n".join(warn(values))
+
+
+def test_the_agents_report_when_a_client_certificate_ends():
+    values = stack(BY_CERTIFICATE, upstreams={"u": {"external": "far"}})
+    files = (
+        run(values, {"warren:external-far.pem": PEM})
+        .one("ConfigMap", "east-warden-orders")
+        .inputs["data"]
+    )
+    watched = parse_json_document(files["orders.json"])["certificates"]
+    assert {"name": "external far", "file": FILE} in watched
