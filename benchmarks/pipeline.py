@@ -10,6 +10,7 @@ import sys
 import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
+from importlib import metadata
 from pathlib import Path
 from typing import Any
 
@@ -105,8 +106,10 @@ class Repository:
     def create_project(self) -> None:
         """Builds warren's wheel, and runs `pulumi new` with the wheel's template."""
         wheel = build_wheel(self.base / "wheel")
+        _link_providers(self.base / "pulumi" / "plugins")
         self.run(
-            f"python -m venv ../tool && ../tool/bin/pip install --quiet --no-compile '{wheel}'\n"
+            "export PIP_COMPILE=false && python -m venv ../tool\n"
+            f"../tool/bin/pip install --quiet '{wheel}'\n"
             'pulumi new "$(../tool/bin/warren template --to ../template)" --yes\n'
             "rm -r ../tool ../template ../wheel"
         )
@@ -130,6 +133,15 @@ class Repository:
     def read_json(self, command: str) -> Any:
         """Returns what a command of warren's prints about the stack."""
         return json.loads(self.run(f".venv/bin/warren {command} --stack prod --json"))
+
+
+def _link_providers(plugins: Path) -> None:
+    """Installs the providers that are on PATH as plugins, or `pulumi new` would download them."""
+    for name in ("kubernetes", "random", "tls"):
+        if program := shutil.which(f"pulumi-resource-{name}"):
+            folder = plugins / f"resource-{name}-v{metadata.version(f'pulumi-{name}')}"
+            folder.mkdir(parents=True)
+            (folder / Path(program).name).symlink_to(program)
 
 
 def build_wheel(directory: Path) -> Path:

@@ -224,7 +224,7 @@ class _Job:
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
             text=True,
-            start_new_session=True,
+            process_group=0,
         ) as shell:
             self._groups.append(shell.pid)
             output, _ = shell.communicate()
