@@ -70,7 +70,7 @@ def init(
         files[file.name] = stack_text.format_stack_file(values, remarks, schema).encode()
         samples = [name for name in samples if name != file.name]
         notes = [f"  {format_key_path(loc)}: {text}" for loc in remarks for text in remarks[loc]]
-    written = project.write_named_project(directory, files)
+    written = project.write_named_project(directory, files, cloud)
     new_project.print_written_files(written)
     for name in filter(written.get, samples):
         print_result(f"{name} is a sample: write your own clusters, addresses and queues.")

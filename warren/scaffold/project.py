@@ -57,9 +57,11 @@ def write_project(directory: Path, stack: str, settings: str) -> dict[str, bool]
     return write_named_project(directory, read_program_files() | stack_file)
 
 
-def write_named_project(directory: Path, files: Files) -> dict[str, bool]:
+def write_named_project(directory: Path, files: Files, cloud: str = "existing") -> dict[str, bool]:
     """Writes files of the template for the project in a directory; otherwise as `write_project`."""
     files, name = use_active_environment(files), _project_name(directory)
+    if cloud != "existing":
+        name = re.sub(r"[_.]", "-", name.lower())  # the names of cloud resources contain it
     for path, text in (("Pulumi.yaml", format_scalar(name)), ("README.md", name)):
         if path in files:
             files[path] = files[path].replace(PROJECT_NAME, text.encode())

@@ -116,7 +116,8 @@ def test_a_new_project_passes_its_own_test(cloud, tmp_path):
 @pytest.mark.soak
 @pytest.mark.parametrize("stack", STACKS)
 @pytest.mark.parametrize("cloud", CLOUDS)
-def test_samples_violate_no_policy(cloud, stack, tmp_path):
+def test_samples_violate_no_policy(cloud, stack, tmp_path_factory):
+    tmp_path = tmp_path_factory.mktemp("My_MQ")
     (tmp_path / f"Pulumi.{stack}.yaml").write_text(read_sample_stack(cloud, stack), "utf-8")
     run_warren("init", "--cloud", cloud, "--stack", stack, "--cwd", tmp_path)
     done = CliRunner().invoke(app, ["plan", "--policies", "--stack", stack, "--cwd", str(tmp_path)])
