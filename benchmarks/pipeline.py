@@ -74,7 +74,7 @@ class Repository:
 
     def run(self, script: str) -> str:
         """Runs commands as a member of the team, and returns their standard output."""
-        own = {"PULUMI_SKIP_UPDATE_CHECK": "true", "KUBECONFIG": str(self.base / "kubeconfig")}
+        own = {"PULUMI_SKIP_UPDATE_CHECK": "true", "KUBECONFIG": ".warren/kubeconfig"}
         done = subprocess.run(
             ["bash", "-e", "-c", script],
             cwd=self.project,
@@ -127,7 +127,8 @@ class Repository:
             del region["egress"]
         file.write_text(yaml.safe_dump({"config": config}), "utf-8")
         self.secrets["KUBECONFIG_TEXT"] = lab.kubeconfig.read_text("utf-8")
-        shutil.copy(lab.kubeconfig, self.base / "kubeconfig")
+        (self.project / ".warren").mkdir(exist_ok=True)
+        shutil.copy(lab.kubeconfig, self.project / ".warren" / "kubeconfig")
         self.run("pulumi stack init prod")
 
     def read_json(self, command: str) -> Any:

@@ -90,7 +90,9 @@ jobs:
           done
           if [ -n "$KUBECONFIG_TEXT" ]; then
             (umask 077 && printf '%s\n' "$KUBECONFIG_TEXT" > "$RUNNER_TEMP/kubeconfig")
-            echo "KUBECONFIG=$RUNNER_TEMP/kubeconfig" >> "$GITHUB_ENV"
+            # Pulumi keeps the path in its state, so a path that differs between runners would be drift.
+            mkdir -p .warren && ln -sf "$RUNNER_TEMP/kubeconfig" .warren/kubeconfig
+            echo "KUBECONFIG=.warren/kubeconfig" >> "$GITHUB_ENV"
           fi
 
       # No sign-in ends the job, since its cloud may be the lost one. If the command needs that cloud, the

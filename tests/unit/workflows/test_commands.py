@@ -71,6 +71,12 @@ def test_scheduled_renewal_runs_nothing_else(repository):
     assert read_calls(repository) == ["python <-m> <warren> <renew> <--stack> <prod> <--yes>"]
 
 
+def test_kubeconfig_has_the_same_path_in_every_job(repository):
+    repository.secrets["KUBECONFIG_TEXT"] = "kind: Config"
+    steps = [repository.run_workflow("drift").find_step("Look for drift") for _ in range(2)]
+    assert len({step.environment["KUBECONFIG"] for step in steps}) == 1
+
+
 def test_secrets_reach_the_command_but_not_the_installation(repository):
     repository.secrets["KUBECONFIG_TEXT"] = "apiVersion: v1\nkind: Config"
     repository.add_program("pulumi", '#!/bin/sh\ncat "$KUBECONFIG"\n')
