@@ -21,8 +21,8 @@ def template(
 ) -> None:
     """Write a template for `pulumi new`, and print its directory.
 
-    It has the files of `warren init`, with samples as stack files, and installs this release of warren. Exit
-    codes: 0 success; 2 invalid arguments.
+    It has the files of `warren init`, with samples as stack files, and installs this release of warren.
+    Exit codes: 0 success; 2 invalid arguments.
 
     Example: warren template --cloud aws --to templates/aws
     """
