@@ -48,8 +48,11 @@ for name in ("link", "server"):
     hours = config.require_int("days") * 24
     made = Certificate(name, CertificateArgs(ca, name, ["client_auth"], hours, 90 * 24, keeps_validity=True))
     files = {"tls.crt": made.certificate, "tls.key": made.private_key, "note": config.require("note")}
-    k.core.v1.Secret(name, metadata={"name": name, "namespace": "space"}, string_data=files,
-                     opts=pulumi.ResourceOptions(provider=provider))
+    after = k.core.v1.Secret(name, metadata={"name": name, "namespace": "space"}, string_data=files,
+                             opts=pulumi.ResourceOptions(provider=provider))
+    for user in ("brokers", "job"):
+        after = k.core.v1.ConfigMap(f"{name}-{user}", data={"note": config.require("note")},
+                                    opts=pulumi.ResourceOptions(provider=provider, depends_on=[after]))
 pulumi.export("mixed", {"note": config.require("note"), "key": ca.private_key, "none": [], "port": 5671})
 """
 

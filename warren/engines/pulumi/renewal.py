@@ -86,12 +86,13 @@ def _register_renewal(resources: Sequence[Resource], renewal: Renewal) -> None:
     secrets = {item.urn for item in renewal.secrets}
     pems = {item.urn: read_pem(item.outputs) for item in renewal.certificates}
     needed = _select_needed(resources, {*secrets, *(item.urn for item in renewal.due)})
+    known = {item["urn"] for item in needed}
     new_uids: dict[str, str] = {}
     for resource in needed:
         urn, inputs = resource["urn"], resource.get("inputs", {})
         if urn in secrets:
             inputs = _replace_texts(replace_certificates(inputs, pems.values()), new_uids)
-        outputs = _register_resource(resource, inputs, {item["urn"] for item in needed})
+        outputs = _register_resource(resource, inputs, known)
         if urn in pems:
             pems[urn] = read_pem(outputs)
         if urn in secrets and (uid := _read_uid(resource.get("outputs"))):
@@ -100,8 +101,15 @@ def _register_renewal(resources: Sequence[Resource], renewal: Renewal) -> None:
 
 
 def _select_needed(resources: Sequence[Resource], targets: Collection[str]) -> list[Resource]:
-    """Returns the targets, what they depend on, and the parents and providers of both."""
+    """Returns the targets, what they depend on, what depends on them, and the parents and providers of all.
+
+    Pulumi leaves other resources alone, but refuses an update without a target's dependents.
+    """
     urns = set(targets)
+    for item in resources:
+        needs = (*item.get("dependencies", ()), item.get("parent"), item.get("deletedWith"))
+        if not urns.isdisjoint((*needs, _read_provider(item))):
+            urns.add(item["urn"])
     for item in reversed(resources):
         if item["urn"] in targets:
             urns |= {*item.get("dependencies", ()), item.get("deletedWith", "")}
