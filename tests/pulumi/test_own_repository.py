@@ -78,7 +78,9 @@ def test_a_pull_request_gets_a_plan_and_a_preview(repository: Repository, lab: L
     )
 
 
-def test_the_scheduled_workflows_find_nothing_due_and_no_drift(repository: Repository, lab: Lab) -> None:
+def test_the_scheduled_workflows_find_nothing_due_and_no_drift(
+    repository: Repository, lab: Lab
+) -> None:
     renewal = repository.run_workflow("renew").find_step("Renew the certificates that are due")
     assert "No certificate is due." in renewal.output
     assert "unchanged" in repository.run_workflow("drift").find_step("Look for drift").output

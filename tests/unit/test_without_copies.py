@@ -19,7 +19,8 @@ IMPORT_ALL = """
 import importlib, pathlib, sys
 for folder, package in (("warren", ""), ("components", "warren."), ("policies", "warren.")):
     for file in pathlib.Path(folder).rglob("[a-z]*.py"):
-        importlib.import_module(package + ".".join(file.with_suffix("").parts))
+        if "template" not in file.parent.parts:  # files of a new project
+            importlib.import_module(package + ".".join(file.with_suffix("").parts))
 print(*(module.__file__ for name, module in sys.modules.items() if name.startswith("warren")), sep="\\n")
 """
 

@@ -69,8 +69,8 @@ def test_links_of_a_new_region_change_only_the_other_ends_source_ranges() -> Non
     found = grown(before, after)
     entry = "kubernetes:core/v1:Service::use1-amqps"
     assert found[entry] == {"spec"}
-    # The component that shows the topology in a preview changes nothing in a region.
-    differing = [x.split("::") for x in found if x not in TOLD and ":Declared::" not in x]
+    # The inputs of warren's own components only show in a preview.
+    differing = [x.split("::") for x in found if x not in TOLD and not x.startswith("warren:")]
     others = [(kind, name) for kind, name in differing if not name.startswith("use1")]
     assert others == [], "Ireland is not linked to it"
     kinds = {kind for kind, _ in differing}

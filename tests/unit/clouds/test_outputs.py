@@ -62,6 +62,11 @@ OWN = {
     "gcp": EGRESS | GKE_RANGES | {"region": "us-west1"},
 }
 ZONES = {"aws": {"zone_id": "Z0123"}, "azure": {"resource_group": "dns"}, "gcp": {"zone": "mq"}}
+READERS = {
+    "aws": "arn:aws:iam::123456789012:role/previews",
+    "azure": "00000000-0000-4000-8000-000000000009",
+    "gcp": "previews@example-messaging.iam.gserviceaccount.com",
+}
 KEYS = {
     "aws": {"key": "arn:aws:kms:us-east-1:123456789012:key/1234"},
     "azure": {
@@ -110,9 +115,11 @@ def build_component(class_, given):
 def list_samples(cloud):
     facts, module = cloud_facts(cloud), import_components(cloud)
     owner = {x: y for x, y in REGIONS[cloud].items() if x not in ("cloud", "network")}
+    readers = {"readers": [READERS[cloud]]}
+    owner |= readers
     existing = within(cloud, {f"~{key}": value for key, value in EXISTING[cloud].items()})
     for name, given in (
-        ("region", region(cloud, network=NETWORKS[cloud], api=PRIVATE_API)),
+        ("region", region(cloud, network=NETWORKS[cloud], api=PRIVATE_API, **readers)),
         ("region-in-network", existing),
     ):
         yield Sample(f"{cloud}-{name}", facts.region, given, partial(build_region, facts.region))

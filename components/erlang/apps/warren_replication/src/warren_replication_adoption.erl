@@ -45,7 +45,7 @@ update(Upstreams, #{clusters := Clusters, checked := Checked, running := Running
     case map_size(Upstreams) > 0 andalso now_ms() - Checked < ?CHECK_EVERY of
         true -> Adoptions;
         false ->
-            Jobs = [Link#{cluster => Cluster} || Link <- list_running_links(Upstreams), Cluster <- Clusters],
+            Jobs = [Link#{cluster => Cluster} || Link <- list_bound_links(Upstreams), Cluster <- Clusters],
             _ = [exit(Process, shutdown) || _ := Process <- maps:without(Jobs, Running), unlink(Process)],
             Adoptions#{checked := now_ms(),
                        running := #{Job => case Running of
@@ -55,9 +55,9 @@ update(Upstreams, #{clusters := Clusters, checked := Checked, running := Running
     end.
 
 %% A link reports that it runs once it has made its bindings.
--spec list_running_links(#{{binary(), binary()} => term()}) -> [map()].
-list_running_links(Upstreams) when map_size(Upstreams) =:= 0 -> [];
-list_running_links(Upstreams) ->
+-spec list_bound_links(#{{binary(), binary()} => term()}) -> [map()].
+list_bound_links(Upstreams) when map_size(Upstreams) =:= 0 -> [];
+list_bound_links(Upstreams) ->
     Brokers = [Node || Node <- rabbit_nodes:list_members(), lists:member(Node, nodes([this, visible]))],
     lists:usort(
       [(maps:with([vhost, exchange, upstream_exchange, uri], Link))#{upstream => Upstream}
