@@ -39,10 +39,10 @@ docs: venv ## the documentation as a site, in build/site
 PYTEST := $(VENV)/bin/python -m pytest
 
 test: venv ## lint, the tests without a lab, replication and each kind of link on bare brokers, and one walk through the product on a lab
-	@$(VENV)/bin/python -m scripts.stages lint test-unit test-brokers-quick test-walk
+	@$(VENV)/bin/python -m scripts.stages --jobs 2 --alone test-unit --alone test-walk lint test-unit test-brokers-quick test-walk
 
 test-unit: venv ## the tests without a lab
-	@$(PYTEST) tests --ignore tests/lab --ignore tests/brokers --ignore tests/clouds -m "not soak and not engine" --numprocesses auto
+	@$(PYTEST) tests --ignore tests/lab --ignore tests/brokers --ignore tests/clouds -m "not soak and not engine" --numprocesses auto --dist worksteal
 
 # Histories beside plain RabbitMQ, federation and shovels, and a synchronous queue through a failover.
 test-brokers-quick: venv

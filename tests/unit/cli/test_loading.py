@@ -86,7 +86,6 @@ def test_read_only_commands_import_no_sdk_or_component() -> None:
     found = loaded(SCRIPT, " ".join(LIGHT))
     assert set(LIGHT) <= set(found)
     assert heavy(found) == []
-    # Time is what this is about; modules can be counted on a busy machine. Today they are about 330.
 
 
 class Answering(ApiServer):
