@@ -111,9 +111,7 @@ class Stack(Roles):
         self.run_pulumi("stack", "import", stdin=json.dumps(state))
         return max(datetime.fromisoformat(item["validityEndTime"]) for item in aged.values())
 
-    def renew_and_list_changes(self) -> list[str]:
-        before = self.read_resources()
-        self.run_warren("renew", "--yes")
+    def list_changes(self, before: dict[str, Any]) -> list[str]:
         after = self.read_resources()
         changed = {urn for urn in {*before, *after} if before.get(urn) != after.get(urn)}
         return sorted(" ".join(urn.split("::")[2:]).rpartition(":")[2] for urn in changed)
@@ -144,7 +142,17 @@ def test_a_renewal_deploys_no_other_change_of_the_same_secret(
     stack.age_certificates("link", timedelta(minutes=5))
     stack.run_pulumi("config", "set", "note", "not deployed")
 
-    assert stack.renew_and_list_changes() == ["LocallySignedCert link", "Secret link"]
+    before = stack.read_resources()
+    # The first run fails after it has signed the certificate: a file is in the place of the folder.
+    rendered = stack.directory / "rendered"
+    aside = rendered.rename(rendered.with_name("aside"))
+    rendered.touch()
+    stack.run_warren("renew", "--yes", code=1)
+    rendered.unlink()
+    aside.rename(rendered)
+    (region,) = stack.run_warren("renew", "--yes")["regions"]
+    assert (region["certificates"], region["secrets"]) == ([], ["link"])
+    assert stack.list_changes(before) == ["LocallySignedCert link", "Secret link"]
     assert stack.run_warren("renew", "--yes")["regions"] == []
     stack.run_pulumi("config", "set", "note", "deployed")
     stack.run_pulumi("preview", "--expect-no-changes")
@@ -212,7 +220,16 @@ def test_links_reconnect_with_certificates_that_were_renewed_minutes_before_thei
     changed["config"]["warren:topology"]["vhosts"]["shop"]["queues"]["late"] = {"type": "quorum"}
     file.write_text(yaml.safe_dump(changed))
     renewed_at = datetime.now(UTC) - timedelta(seconds=1)
-    assert stack.renew_and_list_changes() == [
+    before = stack.read_resources()
+    lab.cut("east")
+    regions = stack.run_warren("renew", "--yes", code=1)["regions"]
+    assert {item["region"]: bool(item["error"]) for item in regions} == {
+        "east": True,
+        "west": False,
+    }
+    lab.heal("east")
+    assert [item["region"] for item in stack.run_warren("renew", "--yes")["regions"]] == ["east"]
+    assert stack.list_changes(before) == [
         "LocallySignedCert links-east.west-1",
         "LocallySignedCert links-west.east-1",
         "Secret east-links",

@@ -24,14 +24,18 @@ Resource = dict[str, Any]
 
 
 def export_resources(stack: automation.Stack) -> list[Resource]:
-    """Returns the state's resources, each after those that it needs, without replaced ones."""
+    """Returns the state's resources, each after those that it needs."""
     deployment = stack.export_stack().deployment or {}
-    resources = _parse_secrets(deployment.get("resources") or [])
-    return [item for item in resources if not item.get("delete")]
+    return _parse_secrets(deployment.get("resources") or [])
+
+
+def _is_managed(resource: Resource) -> bool:
+    """Returns whether a resource is neither only read, nor replaced and waiting for its deletion."""
+    return not resource.get("external") and not resource.get("delete")
 
 
 def list_entries(resources: Sequence[Resource]) -> list[StateEntry]:
-    """Converts the resources that the stack manages, and did not only read."""
+    """Converts the resources that the stack manages."""
     return [
         StateEntry(
             urn=item["urn"],
@@ -46,7 +50,7 @@ def list_entries(resources: Sequence[Resource]) -> list[StateEntry]:
             intent="update" if item.get("initErrors") or item.get("pendingReplacement") else "",
         )
         for item in resources
-        if not item.get("external")
+        if _is_managed(item)
     ]
 
 
@@ -58,9 +62,13 @@ def renew_certificates(
     renewal = plan_renewal(list_entries(resources), provider)
     if not renewal.secrets:
         return  # without a target, the update would delete what its program leaves out
+    # A run that failed has left its old certificates in the state, and only a target's are deleted.
+    replaced = {item["urn"] for item in resources if item.get("delete")}
+    unfinished = [item for item in renewal.certificates if item.urn in replaced]
+    targets = sorted({item.urn for item in (*renewal.due, *unfinished, *renewal.secrets)})
     stack.up(
-        program=lambda: _run_program(resources, export_resources(stack), renewal),
-        target=[item.urn for item in (*renewal.due, *renewal.secrets)],
+        program=lambda: _run_program(resources, export_resources(stack), renewal, targets),
+        target=targets,
         replace=[item.urn for item in renewal.due],
         message=f"Renew the certificates of {renewal.cluster}",
         on_event=collector,
@@ -69,7 +77,9 @@ def renew_certificates(
     )
 
 
-def _run_program(planned: list[Resource], locked: list[Resource], renewal: Renewal) -> None:
+def _run_program(
+    planned: list[Resource], locked: list[Resource], renewal: Renewal, targets: Collection[str]
+) -> None:
     """Runs while Pulumi holds the stack's lock; `planned` was read before that, and `locked` since."""
     import pulumi
 
@@ -79,13 +89,12 @@ def _run_program(planned: list[Resource], locked: list[Resource], renewal: Renew
     if list_entries(planned) != list_entries(locked):
         raise pulumi.RunError("another update has changed the stack meanwhile")
     stack = cast("pulumi.Resource", pulumi.runtime.get_root_resource())
-    stack.urn.apply(lambda _: _register_renewal(locked, renewal))
+    stack.urn.apply(lambda _: _register_renewal(_select_needed(locked, targets), renewal))
 
 
-def _register_renewal(resources: Sequence[Resource], renewal: Renewal) -> None:
+def _register_renewal(needed: Sequence[Resource], renewal: Renewal) -> None:
     secrets = {item.urn for item in renewal.secrets}
     pems = {item.urn: read_pem(item.outputs) for item in renewal.certificates}
-    needed = _select_needed(resources, {*secrets, *(item.urn for item in renewal.due)})
     known = {item["urn"] for item in needed}
     new_uids: dict[str, str] = {}
     for resource in needed:
@@ -118,7 +127,7 @@ def _select_needed(resources: Sequence[Resource], targets: Collection[str]) -> l
     return [
         item
         for item in resources
-        if item["urn"] in urns and item["type"] != ROOT_TYPE and not item.get("external")
+        if item["urn"] in urns and item["type"] != ROOT_TYPE and _is_managed(item)
     ]
 
 
