@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import contextlib
+import itertools
 import statistics
 import sys
+import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
-from itertools import combinations
 from typing import Any
 
 import pika
@@ -36,6 +37,7 @@ LINKS = {
 """Kind and ends, by the exchange that a link fetches from. It fills the queue `EXCHANGE.work`."""
 
 PATIENCE_SECONDS = 300
+_PERSISTENT = pika.BasicProperties(delivery_mode=2)
 
 
 def make_stack() -> dict[str, Any]:
@@ -101,46 +103,63 @@ def _connect(bed: Testbed, region: str, user: str) -> pika.BlockingConnection:
     sys.exit(f"{region} did not open")
 
 
-def publish_probes(bed: Testbed, region: str, end: str) -> float:
-    """Publishes a message for each link with this upstream end. Returns the time of the first confirm."""
+def publish_probes(bed: Testbed, region: str, end: str, over: threading.Event) -> float:
+    """Publishes numbered messages for each link with this upstream end, ten a second until `over`.
+
+    Returns:
+        The time of the first confirm.
+    """
     confirms: list[float] = []
+    exchanges = [name for name, (_, source, _) in LINKS.items() if source == end]
     with contextlib.closing(_connect(bed, region, "producer")) as connection:
         channel = connection.channel()
         channel.confirm_delivery()
-        for exchange in (name for name, (_, source, _) in LINKS.items() if source == end):
-            channel.basic_publish(
-                exchange, "probe", b"probe", pika.BasicProperties(delivery_mode=2)
-            )
-            confirms.append(time.monotonic())
+        for number in itertools.count():
+            for exchange in exchanges:
+                channel.basic_publish(exchange, "probe", f"probe {number}".encode(), _PERSISTENT)
+                confirms.append(time.monotonic())
+            if over.wait(0.1):
+                break
     return confirms[0]
 
 
-def await_probe(bed: Testbed, exchange: str) -> float:
-    """Returns the time at which the probe arrives at the far end of a link."""
+def await_probes(bed: Testbed, exchange: str) -> tuple[float, float]:
+    """Returns when any probe arrives at the far end of a link, and when the oldest does."""
     region = "asia" if LINKS[exchange][2] == "asia" else "west"
+    arrivals: list[float] = []
     with contextlib.closing(_connect(bed, region, "consumer")) as connection:
         deliveries = connection.channel().consume(
             f"{exchange}.work", auto_ack=True, inactivity_timeout=PATIENCE_SECONDS
         )
         for method, _, body in deliveries:
-            if method is None:
+            if method is None or body is None:
                 break
-            if body == b"probe":
-                return time.monotonic()
-    sys.exit(f"no message crossed the link of {exchange}")
+            if body.startswith(b"probe "):
+                arrivals.append(time.monotonic())
+            if body == b"probe 0":
+                return arrivals[0], arrivals[-1]
+    sys.exit(f"the oldest message did not cross the link of {exchange}")
 
 
 def measure_pause(bed: Testbed) -> None:
     """Cuts east off, fails over, and prints how long after west's first confirm each link delivers."""
     bed.lab.cut("east")
-    publish_probes(bed, "asia", "asia")
-    with ThreadPoolExecutor(len(LINKS) + 1) as pool:
-        arrivals = {name: pool.submit(await_probe, bed, name) for name in LINKS}
-        opened = pool.submit(publish_probes, bed, "west", "primary")
-        bed.run_warren("failover", "--to", "west", "--lost", "east", "--yes")
+    over = threading.Event()
+    with ThreadPoolExecutor(len(LINKS) + 2) as pool:
+        try:
+            pool.submit(publish_probes, bed, "asia", "asia", over)
+            opened = pool.submit(publish_probes, bed, "west", "primary", over)
+            waiting = {name: pool.submit(await_probes, bed, name) for name in LINKS}
+            bed.run_warren("failover", "--to", "west", "--lost", "east", "--yes")
+            arrivals = {name: future.result() for name, future in waiting.items()}
+        finally:
+            over.set()
     for name, (kind, source, target) in LINKS.items():
-        seconds = arrivals[name].result() - opened.result()
-        print(f"{kind} from {source} to {target}: {seconds:.1f} s after the first confirm")
+        first, oldest = (moment - opened.result() for moment in arrivals[name])
+        print(
+            f"{kind} from {source} to {target}: a message {first:.1f} s after the first confirm, "
+            f"the oldest after {oldest:.1f} s"
+        )
 
 
 def main() -> None:
@@ -148,7 +167,7 @@ def main() -> None:
     print(f"machine: {describe_machine()}")
     with empty_testbed(lambda text: print(f"[{text}]", file=sys.stderr, flush=True)) as bed:
         bed.deploy(make_stack(), REGIONS)
-        for pair in combinations(REGIONS, 2):
+        for pair in itertools.combinations(REGIONS, 2):
             bed.lab.delay(*pair, ROUND_TRIP_MS)
         compare_rates(bed)
         measure_pause(bed)

@@ -88,6 +88,11 @@ def test_a_failover_changes_no_definition_of_a_link():
             )
 
 
+def test_a_lost_primary_is_noticed_sooner_unless_the_link_has_a_heartbeat():
+    links = parse(make_values(COPY, {**INBOUND, "heartbeat": 10}, OUTBOUND), "dev").links
+    assert [link.heartbeat for link in links if link.primary_end] == [5, 5, 10, 10, 10, 10]
+
+
 def test_a_region_named_primary_keeps_its_links():
     values = make_values(OUTBOUND, names=("primary", "west", "asia"))
     assert list_ends(values) == [("primary", "asia", "")]

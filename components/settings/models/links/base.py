@@ -25,6 +25,9 @@ PRIMARY = "primary"
 PARKING_QUEUE = "warren.parked"
 """The empty queue that links from the primary consume in a closed region."""
 
+_HEARTBEAT_TO_PRIMARY = 5
+"""Seconds. A lost primary's link holds the messages that it has fetched for up to three times this."""
+
 
 def validate_ttl(value: str) -> str:
     """Refuses a message TTL that RabbitMQ would, and 0, with which a link loses each message that has to
@@ -121,7 +124,10 @@ class LinkBase(Model):
             follows: whether only the open region's link carries messages.
         """
         field = "from_" if self.from_ == PRIMARY else "to"
-        links = [self.with_number(number).model_copy(update={field: name}) for name in regions]
+        is_hurried = follows and field == "to" and "heartbeat" not in self.model_fields_set
+        keys = {"heartbeat": _HEARTBEAT_TO_PRIMARY} if is_hurried else {}
+        numbered = self.with_number(number)
+        links = [numbered.model_copy(update={field: name, **keys}) for name in regions]
         for link in links if follows else ():
             link._primary_end = "to" if field == "to" else "from"
             link._primaries = tuple(regions)

@@ -67,7 +67,9 @@ class FederationLink(LinkBase):
     # RabbitMQ takes up to 65535. Below 5 a slow network ends links; above 600 a lost one goes unnoticed for
     # over 20 minutes.
     heartbeat: Annotated[int, Field(ge=5, le=600)] = Field(
-        default=10, description="Seconds; how soon a silent WAN is noticed (twice this)."
+        default=10,
+        description="Seconds; how soon a silent WAN is noticed (twice this). With `to: primary` the default "
+        "is 5.",
     )
 
     @property
