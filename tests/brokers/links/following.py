@@ -19,7 +19,7 @@ from tests.brokers.broker import HOST
 from tests.brokers.cluster import Cluster
 from tests.brokers.link import Link
 from tests.brokers.links.certificates import Authority
-from tests.brokers.links.linked import CONTEXT, configure_broker
+from tests.brokers.links.linked import CONTEXT, configure_brokers
 from tests.brokers.regions import Region, Regions
 from warren.components.broker.names import LINKS_DIRECTORY
 from warren.components.links import Upstream, build_link_definitions
@@ -80,13 +80,17 @@ def _add_partner(asia: Cluster) -> None:
 
 
 @contextlib.contextmanager
-def run_three_regions(directory: Path) -> Generator[ThreeRegions]:
+def run_three_regions(directory: Path, west: int = 1) -> Generator[ThreeRegions]:
+    """Runs east as the primary. `west` is the number of the standby's brokers."""
     with contextlib.ExitStack() as stack:
 
         def close_later(thing):
             return stack.enter_context(contextlib.closing(thing))
 
-        candidates = [close_later(Region(name, directory)) for name in ("east", "west")]
+        candidates = [
+            close_later(Region(name, directory, size))
+            for name, size in (("east", 1), ("west", west))
+        ]
         asia = close_later(Cluster("asia", directory, plain=True))
         clusters, authority = [*candidates, asia], Authority()
         networks = {
@@ -94,8 +98,9 @@ def run_three_regions(directory: Path) -> Generator[ThreeRegions]:
             for source, target in itertools.permutations(clusters, 2)
         }
         for cluster in clusters:
-            configure_broker(cluster, authority, SETTINGS)
-            cluster.broker.plugins += ["warren_replication"] * (cluster is not asia)
+            configure_brokers(cluster, authority, SETTINGS)
+            for broker in cluster.brokers:
+                broker.plugins += ["warren_replication"] * (cluster is not asia)
             cluster.start()
         regions = ThreeRegions(candidates, asia, networks)
         for cluster in clusters:

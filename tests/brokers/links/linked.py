@@ -14,7 +14,7 @@ from typing import Any
 
 import yaml
 
-from tests.brokers.broker import HOST, find_free_port
+from tests.brokers.broker import HOST, Broker, find_free_port
 from tests.brokers.cluster import Cluster
 from tests.brokers.link import Link
 from tests.brokers.links.certificates import Authority
@@ -42,9 +42,13 @@ class LinkedRegions:
     network: Link
 
 
-def configure_broker(cluster: Cluster, authority: Authority, settings=SETTINGS) -> None:
-    """Gives a broker its name, the links' plugins, a TLS listener and the links' certificate."""
-    broker = cluster.broker
+def configure_brokers(cluster: Cluster, authority: Authority, settings=SETTINGS) -> None:
+    """Gives the brokers their name, the links' plugins, a TLS listener and the links' certificate."""
+    for broker in cluster.brokers:
+        _configure_broker(cluster, broker, authority, settings)
+
+
+def _configure_broker(cluster: Cluster, broker: Broker, authority: Authority, settings) -> None:
     broker.directory.mkdir()
     (broker.directory / "ca.crt").write_bytes(authority.pem)
     authority.write_certificate(broker.directory / "server", CONTEXT.host(cluster.name))
@@ -89,7 +93,7 @@ def run_linked_regions(directory: Path) -> Generator[LinkedRegions]:
     ):
         authority = Authority()
         for cluster in (east, west):
-            configure_broker(cluster, authority)
+            configure_brokers(cluster, authority)
             cluster.start()
         for cluster in (east, west):
             cluster.wait_until_started()

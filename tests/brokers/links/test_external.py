@@ -7,7 +7,7 @@ import socket
 from tests.brokers.broker import HOST
 from tests.brokers.cluster import Cluster, make_bodies
 from tests.brokers.links.certificates import Authority
-from tests.brokers.links.linked import CONTEXT, configure_broker
+from tests.brokers.links.linked import CONTEXT, configure_brokers
 from tests.brokers.waiting import wait_until
 from warren.components.broker.names import LINKS_DIRECTORY, external_ca_file, external_client_file
 from warren.components.links.external import add_external_definitions
@@ -81,7 +81,7 @@ def test_shovels_and_an_upstream_log_in_by_certificate_through_the_second_uri(tm
     ):
         authority = Authority()
         for cluster in (far, own):
-            configure_broker(cluster, authority)
+            configure_brokers(cluster, authority)
             cluster.start()
         authority.write_certificate(tmp_path / "client", "shop")
         pem = b"".join((tmp_path / f"client.{end}").read_bytes() for end in ("crt", "key"))
