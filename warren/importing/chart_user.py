@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from warren.importing.helm import TEMPLATED, USERNAME, with_bitnami_keys
-from warren.importing.known_keys import carried, note_replaced_values, note_unconverted_keys
+from warren.importing.known_keys import mark_as_carried, note_replaced_values, note_unconverted_keys
 from warren.importing.manifests import Manifests
 from warren.importing.notes import Notes
 from warren.importing.placeholders import PLACEHOLDER_REASON, drop_placeholders
@@ -67,7 +67,7 @@ def add_chart_user(
     if password and auth.get("password") not in (None, "", password):
         notes.add_omission("auth.password", "the chart takes the password from its Secret")
     reasons = {
-        **carried("enabled", "username", "password", "tls", "existingSecretPasswordKey"),
+        **mark_as_carried("enabled", "username", "password", "tls", "existingSecretPasswordKey"),
         "existingPasswordSecret": "" if password else "name the file with this Secret too",
         **dict.fromkeys(("erlangCookie", "existingErlangSecret"), "warren makes the Erlang cookie"),
     }

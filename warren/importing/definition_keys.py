@@ -5,35 +5,35 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from warren.importing.known_keys import KnownKeys, carried, note_unconverted_keys
+from warren.importing.known_keys import KnownKeys, mark_as_carried, note_unconverted_keys
 from warren.importing.notes import Notes
 
 Item = dict[str, Any]
 
-_VHOST_METADATA = carried("description", "tags", "default_queue_type")
-_VHOST_LIMITS = carried("max-connections", "max-queues")
-_POLICY = carried("pattern", "definition", "priority", "apply-to")
-_DECLARATION = carried("name", "vhost", "type", "durable", "auto_delete", "arguments")
+_VHOST_METADATA = mark_as_carried("description", "tags", "default_queue_type")
+_VHOST_LIMITS = mark_as_carried("max-connections", "max-queues")
+_POLICY = mark_as_carried("pattern", "definition", "priority", "apply-to")
+_DECLARATION = mark_as_carried("name", "vhost", "type", "durable", "auto_delete", "arguments")
 
 _KEYS: Mapping[str, KnownKeys] = {
     "vhosts": {
-        **carried("name"),
+        **mark_as_carried("name"),
         **_VHOST_METADATA,
         "metadata": _VHOST_METADATA,
         "limits": _VHOST_LIMITS,
     },
     "users": {
-        **carried("name", "password", "password_hash", "hashing_algorithm", "tags"),
-        "limits": carried("max-connections", "max-channels"),
+        **mark_as_carried("name", "password", "password_hash", "hashing_algorithm", "tags"),
+        "limits": mark_as_carried("max-connections", "max-channels"),
     },
-    "permissions": carried("user", "vhost", "configure", "write", "read"),
-    "topic_permissions": carried("user", "vhost", "exchange", "write", "read"),
-    "parameters": carried("name", "vhost", "component", "value"),
-    "global_parameters": carried("name", "value"),
-    "policies": {**carried("name", "vhost"), **_POLICY},
+    "permissions": mark_as_carried("user", "vhost", "configure", "write", "read"),
+    "topic_permissions": mark_as_carried("user", "vhost", "exchange", "write", "read"),
+    "parameters": mark_as_carried("name", "vhost", "component", "value"),
+    "global_parameters": mark_as_carried("name", "value"),
+    "policies": {**mark_as_carried("name", "vhost"), **_POLICY},
     "queues": _DECLARATION,
-    "exchanges": {**_DECLARATION, **carried("internal")},
-    "bindings": carried(
+    "exchanges": {**_DECLARATION, **mark_as_carried("internal")},
+    "bindings": mark_as_carried(
         "vhost", "source", "destination", "destination_type", "routing_key", "arguments"
     ),
 }

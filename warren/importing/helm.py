@@ -11,7 +11,7 @@ from warren.importing.definitions import SECTIONS
 from warren.importing.erlang_terms import ERLANG_TERMS_ADVICE
 from warren.importing.known_keys import (
     KnownKeys,
-    carried,
+    mark_as_carried,
     note_disabled_keys,
     note_unconverted_keys,
 )
@@ -25,7 +25,7 @@ from warren.values import mapping_at, value_at
 
 Item = dict[str, Any]
 
-_PORT_KEYS = carried("name", "port", "targetPort", "containerPort")
+_PORT_KEYS = mark_as_carried("name", "port", "targetPort", "containerPort")
 
 KNOWN_KEYS: KnownKeys = {
     **dict.fromkeys(
@@ -40,8 +40,8 @@ KNOWN_KEYS: KnownKeys = {
         ),
         "",
     ),
-    "persistence": carried("enabled", "size", "storageClass"),
-    "nodeAffinityPreset": carried("type", "key", "values"),
+    "persistence": mark_as_carried("enabled", "size", "storageClass"),
+    "nodeAffinityPreset": mark_as_carried("type", "key", "values"),
     "extraContainerPorts": _PORT_KEYS,
     "config": {},
     "queueBalancing": {},
@@ -63,8 +63,8 @@ KNOWN_KEYS: KnownKeys = {
     "advancedConfiguration": ERLANG_TERMS_ADVICE,
     "ldap": "see broker.authentication in docs/configuration.md",
     "global": {
-        **carried("storageClass", "defaultStorageClass"),
-        "compatibility": {"openshift": carried("adaptSecurityContext")},
+        **mark_as_carried("storageClass", "defaultStorageClass"),
+        "compatibility": {"openshift": mark_as_carried("adaptSecurityContext")},
     },
     "tls": "for a certificate of your own write broker.certificate: docs/applications.md",
     "extraEnvVarsCM": "name each variable under broker.pods.env: docs/rabbitmq.md",
@@ -182,7 +182,7 @@ def _convert_memory_watermark(watermark: Item, source: ImportSource, notes: Note
         return
     key = f"vm_memory_high_watermark.{watermark.get('type', 'relative')}"
     source.add_configuration({key: str(watermark.get("value", 0.4))}, notes)
-    known = carried("enabled", "type", "value")
+    known = mark_as_carried("enabled", "type", "value")
     note_unconverted_keys(watermark, known, "memoryHighWatermark.", notes)
 
 
@@ -288,7 +288,7 @@ def _add_definitions(
         if not given.get("enabled"):
             note_disabled_keys(given, key, notes)
             continue
-        known = carried("enabled", "existingSecret", "existingConfigMap", *SECTIONS)
+        known = mark_as_carried("enabled", "existingSecret", "existingConfigMap", *SECTIONS)
         note_unconverted_keys(given, known, f"{key}.", notes)
         stored = {
             **manifests.use_data("Secret", given.get("existingSecret")),

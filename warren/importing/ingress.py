@@ -7,7 +7,7 @@ from typing import Any
 
 from warren.components.settings.validation.open_ranges import is_public
 from warren.importing import kubernetes_fields
-from warren.importing.known_keys import carried, note_disabled_keys, note_unconverted_keys
+from warren.importing.known_keys import mark_as_carried, note_disabled_keys, note_unconverted_keys
 from warren.importing.logins import PRIVATE_RANGES
 from warren.importing.notes import Notes
 
@@ -50,7 +50,7 @@ def convert_ingress(ingress: Item, notes: Notes) -> Item:
     converted_keys = (
         (*_CONVERTED_KEYS, "path") if ingress.get("path") in ("/", "/*") else _CONVERTED_KEYS
     )
-    known = carried(*converted_keys)
+    known = mark_as_carried(*converted_keys)
     if ingress.get("tls") is False:
         known["tls"] = "the Ingress serves HTTPS only"
     if ingress.get("pathType") not in ("Prefix", "ImplementationSpecific"):

@@ -22,7 +22,7 @@ CARRIED = ""
 UNKNOWN_KEY_REASON = "unknown to the import; docs/configuration.md may have a setting for it"
 
 
-def carried(*keys: str) -> dict[str, str | KnownKeys]:
+def mark_as_carried(*keys: str) -> dict[str, str | KnownKeys]:
     """Returns known keys that are all `CARRIED`."""
     return dict.fromkeys(keys, CARRIED)
 

@@ -9,7 +9,7 @@ from warren.components.settings.models.broker.certificates import is_own_secret
 from warren.components.settings.validation.credentials import is_credential
 from warren.importing.known_keys import (
     KnownKeys,
-    carried,
+    mark_as_carried,
     note_replaced_values,
     note_unconverted_keys,
 )
@@ -26,12 +26,12 @@ _IDS = {
     "fsGroup": "fs_group",
     "supplementalGroups": "supplemental_groups",
 }
-_RESOURCE_KEYS: KnownKeys = dict.fromkeys(("requests", "limits"), carried("cpu", "memory"))
+_RESOURCE_KEYS: KnownKeys = dict.fromkeys(("requests", "limits"), mark_as_carried("cpu", "memory"))
 _VARIABLE_KEYS: KnownKeys = {
-    **carried("name", "value"),
+    **mark_as_carried("name", "value"),
     "valueFrom": {
-        "fieldRef": carried("fieldPath"),
-        **dict.fromkeys(("secretKeyRef", "configMapKeyRef"), carried("name", "key")),
+        "fieldRef": mark_as_carried("fieldPath"),
+        **dict.fromkeys(("secretKeyRef", "configMapKeyRef"), mark_as_carried("name", "key")),
     },
 }
 
@@ -105,7 +105,7 @@ def convert_service(spec: Any, broker: Item, notes: Notes, more: KnownKeys) -> N
     if settings := {key: value for key, value in settings.items() if value}:
         broker["service"] = {**broker.get("service", {}), **settings}
     known = {
-        **carried("type", "annotations", "loadBalancerSourceRanges"),
+        **mark_as_carried("type", "annotations", "loadBalancerSourceRanges"),
         "externalTrafficPolicy": "write broker.service.external_traffic_policy",
         "loadBalancerIP": "the old Service has this address; each region gets one of its own",
         **more,

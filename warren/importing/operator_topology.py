@@ -6,42 +6,48 @@ import re
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from warren.importing.known_keys import KnownKeys, carried, note_unconverted_keys
+from warren.importing.known_keys import KnownKeys, mark_as_carried, note_unconverted_keys
 from warren.importing.notes import Notes
 from warren.importing.operator_users import read_username
 from warren.values import mapping_at
 
 Item = dict[str, Any]
 
-_DECLARATION = carried("name", "vhost", "type", "durable", "autoDelete", "arguments")
-_POLICY = carried("name", "vhost", "pattern", "definition", "applyTo", "priority")
-_PERMISSION = {**carried("user", "vhost", "permissions"), "userReference": carried("name")}
+_DECLARATION = mark_as_carried("name", "vhost", "type", "durable", "autoDelete", "arguments")
+_POLICY = mark_as_carried("name", "vhost", "pattern", "definition", "applyTo", "priority")
+_PERMISSION = {
+    **mark_as_carried("user", "vhost", "permissions"),
+    "userReference": mark_as_carried("name"),
+}
 
 _SPEC_KEYS: Mapping[str, KnownKeys] = {
-    "Vhost": carried("name", "tags", "defaultQueueType", "limits"),
+    "Vhost": mark_as_carried("name", "tags", "defaultQueueType", "limits"),
     "Queue": _DECLARATION,
     "Exchange": _DECLARATION,
-    "Binding": carried(
+    "Binding": mark_as_carried(
         "vhost", "source", "destination", "destinationType", "routingKey", "arguments"
     ),
     "Policy": _POLICY,
     "OperatorPolicy": _POLICY,
-    "User": {**carried("name", "tags", "userLimits"), "importCredentialsSecret": carried("name")},
+    "User": {
+        **mark_as_carried("name", "tags", "userLimits"),
+        "importCredentialsSecret": mark_as_carried("name"),
+    },
     "Permission": _PERMISSION,
     "TopicPermission": _PERMISSION,
 }
 """By kind. The other keys of a Shovel or Federation become keys of its parameter, and are reported there."""
 
 _COMMON_KEYS: KnownKeys = {
-    "rabbitmqClusterReference": carried("name", "namespace"),
-    "uriSecret": carried("name"),
+    "rabbitmqClusterReference": mark_as_carried("name", "namespace"),
+    "uriSecret": mark_as_carried("name"),
     "deletionPolicy": "it is a setting of the operator itself",
 }
 
 
 def note_unconverted_spec_keys(kind: str, spec: Item, path: str, notes: Notes) -> None:
     """Notes the keys of an object's `spec` that its converter does not carry over."""
-    known = {**_SPEC_KEYS.get(kind, carried(*spec)), **_COMMON_KEYS}
+    known = {**_SPEC_KEYS.get(kind, mark_as_carried(*spec)), **_COMMON_KEYS}
     note_unconverted_keys(spec, known, path, notes)
 
 

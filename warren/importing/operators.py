@@ -7,7 +7,7 @@ from typing import Any
 
 from warren.importing import configuration, kubernetes_fields, scheduling
 from warren.importing.erlang_terms import ERLANG_TERMS_ADVICE
-from warren.importing.known_keys import CARRIED, KnownKeys, carried, note_unconverted_keys
+from warren.importing.known_keys import CARRIED, KnownKeys, mark_as_carried, note_unconverted_keys
 from warren.importing.manifests import Manifests
 from warren.importing.notes import Notes
 from warren.importing.operator_topology import CONVERTERS, note_unconverted_spec_keys
@@ -24,7 +24,7 @@ _CLAIMS = "volumeClaimTemplates"
 
 _AS_IN_WARREN = [("accessModes", ["ReadWriteOnce"]), ("volumeMode", "Filesystem")]
 
-_OBJECT_KEYS = carried("apiVersion", "kind", "metadata", "spec", "status")
+_OBJECT_KEYS = mark_as_carried("apiVersion", "kind", "metadata", "spec", "status")
 
 _SECRET_KEYS = ("username", "password", "passwordHash", "uri", "srcUri", "destUri")
 
@@ -36,7 +36,7 @@ _CLUSTER_KEYS: KnownKeys = {
         ),
         "",
     ),
-    "persistence": carried("storage", "storageClassName"),
+    "persistence": mark_as_carried("storage", "storageClassName"),
     **dict.fromkeys(
         ("skipPostDeploySteps", "autoEnableAllFeatureFlags"),
         "it is a setting of the operator itself",
@@ -149,7 +149,7 @@ def _convert_cluster(spec: Item, name: str, source: ImportSource, notes: Notes) 
     tls = mapping_at(spec, "tls")
     kubernetes_fields.convert_certificate(tls.get("secretName"), broker, notes)
     kubernetes_fields.convert_client_ca(tls.get("caSecretName"), broker, notes)
-    reasons = carried("secretName", "caSecretName")
+    reasons = mark_as_carried("secretName", "caSecretName")
     is_plain_off = tls.get("disableNonTLSListeners")
     reasons["disableNonTLSListeners"] = CARRIED if is_plain_off else "brokers listen by TLS only"
     note_unconverted_keys(tls, reasons, "tls.", notes)
@@ -174,9 +174,15 @@ def _convert_claim_templates(stateful_set: Item, source: ImportSource, notes: No
             source.broker["storage"] = str(size)
         source.storage_class = spec.get("storageClassName") or source.storage_class
         given = {key: value for key, value in spec.items() if (key, value) not in _AS_IN_WARREN}
-        known = {"resources": {"requests": carried("storage")}, **carried("storageClassName")}
+        known = {
+            "resources": {"requests": mark_as_carried("storage")},
+            **mark_as_carried("storageClassName"),
+        }
         note_unconverted_keys(given, known, f"{path}.", notes)
-        known = {**carried("apiVersion", "kind", "spec"), "metadata": carried("name", "namespace")}
+        known = {
+            **mark_as_carried("apiVersion", "kind", "spec"),
+            "metadata": mark_as_carried("name", "namespace"),
+        }
         note_unconverted_keys(claim, known, f"{path}.", notes)
 
 
@@ -187,7 +193,7 @@ def _convert_override(override: Item, broker: Item, notes: Notes) -> None:
         converted = {key: ""} | ({_CLAIMS: ""} if key == "template" else {})
         note_unconverted_keys(override, converted, path, notes)
         override, path = mapping_at(override, key), f"{path}{key}."
-    known = {"metadata": carried("annotations", "labels"), **carried("spec")}
+    known = {"metadata": mark_as_carried("annotations", "labels"), **mark_as_carried("spec")}
     note_unconverted_keys(override, known, path, notes)
     for key in ("annotations", "labels"):
         entries = mapping_at(override, "metadata").get(key)

@@ -13,7 +13,7 @@ from typing import Any
 
 from warren.importing.known_keys import (
     KnownKeys,
-    carried,
+    mark_as_carried,
     note_replaced_values,
     note_unconverted_keys,
 )
@@ -54,22 +54,24 @@ _AUTH_KEYS = frozenset(
 """Keys under `auth` in Bitnami's or CloudPirates' chart."""
 
 _ARGO_SOURCE_KEYS: KnownKeys = {
-    **carried("chart", "path", "repoURL"),
-    "helm": carried("valueFiles", "values", "valuesObject", "parameters"),
+    **mark_as_carried("chart", "path", "repoURL"),
+    "helm": mark_as_carried("valueFiles", "values", "valuesObject", "parameters"),
 }
 _ARGO_KEYS: KnownKeys = {"source": _ARGO_SOURCE_KEYS, "sources": _ARGO_SOURCE_KEYS}
 
 _TOOL_KEYS: KnownKeys = {
-    **carried("apiVersion", "kind", "metadata", "status"),
+    **mark_as_carried("apiVersion", "kind", "metadata", "status"),
     "spec": {
-        **carried("chart", "chartRef", "repo", "values", "valuesFrom", "valuesContent", "set"),
+        **mark_as_carried(
+            "chart", "chartRef", "repo", "values", "valuesFrom", "valuesContent", "set"
+        ),
         **_ARGO_KEYS,
-        "template": {**carried("metadata"), "spec": _ARGO_KEYS},
+        "template": {**mark_as_carried("metadata"), "spec": _ARGO_KEYS},
     },
-    "helmCharts": carried(
+    "helmCharts": mark_as_carried(
         *("name", "releaseName", "repo", "valuesFile", "additionalValuesFiles", "valuesInline")
     ),
-    "releases": carried("name", "chart", "installed", "values", "secrets", "set"),
+    "releases": mark_as_carried("name", "chart", "installed", "values", "secrets", "set"),
 }
 """The keys of GitOps tools that lead to a chart's values. Others, such as patches, are reported."""
 
