@@ -44,6 +44,8 @@ nav:
       - Applications: applications.md
       - Frameworks: frameworks.md
       - Replication: replication.md
+      - Converted queues: converted-queues.md
+      - Synchronous queues: synchronous-queues.md
       - Automatic failover: automatic-failover.md
       - Links: links.md
       - Brokers: rabbitmq.md

@@ -135,7 +135,7 @@ class Dr(Model):
         default=None,
         description="Quorum queues that lose no confirmed message with their region; off by default. It "
         "needs active-passive and the replication of queues. Changing it restarts no broker. See "
-        "docs/replication.md#synchronous-queues.",
+        "docs/synchronous-queues.md.",
     )
     copies: list[DrCopies] = Field(
         default_factory=list[DrCopies],
