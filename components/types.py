@@ -375,6 +375,7 @@ class AutomaticFailoverArgs(TypedDict, total=False):
     witness: str | None
     lease: str
     max_lag: str
+    max_stall: str
     hold_down: str
 
 

@@ -91,6 +91,7 @@ class FenceConfiguration:
             "voters": sorted([*self.members, *filter(None, [automatic.witness])]),
             "lease_ms": duration_ms(automatic.lease),
             "max_lag_ms": duration_ms(automatic.max_lag),
+            "max_stall_ms": duration_ms(automatic.max_stall),
             "hold_down_ms": duration_ms(automatic.hold_down),
         }
 

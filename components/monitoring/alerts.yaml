@@ -411,15 +411,28 @@
     Write that `dr.primary` and `dr.epoch` into the stack file, move the old primary to `dr.standby`, add it to
     `dr.lost` if it is still away, and run `up`. The alert ends then. `warren history` has the promotion.
 
+- alert: PrimaryStalled
+  expr: avg_over_time(warren:primary_stalled[2m]) > 0.25
+  for: 30s
+  severity: warning
+  summary: The primary keeps publishers waiting
+  description: >-
+    For over a quarter of the last two minutes, the primary had a memory or disk alarm, had no lease, or took more than
+    10 s for a confirm. A failover would not help against load, since the load follows the clients.
+  remedy: >-
+    Look for MemoryAlarm, DiskAlarm and busy processors. Let consumers catch up, or give the brokers more resources. If the
+    fault is in the region itself, run `warren switchover`.
+
 - alert: FailoverNeedsPerson
   expr: count(warren:election_blocked) > 0
   for: 30s
   severity: critical
-  summary: The primary seems lost from this region, and no standby is promoted
+  summary: The primary seems lost or stalled from this region, and no standby is promoted
   description: >-
-    The automatic failover is paused or held down, no standby is within dr.automatic.max_lag or, with dr.synchronous,
-    recorded as synchronous, or this region hears no majority of the voters. Applications may have no region.
-  remedy: "`warren status` says which, and what a failover would lose. Decide, and run `warren failover`."
+    The automatic failover is paused, this region hears no majority of the voters, or no standby is within
+    dr.automatic.max_lag or, with dr.synchronous, recorded as synchronous. Or the primary has confirmed nothing for
+    dr.automatic.max_stall, and an alarm or the hold-down keeps it in place. Applications may have no region.
+  remedy: "`warren status` says which, and what a failover would lose. Decide, and run the command that it names."
 
 - alert: AutomaticFailoverPaused
   expr: warren:automatic_paused == 1

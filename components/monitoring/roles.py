@@ -20,6 +20,7 @@ _EPOCH, _PEER_EPOCH = "warren:region_epoch", "warren:peer_epoch"
 _VOTER_METRICS = {
     "automatic_armed": "",
     "automatic_paused": "",
+    "primary_stalled": "",
     "voter_heard": " by (peer) ",
     "election_blocked": " by (reason) ",
     "automatic_promotion_lag_seconds": " by (from, epoch, votes) ",
@@ -61,6 +62,7 @@ def _build_voter_rules(scope: RegionScope) -> Iterator[Rule]:
     for name, labels in _VOTER_METRICS.items():
         yield RecordingRule(f"warren:{name}", f'max{labels}(warren_{name}{{job="{AGENT_JOB}"}})')
     yield build_alert("PrimaryReplaced", THIS_REGION=scope.region)
+    yield build_alert("PrimaryStalled")
     yield from map(
         build_alert, ("FailoverNeedsPerson", "AutomaticFailoverPaused", "AutomaticFailoverUnarmed")
     )

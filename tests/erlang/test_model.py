@@ -15,6 +15,7 @@ from warren.lab.parts import cache_root
 
 MODEL = AGENT.folder / "model" / "automatic_failover.pml"
 SYNCHRONOUS = MODEL.with_name("synchronous.pml")
+SUSPICION = MODEL.with_name("suspicion.pml")
 TWO_OPEN, TWO_WINNERS = "assertion violated 0", "assertion violated ((primary["
 
 
@@ -66,6 +67,23 @@ def test_no_elected_standby_lacks_a_confirmed_message(tmp_path, elections):
 )
 def test_the_checker_finds_a_broken_rule_of_synchronous_queues(tmp_path, fault):
     assert "assertion violated  !(lacks[" in check_model(tmp_path, fault, model=SYNCHRONOUS)
+
+
+def test_load_replaces_no_primary_and_a_hold_down_keeps_no_lost_one(tmp_path):
+    assert_proven(check_model(tmp_path, model=SUSPICION))
+
+
+@pytest.mark.soak
+@pytest.mark.parametrize(
+    ("fault", "rule"),
+    [
+        ("STALL_IS_LOSS", "only_after_a_long_stall"),
+        ("ALARM_FORGOTTEN", "only_after_a_long_stall"),
+        ("LOSS_HELD_DOWN", "always_when_lost"),
+    ],
+)
+def test_the_checker_finds_a_broken_rule_of_suspicion(tmp_path, fault, rule):
+    assert f"assertion violated {rule}" in check_model(tmp_path, fault, model=SUSPICION)
 
 
 def assert_proven(output: str) -> None:

@@ -80,6 +80,7 @@ well:
   warren_automatic_armed: 1
   synchronous: 1
   warren_automatic_paused: 0
+  warren_primary_stalled: 0
   warren_voter_heard peer=east: 1
   warren_region_epoch: 3
   told: 3
@@ -370,10 +371,16 @@ alerts:
       says:
         "west has replaced east, 1.5 s behind it. Write dr.primary west, dr.epoch 2": from=east,epoch=2,votes=west
       when: [null]
+  PrimaryStalled:
+    - &stalled
+      fires: { warren_primary_stalled: 1 }
+      quiet: { warren_primary_stalled: 0x35 1 0x10 } # one short alarm
+      says: The primary keeps publishers waiting
+    - { <<: *stalled, fires: { warren_primary_stalled: 0x29 1 0 1 0 1 0 1 0 1 0 1 0 } } # short alarms, again and again
   FailoverNeedsPerson:
     - fires: { warren_election_blocked reason=lag: 1 }
       quiet: { warren_election_blocked reason=undecided: _x39 1 } # an election under way
-      says: The primary seems lost from this region, and no standby is promoted
+      says: The primary seems lost or stalled from this region, and no standby is promoted
   AutomaticFailoverPaused:
     - fires: { warren_automatic_paused: 1 }
       quiet: { warren_automatic_paused: 1x20 0x400 }

@@ -14,7 +14,7 @@ from warren.recovery.decision.stack_file import compare_declared_roles
 from warren.recovery.detection import roles
 from warren.recovery.detection.replicas import describe_notices
 from warren.recovery.detection.trouble import collect_signals, diagnose_regions
-from warren.recovery.detection.voters import list_voter_problems, parse_voters
+from warren.recovery.detection.voters import list_stall_problems, list_voter_problems, parse_voters
 from warren.recovery.promotion.design import assess_readiness
 from warren.runtime.declared_roles import DeclaredRoles
 from warren.runtime.suggestions import suggest_command
@@ -78,6 +78,8 @@ def fetch_status(
         regions[name].problems += list_voter_problems(
             voter if voter.obstacle else replace(voter, hears=hears), primary
         )
+    if primary in voters:
+        regions[primary].problems += list_stall_problems(voters[primary])
     journals = [item.journal for item in found.values()]
     left = _flag_unreplicated_regions(outputs, primary, found)
     for item in found.values():

@@ -12,7 +12,12 @@ from warren.components.settings.values import Duration, Label, duration_ms
 DEFAULT_LEASE = "15s"
 """It outlasts the loss of one broker: an election in the region, and new connections to the other voters."""
 
-_RANGES = {"lease": ("5s", "5m"), "max_lag": ("5s", "10m"), "hold_down": ("10s", "7d")}
+_RANGES = {
+    "lease": ("5s", "5m"),
+    "max_lag": ("5s", "10m"),
+    "max_stall": ("30s", "7d"),
+    "hold_down": ("10s", "7d"),
+}
 """The shortest and the longest of each duration. Leases are renewed, and lags measured, once a second."""
 
 
@@ -36,9 +41,16 @@ class AutomaticFailover(Model):
         description="A standby whose replica is further behind is not promoted, and an alert calls a "
         "person. 5s to 10m.",
     )
+    max_stall: Duration = Field(
+        default="5m",
+        description="A primary that the voters still hear is replaced only after it has confirmed nothing "
+        "for this long. It is never replaced for a memory or disk alarm, nor by a standby that has an alarm. "
+        "30s to 7d.",
+    )
     hold_down: Duration = Field(
         default="10m",
-        description="Time after an automatic promotion in which there is no other one. 10s to 7d.",
+        description="Time after an automatic promotion in which a stalled primary (`max_stall`) is not "
+        "replaced. A lost primary is replaced at any time. 10s to 7d.",
     )
 
     def find_errors(self) -> Iterator[Finding]:

@@ -36,7 +36,7 @@ ALERTS = (
     *("BackupGap", "BackupOld", "MessagesUnprotected", "ReplicaFailing", "WardenDown"),
     *("AutomaticFailoverPaused", "AutomaticFailoverUnarmed", "FailoverNeedsPerson"),
     *("PrimaryReplaced", "VoterSilent", "RegionRewound", "RestoreDroppedMessages"),
-    *("QueuesNotSynchronous", "SynchronousStandbyMissing"),
+    *("QueuesNotSynchronous", "SynchronousStandbyMissing", "PrimaryStalled"),
 )
 """The alerts that a stack may change: all of docs/alerts.md but the Watchdog, which has no condition."""
 

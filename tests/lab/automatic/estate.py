@@ -55,7 +55,7 @@ class Voters(Replicated):
         config["warren:lab"]["regions"] = list(VOTERS)
         config["warren:dr"] |= {
             "replicate": "queues",
-            "automatic": {"witness": WITNESS, "hold_down": "10s"},
+            "automatic": {"witness": WITNESS, "max_stall": "2m", "hold_down": "1h"},
         }
         broker = config["warren:broker"]
         broker["plugins"] = ["rabbitmq_stomp", "rabbitmq_mqtt", "rabbitmq_stream"]
@@ -130,7 +130,7 @@ class Voters(Replicated):
                 voter
                 and voter.armed
                 and all(voter.hears.values())
-                and not voter.held_down_seconds
+                and not voter.stalled_seconds
                 and max(voter.lag_seconds.values(), default=voter.max_lag_seconds) < 5
                 for voter in voters
             )

@@ -2,20 +2,39 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
+from collections.abc import Generator
 
 import pytest
 
-from tests.lab.automatic.estate import MEMBERS, WITNESS, Voters
+from tests.lab.automatic.estate import MEMBERS, WITNESS, Voters, is_confirmed
 from tests.lab.automatic.ledger import check_ledger, publishing_everywhere
 from tests.lab.kube import restart_brokers
 from tests.lab.waiting import poll_until
+from warren.components.links.roles import PROBE_QUEUE
+from warren.components.settings.models.links.replication import VHOST
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
 
 
 def wait_until_suspected(voters: Voters, region: str) -> None:
     poll_until(lambda: voters.report(region).get("automatic", {}).get("suspects"))
+
+
+@contextlib.contextmanager
+def raising_alarm(voters: Voters, region: str, resource: str) -> Generator[None]:
+    """Lowers a limit of the region's first broker until the block ends."""
+    module, limit, low = {
+        "memory": ("vm_memory_monitor", "vm_memory_high_watermark", "{absolute, 1000000}"),
+        "disk": ("rabbit_disk_monitor", "disk_free_limit", "1 bsl 60"),
+    }[resource]
+    before = voters.ctl(region, "eval", f"{module}:get_{limit}().").strip()
+    voters.ctl(region, "eval", f"{module}:set_{limit}({low}).")
+    try:
+        yield
+    finally:
+        voters.ctl(region, "eval", f"{module}:set_{limit}({before}).")
 
 
 def test_the_loss_of_one_link_or_one_voter_interrupts_no_connection(voters):
@@ -74,18 +93,49 @@ def test_a_pause_holds_the_promotion_back_and_an_old_stack_file_does_not_undo_it
     assert voters.accepts(standby)
 
 
-def test_a_primary_with_a_disk_alarm_stays_open_to_consumers_until_it_is_replaced(voters):
+@pytest.mark.parametrize("resource", ["memory", pytest.param("disk", marks=pytest.mark.soak)])
+def test_an_alarm_on_one_broker_promotes_nobody_however_long_it_lasts(voters, resource):
     primary, standby = voters.sides()
-    voters.run("pause")
-    voters.ctl(primary, "set_disk_free_limit", "1000000GB")
-    try:
-        poll_until(lambda: voters.voter(standby).obstacle == "paused")
+    epoch = voters.role(WITNESS)["epoch"]
+    with raising_alarm(voters, primary, resource):
+        # The voters name this obstacle after dr.automatic.max_stall, which is eight leases here.
+        poll_until(
+            lambda: voters.voter(standby).stalled_seconds > 60, lambda: voters.voter(standby)
+        )
+        poll_until(lambda: voters.voter(standby).obstacle == "alarm", lambda: voters.voter(standby))
+        assert f"{primary} has confirmed nothing for" in json.dumps(voters.status_now())
         assert voters.accepts(primary)
-        voters.run("resume")
-        poll_until(lambda: voters.accepts(standby))
-        assert not voters.accepts(primary)
+    voters.settle()
+    assert voters.role(WITNESS)["epoch"] == epoch
+    with voters.channel(primary) as channel:
+        assert is_confirmed(channel)
+
+
+@pytest.mark.soak
+def test_a_primary_that_confirms_nothing_without_an_alarm_is_replaced_in_the_end(voters):
+    primary, standby = voters.sides()
+    # The agents' probe stands for all queues.
+    queue = f'rabbit_amqqueue:lookup({{resource, <<"{VHOST}">>, queue, <<"{PROBE_QUEUE}">>}})'
+    members = f"{{ok, Queue}} = {queue}, {{Name, _}} = amqqueue:get_pid(Queue), rpc:multicall(sys"
+    assert "[ok" in voters.ctl(primary, "eval", f"{members}, suspend, [Name]).")
+    try:
+        poll_until(
+            lambda: voters.voter(standby).stalled_seconds > 60, lambda: voters.voter(standby)
+        )
+        assert voters.sides()[0] == primary
+        poll_until(lambda: voters.accepts(standby), lambda: voters.voter(standby))
     finally:
-        voters.ctl(primary, "set_disk_free_limit", "100MB")
+        voters.ctl(primary, "eval", f"{members}, resume, [Name]).")
+
+
+def test_a_primary_that_is_lost_during_the_hold_down_is_replaced(voters):
+    for _ in range(2):
+        primary, standby = voters.sides()
+        voters.faults.cut(primary)
+        poll_until(lambda region=standby: voters.accepts(region), lambda: voters.voter(WITNESS))
+        voters.settle()
+        assert voters.voter(WITNESS).held_down_seconds > 0
+    assert [entry["to"] for entry in voters.promotions()[-2:]] == [primary, standby]
 
 
 def test_a_person_promotes_the_last_region_without_a_majority(voters):

@@ -41,6 +41,7 @@ SOURCES = {
     "warren_automatic_paused": WARDEN,
     "warren_automatic_promotion_lag_seconds": WARDEN,
     "warren_election_blocked": WARDEN,
+    "warren_primary_stalled": WARDEN,
     "warren_voter_heard": WARDEN,
     "warren_backup_timestamp_seconds": WARDEN,
     "warren_backup_gap_timestamp_seconds": WARDEN,

@@ -2,7 +2,12 @@
 
 from __future__ import annotations
 
-from warren.recovery.detection.voters import list_voter_problems, parse_voters, summarize_voters
+from warren.recovery.detection.voters import (
+    list_stall_problems,
+    list_voter_problems,
+    parse_voters,
+    summarize_voters,
+)
 
 
 def make_voters(**changed):
@@ -53,3 +58,21 @@ def test_a_pause_and_a_hold_down_are_shown():
 def test_an_election_without_a_synchronous_standby_says_so():
     (problem,) = list_problems(obstacle="unsynchronized")
     assert "recorded as synchronous" in problem
+
+
+def test_a_hold_down_that_spares_only_a_stalled_primary_leaves_the_failover_on():
+    voters = make_voters(elected={"at": 0}, suspicion="none")
+    assert summarize_voters(voters).startswith("on, for stalls held down for another 100 s")
+
+
+def test_a_primary_with_an_alarm_is_not_called_lost():
+    (problem,) = list_problems(obstacle="alarm", suspicion="alarm", stalled_seconds=310.2)
+    assert problem.startswith("east has confirmed nothing for 310 s, and it is not replaced")
+    assert "warren switchover" in problem
+    assert "lost" not in problem
+
+
+def test_a_stall_is_a_problem_once_it_outlasts_a_lease():
+    short, long = (make_voters(stalled_seconds=seconds)["west"] for seconds in (9, 20))
+    assert list(list_stall_problems(short)) == []
+    assert "confirmed nothing for 20 s" in next(list_stall_problems(long))

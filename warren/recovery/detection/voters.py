@@ -19,13 +19,16 @@ class Voter:
         paused_by: who has paused it, as user@host; None unless it is paused.
         pause_serial: the number of the last pause or resume.
         hears: all voters, and whether this one hears them take part.
-        obstacle: why nobody replaces a primary that seems lost from here: paused, hold_down, no_majority,
-            lag, unsynchronized or undecided; None otherwise.
+        obstacle: why nobody replaces a primary that seems lost or stalled from here: paused, alarm,
+            hold_down, no_majority, lag, unsynchronized or undecided; None otherwise.
         lease_seconds: `dr.automatic.lease`.
         max_lag_seconds: `dr.automatic.max_lag`.
         held_down_seconds: how much of the hold-down after the last automatic promotion is left.
         lag_seconds: by standby, how far its replica is behind the primary's last renewal of the lease. One
             that has never been complete is missing.
+        suspicion: what this voter holds against the primary: none, lost, stalled, or alarm for a stall with
+            an alarm. None from an agent before 0.6.0, whose hold-down also applies to a lost primary.
+        stalled_seconds: for how long the primary has said that it confirms nothing.
     """
 
     armed: bool
@@ -37,6 +40,8 @@ class Voter:
     max_lag_seconds: float
     held_down_seconds: float
     lag_seconds: Mapping[str, float]
+    suspicion: str | None = None
+    stalled_seconds: float = 0
 
 
 def parse_voter(state: Mapping[str, Any] | None) -> Voter | None:
@@ -56,6 +61,8 @@ def parse_voter(state: Mapping[str, Any] | None) -> Voter | None:
         max_lag_seconds=settings["max_lag_ms"] / 1000,
         held_down_seconds=max(0, held_ms) / 1000,
         lag_seconds=told["lag_seconds"],
+        suspicion=told.get("suspicion"),
+        stalled_seconds=told.get("stalled_seconds", 0),
     )
 
 
@@ -76,15 +83,35 @@ def list_voter_problems(voter: Voter, primary: str) -> Iterator[str]:
         )
         yield f"the automatic failover is not in force yet: {waits}"
     elif voter.obstacle is not None:
-        yield f"{primary} seems lost from here, and {_describe_obstacle(voter, primary, silent)}"
+        state = _describe_stall(voter) if _is_stalled(voter) else "seems lost from here"
+        yield f"{primary} {state}, and {_describe_obstacle(voter, primary, silent)}"
     elif silent:
         yield unheard
+
+
+def list_stall_problems(primary: Voter) -> Iterator[str]:
+    """Yields a stall of the primary that has outlasted a lease, until the voters suspect the primary."""
+    if primary.obstacle is None and primary.stalled_seconds >= primary.lease_seconds:
+        yield f"it {_describe_stall(primary)}; look for an alarm, and for busy processors or disks"
+
+
+def _is_stalled(voter: Voter) -> bool:
+    return voter.suspicion in {"stalled", "alarm"}
+
+
+def _describe_stall(voter: Voter) -> str:
+    return f"has confirmed nothing for {voter.stalled_seconds:.0f} s"
 
 
 def _describe_obstacle(voter: Voter, primary: str, silent: str) -> str:
     failover = suggest_command(f"warren failover --to REGION --lost {primary} --dry-run")
     by_hand = f"To see what a promotion by hand would lose: {failover}"
+    if _is_stalled(voter):
+        switchover = suggest_command("warren switchover --to REGION --dry-run")
+        by_hand = f"To see whether a standby can take over without a loss: {switchover}"
     return {
+        "alarm": "it is not replaced, since it or the standby has had a memory or disk alarm, and load "
+        f"follows the clients. Let consumers catch up, or give the brokers more room. {by_hand}",
         "paused": f"the automatic failover is paused by {voter.paused_by}. To resume it: "
         f"{suggest_command('warren resume')}",
         "hold_down": "the last automatic promotion is too recent for another (dr.automatic.hold_down). "
@@ -105,5 +132,7 @@ def summarize_voters(voters: Mapping[str, Voter]) -> str:
         return f"PAUSED by {latest.paused_by}. To resume it: {suggest_command('warren resume')}"
     state = "on" if all(voter.armed for voter in voters.values()) else "not in force yet"
     if held := max(voter.held_down_seconds for voter in voters.values()):
-        state = f"held down for another {held:.0f} s"
+        is_for_stalls = all(voter.suspicion is not None for voter in voters.values())
+        held_down = f"held down for another {held:.0f} s"
+        state = f"{state}, for stalls {held_down}" if is_for_stalls else held_down
     return f"{state}; lease {latest.lease_seconds:g} s; voters {', '.join(sorted(latest.hears))}"

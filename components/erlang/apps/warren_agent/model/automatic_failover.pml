@@ -5,6 +5,7 @@
  * apart, and each allows more than the code does. The lease has to hold whoever is promoted, and whenever, by
  * votes or by a person. With -DELECTION a standby stands, and a voter votes, whenever it likes. So suspicion,
  * pre-vote, lag, hold-down and pause are no part of the proof, nor is a region that a person opens alone.
+ * suspicion.pml checks when an election takes place.
  *
  * Network: what was sent can be received at any later time, or never, or again.
  * Clocks:  all advance by one in a tick, and a voter's may gain MARGIN on the brokers' while it waits.

@@ -15,7 +15,8 @@
 
 %% Unacknowledged deliveries: few, since a stream also delivers applications' messages, which may be large.
 -define(PREFETCH, 10).
--define(CONFIRM_TIMEOUT_MS, 1000).
+%% A slow confirm is still a confirm: giving up early would report a busy broker as one that confirms nothing.
+-define(CONFIRM_TIMEOUT_MS, 60_000).
 %% Positions in the properties (#'P_basic'{}), which are in the order of AMQP 0-9-1.
 -define(CONTENT_TYPE, 2).
 -define(HEADERS, 4).
@@ -145,13 +146,15 @@ subscribe_to_confirms(Broker, Channel) ->
 %% Publishes to an existing queue, and waits for the confirm.
 -spec publish_and_confirm(warren_agent_broker:broker(), pid(), binary(), binary()) -> ok | {error, term()}.
 publish_and_confirm(Broker, Channel, Queue, Body) ->
+    Declare = {'queue.declare', 0, Queue, true, false, false, false, false, []},
+    Limit = ?CONFIRM_TIMEOUT_MS + 1000,
     maybe
         %% A message that is routed to no queue is confirmed too.
         {ok, {'queue.declare_ok', _, _, _}} ?=
-            call(Broker, Channel, {'queue.declare', 0, Queue, true, false, false, false, false, []}),
+            warren_agent_broker:call_within(Limit, Broker, amqp_channel, call, [Channel, Declare]),
         {ok, _} ?= publish(Broker, Channel, {<<>>, Queue}, <<"warren.probe">>, Body),
-        Timeout = {?CONFIRM_TIMEOUT_MS, millisecond},
-        Confirmed = warren_agent_broker:call(Broker, amqp_channel, wait_for_confirms, [Channel, Timeout]),
+        Confirmed = warren_agent_broker:call_within(Limit, Broker, amqp_channel, wait_for_confirms,
+                                                    [Channel, {?CONFIRM_TIMEOUT_MS, millisecond}]),
         warren_agent_broker:expect(true, Confirmed)
     else
         {ok, Other} -> {error, Other};

@@ -20,7 +20,7 @@
                     inherited => #{epoch := non_neg_integer(), from := binary()}}.
 %% The last renewal of a lease that the voter has granted; the primary's own grant is its request.
 %% clock: milliseconds for which the holder has renewed it at this epoch. ms: the lease's length.
-%% healthy: whether the holder could confirm messages.
+%% healthy: whether the holder had its lease, or heard a majority that would grant it.
 -type grant() :: #{holder := binary(), epoch := non_neg_integer(), clock := non_neg_integer(),
                    ms := non_neg_integer(), healthy := boolean()}.
 %% The last automatic promotion. at: when this region learned of it, in milliseconds since 1970.
@@ -28,13 +28,15 @@
                      lag_ms := non_neg_integer(), at := non_neg_integer()}.
 %% The last `warren pause` or `resume`: the one with the highest serial number counts.
 -type pause() :: #{serial := non_neg_integer(), paused := boolean(), by := binary()}.
-%% A ballot, and what holds at the moment. suspects: no healthy renewal came for a lease's length.
+%% A ballot, and what holds at the moment. suspects: the primary is lost or stalled, seen from here.
 %% prevote: it would also vote. standing: it asks for votes at the epoch of its own.
 %% released: none of its brokers has a lease of a lower epoch.
+%% stalled: it is primary, and confirms nothing at the moment. alarm: it has a memory or disk alarm. Agents
+%% before 0.6.0 tell neither.
 %% A region that is no voter only tells its sync record.
 -type statement() :: #{epoch := non_neg_integer(), armed := boolean(), suspects := boolean(),
                        prevote := boolean(), standing := boolean(), released := non_neg_integer(),
-                       pause => pause(), atom() => term()}
+                       pause => pause(), stalled => boolean(), alarm => boolean(), atom() => term()}
                    | #{sync_epoch => non_neg_integer(), sync => warren_agent_sync_record:sync_record()}.
 -type form() :: number | boolean | name | names | #{atom() => form()}.
 
@@ -71,7 +73,7 @@ parse_statement(#{<<"sync_epoch">> := _} = Json) when not is_map_key(<<"epoch">>
     take_fields(maps:with([sync, sync_epoch], ?BALLOT), Json);
 parse_statement(Json) ->
     Forms = #{suspects => boolean, prevote => boolean, standing => boolean, released => number,
-              pause => ?PAUSE},
+              stalled => boolean, alarm => boolean, pause => ?PAUSE},
     maps:merge((new())#{suspects => false, prevote => false, standing => false, released => 0},
                take_fields(maps:merge(?BALLOT, Forms), Json)).
 
@@ -84,7 +86,9 @@ decode_pause(Text) ->
     end.
 
 -spec decode_object(term()) -> term().
-decode_object(Text) -> try json:decode(Text) catch _:_ -> none end.
+decode_object(Text) when is_binary(Text) ->
+    try json:decode(Text) catch error:Reason -> {invalid, Reason} end;
+decode_object(Other) -> {invalid, Other}.
 
 -spec take_fields(#{atom() => form()}, map()) -> map().
 take_fields(Forms, Json) ->

@@ -46,7 +46,7 @@
                    exchanges := [exchange()], exempt => [binary()], automatic => automatic()}.
 %% voters: the members, and the witness.
 -type automatic() :: #{voters := [binary()], lease_ms := pos_integer(), max_lag_ms := non_neg_integer(),
-                       hold_down_ms := non_neg_integer()}.
+                       hold_down_ms := non_neg_integer(), max_stall_ms := pos_integer()}.
 %% out: vhost and name of a queue that another region empties; in: of one that it fills.
 -type role_queue() :: {out | in, binary(), binary()}.
 
@@ -150,7 +150,7 @@ activate({error, Reason}) ->
                           [warren_agent_reasons:describe(Reason)]).
 
 -spec decode(binary()) -> {ok, config()} | {error, term()}.
-decode(Text) -> try {ok, parse_config(json:decode(Text))} catch _:Reason -> {error, Reason} end.
+decode(Text) -> try {ok, parse_config(json:decode(Text))} catch error:Reason -> {error, Reason} end.
 
 -spec parse_config(term()) -> config().
 parse_config(#{<<"v">> := 1} = Json) ->
@@ -217,11 +217,16 @@ parse_fence(Region, Json) ->
     #{alone := WithoutQuorum, out := Out, in := In, probe := Probe, exchanges := Exchanges} = Fence =
         pick_fields([members, alone, out, in, probe, port, exchanges], Json),
     Optional = maps:merge(#{exempt => Users || #{<<"exempt">> := Users} <- [Json]},
-                          #{automatic => pick_fields([voters, lease_ms, max_lag_ms, hold_down_ms], Automatic)
-                            || #{<<"automatic">> := Automatic} <- [Json]}),
+                          #{automatic => parse_automatic(Given) || #{<<"automatic">> := Given} <- [Json]}),
     (maps:merge(Optional, maps:with([members, port], Fence)))
         #{region => Region, alone => maps:get(WithoutQuorum, #{<<"open">> => open, <<"closed">> => closed}),
           ways => [{Direction, Vhost, Queue} || {Direction, Queues} <- [{out, Out}, {in, In}],
                                                 {Vhost, Queue} <- pick_tuples([vhost, queue], Queues)],
           probe => hd(pick_tuples([vhost, queue], [Probe])),
           exchanges => pick_tuples([vhost, exchange], Exchanges)}.
+
+%% New code may start before the configuration of its release is mounted.
+-spec parse_automatic(map()) -> automatic().
+parse_automatic(Json) ->
+    pick_fields([voters, lease_ms, max_lag_ms, hold_down_ms, max_stall_ms],
+                maps:merge(#{<<"max_stall_ms">> => 300_000}, Json)).

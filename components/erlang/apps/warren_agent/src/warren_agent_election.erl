@@ -1,28 +1,29 @@
-%% Elects a standby when the primary is lost. Pure.
+%% Elects a standby when the primary is lost or stalled (warren_agent_suspicion). Pure.
 %%
 %% It is Raft's election with its pre-vote, and an epoch is a term: one vote for each, stored before it is
 %% told, for a candidate that is as complete as the voter. The winner only gets the role; it opens when it has
 %% the lease (warren_agent_lease).
 -module(warren_agent_election).
 
--export([take_part/4, find_obstacle/2, lag_ms/3]).
+-export([take_part/4, find_obstacle/3, lag_ms/3]).
 
 -export_type([stance/0, obstacle/0]).
 
 -type ballot() :: warren_agent_ballot:ballot().
 -type view() :: warren_agent_voting:view().
+-type suspicion() :: warren_agent_suspicion:suspicion().
 %% stood_at: when this region last asked for votes at a new epoch; none unless it is standing.
--type stance() :: #{suspects := boolean(), prevote := boolean(), stood_at := none | integer()}.
--type obstacle() :: paused | hold_down | no_majority | lag | unsynchronized | undecided.
+-type stance() :: #{suspicion := suspicion(), prevote := boolean(), stood_at := none | integer()}.
+-type obstacle() :: paused | hold_down | alarm | no_majority | lag | unsynchronized | undecided.
 
 %% Milliseconds before a candidate whose votes were split stands again.
 -define(ELECTION_TIMEOUT, 3000).
 
 %% Returns the ballot with this region's vote, and with `elected` if it has won; and its stance.
--spec take_part(ballot(), Suspects :: boolean(), StoodAt :: none | integer(), view()) -> {ballot(), stance()}.
-take_part(Ballot, Suspects, StoodAt, #{region := Region} = View) ->
-    Prevote = Suspects andalso find_own_obstacle(Ballot, View) =:= none,
-    Stance = #{suspects => Suspects, prevote => Prevote, stood_at => none},
+-spec take_part(ballot(), suspicion(), StoodAt :: none | integer(), view()) -> {ballot(), stance()}.
+take_part(Ballot, Suspicion, StoodAt, #{region := Region} = View) ->
+    Prevote = Suspicion =/= none andalso find_own_obstacle(Ballot, Suspicion, View) =:= none,
+    Stance = #{suspicion => Suspicion, prevote => Prevote, stood_at => none},
     case Prevote andalso list_candidates(Ballot, View) of
         false -> {Ballot, Stance};
         Candidates ->
@@ -38,16 +39,18 @@ take_part(Ballot, Suspects, StoodAt, #{region := Region} = View) ->
             end
     end.
 
--spec find_own_obstacle(ballot(), view()) -> none | paused | hold_down.
-find_own_obstacle(_, #{pause := #{paused := true}}) -> paused;
-find_own_obstacle(#{elected := #{epoch := Won, at := At}},
+%% A lost primary has closed, so holding its successor down would leave no region open.
+-spec find_own_obstacle(ballot(), suspicion(), view()) -> none | paused | alarm | hold_down.
+find_own_obstacle(_, _, #{pause := #{paused := true}}) -> paused;
+find_own_obstacle(_, alarm, _) -> alarm;
+find_own_obstacle(#{elected := #{epoch := Won, at := At}}, stalled,
                   #{role := {Epoch, _}, wall := Wall, automatic := #{hold_down_ms := HoldDown}})
   when Won =< Epoch, abs(Wall - At) < HoldDown ->
     hold_down;
-find_own_obstacle(_, _) -> none.
+find_own_obstacle(_, _, _) -> none.
 
 %% The other voters that say so of the present epoch.
--spec list_voters(suspects | prevote | standing, view()) -> [binary()].
+-spec list_voters(suspects | prevote | alarm, view()) -> [binary()].
 list_voters(Key, View) -> [Voter || Voter := #{Key := true} <- select_current_peers(View)].
 
 -spec select_current_peers(view()) -> #{binary() => map()}.
@@ -119,22 +122,32 @@ count_votes(#{vote := #{epoch := Epoch} = Own} = Ballot,
 
 %% Says why a voter that suspects the primary sees no promotion; none if another voter has no suspicion, so
 %% that only a link may be broken.
--spec find_obstacle(ballot(), view()) -> none | obstacle().
-find_obstacle(Ballot, #{region := Region} = View) ->
+-spec find_obstacle(ballot(), suspicion(), view()) -> none | obstacle().
+find_obstacle(_, none, _) -> none;
+find_obstacle(Ballot, Suspicion, #{region := Region, role := {_, Primary}, members := Members} = View) ->
     Suspecting = [Region | list_voters(suspects, View)],
     Willing = [Region | list_voters(prevote, View)],
     case {warren_agent_lease:hears_majority(View), warren_agent_lease:is_majority(Suspecting, View),
-          find_own_obstacle(Ballot, View)} of
+          find_own_obstacle(Ballot, Suspicion, View)} of
         {false, _, _} -> no_majority;
         {_, false, _} -> none;
         {_, _, none} ->
+            Refusing = [Name || Name <- Suspecting -- [Primary | Willing], lists:member(Name, Members)],
             case {warren_agent_lease:is_majority(Willing, View), list_candidates(Ballot, View)} of
-                %% A pause reaches all voters that hear each other.
-                {false, _} -> hold_down;
+                {false, _} -> explain_refusal(View);
+                {_, []} when Refusing =/= [] -> explain_refusal(View);
                 {_, []} -> explain_no_candidate(Willing, Ballot, View);
                 _ -> undecided
             end;
         {_, _, Own} -> Own
+    end.
+
+%% Says why other voters suspect the primary and would not vote. A pause reaches all that hear each other.
+-spec explain_refusal(view()) -> alarm | hold_down.
+explain_refusal(View) ->
+    case list_voters(alarm, View) of
+        [] -> hold_down;
+        _ -> alarm
     end.
 
 -spec explain_no_candidate([binary()], ballot(), view()) -> lag | unsynchronized.

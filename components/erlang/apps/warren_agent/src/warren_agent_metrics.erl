@@ -129,7 +129,7 @@ fence_families(_) -> [].
 
 -spec voter_families(warren_agent_report:report()) -> [family()].
 voter_families(#{automatic := #{armed := Armed, pause := #{paused := Paused}, voters := Voters,
-                                obstacle := Obstacle, elected := Elected},
+                                obstacle := Obstacle, elected := Elected, stalled_seconds := Stalled},
                  fence := #{region := Region, role := Role} = Fence}) ->
     %% An atom is less than any role.
     Undeclared = maps:get(declared, Fence, Role) < Role,
@@ -141,7 +141,10 @@ voter_families(#{automatic := #{armed := Armed, pause := #{paused := Paused}, vo
      {<<"warren_voter_heard">>, gauge, <<"Whether another voter takes part, and is heard.">>,
       [{[{peer, Voter}], to_number(Heard)}
        || Voter := Heard <- maps:iterator(Voters, ordered), Voter =/= Region]},
-     {<<"warren_election_blocked">>, gauge, <<"Why no standby replaces a primary that seems lost.">>,
+     {<<"warren_primary_stalled">>, gauge,
+      <<"Whether this primary confirms nothing: it has an alarm or no lease, or its probe is overdue.">>,
+      [{[], to_number(Stalled > 0 andalso warren_agent_role:is_serving(Region, Role))}]},
+     {<<"warren_election_blocked">>, gauge, <<"Why no standby replaces a primary that is lost or stalled.">>,
       case Obstacle of null -> []; _ -> [{[{reason, Obstacle}], 1}] end},
      {<<"warren_automatic_promotion_lag_seconds">>, gauge,
       <<"How far this region was behind when it was elected; only until the stack declares its role.">>,

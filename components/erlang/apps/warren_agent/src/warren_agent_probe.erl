@@ -1,10 +1,10 @@
 %% Checks once a second, while the region is open, that the broker beside this agent confirms a message: for
-%% the page /primary, by which clients are led to the region.
+%% the page /primary, by which clients are led to the region, and for the voters.
 -module(warren_agent_probe).
 
 -behaviour(warren_agent_worker).
 
--export([start/1, tick/2, handle_message/3, stop/2, last_result/0, primary_response/3]).
+-export([start/1, tick/2, handle_message/3, stop/2, last_result/0, is_recent/2, primary_response/3]).
 
 -type channels() :: warren_agent_channels:channels().
 
@@ -60,6 +60,11 @@ stop(Channels, #{broker := Broker}) -> warren_agent_channels:close_all(Broker, C
 
 -spec last_result() -> none | map().
 last_result() -> warren_agent_cache:get(probe, none).
+
+%% Says whether a result has a confirm that still counts. Pure.
+-spec is_recent(none | map(), integer()) -> boolean().
+is_recent(#{confirmed := At}, Now) -> Now - At < ?STALE;
+is_recent(_, _) -> false.
 
 %% Returns the HTTP status and the text of the page /primary. Pure.
 -spec primary_response(warren_agent_fence:status(), none | map(), integer()) -> {200 | 503, iodata()}.

@@ -86,6 +86,8 @@ collect_view(#{region := Region, members := Members} = Fence, #{role := {_, Prim
       pause => if Automatic =:= off -> warren_agent_ballot:decode_pause(not_found);
                   true -> synchronize_pause(Peers, Broker)
                end,
+      %% A replica pauses during an alarm in its region.
+      alarm => maps:get(paused, Replica, false),
       complete_until => maps:get(complete_until, Replica, none), wall => Clock(),
       now => erlang:monotonic_time(millisecond)}.
 
@@ -102,13 +104,15 @@ synchronize_pause(Peers, Broker) ->
 %% The tokens are taken before the request is stored, and so before any voter can grant it.
 -spec add_brokers(warren_agent_voting:memory(), warren_agent_voting:view(), broker()) ->
           warren_agent_voting:view().
-add_brokers(Memory, View, Broker) ->
+add_brokers(Memory, #{open := Open, wall := Wall} = View, Broker) ->
     case warren_agent_voting:is_renewal_due(Memory, View) of
         false -> View;
         true ->
             Watchdogs = warren_agent_watchdog:describe(Broker, map_get(running, warren_agent_node:status())),
             Members = unwrap(warren_agent_broker:call(Broker, rabbit_nodes, list_members, [])),
-            Brokers = (warren_agent_watchdog:summarize(Watchdogs, Members, warren_agent_probe:last_result()))
+            %% A primary that stays closed on purpose, as during a restore, is not probed.
+            Overdue = Open andalso not warren_agent_probe:is_recent(warren_agent_probe:last_result(), Wall),
+            Brokers = (warren_agent_watchdog:summarize(Watchdogs, Members, Overdue))
                           #{vouched => is_vouched_for(View, Broker)},
             View#{brokers => Brokers, now := erlang:monotonic_time(millisecond)}
     end.

@@ -10,17 +10,20 @@
 %% members: the regions that can be primary. open: whether this one is. now: monotonic milliseconds, read
 %% after the ballot and the peers; wall: milliseconds since 1970. peers: the other voters' statements, each
 %% with `heard` and `open`. complete_until: of the replica of the primary, by `wall`.
-%% synchronous: what the plugin reports of synchronous queues.
-%% brokers: only when a renewal is due. tokens: by broker (warren_watchdog_state); healthy: whether they can
-%% confirm; limited: whether each closes when its lease ends; vouched: see warren_agent_lease:is_enforced/3.
+%% synchronous: what the plugin reports of synchronous queues. alarm: whether this standby has one.
+%% brokers: only when a renewal is due. tokens: by broker (warren_watchdog_state); leased: whether the lease
+%% lasts in any of them; limited: whether each closes when its lease ends; stalled, alarm: see
+%% warren_agent_ballot:statement(); vouched: see warren_agent_lease:is_enforced/3.
 -type view() :: #{region := binary(), members := [binary()], role := {non_neg_integer(), binary()},
                   open := boolean(), now := integer(), wall := integer(), peers := #{binary() => map()},
                   automatic := off | warren_agent_config:automatic(), pause := warren_agent_ballot:pause(),
                   complete_until := none | integer(), synchronous => unknown | off | map(),
-                  brokers => #{tokens := term(), healthy := boolean(), limited := boolean(),
-                               vouched := boolean()}}.
+                  alarm := boolean(),
+                  brokers => #{tokens := term(), leased := boolean(), limited := boolean(),
+                               stalled := boolean(), alarm := boolean(), vouched := boolean()}}.
 %% What an agent forgets when it restarts. granted_at: since when it has seen the ballot's grant.
-%% healthy_at: of the primary's last healthy renewal. asked: by clock, the tokens of its own last requests.
+%% evidence: see warren_agent_suspicion. condition: this region's `stalled` and `alarm`.
+%% asked: by clock, the tokens of its own last requests.
 %% arrivals: clock and `wall` of the renewals that the replica has not passed yet, newest first.
 %% released: see warren_agent_ballot:statement().
 -type memory() :: #{released := non_neg_integer(), atom() => term()}.
@@ -29,8 +32,6 @@
 
 %% Milliseconds between two renewals.
 -define(RENEW_EVERY, 1000).
-%% Leases' lengths that a new primary gets in addition before it is suspected: it may have to wait for one.
--define(GRACE, 2).
 -define(MAX_ASKED, 60).
 -define(MAX_ARRIVALS, 600).
 
@@ -53,7 +54,7 @@ advance(#{epoch := Later} = Ballot, #{released := Released}, #{role := {Epoch, _
 advance(Stored, Memory, #{automatic := off} = View) ->
     {Ballot, Next} = follow_primary(Stored#{armed := false}, observe(Stored, Memory, View), View),
     {warren_agent_sync_record:advance(Ballot, false, View),
-     Next#{suspects := false, prevote := false, stood_at := none}, []};
+     (note_conditions(Next, View))#{suspicion := none, prevote := false, stood_at := none}, []};
 advance(Stored, Memory, #{region := Region, role := {Epoch, Primary}} = View) ->
     Observed = observe(Stored, Memory, View),
     Learned = warren_agent_sync_record:advance(learn_from_peers(Stored#{epoch := Epoch}, View),
@@ -62,28 +63,34 @@ advance(Stored, Memory, #{region := Region, role := {Epoch, Primary}} = View) ->
         if Primary =:= Region -> renew_lease(Learned, Observed, View);
            true -> erlang:append_element(follow_primary(Learned, Observed, View), [])
         end,
-    {Ballot, Stance} = warren_agent_election:take_part(Granted, is_suspecting(Granted, Noted, View),
-                                                       map_get(stood_at, Noted), View),
+    Judged = note_conditions(Noted, View),
+    {Ballot, Stance} = warren_agent_election:take_part(Granted, find_suspicion(Granted, Judged, View),
+                                                       map_get(stood_at, Judged), View),
     Promotions = [{promote, Elected} || #{stood_at := Since} <- [Stance], Since =/= none,
                                         #{vote := #{epoch := Voted}, elected := #{epoch := Won} = Elected}
                                             <- [Ballot], Won =:= Voted],
-    {Ballot, maps:merge(Noted, Stance), Extensions ++ Promotions}.
+    {Ballot, maps:merge(Judged, Stance), Extensions ++ Promotions}.
 
 -spec observe(ballot(), memory(), view()) -> memory().
 observe(Ballot, #{role := Role} = Memory, #{role := Role} = View) -> note_grant(Ballot, Memory, View);
 observe(Ballot, Memory, #{role := Role, now := Now} = View) ->
-    note_grant(Ballot, Memory#{role => Role, role_at => Now, healthy_at => Now, asked => #{}, arrivals => [],
-                               asked_at => none, renewed => none, suspects => false, prevote => false,
+    note_grant(Ballot, Memory#{role => Role, evidence => warren_agent_suspicion:new(Now), asked => #{},
+                               arrivals => [], asked_at => none, renewed => none, suspicion => none,
+                               condition => #{stalled => false, alarm => false}, prevote => false,
                                stood_at => none}, View).
 
 -spec note_grant(ballot(), memory(), view()) -> memory().
-note_grant(Ballot, #{arrivals := Arrivals, healthy_at := HealthyAt} = Memory,
-           #{role := {Epoch, Primary}, now := Now, wall := Wall}) ->
+note_grant(Ballot, #{arrivals := Arrivals, evidence := Evidence} = Memory,
+           #{role := {Epoch, Primary}, peers := Peers, now := Now, wall := Wall}) ->
     case {maps:get(grant, Ballot, none), maps:get(grant, Memory, unseen)} of
         {Same, Same} -> Memory;
         {#{holder := Primary, epoch := Epoch, clock := Clock, healthy := Healthy} = Grant, _} ->
+            %% Before 0.6.0 an open primary calls itself unhealthy in an alarm.
+            IsOpen = maps:get(open, maps:get(Primary, Peers, #{}), false),
             Memory#{grant => Grant, granted_at => Now,
-                    healthy_at := if Healthy -> Now; true -> HealthyAt end,
+                    evidence := if Healthy; IsOpen -> warren_agent_suspicion:note_healthy(Now, Evidence);
+                                   true -> Evidence
+                                end,
                     arrivals := lists:sublist([{Clock, Wall} | Arrivals], ?MAX_ARRIVALS)};
         {Grant, _} -> Memory#{grant => Grant, granted_at => Now}
     end.
@@ -108,7 +115,9 @@ follow_primary(Ballot, Memory, #{role := {Epoch, Primary}, peers := Peers, now :
             note_replica(Granted, Noted, View);
         #{epoch := _} -> {Ballot, Memory};
         %% It serves, and takes no part: its configuration is another one.
-        #{heard := true, open := true} -> {Ballot, Memory#{healthy_at := Now}};
+        #{heard := true, open := true} ->
+            Evidence = warren_agent_suspicion:note_healthy(Now, map_get(evidence, Memory)),
+            {Ballot, Memory#{evidence := Evidence}};
         _ -> {Ballot, Memory}
     end.
 
@@ -143,7 +152,9 @@ renew_lease(Ballot, Memory, #{role := {Epoch, _}, automatic := #{lease_ms := Len
 
 -spec request_renewal(ballot(), memory(), view()) -> {ballot(), memory()}.
 request_renewal(Ballot, #{asked := Asked, asked_at := Last} = Memory,
-                #{brokers := #{tokens := Tokens, healthy := Healthy}, now := Now} = View) ->
+                #{brokers := #{tokens := Tokens, leased := Leased}, now := Now} = View) ->
+    %% Busy processors may cost the lease for a moment. A primary that hears its voters gets it back.
+    Healthy = Leased orelse is_trusted_by_majority(View),
     Elapsed = if Last =:= none -> ?RENEW_EVERY; true -> max(1, Now - Last) end,
     #{clock := Clock} = Renewal = warren_agent_lease:build_renewal(Ballot, Elapsed, Healthy, View),
     case grant(Renewal, arm_if_ready(Ballot, Memory, View), Memory#{asked_at := Now}, View) of
@@ -154,6 +165,11 @@ request_renewal(Ballot, #{asked := Asked, asked_at := Last} = Memory,
     end;
 request_renewal(Ballot, Memory, _) -> {Ballot, Memory}.
 
+-spec is_trusted_by_majority(view()) -> boolean().
+is_trusted_by_majority(#{region := Region, role := {Epoch, _}, peers := Peers} = View) ->
+    Trusting = [Voter || Voter := #{heard := true, suspects := false, epoch := At} <- Peers, At =:= Epoch],
+    warren_agent_lease:is_majority([Region | Trusting], View).
+
 %% Only when all voters grant, so that none of them is needed at once.
 -spec arm_if_ready(ballot(), memory(), view()) -> ballot().
 arm_if_ready(#{armed := Armed} = Ballot, #{asked := Asked},
@@ -161,31 +177,46 @@ arm_if_ready(#{armed := Armed} = Ballot, #{asked := Asked},
     Granting = warren_agent_lease:list_granting(maps:keys(Asked), Ballot, View),
     Ballot#{armed := Armed orelse (Limited andalso map_size(Granting) =:= length(Voters))}.
 
--spec is_suspecting(ballot(), memory(), view()) -> boolean().
-is_suspecting(#{armed := Armed}, #{healthy_at := HealthyAt, role_at := RoleAt},
-              #{now := Now, automatic := #{lease_ms := Length}}) ->
-    Armed andalso Now - max(HealthyAt, RoleAt + ?GRACE * Length) >= Length.
+%% Notes this region's condition, and the primary's.
+-spec note_conditions(memory(), view()) -> memory().
+note_conditions(#{condition := Last, evidence := Evidence} = Memory,
+                #{region := Region, role := {_, Primary}, peers := Peers, now := Now} = View) ->
+    Own = case View of
+              #{brokers := Brokers} -> maps:with([stalled, alarm], Brokers);
+              _ when Primary =:= Region -> Last;
+              #{alarm := Alarm} -> #{stalled => false, alarm => Alarm}
+          end,
+    OfPrimary = maps:get(Primary, Peers#{Region => Own}, #{}),
+    Memory#{condition := Own, evidence := warren_agent_suspicion:note_condition(OfPrimary, Now, Evidence)}.
+
+-spec find_suspicion(ballot(), memory(), view()) -> warren_agent_suspicion:suspicion().
+find_suspicion(#{armed := false}, _, _) -> none;
+find_suspicion(_, #{evidence := Evidence, condition := #{alarm := Alarm}}, View) ->
+    warren_agent_suspicion:judge(Evidence, Alarm, View).
 
 %% Returns what the voter tells the others; none while it has no part.
 -spec build_statement(ballot(), memory(), view()) -> none | warren_agent_ballot:statement().
 build_statement(Ballot,
-                #{suspects := Suspects, prevote := Prevote, stood_at := StoodAt, released := Released},
+                #{suspicion := Suspicion, prevote := Prevote, stood_at := StoodAt, released := Released,
+                  condition := #{stalled := Stalled, alarm := Alarm}},
                 #{automatic := Automatic, role := {_, Primary}, peers := Peers, pause := Pause}) ->
     case Automatic =/= off orelse is_map_key(epoch, maps:get(Primary, Peers, #{})) of
-        true -> Ballot#{suspects => Suspects, prevote => Prevote, standing => StoodAt =/= none,
-                        released => Released, pause => Pause};
+        true -> Ballot#{suspects => Suspicion =/= none, prevote => Prevote, standing => StoodAt =/= none,
+                        stalled => Stalled, alarm => Alarm, released => Released, pause => Pause};
         false when is_map_key(sync_epoch, Ballot) -> maps:with([sync, sync_epoch], Ballot);
         false -> none
     end;
 build_statement(_, _, _) -> none.
 
 %% Returns the voter for the pages; none without dr.automatic. lag_seconds: by standby.
+%% stalled_seconds: for how long the primary has said that it confirms nothing.
 -spec describe(ballot(), memory(), view()) -> none | map().
-describe(#{armed := Armed} = Ballot, #{suspects := Suspects},
+describe(#{armed := Armed} = Ballot, #{suspicion := Suspicion, evidence := Evidence},
          #{automatic := #{voters := Voters}, region := Region, members := Members, role := {_, Primary},
-           peers := Peers, pause := Pause} = View) ->
-    Obstacle = if Suspects -> warren_agent_election:find_obstacle(Ballot, View); true -> none end,
-    #{armed => Armed, pause => Pause, suspects => Suspects,
+           peers := Peers, pause := Pause, now := Now} = View) ->
+    Obstacle = warren_agent_election:find_obstacle(Ballot, Suspicion, View),
+    #{armed => Armed, pause => Pause, suspects => Suspicion =/= none, suspicion => Suspicion,
+      stalled_seconds => warren_agent_suspicion:stalled_ms(Evidence, Now) / 1000,
       obstacle => if Obstacle =:= none -> null; true -> Obstacle end,
       elected => maps:get(elected, Ballot, null), settings => map_get(automatic, View),
       voters => #{Voter => case maps:get(Voter, Peers, #{}) of

@@ -30,12 +30,13 @@ call_each(Broker, Nodes, {Module, Function, Arguments}) ->
 
 %% Returns what a renewal needs to know (warren_agent_voting:view()). Members: all brokers, running or not.
 %% Pure.
--spec summarize(watchdogs(), [node()], Probe :: none | map()) ->
-          #{tokens := #{node() => term()}, healthy := boolean(), limited := boolean()}.
-summarize(Watchdogs, Members, Probe) ->
-    Failing = case Probe of #{result := {error, _}} -> true; _ -> false end,
+-spec summarize(watchdogs(), [node()], IsProbeOverdue :: boolean()) ->
+          #{tokens := #{node() => term()}, leased | limited | stalled | alarm => boolean()}.
+summarize(Watchdogs, Members, IsProbeOverdue) ->
+    {Leased, Alarm} = {is_any(leased, Watchdogs), is_any(alarm, Watchdogs)},
     #{tokens => #{Node => Token || Node := #{token := Token} <- Watchdogs},
-      healthy => is_any(leased, Watchdogs) andalso not is_any(alarm, Watchdogs) andalso not Failing,
+      %% An alarm blocks applications' publishers, but not the probe.
+      leased => Leased, alarm => Alarm, stalled => Alarm orelse IsProbeOverdue orelse not Leased,
       limited => Members -- [Node || Node := #{limited := true} <- Watchdogs] =:= []}.
 
 -spec is_any(atom(), watchdogs()) -> boolean().

@@ -16,7 +16,9 @@ view(Region, Peers) ->
       automatic => #{voters => [east, north, west], max_lag_ms => 30_000, hold_down_ms => 600_000}}.
 
 vote(Ballot, View) ->
-    maps:get(vote, element(1, warren_agent_election:take_part(Ballot, true, none, View)), none).
+    maps:get(vote, element(1, warren_agent_election:take_part(Ballot, lost, none, View)), none).
+
+find_obstacle(Ballot, View) -> warren_agent_election:find_obstacle(Ballot, lost, View).
 
 only_the_most_complete_standby_stands_test() ->
     ?assertEqual(#{epoch => 2, for => west}, vote(voter(0), view(west, #{north => voter(1000)}))),
@@ -24,12 +26,12 @@ only_the_most_complete_standby_stands_test() ->
 
 nobody_stands_while_a_majority_hears_the_primary_test() ->
     View = view(west, #{north => (voter(0))#{suspects := false, prevote := false}}),
-    ?assertEqual({none, none}, {vote(voter(0), View), warren_agent_election:find_obstacle(voter(0), View)}).
+    ?assertEqual({none, none}, {vote(voter(0), View), find_obstacle(voter(0), View)}).
 
 a_standby_beyond_the_lag_calls_a_person_test() ->
     View = view(west, #{north => voter(never)}),
     ?assertEqual({none, lag},
-                 {vote(voter(30_001), View), warren_agent_election:find_obstacle(voter(30_001), View)}).
+                 {vote(voter(30_001), View), find_obstacle(voter(30_001), View)}).
 
 a_voter_votes_once_for_an_epoch_test() ->
     Voted = (voter(never))#{vote => #{epoch => 2, for => east}},
@@ -39,15 +41,24 @@ a_voter_votes_once_for_an_epoch_test() ->
 a_voter_refuses_a_less_complete_candidate_test() ->
     ?assertMatch(#{for := north}, vote(voter(0), view(north, #{west => standing(west, 2, 1000)}))).
 
-a_pause_and_a_recent_promotion_hold_the_election_back_test() ->
+a_pause_holds_the_election_back_test() ->
     View = view(west, #{north => voter(1000)}),
     Paused = View#{pause := #{paused => true}},
-    Recent = (voter(0))#{elected => #{epoch => 1, at => 400_001}},
     ?assertEqual({none, paused},
-                 {vote(voter(0), Paused), warren_agent_election:find_obstacle(voter(0), Paused)}),
-    ?assertEqual({none, hold_down}, {vote(Recent, View), warren_agent_election:find_obstacle(Recent, View)}).
+                 {vote(voter(0), Paused), find_obstacle(voter(0), Paused)}).
+
+a_recent_promotion_holds_back_only_the_successor_of_a_stalled_primary_test() ->
+    View = view(west, #{north => voter(1000)}),
+    Recent = (voter(0))#{elected => #{epoch => 1, at => 400_001}},
+    ?assertEqual(#{epoch => 2, for => west}, vote(Recent, View)),
+    ?assertMatch({Recent, #{prevote := false}}, warren_agent_election:take_part(Recent, stalled, none, View)),
+    ?assertEqual(hold_down, warren_agent_election:find_obstacle(Recent, stalled, View)).
+
+a_standby_that_refuses_for_its_alarm_is_not_reported_as_lagging_test() ->
+    View = view(north, #{east => voter(never), west => (voter(0))#{prevote := false, alarm => true}}),
+    ?assertEqual(alarm, warren_agent_election:find_obstacle(voter(never), stalled, View)).
 
 a_majority_of_votes_elects_test() ->
     View = view(west, #{north => (voter(2000))#{vote => #{epoch => 2, for => west}}}),
     ?assertMatch({#{elected := #{epoch := 2, from := east, votes := [north, west], lag_ms := 1000}}, _},
-                 warren_agent_election:take_part(standing(west, 2, 1000), true, 0, View)).
+                 warren_agent_election:take_part(standing(west, 2, 1000), lost, 0, View)).

@@ -16,6 +16,10 @@ probe_result_is_cached_test_() ->
         %% A closed region is not asked.
         ++ [?_assertEqual(none, found(true, false))].
 
+confirm_that_takes_half_a_minute_counts_test() ->
+    Slow = fun([_, {Limit, millisecond}]) when Limit > 30_000 -> true; (_) -> timeout end,
+    ?assert(warren_agent_probe:is_recent(found(Slow, true), 100_000)).
+
 election_in_the_queue_does_not_lead_clients_away_test() ->
     _ = found(true, true),
     Context =

@@ -15,7 +15,7 @@ take_turn(Fence, Answer) ->
 
 automatic() ->
     #{automatic => #{voters => [<<"east">>, <<"west">>, <<"witness">>], lease_ms => 10_000,
-                     max_lag_ms => 30_000, hold_down_ms => 600_000}}.
+                     max_lag_ms => 30_000, hold_down_ms => 600_000, max_stall_ms => 300_000}}.
 
 a_ballot_is_told_only_when_it_is_stored_test() ->
     ?assertMatch(#{stored := unknown}, take_turn(automatic(), {error, exists})),

@@ -5,14 +5,17 @@
 
 -define(STEP, 250).
 -define(LEASE, 10_000).
+-define(MAX_STALL, 60_000).
+-define(HOLD_DOWN, 200_000).
 -define(EAST, <<"east">>).
 -define(WEST, <<"west">>).
 -define(WITNESS, <<"witness">>).
 
 %% rate: of the region's clock, against true time. deadline: of its brokers, by that clock.
+%% busy: its brokers answer the agent too late. old: its agent is of release 0.5.0.
 new(Members, Voters) ->
-    #{time => 0, members => Members, network => [], blocked => [], frozen => [], unhealthy => [],
-      noisy => false, winners => #{1 => ?EAST},
+    #{time => 0, members => Members, network => [], blocked => [], frozen => [], stalled => [],
+      alarmed => [], busy => [], old => [], noisy => false, winners => #{1 => ?EAST},
       regions => #{Name => #{role => {1, ?EAST}, ballot => warren_agent_ballot:new(), heard => #{},
                              deadline => -1, lowest => 0, memory => warren_agent_voting:new_memory(),
                              rate => 0.98 + 0.04 * rand:uniform()}
@@ -56,16 +59,20 @@ take_turn(Name, #{regions := Regions, winners := Winners, network := Network} = 
     #{role := {Epoch, Primary} = Role, memory := Released} = Acted =
         release(Name, lists:foldl(fun act/2, Region#{ballot := Ballot, memory := Next}, Actions)),
     ?assertEqual(Primary, maps:get(Epoch, Winners, Primary)),
-    Told = (warren_agent_voting:build_statement(Ballot, Released, View))#{open => map_get(open, View)},
+    Unknown = [Key || lists:member(Name, map_get(old, World)), Key <- [stalled, alarm]],
+    Statement = maps:without(Unknown, warren_agent_voting:build_statement(Ballot, Released, View)),
+    Told = Statement#{open => map_get(open, View)},
     World#{regions := Regions#{Name := Acted}, winners := Winners#{Epoch => Primary},
            network := send(Name, {Role, Told}, World) ++ Network}.
 
 view(Name, #{role := {_, Primary} = Role, heard := Heard, memory := Memory} = Region,
-     #{time := Time, members := Members, regions := Regions, unhealthy := Unhealthy} = World) ->
+     #{time := Time, members := Members, regions := Regions} = World) ->
+    [Stalled, Alarm, Busy, Old] = [lists:member(Name, map_get(Key, World))
+                                   || Key <- [stalled, alarmed, busy, old]],
     Now = clock(Region, World),
     Open = lists:member(Name, list_open(World)),
     View = #{region => Name, members => Members, role => Role, open => Open, now => Now, wall => Time,
-             synchronous => maps:get(synchronous, World, off),
+             synchronous => maps:get(synchronous, World, off), alarm => Alarm,
              pause => #{serial => 0, paused => false, by => <<>>},
              peers => #{Peer => Told#{heard => Time - At < 5000} || Peer := {At, Told} <- Heard},
              complete_until => case {lists:member(Name, Members), Heard} of
@@ -73,10 +80,16 @@ view(Name, #{role := {_, Primary} = Role, heard := Heard, memory := Memory} = Re
                                    _ -> none
                                end,
              automatic => #{voters => maps:keys(Regions), lease_ms => ?LEASE, max_lag_ms => 30_000,
-                            hold_down_ms => 60_000}},
-    Healthy = Open andalso not lists:member(Name, Unhealthy),
+                            hold_down_ms => ?HOLD_DOWN, max_stall_ms => ?MAX_STALL}},
+    Brokers = #{tokens => if Busy -> -?LEASE; true -> Now end, leased => Open andalso not Busy,
+                stalled => Stalled orelse Alarm orelse Busy orelse not Open, alarm => Alarm, limited => true,
+                vouched => false},
     case warren_agent_voting:is_renewal_due(Memory, View) of
-        true -> View#{brokers => #{tokens => Now, healthy => Healthy, limited => true, vouched => false}};
+        %% Its renewals are unhealthy in an alarm.
+        true when Old, Alarm ->
+            View#{brokers => Brokers#{leased := false},
+                  peers := #{Peer => Told#{heard := false} || Peer := Told <- map_get(peers, View)}};
+        true -> View#{brokers => Brokers};
         false -> View
     end.
 
@@ -105,17 +118,19 @@ disturb(#{regions := Regions} = World) ->
     Name = lists:nth(rand:uniform(length(Names)), Names),
     #{Name := Region} = Regions,
     Restarted = Region#{memory := warren_agent_voting:new_memory(), heard := #{}},
-    case rand:uniform(7) of
+    case rand:uniform(9) of
         1 -> cut(Name, World);
         2 -> World#{blocked := [{From, To} || From <- Names, To <- Names, rand:uniform(3) =:= 1]};
         3 -> World#{frozen := [Name]};
-        4 -> World#{unhealthy := [Name]};
+        4 -> World#{stalled := [Name]};
         5 -> World#{regions := Regions#{Name := Restarted}};
         6 -> World#{regions := Regions#{Name := Restarted#{deadline := -1, lowest := 0}}};
-        7 -> heal(World)
+        7 -> World#{alarmed := [Name]};
+        8 -> World#{busy := [Name]};
+        9 -> heal(World)
     end.
 
-heal(World) -> World#{blocked := [], frozen := [], unhealthy := []}.
+heal(World) -> World#{blocked := [], frozen := [], stalled := [], alarmed := [], busy := []}.
 
 random_histories_never_have_two_open_regions_and_end_with_one_test_() ->
     Three = [?EAST, <<"north">>, ?WEST],
@@ -140,9 +155,36 @@ the_loss_of_one_voter_or_link_never_closes_the_primary_test_() ->
      end || Fault <- [fun(World) -> cut(?WEST, World) end, fun(World) -> cut(?WITNESS, World) end,
                       fun(World) -> World#{blocked := [{?EAST, ?WEST}, {?WEST, ?EAST}]} end]].
 
-a_primary_that_cannot_confirm_is_replaced_once_within_the_hold_down_test() ->
-    World = run(55_000, (settled())#{unhealthy := [?EAST, ?WEST]}),
-    ?assertEqual({[?WEST], {2, ?WEST}}, {list_open(World), role(?WITNESS, World)}).
+describe_outcome(World) -> {list_open(World), role(?WITNESS, World)}.
+
+an_alarm_promotes_nobody_however_long_it_lasts_test_() ->
+    [?_assertEqual({[?EAST], {1, ?EAST}},
+                   describe_outcome(run(3 * ?MAX_STALL, (settled())#{alarmed := [?EAST], old := Old})))
+     || Old <- [[], [?EAST]]].
+
+busy_processors_that_cost_the_lease_promote_nobody_test() ->
+    Busy = run(4 * ?LEASE, (settled())#{busy := [?EAST]}),
+    ?assertEqual({[], {1, ?EAST}}, describe_outcome(Busy)),
+    ?assertEqual({[?EAST], {1, ?EAST}}, describe_outcome(run(3000, heal(Busy)))).
+
+a_stalled_primary_is_replaced_after_its_own_time_and_once_within_the_hold_down_test() ->
+    Waiting = run(?MAX_STALL - 3000, (settled())#{stalled := [?EAST, ?WEST]}),
+    ?assertEqual({[?EAST], {1, ?EAST}}, describe_outcome(Waiting)),
+    Replaced = run(10_000, Waiting),
+    ?assertEqual({[?WEST], {2, ?WEST}}, describe_outcome(Replaced)),
+    ?assertEqual({[?WEST], {2, ?WEST}}, describe_outcome(run(?HOLD_DOWN - 20_000, Replaced))).
+
+a_standby_with_an_alarm_replaces_a_lost_primary_and_no_stalled_one_test() ->
+    World = run(2 * ?MAX_STALL, (settled())#{stalled := [?EAST], alarmed := [?WEST]}),
+    ?assertEqual({[?EAST], {1, ?EAST}}, describe_outcome(World)),
+    ?assertEqual({[?WEST], {2, ?WEST}}, describe_outcome(run(?LEASE + 3000, cut(?EAST, World)))).
+
+the_hold_down_leaves_no_region_closed_that_could_open_test_() ->
+    [fun() ->
+             Replaced = run(30_000, heal(run(?LEASE + 3000, cut(?EAST, settled())))),
+             ?assertEqual({[?EAST], {3, ?EAST}}, describe_outcome(run(Time, Fault(Replaced))))
+     end || {Time, Fault} <- [{?LEASE + 3000, fun(World) -> cut(?WEST, World) end},
+                              {?MAX_STALL + 2 * ?LEASE, fun(World) -> World#{busy := [?WEST]} end}]].
 
 propose_standby(Serial, Standby, World) ->
     Record = #{epoch => 1, serial => Serial, id => <<>>, primary => ?EAST, standby => Standby,

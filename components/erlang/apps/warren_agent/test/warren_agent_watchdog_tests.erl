@@ -16,14 +16,14 @@ a_region_closes_when_no_broker_has_a_lease_test() ->
 the_first_broker_with_a_watchdog_does_not_close_its_region_test() ->
     ?assert(is_open(#{a => watchdog(#{leased => false})})).
 
-an_alarm_or_a_failed_probe_makes_the_primary_unhealthy_test() ->
-    Healthy =
-        fun(Changed, Probe) ->
-                map_get(healthy, warren_agent_watchdog:summarize(#{a => watchdog(Changed)}, [a], Probe)) end,
-    ?assertEqual([true, false, false], [Healthy(#{}, none), Healthy(#{alarm => true}, none),
-                                        Healthy(#{}, #{result => {error, timeout}})]).
+an_alarm_or_an_overdue_probe_is_a_stall_of_a_primary_that_has_its_lease_test() ->
+    ?assertMatch([#{leased := true, stalled := false}, #{leased := true, stalled := true, alarm := true},
+                  #{leased := true, stalled := true, alarm := false}, #{leased := false, stalled := true}],
+                 [warren_agent_watchdog:summarize(#{a => watchdog(Changed)}, [a], Overdue)
+                  || {Changed, Overdue} <- [{#{}, false}, {#{alarm => true}, false}, {#{}, true},
+                                            {#{leased => false}, false}]]).
 
 a_silent_broker_may_still_have_its_lease_test() ->
     Broker = warren_agent_fake:broker(#{{erpc, multicall} => [{ok, ok}, {error, timeout}]}),
     ?assertEqual({error, {silent, [b]}}, warren_agent_watchdog:revoke(Broker, [a, b], 2)),
-    ?assertMatch(#{limited := false}, warren_agent_watchdog:summarize(#{a => watchdog(#{})}, [a, b], none)).
+    ?assertMatch(#{limited := false}, warren_agent_watchdog:summarize(#{a => watchdog(#{})}, [a, b], false)).
