@@ -20,8 +20,8 @@ from warren.components.broker.names import (
     TLS_DIRECTORY,
     BrokerNames,
 )
+from warren.components.broker.preload import render_preload_files
 from warren.components.broker.wal import wal_conf_keys
-from warren.components.kubernetes import ERLANG
 from warren.components.settings.models.broker.autoscaling import RECONCILIATION
 from warren.components.settings.models.broker.broker import (
     QUORUM_GROUP_SIZE,
@@ -268,12 +268,16 @@ def _render_tls_options(keys: Mapping[str, str], prefix: str) -> str:
 def render_inter_node_tls() -> str:
     """Returns the options of inter-node TLS, in which both sides verify their peer (RabbitMQ, "Securing
     Cluster Communication").
+
+    Each collection of a connection's two processes is a major one. Their heaps are small, but all messages
+    between two brokers pass them, and after a burst they would keep hundreds of MiB of dead ones.
     """
     options = (
         f'{{cacertfile,"{DIST_DIRECTORY}/ca.crt"}},'
         f'{{certfile,"{DIST_DIRECTORY}/tls.crt"}},'
         f'{{keyfile,"{DIST_DIRECTORY}/tls.key"}},'
-        "{secure_renegotiate,true},{verify,verify_peer}"
+        "{secure_renegotiate,true},{verify,verify_peer},"
+        "{sender_spawn_opts,[{fullsweep_after,0}]},{receiver_spawn_opts,[{fullsweep_after,0}]}"
     )
     return f"[{{server,[{options},{{fail_if_no_peer_cert,true}}]}},{{client,[{options}]}}].\n"
 
@@ -295,7 +299,7 @@ def render_config_files(
 ) -> Mapping[str, str]:
     """Returns all files of the broker's ConfigMap; `hosts` are the names of `broker.certificate`."""
     ca = None if broker.authentication is None else broker.authentication.ca
-    contents = {
+    return {
         **({} if ca is None else {_LOGIN_CA: ca}),
         **(
             {"advanced.config": render_advanced_config(broker, hosts)}
@@ -307,12 +311,8 @@ def render_config_files(
             broker, names, cluster_name, fenced=fenced, classic_queues=classic_queues
         ),
         "inter_node_tls.config": render_inter_node_tls(),
-        "preload.eval": (ERLANG / "apps/warren_broker/priv/preload.eval").read_text("utf-8"),
+        **render_preload_files(trusts_client_ca=broker.client_ca is not None),
     }
-    if broker.client_ca is not None:
-        contents[client_ca.SOURCE.name] = client_ca.SOURCE.read_text("utf-8")
-        contents["preload.eval"] = client_ca.PRELOAD_EXPRESSIONS + contents["preload.eval"]
-    return contents
 
 
 def render_secret_conf(secrets: Mapping[str, str]) -> str:

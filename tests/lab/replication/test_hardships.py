@@ -44,7 +44,14 @@ def count_restarts(stack) -> int:
     )
 
 
-def test_returning_standby_costs_no_broker_its_life(stack):
+def wait_until_unblocked(stack, region) -> None:
+    def list_alarms() -> str:
+        return stack.ctl(region, "eval", "rabbit_alarm:get_alarms().").strip()
+
+    poll_until(lambda: list_alarms() == "[]", list_alarms)
+
+
+def test_large_messages_cost_no_broker_its_life_and_leave_no_alarm(stack):
     with stack.channel("east") as channel:
         channel.queue_declare("mixed", durable=True, arguments=QUORUM)
     before = count_restarts(stack)
@@ -53,7 +60,15 @@ def test_returning_standby_costs_no_broker_its_life(stack):
     stack.lab.heal("west")
     assert stack.wait_until_replicated("west", "east")["messages"] == 50_050
     assert stack.switch_over("west")["summary"].startswith("0 messages lost; 50050 ")
-    stack.ctl("west", "purge_queue", "-p", VHOST, "mixed")
+    # East has three brokers, between which the restored messages pass TLS.
+    assert stack.switch_over("east")["summary"].startswith("0 messages lost; 50050 ")
+    wait_until_unblocked(stack, "east")
+    with stack.channel("east") as channel:
+        assert len(consume_all(channel, "mixed")) == 50_050
+    publish_all(stack, "east", "mixed", [b"z" * 4 * 2**20] * 50)
+    stack.ctl("east", "delete_queue", "-p", VHOST, "mixed")
+    for region in ("east", "west"):
+        wait_until_unblocked(stack, region)
     assert count_restarts(stack) == before
 
 
