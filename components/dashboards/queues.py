@@ -77,8 +77,7 @@ QUEUES_ = Dashboard(
                 Panel(
                     "Age of the oldest message",
                     _top_series_queries(f"warren:queue_oldest_message_age_seconds{_DECLARED}"),
-                    "Oldest unacknowledged message of each quorum queue. A failover delivers all "
-                    "messages from there on again.",
+                    "Oldest unacknowledged message of each quorum queue.",
                     unit=Unit.SECONDS,
                 ),
                 Panel(

@@ -191,8 +191,7 @@
   summary: >-
     The oldest message in queue {{ $labels.queue }} of vhost {{ $labels.vhost }} is {{ $value | humanizeDuration }} old
   description: >-
-    No consumer has acknowledged it: consumers are slow or gone, or one message is requeued again and again. A failover
-    delivers everything from there on again.
+    No consumer has acknowledged the message: consumers are slow or gone, or they requeue it again and again.
   remedy: Look at the queue's consumers, and at its oldest message.
 
 - alert: QueueFilling

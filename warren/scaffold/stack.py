@@ -35,7 +35,7 @@ CONVERSION = (
     "convert_classic_queues",
     True,
     "durable queues that applications declare become replicated quorum queues, even if they ask for "
-    "classic (docs/replication.md)",
+    "classic (docs/converted-queues.md)",
 )
 """The key, value and comment of a new vhost in a stack that replicates queues."""
 
@@ -43,7 +43,7 @@ CLASSIC_DEFAULT = (
     "default_queue_type",
     "classic",
     "new queues without a type are classic, each on one broker: without dr.replicate: queues, quorum queues "
-    "lose delayed jobs and refuse x-max-priority (docs/replication.md)",
+    "lose delayed jobs and refuse x-max-priority (docs/converted-queues.md)",
 )
 """The same in any other stack."""
 

@@ -163,8 +163,9 @@ class Settings(Model):
     )
     production: bool = Field(
         default=False,
-        description="Enables stricter policies: images pinned to a patch release, replicated queues, and "
-        "protection of all resources that hold messages. The stack's name has no effect.",
+        description="Enables stricter policies. They require, among other things, images pinned by digest, "
+        "a secrets provider with a key of its own, a standby, no classic queues, limits for all users and "
+        "vhosts, and protection of all resources that hold messages. The stack's name has no effect.",
     )
     accept_loss: list[LossName] = Field(
         default_factory=list[str],

@@ -46,5 +46,5 @@ def list_quorum_default_warnings(settings: Settings) -> Iterator[str]:
                 "vanish; priority and lazy queues are refused; and a message is dropped after 20 "
                 "redeliveries. Write classic, which keeps each new queue on one broker, or quorum to accept "
                 "this. In a running stack, drain and delete such queues when you write classic, or their "
-                "applications can't declare them again (docs/replication.md)"
+                "applications can't declare them again (docs/converted-queues.md)"
             )

@@ -44,7 +44,7 @@ _TEXTS: Mapping[Cause, tuple[str, str]] = {
         "a failover fills only quorum queues, not classic ones",
         "Use type: quorum, without the arguments that only classic queues have, such as x-max-priority; "
         "an existing queue has to be drained and deleted first. With dr.replicate: queues, the vhost's "
-        "convert_classic_queues lets applications declare it as before (docs/replication.md)",
+        "convert_classic_queues lets applications declare it as before (docs/converted-queues.md)",
     ),
     "regional": (
         "`regions` leaves out a standby",

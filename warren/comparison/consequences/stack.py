@@ -78,7 +78,7 @@ def _describe_conversion_changes(before: Mapping[str, bool], after: Spec) -> Ite
         yield Consequence(
             "The brokers lose the plugin that converts queues: RabbitMQ then refuses applications' "
             "declarations of converted queues (PRECONDITION_FAILED) until these are drained and deleted. See "
-            "docs/replication.md.",
+            "docs/converted-queues.md.",
             is_dangerous=True,
         )
     for name, is_converting in (after.get("converting") or {}).items():

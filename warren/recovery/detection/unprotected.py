@@ -201,7 +201,7 @@ def suggest_protection(*, is_replicated: bool) -> str:
     """Returns the remedy for messages that a failover would not carry."""
     remedy = (
         "Make classic queues quorum queues: write convert_classic_queues: true for their vhost. Existing "
-        "ones keep their type until they are drained and deleted (docs/replication.md)"
+        "ones keep their type until they are drained and deleted (docs/converted-queues.md)"
     )
     if is_replicated:
         return remedy

@@ -102,7 +102,7 @@ def format_switchover_plan(procedure: SwitchoverProcedure) -> str:
 
 def _list_stranded(procedure: SwitchoverProcedure) -> list[str]:
     preflight, links = procedure.preflight, procedure.scope.outputs.links
-    pause = "Nobody can publish for two or three seconds."
+    pause = f"Nobody can publish from when {preflight.source} closes until {procedure.to} is open."
     if preflight.unprotected is None:
         return [f"Not delivered: unknown, since {preflight.source} has not counted. {pause}"]
     if not preflight.unprotected:

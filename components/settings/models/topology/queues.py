@@ -22,7 +22,7 @@ class Queue(Model):
         default=False,
         description="Applications may declare and use this quorum queue as a classic one. Write "
         "`delivery_limit: -1` too, unless a policy sets it. Needs `dr.replicate: queues`, and can't be "
-        "turned on once the queue exists. See docs/replication.md.",
+        "turned on once the queue exists. See docs/converted-queues.md.",
     )
     durable: bool = Field(
         default=True,

@@ -124,7 +124,8 @@ class Vhost(Model):
     convert_classic_queues: bool = Field(
         default=False,
         description="New durable queues that applications declare as classic become quorum queues, and are "
-        "replicated. Existing queues keep their type. Needs `dr.replicate: queues`. See docs/replication.md.",
+        "replicated. Existing queues keep their type. Needs `dr.replicate: queues`. "
+        "See docs/converted-queues.md.",
     )
     exchanges: dict[ObjectName, Exchange] = Field(default_factory=dict, description="By name.")
     queues: dict[ObjectName, Queue] = Field(default_factory=dict, description="By name.")
