@@ -7,7 +7,7 @@ The ports that RabbitMQ's nodes use among themselves, all of them open between b
 (Khepri and quorum queues), classic queues, federation's and shovels' supervision; AMQP port + 20000
 (`rabbit_env`, get_dist_port). - 35672 to 35682: rabbitmqctl and other CLI tools listen on one while they talk
 to a node; distribution port + 10000 to + 10010 (`rabbitmq_ctl_dist_port_min`, `_max` in the command line
-tools' wrapper). - 6000 to 6500: replication of streams. Each replica listens on one, and the leader's node
+tools' wrapper). - 6000 to 6500: replication of streams. Each member listens on one, and the leader's node
 connects to it (osiris 1.13: `port_range` of `osiris_replica`, which has this range as its default;
 `osiris_replica_reader`).
 """
@@ -42,7 +42,7 @@ DISTRIBUTION_PORT = 25672
 CLI_PORTS = (35672, 35682)
 """The first and last port on which CLI tools such as rabbitmqctl listen while they talk to a node."""
 STREAM_PORTS = (6000, 6500)
-"""The first and last port on which replicas of streams listen. This is RabbitMQ's default range."""
+"""The first and last port on which members of streams listen. This is RabbitMQ's default range."""
 
 USER_ID = 999
 """The rabbitmq user of the official image and of the lab's."""

@@ -45,7 +45,7 @@ def alerts_panel() -> Panel:
     return stat_panel(
         "Firing alerts",
         Query(f"count({firing}) or vector(0)", "alerts"),
-        "In this region, without the Watchdog, which always fires.",
+        "In this region, without the alert that always fires.",
         levels=GOOD_IF_ZERO,
     )
 

@@ -19,7 +19,7 @@ class Severity(StrEnum):
     WARNING = "warning"
     """Can wait until the next working day."""
     NONE = "none"
-    """Needs no action: the Watchdog, which shows that notifications arrive."""
+    """Needs no action: the alert that always fires, to show that notifications arrive."""
 
 
 @dataclass(frozen=True)

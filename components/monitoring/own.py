@@ -1,6 +1,6 @@
 """`warren:monitoring:OwnMonitoring`: a region's own Prometheus and Alertmanager.
 
-They need neither another region nor the Kubernetes API. Each has one replica, which comes back with its
+They need neither another region nor the Kubernetes API. Each has one pod, which comes back with its
 volume after the loss of its node. Receivers notice the gap, since the Watchdog alert stops arriving.
 """
 
@@ -113,7 +113,7 @@ class OwnMonitoring(pulumi.ComponentResource):
                 f"--web.config.file={alertmanager.CONFIG_DIRECTORY}/web.yaml",
                 f"--web.listen-address=:{prometheus.ALERTMANAGER_PORT}",
                 f"--storage.path={prometheus.DATA_DIRECTORY}",
-                # A single replica needs no gossip.
+                # A single pod needs no gossip.
                 "--cluster.listen-address=",
             ],
             port=prometheus.ALERTMANAGER_PORT,

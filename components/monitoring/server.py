@@ -52,7 +52,7 @@ class MonitoringServer:
 def build_stateful_set_spec(
     server: MonitoringServer, args: MonitoringArgs, labels: Mapping[str, str], checksum: str
 ) -> apps.v1.StatefulSetSpecArgs:
-    """Returns the spec of a server's StatefulSet, which has one replica.
+    """Returns the spec of a server's StatefulSet, which has one pod.
 
     Args:
         checksum: a digest of what the server does not reload, so that a change restarts it.

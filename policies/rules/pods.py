@@ -117,9 +117,9 @@ def _check_replica_count(resource: RegisteredResource, production: bool) -> Iter
     if count is None or is_monitoring(resource):
         return
     if count and count % 2 == 0:
-        yield f"{count} replicas tolerate no more failures than {count - 1}"
+        yield f"{count} brokers tolerate no more failures than {count - 1}"
     elif production and count == 1:
-        yield "one replica: a restart of its node is an outage, and the loss of its volume loses data"
+        yield "one broker: a restart of its node is an outage, and the loss of its volume loses data"
 
 
 def _check_environment_secrets(resource: RegisteredResource, _: bool) -> Iterator[str]:

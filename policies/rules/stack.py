@@ -160,7 +160,7 @@ RULES = (
     StackRule(
         "disruption-budget",
         "mandatory",
-        "Workloads of several replicas have a PodDisruptionBudget.",
+        "Workloads of several pods have a PodDisruptionBudget.",
         "Add a PodDisruptionBudget with maxUnavailable 1.",
         _check_disruption_budgets,
     ),

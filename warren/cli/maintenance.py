@@ -81,10 +81,10 @@ def run_maintenance(
     before = stack.read_text()
     # Not the engine's lock, which each deployment takes.
     local = lock_stack(stack.directory / ".warren" / stack.name / "maintenance", options.command)
-    with interrupt_on_termination(), local, contextlib.ExitStack() as leases:
+    with interrupt_on_termination(), local, contextlib.ExitStack() as locks:
         try:
             if not options.dry_run:
-                leases.enter_context(stack.lock_regions(options.command, regions, deploys=deploys))
+                locks.enter_context(stack.lock_regions(options.command, regions, deploys=deploys))
             print_progress("checking the brokers")
             procedure = plan(stack)
             _confirm_and_run_procedure(options, stack, procedure)

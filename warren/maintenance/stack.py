@@ -16,7 +16,7 @@ from warren.components.settings import Settings
 from warren.deployment.deploy import Deployment
 from warren.errors import WarrenError
 from warren.operations.brokers import Brokers
-from warren.operations.lease import Lease
+from warren.operations.maintenance_lock import MaintenanceLock
 from warren.operations.refusal import refuse_if_any
 from warren.running.region import (
     ACCESS_ERRORS,
@@ -44,7 +44,7 @@ class MaintainedStack:
     Attributes:
         outputs: Its outputs when the command began.
         timeout: Limit of each wait in seconds.
-        leases: The Leases that the command holds, by region.
+        locks: The maintenance locks that the command holds, by region.
     """
 
     directory: Path
@@ -53,7 +53,7 @@ class MaintainedStack:
     deployment: Deployment
     progress: Progress
     timeout: float
-    leases: dict[str, Lease] = field(default_factory=dict[str, Lease])
+    locks: dict[str, MaintenanceLock] = field(default_factory=dict[str, MaintenanceLock])
 
     @property
     def file(self) -> Path:
@@ -102,16 +102,16 @@ class MaintainedStack:
         return checked_settings
 
     def edit_and_deploy(self, edits: Edits) -> None:
-        self.check_leases()
+        self.check_locks()
         self.read_settings(edits)
         stack_file.replace_file(self.file, apply_edits(self.read_text(), edits))
         self.deployment.apply()
 
     def run_procedure(self, procedure: Procedure) -> None:
-        """Runs each step while the Leases are still held, then waits until the stack is healthy."""
+        """Runs each step while the locks are still held, then waits until the stack is healthy."""
 
         def announce(number: int, step: Step) -> None:
-            self.check_leases()
+            self.check_locks()
             self.progress(f"{number}. {step.description}")
 
         procedure.run_steps(announce=announce)
@@ -122,7 +122,7 @@ class MaintainedStack:
 
     @contextlib.contextmanager
     def lock_regions(self, command: str, names: Sequence[str], *, deploys: bool) -> Generator[None]:
-        """Holds the Leases of the regions that a command changes.
+        """Holds the locks of the regions that a command changes.
 
         Args:
             command: The command's name, which other commands show when they are refused.
@@ -134,7 +134,7 @@ class MaintainedStack:
         """
         needed = self.select_regions(names)
         with contextlib.ExitStack() as held:
-            held.callback(self.leases.clear)
+            held.callback(self.locks.clear)
             # In one order on all machines, so that one of two simultaneous commands gets them all.
             for name in sorted(self.select_regions() if deploys else needed):
                 try:
@@ -146,9 +146,11 @@ class MaintainedStack:
             yield
 
     def _lock_region(self, held: contextlib.ExitStack, command: str, name: str) -> None:
-        lease = Lease(name, self.connect_brokers(name).cluster, self.outputs.namespace, command)
+        lock = MaintenanceLock(
+            name, self.connect_brokers(name).cluster, self.outputs.namespace, command
+        )
         try:
-            held.enter_context(lease.hold(self.progress))
+            held.enter_context(lock.hold(self.progress))
         except ApiError as error:
             if error.status != 403:
                 raise
@@ -157,12 +159,12 @@ class MaintainedStack:
                 f"create, update and delete on leases.coordination.k8s.io in {self.outputs.namespace}"
             )
         else:
-            self.leases[name] = lease
+            self.locks[name] = lock
 
-    def check_leases(self) -> None:
+    def check_locks(self) -> None:
         """Raises a `WarrenError` if another command has taken over a region."""
-        for lease in self.leases.values():
-            lease.refuse_if_lost()
+        for lock in self.locks.values():
+            lock.refuse_if_lost()
 
     def select_regions(self, names: Sequence[str] = ()) -> list[str]:
         """The named regions, or all that are not lost; the primary last.
@@ -187,9 +189,9 @@ class MaintainedStack:
     def connect_brokers(self, region: str) -> Brokers:
         """Connects to a region's brokers; raises a `WarrenError` if its context leads to another stack's."""
         cluster = open_cluster(self.outputs, region, self.directory)
-        lease = self.leases.get(region)
+        lock = self.locks.get(region)
         region_brokers = Brokers(
-            region, cluster, self.outputs.namespace, self.progress, self.timeout, lease
+            region, cluster, self.outputs.namespace, self.progress, self.timeout, lock
         )
         if not region_brokers.has_ca(self.outputs.ca):
             raise WarrenError(

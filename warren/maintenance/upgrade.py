@@ -297,7 +297,7 @@ def _deploy_without_restart(
     except WarrenError as error:
         if error.exit_code == INTERRUPTED:
             raise
-        stack.check_leases()
+        stack.check_locks()
         # Only these keys: others may have written to the file meanwhile, such as a failover.
         now = stack.read_text()
         if (restored := apply_edits(now, undo)) != now:

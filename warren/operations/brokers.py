@@ -15,7 +15,7 @@ from warren.clients.streams import exec_in_pod
 from warren.errors import WarrenError
 from warren.operations.checkpoints import Checkpoints
 from warren.operations.cluster_state import ClusterState, join_first_reasons
-from warren.operations.lease import Lease
+from warren.operations.maintenance_lock import MaintenanceLock
 from warren.running.region import (
     ACCESS_ERRORS,
     SilentRegionError,
@@ -46,7 +46,7 @@ class Brokers:
 
     Attributes:
         timeout: Limit of each wait and command in seconds.
-        lease: The region's, if the command holds it. Once it is lost, waits and changes fail.
+        lock: The region's maintenance lock, if the command holds it. Once it is lost, waits and changes fail.
         saved_stateful_set: Stands in for the StatefulSet while that is deleted, to be created again.
     """
 
@@ -55,7 +55,7 @@ class Brokers:
     namespace: str
     progress: Progress
     timeout: float
-    lease: Lease | None = None
+    lock: MaintenanceLock | None = None
     saved_stateful_set: dict[str, Any] | None = None
 
     @property
@@ -63,10 +63,10 @@ class Brokers:
         """What unfinished commands have noted in the region."""
         return Checkpoints(self.cluster, self.namespace)
 
-    def check_lease(self) -> None:
+    def check_lock(self) -> None:
         """Raises a `WarrenError` if another command has taken over the region."""
-        if self.lease is not None:
-            self.lease.refuse_if_lost()
+        if self.lock is not None:
+            self.lock.refuse_if_lost()
 
     def report_progress(self, text: str) -> None:
         self.progress(f"{self.region}: {text}")
@@ -118,7 +118,7 @@ class Brokers:
 
     def patch(self, ref: ObjectRef, body: object, suffix: str = "") -> None:
         """Merges into an object; `suffix` is a subresource or a query."""
-        self.check_lease()
+        self.check_lock()
         self.cluster.request("PATCH", ref.path() + suffix, body, "application/merge-patch+json")
 
     def annotate(self, ref: ObjectRef, annotation: str) -> None:
@@ -131,7 +131,7 @@ class Brokers:
         Raises:
             SilentRegionError: It failed.
         """
-        self.check_lease()
+        self.check_lock()
         try:
             done = exec_in_pod(
                 self.cluster,
@@ -211,7 +211,7 @@ class Brokers:
                 left = error.message.rstrip(".")
             except ACCESS_ERRORS as error:
                 left = explain_failure(error)
-            self.check_lease()
+            self.check_lock()
             if not left:
                 return
             report(f"waiting: {left}")

@@ -51,7 +51,7 @@ def replace_pod(brokers: Brokers, name: str) -> None:
     """Deletes a pod, and waits until it is gone."""
     ref = brokers.object_ref("Pod", name)
     old = object_uid(brokers.cluster.get(ref))
-    brokers.check_lease()
+    brokers.check_lock()
     if brokers.cluster.delete(ref):
         brokers.wait_while_pending(
             lambda: [f"{name} is stopping"] if object_uid(brokers.cluster.get(ref)) == old else []

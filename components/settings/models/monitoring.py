@@ -38,7 +38,7 @@ ALERTS = (
     *("PrimaryReplaced", "VoterSilent", "RegionRewound", "RestoreDroppedMessages"),
     *("QueuesNotSynchronous", "SynchronousStandbyMissing", "PrimaryStalled"),
 )
-"""The alerts that a stack may change: all of docs/alerts.md but the Watchdog, which has no condition."""
+"""The alerts that a stack may change: all of docs/alerts.md but `Watchdog`, which has no condition."""
 
 
 class AlertChange(Model):

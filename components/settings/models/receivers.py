@@ -76,8 +76,8 @@ class Receiver(Model):
     severities: list[Literal["critical", "warning", "none"]] = Field(
         default_factory=lambda: ["critical", "warning"],
         min_length=1,
-        description="Severities of the alerts that it gets. none is the Watchdog, which always fires, for "
-        "a service that reports its absence.",
+        description="Severities of the alerts that it gets. none is the severity of the alert that always "
+        "fires, for a dead man's switch.",
     )
     group_wait: Seconds = Field(
         default="30s",

@@ -10,7 +10,7 @@ from pika.exceptions import AMQPError
 from tests.lab.maintenance.site import THREE, Site
 from tests.lab.maintenance.traffic import lossless_traffic
 from warren.clients.objects import ObjectRef
-from warren.operations import lease
+from warren.operations import maintenance_lock
 from warren.running.region import read_secret
 
 pytestmark = [pytest.mark.own_lab, pytest.mark.usefixtures("refusals_are_expected")]
@@ -39,11 +39,13 @@ def test_passwords_and_certificates_change_without_a_restart(
     assert site.pods() == pods
 
 
-def test_a_second_command_is_refused_while_the_lease_is_held(site: Site) -> None:
+def test_a_second_command_is_refused_while_the_lock_is_held(site: Site) -> None:
     east = site.east
-    with lease.Lease("east", east.cluster, east.namespace, "upgrade").hold(print):
+    with maintenance_lock.MaintenanceLock("east", east.cluster, east.namespace, "upgrade").hold(
+        print
+    ):
         assert "Another command is running on east: 'upgrade'" in site.refused("restart", "east")
-    ref = ObjectRef("coordination.k8s.io/v1", "Lease", east.namespace, lease.LEASE_NAME)
+    ref = ObjectRef("coordination.k8s.io/v1", "Lease", east.namespace, maintenance_lock.LOCK_NAME)
     assert east.cluster.get(ref) is None
 
 

@@ -11,7 +11,7 @@ from tests.unit.maintenance.simulation import STACK, Killed, Simulation
 from warren.errors import WarrenError
 from warren.maintenance import forget, restart, rotate, scale, upgrade
 from warren.maintenance.stack import MaintainedStack
-from warren.operations import lease, volumes
+from warren.operations import maintenance_lock, volumes
 from warren.operations.brokers import Brokers
 from warren.runtime import polling
 from warren.runtime.stack_edit import apply_edits
@@ -82,9 +82,9 @@ def simulate(tmp_path, monkeypatch):
             f"warren.maintenance.{module}.apply_edits", remember(apply_edits, lambda *a: a)
         )
     monkeypatch.setattr("os.fsync", lambda _: None)
-    monkeypatch.setattr(lease, "DURATION_SECONDS", 0)
-    monkeypatch.setattr(lease, "RENEW_SECONDS", 3600)
-    monkeypatch.setattr(lease.Lease, "_renew", lambda _: None)
+    monkeypatch.setattr(maintenance_lock, "DURATION_SECONDS", 0)
+    monkeypatch.setattr(maintenance_lock, "RENEW_SECONDS", 3600)
+    monkeypatch.setattr(maintenance_lock.MaintenanceLock, "_renew", lambda _: None)
 
     def start(text=STACK):
         simulation = Simulation(tmp_path, text)

@@ -394,7 +394,7 @@ def choose_leader_locator(broker: Broker, *, classic_queues: bool) -> str:
     leaders.
 
     `up` declares queues through one broker, which has them all with RabbitMQ's `client-local`. If each broker
-    has a replica of each queue anyway, that needs less CPU (docs/benchmarks.md, Tuning).
+    has a member of each queue anyway, that needs less CPU (docs/benchmarks.md, Tuning).
     """
     spread = classic_queues or broker.max_replicas > QUORUM_GROUP_SIZE
     return broker.configuration.queue_leader_locator or ("balanced" if spread else "client-local")

@@ -1,7 +1,7 @@
-"""The Kubernetes Lease by which one maintenance command at a time works on a region, from any machine.
+"""The lock by which one maintenance command at a time works on a region, from any machine.
 
-As in client-go's leader election, a Lease has expired when it was seen unchanged for its duration, so the
-machines' clocks need not agree.
+The lock is a Kubernetes object of kind Lease. As in client-go's leader election, it has expired when it was
+seen unchanged for its duration, so the machines' clocks need not agree.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ from warren.running.region import ACCESS_ERRORS
 from warren.runtime.polling import poll
 from warren.runtime.progress import Progress
 
-LEASE_NAME = "warren-maintenance"
+LOCK_NAME = "warren-maintenance"
 DURATION_SECONDS = 60
 RENEW_SECONDS = 5.0
 POLL_SECONDS = 1.0
@@ -32,12 +32,12 @@ POLL_SECONDS = 1.0
 _COMMAND_ANNOTATION = "warren/command"
 
 
-class Lease:
-    """The Lease of one region, as one run of a command sees it."""
+class MaintenanceLock:
+    """The lock of one region, as one run of a command sees it."""
 
     def __init__(self, region: str, cluster: Cluster, namespace: str, command: str) -> None:
         self._region, self._cluster, self._command = region, cluster, command
-        self._ref = ObjectRef("coordination.k8s.io/v1", "Lease", namespace, LEASE_NAME)
+        self._ref = ObjectRef("coordination.k8s.io/v1", "Lease", namespace, LOCK_NAME)
         self._holder = f"{_describe_process()}, run {uuid.uuid4().hex[:8]}"
         self._writing = threading.Lock()
         self._renewed_at = 0.0
@@ -45,7 +45,7 @@ class Lease:
 
     @contextlib.contextmanager
     def hold(self, progress: Progress) -> Generator[None]:
-        """Acquires the Lease, renews it in the background, and releases it after the block.
+        """Acquires the lock, renews it in the background, and releases it after the block.
 
         Raises:
             WarrenError: Another command holds it.
@@ -67,17 +67,18 @@ class Lease:
             self._release()
 
     def refuse_if_lost(self) -> None:
-        """Stops a command that has lost the Lease, as while its machine slept.
+        """Stops a command that has lost the lock, as while its machine slept.
 
         Raises:
-            WarrenError: The Lease was deleted or taken over.
+            WarrenError: The lock was deleted or taken over.
         """
         # By the wall clock, since the monotonic one stands still during sleep.
         if abs(time.time() - self._renewed_at) > DURATION_SECONDS / 2:
             self._renew()
         if self._is_lost:
             raise WarrenError(
-                f"Stopped: {self._ref} of {self._region} was deleted, or taken over by another command.",
+                f"Stopped: the maintenance lock of {self._region} ({self._ref}) was deleted, or taken over "
+                "by another command.",
                 "When no other command runs there, run this one again to continue.",
             )
 
@@ -88,7 +89,7 @@ class Lease:
                 continue
             now = _format_now()
             metadata = {
-                "name": LEASE_NAME,
+                "name": LOCK_NAME,
                 "labels": {"app.kubernetes.io/part-of": "warren"},
                 "annotations": {_COMMAND_ANNOTATION: self._command},
             }
@@ -119,7 +120,7 @@ class Lease:
                 return
 
     def _wait_for_expiry(self, live: dict[str, Any], progress: Progress) -> bool:
-        """Returns True once the Lease has expired, and False if it is released before.
+        """Returns True once the lock has expired, and False if it is released before.
 
         Raises:
             WarrenError: Its holder renews it.
@@ -158,7 +159,7 @@ class Lease:
             self._renewed_at = time.time()
 
     def _release(self) -> None:
-        """If this fails, the Lease expires."""
+        """If this fails, the lock expires."""
         with self._writing, contextlib.suppress(*ACCESS_ERRORS):
             if (live := self._read_own()) is not None:
                 unchanged = {"resourceVersion": live["metadata"]["resourceVersion"]}

@@ -12,70 +12,70 @@ from warren.cli import maintenance
 from warren.clients.kubernetes import ApiError
 from warren.errors import WarrenError
 from warren.maintenance.stack import MaintainedStack
-from warren.operations import lease
+from warren.operations import maintenance_lock
 from warren.operations.brokers import Brokers
-from warren.operations.lease import Lease
+from warren.operations.maintenance_lock import MaintenanceLock
 from warren.runtime.procedure import Procedure
 
 
 @pytest.fixture(autouse=True)
-def _lease_timing(monkeypatch):
-    monkeypatch.setattr(lease, "POLL_SECONDS", 0.001)
-    monkeypatch.setattr(lease, "RENEW_SECONDS", 3600)
+def _lock_timing(monkeypatch):
+    monkeypatch.setattr(maintenance_lock, "POLL_SECONDS", 0.001)
+    monkeypatch.setattr(maintenance_lock, "RENEW_SECONDS", 3600)
 
 
-def make_lease(api, command="restart"):
-    return Lease("east", api, "rabbitmq", command)
+def make_lock(api, command="restart"):
+    return MaintenanceLock("east", api, "rabbitmq", command)
 
 
-def leave_lease(api, seconds):
+def leave_lock(api, seconds):
     api.put(LEASE, {"spec": {"holderIdentity": "other", "leaseDurationSeconds": seconds}})
 
 
-def test_a_second_command_is_refused_while_the_first_renews_its_lease(monkeypatch):
-    monkeypatch.setattr(lease, "RENEW_SECONDS", 0.001)
-    monkeypatch.setattr(lease, "DURATION_SECONDS", int(PATIENCE))
+def test_a_second_command_is_refused_while_the_first_renews_its_lock(monkeypatch):
+    monkeypatch.setattr(maintenance_lock, "RENEW_SECONDS", 0.001)
+    monkeypatch.setattr(maintenance_lock, "DURATION_SECONDS", int(PATIENCE))
     api = Api()
-    with make_lease(api, "upgrade").hold(print):
+    with make_lock(api, "upgrade").hold(print):
         spec = api.objects[LEASE]["spec"]
         for key in ("acquireTime", "renewTime"):
             assert re.fullmatch(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}Z", spec[key])
         refused = r"Another command is running on east: 'upgrade' of .+@.+, process \d+"
-        with pytest.raises(WarrenError, match=refused), make_lease(api).hold(print):
+        with pytest.raises(WarrenError, match=refused), make_lock(api).hold(print):
             pytest.fail("both run")
         assert api.objects[LEASE]["spec"]["holderIdentity"] == spec["holderIdentity"]
     assert api.objects == {}
 
 
-def test_the_lease_of_a_killed_command_expires_and_ctrl_c_leaves_none():
+def test_the_lock_of_a_killed_command_expires_and_ctrl_c_leaves_none():
     api = Api()
-    leave_lease(api, 0)
-    with pytest.raises(KeyboardInterrupt), make_lease(api).hold(print):
+    leave_lock(api, 0)
+    with pytest.raises(KeyboardInterrupt), make_lock(api).hold(print):
         raise KeyboardInterrupt
     assert api.objects == {}
 
 
 @pytest.mark.parametrize("is_expired", [False, True])
-def test_only_one_of_two_simultaneous_commands_gets_the_lease(is_expired):
-    api = Api(step=lambda _: leave_lease(api, PATIENCE))
+def test_only_one_of_two_simultaneous_commands_gets_the_lock(is_expired):
+    api = Api(step=lambda _: leave_lock(api, PATIENCE))
     if is_expired:
-        leave_lease(api, 0)
+        leave_lock(api, 0)
 
     def renew(_text):
         if api.objects[LEASE]["spec"]["leaseDurationSeconds"]:
             api.objects[LEASE]["spec"]["renewTime"] = "later"
 
-    with pytest.raises(WarrenError, match="Another command"), make_lease(api).hold(renew):
+    with pytest.raises(WarrenError, match="Another command"), make_lock(api).hold(renew):
         pytest.fail("both run")
 
 
-def test_command_whose_lease_was_taken_over_changes_nothing_more(monkeypatch):
+def test_command_whose_lock_was_taken_over_changes_nothing_more(monkeypatch):
     api = Api()
-    own = make_lease(api)
+    own = make_lock(api)
     east = Brokers("east", api, "rabbitmq", print, 60, own)
     with own.hold(print):
-        leave_lease(api, 60)
-        monkeypatch.setattr(lease, "time", Mock(time=lambda: 0))
+        leave_lock(api, 60)
+        monkeypatch.setattr(maintenance_lock, "time", Mock(time=lambda: 0))
         for change in (
             lambda: east.run_command("rabbitmq-0", "rabbitmqctl", "stop_app"),
             lambda: east.patch(east.object_ref("StatefulSet"), {}),
@@ -129,7 +129,7 @@ def test_a_command_locks_all_regions_that_it_changes(regions):
         ("east", ApiError(403, "Forbidden", ""), "delete on leases.coordination.k8s.io"),
     ],
 )
-def test_unreachable_lease_is_a_warning(regions, capsys, region, error, warning):
+def test_unreachable_lock_is_a_warning(regions, capsys, region, error, warning):
     regions[region].step = Mock(side_effect=error)
     assert list_locked(regions) == sorted(regions.keys() - {region})
     assert warning in capsys.readouterr().out
