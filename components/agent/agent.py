@@ -115,6 +115,7 @@ class Agent(pulumi.ComponentResource):
             orders,
             fenced=args.fenced,
             large=len(document) > MAX_OBJECT_BYTES,
+            has_plugin=args.plugin is not None,
         )
         self.sidecar = Sidecar(sidecar.container, sidecar.volumes, dependencies=dependencies)
         self.register_outputs({})

@@ -37,6 +37,10 @@ The agent limits its own processes below that (`warren_agent_worker.erl`)."""
 _LARGE_MEMORY = ("384Mi", "1Gi")
 """Request and limit with thousands of queues."""
 
+_CPU_WITH_PLUGIN = "100m"
+"""On a busy node a container gets only the share that it requests. The agent uses nearly 20m on average, and
+has to renew the primary's lease in time."""
+
 _FLAGS = " ".join(
     (
         "-name warden@$(WARDEN_HOST) -hidden",
@@ -76,6 +80,7 @@ def build_agent_sidecar(
     *,
     fenced: bool = False,
     large: bool = False,
+    has_plugin: bool = False,
 ) -> Sidecar:
     """Returns the agent's container and its volumes.
 
@@ -83,6 +88,7 @@ def build_agent_sidecar(
         broker: the broker settings, for the image and its pull policy.
         fenced: whether the pod is ready only once the broker accepts connections.
         large: whether the configuration has more than a MiB, for which the agent needs more memory.
+        has_plugin: whether the brokers have the plugin, by which the agent replicates and votes.
     """
     request, limit = _LARGE_MEMORY if large else ("96Mi", MEMORY_LIMIT)
     env = {
@@ -116,7 +122,8 @@ def build_agent_sidecar(
             ports=[core.v1.ContainerPortArgs(name="warden", container_port=AGENT_PORT)],
             startup_probe=_STARTUP_PROBE if fenced else None,
             resources=core.v1.ResourceRequirementsArgs(
-                requests={"cpu": "20m", "memory": request}, limits={"memory": limit}
+                requests={"cpu": _CPU_WITH_PLUGIN if has_plugin else "20m", "memory": request},
+                limits={"memory": limit},
             ),
             security_context=container_security(),
             volume_mounts=[

@@ -12,6 +12,7 @@ from tests.lab.messaging import Estate
 from tests.lab.waiting import poll_until
 from tests.support.erlang_programs import read_packed_modules
 from warren.clients import agent
+from warren.clients.agent import parse_pod_name
 from warren.clients.objects import ObjectRef
 from warren.clients.rabbitmq import Login
 from warren.clients.streams import forward_port
@@ -31,6 +32,11 @@ def read_agent_state(estate: Estate, region: str) -> dict[str, Any] | None:
         region_cluster(estate, region), namespace, PODS, agent_login(estate, region)
     )
     return dict(found) if found else None
+
+
+def find_active_pod(estate: Estate, region: str) -> str:
+    """Waits for an active agent, and returns its pod."""
+    return parse_pod_name(poll_until(lambda: read_agent_state(estate, region))["warden"])
 
 
 def fetch_agent_page(estate: Estate, region: str, pod: str, path: str) -> str:

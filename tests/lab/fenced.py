@@ -116,12 +116,16 @@ class Roles(Estate):
         return bool(peers.get(other, {}).get("heard"))
 
     def page(self, region: str, path: str) -> tuple[int, str]:
-        """A page of the region's warden, also while the region is cut off from others."""
+        """A page of the region's active agent, also while the region is cut off from others."""
+        status, state = self._fetch_page(region, "rabbitmq-0", "/state")
+        active = json.loads(state)["measuring"] if status == 200 else "none"
+        pod = "rabbitmq-0" if active == "none" else agent.parse_pod_name(active)
+        return self._fetch_page(region, pod, path)
+
+    def _fetch_page(self, region: str, pod: str, path: str) -> tuple[int, str]:
         context = ssl.create_default_context(cadata=self.outputs.ca)
         name, port = self.outputs.regions[region].server_name, agent.PORT
-        with forward_port(
-            region_cluster(self, region), self.outputs.namespace, "rabbitmq-0", port
-        ) as raw:
+        with forward_port(region_cluster(self, region), self.outputs.namespace, pod, port) as raw:
             connection = http.client.HTTPConnection(name, port, timeout=10)
             connection.sock = context.wrap_socket(raw, server_hostname=name)
             with contextlib.closing(connection):

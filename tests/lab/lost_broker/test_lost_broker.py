@@ -8,7 +8,7 @@ import json
 import pytest
 
 from benchmarks.leases import list_log_lines
-from tests.lab.agents import PODS
+from tests.lab.agents import PODS, find_active_pod
 from tests.lab.automatic.estate import WITNESS, Voters
 from tests.lab.automatic.ledger import check_ledger, publishing_everywhere
 from tests.lab.fenced import running_stack
@@ -92,28 +92,33 @@ def test_a_silent_broker_of_the_primary_closes_alone(voters, pod):
 
 
 def test_a_silent_broker_of_the_standby_stops_no_replication(voters):
-    with surviving_a_fault(voters, "west", PODS[0]):
-        voters.faults.cut_broker("west", PODS[0])
-        check_service_without(voters, "west", PODS[0])
+    pod = find_active_pod(voters, "west")
+    with surviving_a_fault(voters, "west", pod):
+        voters.faults.cut_broker("west", pod)
+        check_service_without(voters, "west", pod)
 
 
 @pytest.mark.parametrize("region", ["east", "west"])
 def test_a_frozen_broker_costs_no_lease(voters, region):
-    with surviving_a_fault(voters, region, PODS[0]):
-        voters.faults.freeze_brokers(region, PODS[0])
-        check_service_without(voters, region, PODS[0])
+    pod = find_active_pod(voters, region)
+    with surviving_a_fault(voters, region, pod):
+        voters.faults.freeze_brokers(region, pod)
+        check_service_without(voters, region, pod)
 
 
 def test_an_evicted_broker_costs_no_lease(voters):
-    with surviving_a_fault(voters, "east", PODS[0]):
-        delete_pod(voters, "east", PODS[0], grace=180)
+    pod = find_active_pod(voters, "east")
+    with surviving_a_fault(voters, "east", pod):
+        delete_pod(voters, "east", pod, grace=180)
+    assert find_active_pod(voters, "east") != pod
 
 
 @pytest.mark.parametrize("region", ["east", "west"])
 def test_a_silent_broker_costs_no_lease_while_the_witness_is_away(voters, region):
-    with surviving_a_fault(voters, region, PODS[0]):
+    pod = find_active_pod(voters, region)
+    with surviving_a_fault(voters, region, pod):
         voters.faults.cut(WITNESS)
-        voters.faults.cut_broker(region, PODS[0])
+        voters.faults.cut_broker(region, pod)
         poll_until(lambda: voters.report(region).get("brokers", {}).get("absent"))
 
 

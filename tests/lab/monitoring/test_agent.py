@@ -4,13 +4,19 @@ reaches it without a restart of a broker.
 
 from __future__ import annotations
 
+import contextlib
 import json
 import time
 
 import pytest
 
 from tests.erlang.toolchain import toolchain
-from tests.lab.agents import PODS, fetch_agent_page, read_agent_state, update_agent_code_and_back
+from tests.lab.agents import (
+    fetch_agent_page,
+    find_active_pod,
+    read_agent_state,
+    update_agent_code_and_back,
+)
 from tests.lab.conftest import warren
 from tests.lab.dev_stack import find_federation_link
 from tests.lab.kube import kill_agent_in_pod, region_cluster, run_in_broker
@@ -68,7 +74,9 @@ def test_agent_reloads_changed_code_without_a_restart(drained_stack: Estate) -> 
 
 
 def test_agent_metrics_pass_promtool(drained_stack: Estate) -> None:
-    page = fetch_agent_page(drained_stack, "east", "rabbitmq-0", "/metrics")
+    page = fetch_agent_page(
+        drained_stack, "east", find_active_pod(drained_stack, "east"), "/metrics"
+    )
     for name in ("warren_warden_active", "warren_queue_oldest_message_age_seconds"):
         assert f"# HELP {name} " in page
     with toolchain().workspace({"page": page}) as space:
@@ -77,14 +85,14 @@ def test_agent_metrics_pass_promtool(drained_stack: Estate) -> None:
 
 
 def test_another_agent_becomes_active_when_the_active_one_is_gone(drained_stack: Estate) -> None:
-    def measuring() -> str:
-        return str((read_agent_state(drained_stack, "west") or {}).get("measuring", ""))
+    first = find_active_pod(drained_stack, "west")
+    kill_agent_in_pod(drained_stack, "west", first)
+    poll_until(lambda: find_active_pod(drained_stack, "west") != first)
 
-    # The one beside the running broker with the lowest name; under load another may be for a moment.
-    first = f"warden@{PODS[0]}."
-    poll_until(lambda: measuring().startswith(first))
-    kill_agent_in_pod(drained_stack, "west", PODS[0])
-    other = poll_until(lambda: not (found := measuring()).startswith(first) and found)
-    assert other.startswith("warden@")
-    # It comes back, and measures again.
-    poll_until(lambda: measuring().startswith(first))
+    def is_back_and_waiting() -> bool:
+        with contextlib.suppress(OSError):
+            state = json.loads(fetch_agent_page(drained_stack, "west", first, "/state") or "{}")
+            return state.get("active") is False and state["measuring"] != "none"
+        return False
+
+    poll_until(is_back_and_waiting)

@@ -83,6 +83,14 @@ def test_only_agents_with_copies_get_their_code(replicate):
     assert sum(map(len, code.values())) < 500_000, "a ConfigMap holds a MiB"
 
 
+def test_an_agent_that_can_vote_requests_more_cpu_than_one_that_measures(recording):
+    regions = {name: region("existing", context=name) for name in ("east", "west")}
+    dr = {"shape": "active-passive", "primary": "east", "standby": ["west"], "replicate": "queues"}
+    stack = parse(values(regions, topology={"vhosts": {"shop": {}}}, dr=dr))
+    agents = (box(recording), box(record(lambda: build(stack))))
+    assert [agent["resources"]["requests"]["cpu"] for agent in agents] == ["20m", "100m"]
+
+
 def orders(recording, region):
     told = recording.one("ConfigMap", f"{region}-warden-orders").inputs["data"]["orders.json"]
     return json.loads(told)
