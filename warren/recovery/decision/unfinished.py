@@ -79,7 +79,9 @@ def describe_gaps(entries: Sequence[Entry], epoch: int) -> list[str]:
 def find_command_of_epoch(journals: Sequence[Sequence[Entry]], epoch: int) -> str | None:
     """Returns the command that raised an epoch; None if no command did."""
     by_commands = (
-        entry for entry in merge_journals(journals) if entry.kind not in UNRESUMABLE_KINDS
+        entry
+        for entry in merge_journals(journals)
+        if entry.kind not in UNRESUMABLE_KINDS and not entry.votes and not entry.is_second_hand
     )
     return next(
         (

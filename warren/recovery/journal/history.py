@@ -78,14 +78,21 @@ def format_history(entries: Sequence[Entry]) -> str:
     return "\n".join(line for entry in entries for line in _format_entry(entry))
 
 
+def _describe_cause(entry: Entry) -> str:
+    if entry.votes:
+        return f"automatic failover from {entry.lost} to {entry.to}"
+    if entry.is_second_hand:
+        # Another region sees the new role, and can't tell a command from an `up`.
+        return f"promotion of {entry.to} in the place of {entry.lost}"
+    return entry.command_line
+
+
 def _format_entry(entry: Entry) -> list[str]:
     running = "running" if entry.agent else "running, or its command was stopped"
     end = f"{entry.outcome} ({entry.ended})" if entry.ended else running
-    what = (
-        f"automatic failover from {entry.lost} to {entry.to}" if entry.votes else entry.command_line
-    )
+    by = f"seen by {entry.by}" if entry.is_second_hand else f"by {entry.by}"
     return [
-        f"{entry.began}  epoch {entry.epoch}  {what}  by {entry.by}",
+        f"{entry.began}  epoch {entry.epoch}  {_describe_cause(entry)}  {by}",
         *(
             f"    {step.seconds:6.1f} s  {step_title(step.name)}: {step.said}"
             for step in entry.steps

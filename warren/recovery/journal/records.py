@@ -43,7 +43,7 @@ def _convert_record(region: str, record: _Record) -> Entry:
     has_replayed = record["state"] == "done" and record.get("method") != "replica"
     return Entry(
         identity=record["id"],
-        kind="failover" if record["kind"] == "failover" else "up",
+        kind="failover" if record["kind"] == "failover" or "votes" in record else "up",
         to=record["to"],
         lost=record["from"],
         epoch=record["epoch"],

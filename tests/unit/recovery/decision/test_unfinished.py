@@ -44,6 +44,13 @@ def test_command_of_an_epoch_is_read_from_the_journal() -> None:
     assert find_command_of_epoch(journals, 3) is find_command_of_epoch(journals, 4) is None
 
 
+def test_no_failover_is_advised_for_an_epoch_that_the_voters_made() -> None:
+    elected = _make_entry("west", "east", 2, agent="west", votes=("north", "west"))
+    seen_by_an_earlier_agent = _make_entry("west", "east", 2, agent="north")
+    assert find_command_of_epoch([[elected]], 2) is None
+    assert find_command_of_epoch([[seen_by_an_earlier_agent]], 2) is None
+
+
 def test_status_begins_with_an_unfinished_promotion() -> None:
     def first(*steps: str) -> str:
         done = tuple(StepRecord(name, 1.0, "") for name in steps)

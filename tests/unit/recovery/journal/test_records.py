@@ -129,3 +129,15 @@ def test_a_second_failover_learns_from_an_observer_what_the_lost_region_was_give
         None,
         {"shop/orders.work": 80_000},
     )
+
+
+@pytest.mark.parametrize(
+    ("known", "cause"),
+    [
+        ({"votes": ["north", "west"], "lag_ms": 0}, "automatic failover from east to west"),
+        ({}, "promotion of west in the place of east"),
+    ],
+)
+def test_an_election_whose_winner_is_silent_is_not_called_an_up(known, cause) -> None:
+    text = format_history(read_records("east", {"promotions": [OBSERVED | known]}))
+    assert f"epoch 2  {cause}  seen by the agents of east" in text

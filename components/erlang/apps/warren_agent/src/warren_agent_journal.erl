@@ -35,8 +35,8 @@
 -define(MAX_PROMOTIONS, 30).
 -define(WITH_WATERMARKS, 4).
 
-%% error: a journal of another version, which must not be replaced.
--spec decode(term()) -> {ok, journal()} | error.
+%% An error for a journal of another version, which must not be replaced.
+-spec decode(term()) -> {ok, journal()} | {error, term()}.
 decode(not_found) -> {ok, #{role => none, promotions => []}};
 decode(Text) ->
     try
@@ -44,7 +44,7 @@ decode(Text) ->
         {_, _} = Role = warren_agent_role:from_fields(Fields),
         {ok, #{role => Role, promotions => [take_keys(Promotion) || Promotion <- Promotions]}}
     catch
-        _:_ -> error
+        error:Reason -> {error, Reason}
     end.
 
 -spec take_keys(map()) -> map().
@@ -72,7 +72,7 @@ drop_watermarks(Promotion) -> Promotion.
 %% none: there is no request, or one of another version.
 -spec decode_request(term()) -> none | request().
 decode_request(Text) ->
-    try json:decode(Text) of
+    case warren_agent_parameter:decode_json(Text) of
         #{<<"v">> := 1, <<"id">> := Id, <<"epoch">> := Epoch, <<"from">> := From, <<"kind">> := Kind,
           <<"margin_ms">> := Margin} = Json
           when is_binary(Id), is_binary(From), is_integer(Margin), Margin >= 0 ->
@@ -80,8 +80,6 @@ decode_request(Text) ->
             (maps:merge(Order, maps:with([votes, lag_ms], take_keys(Json))))
                 #{id => Id, epoch => Epoch, from => From, kind => Kind, margin_ms => Margin};
         _ -> none
-    catch
-        _:_ -> none
     end.
 
 %% Adds the promotions by which a role differs from the last one, and cancels those that it ends. The first

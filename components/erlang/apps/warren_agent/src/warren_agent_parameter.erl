@@ -1,7 +1,7 @@
 %% Reads and writes RabbitMQ's global parameters, which it keeps in its metadata store, by Raft.
 -module(warren_agent_parameter).
 
--export([read/2, write/3, read_latest/2, swap/4]).
+-export([read/2, write/3, read_latest/2, swap/4, decode_json/1]).
 
 -type broker() :: warren_agent_broker:broker().
 
@@ -46,6 +46,11 @@ swap(Broker, Name, Old, New) ->
                  end,
         warren_agent_broker:expect(ok, Answer)
     end.
+
+%% Returns what a value that is a JSON text stands for. Pure.
+-spec decode_json(term()) -> json:decode_value() | {invalid, term()}.
+decode_json(Text) when is_binary(Text) -> try json:decode(Text) catch error:Reason -> {invalid, Reason} end;
+decode_json(Other) -> {invalid, Other}.
 
 -spec find_path(broker(), atom()) -> warren_agent_broker:answer(term()).
 find_path(Broker, Name) ->

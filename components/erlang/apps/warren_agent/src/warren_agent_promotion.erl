@@ -88,7 +88,7 @@ load_journal(#{journal := Journal}, _) -> Journal;
 load_journal(_, Broker) ->
     case warren_agent_journal:decode(read_parameter(Broker, ?JOURNAL)) of
         {ok, Journal} -> Journal;
-        error -> throw({failed, {?JOURNAL, "is of another version"}})
+        {error, Reason} -> throw({failed, {?JOURNAL, {unreadable, Reason}}})
     end.
 
 -spec update_journal(journal(), map(), map(), broker()) -> journal().
@@ -100,7 +100,9 @@ update_journal(#{role := Last, promotions := Before} = Journal, #{role := Role, 
            true -> Journal
         end,
     Messages = warren_agent_role_sync:last_messages(),
-    Next = Advanced#{promotions := [record_replay_end(Promotion, Messages) || Promotion <- Promotions]},
+    Voter = warren_agent_voter:last_report(),
+    Next = Advanced#{promotions := [record_votes(record_replay_end(Promotion, Messages), Voter)
+                                    || Promotion <- Promotions]},
     _ = Next =:= Journal orelse write_parameter(Broker, ?JOURNAL, warren_agent_journal:encode(Next)),
     warren_agent_cache:put(journal, Next),
     warren_agent_cache:put(last_replay,
@@ -162,6 +164,13 @@ record_replay_end(#{state := <<"observed">>, epoch := Epoch, to := To} = Promoti
         _ -> Promotion
     end;
 record_replay_end(Promotion, _) -> Promotion.
+
+%% The other voters learn of an election a moment after its role. Their journals answer if the winner is lost.
+-spec record_votes(promotion(), Voter :: none | map()) -> promotion().
+record_votes(#{state := <<"observed">>, epoch := Epoch, to := To} = Promotion,
+             #{elected := #{epoch := Epoch, to := To} = Elected}) ->
+    maps:merge(Promotion, maps:with([votes, lag_ms], Elected));
+record_votes(Promotion, _) -> Promotion.
 
 -spec read_parameter(broker(), atom()) -> term().
 read_parameter(Broker, Name) -> unwrap(warren_agent_parameter:read(Broker, Name)).

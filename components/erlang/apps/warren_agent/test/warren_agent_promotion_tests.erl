@@ -55,6 +55,15 @@ fail_over(State) ->
     find_role({2, ?W}, #{}),
     tick(State).
 
+a_replaced_primary_journals_the_votes_against_it_test() ->
+    Begun = fail_over(begin_west()),
+    find_role({3, ?E}, #{}),
+    Observed = tick(Begun),
+    Elected = #{epoch => 3, from => ?W, to => ?E, votes => [?E, <<"north">>], lag_ms => 7, at => 1},
+    warren_agent_cache:put(voter, #{elected => Elected}),
+    _ = tick(Observed),
+    ?assertEqual([none, [?E, <<"north">>]], [maps:get(votes, One, none) || One <- promotions()]).
+
 the_first_role_is_no_promotion_test() ->
     _ = begin_west(),
     ?assertEqual({[], none}, {promotions(), order()}).
