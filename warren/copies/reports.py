@@ -18,8 +18,8 @@ from warren.recovery.detection.agent_reports import (
 BETWEEN_BEATS = 1000
 """Milliseconds between two heartbeats, which do not count as lag (`warren_agent_lag.erl`)."""
 
-NO_MARK = "no mark of queue "
-"""Begins a reason of an agent that goes away by waiting."""
+_LEGACY_CODES = {"no mark of queue ": "no_watermark", "it begins ": "begins_late"}
+"""Agents before 0.6.0 send no codes. These are the beginnings of their reasons, for use during an upgrade."""
 
 
 @dataclass(frozen=True)
@@ -90,8 +90,19 @@ def describe_incomplete_copies(link: str, target: str, states: States) -> dict[s
         if item.get("link") == link and item.get("complete") is False:
             why = [str(text) for text in cast("list[object]", item.get("why") or [])]
             text = f"the copy of {item.get('exchange')} is not complete: {'; '.join(why)}"
-            found[text] = bool(why) and all(reason.startswith(NO_MARK) for reason in why)
+            found[text] = read_gap_codes(item) == {"no_watermark"}
     return found
+
+
+def read_gap_codes(copy: Mapping[str, Any]) -> set[str]:
+    """Returns why a reported copy is incomplete, as the codes of `warren_copies_completeness.erl`."""
+    if "codes" in copy:
+        return set(copy["codes"])
+    return {_guess_legacy_code(str(reason)) for reason in copy.get("why") or ()}
+
+
+def _guess_legacy_code(reason: str) -> str:
+    return next((code for text, code in _LEGACY_CODES.items() if reason.startswith(text)), "other")
 
 
 def list_copy_gaps(report: AgentReport, source: str) -> list[str]:

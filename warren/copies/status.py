@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from warren.components.link_monitoring import CopiedExchange, LinkMonitoring
 from warren.components.outputs import LinkOutputs
 from warren.copies.design import DESIGN
-from warren.copies.reports import describe_incomplete_copies
+from warren.copies.reports import describe_incomplete_copies, read_gap_codes
 from warren.copies.unreplicated import describe_returned_region, find_undelivered_regions
 from warren.recovery.decision.readiness import Readiness
 from warren.recovery.detection.agent_reports import AgentReport, States, format_clock_time
@@ -17,8 +17,8 @@ from warren.recovery.journal.entry import Entry
 from warren.running.region import Item
 from warren.status.designs import Depths
 
-BEGINS_LATE = "it begins "
-"""Begins a reason that every new copy has at first: its first heartbeat is younger than the watermarks in it.
+BEGINS_LATE = "begins_late"
+"""The gap that every new copy has at first: its first heartbeat is younger than the watermarks in it.
 It lasts only while a message from before the copy is unacknowledged."""
 
 
@@ -52,8 +52,7 @@ def list_starting_links(report: AgentReport) -> set[str]:
     return {
         str(item.get("link"))
         for item in report.copies
-        if not isinstance(item.get("complete"), bool)
-        or any(str(text).startswith(BEGINS_LATE) for text in item.get("why") or [""])
+        if not isinstance(item.get("complete"), bool) or BEGINS_LATE in read_gap_codes(item)
     }
 
 

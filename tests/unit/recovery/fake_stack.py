@@ -78,13 +78,9 @@ class FakeRegion(Place):
         epoch, primary = self.role
         found = super().state
         why = f"{'' if primary == self.name else f'{primary} is '}primary at epoch {epoch}"
-        if self.told[0] < epoch:
-            why += (
-                f"; the stack file is behind: it should say dr.primary {primary}, dr.epoch {epoch}"
-            )
         peer = {"epoch": epoch, "primary": primary, "open": primary != self.name}
         peers = {self.other.name: {**peer, "heard": self.hears}}
-        found["role"] |= {"why": why, "peers": peers}
+        found["role"] |= {"why": why, "peers": peers, "declared_epoch": self.told[0]}
         found["links"] = [{**found["links"][0], "lag_seconds": 0.4}]
         told = {self.other.name: 98_000 + self.beats}
         return found | {"peers": {self.other.name: self.hears}, "told": told}

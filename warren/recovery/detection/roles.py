@@ -6,11 +6,6 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass, field
 from typing import Any, cast
 
-_DECLARED = "; the stack file "
-"""Begins what an agent adds to its reason about the roles of the last `up`. This part is dropped:
-`warren.recovery.decision.stack_file` compares the stack file itself."""
-_EARLIER = "is behind"
-
 
 @dataclass(frozen=True)
 class Role:
@@ -55,10 +50,14 @@ def parse_role(state: Mapping[str, Any] | None) -> Role | None:
     found = cast("dict[str, Any]", told)
     try:
         epoch, taken = found["epoch"], found.get("taken")
-        why, _, declared = str(found["why"]).partition(_DECLARED)
         primary = found["primary"] if taken is None else ""
         if not isinstance(epoch, int) or not isinstance(primary, str):
             return None
+        if "declared_epoch" in found:
+            declared = found["declared_epoch"]
+            why, told_earlier = str(found["why"]), declared is not None and declared < epoch
+        else:
+            why, told_earlier = _split_legacy_reason(str(found["why"]))
         return Role(
             epoch=epoch,
             primary=primary,
@@ -74,10 +73,16 @@ def parse_role(state: Mapping[str, Any] | None) -> Role | None:
                 peer: item["heard"] is True and item.get("open") is True
                 for peer, item in found["peers"].items()
             },
-            told_earlier=declared.startswith(_EARLIER),
+            told_earlier=told_earlier,
         )
     except (KeyError, TypeError, ValueError, AttributeError):
         return None  # of another version
+
+
+def _split_legacy_reason(text: str) -> tuple[str, bool]:
+    """Returns the reason of an agent before 0.6.0, and whether its note says that the last `up` is behind."""
+    why, _, note = text.partition("; the stack file ")
+    return why, note.startswith("is behind")
 
 
 def roles_to_json(roles: Mapping[str, Role | None]) -> dict[str, Any]:

@@ -97,6 +97,13 @@ def test_incomplete_copy_is_a_problem_and_an_unknown_one_is_not() -> None:
     assert describe_incomplete_copies("other", "west", copies(False, "a hole")) == {}
 
 
+@pytest.mark.parametrize(("code", "is_awaited"), [("no_watermark", True), ("hole", False)])
+def test_a_gap_is_judged_by_its_code_in_any_wording(code, is_awaited) -> None:
+    copy = {"link": "copy", "complete": False, "why": ["so"], "codes": [code]}
+    problems = describe_incomplete_copies("copy", "west", {"west": state("west", copies=[copy])})
+    assert list(problems.values()) == [is_awaited]
+
+
 def test_copy_problems_are_reported_and_only_a_missing_watermark_is_awaited() -> None:
     """It is told within seconds of a start; beside a hole it makes no difference."""
 

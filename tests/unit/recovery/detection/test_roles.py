@@ -47,7 +47,14 @@ def test_role_is_parsed_from_the_agent_report() -> None:
     assert parse_role(TOLD) == EAST
 
 
-def test_agents_stack_file_note_is_stripped_from_the_reason() -> None:
+@pytest.mark.parametrize(("declared", "is_earlier"), [(1, True), (2, False), (None, False)])
+def test_an_earlier_declared_epoch_is_read_from_its_field_in_any_wording(declared, is_earlier):
+    why = "so; the stack file is behind"
+    found = parse_role({"role": TOLD["role"] | {"why": why, "declared_epoch": declared}})
+    assert found == changed(EAST, why=why, told_earlier=is_earlier)
+
+
+def test_an_earlier_agents_stack_file_note_is_stripped_from_the_reason() -> None:
     """It is told the file by `up` alone, and can't know what was written since."""
     note = "; the stack file is behind: it should say dr.primary east, dr.epoch 2"
     found = parse_role({"role": TOLD["role"] | {"why": f"primary at epoch 2{note}"}})

@@ -63,7 +63,7 @@ encode(Ballot) -> iolist_to_binary(json:encode(Ballot#{v => 1})).
 -spec decode(term()) -> {ok, ballot()} | error.
 decode(not_found) -> {ok, new()};
 decode(Text) ->
-    case decode_object(Text) of
+    case warren_agent_parameter:decode_json(Text) of
         #{<<"v">> := 1} = Json -> {ok, maps:merge(new(), take_fields(?BALLOT, Json))};
         _ -> error
     end.
@@ -80,15 +80,10 @@ parse_statement(Json) ->
 %% Reads the text that the commands store; without one, nothing is paused.
 -spec decode_pause(term()) -> pause().
 decode_pause(Text) ->
-    case parse(?PAUSE, decode_object(Text)) of
+    case parse(?PAUSE, warren_agent_parameter:decode_json(Text)) of
         {ok, Pause} -> Pause;
         error -> #{serial => 0, paused => false, by => <<>>}
     end.
-
--spec decode_object(term()) -> term().
-decode_object(Text) when is_binary(Text) ->
-    try json:decode(Text) catch error:Reason -> {invalid, Reason} end;
-decode_object(Other) -> {invalid, Other}.
 
 -spec take_fields(#{atom() => form()}, map()) -> map().
 take_fields(Forms, Json) ->

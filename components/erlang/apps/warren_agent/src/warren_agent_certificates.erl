@@ -27,11 +27,11 @@ read_expiry(Broker, File) ->
     end.
 
 %% When the first of a file's certificates expires, in seconds since 1970. Pure.
--spec earliest_expiry(binary()) -> {ok, integer()} | error.
+-spec earliest_expiry(binary()) -> {ok, integer()} | {error, {unreadable, term()}}.
 earliest_expiry(Pem) ->
     try {ok, lists:min([parse_expiry(Der)
                         || {'Certificate', Der, not_encrypted} <- public_key:pem_decode(Pem)])}
-    catch _:_ -> error
+    catch error:Reason -> {error, {unreadable, Reason}}
     end.
 
 %% RFC 5280, 4.1.2.5: a year of two digits is one from 1950 to 2049.

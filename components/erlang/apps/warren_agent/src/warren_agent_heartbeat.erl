@@ -19,9 +19,9 @@ message_type() -> <<"warren.heartbeat">>.
 encode(#{time := Time} = Heartbeat) ->
     iolist_to_binary(json:encode(Heartbeat#{v => 1, seq => Time div 1000})).
 
-%% error: a message of another version.
--spec decode(binary()) -> {ok, heartbeat()} | error.
-decode(Body) -> try {ok, from_json(json:decode(Body))} catch _:_ -> error end.
+%% An error for a message of another version.
+-spec decode(binary()) -> {ok, heartbeat()} | {error, term()}.
+decode(Body) -> try {ok, from_json(json:decode(Body))} catch error:Reason -> {error, Reason} end.
 
 -spec from_json(term()) -> heartbeat().
 from_json(#{<<"v">> := 1, <<"source">> := Source, <<"time">> := Time} = Json)
@@ -32,7 +32,7 @@ from_json(#{<<"v">> := 1, <<"source">> := Source, <<"time">> := Time} = Json)
       holes => [Exchange || Exchange <- maps:get(<<"holes">>, Json, []), is_binary(Exchange)]}.
 
 %% The heartbeat in a message of a stream or queue; `none` for a message of another type.
--spec from_message(tuple(), binary()) -> {ok, heartbeat()} | error | none.
+-spec from_message(tuple(), binary()) -> {ok, heartbeat()} | {error, term()} | none.
 from_message(Properties, Body) ->
     case warren_agent_amqp:message_type(Properties) =:= message_type() of
         true -> decode(Body);

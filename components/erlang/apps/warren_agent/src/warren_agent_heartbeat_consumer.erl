@@ -105,14 +105,15 @@ handle_message(Message, #{channels := Channels, tries := Tries} = State, #{broke
     Left = warren_agent_channels:handle_closure(Message, Broker, Channels),
     State#{channels := Left, tries := maps:with(warren_agent_channels:open_purposes(Left), Tries)}.
 
--spec record_heartbeat(warren_agent_config:queue(), {ok, warren_agent_heartbeat:heartbeat()} | error | none,
-                       integer()) ->
-          ok.
+-spec record_heartbeat(warren_agent_config:queue(),
+                       {ok, warren_agent_heartbeat:heartbeat()} | {error, term()} | none, integer()) -> ok.
 record_heartbeat(Queue, {ok, #{source := From} = Heartbeat}, Now) ->
     Key = {beat, Queue, From},
     warren_agent_cache:increment({received, beats}),
     warren_agent_cache:put(Key, merge_heartbeat(Heartbeat, Now, warren_agent_cache:get(Key, none)));
-record_heartbeat(_, error, _) -> warren_agent_cache:increment({failures, ?MODULE});
+record_heartbeat(_, {error, Reason}, _) ->
+    warren_agent_log:failure(?MODULE, heartbeat, "a heartbeat can't be read: ~ts",
+                             [warren_agent_reasons:describe(Reason)]);
 record_heartbeat(_, none, _) -> ok.
 
 %% The latest heartbeat, with the time when it arrived, and for each watermark the time when it was sent. If a

@@ -109,11 +109,13 @@ render_state(#{node := Node, name := Name, links := Links, queues := Queues, mar
 null_if(Unknown, Unknown) -> null;
 null_if(_, Value) -> Value.
 
-%% The role as on the pages; `null` without fencing, or if it is unknown.
+%% The role as on the pages; `null` without fencing, or if it is unknown. `why` is for people only.
+%% declared_epoch: as of the stack's last `up`.
 -spec describe_role(warren_agent_fence:status()) -> null | map().
 describe_role(#{role := {_, _} = Role, peers := Peers} = Status) ->
     maps:merge((maps:with([region, open, reachable, why, boot, settled, connections, at], Status))
-                   #{peers => #{Peer => (warren_agent_role:to_fields(PeerRole))#{open => Open, heard => Heard}
+                   #{declared_epoch => case Status of #{declared := {Epoch, _}} -> Epoch; _ -> null end,
+                     peers => #{Peer => (warren_agent_role:to_fields(PeerRole))#{open => Open, heard => Heard}
                                 || Peer := #{role := PeerRole, open := Open, heard := Heard} <- Peers}},
                warren_agent_role:to_fields(Role));
 describe_role(_) -> null.

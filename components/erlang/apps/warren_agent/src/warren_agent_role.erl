@@ -41,8 +41,7 @@ decide(#{ordered := Declared, kept := Stored, peers := Peers, memory := Memory} 
     Role = highest_role(Stored, Declared, maps:values(Peers)),
     Settled = maps:get(settled, Memory) orelse has_quorum(Inputs) orelse is_vouched_for(Role, Inputs),
     {Open, Why} = decide_open(Role, Settled, Inputs),
-    #{role => Role, settled => Settled, open => Open,
-      why => iolist_to_binary([Why, explain_stack_difference(Role, Declared)])}.
+    #{role => Role, settled => Settled, open => Open, why => iolist_to_binary(Why)}.
 
 %% The declared role counts only if its epoch is higher: with the same one, somebody has changed the primary
 %% and forgotten to raise the epoch.
@@ -123,21 +122,6 @@ explain_missing_quorum({Epoch, Whose}, #{members := Members} = Inputs) ->
     [Was, " at epoch ", to_text(Epoch), " when its brokers started, and can't know whether another region ",
      Now, " by now: ", to_text(count_answers(Inputs)), " of ", to_text(length(Members) - 1),
      " other regions answered since, and ", to_text(length(Members) div 2), " must"].
-
-%% Says how the stack file differs from the role. `warren status` recognizes these texts.
--spec explain_stack_difference(none | role(), none | role()) -> iodata().
-explain_stack_difference(Role, Role) -> [];
-explain_stack_difference(_, none) -> [];
-%% dr.lost alone changes nothing: only an epoch does.
-explain_stack_difference({Epoch, Taken}, {Epoch, Other}) when is_map(Taken), is_map(Other) -> [];
-explain_stack_difference({Epoch, Whose}, {Epoch, Other}) when is_map(Whose); is_map(Other) ->
-    "; the stack file has another dr.shape at the same epoch, which changes nothing: raise dr.epoch";
-explain_stack_difference({Epoch, _}, {Epoch, Other}) ->
-    ["; the stack file names ", Other, " at the same epoch, which changes nothing: raise dr.epoch"];
-explain_stack_difference({Epoch, Taken}, _) when is_map(Taken) ->
-    ["; the stack file is behind: it should say dr.epoch ", to_text(Epoch)];
-explain_stack_difference({Epoch, Primary}, _) ->
-    ["; the stack file is behind: it should say dr.primary ", Primary, ", dr.epoch ", to_text(Epoch)].
 
 -spec to_text(non_neg_integer()) -> binary().
 to_text(Number) -> integer_to_binary(Number).

@@ -27,9 +27,9 @@ encode(#{role := Role} = Message) ->
     iolist_to_binary(json:encode(maps:merge((maps:remove(role, Message))#{v => 1},
                                             warren_agent_role:to_fields(Role)))).
 
-%% error: a message of another version.
--spec decode(binary()) -> {ok, message()} | error.
-decode(Body) -> try {ok, from_json(json:decode(Body))} catch _:_ -> error end.
+%% An error for a message of another version.
+-spec decode(binary()) -> {ok, message()} | {error, term()}.
+decode(Body) -> try {ok, from_json(json:decode(Body))} catch error:Reason -> {error, Reason} end.
 
 %% Says whether a message is known to be older than another one of its region. No clock decides that, since
 %% one that is set back would silence the region. A late message of an agent that was active before counts

@@ -93,7 +93,9 @@ receive_message(Body, Via, Now) ->
     case warren_agent_role_message:decode(Body) of
         {ok, Received} ->
             record_message(Received#{arrived => Now, via => Via, offset => erlang:time_offset(millisecond)});
-        error -> warren_agent_cache:increment({failures, ?MODULE})
+        {error, Reason} ->
+            warren_agent_log:failure(?MODULE, message, "another region's role can't be read: ~ts",
+                                     [warren_agent_reasons:describe(Reason)])
     end.
 
 -spec record_message(map()) -> ok.

@@ -132,8 +132,11 @@ handle_cast(_, Worker) -> {noreply, Worker}.
 
 -spec terminate(term(), #worker{}) -> ok.
 terminate(_, #worker{module = Module, context = Context, state = State}) ->
-    _ = try call_optional(Module, stop, [State, Context], ok) catch _:_ -> ok end,
-    ok.
+    try call_optional(Module, stop, [State, Context], ok) of
+        _ -> ok
+    catch
+        Class:Reason -> warren_agent_log:info("~ts did not stop cleanly: ~tp:~tp", [Module, Class, Reason])
+    end.
 
 %% The result of an optional callback, or Default.
 -spec call_optional(module(), atom(), [term()], term()) -> term().

@@ -37,7 +37,7 @@ expiry_is_parsed_test_() ->
 invalid_pem_is_an_error_test_() ->
     Key = <<"-----BEGIN EC PRIVATE KEY-----\nAAAA\n-----END EC PRIVATE KEY-----\n">>,
     Broken = <<"-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n">>,
-    [?_assertEqual(error, warren_agent_certificates:earliest_expiry(Text))
+    [?_assertMatch({error, {unreadable, _}}, warren_agent_certificates:earliest_expiry(Text))
      || Text <- [<<>>, <<"x">>, Key, Broken]].
 
 only_readable_certificates_are_reported_test() ->

@@ -11,7 +11,7 @@ heartbeat_survives_a_round_trip_test() ->
     ?assertMatch(#{<<"seq">> := 7}, json:decode(Body)).
 
 other_versions_and_messages_are_rejected_test_() ->
-    [?_assertEqual(error, warren_agent_heartbeat:decode(Body))
+    [?_assertMatch({error, _}, warren_agent_heartbeat:decode(Body))
      || Body <- [<<"{\"v\":2,\"source\":\"e\",\"time\":1}">>, <<"hello">>, <<"[]">>, <<>>,
                  <<"{\"v\":1,\"source\":\"e\",\"time\":\"now\"}">>,
                  <<"{\"v\":1,\"source\":\"e\",\"time\":1,\"marks\":3}">>]].

@@ -42,6 +42,7 @@ fenced() ->
     (west(true))#{drilled := 1_795_578_920, fence_failure := <<"could not read the region's role: timeout">>,
                   fence := #{region => <<"west">>, role => {2, <<"east">>}, open => false, reachable => true,
                              why => <<"east is primary at epoch 2">>, boot => <<"b">>, settled => true,
+                             declared => {2, <<"east">>},
                              connections => 3, at => 94_900, since => 5, peers => #{<<"east">> => East}}}.
 
 state(Report) -> json:decode(iolist_to_binary(warren_agent_report:render_state(Report))).

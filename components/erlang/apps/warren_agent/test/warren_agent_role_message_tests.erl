@@ -15,7 +15,7 @@ message_survives_a_round_trip_test_() ->
 
 foreign_message_is_rejected_test_() ->
     Good = json:decode(warren_agent_role_message:encode(told())),
-    [?_assertEqual(error, warren_agent_role_message:decode(Body))
+    [?_assertMatch({error, _}, warren_agent_role_message:decode(Body))
      || Body <- [<<>>, <<"[]">>, <<"{}">>
                  | [iolist_to_binary(json:encode(Good#{Key := Value}))
                     || {Key, Value} <- [{<<"v">>, 2}, {<<"epoch">>, -1}, {<<"epoch">>, <<"1">>},

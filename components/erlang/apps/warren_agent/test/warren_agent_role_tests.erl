@@ -104,7 +104,7 @@ a_higher_epoch_closes_wherever_it_comes_from_test_() ->
      ?_assertNot(open(Opened#{peers => #{?W => #{role => {2, ?W}, open => false, heard => false,
                                                  answered => false}}})),
      ?_assertMatch(#{role := {2, ?W}}, decide(Opened#{peers => #{?W => peer({2, ?W})}})),
-     ?_test(says("west is primary at epoch 2; the stack file is behind", Opened#{kept => {2, ?W}}))].
+     ?_test(says("west is primary at epoch 2", Opened#{kept => {2, ?W}}))].
 
 highest_epoch_wins_test_() ->
     [?_assertMatch(#{role := {3, ?N}},
@@ -124,7 +124,6 @@ another_primary_without_another_epoch_changes_nothing_test_() ->
     Edited = #{memory => memory(#{settled => true, opened => 1}), ordered => {1, ?W}},
     [?_assert(open(Edited)),
      ?_assertMatch(#{role := {1, ?E}}, decide(Edited)),
-     ?_test(says("raise dr.epoch", Edited)),
      ?_assertNot(open(Edited#{region => ?W}))].
 
 %% A promotion.
@@ -179,11 +178,10 @@ a_region_whose_traffic_was_taken_over_closes_test_() ->
      ?_assertNot(open(own(#{ordered => Taken}))),
      ?_assertNot(open(own(#{kept => Taken, vouched => {2, <<"boot">>}}))),
      ?_test(says("west has taken over its traffic at epoch 2", own(#{kept => Taken}))),
-     %% The stack file's dr.lost says nothing at the same epoch, and a lower one is behind.
+     %% The stack file's dr.lost says nothing at the same epoch.
      ?_assertNot(open(own(#{kept => Taken, ordered => {2, #{}}}))),
      ?_assertEqual("west has taken over its traffic at epoch 2",
-                   why(own(#{kept => Taken, ordered => {2, #{}}}))),
-     ?_test(says("it should say dr.epoch 2", own(#{kept => Taken})))].
+                   why(own(#{kept => Taken, ordered => {2, #{}}})))].
 
 region_that_takes_over_stays_open_test_() ->
     Taken = {2, #{?W => ?E}},
@@ -203,7 +201,6 @@ traffic_is_handed_back_by_a_higher_epoch_test_() ->
 
 another_shape_needs_another_epoch_test_() ->
     [?_assertNot(open(own(#{kept => {1, ?W}}))),
-     ?_test(says("another dr.shape at the same epoch", own(#{kept => {1, ?W}}))),
      ?_assert(open(own(#{kept => {1, ?W}, ordered => {2, #{}}})))].
 
 serves_test_() ->

@@ -11,9 +11,12 @@
 -export([start/1, tick/2, handle_message/3, stop/2]).
 
 -type channels() :: warren_agent_channels:channels().
-%% complete: unknown until a heartbeat and the stream's first one were read; why: what is missing.
+%% complete: unknown until a heartbeat and the stream's first one were read; why: what is missing, for people;
+%% codes: the same for programs.
 -type assessment() :: #{link := binary(), source := binary(), vhost := binary(), exchange := binary(),
-                        stream := binary(), complete := boolean() | unknown, why := [binary()]}.
+                        stream := binary(), complete := boolean() | unknown, why := [binary()],
+                        codes := [code()]}.
+-type code() :: no_heartbeat | hole | begins_late | no_watermark.
 
 %% Milliseconds after which a stream's beginning is read again: retention moves it.
 -define(REREAD_INTERVAL, 30_000).
@@ -71,19 +74,22 @@ assess_copy(#{source := Source, vhost := Vhost, stream := Stream} = Copy, Cached
     Identity = maps:with([link, source, vhost, exchange, stream], Copy),
     case Cached of
         #{{beat, {Vhost, Stream}, Source} := Heartbeat, {first, {Vhost, Stream}} := #{time := First}} ->
-            Why = list_gaps(Copy, Heartbeat, First),
-            Identity#{complete => Why =:= [], why => Why};
-        _ -> Identity#{complete => unknown, why => [<<"no heartbeat has come by it yet">>]}
+            {Codes, Why} = lists:unzip(list_gaps(Copy, Heartbeat, First)),
+            Identity#{complete => Why =:= [], why => Why, codes => Codes};
+        _ -> Identity#{complete => unknown, why => [<<"no heartbeat has come by it yet">>],
+                       codes => [no_heartbeat]}
     end.
 
--spec list_gaps(warren_agent_config:copy(), map(), integer()) -> [binary()].
+-spec list_gaps(warren_agent_config:copy(), map(), integer()) -> [{code(), binary()}].
 list_gaps(#{exchange := Exchange, queues := Queues}, #{marks := Watermarks, holes := Holes}, First) ->
     Dropped = case lists:member(Exchange, Holes) of
-                  true -> [<<"a hole: messages were dropped before they were copied">>];
+                  true -> [{hole, <<"a hole: messages were dropped before they were copied">>}];
                   false -> []
               end,
     Dropped
-        ++ [unicode:characters_to_binary(io_lib:format("it begins ~.1f s after the mark of queue ~ts",
-                                                       [(First - Watermark) / 1000, Queue]))
-                || Queue <- Queues, #{Queue := Watermark} <- [Watermarks], Watermark < First]
-        ++ [<<"no mark of queue ", Queue/binary>> || Queue <- Queues, not is_map_key(Queue, Watermarks)].
+        ++ [{begins_late,
+             unicode:characters_to_binary(io_lib:format("it begins ~.1f s after the mark of queue ~ts",
+                                                        [(First - Watermark) / 1000, Queue]))}
+            || Queue <- Queues, #{Queue := Watermark} <- [Watermarks], Watermark < First]
+        ++ [{no_watermark, <<"no mark of queue ", Queue/binary>>}
+            || Queue <- Queues, not is_map_key(Queue, Watermarks)].

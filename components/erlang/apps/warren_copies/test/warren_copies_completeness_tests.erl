@@ -27,6 +27,13 @@ copy_completeness_is_assessed_test_() ->
         ++ [?_assertMatch({unknown, [_]}, judged(Heartbeat, First))
             || {Heartbeat, First} <- [{none, #{time => 1}}, {Told(5, []), none}]].
 
+each_gap_has_a_code_test() ->
+    Found = #{{beat, ?STREAM, <<"east">>} => #{marks => #{}, holes => [<<"orders">>]},
+              {first, ?STREAM} => #{time => 400}},
+    ?assertMatch([[#{codes := [hole, no_watermark]}], [#{codes := [no_heartbeat]}]],
+                 [warren_copies_completeness:assess_copies(warren_agent_fake:config(west), Cached)
+                  || Cached <- [Found, #{}]]).
+
 %% A name with letters of any kind is told as it is.
 queue_names_may_have_any_characters_test() ->
     Name = <<"Gr\x{f6}\x{df}e \x{65e5}"/utf8>>,
