@@ -28,6 +28,7 @@ from warren.components.kubernetes import (
     read_erlang_modules,
 )
 from warren.components.settings.models.broker.broker import Broker
+from warren.components.settings.rabbitmq.tested_series import TESTED_SERIES
 
 CHECK = Workload("rabbitmq", "image-check")
 
@@ -44,7 +45,8 @@ _SCRIPT = (
 _SCRIPT_WITH_PLUGIN = (
     f"escript {_DIRECTORY}/compile_plugin.escript /tmp && "
     f"erlc -o /tmp/{{name}}-1/ebin {_DIRECTORY}/{MODULE}.erl && exec env "
-    f"'ERL_AFLAGS=-pa /tmp/{{name}}-1/ebin -s {{name}}_image check -s {MODULE} check' rabbitmq-server"
+    f"'ERL_AFLAGS=-pa /tmp/{{name}}-1/ebin -s {{name}}_image check {{series}} -s {MODULE} check' "
+    "rabbitmq-server"
 )
 
 
@@ -61,12 +63,18 @@ def create_image_check_job(
     """Creates the Job that checks the image, and the ConfigMap that it reads.
 
     Args:
-        plugin: a plugin that has to compile in the image, and whose calls the image has to provide.
+        plugin: a plugin that has to compile in the image, and whose series, calls and records the
+            image has to have.
         plugin_source: the plugin's ConfigMap.
     """
     # A copy of one small module: the agents' own ConfigMap changes only when it is the region's turn.
     source = strip_comments(read_erlang_modules("warren_agent")[f"{MODULE}.erl"])
-    digest = compute_digest("\n".join([settings.image, source, plugin.digest if plugin else ""]))
+    # A guard has refused a declared series that is untested, unless the stack accepts it or already runs it.
+    series = " ".join(sorted({*TESTED_SERIES, settings.version}))
+    script = _SCRIPT_WITH_PLUGIN.format(name=plugin.name, series=series) if plugin else _SCRIPT
+    digest = compute_digest(
+        "\n".join([settings.image, source, plugin.digest + series if plugin else ""])
+    )
     labels = CHECK.labels(context, region)
     object_name = f"{names.name}-image-check"
     code = core.v1.ConfigMap(
@@ -81,7 +89,7 @@ def create_image_check_job(
         name="check",
         image=settings.image,
         image_pull_policy=settings.image_pull_policy,
-        command=["sh", "-c", _SCRIPT_WITH_PLUGIN.format(name=plugin.name) if plugin else _SCRIPT],
+        command=["sh", "-c", script],
         env=[
             core.v1.EnvVarArgs(name=key, value=value)
             for key, value in {

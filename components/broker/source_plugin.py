@@ -19,6 +19,9 @@ from warren.components.broker.names import BrokerNames
 from warren.components.kubernetes import SourcePlugin, container_security
 from warren.components.settings.models.broker.broker import Broker
 
+COMPILER = "plugin"
+"""The name of the init container."""
+
 _SOURCE = "/etc/warren-plugin"
 _COPY = "/etc/warren-plugin-copy"
 _PLUGINS = "/var/lib/warren-plugins"
@@ -96,7 +99,7 @@ def plugin_volumes(names: BrokerNames, plugin: SourcePlugin) -> list[core.v1.Vol
 
 def compiler_container(broker: Broker) -> core.v1.ContainerArgs:
     return core.v1.ContainerArgs(
-        name="plugin",
+        name=COMPILER,
         image=broker.image,
         image_pull_policy=broker.image_pull_policy,
         command=["sh", "-ec", _SCRIPT],

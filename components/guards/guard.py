@@ -31,6 +31,7 @@ from warren.components.guards.resources import (
 )
 from warren.components.guards.rollout import Rollout, order_restarts
 from warren.components.guards.state import DeployedState, read_deployed_definitions, read_state_once
+from warren.components.guards.untested_series import find_untested_series
 from warren.components.kubernetes.workload import INSTANCE
 from warren.components.settings import Settings, SettingsError
 from warren.components.settings.load import complete_settings
@@ -204,6 +205,7 @@ class _Guard:
                 settings.dr, rekeyed, primary if live_role else None, self._context.stack
             ),
             *find_losses(reachable, self._planned, self._context.stack),
+            *find_untested_series(self._deployed, settings, self._context),
             *definitions.find_removed_vhosts(list(read_deployed_definitions(reachable)), settings),
         ]
         self._refuse_unaccepted(losses, {*accepted, *settings.accept_loss})

@@ -71,7 +71,7 @@ def find_losses(deployed: DeployedResources, planned: _Plan, stack: str) -> Iter
     """Yields what would be deleted, replaced or set back; `stack` is for suggested commands."""
     for key, outputs in sorted(deployed.items()):
         new = planned.get(key)
-        if key.type in (NAMESPACE, PROVIDER) or _is_broker(key, outputs):
+        if key.type in (NAMESPACE, PROVIDER) or is_broker(key, outputs):
             yield from _find_region_loss(key, outputs, new)
         elif key.type in (STATEFUL_SET, _CLAIM):
             yield from _find_volume_loss(key, outputs, new)
@@ -83,12 +83,13 @@ def find_losses(deployed: DeployedResources, planned: _Plan, stack: str) -> Iter
             yield from _find_authority_loss(key, outputs, new)
         elif key.types[-2:] == LINK_CERTIFICATE and new is None:
             yield from _find_link_certificate_loss(key, planned)
-        if new is not None and _is_broker(key, outputs):
+        if new is not None and is_broker(key, outputs):
             yield from _find_broker_losses(key, deployed, planned, stack)
             yield from _find_storage_class_loss(key, deployed, planned)
 
 
-def _is_broker(key: ResourceKey, outputs: _Outputs) -> bool:
+def is_broker(key: ResourceKey, outputs: _Outputs) -> bool:
+    """Returns whether a resource is a region's StatefulSet of brokers."""
     labeled = read_property(outputs, "metadata", "labels", COMPONENT)
     return key.type == STATEFUL_SET and labeled == BROKER.component
 

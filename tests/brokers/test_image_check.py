@@ -8,7 +8,7 @@ from tests.brokers.waiting import SECONDS
 
 _CHECK = """
 ERL_LIBS=$(echo /usr/lib/rabbitmq/lib/*/plugins):/mnt/plugins \
-erl -noshell -pa /mnt -s warren_replication_image check -s erlang halt
+erl -noshell -pa /mnt -s warren_replication_image check 4.3 -s erlang halt
 """
 
 # All functions are there, but each queue's record has one more field.
@@ -44,3 +44,26 @@ def test_an_image_whose_publishers_keep_their_queues_otherwise_is_refused(tmp_pa
     done = run_in_image(tmp_path, _LIST_OTHERS + _CHECK)
     assert done.returncode == 1
     assert "FAILED: this image keeps its publishers' queues in a form" in done.stdout
+
+
+def test_an_image_of_a_series_that_the_stack_does_not_name_is_refused(tmp_path):
+    (tmp_path / "rabbit.app").write_text('{application, rabbit, [{vsn, "4.4.0"}]}.')
+    refused = run_in_image(tmp_path, _CHECK)
+    assert refused.returncode == 1
+    assert "FAILED: this image has RabbitMQ 4.4.0, which the plugin was never" in refused.stdout
+    assert run_in_image(tmp_path, _CHECK.replace("4.3", "4.3 4.4")).returncode == 0
+
+
+def test_an_image_with_another_layout_of_a_record_is_refused(tmp_path):
+    source = "-module(rabbit_fifo_pq).\n-record(pq, {len, buckets, bitmap}).\n"
+    (tmp_path / "rabbit_fifo_pq.erl").write_text(source)
+    done = run_in_image(tmp_path, "erlc +debug_info rabbit_fifo_pq.erl" + _CHECK)
+    assert done.returncode == 1
+    assert "other layouts of records that the plugin reads: [pq]" in done.stdout
+
+
+def test_an_image_without_a_function_that_is_called_by_name_is_refused(tmp_path):
+    (tmp_path / "rabbit_federation_status.erl").write_text("-module(rabbit_federation_status).\n")
+    done = run_in_image(tmp_path, "erlc rabbit_federation_status.erl" + _CHECK)
+    assert done.returncode == 1
+    assert "rabbit_federation_status:status/0" in done.stdout

@@ -20,6 +20,8 @@ from warren.components.settings.rabbitmq.images import (
     parse_image_release,
     parse_image_series,
 )
+from warren.components.settings.rabbitmq.tested_series import describe_untested, name_acceptance
+from warren.components.settings.rules.tested_series import list_untested_regions
 from warren.errors import WarrenError
 from warren.maintenance import restart
 from warren.maintenance.stack import MaintainedStack, broker_key
@@ -87,7 +89,9 @@ def plan_upgrade(
         _refuse_earlier_file(stack, region_brokers.values(), target)
     for name, brokers in region_brokers.items():
         was, unfinished = declared[name].broker, name in begun
-        stack.read_settings(_build_staging_edits(stack, name, target))
+        staged = stack.read_settings(_build_staging_edits(stack, name, target))
+        if was.version != target.series and name in list_untested_regions(staged):
+            _require_acceptance(stack, staged.accept_loss, target)
         old = sorted(_list_running_images(brokers) - {target.image})
         if not (old or unfinished or was.image != target.image):
             flagged += [brokers] if brokers.fetch_cluster_state().disabled_flags else []
@@ -151,6 +155,18 @@ def plan_upgrade(
             partial(brokers.run_command, "rabbitmq-0", "rabbitmqctl", "enable_feature_flag", "all"),
         )
     return procedure
+
+
+def _require_acceptance(
+    stack: MaintainedStack, accepted: Sequence[str], target: UpgradeTarget
+) -> None:
+    """Refuses an untested series now, since the guard would do so only after the stack file is edited."""
+    name = name_acceptance(target.series)
+    refuse_if_any(
+        f"upgrade to {target.image}",
+        [] if name in accepted else [describe_untested(target.series)],
+        f'To run it all the same, add "{name}" to warren:accept_loss in {stack.file.name}.',
+    )
 
 
 def _is_unfinished(stack: MaintainedStack, brokers: Brokers, target: UpgradeTarget) -> bool:

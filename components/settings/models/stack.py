@@ -108,7 +108,7 @@ _MIN_VALIDITY_MS = 3_600_000
 
 
 def _validate_loss_name(name: str) -> str:
-    if not re.fullmatch("ca|(region|brokers|series|vhost|volume|secret|lease)/.+", name):
+    if not re.fullmatch("ca|(region|brokers|series|untested|vhost|volume|secret|lease)/.+", name):
         raise ValueError(
             f"'{name[:60]}' names no loss; copy the name from the refusal, such as region/west"
         )

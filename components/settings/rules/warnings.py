@@ -19,6 +19,7 @@ from warren.components.settings.rules.monitoring import list_monitoring_warnings
 from warren.components.settings.rules.primary_links import list_failover_warnings
 from warren.components.settings.rules.protection import list_protection_warnings
 from warren.components.settings.rules.synchronous import list_synchronous_warnings
+from warren.components.settings.rules.tested_series import list_series_warnings
 from warren.components.settings.validation.model import format_key_path, prefix_findings
 from warren.components.settings.validation.suggestions import suggest_similar
 
@@ -31,6 +32,7 @@ def list_warnings(settings: Settings) -> list[str]:
         *dict.fromkeys(list_failover_warnings(settings)),
         *list_automatic_failover_warnings(settings),
         *list_synchronous_warnings(settings),
+        *list_series_warnings(settings),
         *_list_broker_warnings(settings),
         *list_unknown_argument_warnings(settings.topology.vhosts),
         *list_quorum_default_warnings(settings),

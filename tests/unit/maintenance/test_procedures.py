@@ -271,6 +271,15 @@ def test_an_upgrade_refuses_unsupported_version_paths(
     assert [reason in text for text in found] == ([True] if reason else [])
 
 
+def test_an_upgrade_to_an_untested_series_is_refused_before_the_file_is_edited(
+    stack: MaintainedStack,
+) -> None:
+    before = stack.file.read_text()
+    with pytest.raises(WarrenError, match=r"never with 4\.4"):
+        upgrade.plan_upgrade(stack, [], upgrade.UpgradeTarget.from_image("rabbitmq:4.4.0", None))
+    assert stack.file.read_text() == before
+
+
 def test_an_alarm_refuses_an_upgrade(stack: MaintainedStack, east: Mock) -> None:
     east.fetch_cluster_state.return_value = ALARMED
     with pytest.raises(WarrenError, match="rabbitmq-1 has a disk alarm"):

@@ -37,6 +37,7 @@ has_memory_alarm() ->
 is_worth_collecting(Process) ->
     case process_info(Process, [total_heap_size, garbage_collection_info]) of
         [{_, Heap}, {_, Sizes}] ->
-            lists:sum([proplists:get_value(Key, Sizes) || Key <- [bin_vheap_size, bin_old_vheap_size]]) > Heap;
+            #{bin_vheap_size := Young, bin_old_vheap_size := Old} = maps:from_list(Sizes),
+            Young + Old > Heap;
         undefined -> false
     end.

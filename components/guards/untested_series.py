@@ -1,0 +1,35 @@
+"""Finds regions whose plugin would move to a RabbitMQ series that it was never tested with."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from warren.components.broker.names import SERIES_ANNOTATION
+from warren.components.broker.source_plugin import COMPILER
+from warren.components.context import Context
+from warren.components.guards.losses import Loss, is_broker
+from warren.components.guards.resources import DeployedResources, read_property
+from warren.components.settings import Settings
+from warren.components.settings.rabbitmq.tested_series import describe_untested, name_acceptance
+from warren.components.settings.rules.tested_series import list_untested_regions
+
+
+def find_untested_series(
+    deployed: DeployedResources, settings: Settings, context: Context
+) -> Iterator[Loss]:
+    """Yields each such region, unless it is lost or already runs the plugin in that series."""
+    running = {
+        (key.name, read_property(outputs, "metadata", "annotations", SERIES_ANNOTATION))
+        for key, outputs in deployed.items()
+        if is_broker(key, outputs)
+        for container in read_property(outputs, "spec", "template", "spec", "initContainers") or ()
+        if read_property(container, "name") == COMPILER
+    }
+    for region, series in list_untested_regions(settings).items():
+        if (
+            region not in settings.dr.lost
+            and (context.resource_name(region), series) not in running
+        ):
+            yield Loss(
+                name_acceptance(series), f"{region}: {describe_untested(series)} (broker.version)"
+            )
