@@ -106,6 +106,7 @@ IN_A_BROKER = {
     *(f"warren_replication_{name}" for name in ("methods", "priorities", "routes", "usage")),
     *(f"warren_replication_{name}" for name in ("barriers", "confirms", "publishers")),
     *(f"warren_replication_{name}" for name in ("sync_config", "synchronizer")),
+    *(f"warren_replication_{name}" for name in ("commands", "raft")),
     *(
         f"warren_replication_{name}"
         for name in ("expiry", "order", "parameters", "parking", "role", "upgrade")

@@ -29,7 +29,7 @@
 -spec new(binary(), warren_replication_config:config()) -> catalog().
 new(Peer, Config) ->
     %% A broker that is behind the others would take their new queues for deleted ones.
-    ok = rabbit_khepri:fence(?TIMEOUT),
+    warren_replication_metadata:catch_up(?TIMEOUT),
     #catalog{peer = Peer, config = Config, position = warren_replication_metadata:new(),
              exported = warren_replication_progress:long_ago(), next_export = now_ms()}.
 

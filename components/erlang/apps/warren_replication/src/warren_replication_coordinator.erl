@@ -61,7 +61,7 @@ handle_info(tick, #{running := Running, failed := Failed} = State) ->
     _ = erlang:send_after(?INTERVAL, self(), tick),
     _ = warren_replication_sync_config:read(),
     Wanted = try list_workers(warren_replication_config:read(), warren_replication_store:is_leader())
-             catch _:_ -> maps:keys(Running)
+             catch _:Reason:Stack -> warren_replication_faults:fall_back(maps:keys(Running), Reason, Stack)
              end,
     stop_workers(maps:without(Wanted, Running)),
     Now = erlang:monotonic_time(millisecond),

@@ -127,11 +127,11 @@ list_exchanges() ->
             <- to_maps([rabbit_exchange:info(Record, [name, type, durable, auto_delete, internal, arguments])
                         || Record <- rabbit_exchange:list()])].
 
-%% Other queues end with their clients. rabbit_amqqueue:list/0 would wait for every broker.
+%% Other queues end with their clients.
 -spec list_queues() -> objects().
 list_queues() ->
     #{[<<"queues">>, Vhost, Name] => lists:sort(amqqueue:get_arguments(Record))
-      || Record <- rabbit_db_queue:get_all(), amqqueue:is_durable(Record),
+      || Record <- warren_replication_metadata:list_queues(), amqqueue:is_durable(Record),
          not amqqueue:is_auto_delete(Record), amqqueue:get_exclusive_owner(Record) =:= none,
          {resource, Vhost, _, Name} <- [amqqueue:get_name(Record)]}.
 

@@ -14,7 +14,7 @@ force(Record, Messages) ->
     run_as_publisher(
       fun() ->
               send_commands(Record,
-                            #{Number => rabbit_fifo:make_enqueue(self(), Number, mc:prepare(store, Message))
+                            #{Number => warren_replication_commands:make_enqueue(Number, Message)
                               || {Number, Message} <- lists:enumerate(Messages)})
       end).
 

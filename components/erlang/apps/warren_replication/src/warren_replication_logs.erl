@@ -3,14 +3,11 @@
 %% Each is observed at its leader: a follower may not have applied a message that was confirmed already.
 -module(warren_replication_logs).
 
--export([observe/1, read/3, read_entries/2, read_batches/3]).
+-export([observe/1, read/3, read_batches/3]).
 %% Called in other brokers of the region.
 -export([observe_here/1, read_here/3]).
 
 -export_type([answer/0, result/0]).
-
-%% The contract of read_entries/4 lacks `undefined`, which it returns if it has opened no file.
--dialyzer({nowarn_function, read_entries/2}).
 
 -type id() :: warren_replication_wire:id().
 -type index() :: warren_replication_ranges:index().
@@ -59,8 +56,9 @@ call_brokers(Function, Items, Arguments, Failed) ->
     Requests = [{Some, erpc:send_request(Node, ?MODULE, Function, [Some | Arguments])}
                 || Node := Some <- maps:with(nodes([this, visible]), ByNode)],
     Until = {abs, erlang:monotonic_time(millisecond) + ?BROKER_TIMEOUT},
-    Results = [try lists:zip(Some, erpc:receive_response(Request, Until)) catch _:_ -> [] end
-               || {Some, Request} <- Requests],
+    Results = [try lists:zip(Some, erpc:receive_response(Request, Until))
+               catch _:Reason:Stack -> warren_replication_faults:fall_back([], Reason, Stack)
+               end || {Some, Request} <- Requests],
     maps:merge(#{Id => Failed || {#{id := Id}, _} <- Items},
                #{Id => Result || {{#{id := Id} = Queue, _}, Result} <- lists:append(Results),
                                  warren_replication_queues:is_current(Queue)}).
@@ -69,8 +67,9 @@ call_brokers(Function, Items, Arguments, Failed) ->
 -spec observe_here([{queue(), map()}]) -> [answer()].
 observe_here(Questions) ->
     Answers = warren_replication_parallel:map(fun observe_log/1, Questions, unreadable),
-    [try check_stamp(Question, Answer) catch _:_ -> unreadable end
-     || {{_, Question}, Answer} <- lists:zip(Questions, Answers)].
+    [try check_stamp(Question, Answer)
+     catch _:Reason:Stack -> warren_replication_faults:fall_back(unreadable, Reason, Stack)
+     end || {{_, Question}, Answer} <- lists:zip(Questions, Answers)].
 
 -spec observe_log({queue(), map()}) -> answer().
 observe_log({#{type := stream} = Stream, Question}) -> warren_replication_streams:observe(Stream, Question);
@@ -104,8 +103,8 @@ count_deaths(#{vhost := Vhost, name := Name}, Term) ->
 -spec check_stamp(map(), answer()) -> answer().
 check_stamp(#{term := Known, stamp := Stamp, suspect := Suspect},
             #{term := Term, member := Member, page := _} = Answer) when Term =/= Known ->
-    case [{Index, Time} || {Index, _} <- [Stamp], _ := {_, _, Command} <- read_entries(Member, [Index]),
-                           Time <- [maps:get(ts, element(2, Command), none)]] of
+    case [{Index, Time} || {Index, _} <- [Stamp],
+                           _ := {Time, _} <- warren_replication_raft:read_commands(Member, [Index])] of
         [Stamp] -> Answer;
         [] when not Suspect -> Answer;
         _ -> {rewound, 0}
@@ -121,7 +120,7 @@ read_here([{#{member := Member} = Queue, {Wanted, Share}} | Rest], Budget, Reade
                 {_, _} -> warren_replication_streams:read_batches(Queue, Wanted, min(Share, Budget), Reader);
                 _ -> read_batches(Member, Wanted, Budget)
             end
-        catch _:_ -> {interrupted, []}
+        catch _:Reason:Stack -> warren_replication_faults:fall_back({interrupted, []}, Reason, Stack)
         end,
     [Result | read_here(Rest, Budget - iolist_size([Payload || #{payload := Payload} <- Batches]), Reader)].
 
@@ -129,10 +128,11 @@ read_here([{#{member := Member} = Queue, {Wanted, Share}} | Rest], Budget, Reade
 read_batches(_, Wanted, Budget) when Wanted =:= []; Budget =< 0 -> {ok, []};
 read_batches(Member, [{First, Size, _} | Others], Budget) ->
     {Indexes, Later} = fill_batch(Others, {?BATCH - 1, ?BATCH_BYTES - Size}, [First]),
-    case read_entries(Member, Indexes) of
+    case warren_replication_raft:read_commands(Member, Indexes) of
         Entries when map_size(Entries) < length(Indexes) -> {interrupted, []};
         Entries ->
-            Messages = [to_message(maps:get(Index, Entries)) || Index <- Indexes],
+            Messages = [{Index, At, warren_replication_commands:read_message(Command)}
+                        || Index <- Indexes, {At, Command} <- [maps:get(Index, Entries)]],
             {Last, Time, _} = lists:last(Messages),
             Payload = warren_replication_payload:encode(Messages),
             {Result, Rest} = read_batches(Member, Later, Budget - byte_size(Payload)),
@@ -144,19 +144,3 @@ read_batches(Member, [{First, Size, _} | Others], Budget) ->
 fill_batch([{Index, Size, _} | Rest], {Count, Bytes}, Indexes) when Count > 0, Size =< Bytes ->
     fill_batch(Rest, {Count - 1, Bytes - Size}, [Index | Indexes]);
 fill_batch(Rest, _, Indexes) -> {lists:reverse(Indexes), Rest}.
-
--spec to_message(tuple()) -> warren_replication_payload:message().
-to_message({Index, _, {'$usr', #{ts := Time}, Command, _}}) ->
-    {Index, Time, rabbit_fifo:get_msg_from_cmd(Command)}.
-
-%% Returns those of the entries that a Ra server of this broker still has.
--spec read_entries({atom(), node()}, [index()]) -> #{index() => {index(), non_neg_integer(), tuple()}}.
-read_entries(Member, Indexes) ->
-    try ra_server_proc:read_entries(Member, Indexes, undefined, ?TIMEOUT) of
-        {ok, {Entries, Files}} ->
-            _ = Files =:= undefined orelse ra_flru:evict_all(Files),
-            Entries;
-        _ -> exit(no_leader)
-    catch
-        exit:{missing_key, _} -> #{}
-    end.

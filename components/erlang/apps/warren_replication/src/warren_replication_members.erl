@@ -107,7 +107,7 @@ ask_brokers(Question) ->
 has_member() ->
     true = is_pid(whereis(warren_replication)),
     {Name, _} = warren_replication_store:member(),
-    ra_directory:uid_of(?SYSTEM, Name) =/= undefined.
+    warren_replication_raft:has_server(?SYSTEM, Name).
 
 %% A member that does not answer may have some. Raises while the plugin does not run here.
 -spec has_entries() -> boolean().

@@ -19,5 +19,8 @@ decode(Encoded) ->
     {Messages, lists:merge(Failed, [Index || {Index, _, _} <- Others])}.
 
 -spec is_usable(warren_replication_payload:message()) -> boolean().
-is_usable({_, _, {mc, _, _, _} = Content}) -> try is_tuple(mc:size(Content)) catch _:_ -> false end;
+is_usable({_, _, {mc, _, _, _} = Content}) ->
+    try is_tuple(mc:size(Content))
+    catch _:Reason:Stack -> warren_replication_faults:fall_back(false, Reason, Stack)
+    end;
 is_usable(_) -> true.

@@ -1,10 +1,10 @@
-%% Tells whether the region's definitions may have changed, from the log of its metadata store.
+%% Reads the region's metadata store, Khepri, and tells from its log whether definitions may have changed.
 %%
 %% The agents write global parameters every second, and reading all definitions each time would cost a region
 %% with thousands of queues much of a core.
 -module(warren_replication_metadata).
 
--export([new/0, detect_change/1]).
+-export([new/0, detect_change/1, catch_up/1, list_queues/0, list_queues/1, delete_parameter/3]).
 
 -export_type([position/0]).
 
@@ -34,13 +34,28 @@ detect_change({Seen, Due}) ->
 
 -spec has_only_parameters({atom(), node()}, none | non_neg_integer(), none | non_neg_integer()) -> boolean().
 has_only_parameters(Member, Seen, Applied) when Applied - Seen =< ?ENTRIES, Applied > Seen ->
-    try warren_replication_logs:read_entries(Member, lists:seq(Seen + 1, Applied)) of
+    try warren_replication_raft:read_commands(Member, lists:seq(Seen + 1, Applied)) of
         Entries ->
             Applied - Seen =:=
                 length([Name
-                        || _ := {_, _, {'$usr', _, {put, [_, runtime_params, Name], _, _}, _}} <- Entries,
+                        || _ := {_, {put, [_, runtime_params, Name], _, _}} <- Entries,
                            is_atom(Name), Name =/= warren_role, Name =/= warren_declared])
     catch
-        _:_ -> false
+        _:Reason:Stack -> warren_replication_faults:fall_back(false, Reason, Stack)
     end;
 has_only_parameters(_, _, _) -> false.
+
+%% Returns when this broker has applied all that the store had committed.
+-spec catch_up(timeout()) -> ok.
+catch_up(Timeout) -> ok = rabbit_khepri:fence(Timeout).
+
+%% Returns the queues' records as this broker has them. rabbit_amqqueue:list/0 would wait for every broker.
+-spec list_queues() -> [tuple()].
+list_queues() -> rabbit_db_queue:get_all().
+
+-spec list_queues(Vhost :: binary()) -> [tuple()].
+list_queues(Vhost) -> rabbit_db_queue:get_all(Vhost).
+
+%% Deletes a runtime parameter without telling the plugin that it belongs to.
+-spec delete_parameter(binary(), binary(), binary()) -> ok.
+delete_parameter(Vhost, Component, Name) -> rabbit_db_rtparams:delete(Vhost, Component, Name).

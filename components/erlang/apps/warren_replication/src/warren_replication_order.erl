@@ -28,7 +28,7 @@ run(Config) ->
 follow_gate(Before, Since, Config) ->
     Answer =
         try erpc:call(element(2, warren_replication_store:leader()), ?MODULE, read_gate, [Config], ?TIMEOUT)
-        catch _:_ -> unknown
+        catch _:Reason:Stack -> warren_replication_faults:fall_back(unknown, Reason, Stack)
         end,
     Now = erlang:monotonic_time(millisecond),
     {Gate, Next} = case Answer of
@@ -65,13 +65,23 @@ list_unrestored(Source, Config) ->
 %% It runs in the publisher's channel, before the message is routed.
 -spec intercept(tuple(), map(), incoming | outgoing, map()) -> tuple().
 intercept(Message, #{vhost := Vhost} = Context, incoming, Options) ->
-    case try has_to_wait(ets:lookup_element(?MODULE, gate, 2), Vhost, Message) catch _:_ -> false end of
+    case try has_to_wait(look_up_gate(), Vhost, Message)
+         catch _:Reason:Stack -> warren_replication_faults:fall_back(false, Reason, Stack)
+         end of
         false -> Message;
         true ->
             timer:sleep(?POLL),
             intercept(Message, Context, incoming, Options)
     end;
 intercept(Message, _, _, _) -> Message.
+
+%% The table exists only while the plugin has a configuration.
+-spec look_up_gate() -> gate().
+look_up_gate() ->
+    case ets:whereis(?MODULE) of
+        undefined -> open;
+        Table -> ets:lookup_element(Table, gate, 2, open)
+    end.
 
 -spec has_to_wait(gate(), binary(), tuple()) -> boolean().
 has_to_wait(Gate, _, _) when Gate =:= open; Gate =:= #{} -> false;

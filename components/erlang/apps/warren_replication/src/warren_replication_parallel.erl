@@ -7,6 +7,10 @@
 -spec map(fun((Item) -> Result), [Item], Default) -> [Result | Default].
 map(Function, Items, Default) ->
     Caller = self(),
-    Jobs = [spawn_link(fun() -> Caller ! {self(), try Function(Item) catch _:_ -> Default end} end)
-            || Item <- Items],
+    Run = fun(Item) ->
+                  try Function(Item)
+                  catch _:Reason:Stack -> warren_replication_faults:fall_back(Default, Reason, Stack)
+                  end
+          end,
+    Jobs = [spawn_link(fun() -> Caller ! {self(), Run(Item)} end) || Item <- Items],
     [receive {Job, Result} -> Result end || Job <- Jobs].

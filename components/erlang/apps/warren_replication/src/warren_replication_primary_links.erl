@@ -46,7 +46,7 @@ prepare_boot() ->
             save_suffixes(Keys),
             %% Without telling the plugins, which have not started yet.
             lists:foreach(fun({Vhost, Component, Name}) ->
-                                  rabbit_db_rtparams:delete(Vhost, Component, Name)
+                                  warren_replication_metadata:delete_parameter(Vhost, Component, Name)
                           end, Keys)
     end.
 

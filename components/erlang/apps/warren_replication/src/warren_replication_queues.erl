@@ -36,7 +36,7 @@
 %% Returns the queues that are replicated.
 -spec list(warren_replication_config:config()) -> [queue()].
 list(Config) ->
-    Queues = [Queue || Record <- rabbit_db_queue:get_all(),
+    Queues = [Queue || Record <- warren_replication_metadata:list_queues(),
                        #{vhost := Vhost, name := Name} = Queue <- [describe(Record)],
                        warren_replication_config:is_queue_included(Vhost, Name, Config)],
     {New, Identified} = lists:partition(fun(#{id := Id}) -> Id =:= none end, Queues),
@@ -70,7 +70,7 @@ describe(Record, Type, Member) ->
 -spec find_leader(#{member := member(), _ => _}) -> member().
 find_leader(#{type := stream, member := Member}) -> Member;
 find_leader(#{member := {Cluster, _} = Member}) ->
-    case ra_leaderboard:lookup_leader(Cluster) of
+    case warren_replication_raft:find_leader(Cluster) of
         undefined -> Member;
         Leader -> Leader
     end.
@@ -100,7 +100,9 @@ renew_id(#{id := Old, type := Type, former := Former} = Queue, Same) ->
                         _ -> Options
                     end
             end,
-    try update_options(Queue, Renew) catch _:_ -> Queue#{id := none} end.
+    try update_options(Queue, Renew)
+    catch _:Reason:Stack -> warren_replication_faults:fall_back(Queue#{id := none}, Reason, Stack)
+    end.
 
 -spec mark_opaque(queue()) -> queue().
 mark_opaque(#{opaque := true} = Stream) -> Stream;
@@ -126,7 +128,7 @@ read_live(Queue) ->
         true = is_current(Queue),
         {ok, Live}
     catch
-        _:_ -> error
+        _:Reason:Stack -> warren_replication_faults:fall_back(error, Reason, Stack)
     end.
 
 -spec list_live(member()) -> ranges().

@@ -103,7 +103,7 @@ release_queue(Queue, {Index, Left}, Deadline) ->
         false -> ok;
         0 ->
             %% The rest may be waiting for a retry.
-            _ = is_closed() andalso send_command(Leader, rabbit_fifo:make_delayed({retry, all})),
+            _ = is_closed() andalso send_command(Leader, warren_replication_commands:make_retry()),
             ok;
         Settled -> release_queue(Queue, {Index, Left - Settled}, Deadline)
     end.
@@ -112,26 +112,21 @@ release_queue(Queue, {Index, Left}, Deadline) ->
 -spec settle_ready(queue(), {atom(), node()}, {index(), pos_integer()}) -> non_neg_integer().
 settle_ready(Queue, {_, Node} = Leader, {Index, Count}) ->
     Consumer = {<<"warren.release">>, spawn(Node, ?MODULE, discard_deliveries, [self()])},
-    Meta = #{ack => true, prefetch => Count, username => <<"warren">>,
-             args => [{<<"x-priority">>, long, ?PRIORITY}]},
-    Checkout = rabbit_fifo:make_checkout(Consumer, {once, {simple_prefetch, Count}}, Meta),
+    Checkout = warren_replication_commands:make_checkout(Consumer, {once, Count}, ?PRIORITY),
     {ok, #{key := Key}} = send_command(Leader, Checkout),
     {_, Delivered} = warren_replication_fifo:query(Leader, list_checked_out, [Key, Count], ?TIMEOUT),
     Ids = select_restored(Delivered, Index, Queue),
-    _ = send_command(Leader, rabbit_fifo:make_settle(Key, Ids)),
-    _ = send_command(Leader, rabbit_fifo:make_checkout(Consumer, remove, #{})),
+    _ = send_command(Leader, warren_replication_commands:make_settle(Key, Ids)),
+    _ = send_command(Leader, warren_replication_commands:make_removal(Consumer)),
     length(Ids).
 
-%% Their worker is replaced, since it would forward the copies that it has.
 -spec settle_dead_letters(queue(), {atom(), node()}, index()) -> non_neg_integer().
 settle_dead_letters(Queue, Leader, Index) ->
     maybe
         {_, {Worker, Letters}} ?= warren_replication_fifo:query(Leader, list_dead_letters, [], ?TIMEOUT),
         [_ | _] = Ids ?= select_restored(Letters, Index, Queue),
-        _ = supervisor:terminate_child({rabbit_fifo_dlx_sup, node(Worker)}, Worker),
-        _ = try send_command(Leader, rabbit_fifo_dlx:make_settle(Ids))
-            after ra:cast_aux_command(Leader, {dlx, setup})
-            end,
+        Send = fun(Command) -> send_command(Leader, Command) end,
+        _ = warren_replication_commands:settle_dead_letters(Leader, {Worker, Ids}, Send),
         await_worker(Leader, Worker, ?TIMEOUT),
         length(Ids)
     else

@@ -14,7 +14,7 @@ member() -> {warren_replicas, node()}.
 
 -spec leader() -> {atom(), node()}.
 leader() ->
-    case ra_leaderboard:lookup_leader(warren_replicas) of
+    case warren_replication_raft:find_leader(warren_replicas) of
         undefined -> exit(no_leader);
         Leader -> Leader
     end.
@@ -51,7 +51,7 @@ is_upgraded() -> inspect(is_upgraded, []).
 -spec read_messages([warren_replication_batches:batch()]) -> [warren_replication_payload:encoded()].
 read_messages(Batches) ->
     Indexes = lists:usort(lists:flatmap(fun warren_replication_batches:list_entries/1, Batches)),
-    Entries = warren_replication_logs:read_entries(member(), Indexes),
+    Entries = warren_replication_raft:read_commands(member(), Indexes),
     map_size(Entries) =:= length(Indexes) orelse exit(batch_was_compacted),
     lists:append([select_live(Batch, Entries) || Batch <- Batches]).
 
@@ -64,9 +64,9 @@ select_live(#{live := Live} = Batch, Entries) ->
                 is_map_key(Index, Wanted)].
 
 -spec find_payload(tuple()) -> binary().
-find_payload({_, _, {'$usr', _, {session, _, _, {piece, Piece}}, _}}) -> Piece;
-find_payload({_, _, {'$usr', _, {session, _, _, {append, #{payload := Payload}}}, _}}) -> Payload;
-find_payload({_, _, {'$usr', _, {rewrite, _, _, _, Payload}, _}}) -> Payload.
+find_payload({_, {session, _, _, {piece, Piece}}}) -> Piece;
+find_payload({_, {session, _, _, {append, #{payload := Payload}}}}) -> Payload;
+find_payload({_, {rewrite, _, _, _, Payload}}) -> Payload.
 
 -spec unwrap(term()) -> term().
 unwrap({ok, Result, _}) -> Result;

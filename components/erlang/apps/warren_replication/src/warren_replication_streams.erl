@@ -112,7 +112,7 @@ convert_entry({Offset, Data}, #{name := Name} = Stream, {Here, Reader}) ->
                  iolist_to_binary(mc:protocol_state(mc:set_annotation(?ORIGIN, Text, Message)))}
         end
     catch
-        _:_ -> opaque
+        _:Reason:Stack -> warren_replication_faults:fall_back(opaque, Reason, Stack)
     end.
 
 %% What a stream has kept from before it went back in time keeps its origin, and so is not appended again.

@@ -28,7 +28,7 @@ poll_queues(Items) ->
     [{Id, try poll_queue(Member, Seen) of
               #{applied := Applied} when Applied < Sent -> unreadable;
               Answer -> Answer
-          catch _:_ -> unreadable
+          catch _:Reason:Stack -> warren_replication_faults:fall_back(unreadable, Reason, Stack)
           end} || {Id, Member, Seen, Sent} <- Items].
 
 -spec poll_queue(member(), none | index()) -> unchanged | map().
@@ -48,9 +48,9 @@ poll_queue(Member, Seen) ->
 %% Brokers with the old plugin have version 8 of rabbit_fifo, and so keep all queues at it.
 -spec inspect_queue(tuple()) -> {list(), non_neg_integer()}.
 inspect_queue(State) ->
-    Module = rabbit_fifo:which_module(8),
-    {ra_seq, Live} = Module:live_indexes(State),
-    {Live, maps:get(enqueue_message_bytes, Module:overview(State))}.
+    Context = #{machine_version => 8},
+    {lists:reverse(warren_replication_fifo:list_live(Context, State)),
+     maps:get(enqueue_message_bytes, warren_replication_fifo:read_overview(Context, State))}.
 
 -spec read_queue(member(), ranges(), integer()) -> warren_replication_logs:result().
 read_queue(Member, [{First, _} | _] = Wanted, Budget) ->

@@ -95,8 +95,9 @@ serve(Watches, Lost) ->
 -spec add_watch({id(), member(), index()}, #{id() => #watch{}}) -> #{id() => #watch{}}.
 add_watch({Id, {Process, _} = Member, Applied}, Watches) ->
     Monitor = monitor(process, Process, [{tag, {down, Id}}]),
+    Counter = warren_replication_raft:find_applied_counter(Member),
     (remove_watch(Id, Watches))#{Id => #watch{member = Member, applied = Applied, monitor = Monitor,
-                                              counter = find_counter(Member)}}.
+                                              counter = Counter}}.
 
 -spec remove_watch(id(), #{id() => #watch{}}) -> #{id() => #watch{}}.
 remove_watch(Id, Watches) ->
@@ -107,18 +108,12 @@ remove_watch(Id, Watches) ->
         error -> Watches
     end.
 
--spec find_counter(member()) -> none | {counters:counters_ref(), pos_integer()}.
-find_counter(Member) ->
-    Field = lists:keyfind(last_applied, 1, persistent_term:get(ra_seshat_fields_spec, [])),
-    case {ra_counters:fetch(Member), Field} of
-        {Counters, {_, Position, _, _}} when Counters =/= undefined -> {Counters, Position};
-        _ -> none
-    end.
-
 -spec read_applied(#watch{}) -> none | index().
 read_applied(#watch{counter = {Counters, Position}}) -> counters:get(Counters, Position);
 read_applied(#watch{member = {Writer, _}}) when is_pid(Writer) ->
-    try element(2, warren_replication_osiris:read_bounds(Writer)) catch _:_ -> none end;
+    try element(2, warren_replication_osiris:read_bounds(Writer))
+    catch _:Reason:Stack -> warren_replication_faults:fall_back(none, Reason, Stack)
+    end;
 read_applied(#watch{member = Member}) ->
     case ra:key_metrics(Member) of
         #{state := leader, last_applied := Applied} -> Applied;
