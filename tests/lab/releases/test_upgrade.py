@@ -9,7 +9,7 @@ import sys
 import threading
 import time
 from collections.abc import Generator
-from contextlib import contextmanager
+from contextlib import ExitStack, closing, contextmanager
 from pathlib import Path
 
 import pytest
@@ -19,7 +19,9 @@ from benchmarks.automatic import make_stack
 from benchmarks.leases import watching_leases
 from tests.lab.conftest import ROOT
 from tests.lab.kube import messages_in, region_cluster, run_in_broker, stateful_set_ref
-from tests.lab.messaging import EXCHANGE, QUEUE, Estate, Stream
+from tests.lab.messaging import EXCHANGE, QUEUE, VHOST, Estate, Stream
+from tests.lab.releases.ledger import USER, publishing_to, wait_for_more
+from tests.lab.replication.estate import EVERYTHING, consume_all
 from tests.lab.waiting import poll_until
 from tests.releases import COMMITS
 from tests.support.dev import config_without_monitoring
@@ -219,3 +221,59 @@ def test_upgrade_with_the_automatic_failover_leaves_the_primary_open_and_the_rep
         assert application.confirmed <= set(estate.read("west", application.confirmed))
     finally:
         Lab(tmp_path / ".lab").down()
+
+
+CONVERTED = {
+    "jobs": {},
+    "ranked": {"x-max-priority": 10, "x-expires": 86_400_000},
+    "lazy": {"x-queue-type": "classic", "x-queue-mode": "lazy"},
+}
+SYNCHRONOUS = {"payments": {"x-queue-type": "quorum"}, "payments.converted": {}}
+
+
+def test_upgrade_keeps_converted_and_synchronous_queues_with_their_backlog(tmp_path: Path) -> None:
+    config = config_without_monitoring()
+    del config["warren:naming"]
+    config["warren:regions"]["west"]["broker"] = {"replicas": 1}
+    config["warren:topology"] = {
+        "vhosts": {VHOST: {"convert_classic_queues": True}},
+        "users": {
+            USER: {"role": "application", "permissions": {VHOST: EVERYTHING}},
+        },
+    }
+    config["warren:dr"]["synchronous"] = {
+        "queues": [{"vhost": VHOST, "queues": "^payments"}],
+        "without_standby": "refuse",
+    }
+    (tmp_path / "Pulumi.dev.yaml").write_text(yaml.safe_dump({"config": config}), "utf-8")
+    lab = Lab(tmp_path / ".lab")
+    try:
+        lab.up(REGIONS)
+        with checkout(ROOT, COMMITS["0.5.0"]) as old:
+            warren(old, tmp_path, "up")
+            estate = Estate(read_outputs(old, tmp_path), tmp_path)
+        with ExitStack() as until_the_loss, ExitStack() as until_replicated:
+            ledgers = {
+                name: until.enter_context(publishing_to(estate, name, arguments))
+                for until, queues in ((until_the_loss, SYNCHRONOUS), (until_replicated, CONVERTED))
+                for name, arguments in queues.items()
+            }
+            wait_for_more(ledgers, 200)
+            warren(ROOT, tmp_path, "up")
+            wait_for_more(ledgers, 20)
+            until_replicated.close()
+            wait_for_replica(estate, tmp_path)
+            wait_for_more({name: ledgers[name] for name in SYNCHRONOUS}, 20)
+            lab.cut("east")
+        failover = ("failover", "--to", "west", "--lost", "east", "--yes", "--force")
+        warren(ROOT, tmp_path, *failover)
+
+        with closing(poll_until(lambda: estate.connect("west", USER))) as connection:
+            channel = connection.channel()
+            for name, arguments in (CONVERTED | SYNCHRONOUS).items():
+                channel.queue_declare(name, durable=True, arguments=arguments)
+                bodies = [body for _, _, body in consume_all(channel, name)]
+                print(f"{name}: {len(ledgers[name])} confirmed, {len(bodies)} delivered")
+                assert ledgers[name] - set(bodies) == set(), name
+    finally:
+        lab.down()
