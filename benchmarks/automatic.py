@@ -1,4 +1,4 @@
-"""`make bench-automatic`: how long an automatic failover takes, and whether a bad network causes one."""
+"""`make bench-automatic`: how long a failover takes, and whether load or a bad network causes one."""
 
 from __future__ import annotations
 
@@ -16,8 +16,10 @@ from benchmarks.cpu_usage import keeping_processors_busy
 from benchmarks.drills import add_drill_topology
 from benchmarks.generated_stacks import STACKS
 from benchmarks.leases import watching_leases
+from benchmarks.overload import ALARM_SECONDS, prepare_stack, raise_alarms
 from benchmarks.testbed import REGIONS, Testbed, describe_machine, empty_testbed
 from warren.running.region import LiveRegion
+from warren.runtime.polling import poll
 
 VOTERS = (*REGIONS, "witness")
 ROUND_TRIP_MS, BAD_ROUND_TRIP_MS, BAD_LOSS = 60, 300, 0.05
@@ -49,17 +51,44 @@ def measure_failover(bed: Testbed) -> None:
 
 
 def require_elections(bed: Testbed) -> None:
-    """Exits unless each voter reports that a lost primary would be replaced."""
-    voters = bed.status()["voters"]
-    if sorted(name for name, voter in voters.items() if voter["armed"]) != sorted(VOTERS):
-        sys.exit(f"the automatic failover is not in force: {voters}")
+    """Waits until each voter reports that a lost primary would be replaced, and exits if one does not."""
+    voters: dict[str, Any] = {}
+    for _ in poll(300, every=5):
+        voters = bed.status()["voters"]
+        if sorted(name for name, voter in voters.items() if voter["armed"]) == sorted(VOTERS):
+            return
+    sys.exit(f"the automatic failover is not in force: {voters}")
+
+
+def count_promotions(bed: Testbed) -> int:
+    return len(json.loads(bed.run_warren("history", "--json"))["promotions"])
+
+
+def count_promotions_under_overload(bed: Testbed, minutes: float) -> None:
+    """Prints the alarms, promotions and closings that too much load causes."""
+    require_elections(bed)
+    primary = LiveRegion(bed.client.outputs, REGIONS[0], bed.directory)
+    before = count_promotions(bed)
+    with watching_leases(primary.cluster, primary.namespace) as ended:
+        alarms, confirmed = raise_alarms(bed.client.outputs, minutes)
+        print(
+            f"{alarms} memory alarms of {ALARM_SECONDS} s or more; {confirmed} messages confirmed",
+            flush=True,
+        )
+    print(
+        f"{len(ended)} times a broker of the primary closed because its lease had ended", flush=True
+    )
+    require_elections(bed)
+    print(f"{count_promotions(bed) - before} promotions in {minutes:g} minutes of overload")
+    if alarms < 2:
+        sys.exit("the load did not raise repeated alarms, so these figures say nothing")
 
 
 def count_false_promotions(bed: Testbed, minutes: float) -> None:
     """Prints the promotions and closings that a bad network causes, with a busy loop on each processor."""
     require_elections(bed)
     primary = LiveRegion(bed.client.outputs, REGIONS[0], bed.directory)
-    before = len(json.loads(bed.run_warren("history", "--json"))["promotions"])
+    before = count_promotions(bed)
     for pair in itertools.combinations(VOTERS, 2):
         bed.lab.delay(*pair, BAD_ROUND_TRIP_MS)
     with contextlib.ExitStack() as cleanup:
@@ -70,7 +99,7 @@ def count_false_promotions(bed: Testbed, minutes: float) -> None:
             cleanup.callback(bed.lab.lose, name, 0)
         cleanup.enter_context(keeping_processors_busy())
         time.sleep(60 * minutes)
-    after = len(json.loads(bed.run_warren("history", "--json"))["promotions"])
+    after = count_promotions(bed)
     print(
         f"{after - before} promotions in {minutes:g} minutes of {BAD_LOSS:.0%} loss, {BAD_ROUND_TRIP_MS} ms"
     )
@@ -83,9 +112,19 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--runs", type=int, default=5, help="failovers")
     parser.add_argument("--minutes", type=float, default=60, help="of a bad network")
+    parser.add_argument(
+        "--overload",
+        type=float,
+        metavar="MINUTES",
+        help="measure only an overload with memory alarms",
+    )
     arguments = parser.parse_args()
     print(f"machine: {describe_machine()}")
     with empty_testbed(lambda text: print(f"[{text}]", file=sys.stderr, flush=True)) as bed:
+        if arguments.overload:
+            bed.deploy(prepare_stack(make_stack()))
+            count_promotions_under_overload(bed, arguments.overload)
+            return
         bed.deploy(make_stack())
         for _ in range(arguments.runs):
             measure_failover(bed)

@@ -42,7 +42,7 @@ def connection_parameters(
 
 
 class Publisher:
-    """Publishes at a fixed rate with asynchronous confirms, until its connection is lost.
+    """Publishes at a fixed rate with asynchronous confirms, until its connection is lost or it is stopped.
 
     Attributes:
         confirmed: the IDs of the confirmed messages.
@@ -54,8 +54,12 @@ class Publisher:
         self._channel: Any = None
         self._under_way: dict[int, str] = {}
         self._sent, self._began = 0, 0.0
+        self._over = threading.Event()
         self.confirmed: set[str] = set()
         threading.Thread(target=self._run, daemon=True).start()
+
+    def stop(self) -> None:
+        self._over.set()
 
     def _run(self) -> None:
         with contextlib.suppress(*Lost), losses_by_their_name():
@@ -81,6 +85,10 @@ class Publisher:
         self._publish_due()
 
     def _publish_due(self) -> None:
+        if self._over.is_set():
+            if self._connection.is_open:
+                self._connection.close()
+            return
         due = (time.monotonic() - self._began) * self._rate
         while self._sent < due and len(self._under_way) < WINDOW:
             self._sent += 1
