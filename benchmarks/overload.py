@@ -1,7 +1,7 @@
 """Clients that overload the primary, and raise its memory alarm again and again.
 
 A publisher sends faster than a consumer reads. Beside them a batch job puts large messages into a transaction
-until the broker blocks it, and gives up after more than two leases. That frees the memory, and ends the alarm.
+until the broker blocks it, and gives up after more than two leases. That ends the alarm.
 """
 
 from __future__ import annotations

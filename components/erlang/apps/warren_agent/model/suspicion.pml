@@ -3,7 +3,8 @@
  *
  * The words are those of warren_agent_suspicion and warren_agent_election. In each tick the primary confirms,
  * stalls or has an alarm; the standby has an alarm or none; each link delivers or not; and an agent may restart.
- * The standby is complete, and nothing is paused.
+ * The standby is complete, and nothing is paused. A primary that is heard and closed is left to the simulation
+ * in warren_agent_voting_tests.
  *
  * 1. Load is no loss. A primary that all voters hear is replaced only after MAX_STALL ticks without a confirm
  *    and without an alarm, by a standby without an alarm, and not in a hold-down.

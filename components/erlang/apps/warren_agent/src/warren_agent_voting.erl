@@ -84,11 +84,13 @@ note_grant(Ballot, #{arrivals := Arrivals, evidence := Evidence} = Memory,
            #{role := {Epoch, Primary}, peers := Peers, now := Now, wall := Wall}) ->
     case {maps:get(grant, Ballot, none), maps:get(grant, Memory, unseen)} of
         {Same, Same} -> Memory;
-        {#{holder := Primary, epoch := Epoch, clock := Clock, healthy := Healthy} = Grant, _} ->
+        {#{holder := Primary, epoch := Epoch, clock := Clock, healthy := Healthy, ms := Length} = Grant, _} ->
             %% Before 0.6.0 an open primary calls itself unhealthy in an alarm.
             IsOpen = maps:get(open, maps:get(Primary, Peers, #{}), false),
+            IsBack = Now - maps:get(granted_at, Memory, Now) >= Length,
             Memory#{grant => Grant, granted_at => Now,
-                    evidence := if Healthy; IsOpen -> warren_agent_suspicion:note_healthy(Now, Evidence);
+                    evidence := if IsBack -> warren_agent_suspicion:note_return(Now, Evidence);
+                                   Healthy; IsOpen -> warren_agent_suspicion:note_healthy(Now, Evidence);
                                    true -> Evidence
                                 end,
                     arrivals := lists:sublist([{Clock, Wall} | Arrivals], ?MAX_ARRIVALS)};
@@ -114,8 +116,8 @@ follow_primary(Ballot, Memory, #{role := {Epoch, Primary}, peers := Peers, now :
             {Granted, Noted} = grant(Renewal, Ballot, Memory, View),
             note_replica(Granted, Noted, View);
         #{epoch := _} -> {Ballot, Memory};
-        %% It serves, and takes no part: its configuration is another one.
-        #{heard := true, open := true} ->
+        %% It takes no part: it has another configuration, or is too busy to store its ballot.
+        #{heard := true} ->
             Evidence = warren_agent_suspicion:note_healthy(Now, map_get(evidence, Memory)),
             {Ballot, Memory#{evidence := Evidence}};
         _ -> {Ballot, Memory}
@@ -186,7 +188,7 @@ note_conditions(#{condition := Last, evidence := Evidence} = Memory,
               _ when Primary =:= Region -> Last;
               #{alarm := Alarm} -> #{stalled => false, alarm => Alarm}
           end,
-    OfPrimary = maps:get(Primary, Peers#{Region => Own}, #{}),
+    OfPrimary = maps:get(Primary, Peers#{Region => Own#{open => map_get(open, View)}}, #{}),
     Memory#{condition := Own, evidence := warren_agent_suspicion:note_condition(OfPrimary, Now, Evidence)}.
 
 -spec find_suspicion(ballot(), memory(), view()) -> warren_agent_suspicion:suspicion().

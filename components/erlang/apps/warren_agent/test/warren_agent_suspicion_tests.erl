@@ -15,12 +15,16 @@ judge(Statements, HasOwnAlarm, End) ->
                                  View).
 
 one_confirm_begins_the_time_of_a_stall_anew_test() ->
-    Statements = [{1, ?STALLED}, {200, #{stalled => false, alarm => false}}, {201, ?STALLED}],
+    Statements = [{1, ?STALLED}, {200, #{stalled => false, alarm => false}}, {499, ?STALLED}],
     ?assertEqual([none, stalled], [judge(Statements, false, End) || End <- [499, 500]]).
 
 an_alarm_counts_for_the_time_of_a_stall_after_its_end_test() ->
     ?assertEqual([alarm, stalled],
-                 [judge([{100, ?ALARM}, {101, ?STALLED}], false, End) || End <- [399, 400]]).
+                 [judge([{100, ?ALARM}, {399, ?STALLED}], false, End) || End <- [399, 400]]).
+
+a_primary_that_is_closed_for_a_whole_stall_is_lost_test() ->
+    Closed = #{stalled => true, alarm => true, open => false},
+    ?assertEqual([alarm, lost], [judge([{100, ?ALARM}, {300, Closed}], false, End) || End <- [399, 400]]).
 
 a_region_with_an_alarm_of_its_own_replaces_no_stalled_primary_test() ->
-    ?assertEqual(alarm, judge([{1, ?STALLED}], true, 300)).
+    ?assertEqual(alarm, judge([{299, ?STALLED}], true, 300)).

@@ -12,10 +12,11 @@
 -define(WITNESS, <<"witness">>).
 
 %% rate: of the region's clock, against true time. deadline: of its brokers, by that clock.
-%% busy: its brokers answer the agent too late. old: its agent is of release 0.5.0.
+%% busy: its brokers answer the agent too late. starved: it can't store its ballot.
+%% old: its agent is of release 0.5.0.
 new(Members, Voters) ->
     #{time => 0, members => Members, network => [], blocked => [], frozen => [], stalled => [],
-      alarmed => [], busy => [], old => [], noisy => false, winners => #{1 => ?EAST},
+      alarmed => [], busy => [], starved => [], old => [], noisy => false, winners => #{1 => ?EAST},
       regions => #{Name => #{role => {1, ?EAST}, ballot => warren_agent_ballot:new(), heard => #{},
                              deadline => -1, lowest => 0, memory => warren_agent_voting:new_memory(),
                              rate => 0.98 + 0.04 * rand:uniform()}
@@ -39,7 +40,13 @@ cut(Name, #{regions := Regions} = World) ->
 
 run(Left, World) when Left =< 0 -> World;
 run(Left, #{time := Time, regions := Regions, frozen := Frozen} = World) ->
-    Next = lists:foldl(fun take_turn/2, deliver(World#{time := Time + ?STEP}), maps:keys(Regions) -- Frozen),
+    Turn = fun(Name, #{starved := Starved} = Before) ->
+                   case lists:member(Name, Starved) of
+                       true -> send_only_role(Name, Before);
+                       false -> take_turn(Name, Before)
+                   end
+           end,
+    Next = lists:foldl(Turn, deliver(World#{time := Time + ?STEP}), maps:keys(Regions) -- Frozen),
     ?assertMatch(Open when length(Open) =< 1, list_open(Next)),
     run(Left - ?STEP, Next).
 
@@ -51,6 +58,10 @@ deliver(#{time := Time, network := Network, regions := Regions} = World) ->
                       All#{To := Region#{role := max(Own, Role), heard := Heard#{From => {Time, Told}}}}
               end,
     World#{network := Later, regions := lists:foldl(Receive, Regions, Due)}.
+
+send_only_role(Name, #{network := Network} = World) ->
+    Message = {role(Name, World), #{open => lists:member(Name, list_open(World))}},
+    World#{network := send(Name, Message, World) ++ Network}.
 
 take_turn(Name, #{regions := Regions, winners := Winners, network := Network} = World) ->
     #{Name := #{ballot := Stored, memory := Memory} = Region} = Regions,
@@ -118,7 +129,7 @@ disturb(#{regions := Regions} = World) ->
     Name = lists:nth(rand:uniform(length(Names)), Names),
     #{Name := Region} = Regions,
     Restarted = Region#{memory := warren_agent_voting:new_memory(), heard := #{}},
-    case rand:uniform(9) of
+    case rand:uniform(10) of
         1 -> cut(Name, World);
         2 -> World#{blocked := [{From, To} || From <- Names, To <- Names, rand:uniform(3) =:= 1]};
         3 -> World#{frozen := [Name]};
@@ -127,10 +138,11 @@ disturb(#{regions := Regions} = World) ->
         6 -> World#{regions := Regions#{Name := Restarted#{deadline := -1, lowest := 0}}};
         7 -> World#{alarmed := [Name]};
         8 -> World#{busy := [Name]};
-        9 -> heal(World)
+        9 -> World#{starved := [Name]};
+        10 -> heal(World)
     end.
 
-heal(World) -> World#{blocked := [], frozen := [], stalled := [], alarmed := [], busy := []}.
+heal(World) -> World#{blocked := [], frozen := [], stalled := [], alarmed := [], busy := [], starved := []}.
 
 random_histories_never_have_two_open_regions_and_end_with_one_test_() ->
     Three = [?EAST, <<"north">>, ?WEST],
@@ -162,10 +174,13 @@ an_alarm_promotes_nobody_however_long_it_lasts_test_() ->
                    describe_outcome(run(3 * ?MAX_STALL, (settled())#{alarmed := [?EAST], old := Old})))
      || Old <- [[], [?EAST]]].
 
-busy_processors_that_cost_the_lease_promote_nobody_test() ->
-    Busy = run(4 * ?LEASE, (settled())#{busy := [?EAST]}),
-    ?assertEqual({[], {1, ?EAST}}, describe_outcome(Busy)),
-    ?assertEqual({[?EAST], {1, ?EAST}}, describe_outcome(run(3000, heal(Busy)))).
+busy_processors_that_cost_the_lease_promote_nobody_test_() ->
+    [fun() ->
+             Busy = run(4 * ?LEASE, maps:merge(settled(), Fault)),
+             ?assertEqual({[], {1, ?EAST}}, describe_outcome(Busy)),
+             ?assertEqual({[?EAST], {1, ?EAST}}, describe_outcome(run(3000, heal(Busy))))
+     end || Fault <- [#{busy => [?EAST]}, #{starved => [?EAST]}, #{starved => [?WEST, ?WITNESS]},
+                      #{frozen => [?WEST, ?WITNESS]}, #{frozen => [?EAST, ?WEST, ?WITNESS]}]].
 
 a_stalled_primary_is_replaced_after_its_own_time_and_once_within_the_hold_down_test() ->
     Waiting = run(?MAX_STALL - 3000, (settled())#{stalled := [?EAST, ?WEST]}),
@@ -184,7 +199,8 @@ the_hold_down_leaves_no_region_closed_that_could_open_test_() ->
              Replaced = run(30_000, heal(run(?LEASE + 3000, cut(?EAST, settled())))),
              ?assertEqual({[?EAST], {3, ?EAST}}, describe_outcome(run(Time, Fault(Replaced))))
      end || {Time, Fault} <- [{?LEASE + 3000, fun(World) -> cut(?WEST, World) end},
-                              {?MAX_STALL + 2 * ?LEASE, fun(World) -> World#{busy := [?WEST]} end}]].
+                              {?MAX_STALL + 2 * ?LEASE, fun(World) -> World#{busy := [?WEST]} end},
+                              {?MAX_STALL + 2 * ?LEASE, fun(World) -> World#{starved := [?WEST]} end}]].
 
 propose_standby(Serial, Standby, World) ->
     Record = #{epoch => 1, serial => Serial, id => <<>>, primary => ?EAST, standby => Standby,
