@@ -5,12 +5,15 @@ from __future__ import annotations
 from importlib import import_module
 from typing import Any
 
+from warren.components.settings.models.clouds import registry
+
 CLASSES = (
     *("CertificateAuthority", "RabbitMQCluster", "VirtualHost", "FederationLink", "ShovelLink"),
     *("Monitoring", "Estate", "coredns.Dns"),
     *(
-        f"{cloud}.{name}"
-        for cloud in ("aws", "azure", "gcp")
+        f"{cloud.key}.{name}"
+        for cloud in registry.list_clouds()
+        if "cluster" in cloud.holding.values()
         for name in ("Cluster", "StorageClass", "Dns")
     ),
 )

@@ -6,18 +6,14 @@ import re
 from pathlib import Path
 from typing import Any
 
+from warren.components.settings.models.clouds import registry
 from warren.policies.model import Violation
 
 NAME = "secrets-provider"
 LOCATION_NAME = "secrets-provider-location"
 
-KMS_SCHEMES = ("awskms://", "azurekeyvault://", "gcpkms://", "hashivault://")
-"""Schemes of Pulumi's secrets providers with a KMS (Pulumi, "Secrets: Configuring secrets encryption")."""
-
-_KEY_REGION = re.compile(
-    r"(?:awskms://.*?(?:[?&]region=|:kms:)|gcpkms://.*?/locations/)([a-z0-9-]+)"
-)
-"""The addresses of Key Vault and Vault name no region."""
+_VAULT_SCHEME = "hashivault://"
+"""The one secrets provider with a KMS that is no cloud's (Pulumi, "Configuring secrets encryption")."""
 
 
 def check_secrets_provider(provider: str, stack: str, *, production: bool) -> list[Violation]:
@@ -30,7 +26,8 @@ def check_secrets_provider(provider: str, stack: str, *, production: bool) -> li
         provider: `secretsprovider` of the stack file; empty if not set.
         production: the stack's `warren:production`.
     """
-    if not production or provider.startswith(KMS_SCHEMES):
+    schemes = [cloud.kms_scheme for cloud in registry.list_clouds() if cloud.kms_scheme]
+    if not production or provider.startswith((*schemes, _VAULT_SCHEME)):
         return []
     named = f"'{provider}'" if provider else "not set, so a passphrase encrypts the secrets"
     return [
@@ -58,8 +55,7 @@ def check_key_location(provider: str, stack: str, regions: Any, dr: Any) -> list
         location = regions[primary]["region"]
     except (KeyError, TypeError):
         return []  # there is no standby, or the file names no cloud region
-    key = _KEY_REGION.match(provider)
-    if not standbys or key is None or key[1] != location:
+    if not standbys or not location or _find_key_location(provider) != location:
         return []
     return [
         Violation(
@@ -72,6 +68,14 @@ def check_key_location(provider: str, stack: str, regions: Any, dr: Any) -> list
             "state's bucket and the pipeline's sign-in elsewhere too.",
         )
     ]
+
+
+def _find_key_location(provider: str) -> str | None:
+    for cloud in registry.list_clouds():
+        if cloud.kms_location and provider.startswith(cloud.kms_scheme):
+            match = re.search(cloud.kms_location, provider)
+            return match[1] if match else None
+    return None
 
 
 def read_secrets_provider(project: Path, stack: str) -> str | None:

@@ -163,7 +163,7 @@ def _find_access(args: BackupArgs, region: str) -> StorageAccess:
 def _render_files(args: BackupArgs, names: BrokerNames) -> dict[str, str]:
     """Returns the ConfigMap's files: the program, its configuration, and all regions' repositories."""
     settings = args.settings
-    s3 = settings.storage_for_region(args.region).s3
+    ca = _find_access(args, args.region).ca
     configuration = {
         "region": args.region,
         "host": f"{names.client_service}.{names.namespace}.svc",
@@ -195,5 +195,5 @@ def _render_files(args: BackupArgs, names: BrokerNames) -> dict[str, str]:
         **pack_erlang_program("warren_backup", more_modules),
         "backup.json": json.dumps(configuration, sort_keys=True),
         STORAGE_KEY: json.dumps(repositories, sort_keys=True),
-        **({STORAGE_CA: s3.ca} if s3 and s3.ca else {}),
+        **({STORAGE_CA: ca} if ca else {}),
     }

@@ -97,7 +97,7 @@ def build_backup_pod(
                     image=broker.image,
                     image_pull_policy=broker.image_pull_policy,
                     command=["sh", "-ec", _BACKUP_SCRIPT],
-                    env=_build_environment(storage, access),
+                    env=_build_environment(access),
                     resources=resources,
                     security_context=container_security(),
                     volume_mounts=mounts,
@@ -109,8 +109,7 @@ def build_backup_pod(
     return apply_pod_settings(broker.pods, template, erlang_image=broker.image)
 
 
-def _build_environment(storage: BackupStorage, access: StorageAccess) -> list[core.v1.EnvVarArgs]:
-    s3 = storage.s3
+def _build_environment(access: StorageAccess) -> list[core.v1.EnvVarArgs]:
     plain = {
         "HOME": _WORK_DIRECTORY,
         "LANG": "C.UTF-8",
@@ -118,15 +117,14 @@ def _build_environment(storage: BackupStorage, access: StorageAccess) -> list[co
         # restic takes memory for each processor of the node.
         "GOMAXPROCS": "2",
         "RESTIC_PASSWORD_FILE": f"{_CONFIG_DIRECTORY}/backup-password",
-        **({"RESTIC_CACERT": f"{_CONFIG_DIRECTORY}/{STORAGE_CA}"} if s3 and s3.ca else {}),
+        **({"RESTIC_CACERT": f"{_CONFIG_DIRECTORY}/{STORAGE_CA}"} if access.ca else {}),
         **access.environment,
     }
     variables = [core.v1.EnvVarArgs(name=name, value=value) for name, value in plain.items()]
-    if s3 is not None and s3.secret_name is not None:
-        for name in ("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"):
-            key = core.v1.SecretKeySelectorArgs(name=s3.secret_name, key=name)
-            source = core.v1.EnvVarSourceArgs(secret_key_ref=key)
-            variables.append(core.v1.EnvVarArgs(name=name, value_from=source))
+    for name, secret in access.secret_variables.items():
+        key = core.v1.SecretKeySelectorArgs(name=secret, key=name)
+        source = core.v1.EnvVarSourceArgs(secret_key_ref=key)
+        variables.append(core.v1.EnvVarArgs(name=name, value_from=source))
     return variables
 
 

@@ -12,11 +12,9 @@ from typing import Any
 
 import pulumi
 
-from warren.components.settings.models.clouds.versions import (
-    AKS_NEWEST_FOR_NEW,
-    VERSIONS_BY_CLUSTER_TYPE,
-    parse_major_minor,
-)
+from warren.components.settings.models.clouds import registry
+from warren.components.settings.models.clouds.versions import KubernetesVersions
+from warren.components.settings.values import parse_major_minor
 
 NETWORK_CHANGE_REMEDY = (
     "undo the change, and add a region in the other network instead (docs/clouds.md)"
@@ -50,16 +48,17 @@ def validate_kubernetes_version(
     type_: str, inputs: Properties, running: Properties | None, today: date | None = None
 ) -> Iterator[str]:
     """Yields an error for a version that a new cluster can't have, or for a downgrade."""
-    service, key, supported = VERSIONS_BY_CLUSTER_TYPE[type_]
+    versions = registry.kubernetes_versions()[type_]
+    service, key = versions.service, versions.key
     wanted = inputs.get(key)
     if not isinstance(wanted, str):
         return
     if running is None:
         yield from _validate_new_cluster_version(
-            service, wanted, supported, today or datetime.now(UTC).date()
+            versions, wanted, today or datetime.now(UTC).date()
         )
         return
-    current = running.get("currentKubernetesVersion") or running.get(key)
+    current = running.get(versions.running_key) or running.get(key)
     if isinstance(current, str) and parse_major_minor(wanted) < parse_major_minor(current):
         current_series = ".".join(map(str, parse_major_minor(current)))
         yield (
@@ -69,9 +68,10 @@ def validate_kubernetes_version(
 
 
 def _validate_new_cluster_version(
-    service: str, wanted: str, supported: Mapping[str, date], today: date
+    versions: KubernetesVersions, wanted: str, today: date
 ) -> Iterator[str]:
-    newest = AKS_NEWEST_FOR_NEW if service == "AKS" else [*supported][-1]
+    service, supported = versions.service, versions.supported
+    newest, obstacle = versions.newest_for_new or ([*supported][-1], None)
     end = supported.get(wanted)
     # The cloud decides about versions that are not listed.
     if end is not None and end < today <= supported[newest]:
@@ -79,9 +79,8 @@ def _validate_new_cluster_version(
             f"kubernetes: {service}'s standard support for {wanted} ended on {end}; write "
             f'"{newest}", or remove the key'
         )
-    if service == "AKS" and parse_major_minor(wanted) > parse_major_minor(newest):
+    if obstacle and parse_major_minor(wanted) > parse_major_minor(newest):
         yield (
-            f"kubernetes: this release of warren can't create a cluster with {wanted}, which needs "
-            f'another kind of Secret encryption; write "{newest}", and upgrade the cluster '
-            "afterwards"
+            f"kubernetes: this release of warren can't create a cluster with {wanted}, which {obstacle}; "
+            f'write "{newest}", and upgrade the cluster afterwards'
         )

@@ -18,6 +18,7 @@ def render_kubeconfig(
     command: str,
     arguments: Sequence[str],
     environment: Mapping[str, str] | None = None,
+    needs_cluster_info: bool = False,
 ) -> str:
     """Returns a kubeconfig (JSON is YAML) that gets its token from `command`.
 
@@ -28,6 +29,7 @@ def render_kubeconfig(
         command: the cloud's exec plugin, found on PATH.
         arguments: its arguments; no secret among them.
         environment: variables that it gets besides the caller's; no secret among them.
+        needs_cluster_info: whether the plugin needs the cluster's address and CA.
     """
     variables = [{"name": name, "value": value} for name, value in (environment or {}).items()]
     return json.dumps(
@@ -55,7 +57,7 @@ def render_kubeconfig(
                             "args": list(arguments),
                             **({"env": variables} if variables else {}),
                             "interactiveMode": "IfAvailable",
-                            "provideClusterInfo": command == "gke-gcloud-auth-plugin",
+                            "provideClusterInfo": needs_cluster_info,
                         }
                     },
                 }

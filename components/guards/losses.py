@@ -22,6 +22,7 @@ from warren.components.guards.resources import (
     read_property,
 )
 from warren.components.kubernetes.workload import COMPONENT
+from warren.components.settings.models.clouds import registry
 from warren.components.settings.values import parse_quantity
 
 _CLAIM = "kubernetes:core/v1:PersistentVolumeClaim"
@@ -30,8 +31,6 @@ _AUTOSCALER = "kubernetes:autoscaling/v2:HorizontalPodAutoscaler"
 _PASSWORD = "random:index/randomPassword:RandomPassword"  # noqa: S105
 _AUTHORITY = "warren:certificates:CertificateAuthority"
 LINK_CERTIFICATE = ("warren:links:LinkCertificates", "warren:certificates:Certificate")
-_DRIVERS_OF_LASTING_DISKS = ("ebs.csi.aws.com", "pd.csi.storage.gke.io")
-"""On Azure a region's resource group takes its disks along."""
 _REGIONS = {REGION, CLUSTER}
 
 _NAMES = ("metadata.name", "metadata.namespace")
@@ -248,8 +247,7 @@ def _find_volume_loss(
 
 
 def _find_retained_disks(key: ResourceKey, outputs: _Outputs) -> Iterator[Loss]:
-    is_retained = outputs.get("reclaimPolicy") == "Retain"
-    if is_retained and outputs.get("provisioner") in _DRIVERS_OF_LASTING_DISKS:
+    if registry.has_lasting_disks(outputs):
         yield Loss(
             None,
             f"{key.name}: its disks would stay in the cloud, and be billed until you delete them. They "

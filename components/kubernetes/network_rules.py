@@ -20,8 +20,6 @@ DNS_PORT = 53
 NODE_LOCAL_DNS = "169.254.0.0/16"
 METADATA_SERVICE = "169.254.169.254/32"
 """The clouds' metadata service, which only backups to Cloud Storage need."""
-POD_IDENTITY_AGENT = "169.254.170.23/32"
-"""The EKS Pod Identity Agent, on port 80."""
 EVERYWHERE = "0.0.0.0/0"
 API_PORTS = (443, 6443)
 CLIENT_NAMESPACE = "warren/client"

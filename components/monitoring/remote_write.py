@@ -14,13 +14,13 @@ import pulumi
 from warren.components.kubernetes.network_rules import (
     EVERYWHERE,
     METADATA_SERVICE,
-    POD_IDENTITY_AGENT,
     Egress,
     allow_to,
     select_ip_blocks,
     select_namespace,
     select_ports,
 )
+from warren.components.settings.models.clouds.aws.facts import POD_IDENTITY_AGENT
 from warren.components.settings.models.remote_write import RemoteWrite
 
 SECRETS_DIRECTORY = "/etc/warren-remote-write"

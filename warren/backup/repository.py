@@ -16,6 +16,7 @@ from typing import IO, Any
 from warren.backup.times import format_time
 from warren.clients.streams import ExecResult
 from warren.components.packing import unpacked
+from warren.components.settings.models.clouds import registry
 from warren.errors import WarrenError
 from warren.runtime.progress import Progress
 from warren.runtime.suggestions import suggest_command
@@ -27,9 +28,11 @@ Restic = Callable[[Sequence[str], int, IO[bytes] | None], ExecResult]
 """Runs restic with arguments, for at most some seconds; optionally with its output into a file."""
 
 _SHORT, _LONG = 120, 3 * 3600
-_IN_PARALLEL = tuple(f"--option={backend}.connections=64" for backend in ("s3", "azure", "gs"))
+_IN_PARALLEL = tuple(
+    f"--option={item.backend}.connections=64" for item in registry.backup_facts().values()
+)
 """Each snapshot is a small file of its own, and restic reads five at a time by default."""
-_DAMAGED = "Nothing was changed. See 'A backup is refused' in docs/backup.md."
+_DAMAGED = "Nothing was changed. See docs/backup.md#restore."
 
 
 def _list_refusals() -> dict[int, tuple[str, str]]:

@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
+from warren.components.settings.models.clouds import registry
 from warren.plan.differences import PropertyChange
 
 _ALWAYS_IMMUTABLE = (r"apiVersion", r"kind", r"metadata\.name", r"metadata\.namespace")
@@ -31,8 +32,14 @@ _IMMUTABLE_BY_KIND: dict[str, tuple[str, ...]] = {
     "RoleBinding": (r"roleRef.*",),
     "ClusterRoleBinding": (r"roleRef.*",),
     "StorageClass": (r"provisioner", r"parameters.*", r"reclaimPolicy", r"volumeBindingMode"),
-    # AWS reads the annotation only for a new load balancer (`components/broker/services.py`).
-    "Service": (r"spec\.clusterIP", r"metadata\.annotations\..*/aws-load-balancer-eip-allocations"),
+    "Service": (
+        r"spec\.clusterIP",
+        *(
+            rf"metadata\.annotations\..*/{re.escape(key.rpartition('/')[2])}"
+            for cloud in registry.list_clouds()
+            for key in cloud.load_balancer.creation_only
+        ),
+    ),
     "Secret": (r"type",),
     "PersistentVolumeClaim": (
         r"spec\.storageClassName",

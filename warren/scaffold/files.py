@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
+from warren.components.settings.models.clouds import registry
 from warren.errors import WarrenError
 from warren.runtime.shipped import locate_shipped_folder
 from warren.scaffold.requirements import Origin, build_requirement_files
@@ -12,7 +13,7 @@ from warren.scaffold.requirements import Origin, build_requirement_files
 Files = dict[str, bytes]
 """Contents by their paths in the project."""
 
-CLOUDS = ("existing", "aws", "azure", "gcp")
+CLOUDS = tuple(item.key for item in registry.list_clouds() if item.region)
 STACKS = ("dev", "prod")
 WORKFLOWS = ("pulumi", "preview", "comment", "up", "drift", "renew", "failover")
 """They are warren's own, and setup.py copies them into the wheel."""

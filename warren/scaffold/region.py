@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from warren.components.settings.models.broker.broker import Resources
-from warren.components.settings.models.clouds.versions import EKS
+from warren.components.settings.models.clouds import registry
 from warren.components.settings.values import parse_major_minor
 from warren.scaffold.survey import ClusterSurvey, parse_quantity
 
@@ -78,7 +78,11 @@ def _collapse_ranges(given: Iterable[str]) -> list[str]:
 
 
 def _warn_of_old_version(cluster: ClusterSurvey) -> Iterator[str]:
-    oldest, match = next(iter(EKS)), re.search(r"[0-9]+\.[0-9]+", cluster.version)
+    services = registry.kubernetes_versions().values()
+    oldest = min(
+        (version for item in services for version in item.supported), key=parse_major_minor
+    )
+    match = re.search(r"[0-9]+\.[0-9]+", cluster.version)
     if match and parse_major_minor(match[0]) < parse_major_minor(oldest):
         yield (
             f"Kubernetes {match[0]} is older than any that warren creates ({oldest}); upgrade it if "

@@ -21,10 +21,10 @@ from warren.components.clouds.managed import ManagedCloud
 from warren.components.context import Context
 from warren.components.settings.models.backup import PlannedBucket
 from warren.components.settings.models.clouds.aws import AwsRegion
+from warren.components.settings.models.clouds.aws.facts import AWS_SUBNETS
 from warren.components.settings.models.clouds.aws.facts import arn_partition as partition_of
 from warren.components.settings.models.clouds.base import ZONES
 from warren.components.settings.models.clouds.load_balancer import (
-    AWS_SUBNETS,
     is_public_load_balancer,
     needs_reserved_address,
 )

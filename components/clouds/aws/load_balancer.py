@@ -15,7 +15,7 @@ import pulumi
 from warren.components.inputs import (
     apply_inputs,
 )
-from warren.components.settings.models.clouds.load_balancer import AWS_SUBNETS
+from warren.components.settings.models.clouds.aws.facts import AWS_SUBNETS
 
 _PREFIX = "service.beta.kubernetes.io/aws-load-balancer"
 

@@ -15,7 +15,8 @@ from warren.components.clouds.azure.names import (
     STORAGE_BLOB_DATA_READER,
     role_definition_id,
 )
-from warren.components.settings.models.backup import CONTAINER, OLD_VERSION_DAYS, PlannedBucket
+from warren.components.settings.models.backup import OLD_VERSION_DAYS, PlannedBucket
+from warren.components.settings.models.clouds.azure.backup import CONTAINER
 
 
 @dataclass(frozen=True)

@@ -210,6 +210,7 @@ class GcpCluster(pulumi.ComponentResource):
             command="gke-gcloud-auth-plugin",
             arguments=arguments,
             environment=environment,
+            needs_cluster_info=True,
         )
 
 

@@ -3,146 +3,38 @@
 from __future__ import annotations
 
 import hashlib
-import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Annotated, Literal
-from urllib.parse import urlsplit
 
 from pydantic import AfterValidator, Field
 
 from warren.components.settings.models.clouds import registry
-from warren.components.settings.models.clouds.aws.facts import arn_partition
+from warren.components.settings.models.clouds.aws.backup import S3
 from warren.components.settings.models.clouds.aws.region import AwsRegionName
+from warren.components.settings.models.clouds.azure.backup import AzureBlob
+from warren.components.settings.models.clouds.gcp.backup import CloudStorage
 from warren.components.settings.models.clouds.gcp.region import GcpRegionName
+from warren.components.settings.models.clouds.object_storage import ObjectStorage, require_format
 from warren.components.settings.models.region import RegionBase
 from warren.components.settings.rabbitmq.images import Image
 from warren.components.settings.rabbitmq.patterns import matches_pattern
 from warren.components.settings.validation.model import Finding, Model
-from warren.components.settings.values import CaCertificates, Label, ObjectRef, Regex, Seconds
+from warren.components.settings.values import Label, ObjectRef, Regex, Seconds
 
-_S3_DOMAINS = {"aws-cn": "amazonaws.com.cn", "aws-eusc": "amazonaws.eu"}
 _FIELD = r"[A-Za-z0-9*?/,-]+"
 
 
-def _require_format(pattern: str, expected: str) -> AfterValidator:
-    def check(value: str) -> str:
-        if re.fullmatch(pattern, value) is None:
-            raise ValueError(f"write {expected}")
-        return value
-
-    return AfterValidator(check)
-
-
-Bucket = Annotated[
-    str,
-    _require_format(
-        r"[a-z0-9][a-z0-9._-]{1,220}[a-z0-9]",
-        "its name alone, such as shop-backups; a folder in it goes under prefix",
-    ),
-]
 Schedule = Annotated[
     str,
-    _require_format(
+    require_format(
         rf"@(hourly|daily|midnight|weekly|monthly)|{_FIELD}( +{_FIELD}){{4}}",
         'the five fields of a crontab, in quotes, such as "*/15 * * * *"',
     ),
 ]
-Endpoint = Annotated[
-    str,
-    _require_format(
-        r"https://[A-Za-z0-9.-]+(:[1-9][0-9]{0,3}|:[1-5][0-9]{4})?/?",
-        "https://, host and port alone, such as https://s3.example.com:9000",
-    ),
-]
-RoleArn = Annotated[
-    str,
-    _require_format(
-        r"arn:[a-z-]+:iam::[0-9]{12}:role/\S+",
-        "a role's ARN, such as arn:aws:iam::111122223333:role/backup",
-    ),
-]
 Folder = Annotated[
-    str, _require_format(r"[\w-][\w.-]*(/[\w-][\w.-]*)*/?", "a folder, such as backups/rabbitmq")
+    str, require_format(r"[\w-][\w.-]*(/[\w-][\w.-]*)*/?", "a folder, such as backups/rabbitmq")
 ]
-
-
-class S3(Model):
-    """An existing bucket of Amazon S3, or of a compatible server."""
-
-    bucket: Bucket = Field(description="Name of the bucket.")
-    region: Label = Field(default="us-east-1", description="Region of the bucket.")
-    role_arn: RoleArn | None = Field(
-        default=None,
-        description="Role to assume, by IAM roles for service accounts. Leave it out with EKS Pod Identity.",
-    )
-    endpoint: Endpoint | None = Field(
-        default=None, description="URL of a compatible server; Amazon's by default."
-    )
-    ca: CaCertificates | None = Field(
-        default=None,
-        description="CA certificates (PEM) of `endpoint`; the public ones by default.",
-    )
-    secret_name: ObjectRef | None = Field(
-        default=None,
-        description="For an `endpoint` without workload identity: a Secret in the brokers' namespace with "
-        "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.",
-    )
-    namespace: Label | None = Field(
-        default=None,
-        description="Namespace of `endpoint`, if it runs in the region's Kubernetes cluster: network "
-        "policies then allow connections to the pods there.",
-    )
-
-    def find_errors(self) -> Iterator[Finding]:
-        for key in ("ca", "secret_name", "namespace"):
-            if self.endpoint is None and getattr(self, key) is not None:
-                yield key, "is only for a server other than Amazon's; write endpoint, or remove it"
-
-    @property
-    def uses_pod_identity(self) -> bool:
-        """Whether it names no other way to log in than EKS Pod Identity."""
-        return self.secret_name is None and self.role_arn is None
-
-    @property
-    def url(self) -> str:
-        domain = _S3_DOMAINS.get(arn_partition(self.region), "amazonaws.com")
-        return (self.endpoint or f"https://s3.{self.region}.{domain}").removesuffix("/")
-
-    @property
-    def port(self) -> int:
-        return urlsplit(self.url).port or 443
-
-
-class AzureBlob(Model):
-    """An existing container of Azure Blob Storage."""
-
-    account: Annotated[
-        str, _require_format("[a-z0-9]{3,24}", "3 to 24 lower-case letters and digits")
-    ] = Field(description="Name of the storage account.")
-    container: Bucket = Field(description="Name of the container.")
-    client_id: Annotated[
-        str, _require_format("[0-9A-Fa-f-]{36}", "the identity's client ID, a UUID")
-    ] = Field(description="Client ID of the managed identity, for Microsoft Entra Workload ID.")
-    endpoint_suffix: (
-        Literal["core.windows.net", "core.chinacloudapi.cn", "core.usgovcloudapi.net"] | None
-    ) = Field(
-        default=None,
-        description="Domain of the account; by default that of the region's location, or the global one.",
-    )
-
-
-class CloudStorage(Model):
-    """An existing bucket of Google Cloud Storage."""
-
-    bucket: Bucket = Field(description="Name of the bucket.")
-    service_account: Annotated[str, _require_format(r"\S+@\S+", "its email address")] | None = (
-        Field(
-            default=None,
-            description="Google service account to impersonate. Leave it out if the Kubernetes "
-            "ServiceAccount has the rights itself.",
-        )
-    )
 
 
 class BackupVolume(Model):
@@ -176,7 +68,7 @@ class ManagedBuckets(Model):
 
     def find_location(self, cloud: str) -> str | None:
         """Returns where the buckets of a cloud's regions are."""
-        return {"aws": self.aws, "azure": self.azure, "gcp": self.gcp}.get(cloud)
+        return getattr(self, cloud, None)
 
 
 class BackupStorage(Model):
@@ -194,9 +86,13 @@ class BackupStorage(Model):
     )
 
     def find_errors(self) -> Iterator[Finding]:
-        kinds = (self.managed, self.s3, self.azure, self.gcs, self.volume)
-        if sum(kind is not None for kind in kinds) != 1:
-            yield (), "write exactly one of managed, s3, azure, gcs and volume"
+        *keys, last = (key for key in type(self).model_fields if key != "prefix")
+        if sum(getattr(self, key) is not None for key in (*keys, last)) != 1:
+            yield (), f"write exactly one of {', '.join(keys)} and {last}"
+
+    def find_object_storage(self) -> tuple[str, ObjectStorage] | None:
+        """Returns the key and the settings of an existing bucket, if the backups go to one."""
+        return next(((key, item) for key, item in self if isinstance(item, ObjectStorage)), None)
 
 
 class Backup(Model):
@@ -247,17 +143,11 @@ class Backup(Model):
         return self.regions.get(region, self.to)
 
 
-CONTAINER = "backups"
-"""The container in a storage account of Azure."""
-
 OLD_VERSION_DAYS = 30
 """How long a bucket keeps what was deleted or overwritten."""
 
 _NAME_LIMIT = 24
 """Azure's storage accounts have the strictest names: this many letters and digits."""
-
-STORAGE_KEYS = {"aws": "s3", "azure": "azure", "gcp": "gcs"}
-"""The clouds that can have managed buckets, each with the key of its kind of storage."""
 
 
 @dataclass(frozen=True)
@@ -276,11 +166,6 @@ class PlannedBucket:
     location: str
     realm: str
     exists: bool
-
-    @property
-    def kind(self) -> str:
-        """The key that such storage has in a stack file."""
-        return STORAGE_KEYS[self.cloud]
 
 
 def plan_buckets(

@@ -9,7 +9,7 @@ from urllib.parse import urlsplit
 
 from pydantic import Field
 
-from warren.components.settings.models.backup import RoleArn
+from warren.components.settings.models.clouds.aws.backup import RoleArn
 from warren.components.settings.models.receivers import Url
 from warren.components.settings.validation.model import Finding, Model
 from warren.components.settings.values import CaCertificates, Label, ObjectRef, StringFormat

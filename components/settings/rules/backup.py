@@ -5,14 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from warren.components.settings.models.backup import (
-    STORAGE_KEYS,
     Backup,
-    BackupStorage,
     ManagedBuckets,
 )
 from warren.components.settings.models.clouds import registry
-from warren.components.settings.models.clouds.aws.facts import arn_partition
-from warren.components.settings.models.clouds.azure.facts import azure_environment
 from warren.components.settings.models.clouds.values import is_known
 from warren.components.settings.models.region import RegionBase
 from warren.components.settings.models.stack import Settings
@@ -47,12 +43,14 @@ def validate_storage(settings: Settings) -> Iterator[Finding]:
         storage, path = backup.storage_for_region(name), _locate_storage(backup, name)
         if storage.managed is not None:
             yield from _validate_managed(storage.managed, name, region, (*path, "managed"))
-        s3 = storage.s3
-        if s3 and s3.uses_pod_identity and STORAGE_KEYS.get(region.cloud, "s3") != "s3":
+        if (existing := storage.find_object_storage()) is None:
+            continue
+        key, bucket = existing
+        if bucket.cluster_login and _is_on_other_cloud(region, key):
             yield (
-                (*path, "s3"),
-                f"needs EKS Pod Identity, and {name} is on {registry.cloud_facts(region.cloud).title}; write "
-                f"backup.regions.{name} with storage of that cloud, such as managed",
+                (*path, key),
+                f"needs {bucket.cluster_login}, and {name} is on {registry.cloud_facts(region.cloud).title}; "
+                f"write backup.regions.{name} with storage of that cloud, such as managed",
             )
 
 
@@ -60,7 +58,7 @@ def _validate_managed(
     managed: ManagedBuckets, name: str, region: RegionBase, path: Loc
 ) -> Iterator[Finding]:
     cloud = region.cloud
-    if cloud not in STORAGE_KEYS:
+    if cloud not in registry.backup_facts():
         yield (
             path,
             f"warren creates no cloud resources for {name}, which has cloud: {cloud}; write "
@@ -73,11 +71,8 @@ def _validate_managed(
             f"the name of the bucket is derived from the account, subscription or project of {name}, which "
             "is an Output; write a plain value there, and for the tenant, or use a bucket of your own",
         )
-    place, own, title = (
-        managed.find_location(cloud),
-        region.cloud_location() or "",
-        registry.cloud_facts(cloud).title,
-    )
+    facts = registry.cloud_facts(cloud)
+    place, own, title = managed.find_location(cloud), region.cloud_location() or "", facts.title
     if place is None:
         yield (*path, cloud), f"missing, and {name} is on {title}; write another region than {own}"
     elif place == own:
@@ -85,9 +80,7 @@ def _validate_managed(
             (*path, cloud),
             f"{name} runs in {own} itself, and would be lost with its backups; write another region",
         )
-    elif cloud != "gcp" and (find := arn_partition if cloud == "aws" else azure_environment)(
-        place
-    ) != find(own):
+    elif facts.find_partition(place) != facts.find_partition(own):
         yield (
             (*path, cloud),
             f"{place} is in another partition of {title} than {own}, where {name} runs; write a region of "
@@ -99,29 +92,27 @@ def list_identity_warnings(backup: Backup, regions: Mapping[str, RegionBase]) ->
     """Yields warnings for storage whose login works only if the user has added something to the cluster."""
     for name, region in regions.items():
         storage, path = backup.storage_for_region(name), _locate_storage(backup, name)
-        key, cloud = _find_issuer(storage)
-        if cloud and region.cloud in STORAGE_KEYS and region.cloud != cloud:
+        if (existing := storage.find_object_storage()) is None:
+            continue
+        key, bucket = existing
+        if bucket.needs_workload_identity and _is_on_other_cloud(region, key):
+            cloud = next(cloud for cloud, own in registry.backup_facts().items() if own.key == key)
             yield (
                 (*path, key),
                 f"needs the workload identity of {registry.cloud_facts(cloud).title}, which the "
                 f"cluster of {name} "
                 f"lacks unless you add it; write backup.regions.{name} with storage of its own cloud",
             )
-        elif (s3 := storage.s3) and s3.uses_pod_identity and region.cloud not in STORAGE_KEYS:
-            yield (
-                (*path, key),
-                f"works only if {name} is an EKS cluster with a Pod Identity association; otherwise write "
-                "role_arn, or endpoint and secret_name",
-            )
+        elif region.cloud not in registry.backup_facts() and (
+            warning := bucket.warn_of_existing_cluster(name)
+        ):
+            yield (*path, key), warning
 
 
-def _find_issuer(storage: BackupStorage) -> tuple[str, str | None]:
-    """Returns the storage's key, and the cloud whose workload identity it needs."""
-    if storage.s3 is not None:
-        return "s3", "aws" if storage.s3.secret_name is None else None
-    if storage.azure is not None:
-        return "azure", "azure"
-    return ("gcs", "gcp") if storage.gcs is not None else ("", None)
+def _is_on_other_cloud(region: RegionBase, storage_key: str) -> bool:
+    """Returns whether the region's cloud has another kind of object storage than that of this key."""
+    own = registry.backup_facts().get(region.cloud)
+    return own is not None and own.key != storage_key
 
 
 def _locate_storage(backup: Backup, region: str) -> Loc:

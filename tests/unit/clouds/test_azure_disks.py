@@ -8,9 +8,9 @@ from tests.support.cloud_regions import CONTEXT, settings
 from tests.support.recorder import record
 from tests.unit.clouds.plans import plan
 from warren.comparison.consequences import ResourceChange, list_consequences
-from warren.comparison.consequences.azure_disks import describe_disk_groups
 from warren.components.clouds import build_cloud
 from warren.components.clouds.azure.names import VIRTUAL_MACHINE_CONTRIBUTOR
+from warren.components.settings.models.clouds.azure.changes import describe_disk_groups
 
 
 @cache

@@ -23,7 +23,7 @@ from warren.components.clusters.cluster_checks import (
     build_validation_hook,
     validate_kubernetes_version,
 )
-from warren.components.settings.models.clouds.versions import AKS_NEWEST_FOR_NEW
+from warren.components.settings.models.clouds.azure.facts import AKS_NEWEST_FOR_NEW
 
 EKS, AKS = CLUSTERS["aws"], CLUSTERS["azure"]
 KEYS = {EKS: ("version", "version"), AKS: ("kubernetesVersion", "currentKubernetesVersion")}

@@ -36,8 +36,8 @@ from warren.components.clusters.network_checks import (
 )
 from warren.components.estate import build_context
 from warren.components.settings import parse
+from warren.components.settings.models.clouds.aws.facts import AWS_SUBNETS
 from warren.components.settings.models.clouds.gcp.existing_network import NODE_RANGE
-from warren.components.settings.models.clouds.load_balancer import AWS_SUBNETS
 from warren.components.settings.rules.warnings import list_warnings
 from warren.plan import arguments
 

@@ -12,7 +12,8 @@ from tests.support.recorder import record
 from warren.components.program import build
 from warren.components.settings import parse
 from warren.components.settings.models.clouds import registry
-from warren.components.settings.models.clouds.versions import AKS, EKS
+from warren.components.settings.models.clouds.aws.facts import EKS
+from warren.components.settings.models.clouds.azure.facts import AKS
 from warren.plan.quotas import describe_quotas
 
 CLOUDS = ("aws", "azure", "gcp")
@@ -53,8 +54,8 @@ def test_plan_lists_quotas_only_for_cloud_regions() -> None:
     )
 
 
-@pytest.mark.parametrize("version", sorted({*EKS, *AKS}))
+@pytest.mark.parametrize("version", sorted({*EKS.supported, *AKS.supported}))
 def test_documented_support_dates_match_the_settings(version: str) -> None:
     (row,) = re.findall(rf"^\| {re.escape(version)} \| (.*) \|$", TEXT, re.MULTILINE)
     cells = [cell.split(" ")[0] for cell in row.split(" | ")]
-    assert cells == [str(supported.get(version, "-")) for supported in (EKS, AKS)]
+    assert cells == [str(service.supported.get(version, "-")) for service in (EKS, AKS)]

@@ -9,9 +9,6 @@ from warren.comparison.consequences.model import Consequence, ResourceChange
 from warren.components.backup_names import BACKUP_OBJECT_NAME, STORAGE_KEY
 from warren.components.settings.models.clouds import registry
 
-_REPOSITORY = ("RESTIC_REPOSITORY", "AZURE_ACCOUNT_NAME")
-"""The variables that say where a repository is."""
-
 
 def is_of_backup_bucket(change: ResourceChange) -> bool:
     """Returns whether it is an existing cloud resource of `managed` storage."""
@@ -64,7 +61,8 @@ def describe_backup_change(change: ResourceChange) -> Iterator[Consequence]:
             f"Only queues that match {new['queues']} are backed up.", is_dangerous=True
         )
     before, after = (json.loads(item[STORAGE_KEY])[old["region"]]["environment"] for item in files)
-    if any(before.get(key) != after.get(key) for key in _REPOSITORY):
+    locating = [key for item in registry.backup_facts().values() for key in item.locating_variables]
+    if any(before.get(key) != after.get(key) for key in ("RESTIC_REPOSITORY", *locating)):
         yield Consequence(
             "Restores no longer find the backups in the old storage.", is_dangerous=True
         )

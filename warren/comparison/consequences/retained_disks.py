@@ -6,11 +6,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from warren.comparison.consequences.model import Consequence
+from warren.components.settings.models.clouds import registry
 
 Resource = Mapping[str, Any]
-
-_DRIVERS = ("ebs.csi.aws.com", "pd.csi.storage.gke.io")
-"""Those whose disks outlive their region. On Azure the region's resource group takes them along."""
 
 
 def describe_retained_disks(
@@ -21,7 +19,7 @@ def describe_retained_disks(
     removed = [item for item in before if item["urn"] not in remaining]
     for item in removed:
         inputs = item["inputs"]
-        if inputs.get("provisioner") not in _DRIVERS or inputs.get("reclaimPolicy") != "Retain":
+        if not registry.has_lasting_disks(inputs):
             continue
         claims = [
             claim

@@ -8,11 +8,9 @@ from typing import Any
 from warren.comparison.consequences.access import describe_access_change, ranges_at
 from warren.comparison.consequences.model import Consequence, ResourceChange
 from warren.components.settings.models.clouds.load_balancer import (
-    ADDRESS_ANNOTATIONS,
-    ADDRESS_SOURCE_ANNOTATIONS,
-    AWS_SUBNETS,
-    REPLACING_ANNOTATIONS,
     has_private_address,
+    has_same_addresses,
+    list_replacing_changes,
 )
 
 _SAME_ADDRESSES = (
@@ -28,7 +26,8 @@ _NEW_ADDRESS = (
 
 def describe_service_change(change: ResourceChange) -> Iterator[Consequence]:
     was_load_balancer = _is_load_balancer(change.old)
-    if was_load_balancer and change.kind == "replaced" and _has_same_addresses(change):
+    keeps_addresses = has_same_addresses(_annotations(change.old), _annotations(change.new))
+    if was_load_balancer and change.kind == "replaced" and keeps_addresses:
         yield Consequence(_SAME_ADDRESSES, is_dangerous=True)
         return
     if was_load_balancer and (change.is_deleted or not _is_load_balancer(change.new)):
@@ -65,7 +64,7 @@ def describe_service_change(change: ResourceChange) -> Iterator[Consequence]:
 def _describe_address_change(change: ResourceChange) -> Iterator[Consequence]:
     """Kubernetes changes the Service in place, so nothing else shows that its address changes."""
     old, new = _annotations(change.old), _annotations(change.new)
-    keys = [key.rpartition("/")[2] for key in REPLACING_ANNOTATIONS if old.get(key) != new.get(key)]
+    keys = [key.rpartition("/")[2] for key in list_replacing_changes(old, new)]
     keys += [
         item.path.removeprefix("spec.")
         for item in change.changes_matching(r"spec\.loadBalancer(Class|IP)$")
@@ -75,7 +74,7 @@ def _describe_address_change(change: ResourceChange) -> Iterator[Consequence]:
         yield Consequence(
             f"The load balancer changes from {way} address, and {_NEW_ADDRESS}", is_dangerous=True
         )
-    elif keys and _has_same_addresses(change):
+    elif keys and has_same_addresses(old, new):
         yield Consequence(_SAME_ADDRESSES, is_dangerous=True)
     elif keys:
         yield Consequence(
@@ -98,12 +97,3 @@ def _is_load_balancer(inputs: Mapping[str, Any]) -> bool:
 
 def _annotations(inputs: Mapping[str, Any]) -> Mapping[str, str]:
     return (inputs.get("metadata") or {}).get("annotations") or {}
-
-
-def _has_same_addresses(change: ResourceChange) -> bool:
-    old, new = _annotations(change.old), _annotations(change.new)
-    # Elastic addresses follow a load balancer into other subnets.
-    sources = (key for key in ADDRESS_SOURCE_ANNOTATIONS if key != AWS_SUBNETS)
-    return any(key in old for key in ADDRESS_ANNOTATIONS) and all(
-        old.get(key) == new.get(key) for key in sources
-    )

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from warren.comparison.consequences.azure_disks import describe_disk_groups
+from warren.comparison.consequences.clouds import describe_cloud_stacks
 from warren.comparison.consequences.model import Consequence
 from warren.comparison.consequences.protection import compare_protection
 from warren.comparison.consequences.retained_disks import describe_retained_disks
@@ -33,7 +33,7 @@ def describe_stack_changes(before: Spec, after: Spec) -> Iterator[Consequence]:
         before.get("synchronous") or {}, after.get("synchronous") or {}
     )
     yield from _describe_conversion_changes(before.get("converting") or {}, after)
-    yield from describe_disk_groups(before.get("resources", ()), after.get("resources", ()))
+    yield from describe_cloud_stacks(before.get("resources", ()), after.get("resources", ()))
     yield from describe_retained_disks(before.get("resources", ()), after.get("resources", ()))
     if _has_tcp_check_warning(after) and not _has_tcp_check_warning(before):
         yield Consequence(

@@ -9,60 +9,16 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from warren.components.settings.models.broker.service import Service
-
-_AWS = "service.beta.kubernetes.io/aws-load-balancer"
-_AZURE = "service.beta.kubernetes.io/azure"
-
-INTERNAL_ANNOTATIONS = {
-    "networking.gke.io/load-balancer-type": "internal",
-    "cloud.google.com/load-balancer-type": "internal",
-    f"{_AZURE}-load-balancer-internal": "true",
-    f"{_AWS}-internal": "",
-    f"{_AWS}-scheme": "internal",
-}
-"""Annotations for an internal load balancer, with their value. AWS' cloud controller accepts any value but
-`false` (cloud-provider-aws, `EnsureLoadBalancer`)."""
-
-ADDRESS_ANNOTATIONS = (
-    "networking.gke.io/load-balancer-ip-addresses",
-    f"{_AZURE}-load-balancer-ipv4",
-    f"{_AZURE}-pip-name",
-    f"{_AWS}-eip-allocations",
-)
-"""Annotations that set the addresses of a load balancer."""
-
-AWS_SUBNETS = f"{_AWS}-subnets"
-"""Annotation with the subnets of a load balancer, which AWS otherwise finds by their tags."""
-
-ADDRESS_SOURCE_ANNOTATIONS = (
-    *ADDRESS_ANNOTATIONS,
-    f"{_AZURE}-load-balancer-resource-group",
-    f"{_AZURE}-pip-prefix-id",
-    AWS_SUBNETS,
-)
-"""Annotations by which a stack sets the addresses, or where they come from."""
-
-GCP_NETWORK_TIER = "cloud.google.com/network-tier"
-GCP_GLOBAL_ACCESS = "networking.gke.io/internal-load-balancer-allow-global-access"
-
-REPLACING_ANNOTATIONS = (
-    *ADDRESS_SOURCE_ANNOTATIONS,
-    *(f"{_AWS}-{key}" for key in ("type", "name", "private-ipv4-addresses", "ipv6-addresses")),
-    *(f"{_AZURE}-{key}" for key in ("load-balancer-internal-subnet", "load-balancer-ipv6")),
-    f"{_AZURE}-pip-ip-tags",
-    "cloud.google.com/l4-rbs",
-    GCP_NETWORK_TIER,
-    "networking.gke.io/internal-load-balancer-subnet",
-    "networking.gke.io/load-balancer-subnet",
-)
-"""Annotations whose change takes another load balancer, or another address."""
+from warren.components.settings.models.clouds import registry
 
 
 def needs_reserved_address(service: Service) -> bool:
     """Returns whether the Service is a load balancer with public addresses that the stack does not set
     itself."""
     return is_public_load_balancer(service) and not any(
-        key in service.annotations for key in ADDRESS_SOURCE_ANNOTATIONS
+        key in service.annotations
+        for item in _list_facts()
+        for key in (*item.addresses, *item.address_sources, *item.placement)
     )
 
 
@@ -74,16 +30,38 @@ def is_public_load_balancer(service: Service) -> bool:
 def is_internal_load_balancer(annotations: Mapping[str, str]) -> bool:
     return any(
         annotations[key].lower() == value if value else annotations[key] not in ("", "false")
-        for key, value in INTERNAL_ANNOTATIONS.items()
+        for item in _list_facts()
+        for key, value in item.internal.items()
         if key in annotations
     )
 
 
 def has_private_address(annotations: Mapping[str, str]) -> bool:
-    """Returns whether a load balancer is internal, also by the default of the AWS Load Balancer Controller,
-    which reads its scheme first."""
-    if annotations.get(f"{_AWS}-type") not in ("external", "nlb-ip"):
-        return is_internal_load_balancer(annotations)
-    if scheme := annotations.get(f"{_AWS}-scheme"):
-        return scheme != "internet-facing"
-    return annotations.get(f"{_AWS}-internal") != "false"
+    """Returns whether a load balancer is internal, also by the default of the controller that serves it."""
+    answers = (item.is_private(annotations) for item in _list_facts())
+    answer = next((answer for answer in answers if answer is not None), None)
+    return is_internal_load_balancer(annotations) if answer is None else answer
+
+
+def list_replacing_changes(old: Mapping[str, str], new: Mapping[str, str]) -> list[str]:
+    """Returns the changed annotations that take another load balancer, or another address."""
+    return [
+        key
+        for item in _list_facts()
+        for key in (*item.addresses, *item.address_sources, *item.placement, *item.replacing)
+        if old.get(key) != new.get(key)
+    ]
+
+
+def has_same_addresses(old: Mapping[str, str], new: Mapping[str, str]) -> bool:
+    """Returns whether both sets of annotations give a load balancer the same fixed addresses."""
+    return any(key in old for item in _list_facts() for key in item.addresses) and all(
+        old.get(key) == new.get(key)
+        for item in _list_facts()
+        for key in (*item.addresses, *item.address_sources)
+    )
+
+
+def _list_facts() -> list[registry.LoadBalancerFacts]:
+    """An existing cluster may be on any cloud, so the annotations of all clouds count."""
+    return [item.load_balancer for item in registry.list_clouds()]

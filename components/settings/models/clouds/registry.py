@@ -11,7 +11,10 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from typing import Annotated, Literal
 
+from warren.components.settings.models.clouds.changes import Inputs, StackRule, TypeFacts
+from warren.components.settings.models.clouds.object_storage import BackupFacts
 from warren.components.settings.models.clouds.quotas import QuotaCounter, QuotaNeed, Resource
+from warren.components.settings.models.clouds.versions import KubernetesVersions
 from warren.components.settings.models.naming import NamingBase
 from warren.components.settings.models.region import RegionBase
 from warren.components.settings.validation.one_of import OneOf
@@ -37,6 +40,30 @@ class Machine:
 
 
 @dataclass(frozen=True)
+class LoadBalancerFacts:
+    """The annotations of a Service that a cloud's load balancers read.
+
+    Attributes:
+        internal: those that make it internal, with their value; "" stands for any value but `false`.
+        addresses: those that set its addresses.
+        address_sources: those that say where its addresses come from.
+        placement: those that move it, while fixed addresses follow it.
+        replacing: all others whose change takes another load balancer, or another address.
+        creation_only: those of `addresses` that the cloud reads only for a new load balancer, so that a
+            change replaces the Service.
+        is_private: whether it is internal, if a controller with other rules than `internal` serves it.
+    """
+
+    internal: Mapping[str, str] = field(default_factory=dict[str, str])
+    addresses: Sequence[str] = ()
+    address_sources: Sequence[str] = ()
+    placement: Sequence[str] = ()
+    replacing: Sequence[str] = ()
+    creation_only: Sequence[str] = ()
+    is_private: Callable[[Mapping[str, str]], bool | None] = lambda _: None
+
+
+@dataclass(frozen=True)
 class CloudFacts:
     """The models of one cloud, and what warren knows about it.
 
@@ -57,6 +84,15 @@ class CloudFacts:
             dotted paths. A provider's name with its colon stands for all its types.
         addresses: its Pulumi types of public addresses, and the output with the address.
         count_quotas: the quotas that a region needs.
+        find_partition: the part of the cloud that a location is in, if parts share no identities.
+        types: what the comparison of two versions knows of its Pulumi types.
+        describe_stack_change: effects that the comparison can't see in a single resource.
+        versions: the versions of its Kubernetes service, if a stack can choose one.
+        load_balancer: the annotations that its load balancers read.
+        lasting_disk_driver: its CSI driver, if disks with reclaim policy Retain outlive their region.
+        backup: its object storage; None if it has no managed buckets.
+        kms_scheme: how the address of Pulumi's secrets provider for its KMS begins.
+        kms_location: a pattern that captures the key's location in that address, if the address names one.
     """
 
     key: str
@@ -72,6 +108,15 @@ class CloudFacts:
     replacing: Mapping[str, tuple[str, ...]] = field(default_factory=dict[str, tuple[str, ...]])
     addresses: Mapping[str, str] = field(default_factory=dict[str, str])
     count_quotas: QuotaCounter = lambda _: ()
+    find_partition: Callable[[str], str] = lambda _: ""
+    types: Mapping[str, TypeFacts] = field(default_factory=dict[str, TypeFacts])
+    describe_stack_change: StackRule = lambda _before, _after: ()
+    versions: KubernetesVersions | None = None
+    load_balancer: LoadBalancerFacts = field(default_factory=LoadBalancerFacts)
+    lasting_disk_driver: str = ""
+    backup: BackupFacts | None = None
+    kms_scheme: str = ""
+    kms_location: str = ""
 
 
 _clouds: dict[str, CloudFacts] = {}
@@ -139,6 +184,28 @@ def replacing_properties(type_: str) -> tuple[str, ...]:
 def address_types() -> Mapping[str, str]:
     """Returns all Pulumi types of public addresses, and the output with the address."""
     return {type_: output for item in list_clouds() for type_, output in item.addresses.items()}
+
+
+def type_facts(type_: str) -> TypeFacts:
+    """Returns what a cloud states of one of its Pulumi types; empty facts for any other type."""
+    return next((item.types[type_] for item in list_clouds() if type_ in item.types), TypeFacts())
+
+
+def kubernetes_versions() -> Mapping[str, KubernetesVersions]:
+    """Returns the versions of each Kubernetes service, by the Pulumi type of its clusters."""
+    return {item.versions.cluster_type: item.versions for item in list_clouds() if item.versions}
+
+
+def backup_facts() -> Mapping[str, BackupFacts]:
+    """Returns the object storage of each cloud that has one, by the cloud's key."""
+    return {item.key: item.backup for item in list_clouds() if item.backup}
+
+
+def has_lasting_disks(storage_class: Inputs) -> bool:
+    """Returns whether the disks of a storage class stay in their cloud when their region is removed."""
+    drivers = [item.lasting_disk_driver for item in list_clouds() if item.lasting_disk_driver]
+    is_retained = storage_class.get("reclaimPolicy") == "Retain"
+    return is_retained and storage_class.get("provisioner") in drivers
 
 
 def count_quotas(resources: Sequence[Resource]) -> Sequence[QuotaNeed]:

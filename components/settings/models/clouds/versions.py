@@ -1,12 +1,13 @@
 """Kubernetes minor versions of the managed services that let a stack choose one, with their end of support.
 
 Older versions are refused. New ones appear three times a year, so the next two are accepted without being
-listed here, and the cloud decides.
+listed, and the cloud decides.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
 from datetime import date
 
 from warren.components.settings.validation.model import Finding
@@ -14,45 +15,35 @@ from warren.components.settings.values import parse_major_minor
 
 UNLISTED_VERSIONS_AHEAD = 2
 
-EKS: Mapping[str, date] = {
-    "1.32": date(2026, 3, 23),
-    "1.33": date(2026, 7, 29),
-    "1.34": date(2026, 12, 2),
-    "1.35": date(2027, 3, 27),
-    "1.36": date(2027, 8, 2),
-}
-"""End of standard support, after which AWS upgrades a cluster by itself (EKS user guide, "Kubernetes version
-lifecycle"). The first is the oldest in extended support."""
 
-AKS: Mapping[str, date] = {
-    "1.35": date(2027, 3, 31),
-    "1.36": date(2027, 6, 30),
-    "1.37": date(2027, 10, 31),
-}
-"""End of life (AKS, "Supported Kubernetes versions"; Azure names the month). Older ones are for the Premium
-tier's long-term support."""
+@dataclass(frozen=True)
+class KubernetesVersions:
+    """The versions of one managed service.
 
-AKS_NEWEST_FOR_NEW = "1.36"
-"""New clusters of later versions always have KMS data encryption, which is asked for by API version
-2026-07-01 (AKS, "Enable KMS data encryption"); pulumi-azure-native 3.29 speaks 2025-09-01. A test
-compares."""
+    Attributes:
+        service: the service's name in messages.
+        cluster_type: the Pulumi type of its clusters.
+        key: the input with a cluster's version.
+        supported: the end of each version's support, oldest first.
+        running_key: the output with the version that a cluster runs, if `key` does not say.
+        newest_for_new: the newest version of a new cluster, if warren can't create all; and why it can't.
+    """
 
-VERSIONS_BY_CLUSTER_TYPE: Mapping[str, tuple[str, str, Mapping[str, date]]] = {
-    "aws:eks/cluster:Cluster": ("EKS", "version", EKS),
-    "azure-native:containerservice:ManagedCluster": ("AKS", "kubernetesVersion", AKS),
-}
-"""By the cluster's Pulumi type: the service, the property of the version, and the supported versions."""
+    service: str
+    cluster_type: str
+    key: str
+    supported: Mapping[str, date]
+    running_key: str = ""
+    newest_for_new: tuple[str, str] | None = None
 
 
-def validate_kubernetes_version(
-    service: str, version: str, supported: Mapping[str, date]
-) -> Iterator[Finding]:
+def validate_kubernetes_version(versions: KubernetesVersions, version: str) -> Iterator[Finding]:
     """Reports a version that the managed service does not support."""
-    oldest, *_, newest = supported
+    oldest, *_, newest = versions.supported
     least, most = parse_major_minor(oldest), parse_major_minor(newest)
     if not least <= parse_major_minor(version) <= (most[0], most[1] + UNLISTED_VERSIONS_AHEAD):
         yield (
             "kubernetes",
-            f"{service} does not support {version}; write {oldest} to {newest}, or remove the key: "
-            "an existing cluster keeps its version",
+            f"{versions.service} does not support {version}; write {oldest} to {newest}, or remove the "
+            "key: an existing cluster keeps its version",
         )

@@ -10,7 +10,8 @@ from pydantic import AfterValidator, Field
 
 from warren.components.settings.models.clouds import registry
 from warren.components.settings.models.clouds.base import CloudRegion
-from warren.components.settings.models.clouds.registry import CloudFacts, Machine
+from warren.components.settings.models.clouds.changes import TypeFacts
+from warren.components.settings.models.clouds.registry import CloudFacts, LoadBalancerFacts, Machine
 from warren.components.settings.models.clouds.values import NetworkCidr
 from warren.components.settings.models.naming import NamingBase
 from warren.components.settings.models.region import AddressType, Finding
@@ -73,4 +74,9 @@ FACTS = CloudFacts(
     holding={"made-up:sea:Harbour": "cluster"},
     replacing={"made-up:sea:Harbour": ("island",)},
     addresses={"made-up:sea:Buoy": "position"},
+    types={"made-up:sea:Harbour": TypeFacts(zones="quay")},
+    load_balancer=LoadBalancerFacts(internal={"made-up/flag": "white"}),
+    lasting_disk_driver="barrels.made-up",
+    kms_scheme="chest://",
+    kms_location=r"//(\w+)/",
 )

@@ -17,6 +17,9 @@ from warren.comparison.description import describe_project
 from warren.components.program import build
 from warren.components.settings import SettingsError, parse
 from warren.components.settings.models.clouds import registry
+from warren.components.settings.models.clouds.load_balancer import has_private_address
+from warren.plan.differences import PropertyChange
+from warren.policies import secrets
 from warren.policies.model import RegisteredResource
 from warren.policies.rules.stack import RULES
 from warren.runtime.project import Project
@@ -106,6 +109,31 @@ def test_comparison_has_placeholders_for_a_registered_clouds_addresses() -> None
     project = Project(ROOT, "warren", "t", {f"warren:{key}": x for key, x in stack().items()})
     found = describe_project(project, "salt", registry.address_types())
     assert "amqps://(address of here)" in json.dumps(found["resources"])
+
+
+def test_comparison_warns_that_volumes_stay_in_a_registered_clouds_zone() -> None:
+    old, new = ({"inputs": {"quay": side}} for side in ("north", "south"))
+    moved = [PropertyChange("quay", "change", "north", "south")]
+    (consequence,) = describe_cloud_change(
+        ResourceChange("changed", "made-up:sea:Harbour", "here", old, new, moved)
+    )
+    assert consequence.text.startswith("Volumes stay in north")
+
+
+def test_annotation_of_a_registered_cloud_makes_a_load_balancer_private() -> None:
+    assert has_private_address({"made-up/flag": "white"})
+    assert not has_private_address({"made-up/flag": "red"})
+
+
+def test_retained_disks_of_a_registered_cloud_outlive_their_region() -> None:
+    assert registry.has_lasting_disks({"provisioner": "barrels.made-up", "reclaimPolicy": "Retain"})
+
+
+def test_policies_accept_and_locate_a_key_of_a_registered_clouds_kms() -> None:
+    key, dr = "chest://utopia/key", {"primary": "here", "standby": ["there"]}
+    assert secrets.check_secrets_provider(key, "prod", production=True) == []
+    assert secrets.check_key_location(key, "prod", {"here": {"region": "utopia"}}, dr)
+    assert not secrets.check_key_location(key, "prod", {"here": {"region": "laputa"}}, dr)
 
 
 def test_duplicate_cloud_key_is_refused() -> None:

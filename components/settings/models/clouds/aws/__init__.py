@@ -1,6 +1,15 @@
 """Settings and facts of AWS."""
 
-from warren.components.settings.models.clouds.aws.facts import REGIONS, REPLACING, count_aws_quotas
+from warren.components.settings.models.clouds.aws.backup import BACKUP
+from warren.components.settings.models.clouds.aws.changes import TYPES
+from warren.components.settings.models.clouds.aws.facts import (
+    EKS,
+    LOAD_BALANCER,
+    REGIONS,
+    REPLACING,
+    arn_partition,
+    count_aws_quotas,
+)
 from warren.components.settings.models.clouds.aws.machines import parse_instance_type
 from warren.components.settings.models.clouds.aws.naming import AwsNaming
 from warren.components.settings.models.clouds.aws.region import AwsRegion
@@ -27,4 +36,12 @@ FACTS = CloudFacts(
     replacing=REPLACING,
     addresses={"aws:ec2/eip:Eip": "publicIp"},
     count_quotas=count_aws_quotas,
+    find_partition=arn_partition,
+    types=TYPES,
+    versions=EKS,
+    load_balancer=LOAD_BALANCER,
+    lasting_disk_driver="ebs.csi.aws.com",
+    backup=BACKUP,
+    kms_scheme="awskms://",
+    kms_location="(?:[?&]region=|:kms:)([a-z0-9-]+)",
 )

@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from datetime import date
 
 from warren.components.settings.models.clouds.aws.machines import parse_instance_type
 from warren.components.settings.models.clouds.quotas import QuotaNeed, Resource, inputs_of_type
+from warren.components.settings.models.clouds.registry import LoadBalancerFacts
+from warren.components.settings.models.clouds.versions import KubernetesVersions
 
 REGIONS: tuple[str, ...] = (
     *("af-south-1", "ap-east-1", "ap-east-2", "ap-northeast-1", "ap-northeast-2", "ap-northeast-3"),
@@ -131,3 +134,49 @@ REPLACING: Mapping[str, tuple[str, ...]] = {
 }
 """Properties of AWS resources whose change replaces the resource: `ForceNew` in the Terraform provider behind
 pulumi-aws."""
+
+POD_IDENTITY_AGENT = "169.254.170.23/32"
+"""The EKS Pod Identity Agent, on port 80."""
+
+EKS = KubernetesVersions(
+    "EKS",
+    "aws:eks/cluster:Cluster",
+    "version",
+    {
+        "1.32": date(2026, 3, 23),
+        "1.33": date(2026, 7, 29),
+        "1.34": date(2026, 12, 2),
+        "1.35": date(2027, 3, 27),
+        "1.36": date(2027, 8, 2),
+    },
+)
+"""End of standard support, after which AWS upgrades a cluster by itself (EKS user guide, "Kubernetes version
+lifecycle"). The first is the oldest in extended support."""
+
+_LOAD_BALANCER = "service.beta.kubernetes.io/aws-load-balancer"
+
+AWS_SUBNETS = f"{_LOAD_BALANCER}-subnets"
+"""Annotation with the subnets of a load balancer, which AWS otherwise finds by their tags."""
+
+
+def _is_private_by_controller(annotations: Mapping[str, str]) -> bool | None:
+    """The AWS Load Balancer Controller reads its scheme first, and is internal by default."""
+    if annotations.get(f"{_LOAD_BALANCER}-type") not in ("external", "nlb-ip"):
+        return None
+    if scheme := annotations.get(f"{_LOAD_BALANCER}-scheme"):
+        return scheme != "internet-facing"
+    return annotations.get(f"{_LOAD_BALANCER}-internal") != "false"
+
+
+LOAD_BALANCER = LoadBalancerFacts(
+    # The cloud controller accepts any value but `false` (cloud-provider-aws, `EnsureLoadBalancer`).
+    internal={f"{_LOAD_BALANCER}-internal": "", f"{_LOAD_BALANCER}-scheme": "internal"},
+    addresses=(f"{_LOAD_BALANCER}-eip-allocations",),
+    placement=(AWS_SUBNETS,),
+    replacing=tuple(
+        f"{_LOAD_BALANCER}-{key}"
+        for key in ("type", "name", "private-ipv4-addresses", "ipv6-addresses")
+    ),
+    creation_only=(f"{_LOAD_BALANCER}-eip-allocations",),
+    is_private=_is_private_by_controller,
+)

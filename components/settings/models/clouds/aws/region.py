@@ -10,6 +10,8 @@ from pydantic import AfterValidator, BeforeValidator, Field, WithJsonSchema
 from warren.components.settings.models.clouds import registry
 from warren.components.settings.models.clouds.aws.existing_network import AwsExistingNetwork
 from warren.components.settings.models.clouds.aws.facts import (
+    AWS_SUBNETS,
+    EKS,
     REGIONS,
     arn_partition,
 )
@@ -35,7 +37,6 @@ from warren.components.settings.models.clouds.existing_network import (
     find_new_network_keys,
 )
 from warren.components.settings.models.clouds.load_balancer import (
-    AWS_SUBNETS,
     is_public_load_balancer,
 )
 from warren.components.settings.models.clouds.values import (
@@ -46,7 +47,7 @@ from warren.components.settings.models.clouds.values import (
     is_list_output,
     require_quoted_digits,
 )
-from warren.components.settings.models.clouds.versions import EKS, validate_kubernetes_version
+from warren.components.settings.models.clouds.versions import validate_kubernetes_version
 from warren.components.settings.models.region import AddressType
 from warren.components.settings.validation.model import Finding, Loc, Model, find_duplicates
 from warren.components.settings.values import Series, StringFormat, parse_quantity
@@ -186,7 +187,7 @@ class EksSettings(ClusterSettings):
                 "region",
                 "us-west-1 has only two zones per account, and brokers need three; write us-west-2",
             )
-        yield from validate_kubernetes_version("EKS", self.kubernetes, EKS)
+        yield from validate_kubernetes_version(EKS, self.kubernetes)
         if is_known(self.region):
             yield from validate_zone_ids(self.region, self.zones or ())
         yield from find_duplicates("admins", self.admins or [])

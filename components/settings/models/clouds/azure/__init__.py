@@ -1,7 +1,12 @@
 """Settings and facts of Azure."""
 
+from warren.components.settings.models.clouds.azure.backup import BACKUP
+from warren.components.settings.models.clouds.azure.changes import TYPES, describe_disk_groups
 from warren.components.settings.models.clouds.azure.facts import (
+    AKS,
+    LOAD_BALANCER,
     REPLACING,
+    azure_environment,
     count_azure_quotas,
     is_azure_location,
 )
@@ -34,4 +39,12 @@ FACTS = CloudFacts(
     replacing=REPLACING,
     addresses={"azure-native:network:PublicIPAddress": "ipAddress"},
     count_quotas=count_azure_quotas,
+    find_partition=azure_environment,
+    types=TYPES,
+    describe_stack_change=describe_disk_groups,
+    versions=AKS,
+    load_balancer=LOAD_BALANCER,
+    # It has no lasting disks: a region's resource group takes them along.
+    backup=BACKUP,
+    kms_scheme="azurekeyvault://",
 )

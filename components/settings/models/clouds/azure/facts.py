@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from datetime import date
 
 from warren.components.settings.models.clouds.azure.machines import parse_vm_size
 from warren.components.settings.models.clouds.quotas import QuotaNeed, Resource, inputs_of_type
+from warren.components.settings.models.clouds.registry import LoadBalancerFacts
+from warren.components.settings.models.clouds.versions import KubernetesVersions
 
 ZONAL_LOCATIONS: tuple[str, ...] = (
     *("australiaeast", "austriaeast", "belgiumcentral", "brazilsouth", "canadacentral"),
@@ -101,3 +104,31 @@ REPLACING: Mapping[str, tuple[str, ...]] = {
 }
 """Properties of Azure resources whose change replaces the resource: `x-ms-mutability` and
 `provider/pkg/gen/replacement.go` in pulumi-azure-native."""
+
+AKS_NEWEST_FOR_NEW = "1.36"
+"""New clusters of later versions always have KMS data encryption, which is asked for by API version
+2026-07-01 (AKS, "Enable KMS data encryption"); pulumi-azure-native 3.29 speaks 2025-09-01. A test
+compares."""
+
+AKS = KubernetesVersions(
+    "AKS",
+    "azure-native:containerservice:ManagedCluster",
+    "kubernetesVersion",
+    {"1.35": date(2027, 3, 31), "1.36": date(2027, 6, 30), "1.37": date(2027, 10, 31)},
+    running_key="currentKubernetesVersion",
+    newest_for_new=(AKS_NEWEST_FOR_NEW, "needs another kind of Secret encryption"),
+)
+"""End of life (AKS, "Supported Kubernetes versions"; Azure names the month). Older ones are for the Premium
+tier's long-term support."""
+
+_AZURE = "service.beta.kubernetes.io/azure"
+
+LOAD_BALANCER = LoadBalancerFacts(
+    internal={f"{_AZURE}-load-balancer-internal": "true"},
+    addresses=(f"{_AZURE}-load-balancer-ipv4", f"{_AZURE}-pip-name"),
+    address_sources=(f"{_AZURE}-load-balancer-resource-group", f"{_AZURE}-pip-prefix-id"),
+    replacing=tuple(
+        f"{_AZURE}-{key}"
+        for key in ("load-balancer-internal-subnet", "load-balancer-ipv6", "pip-ip-tags")
+    ),
+)

@@ -10,7 +10,7 @@ from pydantic import AfterValidator, Field, ValidationInfo, WithJsonSchema, mode
 from warren.components.settings.models.broker.placement import Toleration
 from warren.components.settings.models.clouds import registry
 from warren.components.settings.models.clouds.azure.existing_network import AzureExistingNetwork
-from warren.components.settings.models.clouds.azure.facts import ZONAL_LOCATIONS, require_zones
+from warren.components.settings.models.clouds.azure.facts import AKS, ZONAL_LOCATIONS, require_zones
 from warren.components.settings.models.clouds.azure.rules import (
     TAGS,
     validate_aks_service_cidr,
@@ -42,7 +42,7 @@ from warren.components.settings.models.clouds.values import (
     accept_output,
     is_private,
 )
-from warren.components.settings.models.clouds.versions import AKS, validate_kubernetes_version
+from warren.components.settings.models.clouds.versions import validate_kubernetes_version
 from warren.components.settings.models.region import AMQPS_PORT, PRIMARY_PORT, AddressType
 from warren.components.settings.validation.model import (
     PARTIAL,
@@ -219,7 +219,7 @@ class AksSettings(ClusterSettings):
     def find_errors(self) -> Iterator[Finding]:
         yield from super().find_errors()
         yield from TAGS.validate_tags(self.tags)
-        yield from validate_kubernetes_version("AKS", self.kubernetes, AKS)
+        yield from validate_kubernetes_version(AKS, self.kubernetes)
         yield from find_duplicates("admin_groups", self.admin_groups)
         yield from find_duplicates("readers", self.readers)
         yield from validate_aks_service_cidr(self.network.services)

@@ -1,6 +1,13 @@
 """Settings and facts of Google Cloud."""
 
-from warren.components.settings.models.clouds.gcp.facts import REGIONS, REPLACING, count_gcp_quotas
+from warren.components.settings.models.clouds.gcp.backup import BACKUP
+from warren.components.settings.models.clouds.gcp.changes import TYPES
+from warren.components.settings.models.clouds.gcp.facts import (
+    LOAD_BALANCER,
+    REGIONS,
+    REPLACING,
+    count_gcp_quotas,
+)
 from warren.components.settings.models.clouds.gcp.machines import parse_machine_type
 from warren.components.settings.models.clouds.gcp.naming import GcpNaming
 from warren.components.settings.models.clouds.gcp.region import GcpRegion
@@ -28,4 +35,10 @@ FACTS = CloudFacts(
     replacing=REPLACING,
     addresses={"gcp:compute/address:Address": "address"},
     count_quotas=count_gcp_quotas,
+    types=TYPES,
+    load_balancer=LOAD_BALANCER,
+    lasting_disk_driver="pd.csi.storage.gke.io",
+    backup=BACKUP,
+    kms_scheme="gcpkms://",
+    kms_location="/locations/([a-z0-9-]+)",
 )

@@ -11,6 +11,7 @@ from warren.components.settings.models.clouds.quotas import (
     inputs_of_type,
     volumes_gib,
 )
+from warren.components.settings.models.clouds.registry import LoadBalancerFacts
 
 REGIONS: tuple[str, ...] = (
     *("africa-south1", "asia-east1", "asia-east2", "asia-northeast1", "asia-northeast2"),
@@ -97,3 +98,20 @@ REPLACING: Mapping[str, tuple[str, ...]] = {
 }
 """Properties of Google Cloud resources whose change replaces the resource: `ForceNew` in the Terraform
 provider behind pulumi-gcp."""
+
+GCP_NETWORK_TIER = "cloud.google.com/network-tier"
+GCP_GLOBAL_ACCESS = "networking.gke.io/internal-load-balancer-allow-global-access"
+
+LOAD_BALANCER = LoadBalancerFacts(
+    internal={
+        "networking.gke.io/load-balancer-type": "internal",
+        "cloud.google.com/load-balancer-type": "internal",
+    },
+    addresses=("networking.gke.io/load-balancer-ip-addresses",),
+    replacing=(
+        "cloud.google.com/l4-rbs",
+        GCP_NETWORK_TIER,
+        "networking.gke.io/internal-load-balancer-subnet",
+        "networking.gke.io/load-balancer-subnet",
+    ),
+)

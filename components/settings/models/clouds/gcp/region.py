@@ -25,15 +25,17 @@ from warren.components.settings.models.clouds.gcp.existing_network import (
     GcpExistingNetwork,
     GcpProject,
 )
-from warren.components.settings.models.clouds.gcp.facts import REGIONS
+from warren.components.settings.models.clouds.gcp.facts import (
+    GCP_GLOBAL_ACCESS,
+    GCP_NETWORK_TIER,
+    REGIONS,
+)
 from warren.components.settings.models.clouds.gcp.rules import (
     TAGS,
     validate_disk_type,
     validate_zone_names,
 )
 from warren.components.settings.models.clouds.load_balancer import (
-    GCP_GLOBAL_ACCESS,
-    GCP_NETWORK_TIER,
     needs_reserved_address,
 )
 from warren.components.settings.models.clouds.values import (
