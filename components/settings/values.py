@@ -1,6 +1,7 @@
 """Annotated types shared by the settings: names, durations, quantities, address ranges.
 
-Each type refuses a wrong value with a message that says what to write.
+Each type refuses a wrong value with a message that says what to write. The parsers of durations and
+quantities can be imported from here too, as released programs do.
 """
 
 from __future__ import annotations
@@ -21,69 +22,16 @@ from pydantic import (
 )
 from pydantic_core import core_schema
 
+from warren.components.durations import DURATION, duration_ms, duration_seconds
+from warren.components.quantities import QUANTITY, parse_quantity
 from warren.components.settings.rabbitmq.patterns import find_pattern_error
 from warren.components.settings.validation.pending import AcceptsListOutput, AcceptsOutput
-
-DURATION = r"^([0-9]{1,12})(ms|s|m|h|d)$"
-_DURATION = re.compile(DURATION)
-_DURATION_MS = {"ms": 1, "s": 1_000, "m": 60_000, "h": 3_600_000, "d": 86_400_000}
-
-_LONGEST_MS = 36_500 * 86_400_000
-"""A hundred years."""
-
-QUANTITY = r"^([0-9]{1,15}(?:\.[0-9]{1,9})?)(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$"
-_QUANTITY = re.compile(QUANTITY)
-_QUANTITY_FACTOR = {
-    None: 1.0,
-    "m": 0.001,
-    "k": 1e3,
-    "M": 1e6,
-    "G": 1e9,
-    "T": 1e12,
-    "P": 1e15,
-    "Ki": 2.0**10,
-    "Mi": 2.0**20,
-    "Gi": 2.0**30,
-    "Ti": 2.0**40,
-    "Pi": 2.0**50,
-}
-
-
-def duration_ms(value: str) -> int:
-    """Returns the milliseconds of a duration such as `500ms`, `30s`, `5m`, `12h` or `7d`."""
-    match = _DURATION.fullmatch(value)
-    if match is None:
-        raise ValueError(
-            f"'{value}' is not a duration; write a number and ms, s, m, h or d: 30s, 12h"
-        )
-    milliseconds = int(match.group(1)) * _DURATION_MS[match.group(2)]
-    if milliseconds > _LONGEST_MS:
-        raise ValueError(f"'{value}' is too long; write 36500d (a hundred years) or less")
-    return milliseconds
-
-
-def duration_seconds(value: str) -> int:
-    """Returns the seconds of a duration; fractions are refused."""
-    milliseconds = duration_ms(value)
-    if milliseconds % 1000:
-        raise ValueError(f"'{value}' is not a whole number of seconds; write for example 1s")
-    return milliseconds // 1000
 
 
 def parse_major_minor(version: str) -> tuple[int, int]:
     """Returns the major and minor version: 1.36.2 is (1, 36)."""
     major, minor, *_ = version.split(".")
     return int(major), int(minor)
-
-
-def parse_quantity(value: str) -> float:
-    """Returns the value of a Kubernetes quantity: bytes of `20Gi`, cores of `500m`."""
-    match = _QUANTITY.fullmatch(value)
-    if match is None:
-        raise ValueError(
-            f"'{value}' is not a Kubernetes quantity; write for example 20Gi, 512Mi or 500m"
-        )
-    return float(match.group(1)) * _QUANTITY_FACTOR[match.group(2)]
 
 
 def _validate_duration(value: str) -> str:

@@ -12,6 +12,7 @@ from warren.backup.contents import BackupContents, QueueCount
 from warren.backup.replica_delivery import deliver_queue
 from warren.clients.agent import parse_pod_name
 from warren.clients.rabbitmq import Management
+from warren.components.quantities import format_size
 from warren.components.settings.models.links.replication import VHOST
 from warren.errors import WarrenError
 from warren.recovery.detection.roles import parse_role
@@ -258,6 +259,6 @@ def list_brokers_without_room(management: Management, contents: BackupContents) 
             isinstance(free := node.get("disk_free"), int) and size > free - node["disk_free_limit"]
         ):
             yield (
-                f"Broker {broker} has no room for {size / 2**20:,.0f} MiB of messages. Raise "
+                f"Broker {broker} has no room for {format_size(size)} of messages. Raise "
                 "broker.storage, or choose fewer queues with --queue."
             )

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
+from warren.components.durations import describe_duration
 from warren.components.link_monitoring import CopiedExchange, LinkMonitoring
 from warren.components.outputs import LinkOutputs
 from warren.copies.design import DESIGN
@@ -111,13 +112,9 @@ def describe_copy_problems(watch: LinkMonitoring, copies: list[CopyStatus]) -> I
             yield (
                 f"copy of {copy.exchange} has a gap: {span.source} dropped messages that {span.target} "
                 f"had not received in time (see message_ttl and max_backlog). This is reported for "
-                f"{_format_hours(span.max_age)}, as long as the copy would have kept them"
+                f"{describe_duration(span.max_age * 1000)}, as long as the copy would have kept them"
             )
 
 
 def _get_depth(copy: CopiedExchange, queue: str, depths: Depths) -> int | None:
     return depths.get((copy.source, copy.vhost, queue))
-
-
-def _format_hours(seconds: int) -> str:
-    return f"{seconds // 3600} h" if seconds >= 7200 else f"{seconds // 60} min"

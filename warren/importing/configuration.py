@@ -6,6 +6,7 @@ import re
 from collections.abc import Callable, Mapping
 from typing import Any
 
+from warren.components.quantities import parse_quantity_or_zero
 from warren.components.settings.models.broker.broker import Resources
 from warren.components.settings.rabbitmq.plugins import DEFAULT_PLUGINS, DEFAULT_PLUGINS_SINCE_4_1
 from warren.components.settings.rabbitmq.releases import load_releases
@@ -17,7 +18,6 @@ from warren.importing.logins import convert_authentication
 from warren.importing.notes import Notes
 from warren.importing.placeholders import PLACEHOLDER_REASON, is_placeholder
 from warren.importing.source import ImportSource
-from warren.scaffold.survey import parse_quantity
 
 _LINE = re.compile(r"\s*+([A-Za-z0-9_.$-]++)\s*+=\s*+('[^']*+'|[^#]*+)\s*+(?:#.*)?$")
 """A setting, as RabbitMQ's parser reads it (cuttlefish, `conf_parse.peg`): `#` begins a comment anywhere."""
@@ -229,9 +229,9 @@ def _replace_obsolete_keys(keys: dict[str, str], broker: Mapping[str, Any], note
     ):
         if keys.get(key) == text:
             del keys[key]
-    memory = parse_quantity(broker.get("resources", {}).get("memory")) or parse_quantity(
-        Resources().memory
-    )
+    memory = parse_quantity_or_zero(
+        broker.get("resources", {}).get("memory")
+    ) or parse_quantity_or_zero(Resources().memory)
     replacements: Mapping[str, tuple[str, Callable[[float], str]]] = {
         "disk_free_limit.relative": (
             "disk_free_limit.absolute",
@@ -247,7 +247,7 @@ def _replace_obsolete_keys(keys: dict[str, str], broker: Mapping[str, Any], note
         ),
     }
     for old, (new, converted) in replacements.items():
-        if new not in keys and (number := parse_quantity(_to_quantity(keys.get(old, "")))):
+        if new not in keys and (number := parse_quantity_or_zero(_to_quantity(keys.get(old, "")))):
             keys[new] = converted(number)
             place = (TYPED_SETTINGS[new],) if new in TYPED_SETTINGS else ("additional", new)
             notes.add_change(

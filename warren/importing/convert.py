@@ -9,6 +9,7 @@ from copy import deepcopy
 from dataclasses import dataclass
 from typing import Any
 
+from warren.components.quantities import parse_quantity_or_zero
 from warren.components.settings import parse
 from warren.components.settings.models.broker.broker import (
     DEFAULT_WAL_BYTES,
@@ -38,7 +39,6 @@ from warren.importing.users import Credential
 from warren.importing.validation import has_more_values
 from warren.runtime import stack_text, yaml_file
 from warren.scaffold.stack import NewStackOptions, build_base_settings
-from warren.scaffold.survey import parse_quantity
 
 Item = dict[str, Any]
 
@@ -257,8 +257,8 @@ def _raise_small_storage(broker: Item, notes: Notes) -> None:
     limit = broker.get("configuration", {}).get(
         "disk_free_limit", default.configuration.disk_free_limit
     )
-    needed = parse_quantity(limit) + 2 * DEFAULT_WAL_BYTES
-    if 0 < parse_quantity(storage) < needed < math.inf:
+    needed = parse_quantity_or_zero(limit) + 2 * DEFAULT_WAL_BYTES
+    if 0 < parse_quantity_or_zero(storage) < needed < math.inf:
         broker["storage"] = f"{math.ceil(needed / 2**30) + 1}Gi"
         notes.add_change(
             ("broker", "storage"),

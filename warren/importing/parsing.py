@@ -9,6 +9,7 @@ from typing import Any, cast
 
 import yaml
 
+from warren.components.quantities import format_size
 from warren.errors import WarrenError
 from warren.importing import operators
 from warren.importing.validation import has_more_values
@@ -65,7 +66,7 @@ def read_text(file: Path) -> str:
         size = file.stat().st_size
         if size > MAX_FILE_BYTES:
             raise WarrenError(
-                f"{file} has {size / 2**20:.0f} MiB, and {MAX_FILE_BYTES // 2**20} are the most.",
+                f"{file} has {format_size(size)}, and {format_size(MAX_FILE_BYTES)} are the most.",
                 "Export each vhost by itself.",
                 2,
             )
@@ -103,7 +104,7 @@ def parse_json(text: str, file: Path) -> dict[str, Any]:
 def parse_yaml_mappings(text: str, file: Path) -> list[Any]:
     if len(text) > _MAX_YAML_BYTES:
         raise WarrenError(
-            f"{file} has more than {_MAX_YAML_BYTES // 2**20} MiB, the most for YAML.",
+            f"{file} has more than {format_size(_MAX_YAML_BYTES)}, the most for YAML.",
             "Import definitions as JSON: rabbitmqctl export_definitions FILE.",
             2,
         )

@@ -9,6 +9,8 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
+from warren.components.durations import describe_elapsed
+
 STARTED = "WARREN_STARTED"
 """Environment variable with the start of the command that runs `warren`, in seconds since 1970, so that
 creating a virtual environment counts too."""
@@ -60,11 +62,11 @@ class Stopwatch:
         whole = self.seconds
         parts = {**self.parts, "start": max(0.0, whole - sum(self.parts.values()))}
         described = [
-            f"{name} {_format_duration(spent)}"
+            f"{name} {describe_elapsed(spent)}"
             for name, spent in parts.items()
             if spent >= SHOWN_FROM
         ]
-        return f"ready in {_format_duration(whole)}" + (
+        return f"ready in {describe_elapsed(whole)}" + (
             f": {', '.join(described)}" if described else ""
         )
 
@@ -74,12 +76,6 @@ class Stopwatch:
             "seconds": round(self.seconds, 1),
             "parts": {name: round(spent, 1) for name, spent in self.parts.items()},
         }
-
-
-def _format_duration(seconds: float) -> str:
-    if seconds >= 60:
-        return f"{int(seconds) // 60} min {int(seconds) % 60} s"
-    return f"{seconds:.0f} s" if seconds >= 10 else f"{seconds:.1f} s"
 
 
 def _parse_start_time(text: str | None, default: float) -> float:

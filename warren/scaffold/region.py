@@ -8,10 +8,11 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
+from warren.components.quantities import parse_quantity_or_zero
 from warren.components.settings.models.broker.broker import Resources
 from warren.components.settings.models.clouds import registry
 from warren.components.settings.values import parse_major_minor
-from warren.scaffold.survey import ClusterSurvey, parse_quantity
+from warren.scaffold.survey import ClusterSurvey
 
 Item = dict[str, Any]
 
@@ -119,7 +120,9 @@ def _choose_broker_size(
         broker["replicas"] = 1
         yield "one broker, since three need three nodes; queues are not replicated within the region"
     wanted = Resources().model_dump() | common.get("resources", {})
-    cores, memory = (parse_quantity(wanted[key]) * _HEADROOM for key in ("cpu_request", "memory"))
+    cores, memory = (
+        parse_quantity_or_zero(wanted[key]) * _HEADROOM for key in ("cpu_request", "memory")
+    )
     room = sum(node.cores >= cores and node.memory >= memory for node in nodes)
     if "resources" in common:
         if room < min(replicas, len(nodes)):

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import ipaddress
-import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -12,6 +11,7 @@ from urllib.parse import urlencode
 
 from warren.clients.kubernetes import LIST_LIMIT, ApiError, Cluster
 from warren.clients.reasons import UnansweredError
+from warren.components.quantities import parse_quantity_or_zero
 from warren.errors import WarrenError
 from warren.scaffold.contexts import KubeContext
 
@@ -21,12 +21,6 @@ _CLOUDS = ("aws", "azure", "gce", "digitalocean", "linode", "ibm", "scaleway")
 """Schemes of nodes' `providerID` whose cloud controller creates load balancers."""
 
 _DEFAULT_CLASS = "storageclass.kubernetes.io/is-default-class"
-
-_UNITS = {
-    "m": 0.001,
-    **{unit: 1000**power for power, unit in enumerate("kMGT", 1)},
-    **{f"{unit}i": 1024**power for power, unit in enumerate("KMGT", 1)},
-}
 
 
 @dataclass(frozen=True)
@@ -131,12 +125,6 @@ def survey_cluster(context: KubeContext, directory: Path) -> ClusterSurvey:
     )
 
 
-def parse_quantity(quantity: object) -> float:
-    """Returns a Kubernetes quantity in cores or bytes; 0 if it is not valid."""
-    match = re.fullmatch(r"([0-9]+(?:\.[0-9]+)?)([A-Za-z]*)", str(quantity))
-    return float(match[1]) * _UNITS.get(match[2], 1) if match else 0
-
-
 def _list_all(cluster: Cluster, path: str) -> list[Item]:
     items: list[Item] = []
     query: Item = {"limit": LIST_LIMIT}
@@ -175,8 +163,8 @@ def _parse_node(item: Item) -> Node:
         address("InternalIP"),
         address("ExternalIP"),
         spec.get("podCIDR", ""),
-        parse_quantity(status.get("allocatable", {}).get("cpu")),
-        parse_quantity(status.get("allocatable", {}).get("memory")),
+        parse_quantity_or_zero(status.get("allocatable", {}).get("cpu")),
+        parse_quantity_or_zero(status.get("allocatable", {}).get("memory")),
         spec.get("providerID", "").partition(":")[0],
         not tainted and not spec.get("unschedulable"),
     )

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 
+from warren.components.quantities import format_size
 from warren.components.settings.models.links.base import LinkBase
 from warren.components.settings.models.region import RegionBase
 from warren.components.settings.models.stack import Settings
@@ -72,15 +73,8 @@ def validate_disk_budget(settings: Settings) -> Iterator[Finding]:
         if needed > most:
             yield (
                 ("regions", name, "broker", "storage"),
-                f"links may use {_format_bytes(needed)} on each broker, and {_format_bytes(most)} are "
+                f"links may use {format_size(needed)} on each broker, and {format_size(most)} are "
                 "available (80 % "
                 f"of {region.broker.storage} less disk_free_limit); more could cause a disk alarm. "
                 "Lower max_bytes and max_backlog of the region's links, or raise storage",
             )
-
-
-def _format_bytes(number: int) -> str:
-    for unit, size in (("G", 10**9), ("M", 10**6)):
-        if number >= size:
-            return f"{number / size:.1f}{unit}"
-    return f"{number} bytes"

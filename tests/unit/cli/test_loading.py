@@ -57,6 +57,8 @@ def heavy(modules: list[str]) -> list[str]:
         "external_names",
         "backup_names",
         "primary_templates",
+        "durations",
+        "quantities",
     )
     allowed = {"warren.components", *(f"warren.components.{name}" for name in small)}
     # pydantic is not among them: the command line's own library loads it to read arguments.

@@ -99,7 +99,7 @@ def test_copied_exchange_must_exist_in_the_source_region() -> None:
 
 def test_copy_limits_beyond_the_volume_are_refused() -> None:
     (told,) = collect_errors(copied(max_bytes="1G"))
-    assert told.startswith("warren:regions.west.broker.storage: links may use 1.1G")
+    assert told.startswith("warren:regions.west.broker.storage: links may use 1.02 GiB")
     assert "max_bytes" in told
     (told,) = collect_errors(copied(max_backlog="1G"))
     assert told.startswith("warren:regions.east.broker.storage")

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Mapping
 from typing import Any, cast
 
@@ -18,6 +17,7 @@ from warren.comparison.consequences.monitoring import (
     is_monitoring_server,
 )
 from warren.comparison.consequences.services import describe_service_change
+from warren.components.quantities import parse_quantity_or_zero
 from warren.components.settings.models.broker.service import OWN_PORTS
 from warren.plan.differences import PropertyChange
 from warren.runtime.suggestions import suggest_command
@@ -46,7 +46,7 @@ def _describe_stateful_set_change(change: ResourceChange) -> Iterator[Consequenc
     for item in change.changes_matching(r"spec\.volumeClaimTemplates"):
         yield Consequence(
             _describe_claim_change(item),
-            is_dangerous=_quantity_bytes(item.new) < _quantity_bytes(item.old),
+            is_dangerous=parse_quantity_or_zero(item.new) < parse_quantity_or_zero(item.old),
         )
     wanted = change.new["spec"].get("replicas")
     if _is_autoscaled(change.new):
@@ -103,7 +103,11 @@ def _describe_pod_template_change(change: ResourceChange) -> Iterator[Consequenc
     for item in change.changes_matching(
         r"spec\.template\..*\.resources\.(limits|requests)\.memory$"
     ):
-        if item.new and item.old and _quantity_bytes(item.new) < _quantity_bytes(item.old):
+        if (
+            item.new
+            and item.old
+            and parse_quantity_or_zero(item.new) < parse_quantity_or_zero(item.old)
+        ):
             yield Consequence(
                 f"Brokers get less memory, {item.old} -> {item.new}: the memory alarm, which "
                 "blocks publishers, triggers earlier, and a broker that needs more is killed.",
@@ -135,17 +139,6 @@ def _has_host_anti_affinity(inputs: Mapping[str, Any]) -> bool:
     )
 
 
-_UNITS = {"": 1, "k": 10**3, "M": 10**6, "G": 10**9, "T": 10**12} | {
-    f"{unit}i": 2 ** (10 * (power + 1)) for power, unit in enumerate("KMGT")
-}
-
-
-def _quantity_bytes(quantity: object) -> float:
-    """Returns a Kubernetes quantity in bytes; 0 if it is not valid."""
-    match = re.fullmatch(r"([0-9.]+)([KMGTk]?i?)", str(quantity))
-    return float(match[1]) * _UNITS.get(match[2], 0) if match else 0
-
-
 def _describe_claim_retention(policy: Mapping[str, str], key: str) -> str:
     if policy.get(key, "Retain") == "Retain":
         return (
@@ -155,7 +148,9 @@ def _describe_claim_retention(policy: Mapping[str, str], key: str) -> str:
 
 
 def _describe_claim_change(item: PropertyChange) -> str:
-    if item.path.endswith(".storage") and _quantity_bytes(item.new) < _quantity_bytes(item.old):
+    if item.path.endswith(".storage") and parse_quantity_or_zero(item.new) < parse_quantity_or_zero(
+        item.old
+    ):
         return (
             f"A PersistentVolumeClaim can't shrink: existing ones keep {item.old}, and only new "
             f"brokers get {item.new}."

@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from typing import Any, cast
 
 from warren.comparison.consequences.model import Consequence
+from warren.components.durations import describe_duration
 from warren.components.settings.models.links.federation import UNFETCHED_POLICY
 from warren.components.settings.models.links.registry import link_policy_keys
 from warren.components.settings.models.links.users import USER
@@ -82,8 +83,8 @@ def shorter_time_rule(key: str, text: str, kind: str = "Policy") -> LimitRule:
         before, after = was.get(key), now.get(key)
         if isinstance(after, int) and (not isinstance(before, int) or after < before):
             span = (
-                f"{_format_duration(before) if isinstance(before, int) else 'none'} -> "
-                f"{_format_duration(after)}"
+                f"{describe_duration(before) if isinstance(before, int) else 'none'} -> "
+                f"{describe_duration(after)}"
             )
             yield Consequence(f"{kind} '{name}', {key} {span}: {text}", is_dangerous=True)
 
@@ -162,13 +163,6 @@ _LIMITS: Mapping[str, LimitRule] = {
     "dead-letter-exchange": _warn_of_lost_dead_letters,
     "delivery-limit": _warn_of_lower_delivery_limit,
 }
-
-
-def _format_duration(milliseconds: int) -> str:
-    for unit, size in (("d", 86_400_000), ("h", 3_600_000), ("min", 60_000), ("s", 1000)):
-        if milliseconds >= size and milliseconds % size == 0:
-            return f"{milliseconds // size} {unit}"
-    return f"{milliseconds} ms"
 
 
 def _format_number(value: Any) -> str:

@@ -9,6 +9,7 @@ from typing import Any
 
 from warren.clients.kubernetes import ApiError, Cluster
 from warren.clients.objects import ObjectRef, make_reference
+from warren.components.durations import parse_go_duration
 from warren.engines.embedded.ignore_changes import drop_foreign_fields, keep_ignored_fields
 from warren.engines.embedded.unchanged import is_same_revision
 from warren.engines.embedded.waiting import DEFAULT_SECONDS, job_failure, wait_until_ready
@@ -50,16 +51,7 @@ def build_body(type_: str, inputs: Properties) -> dict[str, Any]:
 
 def parse_timeout(text: str | None) -> float:
     """Seconds of a custom timeout such as `10m`, `90s` or `1h30m`."""
-    if not text:
-        return DEFAULT_SECONDS
-    total, number = 0.0, ""
-    for letter in text:
-        if letter.isdigit() or letter == ".":
-            number += letter
-        elif letter in "hms" and number:
-            total += float(number) * {"h": 3600, "m": 60, "s": 1}[letter]
-            number = ""
-    return total or DEFAULT_SECONDS
+    return parse_go_duration(text or "") or DEFAULT_SECONDS
 
 
 def apply_object(
