@@ -76,6 +76,7 @@ class Stack(Roles):
     def run_warren(self, *arguments: str, code: int | None = 0) -> Any:
         done = warren(*arguments, "--json", cwd=self.directory)
         assert code in (None, done.returncode), (done.stdout + done.stderr)[-6000:]
+        assert "Traceback" not in done.stderr, done.stderr
         print(f"{datetime.now(UTC):%T} warren {' '.join(arguments)}\n{done.stderr}")
         return json.loads(done.stdout)
 

@@ -7,6 +7,7 @@ its new inputs, and the stack its new outputs.
 from __future__ import annotations
 
 import json
+import sys
 from collections.abc import Callable, Collection, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, cast
@@ -66,6 +67,7 @@ def renew_certificates(
     replaced = {item["urn"] for item in resources if item.get("delete")}
     unfinished = [item for item in renewal.certificates if item.urn in replaced]
     targets = sorted({item.urn for item in (*renewal.due, *unfinished, *renewal.secrets)})
+    _silence_abandoned_program()
     stack.up(
         program=lambda: _run_program(resources, export_resources(stack), renewal, targets),
         target=targets,
@@ -75,6 +77,22 @@ def renew_certificates(
         show_secrets=False,
         config_file=str(settings),
     )
+
+
+def _silence_abandoned_program() -> None:
+    """Keeps Python from printing a traceback for a program that the SDK has left unfinished.
+
+    The SDK may stop its event loop when Pulumi ends after a failed step. Python then closes the program's
+    coroutine, as late as at exit, and the SDK's clean-up fails for want of a loop. The step's own error says
+    what went wrong.
+    """
+    report = sys.unraisablehook
+
+    def report_others(error: sys.UnraisableHookArgs) -> None:
+        if getattr(error.object, "__qualname__", "") != "run_in_stack":
+            report(error)
+
+    sys.unraisablehook = report_others
 
 
 def _run_program(
