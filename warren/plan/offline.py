@@ -8,6 +8,7 @@ import gc
 from collections.abc import Mapping
 
 from warren.components.engine_protocol import READ_STATE, SKIPS_LOST
+from warren.components.settings.models.clouds import registry
 from warren.plan import renewal
 from warren.plan.differences import PropertyChange, diff
 from warren.plan.lost import LostRegions
@@ -44,7 +45,7 @@ class PlanHandler:
         if self._lost.region_of(registration):
             return last_known_outputs(registration, entry)
         if entry is None or entry.intent:
-            return RegistrationResult("", dict(registration.inputs))
+            return RegistrationResult("", _predict_outputs(registration))
         is_generated = registration.type.startswith(("random:", "tls:"))
         changes = (
             _input_changes(registration, entry)
@@ -57,14 +58,22 @@ class PlanHandler:
             replacement_paths(registration.type, changes, registration.ignore_changes)
             or is_generated
         ):
-            return RegistrationResult("", dict(registration.inputs))
+            return RegistrationResult("", _predict_outputs(registration))
         unknown_outputs = {key: UNKNOWN for key in entry.outputs if key not in registration.inputs}
-        return RegistrationResult(entry.id, {**unknown_outputs, **registration.inputs})
+        return RegistrationResult(entry.id, {**unknown_outputs, **_predict_outputs(registration)})
 
     def invoke(self, token: str, arguments: Properties) -> Properties:
         """Provider functions are not called: their results are unknown."""
         del arguments
         return describe_state(self._entries) if token == READ_STATE and self._guarded else {}
+
+
+def _predict_outputs(registration: Registration) -> Properties:
+    """Returns the inputs, which a provider repeats as outputs unless it gives them another shape."""
+    reshaped = registry.type_facts(registration.type).reshaped
+    return {
+        key: UNKNOWN if key in reshaped else value for key, value in registration.inputs.items()
+    }
 
 
 def describe_state(entries: Mapping[str, StateEntry]) -> Properties:
@@ -79,8 +88,8 @@ def describe_state(entries: Mapping[str, StateEntry]) -> Properties:
 def last_known_outputs(registration: Registration, entry: StateEntry | None) -> RegistrationResult:
     """Returns the last known outputs of a lost region's resource, or else its inputs."""
     if entry is None:
-        return RegistrationResult("", dict(registration.inputs))
-    return RegistrationResult(entry.id, entry.outputs or dict(registration.inputs))
+        return RegistrationResult("", _predict_outputs(registration))
+    return RegistrationResult(entry.id, entry.outputs or _predict_outputs(registration))
 
 
 def make_plan(project: Project, state: StackState, progress: Progress | None = None) -> Plan:

@@ -45,7 +45,7 @@ class Change(Protocol):
 
 @dataclass(frozen=True)
 class TypeFacts:
-    """What the comparison knows of one Pulumi type. A pattern matches the beginning of a dotted path.
+    """What plans and comparisons know of one Pulumi type. A pattern matches the beginning of a dotted path.
 
     Attributes:
         role: whether the resource is a group of nodes, holds logs, or is a network or subnet.
@@ -59,6 +59,7 @@ class TypeFacts:
         read_dns_name: returns the public name that it defines.
         read_api_ranges: returns who may reach a cluster's API; None for everybody.
         describe_change: yields the effects that only this cloud has.
+        reshaped: inputs whose outputs of the same name have another shape, so that a plan can't know them.
     """
 
     role: Literal["nodes", "logs", "network"] | None = None
@@ -72,6 +73,7 @@ class TypeFacts:
     read_dns_name: Callable[[Inputs], Any] = lambda _: None
     read_api_ranges: Callable[[Inputs], Iterable[Any] | None] | None = None
     describe_change: Callable[[Change], Iterable[Effect]] = lambda _: ()
+    reshaped: Sequence[str] = ()
 
 
 StackRule = Callable[[Sequence[Inputs], Sequence[Inputs]], Iterable[Effect]]

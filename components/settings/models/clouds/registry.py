@@ -85,7 +85,7 @@ class CloudFacts:
         addresses: its Pulumi types of public addresses, and the output with the address.
         count_quotas: the quotas that a region needs.
         find_partition: the part of the cloud that a location is in, if parts share no identities.
-        types: what the comparison of two versions knows of its Pulumi types.
+        types: what plans and comparisons know of its Pulumi types.
         describe_stack_change: effects that the comparison can't see in a single resource.
         versions: the versions of its Kubernetes service, if a stack can choose one.
         load_balancer: the annotations that its load balancers read.

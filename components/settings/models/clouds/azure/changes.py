@@ -113,6 +113,9 @@ def _read_profile_name(inputs: Inputs) -> Any:
 
 _REFUSED = "AKS refuses that, and `up` fails"
 
+_IDENTITY = ("identity",)
+"""Azure takes a list of `userAssignedIdentities` there, and answers with a mapping."""
+
 TYPES: Mapping[str, TypeFacts] = {
     "pulumi:providers:azure-native": TypeFacts(
         owners={"subscriptionId": "subscription", "tenantId": "tenant"}
@@ -131,7 +134,10 @@ TYPES: Mapping[str, TypeFacts] = {
         version=_VERSION,
         read_api_ranges=_read_api_ranges,
         describe_change=_describe_cluster_change,
+        reshaped=_IDENTITY,
     ),
+    "azure-native:compute:DiskEncryptionSet": TypeFacts(reshaped=_IDENTITY),
+    "azure-native:network:FlowLog": TypeFacts(reshaped=_IDENTITY),
     "azure-native:containerservice:AgentPool": TypeFacts(
         "nodes", subnets=("vnetSubnetID", _REFUSED), version="orchestratorVersion$"
     ),
