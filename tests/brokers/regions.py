@@ -43,6 +43,13 @@ whereis(warren_replication_synchronizer) =:= undefined
     andalso warren_replication_status:update(synchronous, #{state => refusing})
 """
 
+_READ_GATE = """
+case warren_replication_refusal:read_gate() of
+    Names when is_list(Names) -> [Name || {resource, _, queue, Name} <- Names];
+    Gate -> Gate
+end
+"""
+
 _COUNT_VOTERS = """
 case ra:members_info(warren_replication_store:member()) of
     {ok, Members, _} -> length([voter || _ := #{voter_status := #{membership := voter}} <- Members]);
@@ -98,6 +105,11 @@ class Region(Cluster):
             return report if is_current and record.items() <= proposal.items() else None
 
         return wait_until(read, lambda: self.direct()["synchronous"])
+
+    def wait_for_gate(self, gate: str | list[str]) -> None:
+        """Waits until each broker knows which synchronous queues refuse: `open`, `all`, or their names."""
+        for broker in self.brokers:
+            wait_for_value(lambda broker=broker: broker.evaluate(_READ_GATE), gate)
 
     def read_notice(self, source: Cluster, kind: str) -> dict[str, Any]:
         found = [

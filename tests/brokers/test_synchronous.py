@@ -2,69 +2,29 @@
 
 import contextlib
 import shutil
-from types import SimpleNamespace
 
-import pika
 import pytest
 
 from tests.brokers.cluster import make_bodies
 from tests.brokers.ledger import Ledger
 from tests.brokers.oracle.amqp10 import consume_amqp10
-from tests.brokers.oracle.publishers import PUBLISHERS
 from tests.brokers.regions import run_regions
+from tests.brokers.synchronous import (
+    BRIEF,
+    PROTOCOLS,
+    declare_subscriber,
+    is_accepted,
+    is_confirmed,
+)
 from tests.brokers.waiting import wait_for_value, wait_until
-
-BRIEF = 6
-"""The timeout in seconds, where a test waits for it."""
-
-
-def is_confirmed(region, key, exchange="") -> bool:
-    with region.channel() as channel:
-        channel.confirm_delivery()
-        try:
-            channel.basic_publish(exchange, key, b"")
-        except pika.exceptions.NackError:
-            return False
-    return True
-
-
-def is_committed(region, key) -> bool:
-    try:
-        region.publish(key, [b""], "amq.topic")
-    except pika.exceptions.ChannelClosedByBroker:
-        return False
-    return True
-
-
-def is_accepted(region, protocol) -> bool:
-    """Publishes the first message of a new connection to the topic with the protocol's name."""
-    if protocol == "amqp091":
-        return is_confirmed(region, protocol, "amq.topic")
-    if protocol == "transaction":
-        return is_committed(region, protocol)
-    fields = {"body": "data", "header": {}, "properties": {}} if protocol == "amqp10" else {}
-    message = SimpleNamespace(protocol=protocol, word="w", body=b"x", size=1, fields=fields)
-    try:
-        answer = PUBLISHERS[protocol](region, "/", protocol, message)
-    except AssertionError:
-        assert protocol == "stomp", "only STOMP has no answer but to close the connection"
-        return False
-    return answer in ("accepted", "Success", "confirmed")
-
-
-def declare_subscriber(region, protocol) -> None:
-    region.declare(f"sync.{protocol}")
-    with region.channel() as channel:
-        channel.queue_bind(f"sync.{protocol}", "amq.topic", protocol)
 
 
 def test_the_standby_has_a_new_queues_first_message_when_any_protocol_confirms_it(pair):
     pair.synchronize()
     pair.links[pair.primary, pair.standby].delay = 0.3
-    protocols = ("amqp091", "transaction", "amqp10", "mqtt3", "mqtt5", "stomp")
     pair.standby.catch_up(pair.primary)
     before = pair.standby.replica(pair.primary)["messages"]
-    for count, protocol in enumerate(protocols, before + 1):
+    for count, protocol in enumerate(PROTOCOLS, before + 1):
         declare_subscriber(pair.primary, protocol)
         assert is_accepted(pair.primary, protocol)
         assert (protocol, pair.standby.replica(pair.primary)["messages"]) == (protocol, count)
@@ -88,19 +48,6 @@ def test_a_message_that_dies_at_once_is_confirmed_only_when_the_standby_has_it(p
     pair.wait_until_handed_over(pair.standby)
 
 
-def test_without_a_standby_every_protocol_is_refused_and_other_queues_are_not(pair):
-    pair.synchronize(seconds=BRIEF)
-    pair.cut(pair.standby)
-    for protocol in ("amqp091", "transaction", "amqp10", "mqtt5", "stomp"):
-        declare_subscriber(pair.primary, protocol)
-        assert not is_accepted(pair.primary, protocol), protocol
-    pair.primary.declare("other")
-    assert is_confirmed(pair.primary, "other")
-    pair.primary.wait_for_confirms("refusing", standby=pair.standby.name)
-    pair.heal()
-    wait_until(lambda: is_confirmed(pair.primary, "sync.amqp091"))
-
-
 def test_the_primary_goes_on_alone_only_after_that_is_recorded_and_comes_back_by_itself(pair):
     pair.synchronize("continue", BRIEF)
     pair.primary.declare("sync.alone")
@@ -110,11 +57,13 @@ def test_the_primary_goes_on_alone_only_after_that_is_recorded_and_comes_back_by
     assert not is_confirmed(pair.primary, "sync.alone")
     pair.primary.direct(recording=True)
     pair.primary.wait_for_confirms("alone", standby="")
+    pair.primary.wait_for_gate("open")
     assert is_confirmed(pair.primary, "sync.alone")
+    held = pair.primary.count("sync.alone")
     pair.heal()
     pair.primary.wait_for_confirms("synchronous", standby=pair.standby.name)
     pair.fail_over()
-    assert pair.primary.count("sync.alone") == 2
+    assert pair.primary.count("sync.alone") == held
     pair.primary.wait_for_confirms("alone", primary=pair.primary.name)
 
 
@@ -160,7 +109,6 @@ def test_a_primary_that_restarts_without_its_standby_confirms_nothing(pair):
     pair.restart(pair.primary)
     wait_for_value(lambda: pair.primary.count("sync.restarted"), 0)
     assert not is_confirmed(pair.primary, "sync.restarted")
-    assert pair.primary.count("sync.restarted") == 1
 
 
 def test_a_restart_after_the_configuration_was_deleted_confirms_nothing(pair):

@@ -69,8 +69,9 @@ class Synchronous(Model):
     )
     without_standby: Literal["refuse", "continue"] = Field(
         description="What the primary does while no standby answers, as after a failover between two "
-        "regions. refuse: it nacks publishes to these queues. continue: it confirms them alone, and they "
-        "can be lost with it. Both raise an alert, and end when a standby is back.",
+        "regions. refuse: it nacks publishes to these queues at once, and enqueues nothing. continue: it "
+        "confirms them alone, and they can be lost with it. Both raise an alert, and end when a "
+        "standby is back.",
     )
     timeout: Duration = Field(
         default="20s",

@@ -37,6 +37,12 @@ Result = receive
              {amqp10_disposition, {Outcome, _}} -> Outcome
          end
 """
+_PUBLISH_SETTLED = """
+{ok, Link} = amqp10_client:attach_sender_link(Session, <<"link">>, Address, settled),
+receive {amqp10_event, {link, Link, credited}} -> ok end,
+Result = [ok = amqp10_client:send_msg(Link, amqp10_msg:new(<<Tag>>, <<"settled">>, true))
+          || Tag <- lists:seq(1, Count)]
+"""
 _CONSUME = """
 {ok, Link} = amqp10_client:attach_receiver_link(Session, <<"link">>, Address, unsettled),
 receive {amqp10_event, {link, Link, attached}} -> ok end,
@@ -73,6 +79,12 @@ def encode_message(message: Message) -> bytes:
 def publish_amqp10(cluster: Cluster, vhost: str, key: str, message: Message) -> str:
     address, encoded = f"/exchanges/amq.topic/{key}", encode_message(message).hex()
     return _run_client(cluster, _PUBLISH, Vhost=vhost, Address=address, Encoded=encoded)
+
+
+def publish_settled(cluster: Cluster, key: str, count: int) -> None:
+    """Sends messages that ask for no answer, and leaves at once."""
+    address = f"/exchanges/amq.topic/{key}"
+    _run_client(cluster, _PUBLISH_SETTLED, Vhost="/", Address=address, Count=count)
 
 
 def consume_amqp10(cluster: Cluster, vhost: str, queue: str, count: int) -> list[dict[str, Any]]:

@@ -39,7 +39,9 @@ def publish_mqtt(cluster: Cluster, vhost: str, key: str, message: Message) -> st
     client.connect(HOST, cluster.broker.ports["mqtt"])
     end = time.monotonic() + SECONDS
     while not answers:
-        assert client.loop() == mqtt.MQTT_ERR_SUCCESS and time.monotonic() < end, "no PUBACK came"
+        if client.loop() != mqtt.MQTT_ERR_SUCCESS:
+            raise ConnectionError("the broker has closed the connection")
+        assert time.monotonic() < end, "no PUBACK came"
     client.disconnect()
     return answers[0]
 

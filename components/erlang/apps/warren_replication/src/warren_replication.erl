@@ -49,6 +49,7 @@ install_interceptors() ->
 -spec uninstall_interceptors() -> ok.
 uninstall_interceptors() ->
     rabbit_msg_interceptor:remove([{Module, #{}} || Module <- ?INTERCEPTORS]),
+    warren_replication_dead_end:uninstall(),
     warren_replication_methods:uninstall().
 
 -spec init([]) -> {ok, {supervisor:sup_flags(), [supervisor:child_spec()]}}.

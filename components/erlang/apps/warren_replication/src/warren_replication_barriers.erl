@@ -1,8 +1,8 @@
 %% Finds the indexes up to which a standby needs queues to have all that they have confirmed so far.
-%% Each function raises without a majority's answer.
+%% What asks a majority raises without its answer.
 -module(warren_replication_barriers).
 
--export([read_term/0, find_goals/1, list_selected/1]).
+-export([read_term/0, find_goals/1, has_queue/2, list_selected/1]).
 
 %% Milliseconds.
 -define(TIMEOUT, 2000).
@@ -26,6 +26,14 @@ find_goal({resource, Vhost, queue, Name}) ->
         end,
     {_, #{last_applied := Index}} = ask_majority(warren_replication_queues:find_leader(Queue)),
     {Id, Index}.
+
+%% Says whether goals are those of the queue that has a name now.
+-spec has_queue(warren_replication_demands:goals(), Name :: tuple()) -> boolean().
+has_queue(Goals, {resource, Vhost, queue, Name}) ->
+    case warren_replication_queues:find(Vhost, Name) of
+        #{id := Id} -> is_map_key(Id, Goals);
+        none -> false
+    end.
 
 -spec ask_majority({atom(), node()}) -> {{atom(), node()}, map()}.
 ask_majority(Member) ->

@@ -65,18 +65,7 @@ handle_own_event(retry, Name, #held{confirms = All} = Held) ->
             {Expired, Rest} = take_confirms(fun(_, Since) -> Since < Limit end, All),
             Next = Held#held{confirms = Rest, timer = none},
             send_ticket(Name, Next),
-            {reject_messages(Name, Expired), Next}
-    end.
-
-%% STOMP has no rejection, and would send the receipt with that of a later message. So a channel inside the
-%% broker ends instead, and its connection with it.
--spec reject_messages(tuple(), list()) -> [tuple()].
-reject_messages(_, []) -> [];
-reject_messages(Name, Correlations) ->
-    case lists:member(rabbit_direct_client_sup, get('$ancestors')) of
-        true ->
-            exit({shutdown, {server_initiated_close, 506, <<"no standby has stored the message in time">>}});
-        false -> [{rejected, Name, down, Correlations}]
+            {warren_replication_publishers:reject_messages(Name, Expired), Next}
     end.
 
 -spec send_ticket(tuple(), #held{}) -> ok.

@@ -27,7 +27,6 @@ start_link() -> gen_server:start_link({local, ?MODULE}, ?MODULE, [], []).
 init([]) ->
     _ = process_flag(trap_exit, true),
     warren_replication_status:new(),
-    warren_replication_renewals:new(),
     self() ! tick,
     {ok, #{running => #{}, failed => #{}}}.
 
@@ -37,7 +36,8 @@ list_workers(none, _) -> [];
 list_workers(Config, false) ->
     [{{members, none}, {warren_replication_members, run, []}},
      {{order, none}, {warren_replication_order, run, [Config]}},
-     {{priorities, none}, {warren_replication_priorities, run, []}}];
+     {{priorities, none}, {warren_replication_priorities, run, []}}
+     | [{{refusal, none}, {warren_replication_refusal, run, [Config]}} || #{synchronous := #{}} <- [Config]]];
 list_workers(#{peers := Peers} = Config, true) ->
     list_workers(Config, false)
         ++ case Config of

@@ -28,7 +28,7 @@ read() ->
             Text -> save_config(Text)
         end
     catch
-        _:_ -> Last
+        _:Reason:Stack -> warren_replication_faults:fall_back(Last, Reason, Stack)
     end.
 
 %% A broker that starts without the parameter and with a new disk takes what another one has saved.
@@ -44,7 +44,10 @@ recover() ->
     end.
 
 -spec has_parameter() -> boolean().
-has_parameter() -> try warren_replication_config:read() =/= none catch _:_ -> false end.
+has_parameter() ->
+    try warren_replication_config:read() =/= none
+    catch _:Reason:Stack -> warren_replication_faults:fall_back(false, Reason, Stack)
+    end.
 
 %% Raises if no configuration is saved, or one that can't be decoded.
 -spec read_saved_text() -> binary().
@@ -54,7 +57,12 @@ read_saved_text() ->
     Text.
 
 -spec load_saved_config() -> {not_found | binary(), none | config()}.
-load_saved_config() -> cache_config(try read_saved_text() catch error:_ -> not_found end).
+load_saved_config() ->
+    cache_config(try read_saved_text()
+                 catch
+                     error:{badmatch, {error, enoent}} -> not_found;
+                     error:Reason:Stack -> warren_replication_faults:fall_back(not_found, Reason, Stack)
+                 end).
 
 -spec save_config(binary()) -> none | config().
 save_config(Text) ->
