@@ -1,7 +1,7 @@
-%% A sender's copy of the region's queues and definitions, read again only when they change.
+%% Reads the region's queues and definitions for a sender, and again only when they change.
 -module(warren_replication_catalog).
 
--export([new/2, refresh/1, list_queues/1, list_opaque/1, has_unnamed/1, describe_region/1, take_export/1,
+-export([new/2, refresh/1, list_opaque/1, has_unnamed/1, describe_region/1, take_export/1,
          exported_until/1, format_name/1]).
 
 -export_type([catalog/0]).
@@ -13,7 +13,7 @@
 
 %% unnamed: whether a queue has no id yet. exported: when the export was last known to be true.
 -record(catalog, {peer :: binary(), config :: warren_replication_config:config(),
-                  position :: warren_replication_metadata:position(), queues = #{} :: map(),
+                  position :: warren_replication_metadata:position(),
                   unnamed = false :: boolean(), opaque = [] :: [binary()], region = #{} :: map(),
                   export = none :: none | warren_replication_definitions:export(),
                   is_exported = false :: boolean(), is_following = false :: boolean(),
@@ -33,16 +33,19 @@ new(Peer, Config) ->
     #catalog{peer = Peer, config = Config, position = warren_replication_metadata:new(),
              exported = warren_replication_progress:long_ago(), next_export = now_ms()}.
 
-%% Returns whether the queues were read again.
--spec refresh(catalog()) -> {boolean(), catalog()}.
+%% Returns the queues if they were read again. It keeps no copy of them, so that any process can run it.
+-spec refresh(catalog()) -> {unchanged | #{warren_replication_wire:id() => queue()}, catalog()}.
 refresh(#catalog{position = Before, unnamed = Unnamed} = Catalog) ->
     Began = now_ms(),
     case warren_replication_metadata:detect_change(Before) of
-        {false, Position} when not Unnamed -> {false, export(Began, Catalog#catalog{position = Position})};
-        {_, Position} -> {true, export(Began, read_queues(Catalog#catalog{position = Position}))}
+        {false, Position} when not Unnamed ->
+            {unchanged, export(Began, Catalog#catalog{position = Position})};
+        {_, Position} ->
+            {Queues, Read} = read_queues(Catalog#catalog{position = Position}),
+            {Queues, export(Began, Read)}
     end.
 
--spec read_queues(catalog()) -> catalog().
+-spec read_queues(catalog()) -> {#{warren_replication_wire:id() => queue()}, catalog()}.
 read_queues(#catalog{peer = Peer, config = Config} = Catalog) ->
     All = warren_replication_queues:list(Config),
     Named = [Queue || #{id := <<_/binary>>} = Queue <- All],
@@ -52,10 +55,10 @@ read_queues(#catalog{peer = Peer, config = Config} = Catalog) ->
     %% The primary gets each region's messages from that region alone. Its streams have so many producers that
     %% they may have forgotten which messages they have.
     Relay = not lists:member(warren_replication_role:read_primary(), [none, Peer]),
-    Catalog#catalog{queues = #{Id => Queue || #{id := Id} = Queue <- Named ++ Views}, is_exported = false,
-                    unnamed = length(Named) < length(All),
-                    opaque = [format_name(Stream) || #{opaque := true} = Stream <- Named],
-                    region = #{cluster => rabbit_nodes:persistent_cluster_id(), relay => Relay}}.
+    {#{Id => Queue || #{id := Id} = Queue <- Named ++ Views},
+     Catalog#catalog{is_exported = false, unnamed = length(Named) < length(All),
+                     opaque = [format_name(Stream) || #{opaque := true} = Stream <- Named],
+                     region = #{cluster => rabbit_nodes:persistent_cluster_id(), relay => Relay}}}.
 
 -spec export(time(), catalog()) -> catalog().
 export(Began, #catalog{config = Config, next_export = Due} = Catalog) ->
@@ -76,9 +79,6 @@ read_export(IsFollowing, Config) ->
         #{} = Export when IsFollowing -> Export#{serving := none};
         Export -> Export
     end.
-
--spec list_queues(catalog()) -> #{warren_replication_wire:id() => queue()}.
-list_queues(#catalog{queues = Queues}) -> Queues.
 
 -spec list_opaque(catalog()) -> [binary()].
 list_opaque(#catalog{opaque = Names}) -> Names.

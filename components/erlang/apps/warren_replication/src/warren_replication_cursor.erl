@@ -1,11 +1,12 @@
 %% What a sender knows of one queue and one receiver: which messages it lacks, and which have gone. Pure.
 %%
 %% A queue is listed a page at a time, and a new session lists it from the start: the receiver only tells its
-%% last index, and may hold anything up to that.
+%% last index, and may hold anything up to that. So what is sent may be ahead of what is listed.
 -module(warren_replication_cursor).
 
--export([new/2, ask/2, observe/3, plan_read/2, record_sent/2, take_marks/1, find_position/1, needs_page/1,
-         count_waiting/1, has_sent/1, plan_reads/2, find_sent/1]).
+-export([new/2, ask/2, ask_unsent/2, observe/3, plan_read/2, plan_reads/2, take_bytes/2, is_unsent/2,
+         list_gone/2, record_sent/2, take_marks/1, find_position/1, needs_page/1, count_waiting/1,
+         has_sent/1]).
 
 -export_type([cursor/0, observation/0, read/0, stamp/0]).
 
@@ -24,13 +25,11 @@
 
 %% spans: by bucket, the listed indexes that no other live message has; one range if there is one priority.
 %% trimmed: a stream's first offset. marked: the dead letters that the receiver knows as such.
-%% died: a moment after `deaths` was last found changed.
 -record(cursor, {sent :: index(), stamp :: stamp(), applied :: index(), term = none :: term(),
                  listed = 0 :: index(), newest = 0 :: index(), unlisted = 0 :: non_neg_integer(),
                  backlog = [] :: [] | read(), edges = #{} :: map(), trimmed = 0 :: index(),
                  spans = #{} :: #{warren_replication_fifo:bucket() => queue:queue({index(), index()})},
-                 loose = [] :: [dated()], dead = #{} :: map(), marked = #{} :: map(),
-                 deaths = none :: term(), died :: time()}).
+                 loose = [] :: [dated()], dead = #{} :: map(), marked = #{} :: map()}).
 -opaque cursor() :: #cursor{}.
 
 %% Bytes that a message takes beyond the size that its queue knows.
@@ -41,8 +40,7 @@
 -define(SHARE, 65_536).
 
 -spec new(index(), stamp()) -> cursor().
-new(Sent, Stamp) ->
-    #cursor{sent = Sent, stamp = Stamp, applied = Sent, died = warren_replication_progress:long_ago()}.
+new(Sent, Stamp) -> #cursor{sent = Sent, stamp = Stamp, applied = Sent}.
 
 %% Returns the next question for the queue. It asks for a page only when the last one is sent, and until
 %% then for the number of new messages.
@@ -55,6 +53,11 @@ ask(Limit, #cursor{listed = Listed, edges = Edges, backlog = Backlog} = Cursor) 
     Page#{edges => Edges, applied => Cursor#cursor.applied, term => Cursor#cursor.term,
           stamp => Cursor#cursor.stamp}.
 
+%% Returns a question for the messages after the last sent one, however far the listing is.
+-spec ask_unsent(pos_integer(), cursor()) -> map().
+ask_unsent(Limit, #cursor{sent = Sent, applied = Applied} = Cursor) ->
+    (ask(Limit, Cursor))#{listed := Sent, limit := Limit, applied := max(Sent, Applied)}.
+
 %% Returns the sent messages that have gone. Since: when the last observation was still true.
 -spec observe(observation(), time(), cursor()) -> {[dated()], cursor()}.
 observe(#{applied := Applied, term := Term} = Observation, Since, #cursor{sent = Sent} = Cursor) ->
@@ -64,12 +67,7 @@ observe(#{applied := Applied, term := Term} = Observation, Since, #cursor{sent =
                    end,
     {[{Time, Held}
       || {Time, Ranges} <- Gone, {[_ | _] = Held, _} <- [warren_replication_ranges:split(Sent, Ranges)]],
-     note_deaths(Observation, Next#cursor{applied = Applied, term = Term})}.
-
--spec note_deaths(observation(), cursor()) -> cursor().
-note_deaths(#{deaths := Deaths, time := Time}, #cursor{deaths = Known} = Cursor) when Deaths =/= Known ->
-    Cursor#cursor{deaths = Deaths, died = warren_replication_progress:add_settling(Time)};
-note_deaths(_, Cursor) -> Cursor.
+     Next#cursor{applied = Applied, term = Term}}.
 
 -spec observe_stream({index(), index()}, time(), cursor()) -> {[dated()], cursor()}.
 observe_stream({First, Last}, Since, #cursor{sent = Sent, trimmed = Trimmed} = Cursor) ->
@@ -90,7 +88,7 @@ observe_queue(#{heads := Heads, loose := Loose, edges := Edges, dead := Dead} = 
     Pruned = Cursor#cursor{spans = #{Bucket => Rest || Bucket := {_, Rest} <- Popped}, edges = Edges,
                            dead = Dead, loose = Staying, backlog = Backlog, unlisted = Unlisted},
     {Missing, Next} = add_page(Observation, Since, Pruned),
-    {[{warren_replication_progress:long_ago(), Missing} | Gone], Next}.
+    {[Missing | Gone], Next}.
 
 -spec pop_spans(index() | infinity, Spans, ranges()) -> {ranges(), Spans} when Spans :: queue:queue().
 pop_spans(Head, Spans, Left) ->
@@ -101,18 +99,20 @@ pop_spans(Head, Spans, Left) ->
         _ -> {lists:reverse(Left), Spans}
     end.
 
-%% Returns the indexes that the page passes over.
--spec add_page(observation(), time(), cursor()) -> {ranges(), cursor()}.
-add_page(#{page := Page, newest := Newest}, Since, #cursor{listed = Before, sent = Sent} = Cursor) ->
+%% Returns the indexes that the page passes over. Messages may have been sent that are newer than the page.
+-spec add_page(observation(), time(), cursor()) -> {dated(), cursor()}.
+add_page(#{page := Page, newest := Newest, applied := Applied}, Since,
+         #cursor{listed = Before, sent = Sent} = Cursor) ->
     {Last, Spans} = lists:foldl(fun add_span/2, {Before, Cursor#cursor.spans}, Page),
-    Listed = case Newest =< Last of true -> max(Last, Sent); false -> Last end,
+    Listed = case Newest =< Last of true -> max(Last, min(Sent, Applied)); false -> Last end,
     Arrived = case Cursor#cursor.newest =< Before of
                   true -> Since;
                   false -> warren_replication_progress:long_ago()
               end,
     Loose = Cursor#cursor.loose ++ [{Arrived, queue:to_list(maps:get(loose, Spans, queue:new()))}],
     Live = warren_replication_ranges:from_list([Index || {Index, _, _} <- Page, Index =< Sent]),
-    {warren_replication_ranges:subtract(warren_replication_ranges:from_bounds(Before + 1, Listed), Live),
+    Passed = warren_replication_ranges:from_bounds(Before + 1, Listed),
+    {{Arrived, warren_replication_ranges:subtract(Passed, Live)},
      Cursor#cursor{listed = Listed, newest = Newest, spans = maps:remove(loose, Spans),
                    loose = merge_dates([Dated || {_, [_ | _]} = Dated <- Loose]),
                    backlog = Cursor#cursor.backlog ++ drop_sent(Sent, Page)}}.
@@ -165,12 +165,27 @@ plan_reads(_, _, _) -> [].
 -spec plan_read(pos_integer(), cursor()) -> {[] | read(), non_neg_integer()}.
 plan_read(Budget, #cursor{backlog = {First, Last}}) ->
     {{First, Last}, min(Budget, (Last - First + 1) * 4096)};
-plan_read(Budget, #cursor{backlog = Backlog}) -> take_bytes(Budget, Backlog, [], 0).
+plan_read(Budget, #cursor{backlog = Backlog}) -> take_bytes(Budget, Backlog).
+
+-spec take_bytes(pos_integer(), [warren_replication_fifo:entry()]) -> {[] | read(), non_neg_integer()}.
+take_bytes(Budget, Entries) -> take_bytes(Budget, Entries, [], 0).
 
 -spec take_bytes(pos_integer(), list(), list(), non_neg_integer()) -> {list(), non_neg_integer()}.
 take_bytes(Budget, [{Index, Size, Place} | Rest], Taken, Bytes) when Bytes < Budget ->
     take_bytes(Budget, Rest, [{Index, Size + ?OVERHEAD, Place} | Taken], Bytes + Size + ?OVERHEAD);
 take_bytes(_, _, Taken, Bytes) -> {lists:reverse(Taken), Bytes}.
+
+%% Says whether none of these messages has been sent since they were planned.
+-spec is_unsent(ranges(), cursor()) -> boolean().
+is_unsent([{First, _} | _], #cursor{sent = Sent}) -> First > Sent.
+
+%% Returns those of a quorum queue's unsent messages that an observation has found gone.
+-spec list_gone(ranges(), cursor()) -> ranges().
+list_gone(Indexes, #cursor{listed = Listed, backlog = Backlog}) when is_list(Backlog) ->
+    {Known, _} = warren_replication_ranges:split(Listed, Indexes),
+    Last = warren_replication_ranges:last(Known),
+    Live = [Index || {Index, _, _} <- lists:takewhile(fun({Index, _, _}) -> Index =< Last end, Backlog)],
+    warren_replication_ranges:subtract(Known, warren_replication_ranges:from_list(Live)).
 
 -spec record_sent(#{indexes := ranges(), stamp := stamp(), _ => _}, cursor()) -> cursor().
 record_sent(#{indexes := Indexes, stamp := Stamp}, #cursor{backlog = Backlog, stamp = Earlier} = Cursor) ->
@@ -191,13 +206,6 @@ take_marks(#cursor{sent = Sent, dead = Dead, marked = Marked} = Cursor) ->
 -spec find_position(cursor()) -> caught_up | {index(), index()}.
 find_position(#cursor{backlog = [], listed = Listed, newest = Newest}) when Listed >= Newest -> caught_up;
 find_position(#cursor{sent = Sent, listed = Listed, newest = Newest}) -> {min(Sent, Listed), Newest}.
-
--spec find_sent(cursor()) -> warren_replication_demands:sent().
-find_sent(#cursor{applied = Applied, died = Died} = Cursor) ->
-    case find_position(Cursor) of
-        caught_up -> {Applied, Died};
-        {Sent, _} -> {Sent, Died}
-    end.
 
 -spec needs_page(cursor()) -> boolean().
 needs_page(#cursor{backlog = Backlog, listed = Listed, newest = Newest}) ->

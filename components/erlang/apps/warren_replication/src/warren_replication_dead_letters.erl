@@ -1,13 +1,15 @@
-%% Sends messages to a queue's dead-letter exchange, as the queue itself would.
+%% Sends messages to a queue's dead-letter exchange, as the queue itself would, and knows where they may go.
 %%
 %% A queue has no command that takes in a message as a dead letter, so those that waited in another region's
 %% queue go on from the replica.
 -module(warren_replication_dead_letters).
 
--export([identify_owner/1, forward/3]).
+-export([identify_owner/1, forward/3, list_targets/2]).
 
 -type index() :: warren_replication_ranges:index().
 -type reason() :: warren_replication_fifo:reason().
+%% A queue or an exchange on a dead letter's way, with its routing key if that is known; or any queue.
+-type hop() :: all | {Name :: tuple(), undefined | binary()}.
 
 %% Returns the id of this region's queue with that name.
 -spec identify_owner(#{vhost := binary(), name := binary(), _ => _}) -> warren_replication_wire:id().
@@ -63,6 +65,44 @@ route_letter(Record, Reason, Content) ->
         [{Target, Letter} || Queue <- Names, {ok, Target} <- [rabbit_amqqueue:lookup(Queue)]]
     else
         _ -> []
+    end.
+
+%% Returns the replicated queues that a queue's dead letters may reach, also by dying there again.
+-spec list_targets(#{vhost := binary(), name := binary(), _ => _}, warren_replication_config:config()) ->
+          [warren_replication_demands:target()].
+list_targets(#{vhost := Vhost, name := Name}, Config) ->
+    Reached = follow_hops(list_next_hops({rabbit_misc:r(Vhost, queue, Name), undefined}), #{}),
+    lists:usort([all || all := _ <- Reached]
+                ++ [case Queue of #{type := quorum, id := <<Id/binary>>} -> Id; _ -> all end
+                    || {{resource, _, queue, Target}, _} := _ <- Reached,
+                       warren_replication_config:is_queue_included(Vhost, Target, Config),
+                       #{} = Queue <- [warren_replication_queues:find(Vhost, Target)]]).
+
+-spec follow_hops([hop()], #{hop() => []}) -> #{hop() => []}.
+follow_hops([], Reached) -> Reached;
+follow_hops([Hop | Rest], Reached) when is_map_key(Hop, Reached) -> follow_hops(Rest, Reached);
+follow_hops([Hop | Rest], Reached) -> follow_hops(list_next_hops(Hop) ++ Rest, Reached#{Hop => []}).
+
+%% Only a direct exchange is known to route by nothing but the key.
+-spec list_next_hops(hop()) -> [hop()].
+list_next_hops(all) -> [];
+list_next_hops({{resource, _, exchange, <<>>}, undefined}) -> [all];
+list_next_hops({{resource, Vhost, exchange, <<>>}, Key}) -> [{rabbit_misc:r(Vhost, queue, Key), undefined}];
+list_next_hops({{resource, Vhost, queue, _} = Name, _}) ->
+    [{rabbit_misc:r(Vhost, exchange, Address), read_setting(<<"dead-letter-routing-key">>, Record)}
+     || {ok, Record} <- [rabbit_amqqueue:lookup(Name)],
+        <<Address/binary>> <- [read_setting(<<"dead-letter-exchange">>, Record)]];
+list_next_hops({{resource, Vhost, exchange, _} = Name, Key}) ->
+    case rabbit_exchange:lookup(Name) of
+        {ok, Exchange} ->
+            IsDirect = Key =/= undefined andalso rabbit_exchange:info(Exchange, [type]) =:= [{type, direct}],
+            Setting = <<"alternate-exchange">>,
+            [{rabbit_misc:r(Vhost, exchange, Other), Key}
+             || <<Other/binary>> <- [rabbit_policy:get_arg(Setting, Setting, Exchange)]]
+                ++ [{Destination, Key}
+                    || {binding, _, Bound, Destination, _} <- rabbit_binding:list_for_source(Name),
+                       not IsDirect orelse Bound =:= Key];
+        {error, not_found} -> []
     end.
 
 -spec read_setting(binary(), tuple()) -> undefined | binary().

@@ -1,19 +1,26 @@
 %% What the synchronizer wants to know of one receiver: when it has stored queues up to some indexes. Pure.
+%%
+%% A message may have died before it could be sent. So once a queue is sent up to its goal, the demand also
+%% waits for the queues behind its dead-letter exchange, as they were when its last dead letter had arrived.
 -module(warren_replication_demands).
 
--export([new/0, add/2, record_part/4, take_stored/2]).
+-export([new/0, add/2, list_wanted/1, record_part/4, take_stored/2]).
 
--export_type([demands/0, demand/0, goals/0, sent/0]).
+-export_type([demands/0, demand/0, goals/0, extent/0, target/0]).
 
 -type id() :: warren_replication_wire:id().
 -type time() :: warren_replication_progress:time().
 -type goals() :: warren_replication_wire:last_indexes().
-%% The index up to which each message is sent or has left its queue, and when those that have left it as
-%% dead letters are in their new queues.
--type sent() :: unknown | {warren_replication_ranges:index(), time()}.
-%% until: when nobody waits for it any longer. whole: the time up to which it needs all queues, since a
-%% message may have died before it could be sent.
--type demand() :: #{reference := reference(), goals := goals(), until := time(), whole => time()}.
+%% A queue that dead letters may reach; `all` stands for one that can't be named.
+-type target() :: id() | all.
+%% How much of a queue is sent. index: each message up to it is sent, or has left the queue. time: all are
+%% sent that the queue held then. died: when those that have left it as dead letters are in `targets`.
+-type extent() :: #{index := warren_replication_ranges:index(), time := time(), died := time(),
+                    targets := [target()], _ => _}.
+%% A queue is needed as it was at a time. A dead letter may have died there too, which is followed once.
+-type wait() :: {target(), time(), Follow :: boolean()}.
+%% until: when nobody waits for it any longer.
+-type demand() :: #{reference := reference(), goals := goals(), until := time(), waits => [wait()]}.
 %% Those that are not sent whole, and the others with the number of the part that completed them.
 -opaque demands() :: {[demand()], [{pos_integer(), demand()}]}.
 
@@ -21,23 +28,46 @@
 new() -> {[], []}.
 
 -spec add(demand(), demands()) -> demands().
-add(Demand, {Open, Sent}) -> {[Demand#{whole => warren_replication_progress:long_ago()} | Open], Sent}.
+add(Demand, {Open, Sent}) -> {[Demand#{waits => []} | Open], Sent}.
 
-%% Takes how far a part completes each queue, and until when all. Returns whether that meets a demand.
--spec record_part(pos_integer(), {fun((id()) -> sent()), time()}, Now :: time(), demands()) ->
+%% Returns the queues that have to be sent further, each not before a time. The newest demand's come first.
+-spec list_wanted(demands()) -> [{id(), time()}].
+list_wanted({Open, _}) ->
+    [Wanted || #{goals := Goals, waits := Waits} <- Open,
+               Wanted <- [{Id, warren_replication_progress:long_ago()} || Id := _ <- Goals]
+                   ++ [{Id, Time} || {<<Id/binary>>, Time, _} <- Waits]].
+
+%% Takes how far a part completes some queues, and until when all. Returns whether that meets a demand.
+-spec record_part(pos_integer(), {#{id() => extent()}, Complete :: time()}, Now :: time(), demands()) ->
           {boolean(), demands()}.
-record_part(Number, {FindSent, Complete}, Now, {Open, Sent}) ->
-    Check = fun(Id, Index, Before) -> check_goal(Id, Index, FindSent(Id), Before) end,
-    Left = [maps:fold(Check, Demand, Goals)
-            || #{goals := Goals, until := Until} = Demand <- Open, Until > Now],
-    IsMet = fun(#{goals := Goals, whole := Whole}) -> Goals =:= #{} andalso Whole =< Complete end,
+record_part(Number, {Extents, Complete}, Now, {Open, Sent}) ->
+    Left = [reduce_demand(Demand, Extents, Complete) || #{until := Until} = Demand <- Open, Until > Now],
+    IsMet = fun(#{goals := Goals, waits := Waits}) -> Goals =:= #{} andalso Waits =:= [] end,
     {Met, Unmet} = lists:partition(IsMet, Left),
     {Met =/= [], {Unmet, [{Number, Demand} || Demand <- Met] ++ Sent}}.
 
--spec check_goal(id(), warren_replication_ranges:index(), sent(), demand()) -> demand().
-check_goal(Id, Goal, {Index, Arrived}, #{goals := Goals, whole := Whole} = Demand) when Index >= Goal ->
-    Demand#{goals := maps:remove(Id, Goals), whole := max(Whole, Arrived)};
-check_goal(_, _, _, Demand) -> Demand.
+-spec reduce_demand(demand(), #{id() => extent()}, time()) -> demand().
+reduce_demand(#{goals := Goals, waits := Waits} = Demand, Extents, Complete) ->
+    Reached = #{Id => Extent
+                || Id := Goal <- Goals, #{Id := #{index := Index} = Extent} <- [Extents], Index >= Goal},
+    New = [Wait || _ := Extent <- Reached, Wait <- list_waits(Extent, true)],
+    Demand#{goals := maps:without(maps:keys(Reached), Goals),
+            waits := lists:usort(reduce_waits(New ++ Waits, Extents, Complete))}.
+
+-spec reduce_waits([wait()], #{id() => extent()}, time()) -> [wait()].
+reduce_waits(Waits, Extents, Complete) ->
+    lists:flatmap(fun({Target, Time, Follow} = Wait) ->
+                          case Extents of
+                              _ when Complete >= Time -> [];
+                              #{Target := #{time := Whole} = Extent} when Whole >= Time, Follow ->
+                                  reduce_waits(list_waits(Extent, false), Extents, Complete);
+                              #{Target := #{time := Whole}} when Whole >= Time -> [];
+                              _ -> [Wait]
+                          end
+                  end, Waits).
+
+-spec list_waits(extent(), boolean()) -> [wait()].
+list_waits(#{died := Died, targets := Targets}, Follow) -> [{Target, Died, Follow} || Target <- Targets].
 
 %% Returns those that are met once the receiver has stored the parts up to a number.
 -spec take_stored(non_neg_integer(), demands()) -> {[reference()], demands()}.

@@ -2,11 +2,16 @@
 %%
 %% The queues themselves are the buffer. A pass looks at those that have changed, and reads no more bytes than
 %% it is given, so a receiver that is slow, full or lost costs this region nothing.
+%%
+%% Whatever may wait for a queue or for the metadata is a job, which another process can run. Meanwhile
+%% warren_replication_express may send messages of the same queues.
 -module(warren_replication_feed).
 
--export([new/4, run_pass/2, list_unverified/1, find_sent/2, stop/1]).
+-export([new/4, begin_pass/1, continue_pass/3, list_unverified/1, stop/1]).
+%% For what is sent between two steps of a pass.
+-export([list_queues/1, ask_unsent/2, plan_read/3, add_batches/3, take_batches/1]).
 
--export_type([feed/0, pass/0]).
+-export_type([feed/0, pass/0, job/0, result/0]).
 
 -import(warren_replication_clock, [now_ms/0]).
 
@@ -16,16 +21,24 @@
 %% read. more: whether another pass would find more at once. effort: how many items had to be walked.
 -type pass() :: #{export := none | warren_replication_definitions:export(), more := boolean(),
                   effort := non_neg_integer(), atom() => term()}.
+-type job() :: fun(() -> result()).
+-opaque result() :: {refreshed, term()} | {observed, #{id() => warren_replication_logs:answer()}}
+                  | {read, #{id() => warren_replication_logs:result()}}.
+%% The bytes that a pass may read, and the queues that it leaves to others.
+-type limits() :: {non_neg_integer(), [id()]}.
 
 %% changed: the queues to look at, with the time until which they had not changed. behind: those that are not
 %% sent whole, with the time of their last turn. silent: since when queues can't be read. unverified: those
 %% that may have gone back in time. suspect: whether the region has. reader: the receiver's cluster.
+%% batches: those of the next part. described: what the last pass has said of the region.
 -record(feed, {catalog :: warren_replication_catalog:catalog(), reader :: binary(), suspect :: boolean(),
                cursors :: #{id() => warren_replication_cursor:cursor()}, unverified :: #{id() => []},
                watchers :: warren_replication_watcher:watchers(),
                progress :: warren_replication_progress:progress(), changed :: #{id() => time()},
                behind = #{} :: #{id() => time()}, silent = #{} :: #{id() => time()}, orphaned = #{} :: map(),
-               ended = [] :: [id()], effort = 0 :: non_neg_integer()}).
+               ended = [] :: [id()], effort = 0 :: non_neg_integer(), began = now_ms() :: time(),
+               queues = #{} :: #{id() => warren_replication_queues:queue()}, batches = [] :: [map()],
+               described = #{} :: map()}).
 -opaque feed() :: #feed{}.
 
 %% Milliseconds for which a queue without a leader holds back the removals of all others. It confirms no
@@ -60,49 +73,82 @@ stop(#feed{watchers = Watchers}) -> warren_replication_watcher:stop(Watchers).
 -spec list_unverified(feed()) -> [id()].
 list_unverified(#feed{unverified = Unverified}) -> maps:keys(Unverified).
 
--spec find_sent(id(), feed()) -> warren_replication_demands:sent().
-find_sent(Id, #feed{cursors = Cursors, changed = Changed}) ->
-    case Cursors of
-        #{Id := Cursor} when not is_map_key(Id, Changed) -> warren_replication_cursor:find_sent(Cursor);
+-spec list_queues(feed()) -> #{id() => warren_replication_queues:queue()}.
+list_queues(#feed{queues = Queues}) -> Queues.
+
+%% Returns the question for a quorum queue's unsent messages. A receiver has to learn that a queue went back
+%% in time before it gets that queue's messages again.
+-spec ask_unsent(id(), feed()) -> unknown | {warren_replication_queues:queue(), map()}.
+ask_unsent(Id, #feed{queues = Queues, cursors = Cursors, orphaned = Orphaned} = Feed) ->
+    case Orphaned =:= #{} andalso not is_suspect(Id, Feed) andalso Queues of
+        #{Id := #{type := quorum} = Queue} ->
+            {Queue, (warren_replication_cursor:ask_unsent(?PAGE, maps:get(Id, Cursors)))#{suspect => false}};
         _ -> unknown
     end.
 
-%% Reads up to the batch that reaches a budget of bytes. A receiver without one has a full disk, which only
-%% removals can free, so it gets them all.
--spec run_pass(non_neg_integer(), feed()) -> {pass(), feed()}.
-run_pass(Budget, Feed) ->
-    Began = now_ms(),
-    Observed =
-        observe_queues(find_changed(refresh_queues(Feed#feed{orphaned = #{}, ended = [], effort = 0}))),
-    {Batches, Read} = read_backlogs(Budget, Observed),
-    {Marks, Marked} = take_marks(Read),
-    #feed{progress = Progress, catalog = Catalog} = Ended = end_pass(Began, Marked),
+-spec plan_read(list(), non_neg_integer(), feed()) -> fun(() -> #{id() => warren_replication_logs:result()}).
+plan_read(Reads, Budget, #feed{catalog = Catalog, reader = Cluster}) ->
+    Reader = (warren_replication_catalog:describe_region(Catalog))#{cluster := Cluster},
+    fun() -> warren_replication_logs:read(Reads, Budget, Reader) end.
+
+%% Takes a quorum queue's messages that were read outside a pass, and returns their last index. The next pass
+%% looks at the queue, since the messages may have gone before the last one did.
+-spec add_batches(id(), [map()], feed()) -> none | {warren_replication_ranges:index(), feed()}.
+add_batches(Id, Batches, #feed{cursors = Cursors, watchers = Watchers, progress = Progress} = Feed) ->
+    case Batches =/= [] andalso is_map_key(Id, Cursors) andalso is_unsent(Id, Batches, Feed) of
+        false -> none;
+        true ->
+            Indexes = lists:foldr(fun warren_replication_ranges:union/2, [],
+                                  [Some || #{indexes := Some} <- Batches]),
+            Gone = warren_replication_cursor:list_gone(Indexes, maps:get(Id, Cursors)),
+            Leader = warren_replication_queues:find_leader(find_queue(Id, Feed)),
+            Watched = Feed#feed{watchers = warren_replication_watcher:watch(Id, Leader, 0, Watchers)},
+            {warren_replication_ranges:last(Indexes),
+             add_removals(Id, [{warren_replication_progress:long_ago(), Gone} || [_ | _] <- [Gone]],
+                          warren_replication_progress:last_pass(Progress), record_sent(Id, Batches, Watched))}
+    end.
+
+%% Returns the fields of a part with these messages, and no other news.
+-spec take_batches(feed()) -> {map(), feed()}.
+take_batches(#feed{batches = Batches, described = Described} = Feed) ->
+    {Described#{batches => Batches, marks => #{}, removed => #{}, orphaned => #{}, ended => []},
+     Feed#feed{batches = []}}.
+
+-spec begin_pass(feed()) -> {job(), feed()}.
+begin_pass(#feed{catalog = Catalog} = Feed) ->
+    {fun() -> {refreshed, warren_replication_catalog:refresh(Catalog)} end,
+     Feed#feed{began = now_ms(), effort = 0}}.
+
+%% Takes the result of a pass's job, and returns its next job or its end. It reads up to the batch that
+%% reaches the budget. A receiver without one has a full disk, which only removals can free, so it gets all.
+-spec continue_pass(result(), limits(), feed()) -> {job() | pass(), feed()}.
+continue_pass({refreshed, Refreshed}, _, Feed) -> ask_queues(find_changed(refresh_queues(Refreshed, Feed)));
+continue_pass({observed, Answers}, Limits, Feed) ->
+    plan_backlogs(Limits, maps:fold(fun record_answer/3, Feed, Answers));
+continue_pass({read, Results}, {Budget, _}, #feed{began = Began} = Feed) ->
+    {Marks, Marked} = take_marks(maps:fold(fun record_read/3, Feed, Results)),
+    #feed{progress = Progress, catalog = Catalog, batches = Batches} = Ended = end_pass(Began, Marked),
     Which = case Budget of 0 -> all; _ -> due end,
     {Removed, Later} = warren_replication_progress:take_removals(Which, Progress),
     {Export, Exported} = warren_replication_catalog:take_export(Catalog),
     Passed = [#{Id => [{Index, Index}]} || #{id := Id, passed := [Index]} <- Batches],
     Next = Ended#feed{progress = Later, catalog = Exported},
-    {(describe_pass(Next))#{batches => [maps:remove(passed, Batch) || Batch <- Batches], marks => Marks,
-                            removed => lists:foldl(fun warren_replication_progress:merge_removals/2, Removed,
-                                                   Passed),
-                            export => Export, more => Batches =/= [] andalso map_size(Next#feed.behind) > 0},
-     Next}.
+    Described = describe_pass(Next),
+    {Described#{batches => [maps:remove(passed, Batch) || Batch <- Batches], marks => Marks,
+                removed => lists:foldl(fun warren_replication_progress:merge_removals/2, Removed, Passed),
+                export => Export, more => Batches =/= [] andalso map_size(Next#feed.behind) > 0},
+     Next#feed{batches = [], orphaned = #{}, ended = [], described = Described}}.
 
--spec refresh_queues(feed()) -> feed().
-refresh_queues(#feed{catalog = Cached, cursors = Cursors, changed = Changed, progress = Progress} = Feed) ->
-    case warren_replication_catalog:refresh(Cached) of
-        {false, Catalog} -> Feed#feed{catalog = Catalog};
-        {true, Catalog} ->
-            Queues = warren_replication_catalog:list_queues(Catalog),
-            New = #{Id => warren_replication_cursor:new(0, none)
-                    || Id := _ <- Queues, not is_map_key(Id, Cursors)},
-            Since = #{Id => warren_replication_progress:last_pass(Progress) || Id := _ <- New},
-            Former = #{Id => Same || _ := #{former := Ids} <- Queues, {Id, Same} <- Ids},
-            lists:foldl(fun(Id, Before) -> forget_queue(Id, report_missing(Id, Former, Before)) end,
-                        Feed#feed{catalog = Catalog, cursors = maps:merge(Cursors, New),
-                                  changed = maps:merge(Changed, Since), effort = 20 * map_size(Queues)},
-                        [Id || Id := _ <- Cursors, not is_map_key(Id, Queues)])
-    end.
+-spec refresh_queues({unchanged | map(), warren_replication_catalog:catalog()}, feed()) -> feed().
+refresh_queues({unchanged, Catalog}, Feed) -> Feed#feed{catalog = Catalog};
+refresh_queues({Queues, Catalog}, #feed{cursors = Cursors, changed = Changed, progress = Progress} = Feed) ->
+    New = #{Id => warren_replication_cursor:new(0, none) || Id := _ <- Queues, not is_map_key(Id, Cursors)},
+    Since = #{Id => warren_replication_progress:last_pass(Progress) || Id := _ <- New},
+    Former = #{Id => Same || _ := #{former := Ids} <- Queues, {Id, Same} <- Ids},
+    lists:foldl(fun(Id, Before) -> forget_queue(Id, report_missing(Id, Former, Before)) end,
+                Feed#feed{catalog = Catalog, queues = Queues, cursors = maps:merge(Cursors, New),
+                          changed = maps:merge(Changed, Since), effort = 20 * map_size(Queues)},
+                [Id || Id := _ <- Cursors, not is_map_key(Id, Queues)]).
 
 %% A queue that is missing has been deleted, unless it or the region went back in time.
 -spec report_missing(id(), map(), feed()) -> feed().
@@ -147,15 +193,15 @@ find_changed(#feed{watchers = Before, cursors = Cursors, behind = Behind, change
                                    Changed)}.
 
 %% Queues that can't be read take no other's turn.
--spec observe_queues(feed()) -> feed().
-observe_queues(#feed{changed = Changed, behind = Behind, silent = Silent, cursors = Cursors} = Feed) ->
+-spec ask_queues(feed()) -> {job(), feed()}.
+ask_queues(#feed{changed = Changed, behind = Behind, silent = Silent, cursors = Cursors} = Feed) ->
     Limit = max(?SMALLEST_PAGE, min(?PAGE, ?PAGES div max(1, map_size(Changed) + map_size(Behind)))),
     {Retried, Waiting} = lists:partition(fun(Id) -> is_map_key(Id, Silent) end, sort_by_time(Changed)),
     Questions = [{find_queue(Id, Feed), Question#{suspect => is_suspect(Id, Feed)}}
                  || Id <- lists:sublist(Waiting, ?QUEUES) ++ Retried,
                     Question <- [warren_replication_cursor:ask(Limit, maps:get(Id, Cursors))]],
-    maps:fold(fun record_answer/3, Feed#feed{effort = Feed#feed.effort + 100 * length(Retried)},
-              warren_replication_logs:observe(Questions)).
+    {fun() -> {observed, warren_replication_logs:observe(Questions)} end,
+     Feed#feed{effort = Feed#feed.effort + 100 * length(Retried)}}.
 
 -spec record_answer(id(), warren_replication_logs:answer(), feed()) -> feed().
 record_answer(Id, unreadable, Feed) -> record_silence(Id, Feed);
@@ -164,8 +210,7 @@ record_answer(Id, {rewound, Same}, Feed) ->
     record_silence(Id, Feed);
 record_answer(Id, #{member := Member, applied := Applied} = Observation, #feed{cursors = Cursors} = Feed) ->
     {Seen, Changed} = maps:take(Id, Feed#feed.changed),
-    {Gone, Cursor} =
-        warren_replication_cursor:observe(Observation#{time => now_ms()}, Seen, maps:get(Id, Cursors)),
+    {Gone, Cursor} = warren_replication_cursor:observe(Observation, Seen, maps:get(Id, Cursors)),
     Watchers = case Observation of
                    #{final := true} -> Feed#feed.watchers;
                    _ -> warren_replication_watcher:watch(Id, Member, Applied, Feed#feed.watchers)
@@ -182,23 +227,32 @@ record_silence(Id, #feed{silent = Silent, changed = Changed, progress = Progress
               changed = maps:merge(#{Id => warren_replication_progress:last_pass(Progress)}, Changed)}.
 
 %% Queues take turns.
--spec read_backlogs(non_neg_integer(), feed()) -> {[map()], feed()}.
-read_backlogs(Budget, #feed{behind = Behind, changed = Changed, catalog = Catalog} = Feed) ->
-    Ids = sort_by_time(maps:without(maps:keys(Changed), Behind)),
-    Reader = (warren_replication_catalog:describe_region(Catalog))#{cluster := Feed#feed.reader},
-    Turns = [{find_queue(Id, Feed), maps:get(Id, Feed#feed.cursors)} || Id <- Ids],
-    Reads = warren_replication_cursor:plan_reads(Budget, Turns),
-    Results = warren_replication_logs:read(Reads, Budget, Reader),
-    {[maps:merge(maps:with([id, vhost, name, arguments], find_queue(Id, Feed)), Batch)
-      || Id := {_, Batches} <- Results, Batch <- Batches],
-     maps:fold(fun record_read/3, Feed, Results)}.
+-spec plan_backlogs(limits(), feed()) -> {job(), feed()}.
+plan_backlogs({Budget, Busy}, #feed{behind = Behind, changed = Changed, cursors = Cursors} = Feed) ->
+    Ids = sort_by_time(maps:without(Busy ++ maps:keys(Changed), Behind)),
+    Turns = [{find_queue(Id, Feed), maps:get(Id, Cursors)} || Id <- Ids],
+    Read = plan_read(warren_replication_cursor:plan_reads(Budget, Turns), Budget, Feed),
+    {fun() -> {read, Read()} end, Feed}.
 
 -spec record_read(id(), warren_replication_logs:result(), feed()) -> feed().
 record_read(Id, {interrupted, []}, Feed) -> record_silence(Id, Feed);
 record_read(_, {ok, []}, Feed) -> Feed;
-record_read(Id, {_, Batches}, #feed{cursors = Cursors, behind = Behind} = Feed) ->
+record_read(Id, {_, Batches}, #feed{behind = Behind} = Feed) ->
+    case warren_replication_streams:is_stream(Id) orelse is_unsent(Id, Batches, Feed) of
+        true -> record_sent(Id, Batches, Feed#feed{behind = Behind#{Id := now_ms()}});
+        false -> Feed
+    end.
+
+-spec is_unsent(id(), [map(), ...], feed()) -> boolean().
+is_unsent(Id, [#{indexes := Indexes} | _], #feed{cursors = Cursors}) ->
+    warren_replication_cursor:is_unsent(Indexes, maps:get(Id, Cursors)).
+
+-spec record_sent(id(), [map()], feed()) -> feed().
+record_sent(Id, Batches, #feed{cursors = Cursors} = Feed) ->
     Cursor = lists:foldl(fun warren_replication_cursor:record_sent/2, maps:get(Id, Cursors), Batches),
-    Feed#feed{cursors = Cursors#{Id := Cursor}, behind = Behind#{Id := now_ms()}}.
+    Queue = maps:with([id, vhost, name, arguments], find_queue(Id, Feed)),
+    Feed#feed{cursors = Cursors#{Id := Cursor},
+              batches = Feed#feed.batches ++ [maps:merge(Queue, Batch) || Batch <- Batches]}.
 
 -spec take_marks(feed()) -> {map(), feed()}.
 take_marks(#feed{cursors = Cursors, behind = Behind} = Feed) ->
@@ -238,7 +292,7 @@ describe_pass(#feed{catalog = Catalog, progress = Progress, cursors = Cursors, s
       ended => Feed#feed.ended, effort => Feed#feed.effort}.
 
 -spec find_queue(id(), feed()) -> warren_replication_queues:queue().
-find_queue(Id, #feed{catalog = Catalog}) -> maps:get(Id, warren_replication_catalog:list_queues(Catalog)).
+find_queue(Id, #feed{queues = Queues}) -> maps:get(Id, Queues).
 
 -spec sort_by_time(#{id() => time()}) -> [id()].
 sort_by_time(Times) -> [Id || {Id, _} <- lists:keysort(2, maps:to_list(Times))].

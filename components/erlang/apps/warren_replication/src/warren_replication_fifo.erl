@@ -114,7 +114,8 @@ split_state(Version, State) ->
         First = lists:min([undefined | maps:values(find_heads(Buckets))] ++ [At || {At, _, _} <- Loose]),
         Parts
     catch
-        error:_ ->
+        error:Reason:Stack ->
+            warren_replication_faults:fall_back(ok, Reason, Stack),
             Live = warren_replication_ranges:to_list(list_live(#{machine_version => Version}, State)),
             {#{}, [{Index, ?UNKNOWN_SIZE, loose} || Index <- Live], []}
     end.

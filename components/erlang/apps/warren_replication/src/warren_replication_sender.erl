@@ -1,6 +1,9 @@
 %% Sends one other region what is new in this one, for as many bytes as it has given credit.
 %%
 %% Parts go by direct reply-to, and pass no queue. A receiver of version 1 gets one part for each request.
+%%
+%% It never waits for a queue itself. Other processes run the jobs of its passes over all queues, and those of
+%% the queues that confirms wait for (warren_replication_express).
 -module(warren_replication_sender).
 
 -export([run/2, demand/2]).
@@ -11,11 +14,14 @@
 -type request() :: warren_replication_wire:request().
 
 %% request: the last one, which came at `asked`. parts, bytes: all that were sent, the last at `sent`.
-%% busy: when there last was news. resume: the start of the next pass; rested: of one that a demand asks for.
+%% busy: when there last was news. began, resume: the start of the last pass and of the next one. due: when
+%% the demands have to be looked at. id: tells its jobs from an earlier stream's.
 -record(stream, {session :: warren_replication_session:session(), version :: 1 | 2, address :: tuple(),
                  request :: request(), asked :: time(), parts = 0 :: non_neg_integer(),
-                 bytes = 0 :: non_neg_integer(), sent :: time(), busy :: time(), resume :: time(),
-                 rested :: time(), demands :: warren_replication_demands:demands()}).
+                 bytes = 0 :: non_neg_integer(), sent :: time(), busy :: time(), began :: time(),
+                 resume :: time() | running, due = never :: time() | never, id = make_ref() :: reference(),
+                 demands :: warren_replication_demands:demands(),
+                 express :: warren_replication_express:express()}).
 %% unacknowledged: the delivery tag of the last request, until it is acknowledged.
 -record(sender, {peer :: binary(), config :: warren_replication_config:config(),
                  channel :: warren_replication_amqp:channel(), stream = none :: none | #stream{},
@@ -68,9 +74,15 @@ serve(#sender{channel = Channel, stream = Stream, config = #{synchronous := Sync
             warren_replication_amqp:acknowledge(Channel, Sender#sender.unacknowledged),
             serve(Sender#sender{unacknowledged = none});
         {demand, Demand} -> serve(add_demand(Demand, Sender));
+        {job, Id, Kind, Outcome} when Id =:= Stream#stream.id ->
+            serve(Sender#sender{stream = end_job(Kind, Outcome, Channel, Stream)});
+        {job, _, _, _} -> serve(Sender);
         {'basic.cancel', _, _} -> exit(request_queue_deleted)
     after find_pause(Stream) ->
-            serve(case has_credit(Stream) of true -> run_pass(Sender); false -> close_stream(Sender) end)
+            serve(case Stream =:= none orelse now_ms() - Stream#stream.asked >= ?ABANDONED of
+                      true -> close_stream(Sender);
+                      false -> Sender#sender{stream = begin_pass(serve_demands(Channel, Stream))}
+                  end)
     end.
 
 %% Each round of confirms brings a request, and each acknowledgement is a write on all members of its queue.
@@ -85,27 +97,22 @@ acknowledge_request(Tag, Sender) -> Sender#sender{unacknowledged = Tag}.
 
 %% A receiver without a budget stores no message.
 -spec add_demand(warren_replication_demands:demand(), #sender{}) -> #sender{}.
-add_demand(Demand, #sender{stream = #stream{version = 2, request = #{budget := Budget}} = Stream} = Sender) ->
-    case now_ms() - Stream#stream.asked < ?ABANDONED of
-        false -> close_stream(Sender);
-        true when Budget =:= 0 -> Sender;
-        true ->
-            Demands = warren_replication_demands:add(Demand, Stream#stream.demands),
-            Sender#sender{stream = Stream#stream{demands = Demands, resume = Stream#stream.rested}}
-    end;
+add_demand(Demand, #sender{stream = #stream{version = 2, request = #{budget := Budget}} = Stream} = Sender)
+  when Budget > 0 ->
+    Demands = warren_replication_demands:add(Demand, Stream#stream.demands),
+    Sender#sender{stream = Stream#stream{demands = Demands, due = now_ms()}};
 add_demand(_, Sender) -> Sender.
 
+%% An atom is later than any time.
 -spec find_pause(none | #stream{}) -> non_neg_integer().
-find_pause(Stream) ->
-    case has_credit(Stream) of
-        true -> max(0, Stream#stream.resume - now_ms());
-        false -> ?ABANDONED
-    end.
+find_pause(none) -> ?ABANDONED;
+find_pause(#stream{asked = Asked, due = Due, resume = Resume} = Stream) ->
+    NextPass = case count_credit(Stream) > 0 of true -> Resume; false -> never end,
+    max(0, lists:min([Asked + ?ABANDONED, Due, NextPass]) - now_ms()).
 
--spec has_credit(none | #stream{}) -> boolean().
-has_credit(#stream{version = 2, request = #{credit := Credit}, bytes = Bytes, asked = Asked}) ->
-    Bytes < Credit andalso now_ms() - Asked < ?ABANDONED;
-has_credit(_) -> false.
+-spec count_credit(#stream{}) -> integer().
+count_credit(#stream{version = 2, request = #{credit := Credit}, bytes = Bytes}) -> Credit - Bytes;
+count_credit(#stream{version = 1}) -> 0.
 
 -spec handle_request(invalid | request(), tuple(), #sender{}) -> #sender{}.
 handle_request(#{number := 1, cursors := _} = Request, Address, Sender) ->
@@ -119,7 +126,8 @@ handle_request(#{session := Id, credit := _} = Request, _,
                #sender{stream = #stream{version = 2, request = #{session := Id}} = Stream} = Sender) ->
     {Met, Open} = warren_replication_demands:take_stored(maps:get(stored, Request, 0), Stream#stream.demands),
     warren_replication_synchronizer:report_stored(Sender#sender.peer, Met),
-    Sender#sender{stream = Stream#stream{request = Request, asked = now_ms(), demands = Open}};
+    Now = now_ms(),
+    Sender#sender{stream = Stream#stream{request = Request, asked = Now, demands = Open, due = Now}};
 handle_request(#{session := Id, number := Number} = Request, Address,
                #sender{stream = #stream{version = 1, request = #{session := Id}} = Stream} = Sender)
   when Number =:= Stream#stream.parts + 1 ->
@@ -141,7 +149,8 @@ open_stream(Version, Request, Address, #sender{peer = Peer, config = Config} = S
     Now = now_ms(),
     Stream = #stream{session = warren_replication_session:open(Peer, Version, Request, Config),
                      version = Version, address = Address, request = Request, asked = Now, sent = Now,
-                     busy = Now, resume = Now, rested = Now, demands = warren_replication_demands:new()},
+                     busy = Now, began = Now, resume = Now, demands = warren_replication_demands:new(),
+                     express = warren_replication_express:new(Config)},
     answer(Sender#sender{stream = Stream}).
 
 -spec close_stream(#sender{}) -> #sender{}.
@@ -155,37 +164,112 @@ close_stream(#sender{stream = Stream} = Sender) ->
 
 %% Sends a part before it takes another request, since a receiver's probe relies on that order.
 -spec answer(#sender{}) -> #sender{}.
-answer(#sender{stream = #stream{parts = Parts, resume = Resume}} = Sender) ->
+answer(#sender{channel = Channel, stream = #stream{parts = Parts, resume = Resume} = Stream} = Sender) ->
     timer:sleep(max(0, Resume - now_ms())),
-    case run_pass(Sender) of
-        #sender{stream = #stream{parts = Parts}} = Next -> answer(Next);
-        Next -> Next
+    Began = now_ms(),
+    {Job, Session} = warren_replication_session:begin_pass(Stream#stream.session),
+    Next = Sender#sender{stream = run_pass(Job, Channel, Stream#stream{session = Session, began = Began})},
+    case Next#sender.stream#stream.parts of Parts -> answer(Next); _ -> Next end.
+
+-spec run_pass(warren_replication_feed:job(), warren_replication_amqp:channel(), #stream{}) -> #stream{}.
+run_pass(Job, Channel, Stream) ->
+    case continue_pass(Job(), Channel, Stream) of
+        {[], Ended} -> Ended;
+        {[Next], Going} -> run_pass(Next, Channel, Going)
     end.
 
--spec run_pass(#sender{}) -> #sender{}.
-run_pass(#sender{channel = Channel, stream = #stream{bytes = Bytes, sent = Sent} = Stream} = Sender) ->
-    Began = now_ms(),
-    {Part, Session} = warren_replication_session:make_part(find_budget(Stream), Stream#stream.session),
+-spec begin_pass(#stream{}) -> #stream{}.
+begin_pass(#stream{resume = Resume} = Stream) ->
+    Now = now_ms(),
+    case Resume =< Now andalso count_credit(Stream) > 0 of
+        true ->
+            {Job, Session} = warren_replication_session:begin_pass(Stream#stream.session),
+            start_jobs(pass, {[Job], Stream#stream{session = Session, began = Now, resume = running}});
+        false -> Stream
+    end.
+
+%% An error is raised in the sender, whose supervisor logs it without its arguments.
+-spec start_jobs(pass | express, {[fun(() -> term())], #stream{}}) -> #stream{}.
+start_jobs(Kind, {Jobs, #stream{id = Id} = Stream}) ->
+    Sender = self(),
+    _ = [spawn_link(fun() ->
+                            Sender ! {job, Id, Kind,
+                                      try {ok, Job()} catch Class:Reason:Stack -> {Class, Reason, Stack} end}
+                    end) || Job <- Jobs],
+    Stream.
+
+-spec end_job(pass | express, tuple(), warren_replication_amqp:channel(), #stream{}) -> #stream{}.
+end_job(pass, {ok, Result}, Channel, Stream) ->
+    start_jobs(pass, continue_pass(Result, Channel, Stream#stream{due = now_ms()}));
+end_job(express, {ok, Result}, _, #stream{session = Session} = Stream) ->
+    {Jobs, Feed, Express} =
+        warren_replication_express:continue(Result, count_credit(Stream),
+                                            warren_replication_session:get_feed(Session),
+                                            Stream#stream.express),
+    start_jobs(express, {Jobs, Stream#stream{session = warren_replication_session:put_feed(Feed, Session),
+                                             express = Express, due = now_ms()}});
+end_job(_, {Class, Reason, Stack}, _, _) -> erlang:raise(Class, Reason, Stack).
+
+-spec continue_pass(warren_replication_feed:result(), warren_replication_amqp:channel(), #stream{}) ->
+          {[warren_replication_feed:job()], #stream{}}.
+continue_pass(Result, Channel, #stream{began = Began, express = Express} = Stream) ->
+    Limits = {find_budget(Stream), warren_replication_express:list_busy(Express)},
+    case warren_replication_session:continue_pass(Result, Limits, Stream#stream.session) of
+        {#{effort := Effort} = Part, Session} ->
+            Next = offer_part(Part, Began - Stream#stream.sent >= ?KEEPALIVE, Channel,
+                              Stream#stream{session = Session}),
+            Pause = max(min(?LONGEST_PAUSE, Effort div ?EFFORT),
+                        choose_interval(Part, Began - Next#stream.busy)),
+            {[], Next#stream{resume = Began + Pause}};
+        {Job, Session} -> {[Job], Stream#stream{session = Session}}
+    end.
+
+%% Sends what the jobs for the demands have read, and starts the next ones. A queue that no pass has found yet
+%% cuts the pause before the next pass short.
+-spec serve_demands(warren_replication_amqp:channel(), #stream{}) -> #stream{}.
+serve_demands(_, #stream{due = never} = Stream) -> Stream;
+serve_demands(Channel, Before) ->
+    {Part, Session} = warren_replication_session:take_part(Before#stream.session),
+    #stream{resume = Resume} = Stream = offer_part(Part, false, Channel, Before#stream{session = Session}),
+    Wanted = case count_credit(Stream) > 0 andalso find_budget(Stream) > 0 of
+                 true -> warren_replication_demands:list_wanted(Stream#stream.demands);
+                 false -> []
+             end,
+    {Jobs, Obstacles, Express} =
+        warren_replication_express:start_jobs(Wanted, warren_replication_session:get_feed(Session),
+                                              Stream#stream.express),
+    {Times, Unknown} = lists:partition(fun is_integer/1, Obstacles),
+    NextPass = case Unknown =/= [] andalso Resume =/= running of
+                   true -> min(Resume, Stream#stream.began + ?INTERVAL);
+                   false -> Resume
+               end,
+    Due = lists:min([never | Times]),
+    start_jobs(express, {Jobs, Stream#stream{express = Express, resume = NextPass, due = Due}}).
+
+%% Sends a part if it has news or meets a demand, or else if told to.
+-spec offer_part(map(), boolean(), warren_replication_amqp:channel(), #stream{}) -> #stream{}.
+offer_part(#{complete_until := Complete} = Part, IsDue, Channel, #stream{bytes = Bytes} = Stream) ->
+    Now = now_ms(),
     HasNews = warren_replication_wire:has_news(Part),
-    Busy = case HasNews of true -> Began; false -> Stream#stream.busy end,
-    Extent = {fun(Id) -> warren_replication_session:find_sent(Id, Session) end,
-              maps:get(complete_until, Part)},
-    {IsAwaited, Demands} =
-        warren_replication_demands:record_part(Stream#stream.parts + 1, Extent, Began, Stream#stream.demands),
-    Rested = Began + min(?LONGEST_PAUSE, maps:get(effort, Part) div ?EFFORT),
-    Passed = Stream#stream{session = Session, busy = Busy, demands = Demands, rested = Rested,
-                           resume = max(Rested, Began + choose_interval(Part, Began - Busy))},
-    Next = case HasNews orelse IsAwaited orelse Began - Sent >= ?KEEPALIVE of
-               true -> send_part(Part#{awaited => IsAwaited}, Channel, Passed#stream{sent = Began});
-               false -> Passed
+    Extents = warren_replication_express:list_extents(Stream#stream.express),
+    {IsAwaited, Demands} = warren_replication_demands:record_part(Stream#stream.parts + 1,
+                                                                  {Extents, Complete}, Now,
+                                                                  Stream#stream.demands),
+    Recorded = Stream#stream{demands = Demands, busy = case HasNews of
+                                                           true -> Now;
+                                                           false -> Stream#stream.busy
+                                                       end},
+    Next = case HasNews orelse IsAwaited orelse IsDue of
+               true -> send_part(Part#{awaited => IsAwaited}, Channel, Recorded#stream{sent = Now});
+               false -> Recorded
            end,
     _ = Next#stream.bytes - Bytes > ?PART div 2 andalso garbage_collect(),
-    Sender#sender{stream = Next}.
+    Next.
 
 -spec find_budget(#stream{}) -> non_neg_integer().
 find_budget(#stream{version = 1, request = #{budget := Budget}}) -> min(Budget, 4 * ?PART);
-find_budget(#stream{request = #{budget := Budget, credit := Credit}, bytes = Bytes}) ->
-    lists:min([Budget, ?PART, max(1, Credit - Bytes)]).
+find_budget(#stream{request = #{budget := Budget}} = Stream) ->
+    lists:min([Budget, ?PART, max(1, count_credit(Stream))]).
 
 -spec choose_interval(map(), Quiet :: integer()) -> non_neg_integer().
 choose_interval(#{more := true}, _) -> 0;

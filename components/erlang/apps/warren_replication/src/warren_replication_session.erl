@@ -1,7 +1,7 @@
 %% Makes the parts of one receiver's session: its feed's messages, with what else has changed in the region.
 -module(warren_replication_session).
 
--export([open/4, make_part/2, find_sent/2, close/1]).
+-export([open/4, begin_pass/1, continue_pass/3, take_part/1, get_feed/1, put_feed/2, close/1]).
 
 -export_type([session/0]).
 
@@ -40,17 +40,39 @@ open(Peer, Version, Request, Config) ->
 -spec close(session()) -> ok.
 close(#session{feed = Feed}) -> warren_replication_feed:stop(Feed).
 
-%% Returns a pass of the feed with all fields of a part, but for those that the sender adds.
--spec make_part(non_neg_integer(), session()) -> {map(), session()}.
-make_part(Budget, #session{peer = Peer, feed = Before} = Session) ->
+-spec begin_pass(session()) -> {warren_replication_feed:job(), session()}.
+begin_pass(#session{feed = Before} = Session) ->
     Read = read_claims(Session),
-    {Pass, Feed} = warren_replication_feed:run_pass(Budget, Before),
-    Unverified = warren_replication_feed:list_unverified(Feed),
-    warren_replication_status:update({sender, Peer}, #{unverified => Unverified}),
-    add_checkpoint(Unverified, add_claims(add_definitions({Pass, Read#session{feed = Feed}}))).
+    {Job, Feed} = warren_replication_feed:begin_pass(Before),
+    {Job, Read#session{feed = Feed}}.
 
--spec find_sent(warren_replication_wire:id(), session()) -> warren_replication_demands:sent().
-find_sent(Id, #session{feed = Feed}) -> warren_replication_feed:find_sent(Id, Feed).
+%% Returns the pass's next job, or the pass with all fields of a part but those that the sender adds.
+-spec continue_pass(warren_replication_feed:result(), {non_neg_integer(), [warren_replication_wire:id()]},
+                    session()) ->
+          {warren_replication_feed:job() | map(), session()}.
+continue_pass(Result, Limits, #session{peer = Peer, feed = Before} = Session) ->
+    case warren_replication_feed:continue_pass(Result, Limits, Before) of
+        {#{} = Pass, Feed} ->
+            Unverified = warren_replication_feed:list_unverified(Feed),
+            warren_replication_status:update({sender, Peer}, #{unverified => Unverified}),
+            add_checkpoint(Unverified, add_claims(add_definitions({Pass, Session#session{feed = Feed}})));
+        {Job, Feed} -> {Job, Session#session{feed = Feed}}
+    end.
+
+%% Returns a part with only the messages that were read outside a pass.
+-spec take_part(session()) -> {map(), session()}.
+take_part(#session{feed = Before, rewound = Rewound} = Session) ->
+    {Part, Feed} = warren_replication_feed:take_batches(Before),
+    case Rewound of
+        true -> {Part, Session#session{feed = Feed}};
+        false -> add_checkpoint([], {Part, Session#session{feed = Feed}})
+    end.
+
+-spec get_feed(session()) -> warren_replication_feed:feed().
+get_feed(#session{feed = Feed}) -> Feed.
+
+-spec put_feed(warren_replication_feed:feed(), session()) -> session().
+put_feed(Feed, Session) -> Session#session{feed = Feed}.
 
 -spec read_claims(session()) -> session().
 read_claims(#session{due = Due, claims = Known} = Session) ->

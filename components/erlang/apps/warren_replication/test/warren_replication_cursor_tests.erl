@@ -56,6 +56,37 @@ receiver_ends_with_the_live_messages_and_never_loses_one_test() ->
     [run_history(Steps, {#{}, 0}, {warren_replication_cursor:new(0, none), {[], 0}})
      || Steps <- lists:seq(1, 600)].
 
+%% A look of warren_replication_express and a pass's observation, each recorded after the queue has changed on.
+race(Queue, {Cursor, {Held, Last}}) ->
+    Look = fun(Now) -> inspect(warren_replication_cursor:ask_unsent(4, Cursor), Now) end,
+    Observe = fun(Now) -> inspect(warren_replication_cursor:ask(rand:uniform(6), Cursor), Now) end,
+    {Live, _} = Later = lists:foldl(fun(_, Now) -> change_queue(Now) end, Queue, lists:seq(1, 8)),
+    {#{page := Page}, Observation} = case rand:uniform(2) of
+                                         1 -> {Look(Queue), Observe(Later)};
+                                         2 -> {Look(Later), Observe(Queue)}
+                                     end,
+    Sent = [Index || {Index, _, _} <- Page],
+    Batch = #{indexes => warren_replication_ranges:from_list(Sent), stamp => none},
+    Send = fun(Before) when Sent =:= [] -> {[], Before};
+              (Before) -> {[{0, warren_replication_cursor:list_gone(map_get(indexes, Batch), Before)}],
+                           warren_replication_cursor:record_sent(Batch, Before)}
+           end,
+    Steps = [Send, fun(Before) -> warren_replication_cursor:observe(Observation, 0, Before) end],
+    {Gone, Next} = lists:mapfoldl(fun(Step, Before) -> Step(Before) end, Cursor,
+                                  case rand:uniform(2) of 1 -> Steps; 2 -> lists:reverse(Steps) end),
+    Removed = lists:append([warren_replication_ranges:to_list(Ranges) || {_, Ranges} <- lists:append(Gone)]),
+    ?assertEqual(#{}, maps:with(Removed, Live)),
+    {Later, {Next, {(Held ++ Sent) -- Removed, lists:last([Last | Sent])}}}.
+
+messages_sent_beside_a_pass_are_neither_lost_nor_kept_for_good_test() ->
+    _ = rand:seed(exsss, 2),
+    Start = {{#{}, 0}, {warren_replication_cursor:new(0, none), {[], 0}}},
+    [begin
+         {Queue, Link} = lists:foldl(fun(_, {Now, Before}) -> race(Now, Before) end, Start,
+                                     lists:seq(1, Races rem 30)),
+         run_history(0, Queue, Link)
+     end || Races <- lists:seq(1, 600)].
+
 read_ends_with_the_message_that_reaches_the_budget_test() ->
     New = warren_replication_cursor:new(0, none),
     Observation = inspect(warren_replication_cursor:ask(9, New), {#{1 => 1, 2 => 1, 3 => 1}, 3}),
