@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import contextlib
 import itertools
-import statistics
 import sys
 import threading
 import time
@@ -17,7 +16,7 @@ import yaml
 
 from benchmarks.client import VHOST, QueueReader
 from benchmarks.generated_stacks import STACKS
-from benchmarks.intervals import format_interval
+from benchmarks.intervals import format_ratio
 from benchmarks.replication import PAIRS, SECONDS
 from benchmarks.testbed import BROKER_MEMORY, Testbed, describe_machine, empty_testbed
 from benchmarks.traffic import connection_parameters
@@ -88,9 +87,8 @@ def compare_rates(bed: Testbed) -> None:
     orders = [(VHOST, FIXED) if pair % 2 else (FIXED, VHOST) for pair in range(PAIRS + 1)]
     # The first pair warms the brokers up.
     _, *pairs = [{vhost: measure_rate(bed, vhost) for vhost in order} for order in orders]
-    own, other = (statistics.median(pair[vhost] for pair in pairs) for vhost in (VHOST, FIXED))
-    ratios = format_interval([pair[VHOST] / pair[FIXED] for pair in pairs])
-    print(f"publish rate, following to fixed: {ratios}; medians {own:.0f}/s, {other:.0f}/s")
+    ratio = format_ratio([(pair[VHOST], pair[FIXED]) for pair in pairs], "messages/s")
+    print(f"publish rate, following to fixed: {ratio}")
 
 
 def _connect(bed: Testbed, region: str, user: str) -> pika.BlockingConnection:

@@ -17,7 +17,7 @@ import yaml
 from benchmarks import cpu_usage, publishing
 from benchmarks.client import VHOST
 from benchmarks.generated_stacks import STACKS
-from benchmarks.intervals import format_interval
+from benchmarks.intervals import format_interval, format_ratio
 from benchmarks.testbed import (
     BROKER_MEMORY,
     REGIONS,
@@ -145,13 +145,16 @@ def alternate_exchanges() -> Iterator[str]:
         yield from sorted(QUEUES, reverse=pair % 2 == 1)
 
 
-def print_ratio(what: str, figures: dict[str, list[float]]) -> None:
+def print_ratio(what: str, figures: dict[str, list[float]], unit: str) -> None:
     """Prints the ratio of the replicated queue's figures to those of the other."""
-    ratios = [own / other for own, other in zip(figures[EXCHANGE], figures[UNLINKED], strict=True)]
-    own, other = (statistics.median(figures[exchange]) for exchange in (EXCHANGE, UNLINKED))
-    print(
-        f"{what}, replicated to left out: {format_interval(ratios)}; medians {own:.0f}, {other:.0f}"
-    )
+    pairs = list(zip(figures[EXCHANGE], figures[UNLINKED], strict=True))
+    print(f"{what}, replicated to left out: {format_ratio(pairs, unit)}")
+
+
+def fill_queue(bed: Testbed, queue: str, count: int) -> None:
+    """Puts small messages into a queue of east, from inside a broker."""
+    for _ in range(count // 100_000):
+        bed.run_rabbitmqctl("east", "eval", _FILL % (queue, 10, 50, 2000))
 
 
 def measure_rates(bed: Testbed) -> None:
@@ -166,8 +169,8 @@ def measure_rates(bed: Testbed) -> None:
         rates[exchange].append(result.published.rate)
         costs[exchange].append(1e6 * used / result.published.count)
         empty_queues(bed)
-    print_ratio("confirmed messages a second", rates)
-    print_ratio("microseconds of east's CPU for a message", costs)
+    print_ratio("publish rate", rates, "messages/s")
+    print_ratio("east's CPU time for a message", costs, "microseconds")
     for cpus in (bed.cpus, 0):
         bed.lab.up(REGIONS, cpus=cpus)
         measure_lag(bed, statistics.median(rates[EXCHANGE]) / 2, "with" if cpus else "without")
@@ -200,11 +203,8 @@ def measure_backlog(bed: Testbed) -> None:
     """Prints the rate at which a backlog of large messages crosses a long link, to that of a short one."""
     rates = [[carry_backlog(bed, round_trip) for round_trip in (200, 2)] for _ in range(3)]
     bed.lab.delay(*REGIONS, 60)
-    far, near = (statistics.median(column) for column in zip(*rates, strict=True))
-    print(
-        "a backlog of 64 KiB messages at 200 ms of round trip, to 2 ms: "
-        f"{format_interval([one / other for one, other in rates])}; medians {far:.0f}, {near:.0f} MiB/s"
-    )
+    ratio = format_ratio(rates, "MiB/s")
+    print(f"a backlog of 64 KiB messages at 200 ms of round trip, to 2 ms: {ratio}")
 
 
 def carry_backlog(bed: Testbed, round_trip: int) -> float:
@@ -274,8 +274,7 @@ def measure_promotions(bed: Testbed) -> None:
 def measure_depth(bed: Testbed) -> None:
     """Prints the plugin's memory beside a deep queue, and the time to confirm into one."""
     for queue in QUEUES.values():
-        for _ in range(DEEP // 200_000):
-            bed.run_rabbitmqctl("east", "eval", _FILL % (queue, 10, 100, 2000))
+        fill_queue(bed, queue, DEEP)
     wait_for_replica(bed, DEEP)
     sizes = [
         f"{name} {int(bed.run_rabbitmqctl(name, 'eval', _MEMORY)) / 2**20:.1f} MiB"
@@ -287,7 +286,7 @@ def measure_depth(bed: Testbed) -> None:
         waits[exchange].append(
             bed.client.publish(exchange, SECONDS, FAILOVER_RATE).published.p99_ms
         )
-    print_ratio(f"milliseconds to confirm into such a queue at {FAILOVER_RATE}/s, p99", waits)
+    print_ratio(f"time to confirm into such a queue at {FAILOVER_RATE}/s, p99", waits, "ms")
     empty_queues(bed)
 
 

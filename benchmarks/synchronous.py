@@ -2,16 +2,25 @@
 
 from __future__ import annotations
 
+import argparse
 import json
-import statistics
 import sys
 import time
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 
 from benchmarks.client import VHOST
-from benchmarks.intervals import format_interval
-from benchmarks.replication import PAIRS, QUEUES, SECONDS, empty_queues, make_stack
+from benchmarks.intervals import format_ratio
+from benchmarks.replication import (
+    PAIRS,
+    QUEUES,
+    SECONDS,
+    empty_queues,
+    fill_queue,
+    make_stack,
+    wait_for_replica,
+)
 from benchmarks.testbed import REGIONS, UNLINKED, Testbed, describe_machine, empty_testbed
 from benchmarks.traffic import EXCHANGE
 
@@ -21,12 +30,27 @@ SYNCHRONOUS, ASYNCHRONOUS = EXCHANGE, UNLINKED
 ROUND_TRIP_MS = 60
 LOW_RATE = 20
 UNCONFIRMED = 2000
+UNACKNOWLEDGED = 100_000
 
 # What an `up` would write, in less time.
 _CONFIGURE = """
 Old = maps:remove(<<"synchronous">>, json:decode(warren_replication_config:read_text())),
 New = iolist_to_binary(json:encode(maps:merge(Old, json:decode(<<%s>>)))),
 rabbit_runtime_parameters:set_global(warren_replication, New, <<"bench">>).
+"""
+# A consumer's prefetch is 65,535 at most.
+_HOLD = """
+{Name, Count, Caller} = {<<"%s">>, %d, self()},
+Holder = spawn(fun() ->
+    Channel = warren_replication_amqp:connect_locally(<<"shop">>),
+    [warren_replication_amqp:consume(Channel, Name, {prefetch, Count div 2}) || _ <- [1, 2]],
+    [receive {_, {amqp_msg, _, _}} -> ok end || _ <- lists:seq(1, Count)],
+    Caller ! held,
+    receive release -> ok end
+end),
+group_leader(whereis(user), Holder),
+register(bench_holder, Holder),
+receive held -> ok end.
 """
 
 
@@ -74,11 +98,44 @@ def measure_neighbour(bed: Testbed, *, on: bool) -> float:
     return rate
 
 
+def measure_wait(bed: Testbed) -> float:
+    """Returns the median time to confirm. The other queue gets messages too, so that it is looked at."""
+    with ThreadPoolExecutor() as pool:
+        beside = pool.submit(bed.client.publish, ASYNCHRONOUS, SECONDS, LOW_RATE)
+        wait = bed.client.publish(SYNCHRONOUS, SECONDS, LOW_RATE).published.p50_ms
+    beside.result()
+    return wait
+
+
+def compare_waits(bed: Testbed) -> None:
+    """Prints the time to confirm while the other queue's consumers hold many messages, to that without."""
+    bed.lab.up(REGIONS, cpus=0)
+    pairs: list[tuple[float, float]] = []
+    for _ in range(PAIRS // 2):
+        empty_queues(bed)
+        before = measure_wait(bed)
+        empty_queues(bed)
+        fill_queue(bed, QUEUES[ASYNCHRONOUS], UNACKNOWLEDGED)
+        wait_for_replica(bed, UNACKNOWLEDGED)
+        bed.run_rabbitmqctl("east", "eval", _HOLD % (QUEUES[ASYNCHRONOUS], UNACKNOWLEDGED))
+        first, second = measure_wait(bed), measure_wait(bed)
+        bed.run_rabbitmqctl("east", "eval", "bench_holder ! release.")
+        # A purge leaves the messages that have not returned yet.
+        time.sleep(3)
+        empty_queues(bed)
+        wait_for_replica(bed, 0)
+        pairs += [(first, before), (second, measure_wait(bed))]
+    empty_queues(bed)
+    print(
+        f"time to confirm beside {UNACKNOWLEDGED} unacknowledged messages, p50, to none: "
+        + format_ratio(pairs, "ms")
+    )
+
+
 def print_ratio(what: str, pairs: list[dict[bool, float]]) -> None:
-    """Prints the ratio of the figures with the setting to those without."""
-    own, other = (statistics.median(pair[on] for pair in pairs) for on in (True, False))
-    ratios = format_interval([pair[True] / pair[False] for pair in pairs])
-    print(f"{what}: {ratios}; medians {own:.0f}/s, {other:.0f}/s")
+    """Prints the ratio of the rates with the setting to those without."""
+    ratio = format_ratio([(pair[True], pair[False]) for pair in pairs], "messages/s")
+    print(f"{what}: {ratio}")
 
 
 def compare_rates(bed: Testbed) -> None:
@@ -108,13 +165,26 @@ def deploy_stack(bed: Testbed) -> None:
     empty_queues(bed)
 
 
+PARTS: dict[str, Callable[[Testbed], None]] = {
+    "waits": measure_waits,
+    "unacknowledged": compare_waits,
+    "rates": compare_rates,
+}
+
+
 def main() -> None:
     """Prints the figures of one run."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument(
+        "--only", action="append", choices=PARTS, help="a part to run (default: all)"
+    )
+    wanted = parser.parse_args().only or PARTS
     print(f"machine: {describe_machine()}")
     with empty_testbed(lambda text: print(f"[{text}]", file=sys.stderr, flush=True)) as bed:
         deploy_stack(bed)
-        measure_waits(bed)
-        compare_rates(bed)
+        for name, measure in PARTS.items():
+            if name in wanted:
+                measure(bed)
 
 
 if __name__ == "__main__":
