@@ -8,7 +8,7 @@ WARREN := $(VENV)/bin/warren
 STARTED := $(shell date +%s.%N)
 
 .PHONY: up down status test test-unit test-brokers-quick test-brokers test-walk test-lab test-lab-shared test-lab-own test-lab-area \
-	test-pulumi test-clouds soak bench bench-replication bench-synchronous bench-links bench-automatic bench-lost-broker bench-failover lint docs venv lock clean
+	test-pulumi test-clouds soak bench bench-replication bench-synchronous bench-converted bench-links bench-automatic bench-lost-broker bench-failover lint docs venv lock clean
 
 venv: $(VENV)/.made
 
@@ -103,6 +103,9 @@ bench-replication: venv ## the cost and the lag of replicated queues, in a lab o
 
 bench-synchronous: venv ## how long the confirms of synchronous queues wait, and their rate, in a lab of its own
 	@$(VENV)/bin/python -m benchmarks.synchronous
+
+bench-converted: venv ## a converted queue beside a quorum queue and a classic one, on bare brokers (about 10 minutes)
+	@$(VENV)/bin/python -m benchmarks.converted
 
 bench-links: venv ## the cost of links that follow the primary, and their pause at a failover, in a lab of its own
 	@$(VENV)/bin/python -m benchmarks.following_links

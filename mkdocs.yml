@@ -57,6 +57,7 @@ nav:
       - Maintenance: maintenance.md
       - Backup: backup.md
       - Upgrading: upgrading.md
+      - Back to stock RabbitMQ: stock-rabbitmq.md
   - Repair:
       - Disaster recovery: disaster-recovery.md
       - Alerts: alerts.md

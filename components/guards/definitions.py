@@ -23,7 +23,8 @@ def find_removed_vhosts(documents: _Documents, settings: Settings) -> Iterator[L
         yield Loss(
             f"vhost/{VHOST}",
             "the replication of queues would end (warren:dr.replicate). A failover then restores nothing "
-            "from the replicas, which may have the last copy of a lost region's messages",
+            "from the replicas, which may have the last copy of a lost region's messages. Applications "
+            "can declare their converted queues again only after the steps of docs/stock-rabbitmq.md",
         )
     for name in sorted(deployed - settings.topology.vhosts.keys() - {VHOST}):
         yield Loss(

@@ -132,6 +132,12 @@ class Broker:
             os.kill(int(children[0]) if children else pid, signal.SIGKILL)
             self._process.wait()
 
+    def run_commands(self, script: str) -> None:
+        """Runs a shell script in which `rabbitmqctl` reaches this broker."""
+        variables = (f"RABBITMQ_NODENAME={self.node}", f"ERL_EPMD_PORT={self._epmd}")
+        command = build_command(self.directory, *variables, "sh", "-ec", script)
+        subprocess.run(command, stdin=subprocess.DEVNULL, timeout=SECONDS, check=True)
+
     def read_log(self) -> str:
         return (self.directory / "log").read_text(errors="replace")
 

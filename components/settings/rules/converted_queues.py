@@ -45,6 +45,6 @@ def list_quorum_default_warnings(settings: Settings) -> Iterator[str]:
                 "queue. Declaring it again does not renew x-expires, so delayed jobs of Symfony and Laravel "
                 "vanish; priority and lazy queues are refused; and a message is dropped after 20 "
                 "redeliveries. Write classic, which keeps each new queue on one broker, or quorum to accept "
-                "this. In a running stack, drain and delete such queues when you write classic, or their "
-                "applications can't declare them again (docs/converted-queues.md)"
+                "this. With classic, applications can declare their existing quorum queues again only with "
+                "the relaxed checks of docs/stock-rabbitmq.md"
             )

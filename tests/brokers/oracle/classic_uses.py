@@ -3,68 +3,19 @@
 from __future__ import annotations
 
 import contextlib
+import secrets
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-import pika
+from tests.brokers.oracle.classic_client import sign_token
+from tests.brokers.waiting import wait_until
 
-from tests.brokers.cluster import Cluster
-from tests.brokers.waiting import wait_for_value, wait_until
-
-
-class Client:
-    """Its queues are durable and have no type; `max_length=1` is the argument `x-max-length`."""
-
-    def __init__(self, cluster: Cluster, vhost: str) -> None:
-        self.cluster, self.vhost = cluster, vhost
-        self.connection = cluster.connect(vhost)
-        self.channel = self.connection.channel()
-        self.channel.confirm_delivery()
-
-    def close(self) -> None:
-        with contextlib.suppress(pika.exceptions.AMQPError):
-            self.connection.close()
-
-    def attempt(self, method: str, *values, **options) -> int:
-        """Calls a method on a new channel, which stays open. Returns the reply code."""
-        try:
-            getattr(self.connection.channel(), method)(*values, **options)
-        except pika.exceptions.ChannelClosedByBroker as error:
-            return error.reply_code
-        return 200
-
-    def declare(self, name="work", **arguments) -> int:
-        table = {"x-" + key.replace("_", "-"): value for key, value in arguments.items()}
-        return self.attempt("queue_declare", name, durable=True, arguments=table)
-
-    def publish(self, *bodies, key="work", exchange="", **properties) -> int:
-        """Returns how many were confirmed."""
-        confirmed = 0
-        for body in bodies:
-            with contextlib.suppress(pika.exceptions.NackError):
-                self.channel.basic_publish(
-                    exchange, key, str(body), pika.BasicProperties(**properties)
-                )
-                confirmed += 1
-        return confirmed
-
-    def wait_for_count(self, count: int, name="work") -> None:
-        wait_for_value(
-            lambda: self.channel.queue_declare(name, passive=True).method.message_count, count
-        )
-
-    def drain(self, name="work") -> list[tuple[bytes, int | None]]:
-        gets = iter(lambda: self.channel.basic_get(name, auto_ack=True), (None, None, None))
-        return [(body, properties.priority) for _, properties, body in gets]
-
-    def read_type(self, name="work") -> str | None:
-        """Returns None for a queue that does not exist, without using one that does."""
-        return self.cluster.evaluate(
-            "case rabbit_amqqueue:lookup(rabbit_misc:r(Vhost, queue, Name)) of "
-            "{ok, Queue} -> rabbit_queue_type:short_alias_of(amqqueue:get_type(Queue)); _ -> null end",
-            Vhost=self.vhost,
-            Name=name,
-        )
+_DELAY_STARTS = """
+Supervisor = whereis(ra_server_sup_sup),
+ok = sys:suspend(Supervisor),
+spawn(fun() -> timer:sleep(500), sys:resume(Supervisor) end), ok
+"""
+_HAS_ATOM = "try binary_to_existing_atom(Name) of _ -> true catch error:badarg -> false end"
 
 
 def keep_queues_alive_by_declaring(client):
@@ -160,18 +111,83 @@ def consume_exclusively(client):
     ]
 
 
+def race_four_clients(client, act):
+    with contextlib.ExitStack() as stack, ThreadPoolExecutor(4) as pool:
+        rivals = [stack.enter_context(client.connect_again()) for _ in range(4)]
+        return sorted(pool.map(act, rivals))
+
+
 def race_for_an_exclusive_consumer(client):
     client.declare()
-    with contextlib.ExitStack() as stack, ThreadPoolExecutor(4) as pool:
-        rivals = [
-            stack.enter_context(contextlib.closing(Client(client.cluster, client.vhost)))
-            for _ in range(4)
-        ]
-        return sorted(
-            pool.map(
-                lambda one: one.attempt("basic_consume", "work", print, exclusive=True), rivals
-            )
-        )
+    return race_four_clients(
+        client, lambda one: one.attempt("basic_consume", "work", print, exclusive=True)
+    )
+
+
+def race_to_declare_a_queue_that_starts_slowly(client):
+    client.cluster.evaluate(_DELAY_STARTS)
+    return race_four_clients(client, lambda one: (one.declare(), one.publish(1))), client.drain()
+
+
+def publish_priorities_without_a_maximum(client):
+    return publish_priorities(client, (0, None, 9, 0, None, 4, 200))
+
+
+def retry_through_a_delay_queue(client, priorities=(None, 0, None, 2), **arguments):
+    """As Symfony does, whose retries have the priority 0."""
+    client.declare(**arguments)
+    client.declare("delay", message_ttl=0, dead_letter_exchange="", dead_letter_routing_key="work")
+    for number, priority in enumerate(priorities):
+        client.publish(number, key=("work", "delay")[number % 2], priority=priority)
+        client.wait_for_count(number + 1)
+    return client.drain()
+
+
+def retry_into_a_priority_queue(client):
+    return retry_through_a_delay_queue(client, (1, None, 3, 5, 0, 2, 5, 9), max_priority=5)
+
+
+def publish_to_queues_that_expire_into_each_other(client):
+    for name in ("work", *map(str, range(12))):
+        client.declare(name, message_ttl=600_000, dead_letter_exchange="amq.fanout")
+        client.channel.queue_bind(name, "amq.fanout")
+    for priority in (0, None, 9):
+        client.publish(priority, priority=priority)
+    return client.drain()
+
+
+def hash_priorities_to_queues_of_two_kinds(client):
+    client.declare(max_priority=5)
+    client.declare("plain")
+    client.channel.exchange_declare("hash", "x-consistent-hash")
+    for name in ("work", "plain"):
+        client.channel.queue_bind(name, "hash", "10")
+    for number in range(20):
+        client.publish(number, exchange="hash", key=str(number), priority=(0, None, 1)[number % 3])
+    return client.drain(), client.drain("plain")
+
+
+def hold_messages_beyond_the_consumer_timeout(client):
+    """Celery holds a task with a countdown. Symfony and Laravel hold what they have by basic.get."""
+    for name in ("work", "polled"):
+        client.declare(name)
+        client.publish(1, key=name)
+    with client.shorten_consumer_timeout(), client.connect_again() as worker:
+        worker.receive(1)
+        worker.channel.basic_get("polled")
+        client.outlast_consumer_timeout()
+        return client.count_ready(), client.count_ready("polled")
+
+
+def hold_messages_after_a_change_of_policies(client):
+    client.declare()
+    client.channel.basic_get("work")
+    limit = {"pattern": "work", "definition": {"max-length": 2}, "apply-to": "queues"}
+    client.cluster.put("operator-policies", client.vhost, "p", **limit)
+    held = hold_messages_beyond_the_consumer_timeout(client)
+    client.wait_for_count(1)
+    client.publish(2, 3)
+    return held, client.drain()
 
 
 EQUAL = [
@@ -181,27 +197,66 @@ EQUAL = [
     declare_wrong_priorities,
     publish_no_priority_and_too_high_ones,
     publish_widely_spread_priorities,
+    publish_priorities_without_a_maximum,
+    retry_through_a_delay_queue,
+    retry_into_a_priority_queue,
+    publish_to_queues_that_expire_into_each_other,
+    hash_priorities_to_queues_of_two_kinds,
+    hold_messages_beyond_the_consumer_timeout,
+    hold_messages_after_a_change_of_policies,
     crash_on_a_message_again_and_again,
     overflow_and_expire_into_dead_letters,
     delete_on_conditions,
     consume_exclusively,
     race_for_an_exclusive_consumer,
+    race_to_declare_a_queue_that_starts_slowly,
 ]
 
 
-def publish_priorities_without_a_maximum(client):
-    return publish_priorities(client, (0, None, 9))
+def go_on_after_the_first_token_has_expired(client):
+    expiry = int(time.time()) + 5
+    with client.connect_again(sign_token(expiry)) as holder:
+        holder.refresh_token()
+        wait_until(lambda: time.time() > expiry)
+        kept = keep_queues_alive_by_declaring(holder)
+        client.declare("idle")
+        holder.channel.queue_delete("idle", if_empty=True)
+        holder.channel.basic_consume("work", print, exclusive=True)
+        return kept, client.read_type("idle"), client.attempt("basic_consume", "work", print)
+
+
+def go_on_with_a_token_that_permits_more(client):
+    with client.connect_again(sign_token(int(time.time()) + 3600, "nothing")) as holder:
+        holder.refresh_token()
+        client.declare("idle")
+        holder.channel.queue_delete("idle", if_empty=True)
+        return client.read_type("idle"), keep_queues_alive_by_declaring(holder)
+
+
+SLOW = [go_on_after_the_first_token_has_expired, go_on_with_a_token_that_permits_more]
+"""These are equal too."""
 
 
 def publish_close_high_priorities(client):
     return publish_priorities(client, (100, 101), max_priority=255)
 
 
-def dead_letter_without_a_priority(client):
+def fan_out_to_queues_of_two_kinds(client):
+    client.declare()
+    client.declare("urgent", max_priority=5)
+    for name in ("work", "urgent"):
+        client.channel.queue_bind(name, "amq.fanout")
+    for priority in (0, 1):
+        client.publish(priority, exchange="amq.fanout", priority=priority)
+    return client.drain()
+
+
+def reject_into_a_priority_queue(client):
     client.declare(max_priority=5)
-    client.declare("delay", message_ttl=0, dead_letter_exchange="", dead_letter_routing_key="work")
+    client.declare("first", dead_letter_exchange="", dead_letter_routing_key="work")
     client.publish(0, priority=1)
-    client.publish(1, key="delay")
+    client.publish(1, key="first")
+    client.channel.basic_reject(client.channel.basic_get("first")[0].delivery_tag, requeue=False)
     client.wait_for_count(2)
     return client.drain()
 
@@ -221,37 +276,57 @@ def fill_a_queue_that_rejects(client):
     return client.publish(1, 2, 3)
 
 
+def publish_when_a_full_queue_has_room_again(client):
+    client.declare(max_length=20, overflow="reject-publish")
+    client.publish(*range(25))
+    while client.count_ready() > 18:
+        client.channel.basic_get("work", auto_ack=True)
+    return client.publish(1)
+
+
+def consume_without_a_prefetch(client):
+    client.declare()
+    with client.cluster.channel(client.vhost) as channel:
+        for _ in range(2000):
+            channel.basic_publish("", "work", b"")
+    client.wait_for_count(2000)
+    client.receive(2000)
+    client.publish(1)
+    return client.count_ready()
+
+
 def get_from_a_single_active_consumers_queue(client):
     client.declare(single_active_consumer=True)
     return client.attempt("basic_get", "work")
 
 
-def limit_classic_queues_by_a_policy(client):
-    policy = {"pattern": "", "definition": {"max-length": 1}, "apply-to": "classic_queues"}
+def limit_by_a_policy(client, target, **keys):
+    policy = {"pattern": "", "definition": {"max-length": 1} | keys, "apply-to": target}
     client.cluster.put("policies", client.vhost, "p", **policy)
     client.declare()
     client.publish(1, 2)
     return client.drain()
 
 
+def limit_classic_queues_by_a_policy(client):
+    return limit_by_a_policy(client, "classic_queues")
+
+
+def limit_by_a_policy_with_a_classic_key(client):
+    return limit_by_a_policy(client, "queues", **{"queue-mode": "lazy"})
+
+
 def declare_another_maximum(client):
     return [client.declare(max_priority=value) for value in (5, 6)]
+
+
+def declare_and_delete_a_new_name(client):
+    name = secrets.token_hex()
+    client.declare(name)
+    client.channel.queue_delete(name)
+    return client.cluster.evaluate(_HAS_ATOM, Name=f"{client.vhost}_{name}")
 
 
 def declare_again_over_http(client):
     client.declare()
     return client.cluster.request("PUT", "queues", client.vhost, "work", body={"durable": True})[0]
-
-
-DIFFERENT = [
-    publish_priorities_without_a_maximum,
-    publish_close_high_priorities,
-    dead_letter_without_a_priority,
-    requeue_in_another_order,
-    fill_a_queue_that_rejects,
-    get_from_a_single_active_consumers_queue,
-    limit_classic_queues_by_a_policy,
-    declare_another_maximum,
-    declare_again_over_http,
-]
-"""The table in docs/replication.md."""

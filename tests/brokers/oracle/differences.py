@@ -10,9 +10,39 @@ import re
 import time
 from typing import Any
 
+from tests.brokers.oracle import classic_uses
 from tests.brokers.oracle.queue_settings import DAY, QUEUE_TTL
 
 Fields = dict[str, Any]
+
+CONVERTED_QUEUES = {
+    "a message for queues of several kinds": [classic_uses.fan_out_to_queues_of_two_kinds],
+    "the priority of a dead letter": [classic_uses.reject_into_a_priority_queue],
+    "`x-max-priority` above 31": [classic_uses.publish_close_high_priorities],
+    "requeued messages": [classic_uses.requeue_in_another_order],
+    "a consumer without a prefetch": [classic_uses.consume_without_a_prefetch],
+    "a prefetch for a whole channel": [],
+    "`basic.get` with a single active consumer": [
+        classic_uses.get_from_a_single_active_consumers_queue
+    ],
+    "consumers' timeouts": [],
+    "`reject-publish`": [
+        classic_uses.fill_a_queue_that_rejects,
+        classic_uses.publish_when_a_full_queue_has_room_again,
+    ],
+    "`reject-publish-dlx`, or a name that the broker chooses": [],
+    "policies": [
+        classic_uses.limit_classic_queues_by_a_policy,
+        classic_uses.limit_by_a_policy_with_a_classic_key,
+    ],
+    "a second declaration": [classic_uses.declare_another_maximum],
+    "two clients at the same moment": [],
+    "a client with an OAuth 2 token": [],
+    "many queue names": [classic_uses.declare_and_delete_a_new_name],
+    "AMQP 1.0 and the HTTP API": [classic_uses.declare_again_over_http],
+}
+"""Where a converted queue differs from a classic one: the rows of the table in docs/converted-queues.md, each
+with the uses that show it on one broker."""
 
 
 def _drop_delivery_count(delivery: Fields) -> Fields:

@@ -1,11 +1,34 @@
 """A converted queue beside a classic one on a plain broker."""
 
 import contextlib
+import re
+import time
 
 import pytest
 
-from tests.brokers.oracle.classic_uses import DIFFERENT, EQUAL, Client
+from tests.brokers.oracle.classic_client import Client, sign_token
+from tests.brokers.oracle.classic_histories import QUICK_SEEDS, SOAK_SEEDS, run_history
+from tests.brokers.oracle.classic_uses import EQUAL, SLOW, retry_through_a_delay_queue
+from tests.brokers.oracle.differences import CONVERTED_QUEUES
 from tests.brokers.regions import CONVERTING
+from tests.brokers.waiting import wait_until
+from tests.support.pages import read_section
+
+_READ_QUEUE = """
+{ok, Queue} = rabbit_amqqueue:lookup(rabbit_misc:r(Vhost, queue, <<"work">>)),
+Ask = fun(State) -> lists:keymember(spawn_deleter, 3, rabbit_fifo:tick(Time, State)) end,
+{ok, {{Index, _}, IsExpired}, _} = ra:local_query(amqqueue:get_pid(Queue), Ask),
+#{commands => Index, is_expired => IsExpired}
+"""
+
+
+def add_soak(quick, slow) -> list:
+    return [*quick, *(pytest.param(one, marks=pytest.mark.soak) for one in slow)]
+
+
+def read_queue(client, seconds=0.0) -> dict:
+    """Returns how many Raft commands the queue has applied, and whether it will have expired at a time."""
+    return client.cluster.evaluate(_READ_QUEUE, Vhost=client.vhost, Time=int(seconds * 1000))
 
 
 @pytest.fixture
@@ -26,17 +49,77 @@ def client(shared_pair, connect):
     return connect(shared_pair.primary, "quorum")
 
 
-@pytest.mark.parametrize("use", EQUAL)
+@pytest.mark.parametrize("use", add_soak(EQUAL, SLOW))
 def test_a_converted_queue_keeps_a_classic_queues_promise(client, plain, connect, use):
     seen = use(client)
     assert client.read_type() == "quorum"
     assert seen == use(connect(plain, "classic"))
 
 
+@pytest.mark.parametrize("seed", add_soak(QUICK_SEEDS, SOAK_SEEDS))
+def test_frameworks_see_the_same_as_with_classic_queues(client, plain, connect, seed):
+    assert run_history(client, seed) == run_history(connect(plain, "classic"), seed)
+
+
+def test_the_page_has_each_difference_with_a_remedy():
+    table = read_section("docs/converted-queues.md", "Differences from a classic queue")
+    rows = re.findall(r"^\| (.+) \| .+ \| .+ \|$", table, re.MULTILINE)
+    assert rows[1:] == [*CONVERTED_QUEUES]
+
+
 @pytest.mark.soak
-@pytest.mark.parametrize("use", DIFFERENT)
+@pytest.mark.parametrize("use", [use for uses in CONVERTED_QUEUES.values() for use in uses])
 def test_a_documented_difference_still_exists(client, plain, connect, use):
     assert use(client) != use(connect(plain, "classic"))
+
+
+def test_a_policys_consumer_timeout_applies_to_a_converted_queue(client):
+    client.declare()
+    client.channel.basic_get("work")
+    timeout = {"consumer-timeout": 100}
+    client.cluster.put("policies", client.vhost, "p", pattern="work", definition=timeout)
+    client.publish(1)
+    client.wait_for_count(1)
+    with client.connect_again() as worker:
+        worker.channel.basic_get("work")
+        worker.wait_until_timed_out()
+    assert client.drain() == [(b"1", None)]
+
+
+def test_many_declarations_share_renewals_and_the_last_one_counts(client):
+    client.declare(expires=600_000)
+    before = read_queue(client)["commands"]
+    for _ in range(200):
+        last = time.time()
+        client.channel.queue_declare("work", durable=True, arguments={"x-expires": 600_000})
+    assert read_queue(client)["commands"] - before < 200
+    wait_until(lambda: not read_queue(client, last + 600)["is_expired"])
+
+
+def test_a_token_without_permissions_renews_no_queue(client):
+    client.declare(expires=600_000)
+    before = read_queue(client)
+    with client.connect_again(sign_token(int(time.time()) + 3600, "other")) as stranger:
+        assert stranger.declare(expires=600_000) == 403
+    assert read_queue(client) == before
+
+
+def test_a_priority_survives_a_delay_queue_in_front_of_a_quorum_queue(client):
+    delivered = retry_through_a_delay_queue(client, (5, 1, 6, 9), queue_type="quorum")
+    assert [priority for _, priority in delivered] == [9, 6, 5, 1]
+
+
+def test_a_stream_beside_a_converted_queue_gets_the_published_priority(client):
+    client.declare()
+    client.declare("events", queue_type="stream")
+    for name in ("work", "events"):
+        client.channel.queue_bind(name, "amq.fanout")
+    for priority in (0, 9):
+        client.publish("", exchange="amq.fanout", priority=priority)
+    client.channel.basic_qos(prefetch_count=2)
+    events = client.channel.consume("events", arguments={"x-stream-offset": "first"})
+    assert [next(events)[1].priority for _ in range(2)] == [0, 9]
+    assert client.drain() == [(b"", 0), (b"", 9)]
 
 
 def test_every_argument_of_classic_queues_is_accepted(client):

@@ -3,12 +3,17 @@
 import copy
 
 import pytest
+import yaml
 
 from tests.support.dev_values import collect_errors
+from tests.support.pages import read_blocks
 from tests.unit.settings.replicated import build_replicating_stack
 from warren.components.settings import parse
+from warren.components.settings.models.links.replication import VHOST
 from warren.components.settings.rules.warnings import list_warnings
 from warren.components.topology import LinkDefinitions, build_definitions
+from warren.importing.queues import RELAXED_REDECLARATION_KEY
+from warren.importing.releases import merge_values
 from warren.status.drift import compare_object
 
 CONVERTED = {"x-queue-type": "quorum", "x-warren-converted": True}
@@ -69,3 +74,16 @@ def test_what_a_conversion_adds_is_no_drift(declared, live, drifts):
         for arguments in (declared, live)
     )
     assert bool(compare_object("queues", *sides)) == drifts
+
+
+def test_the_documented_way_back_gives_brokers_relaxed_checks_and_no_plugin():
+    (snippet,) = read_blocks("docs/stock-rabbitmq.md", "yaml")
+    changes = {key.removeprefix("warren:"): value for key, value in yaml.safe_load(snippet).items()}
+    values = make_values(default_queue_type="classic", queues={"jobs": {}})
+    settings = parse(merge_values(values, changes))
+    assert not settings.dr.replicates_queues
+    assert settings.regions["east"].broker.configuration.additional == {
+        RELAXED_REDECLARATION_KEY: True
+    }
+    assert settings.accept_loss == [f"vhost/{VHOST}"]
+    assert "delayed jobs" not in str(list_warnings(settings))

@@ -76,9 +76,10 @@ def _describe_conversion_changes(before: Mapping[str, bool], after: Spec) -> Ite
     """Compares `convert_classic_queues` by vhost. A stack without the plugin lists no vhost."""
     if before and not _replicated_pairs(after["links"]):
         yield Consequence(
-            "The brokers lose the plugin that converts queues: RabbitMQ then refuses applications' "
-            "declarations of converted queues (PRECONDITION_FAILED) until these are drained and deleted. See "
-            "docs/converted-queues.md.",
+            "The brokers lose the plugin that converts queues, which then act as plain quorum queues: delay "
+            "queues expire with their jobs. RabbitMQ refuses applications' declarations of converted queues "
+            "(PRECONDITION_FAILED), unless the vhosts have default_queue_type: classic and the brokers have "
+            "relaxed checks. Follow docs/stock-rabbitmq.md.",
             is_dangerous=True,
         )
     for name, is_converting in (after.get("converting") or {}).items():

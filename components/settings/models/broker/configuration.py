@@ -135,7 +135,7 @@ class Configuration(Model):
     consumer_timeout: Annotated[int, Field(ge=60_000, le=3_153_600_000_000)] = Field(
         default=1_800_000,
         description="Delivery acknowledgement timeout in milliseconds: then the message is requeued and "
-        "the consumer is cancelled. Since RabbitMQ 4.3 for quorum queues only.",
+        "the consumer is cancelled. Since RabbitMQ 4.3 for quorum queues only, and not for converted ones.",
     )
     # The maximum is RabbitMQ's. It takes 1 byte, but the agents' own messages have to fit.
     max_message_size: Annotated[int, Field(ge=1024, le=536_870_912)] = Field(

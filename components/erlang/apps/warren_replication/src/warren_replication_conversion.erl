@@ -1,13 +1,16 @@
 %% The arguments of converted queues: quorum queues that an application has declared as classic ones.
-%% docs/replication.md has what they promise. Pure.
+%% docs/converted-queues.md has what they promise. Pure.
 -module(warren_replication_conversion).
 
 -export([read_intent/1, convert/1, keep_classic/1, match_queue/2, is_converted/1, find_max_priority/1,
-         rank_priority/2]).
+         choose_rank/2]).
 
--export_type([arguments/0]).
+-export_type([arguments/0, order/0]).
 
 -type arguments() :: [{binary(), atom(), term()}].
+%% How a queue has to order its messages: first in, first out; as a classic queue with this x-max-priority; or
+%% as it does by itself, since it is not converted.
+-type order() :: fifo | pos_integer() | own.
 
 -define(TYPE, <<"x-queue-type">>).
 -define(LIMIT, <<"x-delivery-limit">>).
@@ -48,12 +51,15 @@ convert(Arguments) ->
 -spec keep_classic(arguments()) -> arguments().
 keep_classic(Arguments) -> store([{?TYPE, longstr, <<"classic">>}], Arguments).
 
-%% Returns the arguments with which a quorum queue that exists is declared again.
+%% Returns the arguments with which a quorum queue that exists is declared again. If the queue is deleted
+%% at that moment, they make a converted queue again.
 -spec match_queue(arguments(), Stored :: arguments()) -> arguments().
 match_queue(Arguments, Stored) ->
     Typed = case read_intent(Arguments) of
                 other -> Arguments;
-                _ -> to_quorum(Arguments)
+                _ ->
+                    Own = [lists:keyfind(Key, 1, Stored) || Key <- [?CONVERTED, ?MAX_PRIORITY]],
+                    store([Argument || {_, _, _} = Argument <- Own], to_quorum(Arguments))
             end,
     case {is_converted(Stored), find(?LIMIT, Stored), find(?LIMIT, Arguments)} of
         {true, -1, none} -> store([{?LIMIT, long, -1}], Typed);
@@ -70,7 +76,16 @@ find_max_priority(Stored) ->
         _ -> none
     end.
 
-%% Returns the priority that gives a message the place in a quorum queue that it would have in a classic one.
+%% Returns the priority that gives a message the place in its quorum queues that it would have in classic
+%% ones. A message has one priority for all its queues, so it keeps its own if they disagree.
+-spec choose_rank(undefined | integer(), [order()]) -> undefined | integer().
+choose_rank(Priority, Orders) ->
+    case lists:partition(fun erlang:is_integer/1, lists:usort(Orders)) of
+        {[], [fifo]} -> undefined;
+        {[_ | _] = Maximums, []} -> rank_priority(Priority, lists:max(Maximums));
+        _ -> Priority
+    end.
+
 -spec rank_priority(undefined | integer(), Max :: pos_integer()) -> integer().
 rank_priority(undefined, _) -> 0;
 rank_priority(Priority, Max) when Max =< ?TOP; Priority < ?SHARED -> min(Priority, Max);

@@ -27,6 +27,7 @@ start_link() -> gen_server:start_link({local, ?MODULE}, ?MODULE, [], []).
 init([]) ->
     _ = process_flag(trap_exit, true),
     warren_replication_status:new(),
+    warren_replication_renewals:new(),
     self() ! tick,
     {ok, #{running => #{}, failed => #{}}}.
 

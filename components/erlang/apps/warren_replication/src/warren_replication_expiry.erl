@@ -5,7 +5,7 @@
 %% process, whose end removes them.
 -module(warren_replication_expiry).
 
--export([run/1, consumer_tag/0, is_expiring/1, touch_queue/1]).
+-export([run/1, consumer_tag/0, find_expiry/1, touch_queue/1]).
 
 -type config() :: warren_replication_config:config().
 
@@ -75,14 +75,11 @@ add_consumers(Records, Held) ->
 touch_queue(Record) ->
     maybe
         ok ?= run_command(make_checkout(), Record),
-        run_command(rabbit_fifo:make_checkout({consumer_tag(), self()}, remove, #{}), Record)
+        run_command(warren_replication_commands:make_removal({consumer_tag(), self()}), Record)
     end.
 
 -spec make_checkout() -> tuple().
-make_checkout() ->
-    rabbit_fifo:make_checkout({consumer_tag(), self()}, {auto, {simple_prefetch, 0}},
-                              #{ack => true, prefetch => 0, username => <<"warren">>,
-                                args => [{<<"x-priority">>, long, ?PRIORITY}]}).
+make_checkout() -> warren_replication_commands:make_checkout({consumer_tag(), self()}, {auto, 0}, ?PRIORITY).
 
 -spec run_command(tuple(), Record :: tuple()) -> ok | error | timeout.
 run_command(Command, Record) ->
@@ -96,14 +93,14 @@ renew_queues(Held, Config) ->
     ok.
 
 -spec list_expiring(config()) -> [tuple()].
-list_expiring(Config) -> lists:filter(fun is_expiring/1, list_queues(rabbit_quorum_queue, Config)).
+list_expiring(Config) ->
+    [Record || Record <- list_queues(rabbit_quorum_queue, Config), find_expiry(Record) =/= undefined].
 
--spec is_expiring(tuple()) -> boolean().
-is_expiring(Record) ->
-    rabbit_queue_type_util:args_policy_lookup(<<"expires">>, fun min/2, Record) =/= undefined.
+-spec find_expiry(tuple()) -> undefined | pos_integer().
+find_expiry(Record) -> rabbit_queue_type_util:args_policy_lookup(<<"expires">>, fun min/2, Record).
 
 -spec list_queues(module(), config()) -> [tuple()].
 list_queues(Type, Config) ->
-    [Record || Record <- rabbit_db_queue:get_all(), amqqueue:get_type(Record) =:= Type,
+    [Record || Record <- warren_replication_metadata:list_queues(), amqqueue:get_type(Record) =:= Type,
                {resource, Vhost, _, Name} <- [amqqueue:get_name(Record)],
                warren_replication_definitions:is_followed([<<"queues">>, Vhost, Name], Config)].

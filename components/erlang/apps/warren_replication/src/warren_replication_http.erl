@@ -63,7 +63,9 @@ handle(<<"POST">>, restored, Request) ->
     {Body, Read} = read_body(Request, []),
     Queue = rabbit_misc:r(cowboy_req:binding(vhost, Request), queue, cowboy_req:binding(queue, Request)),
     {ok, Record} = rabbit_amqqueue:lookup(Queue),
-    Confirmed = warren_replication_enqueue:publish(Record, warren_replication_records:decode_messages(Body)),
+    Messages = [warren_replication_priorities:rank_message(Message, [Record])
+                || Message <- warren_replication_records:decode_messages(Body)],
+    Confirmed = warren_replication_enqueue:publish(Record, Messages),
     {200, json:encode(#{confirmed => Confirmed}), Read};
 handle(<<"GET">>, Resource, Request) when Resource =/= restored ->
     {_, Node} = warren_replication_store:leader(),

@@ -4,7 +4,8 @@
 %% with thousands of queues much of a core.
 -module(warren_replication_metadata).
 
--export([new/0, detect_change/1, catch_up/1, list_queues/0, list_queues/1, delete_parameter/3]).
+-export([new/0, detect_change/1, catch_up/1, list_queues/0, list_queues/1, delete_parameter/3,
+         find_leader_node/0]).
 
 -export_type([position/0]).
 
@@ -59,3 +60,11 @@ list_queues(Vhost) -> rabbit_db_queue:get_all(Vhost).
 %% Deletes a runtime parameter without telling the plugin that it belongs to.
 -spec delete_parameter(binary(), binary(), binary()) -> ok.
 delete_parameter(Vhost, Component, Name) -> rabbit_db_rtparams:delete(Vhost, Component, Name).
+
+%% Returns this broker while it knows no leader.
+-spec find_leader_node() -> node().
+find_leader_node() ->
+    case warren_replication_raft:find_leader(rabbit_khepri:get_store_id()) of
+        {_, Node} -> Node;
+        undefined -> node()
+    end.

@@ -15,11 +15,8 @@
 -record('queue.declare', {ticket, queue, passive, durable, exclusive, auto_delete, nowait, arguments}).
 -record('queue.delete', {ticket, queue, if_unused, if_empty, nowait}).
 -record('basic.consume', {ticket, queue, consumer_tag, no_local, no_ack, exclusive, nowait, arguments}).
+-record('basic.get', {ticket, queue, no_ack}).
 
-%% Position in #user{}.
--define(USERNAME, 2).
-
--type client() :: {Vhost :: binary(), User :: tuple()}.
 -type arguments() :: warren_replication_conversion:arguments().
 
 -spec install() -> ok.
@@ -36,36 +33,38 @@ description() -> [{description, <<"Gives applications quorum queues in the place
 -spec applies_to() -> [].
 applies_to() -> [].
 
--spec init(tuple()) -> client().
-init(Channel) -> {rabbit_channel:get_vhost(Channel), rabbit_channel:get_user(Channel)}.
+-spec init(tuple()) -> Vhost :: binary().
+init(Channel) ->
+    warren_replication_permissions:remember_user(Channel),
+    rabbit_channel:get_vhost(Channel).
 
--spec intercept(tuple(), Content, client()) -> {tuple(), Content} | tuple().
-intercept(Method, Content, Client) ->
+-spec intercept(tuple(), Content, Vhost :: binary()) -> {tuple(), Content} | tuple().
+intercept(Method, Content, Vhost) ->
     try
-        {change_method(Method, Client), Content}
+        {change_method(Method, Vhost), Content}
     catch
         throw:{refuse, Code, Format, Record} ->
             rabbit_misc:amqp_error(Code, Format, [rabbit_misc:rs(amqqueue:get_name(Record))], none);
-        _:_ -> {Method, Content}
+        _:Reason:Stack -> warren_replication_faults:fall_back({Method, Content}, Reason, Stack)
     end.
 
--spec change_method(tuple(), client()) -> tuple().
-change_method(#'queue.declare'{passive = true, queue = Name} = Method, Client) ->
+-spec change_method(tuple(), binary()) -> tuple().
+change_method(#'queue.declare'{passive = true, queue = Name} = Method, Vhost) ->
     _ = maybe
-            {ok, Record} ?= find_converted(Name, Client),
-            renew_queue(Record, [configure, write, read], Client)
+            {ok, Record} ?= find_converted(Name, Vhost),
+            use_queue(Record, [configure, write, read])
         end,
     Method;
 change_method(#'queue.declare'{durable = true, exclusive = false, auto_delete = false, queue = Name,
-                               arguments = Arguments} = Method, Client) ->
-    Changed = change_arguments(Name, Arguments, Client),
-    warren_replication_priorities:note_queue(element(1, Client), Changed),
+                               arguments = Arguments} = Method, Vhost) ->
+    Changed = change_arguments(Name, Arguments, Vhost),
+    warren_replication_priorities:note_queue(Vhost, Changed),
     Method#'queue.declare'{arguments = Changed};
-change_method(#'queue.delete'{queue = Name, if_unused = IfUnused, if_empty = IfEmpty} = Method, Client)
+change_method(#'queue.delete'{queue = Name, if_unused = IfUnused, if_empty = IfEmpty} = Method, Vhost)
   when IfUnused; IfEmpty ->
     maybe
-        {ok, Record} ?= find_converted(Name, Client),
-        true ?= is_permitted(Record, configure, Client),
+        {ok, Record} ?= find_converted(Name, Vhost),
+        false ?= warren_replication_permissions:is_refused(Record, configure),
         case warren_replication_usage:read(Record) of
             #{consumers := [_ | _]} when IfUnused ->
                 throw({refuse, precondition_failed, "~ts in use", Record});
@@ -76,21 +75,28 @@ change_method(#'queue.delete'{queue = Name, if_unused = IfUnused, if_empty = IfE
     else
         _ -> Method
     end;
-change_method(#'basic.consume'{queue = Asked, arguments = Given} = Method, {Vhost, User} = Client) ->
-    {Name, Arguments} =
-        warren_replication_parking:admit_consumer(Vhost, element(?USERNAME, User), {Asked, Given}),
-    admit_consumer(Method#'basic.consume'{queue = Name, arguments = Arguments}, Client);
-change_method(Method, {Vhost, _})
+change_method(#'basic.consume'{queue = Asked, arguments = Given} = Method, Vhost) ->
+    User = warren_replication_permissions:read_username(),
+    {Name, Arguments} = warren_replication_parking:admit_consumer(Vhost, User, {Asked, Given}),
+    admit_consumer(Method#'basic.consume'{queue = Name, arguments = Arguments}, Vhost);
+change_method(#'basic.get'{queue = Name, no_ack = false} = Method, Vhost) ->
+    _ = maybe
+            {ok, Record} ?= find_converted(Name, Vhost),
+            warren_replication_timeouts:apply_defaults(Record)
+        end,
+    Method;
+change_method(Method, Vhost)
   when element(1, Method) =:= 'confirm.select'; Method =:= {'tx.select'}; Method =:= {'tx.commit'} ->
     warren_replication_publishers:note_method(element(1, Method), Vhost),
     Method;
 change_method(Method, _) -> Method.
 
--spec admit_consumer(#'basic.consume'{}, client()) -> #'basic.consume'{}.
-admit_consumer(#'basic.consume'{queue = Name, exclusive = IsExclusive, arguments = Given} = Method, Client) ->
+-spec admit_consumer(#'basic.consume'{}, binary()) -> #'basic.consume'{}.
+admit_consumer(#'basic.consume'{queue = Name, exclusive = IsExclusive, arguments = Given} = Method, Vhost) ->
     maybe
-        {ok, Record} ?= find_converted(Name, Client),
-        true ?= is_permitted(Record, read, Client),
+        {ok, Record} ?= find_converted(Name, Vhost),
+        false ?= warren_replication_permissions:is_refused(Record, read),
+        warren_replication_timeouts:apply_defaults(Record),
         case warren_replication_usage:admit_consumer(Record, IsExclusive) of
             {ok, Added} -> Method#'basic.consume'{arguments = Added ++ Given};
             in_use -> throw({refuse, access_refused, "~ts in exclusive use", Record})
@@ -99,15 +105,17 @@ admit_consumer(#'basic.consume'{queue = Name, exclusive = IsExclusive, arguments
         _ -> Method
     end.
 
--spec change_arguments(binary(), arguments(), client()) -> arguments().
-change_arguments(Name, Arguments, {Vhost, _} = Client) ->
+-spec change_arguments(binary(), arguments(), binary()) -> arguments().
+change_arguments(Name, Arguments, Vhost) ->
     Intent = warren_replication_conversion:read_intent(Arguments),
-    %% First, since the queue may be expiring at this moment.
-    _ = case find_queue(Name, Client) of
-            {rabbit_quorum_queue, Used} when Intent =/= other -> renew_queue(Used, [configure], Client);
-            _ -> ok
-        end,
-    case find_queue(Name, Client) of
+    Found = case find_queue(Name, Vhost) of
+                {rabbit_quorum_queue, Used} when Intent =/= other ->
+                    use_queue(Used, [configure]),
+                    %% It may have been expiring at that moment.
+                    find_queue(Name, Vhost);
+                Other -> Other
+            end,
+    case Found of
         {rabbit_quorum_queue, Record} ->
             Stored = amqqueue:get_arguments(Record),
             case warren_replication_conversion:is_converted(Stored)
@@ -144,42 +152,44 @@ is_converting(Intent, Vhost, Name) ->
 -spec convert_new_queue(binary(), binary(), arguments()) -> arguments().
 convert_new_queue(_, <<>>, Arguments) -> warren_replication_conversion:keep_classic(Arguments);
 convert_new_queue(Vhost, Name, Arguments) ->
-    Record = amqqueue:new(rabbit_misc:r(Vhost, queue, Name), none, true, false, none, [], Vhost, #{},
-                          rabbit_quorum_queue),
+    Resource = to_resource(Name, Vhost),
+    Record = amqqueue:new(Resource, none, true, false, none, [], Vhost, #{}, rabbit_quorum_queue),
     case rabbit_policy:get(<<"overflow">>, rabbit_policy:set(Record)) of
         <<"reject-publish-dlx">> -> warren_replication_conversion:keep_classic(Arguments);
-        _ -> warren_replication_conversion:convert(Arguments)
+        _ ->
+            warren_replication_usage:await_rival(Resource),
+            warren_replication_conversion:convert(Arguments)
     end.
 
--spec renew_queue(tuple(), [configure | write | read], client()) -> ok.
-renew_queue(Record, Permissions, Client) ->
-    case warren_replication_expiry:is_expiring(Record)
-        andalso lists:any(fun(Permission) -> is_permitted(Record, Permission, Client) end, Permissions) of
-        true -> warren_replication_usage:renew(Record);
-        false -> ok
+%% Does what declaring a classic queue does: it returns once the queue runs, and renews x-expires.
+-spec use_queue(tuple(), [configure | write | read]) -> ok.
+use_queue(Record, Permissions) ->
+    warren_replication_usage:await_start(Record),
+    case warren_replication_expiry:find_expiry(Record) of
+        undefined -> ok;
+        Expiry ->
+            Renew = fun() -> warren_replication_renewals:renew(Record, Expiry) end,
+            warren_replication_permissions:run_if_permitted(Renew, Record, Permissions)
     end.
 
--spec find_converted(binary(), client()) -> {ok, tuple()} | none.
-find_converted(Name, Client) ->
+-spec find_converted(binary(), binary()) -> {ok, tuple()} | none.
+find_converted(Name, Vhost) ->
     maybe
-        {rabbit_quorum_queue, Record} ?= find_queue(Name, Client),
+        {rabbit_quorum_queue, Record} ?= find_queue(Name, Vhost),
         true ?= warren_replication_conversion:is_converted(amqqueue:get_arguments(Record)),
         {ok, Record}
     else
         _ -> none
     end.
 
-%% RabbitMQ drops line breaks from a name.
--spec find_queue(binary(), client()) -> none | {module(), tuple()}.
-find_queue(Name, {Vhost, _}) ->
-    Stripped = binary:replace(Name, [<<"\n">>, <<"\r">>], <<>>, [global]),
-    case rabbit_amqqueue:lookup(rabbit_misc:r(Vhost, queue, Stripped)) of
+-spec find_queue(binary(), binary()) -> none | {module(), tuple()}.
+find_queue(Name, Vhost) ->
+    case rabbit_amqqueue:lookup(to_resource(Name, Vhost)) of
         {ok, Record} -> {amqqueue:get_type(Record), Record};
-        _ -> none
+        {error, not_found} -> none
     end.
 
--spec is_permitted(tuple(), configure | write | read, client()) -> boolean().
-is_permitted(Record, Permission, {_, User}) ->
-    try rabbit_access_control:check_resource_access(User, amqqueue:get_name(Record), Permission, #{}) =:= ok
-    catch exit:_ -> false
-    end.
+%% RabbitMQ drops line breaks from a name.
+-spec to_resource(binary(), binary()) -> tuple().
+to_resource(Name, Vhost) ->
+    rabbit_misc:r(Vhost, queue, << <<Byte>> || <<Byte>> <= Name, Byte =/= $\n, Byte =/= $\r >>).

@@ -27,7 +27,8 @@ encode_messages(Encoded) ->
     lists:map(fun encode_message/1, element(1, warren_replication_messages:decode(Encoded))).
 
 -spec encode_message(warren_replication_payload:message()) -> iodata().
-encode_message({Index, Time, {mc, Protocol, _, _} = Content}) ->
+encode_message({Index, Time, {mc, Protocol, _, _} = Stored}) ->
+    Content = warren_replication_priorities:restore_priority(Stored),
     Address = [case mc:exchange(Content) of undefined -> <<>>; Exchange -> Exchange end,
                hd(mc:routing_keys(Content) ++ [<<>>])],
     case Protocol of

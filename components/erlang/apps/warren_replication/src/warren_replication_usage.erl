@@ -1,8 +1,8 @@
-%% What a classic queue knows of its use, for a converted one: whether it is empty or unused, who consumes
-%% exclusively, and when it was last declared. Channels call it.
+%% What a classic queue knows of its use, for a converted one: whether it runs, whether it is empty or
+%% unused, who consumes exclusively, and when it was last declared. Channels call it.
 -module(warren_replication_usage).
 
--export([read/1, renew/1, admit_consumer/2]).
+-export([read/1, renew/1, admit_consumer/2, await_rival/1, await_start/1]).
 
 -type usage() :: warren_replication_fifo:usage().
 
@@ -10,6 +10,9 @@
 -define(EXCLUSIVE, {<<"x-warren-exclusive">>, bool, true}).
 %% Milliseconds.
 -define(TIMEOUT, 2000).
+-define(POLL, 10).
+%% Milliseconds that RabbitMQ gives a new quorum queue to start.
+-define(START, 5000).
 %% Milliseconds in which RabbitMQ deletes an expired queue, or removes the consumers of a closed channel.
 -define(GRACE, 250).
 
@@ -18,7 +21,7 @@
 read(Record) ->
     Read = fun() ->
                    %% Publishes wait at low priority, and this command changes nothing.
-                   Removal = rabbit_fifo:make_checkout({<<>>, self()}, remove, #{}),
+                   Removal = warren_replication_commands:make_removal({<<>>, self()}),
                    ok = ra:pipeline_command(warren_replication_enqueue:find_leader(Record), Removal, 1, low),
                    receive {'$gen_cast', {queue_event, _, {_, {applied, _}}}} -> query_usage(Record)
                    after ?TIMEOUT -> none
@@ -27,7 +30,7 @@ read(Record) ->
     #{} = run_apart(Read).
 
 %% Starts the queue's x-expires again. If RabbitMQ is deleting the queue, it returns once that is done.
--spec renew(tuple()) -> ok.
+-spec renew(tuple()) -> ok | failed.
 renew(Record) ->
     Touch = fun() -> warren_replication_expiry:touch_queue(Record) end,
     Result = case run_apart(fun() -> query_usage(Record) end) of
@@ -44,20 +47,24 @@ renew(Record) ->
     end.
 
 %% The queue is being deleted, or elects a leader.
--spec retry_renewal(tuple(), fun(() -> atom()), Until :: integer()) -> ok.
+-spec retry_renewal(tuple(), fun(() -> atom()), Until :: integer()) -> ok | failed.
 retry_renewal(Record, Touch, Until) ->
     timer:sleep(?GRACE),
     case warren_replication_clock:now_ms() < Until andalso rabbit_amqqueue:exists(amqqueue:get_name(Record))
-        andalso run_apart(Touch) =/= ok of
-        true -> retry_renewal(Record, Touch, Until);
-        false -> ok
+        andalso run_apart(Touch) of
+        ok -> ok;
+        false -> failed;
+        _ -> retry_renewal(Record, Touch, Until)
     end.
 
 %% Returns what to add to the arguments of a new consumer. A queue that does not answer admits it.
 -spec admit_consumer(tuple(), IsExclusive :: boolean()) -> {ok, list()} | in_use.
 admit_consumer(Record, IsExclusive) ->
     Added = case IsExclusive of
-                true -> lock_queue(Record), [?EXCLUSIVE];
+                true ->
+                    {_, Node} = warren_replication_enqueue:find_leader(Record),
+                    take_lock(amqqueue:get_name(Record), Node, fun() -> false end, ?TIMEOUT),
+                    [?EXCLUSIVE];
                 false -> []
             end,
     case has_rival(Record, IsExclusive) andalso timer:sleep(?GRACE) =:= ok
@@ -74,18 +81,53 @@ has_rival(Record, IsExclusive) ->
         none -> false
     end.
 
-%% Keeps other exclusive consumers waiting until this channel has handled its method.
--spec lock_queue(tuple()) -> ok.
-lock_queue(Record) ->
+%% RabbitMQ stores a quorum queue before it starts the queue, and answers a second declarer in between. So one
+%% declarer of a new queue goes on, and the others wait here until the queue runs.
+-spec await_rival(Name :: tuple()) -> ok.
+await_rival(Name) ->
+    %% The declaration needs that node anyway.
+    Node = warren_replication_metadata:find_leader_node(),
+    take_lock({new, Name}, Node, fun() -> rabbit_amqqueue:exists(Name) end, ?START),
+    case rabbit_amqqueue:lookup(Name) of
+        {ok, Record} -> await_start(Record);
+        {error, not_found} -> ok
+    end.
+
+%% Returns when a quorum queue has had a leader, or is deleted. Only brokers with a member know the leader.
+-spec await_start(tuple()) -> ok.
+await_start(Record) ->
+    case amqqueue:get_type(Record) =:= rabbit_quorum_queue andalso amqqueue:get_pid(Record) of
+        {Cluster, _} = Member ->
+            poll(fun() ->
+                         warren_replication_raft:find_leader(Cluster) =/= undefined
+                             orelse run_apart(fun() -> element(1, ra:members(Member, ?TIMEOUT)) end) =:= ok
+                             orelse not rabbit_amqqueue:exists(amqqueue:get_name(Record))
+                 end, warren_replication_clock:now_ms() + ?START);
+        false -> ok
+    end.
+
+%% Keeps the channels that want the same lock waiting until this one has handled its method.
+-spec take_lock(term(), node(), IsNeedless :: fun(() -> boolean()), timeout()) -> ok.
+take_lock(Key, Node, IsNeedless, Timeout) ->
     Channel = self(),
     Reply = alias([reply]),
-    {_, Node} = warren_replication_enqueue:find_leader(Record),
-    Hold = fun() -> Reply ! {Reply, locked}, rabbit_channel:flush(Channel) end,
-    _ = spawn(fun() -> global:trans({{?MODULE, amqqueue:get_name(Record)}, self()}, Hold, [Node]) end),
+    Until = warren_replication_clock:now_ms() + Timeout,
+    Lock = fun() -> IsNeedless() orelse global:set_lock({{?MODULE, Key}, self()}, [Node], 0) end,
+    %% The lock ends with this process.
+    _ = spawn(fun() -> poll(Lock, Until), Reply ! {Reply, locked}, rabbit_channel:flush(Channel) end),
     receive {Reply, locked} -> ok
-    after ?TIMEOUT ->
+    after Timeout ->
         _ = unalias(Reply),
         receive {Reply, locked} -> ok after 0 -> ok end
+    end.
+
+-spec poll(fun(() -> boolean()), Until :: integer()) -> ok.
+poll(IsDone, Until) ->
+    case IsDone() orelse warren_replication_clock:now_ms() >= Until of
+        true -> ok;
+        false ->
+            timer:sleep(?POLL),
+            poll(IsDone, Until)
     end.
 
 -spec query_usage(tuple()) -> usage().
@@ -93,9 +135,14 @@ query_usage(Record) ->
     element(2, warren_replication_fifo:query(warren_replication_enqueue:find_leader(Record), read_usage, [],
                                              ?TIMEOUT)).
 
-%% A message that it does not expect, such as a late answer, would end the channel.
+%% A message that it does not expect, such as a late answer, would end the channel. Erlang logs an error.
 -spec run_apart(fun(() -> Result)) -> none | Result.
 run_apart(Function) ->
     Caller = self(),
-    Process = spawn(fun() -> Caller ! {self(), try Function() catch _:_ -> none end} end),
-    receive {Process, Result} -> Result end.
+    {Process, Monitor} = spawn_monitor(fun() -> Caller ! {self(), Function()} end),
+    receive
+        {Process, Result} ->
+            demonitor(Monitor, [flush]),
+            Result;
+        {'DOWN', Monitor, _, _, _} -> none
+    end.

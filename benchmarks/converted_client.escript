@@ -1,0 +1,76 @@
+%% The client of benchmarks/converted.py. For each line "WORKLOAD KIND MILLISECONDS" it prints how many
+%% operations it has finished, and in how many milliseconds. Python would be slower than a classic queue.
+-module(converted_client).
+-mode(compile).
+
+-export([main/1]).
+
+-include_lib("amqp_client/include/amqp_client.hrl").
+
+-define(QUEUE, <<"bench">>).
+-define(WINDOW, 500).
+%% Spring and Celery send the priority 0, which is more work for the plugin than none.
+-define(MESSAGE, #amqp_msg{props = #'P_basic'{delivery_mode = 2, priority = 0}, payload = <<0:8192>>}).
+
+main([Port]) ->
+    {ok, _} = application:ensure_all_started(amqp_client),
+    {ok, Connection} = amqp_connection:start(#amqp_params_network{port = list_to_integer(Port)}),
+    serve(Connection).
+
+serve(Connection) ->
+    {ok, [Workload, Kind, Length]} = io:fread("", "~a ~a ~d"),
+    {ok, Channel} = amqp_connection:open_channel(Connection),
+    amqp_channel:call(Channel, #'confirm.select'{}),
+    Declare = #'queue.declare'{queue = ?QUEUE, durable = true, arguments = list_arguments(Workload, Kind)},
+    amqp_channel:call(Channel, Declare),
+    Start = now_ms(),
+    Count = run(Workload, {Connection, Channel, Declare}, Start + Length),
+    Took = now_ms() - Start,
+    amqp_channel:call(Channel, #'queue.delete'{queue = ?QUEUE}),
+    amqp_channel:close(Channel),
+    io:format("done ~b ~b~n", [Count, Took]),
+    serve(Connection).
+
+list_arguments(Workload, Kind) ->
+    [{<<"x-expires">>, long, 60_000} || Workload =:= declare]
+        ++ [{<<"x-queue-type">>, longstr, atom_to_binary(Kind)} || Kind =/= converted].
+
+run(consume, {Connection, Channel, _}, Until) ->
+    {ok, Consumer} = amqp_connection:open_channel(Connection),
+    amqp_channel:call(Consumer, #'basic.qos'{prefetch_count = ?WINDOW}),
+    #'basic.consume_ok'{} = amqp_channel:subscribe(Consumer, #'basic.consume'{queue = ?QUEUE}, self()),
+    Count = repeat(fun() ->
+                           [publish(Channel) || _ <- lists:seq(1, ?WINDOW)],
+                           [acknowledge(Consumer) || _ <- lists:seq(1, ?WINDOW)],
+                           true = amqp_channel:wait_for_confirms(Channel)
+                   end, Until),
+    amqp_channel:close(Consumer),
+    Count * ?WINDOW;
+run(declare, {_, Channel, Declare}, Until) ->
+    repeat(fun() ->
+                   amqp_channel:call(Channel, Declare),
+                   publish(Channel),
+                   true = amqp_channel:wait_for_confirms(Channel)
+           end, Until);
+run(delete, {_, Channel, Declare}, Until) ->
+    repeat(fun() ->
+                   amqp_channel:call(Channel, #'queue.delete'{queue = ?QUEUE}),
+                   amqp_channel:call(Channel, Declare)
+           end, Until).
+
+repeat(Operation, Until) ->
+    Operation(),
+    case now_ms() < Until of
+        true -> 1 + repeat(Operation, Until);
+        false -> 1
+    end.
+
+publish(Channel) -> amqp_channel:cast(Channel, #'basic.publish'{routing_key = ?QUEUE}, ?MESSAGE).
+
+acknowledge(Channel) ->
+    receive
+        {#'basic.deliver'{delivery_tag = Tag}, _} ->
+            amqp_channel:cast(Channel, #'basic.ack'{delivery_tag = Tag})
+    end.
+
+now_ms() -> erlang:monotonic_time(millisecond).
