@@ -303,7 +303,9 @@ def test_fuzzer_detects_a_faulty_rule(
     """That the tests above can fail."""
     if what == "sleeps":
         monkeypatch.setattr(f"{__name__}.PATIENCE", 0.3)
-    monkeypatch.setattr(vhost, "find_reserved_names", _make_faulty_rule(what))
+    rule = _make_faulty_rule(what)
+    # The replication's own vhost is empty, and is not read from the file.
+    monkeypatch.setattr(vhost, "find_reserved_names", lambda one: rule(one) if one.queues else ())
     began = time.monotonic()
     with pytest.raises(seen):
         test.hypothesis.inner_test(given_)
