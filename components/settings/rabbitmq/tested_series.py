@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 TESTED_SERIES = ("4.3",)
-"""The plugin's README says how to add one."""
+"""components/erlang/apps/warren_replication/README.md says how to add one."""
 
 
 def name_acceptance(series: str) -> str:

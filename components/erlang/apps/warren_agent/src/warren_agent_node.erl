@@ -16,8 +16,8 @@
 -export_type([status/0]).
 
 %% connected: to the broker beside this agent; active_node: the active agent; running, absent: the region's
-%% brokers; unresponsive: those of the absent that are still connected, and so may only be slow. since: when this
-%% agent became active, in milliseconds since 1970. Other agents read the status.
+%% brokers; unresponsive: those of the absent that are still connected, and so may only be slow. since: when
+%% this agent became active, in milliseconds since 1970. Other agents read the status.
 -type status() :: #{connected := boolean(), active := boolean(), active_node := node() | none,
                     running := [node()], absent := [node()], unresponsive := [node()], since => integer()}.
 -type brokers() :: #{running := [node()], absent := [node()], unresponsive := [node()]}.

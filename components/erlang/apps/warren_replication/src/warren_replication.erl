@@ -3,6 +3,7 @@
 %% Each region gets the messages of every other region's queues (warren_replication_receiver, _sender), and
 %% keeps them in a Raft log of its own (_store). A region that takes over another one's traffic puts them into
 %% its queues (_restore), and the other region then deletes its own (_release). The agent decides when.
+%% README.md has the design.
 -module(warren_replication).
 
 -behaviour(application).

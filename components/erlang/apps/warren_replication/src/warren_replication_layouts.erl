@@ -21,6 +21,8 @@ list_records() ->
      %% warren_replication_publishers
      {rabbit_queue_type, rabbit_queue_type, [ctxs]},
      {rabbit_queue_type, ctx, [module, state]},
+     %% warren_replication_dead_end
+     {amqqueue, queue_target, [name, target]},
      %% warren_replication_alarms and warren_watchdog_access
      {rabbit_connection_tracking, tracked_connection,
       #{id => 2, pid => 6, type => 8, username => 11}},

@@ -80,8 +80,11 @@ observe_log({#{member := Member} = Queue, #{applied := Seen} = Question}) ->
         #{state := leader, last_applied := Reached} when Reached >= Seen ->
             {{Applied, Term}, Inspection} =
                 warren_replication_fifo:query(Member, inspect, [Question], ?TIMEOUT),
-            Inspection#{member => Member, applied => Applied, term => Term,
-                        deaths => try count_deaths(Queue, Term) catch error:_ -> make_ref() end};
+            Deaths =
+                try count_deaths(Queue, Term)
+                catch error:Reason:Stack -> warren_replication_faults:fall_back(make_ref(), Reason, Stack)
+                end,
+            Inspection#{member => Member, applied => Applied, term => Term, deaths => Deaths};
         _ -> unreadable
     end.
 

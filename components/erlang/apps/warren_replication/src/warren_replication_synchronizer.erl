@@ -136,7 +136,7 @@ run_as_leader(Term, NeedsNewQueues, Function) ->
     spawn_link(fun() ->
                        try
                            Term = warren_replication_barriers:read_term(),
-                           ok = case NeedsNewQueues of true -> rabbit_khepri:fence(?TIMEOUT); false -> ok end,
+                           _ = NeedsNewQueues andalso warren_replication_metadata:catch_up(?TIMEOUT),
                            Function()
                        catch
                            _:Reason:Stack -> warren_replication_faults:fall_back(ok, Reason, Stack)
