@@ -26,7 +26,8 @@
 -type usage() :: #{ready := non_neg_integer(), consumers := [list()], overdue := boolean()}.
 -type context() :: #{machine_version := non_neg_integer(), _ => _}.
 -type buckets() :: #{bucket() => {pos_integer(), Rear :: list(), Front :: list()}}.
--type parts() :: {buckets(), Loose :: [entry()], Dead :: [{reason(), index()}]}.
+%% Of the loose messages: all indexes, and the entries after the listed index.
+-type parts() :: {buckets(), Loose :: [index()], New :: [entry()], Dead :: [{reason(), index()}]}.
 
 %% The version of rabbit_fifo whose records these positions are of. Not every image has its header files.
 -define(VERSION, 8).
@@ -50,13 +51,13 @@ query(Member, Function, Arguments, Timeout) ->
 
 -spec inspect(question(), context(), tuple()) -> inspection().
 inspect(#{listed := Listed, limit := Limit, edges := Known}, #{machine_version := Version}, State) ->
-    {Buckets, Loose, Dead} = split_state(Version, State),
+    {Buckets, Loose, New, Dead} = split_state(Version, Listed, State),
     Edges = #{Bucket => find_edge(Front, maps:get(Bucket, Known, 0)) || Bucket := {_, _, Front} <- Buckets},
-    Ranges = warren_replication_ranges:from_list([Index || {Index, _, _} <- Loose]),
+    Ranges = warren_replication_ranges:from_list(Loose),
     Newest = lists:max([warren_replication_ranges:last(Ranges) | maps:values(Edges)]
                        ++ [to_index(Last) || _ := {_, [Last | _], _} <- Buckets]),
     ByReason = maps:groups_from_list(fun({Reason, _}) -> Reason end, fun({_, Index}) -> Index end, Dead),
-    (list_page({Listed, Limit}, Loose, Buckets, Edges))
+    (list_page({Listed, Limit}, New, Buckets, Edges))
         #{heads => find_heads(Buckets), edges => Edges, loose => Ranges, newest => Newest,
           dead => #{Reason => warren_replication_ranges:from_list(Indexes) || Reason := Indexes <- ByReason}}.
 
@@ -72,8 +73,7 @@ find_edge([Head | _] = Front, Known) ->
     end.
 
 -spec list_page({index(), non_neg_integer()}, [entry()], buckets(), #{bucket() => index()}) -> map().
-list_page({Listed, Limit} = Wanted, Loose, Buckets, Edges) ->
-    New = lists:dropwhile(fun({Index, _, _}) -> Index =< Listed end, Loose),
+list_page({_, Limit} = Wanted, New, Buckets, Edges) ->
     Add = fun(Bucket, Queue, {Page, Total}) ->
                   {Messages, Count} = list_bucket(Wanted, Queue, maps:get(Bucket, Edges)),
                   Entries = [to_entry(Message, Bucket) || Message <- Messages],
@@ -103,33 +103,34 @@ count_after(Index, [Message | Older], Count) ->
     end.
 
 %% Another version is read the same way if that agrees with what it says itself, and else the slow way.
--spec split_state(non_neg_integer(), tuple()) -> parts().
-split_state(?VERSION, State) -> split_state(State);
-split_state(Version, State) ->
+-spec split_state(non_neg_integer(), Listed :: index(), tuple()) -> parts().
+split_state(?VERSION, Listed, State) -> split_state(Listed, State);
+split_state(Version, Listed, State) ->
     try
         #{num_messages := Count, smallest_raft_index := First} =
             (rabbit_fifo:which_module(Version)):overview(State),
-        {Buckets, Loose, _} = Parts = split_state(State),
+        {Buckets, Loose, _, _} = Parts = split_state(Listed, State),
         Count = length(Loose) + lists:sum([Size || _ := {Size, _, _} <- Buckets]),
-        First = lists:min([undefined | maps:values(find_heads(Buckets))] ++ [At || {At, _, _} <- Loose]),
+        First = lists:min([undefined | maps:values(find_heads(Buckets))] ++ Loose),
         Parts
     catch
         error:Reason:Stack ->
             warren_replication_faults:fall_back(ok, Reason, Stack),
             Live = warren_replication_ranges:to_list(list_live(#{machine_version => Version}, State)),
-            {#{}, [{Index, ?UNKNOWN_SIZE, loose} || Index <- Live], []}
+            {#{}, Live, [{Index, ?UNKNOWN_SIZE, loose} || Index <- Live, Index > Listed], []}
     end.
 
--spec split_state(tuple()) -> parts().
-split_state(State) ->
+-spec split_state(Listed :: index(), tuple()) -> parts().
+split_state(Listed, State) ->
     {pq, Buckets, _, _} = element(?MESSAGES, State),
     {rabbit_fifo_dlx, Worker, Discards, _, _, _} = element(?DLX, State),
     Dead = maps:values(list_forwarded(Worker)) ++ lqueue:to_list(Discards),
     Loose = [Message || _ := Consumer <- element(?CONSUMERS, State),
-                        _ := {_, Message} <- element(?CHECKED_OUT, Consumer)]
+                        {_, Message} <- maps:values(element(?CHECKED_OUT, Consumer))]
         ++ lqueue:to_list(element(?RETURNS, State)) ++ gb_trees:values(element(2, element(?DELAYED, State)))
         ++ [Message || [_ | Message] <- Dead],
-    {Buckets, lists:sort([to_entry(Message, loose) || Message <- Loose]),
+    {Buckets, lists:sort([to_index(Message) || Message <- Loose]),
+     lists:sort([to_entry(Message, loose) || Message <- Loose, to_index(Message) > Listed]),
      lists:sort([{Reason, to_index(Message)} || [Reason | Message] <- Dead])}.
 
 -spec list_forwarded(undefined | tuple()) -> map().

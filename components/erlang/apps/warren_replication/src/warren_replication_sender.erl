@@ -218,9 +218,9 @@ continue_pass(Result, Channel, #stream{began = Began, express = Express} = Strea
         {#{effort := Effort} = Part, Session} ->
             Next = offer_part(Part, Began - Stream#stream.sent >= ?KEEPALIVE, Channel,
                               Stream#stream{session = Session}),
-            Pause = max(min(?LONGEST_PAUSE, Effort div ?EFFORT),
-                        choose_interval(Part, Began - Next#stream.busy)),
-            {[], Next#stream{resume = Began + Pause}};
+            %% A pass that is slower than its pause must not follow the last one at once.
+            Rested = now_ms() + min(?LONGEST_PAUSE, Effort div ?EFFORT),
+            {[], Next#stream{resume = max(Rested, Began + choose_interval(Part, Began - Next#stream.busy))}};
         {Job, Session} -> {[Job], Stream#stream{session = Session}}
     end.
 
