@@ -63,16 +63,23 @@ def read_usage(region: Region) -> tuple[int, int]:
     return sum(cpu for cpu, _ in usages), sum(written for _, written in usages)
 
 
-def measure_run(
-    client: subprocess.Popen[str], region: Region, workload: str, kind: str, seconds: float
-) -> Run:
+def ask_client(
+    client: subprocess.Popen[str], workload: str, kind: str, seconds: float
+) -> tuple[int, int]:
     assert client.stdin
     assert client.stdout
-    cpu_before, written_before = read_usage(region)
     print(workload, kind, int(seconds * 1000), file=client.stdin, flush=True)
     line = client.stdout.readline()
     assert line.startswith("done "), f"the client has failed: {line}{client.stdout.readline()}"
-    count, milliseconds = map(int, line.split()[1:])
+    _, first, second = line.split()
+    return int(first), int(second)
+
+
+def measure_run(
+    client: subprocess.Popen[str], region: Region, workload: str, kind: str, seconds: float
+) -> Run:
+    cpu_before, written_before = read_usage(region)
+    count, milliseconds = ask_client(client, workload, kind, seconds)
     cpu, written = read_usage(region)
     return Run(
         1000 * count / milliseconds, (cpu - cpu_before) / count, (written - written_before) / count
@@ -94,8 +101,8 @@ def print_results(workload: str, runs: Mapping[str, Sequence[Run]]) -> None:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--rounds", type=int, default=10)
-    parser.add_argument("--seconds", type=float, default=4)
+    parser.add_argument("--rounds", type=int, default=20)
+    parser.add_argument("--seconds", type=float, default=3)
     parser.add_argument("--workload", choices=WORKLOADS, action="append")
     options = parser.parse_args()
     with (
@@ -114,6 +121,14 @@ def main() -> None:
                 for kind in ("converted", *KINDS[1:][:: (-1) ** number]):
                     runs[kind].append(measure_run(client, east, workload, kind, options.seconds))
             print_results(workload, runs)
+        # The machine's speed varies more between two runs than these two queues differ.
+        times = [
+            ask_client(client, "declare", "both", options.seconds) for _ in range(options.rounds)
+        ]
+        ratios = [quorum / converted for converted, quorum in times]
+        print(
+            f"{WORKLOADS['declare']}, in turns after each: converted to quorum: {format_interval(ratios)}"
+        )
 
 
 if __name__ == "__main__":

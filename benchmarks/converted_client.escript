@@ -1,5 +1,8 @@
-%% The client of benchmarks/converted.py. For each line "WORKLOAD KIND MILLISECONDS" it prints how many
-%% operations it has finished, and in how many milliseconds. Python would be slower than a classic queue.
+%% The client of benchmarks/converted.py. Python would be slower than a classic queue.
+%%
+%% For a line "WORKLOAD KIND MILLISECONDS" it prints how many operations it has finished, and in how many
+%% milliseconds. The kind `both` alternates between a converted queue and a quorum queue after each operation,
+%% and prints the microseconds of either.
 -module(converted_client).
 -mode(compile).
 
@@ -7,7 +10,6 @@
 
 -include_lib("amqp_client/include/amqp_client.hrl").
 
--define(QUEUE, <<"bench">>).
 -define(WINDOW, 500).
 %% Spring and Celery send the priority 0, which is more work for the plugin than none.
 -define(MESSAGE, #amqp_msg{props = #'P_basic'{delivery_mode = 2, priority = 0}, payload = <<0:8192>>}).
@@ -21,40 +23,51 @@ serve(Connection) ->
     {ok, [Workload, Kind, Length]} = io:fread("", "~a ~a ~d"),
     {ok, Channel} = amqp_connection:open_channel(Connection),
     amqp_channel:call(Channel, #'confirm.select'{}),
-    Declare = #'queue.declare'{queue = ?QUEUE, durable = true, arguments = list_arguments(Workload, Kind)},
-    amqp_channel:call(Channel, Declare),
+    Declares = [#'queue.declare'{queue = atom_to_binary(One), durable = true,
+                                 arguments = list_arguments(Workload, One)}
+                || One <- case Kind of both -> [converted, quorum]; _ -> [Kind] end],
+    [amqp_channel:call(Channel, Declare) || Declare <- Declares],
     Start = now_ms(),
-    Count = run(Workload, {Connection, Channel, Declare}, Start + Length),
-    Took = now_ms() - Start,
-    amqp_channel:call(Channel, #'queue.delete'{queue = ?QUEUE}),
+    Figures = case [{Connection, Channel, Declare} || Declare <- Declares] of
+                  [Client] -> Count = run(Workload, Client, Start + Length), [Count, now_ms() - Start];
+                  Clients -> alternate(Workload, Clients, Start + Length)
+              end,
+    [amqp_channel:call(Channel, #'queue.delete'{queue = Name}) || #'queue.declare'{queue = Name} <- Declares],
     amqp_channel:close(Channel),
-    io:format("done ~b ~b~n", [Count, Took]),
+    io:format("done ~b ~b~n", Figures),
     serve(Connection).
+
+alternate(Workload, Clients, Until) ->
+    Times = [element(1, timer:tc(fun() -> run(Workload, Client, now_ms()) end)) || Client <- Clients],
+    case now_ms() < Until of
+        true -> lists:zipwith(fun erlang:'+'/2, Times, alternate(Workload, Clients, Until));
+        false -> Times
+    end.
 
 list_arguments(Workload, Kind) ->
     [{<<"x-expires">>, long, 60_000} || Workload =:= declare]
         ++ [{<<"x-queue-type">>, longstr, atom_to_binary(Kind)} || Kind =/= converted].
 
-run(consume, {Connection, Channel, _}, Until) ->
+run(consume, {Connection, Channel, #'queue.declare'{queue = Name}}, Until) ->
     {ok, Consumer} = amqp_connection:open_channel(Connection),
     amqp_channel:call(Consumer, #'basic.qos'{prefetch_count = ?WINDOW}),
-    #'basic.consume_ok'{} = amqp_channel:subscribe(Consumer, #'basic.consume'{queue = ?QUEUE}, self()),
+    #'basic.consume_ok'{} = amqp_channel:subscribe(Consumer, #'basic.consume'{queue = Name}, self()),
     Count = repeat(fun() ->
-                           [publish(Channel) || _ <- lists:seq(1, ?WINDOW)],
+                           [publish(Channel, Name) || _ <- lists:seq(1, ?WINDOW)],
                            [acknowledge(Consumer) || _ <- lists:seq(1, ?WINDOW)],
                            true = amqp_channel:wait_for_confirms(Channel)
                    end, Until),
     amqp_channel:close(Consumer),
     Count * ?WINDOW;
-run(declare, {_, Channel, Declare}, Until) ->
+run(declare, {_, Channel, #'queue.declare'{queue = Name} = Declare}, Until) ->
     repeat(fun() ->
                    amqp_channel:call(Channel, Declare),
-                   publish(Channel),
+                   publish(Channel, Name),
                    true = amqp_channel:wait_for_confirms(Channel)
            end, Until);
-run(delete, {_, Channel, Declare}, Until) ->
+run(delete, {_, Channel, #'queue.declare'{queue = Name} = Declare}, Until) ->
     repeat(fun() ->
-                   amqp_channel:call(Channel, #'queue.delete'{queue = ?QUEUE}),
+                   amqp_channel:call(Channel, #'queue.delete'{queue = Name}),
                    amqp_channel:call(Channel, Declare)
            end, Until).
 
@@ -65,7 +78,7 @@ repeat(Operation, Until) ->
         false -> 1
     end.
 
-publish(Channel) -> amqp_channel:cast(Channel, #'basic.publish'{routing_key = ?QUEUE}, ?MESSAGE).
+publish(Channel, Name) -> amqp_channel:cast(Channel, #'basic.publish'{routing_key = Name}, ?MESSAGE).
 
 acknowledge(Channel) ->
     receive
