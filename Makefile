@@ -104,7 +104,7 @@ bench-replication: venv ## the cost and the lag of replicated queues, in a lab o
 bench-synchronous: venv ## how long the confirms of synchronous queues wait, and their rate, in a lab of its own
 	@$(VENV)/bin/python -m benchmarks.synchronous
 
-bench-converted: venv ## a converted queue beside a quorum queue and a classic one, on bare brokers (about 10 minutes)
+bench-converted: venv ## a converted queue beside a quorum queue and a classic one, on bare brokers (about 15 minutes)
 	@$(VENV)/bin/python -m benchmarks.converted
 
 bench-links: venv ## the cost of links that follow the primary, and their pause at a failover, in a lab of its own

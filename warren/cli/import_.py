@@ -124,6 +124,7 @@ def import_(
         secrets = secrets_file.write_secrets_file(
             directory, stack, result.secrets, result.logins, source.clusters.passwords
         )
+    report = f"{notes.format_report(result.counts)}\n{result.cost_report}{result.protection_report}"
     if as_json:
         print_json(
             {
@@ -138,11 +139,9 @@ def import_(
             }
         )
     elif dry_run:
-        print_result(
-            f"{result.text}\n{notes.format_report(result.counts)}\n{result.protection_report}"
-        )
+        print_result(f"{result.text}\n{report}")
     else:
-        print_result(f"{notes.format_report(result.counts)}\n{result.protection_report}")
+        print_result(report)
         new_project.print_written_files(written)
         _print_manual_steps(region, cwd / secrets.relative_to(directory) if secrets else None)
         new_project.print_next_commands()

@@ -29,6 +29,7 @@ from warren.importing import (
     shovel_safety,
     standby,
 )
+from warren.importing.conversion_cost import describe_conversion_cost
 from warren.importing.invalid_settings import drop_invalid_settings
 from warren.importing.logins import PRIVATE_RANGES
 from warren.importing.notes import Notes
@@ -55,6 +56,7 @@ class ImportedStack:
         counts: how many vhosts, queues and so on the stack has.
         protection: which queues a failover would protect.
         protection_report: `protection` as text.
+        cost_report: what converted queues cost; empty without any.
     """
 
     values: Item
@@ -64,6 +66,7 @@ class ImportedStack:
     counts: Mapping[str, int]
     protection: Protection
     protection_report: str
+    cost_report: str
 
 
 def convert_to_stack(
@@ -123,6 +126,7 @@ def convert_to_stack(
         _count_objects(values),
         protection,
         standby.describe_protection(final, protection, obstacles),
+        describe_conversion_cost(final),
     )
 
 

@@ -1,8 +1,11 @@
 """The report of an import, and a comparison, say which queues of common applications a failover misses."""
 
+import re
+
 import pytest
 import yaml
 
+from tests.support.pages import read_section
 from tests.support.paths import ROOT
 from tests.unit.importing.command import FILES, REGIONS, imported, run
 from warren.comparison.compare import compare_descriptions
@@ -39,6 +42,17 @@ def test_the_report_names_what_applications_declare(tmp_path):
     assert "All messages of queues 'default', 'default.DQ', 'default.XQ'" in protected
     assert "Durable queues and streams that applications declare" in protected
     assert "Classic queues that applications declare" in missed
+
+
+def test_the_report_gives_the_benchmarks_cost_only_where_queues_are_converted(tmp_path):
+    arguments = (BROUGHT / "dramatiq.json", *REGIONS, "--dry-run", "--cwd", tmp_path)
+    cost = run(*arguments)[1].partition("What converted queues cost:")[2].partition("\n\n")[0]
+    figures = re.findall(r"\d+\.\d+", cost)
+    assert len(figures) == 4
+    assert all(
+        f"| {one} (" in read_section("docs/benchmarks.md", "Converted queues") for one in figures
+    )
+    assert "queues cost" not in run(*arguments, "--image", "rabbitmq:4.2.5-management")[1]
 
 
 def test_the_report_for_an_old_series_ends_with_the_default_exchange_and_missing_fencing(tmp_path):
