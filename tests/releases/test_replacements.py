@@ -25,7 +25,8 @@ EXCEPTIONS = {
         r"removed RandomPassword users-(admin|monitoring)"
         r"|removed (PrivateKey|CertRequest|LocallySignedCert) links-.*"
         r"|replaced CertRequest .*-server"
-        r"|replaced Service use1-amqps"
+        # Load balancers on AWS got fixed addresses (docs/upgrading.md).
+        r"|replaced Service (use1|euw1)-amqps"
     )
 }
 """What the upgrade from a release did already before this was promised."""

@@ -225,8 +225,9 @@ class Settings(Model):
     def bare_witness(self) -> str | None:
         """The witness, if it only votes. One that is the end of a link serves applications too."""
         witness = self.dr.witness
-        is_linked = any(witness in (link.from_, link.to) for link in self.message_links)
-        return None if is_linked else witness
+        if witness is None or any(witness in (link.from_, link.to) for link in self.message_links):
+            return None
+        return witness
 
     def narrow_to_region(self, region: str) -> Settings:
         """Returns the settings that apply in a region: a bare witness gets nothing of applications."""

@@ -12,6 +12,7 @@ import pytest
 from typer.testing import CliRunner
 
 from tests.support.paths import PROJECT
+from tests.support.patience import PATIENCE
 from warren.cli import app as cli
 from warren.clients.reasons import Reason, UnansweredError
 from warren.components import __version__
@@ -127,7 +128,7 @@ def test_interrupt_during_imports_prints_no_traceback(wait: float) -> None:
     assert process.stdout.readline() == "in\n"
     time.sleep(wait)
     os.kill(process.pid, signal.SIGINT)
-    _, errors = process.communicate(timeout=60)
+    _, errors = process.communicate(timeout=PATIENCE)
     assert process.returncode == 130
     assert "Traceback" not in errors
     assert INTERRUPTED in errors

@@ -8,6 +8,7 @@ from pathlib import Path
 
 from tests.support.api_server import ApiServer
 from tests.support.paths import ROOT
+from tests.support.patience import PATIENCE
 from tests.unit.cli.deployed import write_deployed_project
 
 LIGHT = [
@@ -39,7 +40,7 @@ print(json.dumps(sorted(sys.modules)))
 def loaded(script: str, argument: str) -> list[str]:
     command = [sys.executable, "-c", script, argument]
     done = subprocess.run(
-        command, cwd=ROOT, capture_output=True, text=True, check=True, timeout=120
+        command, cwd=ROOT, capture_output=True, text=True, check=True, timeout=PATIENCE
     )
     return json.loads(done.stdout.splitlines()[-1])
 

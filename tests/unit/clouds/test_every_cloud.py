@@ -8,6 +8,7 @@ import pulumi
 import pytest
 
 from tests.support.cloud_regions import CLOUDS, CONTEXT, SDKS, region, settings, values
+from tests.support.patience import PATIENCE
 from tests.support.recorder import record
 from tests.support.samples import mark_others_as_soak
 from tests.unit.clouds.plans import (
@@ -179,5 +180,5 @@ print(json.dumps([name for name in ("pulumi_aws", "pulumi_azure_native", "pulumi
 @pytest.mark.parametrize("cloud", mark_others_as_soak([*CLOUDS, "existing"], "existing"))
 def test_only_the_clouds_own_sdk_is_imported(cloud: str) -> None:
     command = [sys.executable, "-c", LOADED, json.dumps(values({"here": region(cloud)}))]
-    result = subprocess.run(command, capture_output=True, text=True, check=True, timeout=120)
+    result = subprocess.run(command, capture_output=True, text=True, check=True, timeout=PATIENCE)
     assert json.loads(result.stdout) == [SDKS[name] for name in SDKS if name == cloud]

@@ -23,14 +23,14 @@
 
 - tool: checkov
   check: CKV_K8S_11 # CPU limits
-  kinds: [Deployment, Job, StatefulSet]
+  kinds: [CronJob, Deployment, Job, StatefulSet]
   reason: >-
     A CPU limit stalls the Erlang schedulers within each 100 ms period, which shows as missed heartbeats and
     lost elections, and a name server's answers, which shows as connections that fail; the CPU request gives
     the share, and memory has its limit.
 - tool: kube-score
   check: container-resources
-  kinds: [Deployment, Job, StatefulSet]
+  kinds: [CronJob, Deployment, Job, StatefulSet]
   reason: The same CPU limit; requests and the memory limit are there, and unit tests hold them.
 
 - tool: kube-score
@@ -48,18 +48,18 @@
     matters. The policy is the stack's own (image_pull_policy), IfNotPresent by default.
 - tool: kube-score
   check: container-image-pull-policy
-  kinds: [Deployment, Job, StatefulSet]
+  kinds: [CronJob, Deployment, Job, StatefulSet]
   reason: The same pull policy.
 
 - tool: checkov
   check: CKV_K8S_40 # a user id of 10000 or more
-  kinds: [Job, StatefulSet]
+  kinds: [CronJob, Job, StatefulSet]
   reason: >-
     The RabbitMQ image's own files and its data belong to user 999; as another user it can't read them. No
     host path is mounted, so the number means nothing on the host.
 - tool: kube-score
   check: container-security-context-user-group-id
-  kinds: [Job, StatefulSet]
+  kinds: [CronJob, Job, StatefulSet]
   reason: The same user, and its group.
 
 - tool: checkov
@@ -71,7 +71,7 @@
 
 - tool: kube-score
   check: container-ephemeral-storage-request-and-limit
-  kinds: [Job, StatefulSet]
+  kinds: [CronJob, Job, StatefulSet]
   reason: >-
     With such a limit the kubelet evicts a broker for what it writes outside its volume, its last words
     (a crash dump) among it. Messages lie on the claim, logs go to the node's rotation, and the root file
@@ -83,3 +83,8 @@
   reason: >-
     The program file of CoreDNS' own image carries NET_BIND_SERVICE, and a file that carries a capability
     which was dropped can't be executed. Pod Security 'restricted' lets this one in, and no other is added.
+
+- tool: kube-score
+  check: cronjob-has-deadline
+  kinds: [CronJob]
+  reason: With a deadline, a backup that could not start in time is skipped. A late backup is better than none.

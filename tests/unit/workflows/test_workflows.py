@@ -14,6 +14,7 @@ import pytest
 import yaml
 
 from tests.support.paths import PROJECT
+from tests.support.patience import PATIENCE
 from tests.support.programs import run_actionlint
 from warren.scaffold import runner_check
 
@@ -236,7 +237,7 @@ def _shell(folder: Path, script: str, gh: str, **environment: str) -> int:
     path = f"{program.parent}:{os.environ['PATH']}"
     values = {"PATH": path, "REPO": "o/r", "RUNNER_TEMP": str(folder), **environment}
     command = ["bash", "--noprofile", "--norc", "-eo", "pipefail", "-c", script]
-    return subprocess.run(command, env=values, check=False, timeout=60).returncode
+    return subprocess.run(command, env=values, check=False, timeout=PATIENCE).returncode
 
 
 def comment(folder: Path, plans: dict[str, str], *, fork: bool) -> str:
