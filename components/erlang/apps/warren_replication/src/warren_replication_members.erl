@@ -44,7 +44,7 @@ run() ->
                 warren_replication_upgrade:yield_to_old_broker(),
                 warren_replication_store:is_leader()
                     andalso change(plan_change(list_members(), ask_brokers(has_member)));
-            {true, false} -> restart_member(), form_store();
+            {true, false} -> _ = restart_member(), form_store();
             {false, _} -> form_store()
         end,
     timer:sleep(?INTERVAL),

@@ -8,6 +8,9 @@
 
 -export([apply_defaults/1]).
 
+%% The contract of update/3 lacks its errors, and that of set_operator_policy/2 the lists that RabbitMQ sets.
+-dialyzer({nowarn_function, [apply_defaults/1, add_missing/1]}).
+
 %% Milliseconds. A quorum queue computes with its consumer timeout, so that is ten years.
 -define(DEFAULTS, [{<<"consumer-timeout">>, 315_360_000_000}, {<<"consumer-disconnected-timeout">>, 0}]).
 %% Milliseconds.
