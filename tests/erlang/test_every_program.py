@@ -23,7 +23,7 @@ from tests.erlang.toolchain import Erlang
 DEFECTS = {
     "backup": [
         ("warren_backup_retention", "lists:min([Since", "lists:max([Since"),
-        ("warren_copies_backup_stream", "digest(Last) =:= Digest", "is_binary(Digest)"),
+        ("warren_copies_backup_stream", "message_digest(Last) =:= Digest", "is_binary(Digest)"),
     ],
     "dns": [
         ("warren_dns_choice", "{-Epoch,", "{Epoch,"),

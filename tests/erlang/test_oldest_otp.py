@@ -13,10 +13,11 @@ from tests.erlang.toolchain import OLDEST_OTP, Erlang, oldest_toolchain, unavail
 pytestmark = pytest.mark.soak
 
 BEHAVIOURS = {
-    name: f"-module({name}).\n-callback {callback}() -> list().\n"
+    name: f"-module({name}).\n-callback {callback} -> term().\n"
     for name, callback in (
-        ("rabbit_mgmt_extension", "dispatcher"),
-        ("rabbit_channel_interceptor", "applies_to"),
+        ("rabbit_mgmt_extension", "dispatcher()"),
+        ("rabbit_channel_interceptor", "applies_to()"),
+        ("rabbit_runtime_parameter", "notify_clear(_, _, _, _)"),
     )
 }
 """These stand in for RabbitMQ's modules: OTP 27 can't switch off the warning about an undefined behaviour."""
