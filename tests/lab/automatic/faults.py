@@ -20,12 +20,16 @@ class Faults:
     def __init__(self, lab: Lab) -> None:
         self._lab = lab
         self._undo = contextlib.ExitStack()
+        self._powered_off: set[str] = set()
 
     def end_all(self) -> None:
         self._undo.close()
 
     def block(self, source: str, target: str) -> None:
         """Drops the connections that one region makes to another, by which it gets that one's data."""
+        if target in self._powered_off:
+            # Its network is gone with it, until all faults end.
+            return
         state = self._lab.state()
         place = state.place(target)
         self._add_rules(
@@ -69,7 +73,9 @@ class Faults:
 
     def power_off(self, region: str) -> None:
         self._lab.kill(region)
+        self._powered_off.add(region)
         self._undo.callback(self._lab.start, region)
+        self._undo.callback(self._powered_off.discard, region)
 
     def freeze_agents(self, region: str) -> None:
         self._freeze(region, b"-s\0warden\0")
