@@ -21,6 +21,21 @@ _CHANNEL_WAITS = """
 lists:member({current_function, {timer, sleep, 1}},
              [process_info(Channel, current_function) || Channel <- rabbit_channel:list_local()])
 """
+# In its pause, so that it has no comparison under way.
+_SUSPEND_FOLLOWER = """
+#{running := Running} = sys:get_state(warren_replication_coordinator),
+[Follower] = [Process || {{definitions, _}, _} := Process <- Running],
+Caller = self(),
+Suspend = fun Again() ->
+    erlang:suspend_process(Follower),
+    case process_info(Follower, current_function) of
+        {_, {timer, sleep, 1}} -> Caller ! suspended, receive resume -> ok end;
+        _ -> erlang:resume_process(Follower), timer:sleep(10), Again()
+    end
+end,
+register(suspender, spawn(Suspend)),
+receive suspended -> ok end
+"""
 HOUR = 3_600_000
 
 
@@ -193,3 +208,32 @@ def test_stream_that_is_declared_again_at_once_has_none_of_its_old_messages(pair
     old.publish("events", [b"new"])
     pair.switch_over()
     assert new.read_stream("events") == old.read_stream("events") == [b"new"]
+
+
+@pytest.mark.parametrize("earlier", [[], [b"old"]], ids=["empty", "used"])
+def test_stream_gets_its_new_arguments_although_its_messages_came_first(pair, earlier):
+    primary, standby = pair.primary, pair.standby
+
+    def read_arguments():
+        return (standby.get("queues", "/", "events") or {}).get("arguments")
+
+    primary.declare("events", queue_type="stream", max_age="1h")
+    primary.publish("events", earlier)
+    wait_for_value(lambda: standby.count("events"), len(earlier))
+    standby.catch_up(primary)
+    standby.evaluate(_SUSPEND_FOLLOWER)
+    try:
+        primary.request("DELETE", "queues", "/", "events")
+        if earlier:
+            # As the follower does while the primary's last definitions still have the stream.
+            wait_for_value(read_arguments, None)
+            standby.declare("events", queue_type="stream", max_age="1h")
+        primary.declare("events", queue_type="stream", max_age="7D")
+        primary.publish("events", [b"new"])
+        wait_until(
+            lambda: standby.count("events") or "restore" in standby.replica(primary)["errors"]
+        )
+    finally:
+        standby.evaluate("suspender ! resume")
+    wait_for_value(read_arguments, {"x-queue-type": "stream", "x-max-age": "7D"})
+    wait_for_value(lambda: standby.read_stream("events"), [b"new"])

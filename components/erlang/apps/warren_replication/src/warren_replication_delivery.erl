@@ -15,6 +15,8 @@
 -define(UNDECODABLE, 30_000).
 %% Milliseconds between two looks at a queue without room.
 -define(FULL, 100).
+%% Milliseconds between two looks at a stream whose definition is yet to change.
+-define(OUTDATED, 200).
 
 %% It exits with {blocked, Reason} if waiting will not help. {blocked, Reason, Index, Milliseconds} and
 %% {retry, Reason, Milliseconds} also say where and when to go on.
@@ -45,6 +47,7 @@ run_step(Key, #{aside := Reason} = Queue, Batches, Config) ->
     ok;
 run_step(Key, Queue, Batches, Config) ->
     Record = ensure_queue(Key, Queue, Config),
+    is_ahead_of_definition(Key, Queue, Record) andalso exit({retry, outdated, ?OUTDATED}),
     case maps:to_list(maps:remove(undecodable, maps:get(marks, Queue, #{}))) of
         [{Reason, Indexes} | _] ->
             Owner = warren_replication_dead_letters:identify_owner(Queue),
@@ -57,6 +60,17 @@ run_step(Key, Queue, Batches, Config) ->
                     write({set_aside, Key, {#{aside => undecodable}, Indexes}})
             end
     end.
+
+%% The messages of a stream that was declared again may come before its definition. With them, this region's
+%% stream would keep the old arguments for good, or would lose the messages to the old stream's deletion.
+-spec is_ahead_of_definition(key(), map(), tuple()) -> boolean().
+is_ahead_of_definition({Source, <<"stream-", _/binary>>}, #{taken := 0, detached := false} = Stream,
+                       Record) ->
+    #{vhost := Vhost, name := Name, arguments := Arguments} = Stream,
+    warren_replication_follower:will_replace(Source, [<<"queues">>, Vhost, Name],
+                                             [Arguments, amqqueue:get_arguments(Record)])
+        andalso warren_replication_objects:is_empty(Record);
+is_ahead_of_definition(_, _, _) -> false.
 
 %% Each region's stack alone deletes the streams that it declares.
 -spec delete_stream(map(), warren_replication_config:config()) -> term().

@@ -4,7 +4,7 @@
 %% over another one's traffic only creates what it lacks. Neither touches what the stack declares.
 -module(warren_replication_follower).
 
--export([run/2, is_following/1, plan_changes/4]).
+-export([run/2, is_following/1, will_replace/3, plan_changes/4]).
 
 -import(warren_replication_clock, [now_ms/0]).
 
@@ -56,6 +56,17 @@ is_following(#{peers := Peers}) ->
     not maps:get(open, warren_replication_status:read_directive(), false) andalso
         lists:any(fun is_integer/1, [warren_replication_status:read_field({replica, Peer}, followed_until)
                                      || Peer := _ <- Peers]).
+
+%% Says whether the definitions that this region follows would delete or replace a queue, if the queue had any
+%% of these lists of arguments.
+-spec will_replace(binary(), key(), [list()]) -> boolean().
+will_replace(Source, Key, Candidates) ->
+    case find_task(Source, warren_replication_status:read_directive()) of
+        {follow, #{Key := Wanted}, _} when is_list(Wanted) ->
+            lists:any(fun(Arguments) -> lists:sort(Arguments) =/= Wanted end, Candidates);
+        {follow, _, Deleted} -> lists:member(Key, Deleted);
+        _ -> false
+    end.
 
 %% Returns what to report after the next comparison: up to which time a promoted standby has the old primary's
 %% definitions. Its agent waits for that before it opens.

@@ -2,7 +2,7 @@
 %% queue that holds messages is deleted, and a stream only after the primary has deleted its own.
 -module(warren_replication_objects).
 
--export([change/1, ensure_queue/2]).
+-export([change/1, ensure_queue/2, is_empty/1]).
 
 -export_type([change/0]).
 
