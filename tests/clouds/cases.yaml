@@ -47,7 +47,9 @@ aws:
     region.network.existing.private_subnets:
       to: [subnet-0000000a, subnet-0000000b, subnet-0000000d]
       danger: Its nodes are deleted
-    region.network.existing.public_subnets: { to: [subnet-0000001a, subnet-0000001b, subnet-0000001d] }
+    region.network.existing.public_subnets:
+      to: [subnet-0000001a, subnet-0000001b, subnet-0000001d]
+      danger: The load balancer is replaced
     region.nodes.machine_type: { to: m7i.2xlarge }
     region.nodes.release_version:
       from: { region.kubernetes: "1.36", region.nodes.release_version: 1.36.1-20261110 }
