@@ -36,6 +36,9 @@ def plan_changes(make_tofu, schemas, pairs):
             old[prefixed(name, address)] = _fill_in(before[address], before, keep=())
         new |= add_prefix(name, {key: _fill_in(after[key], before, touched) for key in touched})
         origins |= {prefixed(name, address): (name, address) for address in touched}
+    if not new:
+        # OpenTofu refuses an empty configuration.
+        return fates
     # Equal resources are planned once.
     firsts = {}
     twins = {
