@@ -26,6 +26,8 @@ def test_primary_that_starts_from_a_snapshot_gets_back_what_it_lost(pair, later)
     primary.declare("orders", "idle")
     primary.declare("events", queue_type="stream")
     publish_everywhere(primary, ("orders", "idle", "events"), kept)
+    # The snapshot has to have the stream's id, which it gets when it is first sent.
+    standby.catch_up(primary)
     primary.copy_disks("data", "data.snapshot")
     pair.restart(primary)
     wait_until_writable(primary, "orders", "events")
