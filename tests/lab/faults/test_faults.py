@@ -93,7 +93,9 @@ def test_failover_survives_the_death_of_the_new_primarys_broker(stack: Roles, st
                 run.wait(180)
             assert run.returncode == 0, "the same run goes on"
             died.join()
-            poll_until(lambda: clients.confirmed)
+            # A confirm may precede the death, and a restarted broker is closed at first.
+            back = time.monotonic()
+            poll_until(lambda: any(confirmed > back for confirmed in clients.confirmed))
         print(f"open {clients.confirmed[0] - began:.1f} s after it began")
         assert stack.fence(to)["epoch"] == epoch + 1, "raised once"
     finally:
