@@ -20,7 +20,8 @@ explain(excluded) -> "it is left out of the replication. Take it out of dr.exclu
 explain(another_type) -> "it is of another type here. Delete it, and it is declared anew with its messages";
 explain(holds_messages) ->
     "it has other arguments here, and holds messages. If that lasts, delete it in this region";
-explain(outdated) -> "it was declared again, and its messages wait for its new definition";
+explain(outdated) ->
+    "its messages wait for its new arguments from the primary. If that lasts, check the link to the primary";
 explain(full) -> "it is at its length limit. Its old messages follow when its consumers have emptied it";
 explain(refused) -> "a queue for its dead letters is full. Consume from that queue, or raise its limit";
 explain(no_dead_letter_route) ->
