@@ -63,6 +63,12 @@ FIRED = {
 }
 """What is told of the faults, by its name and the region that tells it: its severity."""
 
+ABSENT_SERIES = re.compile(
+    "warren[_:](synchronous|automatic|election|primary_stalled|voter|backup|replica_notice)"
+)
+"""Series of features and events that this stack lacks: synchronous queues, voters, backups, and a region
+that goes back in time."""
+
 
 class Watched(Roles):
     """The two regions, watched."""
@@ -312,15 +318,15 @@ def test_every_series_of_rules_and_dashboards_was_scraped(stack: Watched) -> Non
         silent |= {
             f"{region}: {item}" for item in read if not has_recent_series(stack, region, item)
         }
-    # Those of synchronous queues are checked in tests/lab/synchronous.
-    assert {name for name in SOURCES | DRAWN if "synchronous" not in name} - names == set()
-    assert silent == set()
+    silent |= (SOURCES | DRAWN).keys() - names
+    silent = {item for item in silent if not ABSENT_SERIES.search(item)}
+    assert not silent, "\n".join(sorted(silent))
     drawn = {
         query.expr
         for item in list_dashboards()
         for panel in item.panels()
         for query in panel.queries
-        if "synchronous" not in query.expr
+        if not ABSENT_SERIES.search(query.expr)
     }
     assert len(drawn) > 30
     regions = list(stack.outputs.regions)
