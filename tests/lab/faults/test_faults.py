@@ -93,7 +93,7 @@ def test_failover_survives_the_death_of_the_new_primarys_broker(stack: Roles, st
                 run.wait(180)
             assert run.returncode == 0, "the same run goes on"
             died.join()
-            # A confirm may precede the death, and a restarted broker is closed at first.
+            # A confirm from before the death does not show that the region is open.
             back = time.monotonic()
             poll_until(lambda: any(confirmed > back for confirmed in clients.confirmed))
         print(f"open {clients.confirmed[0] - began:.1f} s after it began")
