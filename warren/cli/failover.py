@@ -115,6 +115,9 @@ def failover(
     alive = preflight.heard and preflight.taken is None and promotion.wait_for_source_heartbeats()
     write_file = partial(write_roles, file, to, "" if alive else lost, preflight.epoch)
     if preflight.done and not unfinished:
+        if error := procedure.build_closed_error():
+            print_progress(write_file(keep=keep_file or dry_run).text)
+            raise error
         report_done_and_write_roles(options, procedure.describe_done(), document, write_file)
         return
 

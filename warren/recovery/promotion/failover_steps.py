@@ -10,11 +10,13 @@ from abc import ABC, abstractmethod
 from dataclasses import dataclass
 from typing import Any
 
+from warren.errors import WarrenError
 from warren.recovery.detection.agent_reports import format_clock_time
 from warren.recovery.detection.replicas import is_replicated
 from warren.recovery.detection.synchronous import describe_refusal, describe_synchronous_loss
 from warren.recovery.journal.entry import Entry
 from warren.recovery.journal.journal import create_entry
+from warren.recovery.promotion import actions
 from warren.recovery.promotion.preflight import FailoverPreflight, PromotionScope
 from warren.recovery.promotion.procedure import Promotion, PromotionResult
 from warren.recovery.promotion.summary import (
@@ -83,6 +85,18 @@ class FailoverProcedure(Promotion[FailoverResult], ABC):
             f"{self._describe_new_role()} at epoch {self.preflight.epoch} already: nothing to do."
         )
 
+    def build_closed_error(self) -> WarrenError | None:
+        """Returns the error for a promoted region that has been closed since its brokers restarted."""
+        role = self.preflight.role
+        if role.open or role.settled:
+            return None
+        return WarrenError(
+            f"The failover is done, but {self.to} is closed: {role.why}.",
+            "It opens when enough other regions answer. If they stay lost and no other region serves "
+            f"applications, set dr.without_quorum: open and run {suggest_command('warren up')} "
+            "(docs/fencing.md).",
+        )
+
     def _create_entry(self) -> Entry:
         return create_entry(self.to, self.source, self.preflight.epoch)
 
@@ -98,6 +112,20 @@ class FailoverProcedure(Promotion[FailoverResult], ABC):
     def _raise_epoch(self) -> str:
         self._run.refuse_if_taken_over()
         return self._raise_epoch_in(self._new_primary, self.preflight.taken)
+
+    def _check_outcome(self) -> None:
+        """Opens the region again if its brokers have all restarted since it served.
+
+        Without a majority of the regions it would stay closed, and the delivery of old messages goes on
+        regardless.
+        """
+        role = self._run.retry(lambda: actions.fetch_role(self._new_primary))
+        if role is not None and role.open:
+            return
+        change = "reports no role" if role is None else f"has closed again: {role.why}"
+        self._progress(f"{self.to} {change}")
+        self._progress(self._wait_until_open(after_restart=True))
+        self._progress(self._wait_until_serving())
 
     def _describe_loss(self, addition: str = "") -> str:
         preflight = self.preflight

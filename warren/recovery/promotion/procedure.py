@@ -111,6 +111,7 @@ class Promotion(Procedure, ABC, Generic[Result]):
             self.run_steps(
                 record=lambda step, output: self._run.record_step(step.name, str(output))
             )
+            self._check_outcome()
             return self._await_result_and_end_entry()
 
     @abstractmethod
@@ -120,9 +121,12 @@ class Promotion(Procedure, ABC, Generic[Result]):
     def _announce_start(self) -> None:
         """Runs before the first step."""
 
+    def _check_outcome(self) -> None:
+        """Runs after the last step."""
+
     @abstractmethod
     def _await_result_and_end_entry(self) -> Result:
-        """Runs after the last step, and ends the journal entry."""
+        """Runs last, and ends the journal entry."""
 
     @property
     def _epoch(self) -> int:

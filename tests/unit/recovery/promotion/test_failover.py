@@ -7,9 +7,11 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
+from typer.testing import CliRunner
 
 from tests.unit.recovery.estate import KNOWN, with_north
 from tests.unit.recovery.places import Place, answering, journal, killed, quiet, steps_of
+from warren.cli.app import app
 from warren.components.outputs import StackOutputs
 from warren.errors import WarrenError
 from warren.recovery.promotion import actions
@@ -180,6 +182,54 @@ def test_a_region_whose_brokers_all_restarted_is_allowed_to_open(places: dict[st
     _, said = _run(failover, failover.run_preflight())
     assert west.parameters["warren_promoted"] == {"epoch": 2, "boot": "first"}
     assert "though its brokers restarted since the last heartbeat of the others" in said[2]
+
+
+def _restart_after_serving(place: Place, said: list[str]):
+    def say(line: str) -> None:
+        said.append(line)
+        if ". serves: " in line:
+            place.boot, place.settled = "second", False
+
+    return say
+
+
+def test_a_region_that_restarts_after_it_served_is_open_when_the_failover_ends(places) -> None:
+    west, said, failover = places["west"], [], _failover()
+    procedure = failover.plan(failover.run_preflight(), 1500, order=False)
+    procedure.run(_restart_after_serving(west, said), quiet)
+    assert west.state["role"]["open"]
+    assert said[-3:] == [
+        "west has closed again: because",
+        "west is open to applications, though its brokers restarted since the last heartbeat of the others",
+        "a broker of west confirms messages",
+    ]
+    assert steps_of(west) == STEPS
+
+
+def test_a_failover_whose_region_does_not_reopen_fails_and_can_be_resumed(places, monkeypatch):
+    monkeypatch.setattr(actions, "OPEN_SECONDS", 0)
+    west, failover = places["west"], _failover()
+
+    def close_after_serving(line: str) -> None:
+        west.opens &= ". serves: " not in line
+
+    with pytest.raises(WarrenError, match="west is still closed"):
+        failover.plan(failover.run_preflight(), 1500, order=False).run(close_after_serving, quiet)
+    assert failover.has_unfinished_run()
+
+
+@pytest.mark.parametrize(("restarted", "code"), [(False, 0), (True, 1)])
+def test_a_repeated_failover_fails_if_the_region_has_closed_since(
+    places, monkeypatch, tmp_path, restarted, code
+):
+    _run(_failover(), _failover().run_preflight())
+    places["west"].settled = not restarted
+    monkeypatch.setattr("warren.cli.failover.load_outputs", lambda *_: KNOWN)
+    arguments = ["--to", "west", "--lost", "east", "--break-glass", "west", "--cwd", str(tmp_path)]
+    done = CliRunner().invoke(app, ["failover", *arguments])
+    assert done.exit_code == code, done.output
+    assert ("nothing to do" in done.output) is not restarted
+    assert ("dr.without_quorum: open" in f"{done.output} {done.exception}") is restarted
 
 
 def test_briefly_silent_region_is_retried(
