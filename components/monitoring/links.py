@@ -20,7 +20,7 @@ from warren.components.monitoring.brokers import no_majority_expression
 from warren.components.monitoring.designs import list_monitoring_designs
 from warren.components.monitoring.model import RecordingRule, Rule, RuleGroup
 from warren.components.monitoring.scope import RegionScope
-from warren.components.prometheus_names import AGENT_JOB
+from warren.components.prometheus_names import AGENT_JOB, QUEUES_JOB
 from warren.components.settings.models.links import registry
 from warren.components.settings.models.links.base import PRIMARY
 from warren.components.settings.values import duration_seconds
@@ -39,7 +39,7 @@ _NOTICE_AGE = "warren:replica_notice_age_seconds"
 _FED = "warren:link_fed"
 
 _MAX_BACKLOG_SECONDS = 15
-"""A region counts as reachable while heartbeats wait for it for less than this many seconds."""
+"""A connected region counts as reachable while messages wait for it for less than this many seconds."""
 
 
 def build_link_rules(scope: RegionScope) -> RuleGroup:
@@ -111,20 +111,34 @@ def _record_expected_links(scope: RegionScope) -> Iterator[Rule]:
 
 
 def _build_reachability_rules(scope: RegionScope) -> Iterator[Rule]:
-    """Yields the alert for a region that neither sends nor fetches heartbeats. A single broken link has
-    another alert.
+    """Yields the alert for a region that neither sends heartbeats nor fetches messages. A single broken
+    link has another alert.
     """
     if not scope.heartbeat_links():
         return
     heard = f"({_PEER_REACHABLE} == 0)"
-    if scope.backlog_links():
-        takes = f'min by (to) ({LAG}{{by="{BY_BACKLOG}"}}) < {_MAX_BACKLOG_SECONDS}'
+    # The queue of a link without heartbeats may have other consumers: applications, or another standby.
+    if outgoing := [link for link in scope.backlog_links() if link.watch.beats]:
+        takes = " or ".join(map(_consumed_link_expression, outgoing))
         heard += f' unless on (peer) label_replace({takes}, "peer", "$1", "to", "(.+)")'
     yield RecordingRule(_PEER_UNREACHABLE, f"({heard}) + 1")
     # Without a majority this region can store no heartbeat from any peer. An inhibition is not enough,
     # since BrokersWithoutMajority may fire some seconds after this alert.
     no_majority = no_majority_expression(scope)
     yield build_alert(UNREACHABLE, WITHOUT_MAJORITY=no_majority, THIS_REGION=scope.region)
+
+
+def _consumed_link_expression(link: WatchedLink) -> str:
+    """Returns the lag of an outgoing link while its target takes the messages.
+
+    A small lag alone proves nothing, since an idle link has no backlog.
+    """
+    backlog = link.watch.backlog[0]
+    queue = f"vhost={_quote_promql(backlog.vhost)},queue={_quote_promql(backlog.queue)}"
+    return (
+        f'({LAG}{{link={_quote_promql(link.name)},by="{BY_BACKLOG}"}} < {_MAX_BACKLOG_SECONDS} '
+        f'and on () rabbitmq_detailed_queue_consumers{{job="{QUEUES_JOB}",{queue}}} > 0)'
+    )
 
 
 def _build_clock_rules(scope: RegionScope) -> Iterator[Rule]:

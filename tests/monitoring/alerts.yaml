@@ -87,6 +87,7 @@ well:
   ahead: -0.05
   copy in: 0.3
   copy out: 0.2
+  rabbitmq_detailed_queue_consumers queue=warren.tee.east.orders: 1
   news in: 0.5
   fed: 1
   complete: 1

@@ -7,7 +7,7 @@ from functools import cache
 import pytest
 import yaml
 
-from tests.monitoring.cases import CASES, with_
+from tests.monitoring.cases import CASES, Case, with_
 from tests.monitoring.promtool import alerts, run, select_rules, trial, trials
 from tests.support.monitored_estate import CONTEXT, after_a_loss, scope
 from warren.components.cross_region import list_watched_links
@@ -62,6 +62,20 @@ def test_region_in_dr_lost_fires_no_alert(tools):
     late = dict.fromkeys(("copy in", "copy out", "mark"), "300+15x400")
     gone = with_({"heard": 0, "complete": 0, "told": None, **late})
     nothing_fires(tools, west, {**gone, **north}, "20m")
+
+
+def test_an_idle_link_to_a_lost_region_does_not_hide_its_loss(tools):
+    east = scope("east")
+    (news,) = (link for link in east.backlog_links() if link.kind == "federation")
+    (queue,) = news.watch.backlog
+    lag = f"warren_link_lag_seconds link={news.name},kind=federation,from=east,to=west,by=backlog"
+    consumers = f"rabbitmq_detailed_queue_consumers vhost=news,queue={queue.queue}"
+    idle = {"warren_peer_reachable peer=west": 0, lag: 0}
+    says = {"Region west is unreachable from east": {"peer": "west"}}
+    case = Case("RegionUnreachable", {**idle, consumers: 0}, {**idle, consumers: 1}, says)
+    rules = select_rules(yaml.safe_load(render_rule_file(east))["groups"], case.alert)
+    done = run(tools, (trials(east, case), {"groups": [{"name": "x", "rules": rules}]}))
+    assert done.code == 0, done.output
 
 
 @pytest.mark.soak

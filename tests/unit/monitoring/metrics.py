@@ -18,6 +18,7 @@ SOURCES = {
     "rabbitmq_auth_attempts_failed_total": CORE,
     "rabbitmq_connections": CORE,
     "rabbitmq_connections_opened_total": CORE,
+    "rabbitmq_detailed_queue_consumers": CORE,
     "rabbitmq_detailed_queue_info": CORE,
     "rabbitmq_detailed_queue_messages_ready": CORE,
     "rabbitmq_detailed_queue_messages_unacked": CORE,
@@ -71,7 +72,6 @@ SOURCES = {
 
 DRAWN = {
     "rabbitmq_channels": CORE,
-    "rabbitmq_detailed_queue_consumers": CORE,
     "rabbitmq_global_messages_delivered_total": GLOBAL,
     "rabbitmq_global_messages_received_total": GLOBAL,
     "warren_synchronous_wait_seconds": WARDEN,
