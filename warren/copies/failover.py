@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from functools import cached_property, partial
+from functools import cached_property
 
 from warren.copies.failover_text import (
     describe_copies_lag,
@@ -44,7 +44,7 @@ class CopiesFailover(FailoverProcedure, CopiesPromotion[FailoverResult]):
         self._add_epoch_step()
         if not self.order:
             self._add_step("replay ordered", start, self._start_replay)
-        self._add_opening_steps(partial(self._wait_until_open, after_restart=True))
+        self._add_opening_steps(self._wait_until_open)
         if not self.order:
             self._add_step("replayed", wait, self._wait_until_replayed)
 

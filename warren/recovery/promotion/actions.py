@@ -79,27 +79,18 @@ def wait_until_open(region: LiveRegion, epoch: int, *, after_restart: bool = Fal
     Raises:
         WarrenError: It stays closed, or somebody else has raised the epoch.
     """
-    approved_boot, current = "", None
+    has_restarted, current = False, None
     for _ in poll(OPEN_SECONDS, every=POLL_SECONDS):
         current = fetch_role(region)
         if current is not None and current.open and current.epoch == epoch:
             note = (
                 ", though its brokers restarted since the last heartbeat of the others"
-                if approved_boot
+                if has_restarted
                 else ""
             )
             return f"{region.name} is open to applications{note}"
-        if (
-            after_restart
-            and current is not None
-            and not current.settled
-            and current.boot != approved_boot
-        ):
-            approved_boot = current.boot
-            with region.management() as management:
-                set_parameter(
-                    management, PROMOTED_PARAMETER, {"epoch": epoch, "boot": approved_boot}
-                )
+        if after_restart:
+            has_restarted |= _approve_restart(region, current, epoch)
         if current is not None and current.epoch > epoch:
             raise WarrenError(
                 f"Somebody else has raised the epoch to {current.epoch}: {current.why}.",
@@ -112,8 +103,21 @@ def wait_until_open(region: LiveRegion, epoch: int, *, after_restart: bool = Fal
     )
 
 
-def wait_until_serving(region: LiveRegion) -> str:
+def _approve_restart(region: LiveRegion, role: Role | None, epoch: int) -> bool:
+    """Lets a region open that waits for a majority since its brokers restarted. Returns whether it waited."""
+    if role is None or role.settled:
+        return False
+    approval = {"epoch": epoch, "boot": role.boot}
+    with region.management() as management:
+        if read_parameter(management, PROMOTED_PARAMETER) != approval:
+            set_parameter(management, PROMOTED_PARAMETER, approval)
+    return True
+
+
+def wait_until_serving(region: LiveRegion, *, reopen_at: int | None = None) -> str:
     """Waits until an open region confirms messages. Returns the step's output.
+
+    If its brokers all restart meanwhile, the region opens again at the epoch `reopen_at`, if that is given.
 
     Raises:
         WarrenError: None of its brokers does.
@@ -121,9 +125,11 @@ def wait_until_serving(region: LiveRegion) -> str:
     for _ in poll(SERVE_SECONDS, every=POLL_SECONDS):
         if region.is_serving():
             break
+        if reopen_at is not None:
+            _approve_restart(region, fetch_role(region), reopen_at)
     else:
         raise WarrenError(
-            f"{region.name} is open, but none of its brokers confirms messages.",
+            f"{region.name} has opened, but none of its brokers confirms messages.",
             f"Check {suggest_command('warren status')}.",
         )
     return f"a broker of {region.name} confirms messages"

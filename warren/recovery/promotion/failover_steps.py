@@ -41,6 +41,9 @@ class FailoverProcedure(Promotion[FailoverResult], ABC):
         order: Whether old messages are delivered before the region opens to new ones.
     """
 
+    # Whoever names the old primary as lost confirms that it serves nobody.
+    _opens_after_restart = True
+
     def __init__(self, scope: PromotionScope, preflight: FailoverPreflight, *, order: bool) -> None:
         super().__init__(scope)
         self.preflight, self.order = preflight, order
@@ -124,7 +127,7 @@ class FailoverProcedure(Promotion[FailoverResult], ABC):
             return
         change = "reports no role" if role is None else f"has closed again: {role.why}"
         self._progress(f"{self.to} {change}")
-        self._progress(self._wait_until_open(after_restart=True))
+        self._progress(self._wait_until_open())
         self._progress(self._wait_until_serving())
 
     def _describe_loss(self, addition: str = "") -> str:

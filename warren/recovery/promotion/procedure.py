@@ -80,6 +80,9 @@ class Promotion(Procedure, ABC, Generic[Result]):
         source: The region that it replaces.
     """
 
+    _opens_after_restart = False
+    """Whether the region opens without a majority of the regions after its brokers have all restarted."""
+
     # These are set by `run`, before the first step.
     _run: PromotionRun
     _progress: Progress
@@ -161,15 +164,18 @@ class Promotion(Procedure, ABC, Generic[Result]):
         role = actions.build_role(self._epoch, self.to, taken)
         return self._run.retry(lambda: actions.raise_epoch(region, role))
 
-    def _wait_until_open(self, *, after_restart: bool = False) -> str:
+    def _wait_until_open(self) -> str:
         return self._run.retry(
             lambda: actions.wait_until_open(
-                self._new_primary, self._epoch, after_restart=after_restart
+                self._new_primary, self._epoch, after_restart=self._opens_after_restart
             )
         )
 
     def _wait_until_serving(self) -> str:
-        output = self._run.retry(lambda: actions.wait_until_serving(self._new_primary))
+        epoch = self._epoch if self._opens_after_restart else None
+        output = self._run.retry(
+            lambda: actions.wait_until_serving(self._new_primary, reopen_at=epoch)
+        )
         self._serving_since = format_utc_now()
         self._seconds_until_serving = time.monotonic() - self._started_at
         return output

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from functools import partial
-
 from warren.recovery.detection.agent_reports import format_clock_time
 from warren.recovery.detection.replicas import Replica
 from warren.recovery.promotion.failover_steps import FailoverProcedure, FailoverResult
@@ -59,7 +57,7 @@ class ReplicaFailover(FailoverProcedure):
         self._add_epoch_step()
         if self.order:
             self._add_restore_step()
-        self._add_opening_steps(partial(self._wait_until_open, after_restart=True))
+        self._add_opening_steps(self._wait_until_open)
         if not self.order:
             self._add_restore_step()
 

@@ -14,6 +14,7 @@ from tests.unit.recovery.places import Place, answering, journal, killed, quiet,
 from warren.cli.app import app
 from warren.components.outputs import StackOutputs
 from warren.errors import WarrenError
+from warren.recovery.journal.entry import step_title
 from warren.recovery.promotion import actions
 from warren.recovery.promotion.failover import Failover
 from warren.recovery.promotion.failover_steps import FailoverResult
@@ -184,25 +185,18 @@ def test_a_region_whose_brokers_all_restarted_is_allowed_to_open(places: dict[st
     assert "though its brokers restarted since the last heartbeat of the others" in said[2]
 
 
-def _restart_after_serving(place: Place, said: list[str]):
-    def say(line: str) -> None:
-        said.append(line)
-        if ". serves: " in line:
-            place.boot, place.settled = "second", False
+@pytest.mark.parametrize("step", STEPS)
+def test_failover_ends_with_an_open_region_that_restarted_after_any_step(places, monkeypatch, step):
+    monkeypatch.setattr(actions, "SERVE_SECONDS", 5)
+    west, failover = places["west"], _failover()
 
-    return say
+    def restart_after_step(line: str) -> None:
+        if f". {step_title(step)}: " in line:
+            west.boot, west.settled = "second", False
 
-
-def test_a_region_that_restarts_after_it_served_is_open_when_the_failover_ends(places) -> None:
-    west, said, failover = places["west"], [], _failover()
-    procedure = failover.plan(failover.run_preflight(), 1500, order=False)
-    procedure.run(_restart_after_serving(west, said), quiet)
+    failover.plan(failover.run_preflight(), 1500, order=False).run(restart_after_step, quiet)
+    assert west.parameters["warren_promoted"] == {"epoch": 2, "boot": "second"}
     assert west.state["role"]["open"]
-    assert said[-3:] == [
-        "west has closed again: because",
-        "west is open to applications, though its brokers restarted since the last heartbeat of the others",
-        "a broker of west confirms messages",
-    ]
     assert steps_of(west) == STEPS
 
 
