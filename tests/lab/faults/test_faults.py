@@ -28,6 +28,7 @@ from tests.lab.messaging import Lost
 from tests.lab.waiting import poll_until
 from warren.clients.kubernetes import ApiError
 from warren.clients.reasons import UnansweredError
+from warren.running.region import LiveRegion
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
 UNSETTLED = 50
@@ -75,12 +76,15 @@ def test_two_simultaneous_failovers_promote_once(stack: Roles) -> None:
     poll_until(lambda: not stack.fence("east")["reachable"])
 
 
-@pytest.mark.parametrize("step", ["epoch", pytest.param("open", marks=pytest.mark.soak)])
+@pytest.mark.parametrize(
+    "step", ["epoch", *(pytest.param(step, marks=pytest.mark.soak) for step in ("open", "serves"))]
+)
 def test_failover_survives_the_death_of_the_new_primarys_broker(stack: Roles, step: str) -> None:
     """Its only one: nobody answers in the region until it is back."""
     lost, to = stack.sides()
     epoch = stack.ready_to_lose(lost, to, UNSETTLED)
     stack.lab.cut(lost)
+    region = LiveRegion(stack.outputs, to, stack.directory)
     died = threading.Thread(target=delete_pod, args=(stack, to, "rabbitmq-0", 0))
     try:
         with attempting_publishes(stack, to) as clients:
@@ -89,7 +93,13 @@ def test_failover_survives_the_death_of_the_new_primarys_broker(stack: Roles, st
                 for line in run.stderr or ():
                     print(line, end="")
                     if f". {step}: " in line:
+                        # The command must not end before the broker has died.
+                        run.send_signal(signal.SIGSTOP)
                         died.start()
+                        try:
+                            poll_until(lambda: not (died.is_alive() and region.fetch_agent_state()))
+                        finally:
+                            run.send_signal(signal.SIGCONT)
                 run.wait(180)
             assert run.returncode == 0, "the same run goes on"
             died.join()
