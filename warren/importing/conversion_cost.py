@@ -6,9 +6,9 @@ from warren.components.settings import Settings
 
 COST = """\
 What converted queues cost:
-  In warren's benchmark, publishing and consuming took 2.7 times the CPU time and 4.9 times the disk
-  writes of an unmirrored classic queue, in a region's three brokers together, and reached 0.43 of its
-  rate. Creating and deleting a queue reached 0.15 of the rate. Size the brokers for that:
+  In warren's benchmark, publishing and consuming took 2.2 times the CPU time and 4.9 times the disk
+  writes of an unmirrored classic queue, in a region's three brokers together, and reached 0.53 of its
+  rate. Creating and deleting a queue reached 0.09 of the rate. Size the brokers for that:
   docs/benchmarks.md#converted-queues
 """
 """The figures are those of that page."""
