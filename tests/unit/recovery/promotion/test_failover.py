@@ -186,8 +186,7 @@ def test_a_region_whose_brokers_all_restarted_is_allowed_to_open(places: dict[st
 
 
 @pytest.mark.parametrize("step", STEPS)
-def test_failover_ends_with_an_open_region_that_restarted_after_any_step(places, monkeypatch, step):
-    monkeypatch.setattr(actions, "SERVE_SECONDS", 5)
+def test_failover_ends_with_an_open_region_that_restarted_after_any_step(places, step):
     west, failover = places["west"], _failover()
 
     def restart_after_step(line: str) -> None:
@@ -210,6 +209,9 @@ def test_a_failover_whose_region_does_not_reopen_fails_and_can_be_resumed(places
     with pytest.raises(WarrenError, match="west is still closed"):
         failover.plan(failover.run_preflight(), 1500, order=False).run(close_after_serving, quiet)
     assert failover.has_unfinished_run()
+    west.opens = True
+    result, _ = _run(failover, failover.run_preflight())
+    assert (result.resumed, west.puts.count("warren_role")) == (True, 1)
 
 
 @pytest.mark.parametrize(("restarted", "code"), [(False, 0), (True, 1)])
