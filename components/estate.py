@@ -30,8 +30,6 @@ from warren.components.estate_arguments import (
     parse_estate_arguments,
 )
 from warren.components.guards import Owner, Protection, guard_component
-from warren.components.guards.resources import ESTATE
-from warren.components.guards.state import keep_deployed_providers
 from warren.components.links import LinkCertificates, LinkCertificatesArgs
 from warren.components.outputs import (
     NamesOutputs,
@@ -46,6 +44,8 @@ from warren.components.settings.load import complete_settings
 from warren.components.settings.models.arguments import EstateArguments
 from warren.components.settings.validation.model import Model
 from warren.components.settings.values import duration_seconds
+from warren.components.state.deployed import keep_deployed_providers
+from warren.components.state.resources import ESTATE
 from warren.components.topology import Users, UsersArgs
 from warren.components.topology.declared import Declared
 

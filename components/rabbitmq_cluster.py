@@ -20,7 +20,6 @@ from warren.components.clouds.existing.given import GivenCluster, name_missing_c
 from warren.components.context import Context
 from warren.components.cross_region import CrossRegion
 from warren.components.guards import Owner, guard_component
-from warren.components.guards.resources import CLUSTER, REGION
 from warren.components.kubernetes.uid import read_uid
 from warren.components.outputs import serialize_outputs
 from warren.components.providers import find_provider_in_options
@@ -35,6 +34,7 @@ from warren.components.settings.models.fence import fenced_regions
 from warren.components.settings.rules.warnings import list_warnings
 from warren.components.settings.validation.model import Finding, Loc, Model
 from warren.components.stack_arguments import DEFAULT_DOMAIN, StackArguments
+from warren.components.state.resources import CLUSTER, REGION
 from warren.components.topology import Users, UsersArgs
 
 if TYPE_CHECKING:

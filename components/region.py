@@ -8,9 +8,9 @@ import pulumi
 
 from warren.components.clouds import build_cloud
 from warren.components.guards.protection import allow_renewals
-from warren.components.guards.resources import REGION
-from warren.components.guards.state import keep_deployed_providers
 from warren.components.region_steps import BrokersArgs, RegionArgs, RegionSteps
+from warren.components.state.deployed import keep_deployed_providers
+from warren.components.state.resources import REGION
 
 __all__ = ["BrokersArgs", "Region", "RegionArgs"]
 

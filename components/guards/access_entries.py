@@ -10,7 +10,7 @@ import copy
 
 import pulumi
 
-from warren.components.guards.resources import DeployedResources, ResourceKey, read_property
+from warren.components.state.resources import DeployedResources, ResourceKey, read_property
 
 ACCESS_TYPES = (
     "aws:eks/accessEntry:AccessEntry",

@@ -7,10 +7,10 @@ from typing import Any
 
 from warren.components.erlang_archive import is_archive_of
 from warren.components.guards.losses import Loss
-from warren.components.guards.resources import DeployedResources, read_fields, read_property
 from warren.components.settings import Settings
 from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.links.replication import VHOST
+from warren.components.state.resources import DeployedResources, read_fields, read_property
 from warren.components.topology.definitions import FENCE_PARAMETER
 
 _Documents = Sequence[Mapping[str, Any]]

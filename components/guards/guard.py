@@ -19,7 +19,18 @@ from warren.components.guards.lease import find_lease_losses, list_rekeyed_regio
 from warren.components.guards.losses import Loss, find_losses
 from warren.components.guards.lost_regions import LostRegions, is_postponed
 from warren.components.guards.protection import allow_renewals
-from warren.components.guards.resources import (
+from warren.components.guards.rollout import Rollout, order_restarts
+from warren.components.guards.untested_series import find_untested_series
+from warren.components.kubernetes.workload import INSTANCE
+from warren.components.settings import Settings, SettingsError
+from warren.components.settings.load import complete_settings
+from warren.components.settings.models.fence import fenced_regions
+from warren.components.state.deployed import (
+    DeployedState,
+    read_deployed_definitions,
+    read_state_once,
+)
+from warren.components.state.resources import (
     CLUSTER,
     ESTATE,
     NAMESPACE,
@@ -29,13 +40,6 @@ from warren.components.guards.resources import (
     ResourceKey,
     read_property,
 )
-from warren.components.guards.rollout import Rollout, order_restarts
-from warren.components.guards.state import DeployedState, read_deployed_definitions, read_state_once
-from warren.components.guards.untested_series import find_untested_series
-from warren.components.kubernetes.workload import INSTANCE
-from warren.components.settings import Settings, SettingsError
-from warren.components.settings.load import complete_settings
-from warren.components.settings.models.fence import fenced_regions
 
 
 class RefusedError(SettingsError, pulumi.RunError):

@@ -8,9 +8,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from warren.components.guards.losses import LINK_CERTIFICATE, Loss
-from warren.components.guards.resources import DeployedResources
 from warren.components.settings import Settings
 from warren.components.settings.models.dr import Dr
+from warren.components.state.resources import DeployedResources
 
 
 def list_rekeyed_regions(deployed: DeployedResources, settings: Settings) -> set[str]:

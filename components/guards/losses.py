@@ -9,7 +9,10 @@ from typing import Any
 import pulumi
 
 from warren.components.broker.names import BROKER, SERIES_ANNOTATION
-from warren.components.guards.resources import (
+from warren.components.kubernetes.workload import COMPONENT
+from warren.components.settings.models.clouds import registry
+from warren.components.settings.values import parse_quantity
+from warren.components.state.resources import (
     CLUSTER,
     NAMESPACE,
     PROVIDER,
@@ -21,9 +24,6 @@ from warren.components.guards.resources import (
     read_fields,
     read_property,
 )
-from warren.components.kubernetes.workload import COMPONENT
-from warren.components.settings.models.clouds import registry
-from warren.components.settings.values import parse_quantity
 
 _CLAIM = "kubernetes:core/v1:PersistentVolumeClaim"
 _CLASS = "kubernetes:storage.k8s.io/v1:StorageClass"

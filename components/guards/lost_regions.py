@@ -13,7 +13,8 @@ from collections.abc import Collection, Mapping
 import pulumi
 
 from warren.components.engine_protocol import LOST_CONTEXT
-from warren.components.guards.resources import (
+from warren.components.kubernetes.workload import INSTANCE
+from warren.components.state.resources import (
     NAMESPACE,
     PROVIDER,
     DeployedResources,
@@ -21,7 +22,6 @@ from warren.components.guards.resources import (
     ResourceKey,
     read_property,
 )
-from warren.components.kubernetes.workload import INSTANCE
 
 POSTPONED = "warren.dev/postponed"
 """The annotation of an object that is in the state only, since its region was lost when it was declared."""

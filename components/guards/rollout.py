@@ -12,16 +12,16 @@ from typing import TYPE_CHECKING, cast
 
 import pulumi
 
-from warren.components.guards.resources import (
+from warren.components.settings import Settings
+from warren.components.settings.models.dr import Dr
+from warren.components.settings.rules.automatic import MIN_BROKERS
+from warren.components.state.resources import (
     STATEFUL_SET,
     DeployedResources,
     PlannedResource,
     ResourceKey,
     read_property,
 )
-from warren.components.settings import Settings
-from warren.components.settings.models.dr import Dr
-from warren.components.settings.rules.automatic import MIN_BROKERS
 
 if TYPE_CHECKING:
     from pulumi_kubernetes.apps.v1 import StatefulSet

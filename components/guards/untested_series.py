@@ -8,10 +8,10 @@ from warren.components.broker.names import SERIES_ANNOTATION
 from warren.components.broker.source_plugin import COMPILER
 from warren.components.context import Context
 from warren.components.guards.losses import Loss, is_broker
-from warren.components.guards.resources import DeployedResources, read_property
 from warren.components.settings import Settings
 from warren.components.settings.rabbitmq.tested_series import describe_untested, name_acceptance
 from warren.components.settings.rules.tested_series import list_untested_regions
+from warren.components.state.resources import DeployedResources, read_property
 
 
 def find_untested_series(

@@ -17,7 +17,7 @@ from tests.lab.waiting import poll_until
 from tests.pulumi.conftest import needs_pulumi, needs_root
 from tests.pulumi.team import STACK, Team
 from warren.clients.objects import ObjectRef
-from warren.components.guards.state import export_state
+from warren.components.state.deployed import export_state
 from warren.lab.api import Lab
 
 pytestmark = [pytest.mark.engine, needs_pulumi, needs_root]

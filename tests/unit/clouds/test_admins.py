@@ -9,7 +9,7 @@ from tests.support.recorder import record
 from warren.comparison.renames import rename_resources
 from warren.components.clouds import build_cloud
 from warren.components.guards import guard
-from warren.components.guards.state import DeployedState
+from warren.components.state.deployed import DeployedState
 
 ANN, BOB, EVE = (f"arn:aws:iam::123456789012:role/team/{name}" for name in ("ann", "bob", "eve"))
 TYPES = ("AccessEntry", "AccessPolicyAssociation")

@@ -12,7 +12,7 @@ OWN_FILE = re.compile(r"\b(aws|azure|gcp)(\b|_)")
 
 NOT_FOR_A_NEW_CLOUD = {
     "components/guards/access_entries.py": "names that earlier releases gave",
-    "components/guards/state.py": "types that earlier releases had",
+    "components/state/deployed.py": "types that earlier releases had",
     "warren/comparison/renames.py": "names that earlier releases gave",
     "warren/cli/docs.py": "pages that earlier releases had",
     "warren/cli/app.py": "lists the command aws-policy",

@@ -14,8 +14,8 @@ import pulumi
 from pulumi.runtime.stack import Stack
 
 from warren.components.guards import RefusedError, guard
-from warren.components.guards.state import DeployedState
 from warren.components.program import build
+from warren.components.state.deployed import DeployedState
 from warren.plan.offline import PlanHandler
 from warren.runtime import passwords
 from warren.runtime.project import Project

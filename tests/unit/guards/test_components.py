@@ -9,8 +9,9 @@ import warren.components as mq
 from tests.support.cloud_regions import region
 from tests.support.recorder import record
 from warren.components.estate import EstateArgs, build_context
-from warren.components.guards import RefusedError, state
+from warren.components.guards import RefusedError
 from warren.components.settings import parse
+from warren.components.state import deployed as state
 from warren.testing import run_program
 
 SERVICE = {"allowed_sources": ["203.0.113.0/24"]}

@@ -33,8 +33,8 @@ from warren.comparison.compare import Comparison, compare_descriptions
 from warren.comparison.description import PlaceholderHandler, describe_run
 from warren.components.engine_protocol import READ_STATE
 from warren.components.guards import RefusedError, guard
-from warren.components.guards.state import DeployedState
 from warren.components.settings.models.clouds import registry
+from warren.components.state.deployed import DeployedState
 from warren.plan.offline import PlanHandler
 from warren.plan.state import StateEntry
 from warren.runtime.project import Project

@@ -6,7 +6,7 @@ import pytest
 
 from warren.components.broker.names import SERIES_ANNOTATION
 from warren.components.guards.losses import find_losses
-from warren.components.guards.resources import PROVIDER, STATEFUL_SET, PlannedResource, ResourceKey
+from warren.components.state.resources import PROVIDER, STATEFUL_SET, PlannedResource, ResourceKey
 
 BROKERS = ResourceKey(("warren:broker:Broker", STATEFUL_SET), "east")
 SCALER = ResourceKey(

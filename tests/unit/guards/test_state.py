@@ -8,7 +8,7 @@ import pulumi
 import pytest
 from pulumi.runtime.proto.resource_pb2_grpc import ResourceMonitorStub
 
-from warren.components.guards import state
+from warren.components.state import deployed as state
 
 
 @pytest.fixture

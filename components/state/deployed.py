@@ -20,8 +20,8 @@ from pulumi.runtime.settings import get_monitor
 
 from warren.components.context import Context
 from warren.components.engine_protocol import READ_STATE, SKIPS_LOST, UNCHANGED
-from warren.components.guards.resources import ESTATE, DeployedResources, ResourceKey, read_property
 from warren.components.packing import unpacked
+from warren.components.state.resources import ESTATE, DeployedResources, ResourceKey, read_property
 
 _DEFINITIONS = "definitions.json"
 _PROVIDERS = "pulumi:providers:"

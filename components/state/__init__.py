@@ -1,0 +1,1 @@
+"""The stack's state as a program sees it, and which part of it belongs to which component."""
