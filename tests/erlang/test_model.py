@@ -1,4 +1,4 @@
-"""Spin checks the model of the automatic failover, and finds the rules that are broken on purpose."""
+"""Spin checks the models of failovers and restarts, and finds the rules that are broken on purpose."""
 
 from __future__ import annotations
 
@@ -16,6 +16,7 @@ from warren.lab.parts import cache_root
 MODEL = AGENT.folder / "model" / "automatic_failover.pml"
 SYNCHRONOUS = MODEL.with_name("synchronous.pml")
 SUSPICION = MODEL.with_name("suspicion.pml")
+RESTART = MODEL.with_name("restart.pml")
 TWO_OPEN, TWO_WINNERS = "assertion violated 0", "assertion violated ((primary["
 
 
@@ -84,6 +85,23 @@ def test_load_replaces_no_primary_and_a_hold_down_keeps_no_lost_one(tmp_path):
 )
 def test_the_checker_finds_a_broken_rule_of_suspicion(tmp_path, fault, rule):
     assert f"assertion violated {rule}" in check_model(tmp_path, fault, model=SUSPICION)
+
+
+def test_a_restarted_primary_opens_alone_only_if_the_lost_region_has_been_silent(tmp_path):
+    assert_proven(check_model(tmp_path, model=RESTART))
+
+
+@pytest.mark.soak
+@pytest.mark.parametrize(
+    ("fault", "rule"),
+    [
+        ("RETURN_NOT_STORED", "only_if_silent_since"),
+        ("NO_LISTENING", "never_beside_a_known_successor"),
+        ("LOST_IS_WAITED_FOR", "always_when_lost"),
+    ],
+)
+def test_the_checker_finds_a_broken_rule_of_restarts(tmp_path, fault, rule):
+    assert f"assertion violated {rule}" in check_model(tmp_path, fault, model=RESTART)
 
 
 def assert_proven(output: str) -> None:

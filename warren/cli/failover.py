@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import sys
+from collections.abc import Mapping
 from functools import partial
 from pathlib import Path
-from typing import Annotated
+from typing import Annotated, Any
 
 import typer
 
@@ -18,10 +19,11 @@ from warren.cli.common import (
     Margin,
     StackName,
     Yes,
+    print_json,
     print_progress,
     print_result,
 )
-from warren.cli.procedure import Proposal
+from warren.cli.procedure import Proposal, confirm_and_run
 from warren.cli.promotion import PromotionOptions, report_done_and_write_roles, run_promotion
 from warren.cli.recovery import BreakGlass, Kubeconfig
 from warren.cli.roles_file import declare_roles, write_roles
@@ -29,6 +31,7 @@ from warren.deployment.outputs import load_declared_roles, load_outputs
 from warren.errors import WarrenError
 from warren.recovery.decision.readiness import MARGIN_SECONDS
 from warren.recovery.promotion.failover import Failover
+from warren.recovery.promotion.reopening import Reopening
 from warren.recovery.promotion.text import format_failover_plan, format_failover_result
 from warren.running.region import retry_while_silent
 from warren.runtime.suggestions import suggest_command
@@ -83,9 +86,9 @@ def failover(
 
     Contacts only the surviving regions, and needs neither Pulumi nor DNS. It raises the epoch, opens the
     standby to applications, delivers the primary's unacknowledged messages, and writes the new roles into
-    the stack file. Run it again if it stops: it continues where it was. Exit codes: 0 success; 1 failed; 2
-    invalid arguments, not confirmed, or the region is not lost. Example: warren failover --to west --lost
-    east
+    the stack file. Run it again if it stops: it continues where it was. If --to is primary already, and is
+    closed because too few regions answer, the command opens it. Exit codes: 0 success; 1 failed; 2 invalid
+    arguments, not confirmed, or the region is not lost. Example: warren failover --to west --lost east
     """
     if file_only and (break_glass or keep_file or order or as_json):
         raise WarrenError(
@@ -113,12 +116,15 @@ def failover(
     unfinished = promotion.has_unfinished_run()
     # Where each region serves traffic of its own, this is how one is taken out of service too.
     alive = preflight.heard and preflight.taken is None and promotion.wait_for_source_heartbeats()
-    write_file = partial(write_roles, file, to, "" if alive else lost, preflight.epoch)
+    gone = "" if alive else lost
+    write_file = partial(write_roles, file, to, gone, preflight.epoch)
     if preflight.done and not unfinished:
-        if error := procedure.build_closed_error():
-            print_progress(write_file(keep=keep_file or dry_run).text)
-            raise error
-        report_done_and_write_roles(options, procedure.describe_done(), document, write_file)
+        if reopening := retry_while_silent(
+            partial(promotion.plan_reopening, preflight), print_progress
+        ):
+            _reopen(reopening, options, document, gone)
+        else:
+            report_done_and_write_roles(options, procedure.describe_done(), document, write_file)
         return
 
     def refuse_healthy_primary() -> None:
@@ -145,6 +151,27 @@ def failover(
         write_file,
         format_failover_result,
     )
+
+
+def _reopen(
+    reopening: Reopening, options: PromotionOptions, document: Mapping[str, Any], lost: str
+) -> None:
+    """Confirms and opens a closed primary, and writes the stack file."""
+    to, document = options.to, {**document, "epoch": reopening.epoch, "reopens": True}
+    proposal = Proposal(
+        reopening.format_plan(),
+        to,
+        f"'failover' opens {to} without a majority of the regions",
+        "open it",
+        run=lambda: reopening.run(print_progress),
+    )
+    show = None if options.as_json else print_result
+    summary = confirm_and_run(proposal, show, dry_run=options.dry_run, yes=options.yes)
+    if summary is not None:
+        write_file = partial(write_roles, options.file, to, lost, reopening.epoch)
+        report_done_and_write_roles(options, summary, document, write_file)
+    elif options.as_json:
+        print_json({**document, "done": False})
 
 
 def _refuse_live_primary(to: str, lost: str, switchover_command: str, *, ask: bool) -> None:

@@ -62,7 +62,7 @@ class CopiesFailover(FailoverProcedure, CopiesPromotion[FailoverResult]):
         return replace(super()._create_entry(), given=given)
 
     def _announce_start(self) -> None:
-        self._run.announce_to_agents(self._new_primary, self._margin_ms)
+        self._run.announce_to_agents(self._new_primary, self._margin_ms, lost=self.scope.lost)
 
     def _start_replay(self) -> str:
         return self._run.retry(lambda: self._replays.request_replays(together=not self.order))

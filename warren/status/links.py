@@ -178,10 +178,24 @@ def assess_link_of_lost_region(
     return status
 
 
-def assess_standby_link(spec: LinkOutputs) -> LinkStatus:
-    """Returns the status of a link to the primary in a region that is closed, where it does not run."""
-    return LinkStatus(
+def assess_standby_link(spec: LinkOutputs, reports: Reports) -> LinkStatus:
+    """Returns the status of a link to the primary in a region that is closed, where it must not run."""
+    status = LinkStatus(
         spec.name, spec.kind, spec.from_, spec.to, STANDBY, None, waits=False, timed=False
+    )
+    for item in spec.watch.states:
+        report = _find_newest_report(item, reports)
+        if report and _is_good_state(item, report.get(item.field)):
+            status.state = "running"
+            status.problems.append(f"{item.thing}: {describe_stray_link(report)}")
+    return status
+
+
+def describe_stray_link(report: Report) -> str:
+    """Describes a link to the primary that RabbitMQ reports as running in another region."""
+    return (
+        "it runs in a region that is not primary, and takes messages that the primary should get. If that "
+        f"lasts for more than a minute, restart the broker {report.get('node', 'that runs it')}"
     )
 
 

@@ -9,6 +9,7 @@ from warren.clients.rabbitmq import Management
 from warren.components.external_names import MIGRATION_UPSTREAM, OWN_PARAMETERS_KEY
 from warren.components.primary_templates import is_template, name_running_component
 from warren.running.region import Item
+from warren.status.links import describe_stray_link
 
 _LONGEST = 200
 """Characters of RabbitMQ's reason that are shown."""
@@ -66,11 +67,13 @@ def _translate_reason(reason: str) -> str:
     return next(known, "the broker's log has the reason")
 
 
-def list_stopped_links(management: Management, document: Item, *, is_open: bool) -> list[str]:
-    """Describes the shovels and upstreams that do not run, and the links of a migration.
+def list_stopped_links(
+    management: Management, document: Item, *, is_open: bool | None
+) -> list[str]:
+    """Describes the shovels and upstreams that do not run, or run in a closed region; also a migration's.
 
     Args:
-        is_open: whether the region should run those that follow the primary.
+        is_open: whether the region should run those that follow the primary; None if unknown.
 
     Raises:
         ManagementError: the broker does not answer.
@@ -79,7 +82,7 @@ def list_stopped_links(management: Management, document: Item, *, is_open: bool)
         *get_declared_parameter(document, OWN_PARAMETERS_KEY).get("declared", ()),
         *(item for item in document.get("parameters") or () if item["name"] == MIGRATION_UPSTREAM),
     ]
-    declared = [item for item in declared if is_open or not is_template(item["component"])]
+    declared = [x for x in declared if is_open is not None or not is_template(x["component"])]
     if not declared:
         return []
     shovels = {(x.get("vhost"), x["name"]): x for x in management.get("/api/shovels") or ()}
@@ -92,6 +95,11 @@ def list_stopped_links(management: Management, document: Item, *, is_open: bool)
         else:
             what = "federation from upstream"
             reports = [link for link in links if (link["vhost"], link["upstream"]) == (vhost, name)]
-        if why := next(filter(None, map(explain_fault, reports)), ""):
+        if not is_open and is_template(item["component"]):
+            running = [report for report in reports if report and not explain_fault(report)]
+            found += [
+                f"{what} {name} in vhost {vhost}: {describe_stray_link(x)}" for x in running[:1]
+            ]
+        elif why := next(filter(None, map(explain_fault, reports)), ""):
             found.append(f"{what} {name} in vhost {vhost} does not run ({why}): docs/links.md")
     return found

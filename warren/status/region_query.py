@@ -298,7 +298,7 @@ def _compare_definitions(
     if not region.drift:
         role = roles.parse_role(answers.measured)
         answers.stopped = parameters.list_stopped_links(
-            management, wanted.document, is_open=role is not None and role.open
+            management, wanted.document, is_open=None if role is None else role.open
         )
     return drift.describe_drift(region.drift)
 

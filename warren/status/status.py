@@ -65,7 +65,7 @@ def fetch_status(
     links = [
         assess_link_of_lost_region(spec, depths, states)
         if {spec.from_, spec.to} & gone
-        else assess_standby_link(spec)
+        else assess_standby_link(spec, reports)
         if spec.watch.only_while_open and spec.to != primary
         else assess_link(spec, reports, depths, bindings, consumers, states)
         for spec in outputs.links
@@ -195,7 +195,7 @@ def assign_roles(
                     "fencing does not work, so do not restart its brokers: the agent "
                     f"{region.warden.unfenced}"
                 )
-            region.problems += wrong
+            region.problems += [*wrong, *_suggest_reopening(name, primary, regions)]
             # It stays closed until a failback returns its traffic.
             region.lasting += wrong if name in (taken or {}) else []
         if region.role == "witness":
@@ -209,6 +209,25 @@ def assign_roles(
             region.was = "" if name == primary else region.role
             region.role = "primary" if name == primary else "standby"
     return primary, epoch
+
+
+def _suggest_reopening(name: str, primary: str, regions: Mapping[str, RegionStatus]) -> list[str]:
+    """Returns the command that opens a restarted primary, if that waits for regions which nobody hears."""
+    role = regions[name].fence
+    if name != primary or role is None or role.open or role.settled:
+        return []
+    silent = [
+        other
+        for other, region in regions.items()
+        if other != name
+        and not (region.nodes_ready and region.reachable)
+        and not role.heard.get(other)
+    ]
+    if not silent:
+        return []
+    lost = " --without ".join(sorted(silent, key=lambda other: regions[other].role == "active"))
+    command = suggest_command(f"warren failover --to {name} --lost {lost}")
+    return [f"if no other region serves applications, open it: {command}"]
 
 
 def _flag_unreplicated_regions(

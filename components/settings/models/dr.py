@@ -157,7 +157,8 @@ class Dr(Model):
         default="closed",
         description="What a fenced primary does after a restart of all its brokers while no majority of "
         "the regions answers, so that it may have been replaced: stay closed, or open after 30 "
-        "seconds, at the risk of two primaries.",
+        "seconds, at the risk of two primaries. Without dr.automatic, a region in dr.lost that has been "
+        "silent since is not waited for in either case.",
     )
     automatic: AutomaticFailover | None = Field(
         default=None,

@@ -14,7 +14,12 @@ from warren.components.outputs import LinkOutputs
 from warren.components.settings.models.links import FederationLink
 from warren.components.settings.models.links.registry import list_link_kinds
 from warren.components.settings.models.topology.topology import Topology
-from warren.status.links import LinkStatus, assess_link, assess_link_of_lost_region
+from warren.status.links import (
+    LinkStatus,
+    assess_link,
+    assess_link_of_lost_region,
+    assess_standby_link,
+)
 from warren.status.status_model import StackStatus
 from warren.status.text import format_status
 
@@ -274,3 +279,12 @@ def test_unreadable_lag_is_shown_as_unknown() -> None:
     assert shown(assess_link(SPEC, {}, {})) == [
         ["east.west:shop", "federation", "unknown", "?", "lag unknown"]
     ]
+
+
+@pytest.mark.parametrize(("reported", "state"), [([], "standby"), (["running"], "running")])
+def test_a_link_to_the_primary_that_runs_in_a_standby_is_a_problem(reported, state) -> None:
+    reports = [report("orders", status, node="rabbit@rabbitmq-2") for status in reported]
+    found = assess_standby_link(SPEC, {PLACE: reports})
+    assert found.state == state
+    assert len(found.problems) == len(reported)
+    assert all("restart the broker rabbit@rabbitmq-2" in text for text in found.problems)

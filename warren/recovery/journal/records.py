@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import json
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from warren.recovery.detection.synchronous import describe_synchronous_loss
@@ -20,16 +20,19 @@ REQUEST_PARAMETER = "warren_promotion_request"
 _Record = Mapping[str, Any]
 
 
-def format_request(entry: Entry, margin_ms: int, *, order: bool = False) -> str:
+def format_request(
+    entry: Entry, margin_ms: int, *, order: bool = False, lost: Sequence[str] = ()
+) -> str:
     """Returns the text that tells the agents a promotion's identity, kind and margin.
 
-    With `order`, the region restores its replicas before it opens.
+    With `order`, the region restores its replicas before it opens. `lost` has the regions that a failover
+    declares lost; the old primary is one in any case.
     """
     kind = "failover" if entry.kind == "failover" else "planned"
     request = {"id": entry.identity, "epoch": entry.epoch, "from": entry.lost, "kind": kind}
-    return json.dumps(
-        {"v": 1, **request, "margin_ms": margin_ms, **({"order": True} if order else {})}
-    )
+    optional = {"order": order, "lost": sorted({*lost} - {entry.lost})}
+    given = {key: value for key, value in optional.items() if value}
+    return json.dumps({"v": 1, **request, "margin_ms": margin_ms, **given})
 
 
 def read_records(region: str, state: Mapping[str, Any] | None) -> list[Entry]:

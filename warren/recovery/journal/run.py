@@ -88,14 +88,14 @@ class PromotionRun:
         return retry_while_silent(step, self._progress)
 
     def announce_to_agents(
-        self, region: LiveRegion, margin_ms: int, *, order: bool = False
+        self, region: LiveRegion, margin_ms: int, *, order: bool = False, lost: Sequence[str] = ()
     ) -> None:
         """Announces the promotion to the promoted region's agents, before the epoch is raised.
 
         They order the replay under this run's identity, also if the command stops. The command's own order,
         which agents of earlier releases need, then changes nothing.
         """
-        text = format_request(self.entry, margin_ms, order=order)
+        text = format_request(self.entry, margin_ms, order=order, lost=lost)
 
         def write() -> None:
             with region.management() as management:

@@ -11,6 +11,7 @@ from warren.errors import WarrenError
 from warren.recovery.detection import roles
 from warren.recovery.detection.synchronous import assess_synchronous_standby
 from warren.recovery.detection.unprotected import read_received_inventory
+from warren.recovery.detection.voters import parse_voter
 from warren.recovery.journal.journal import (
     create_entry,
     has_unfinished_entry,
@@ -24,6 +25,7 @@ from warren.recovery.promotion.design import (
 )
 from warren.recovery.promotion.failover_steps import FailoverProcedure
 from warren.recovery.promotion.preflight import FailoverPreflight, PromotionScope
+from warren.recovery.promotion.reopening import Reopening, plan_reopening
 from warren.running.region import LiveRegion, ask_regions, refuse_unknown_regions
 from warren.runtime.polling import poll
 from warren.runtime.suggestions import suggest_command
@@ -57,10 +59,11 @@ class Failover:
             raise WarrenError(
                 f"'{to}' cannot be both lost and promoted.", "Correct --to or --lost.", 2
             )
-        refuse_unprotected_region(outputs.links, lost, to)
+        if to != outputs.primary:  # which may only have to be opened again
+            refuse_unprotected_region(outputs.links, lost, to)
         self._outputs, self._to, self._lost = outputs, to, lost
-        excluded = {to, lost, *without, *outputs.lost}
-        names = [to, *(name for name in outputs.regions if name not in excluded)]
+        gone = [name for name in dict.fromkeys([lost, *without, *outputs.lost]) if name != to]
+        names = [to, *(name for name in outputs.regions if name not in (to, *gone))]
         self._regions, silent = ask_regions(
             names, lambda name: LiveRegion(outputs, name, directory)
         )
@@ -68,7 +71,9 @@ class Failover:
             raise silent[to]
         self._silent = [f"{name}: {error.message}" for name, error in silent.items()]
         self._region = self._regions[to]
-        self._scope = PromotionScope("failover", outputs, directory, to, lost, self._regions)
+        self._scope = PromotionScope(
+            "failover", outputs, directory, to, lost, self._regions, lost=gone
+        )
 
     def run_preflight(self, declared_choice: str | None = None) -> FailoverPreflight:
         """Checks the regions, and what a failover would do.
@@ -109,6 +114,8 @@ class Failover:
                 f"If {primary} is lost, use --lost {primary}. Otherwise add {self._lost} to dr.lost.",
                 2,
             )
+        if primary != self._to:
+            refuse_unprotected_region(self._outputs.links, self._lost, self._to)
         inventory = read_received_inventory(state, self._lost)
         # An old count that names nothing says nothing.
         is_counted = inventory is not None and bool(
@@ -181,6 +188,13 @@ class Failover:
         """Whether an earlier run of this failover is unfinished."""
         return has_unfinished_entry(
             self._scope.open_journals(), create_entry(self._to, self._lost, 0)
+        )
+
+    def plan_reopening(self, preflight: FailoverPreflight) -> Reopening | None:
+        """Returns how to open a region that is primary already; None unless it waits for other regions."""
+        voter = parse_voter(self._region.require_agent_state())
+        return plan_reopening(
+            self._region, preflight.role, voter, self._scope.lost, preflight.epoch
         )
 
     def plan(

@@ -10,7 +10,6 @@ from abc import ABC, abstractmethod
 from dataclasses import dataclass
 from typing import Any
 
-from warren.errors import WarrenError
 from warren.recovery.detection.agent_reports import format_clock_time
 from warren.recovery.detection.replicas import is_replicated
 from warren.recovery.detection.synchronous import describe_refusal, describe_synchronous_loss
@@ -86,18 +85,6 @@ class FailoverProcedure(Promotion[FailoverResult], ABC):
         """Says that an earlier run has done it all."""
         return (
             f"{self._describe_new_role()} at epoch {self.preflight.epoch} already: nothing to do."
-        )
-
-    def build_closed_error(self) -> WarrenError | None:
-        """Returns the error for a promoted region that has been closed since its brokers restarted."""
-        role = self.preflight.role
-        if role.open or role.settled:
-            return None
-        return WarrenError(
-            f"The failover is done, but {self.to} is closed: {role.why}.",
-            "It opens when enough other regions answer. If they stay lost and no other region serves "
-            f"applications, set dr.without_quorum: open and run {suggest_command('warren up')} "
-            "(docs/fencing.md).",
         )
 
     def _create_entry(self) -> Entry:

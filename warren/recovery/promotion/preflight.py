@@ -28,6 +28,7 @@ class PromotionScope:
         source: The region that it replaces.
         regions: The regions that answer.
         keeps_leftovers: Whether `--keep-leftovers` was given.
+        lost: The regions that a failover declares lost.
     """
 
     kind: PromotionKind
@@ -37,6 +38,7 @@ class PromotionScope:
     source: str
     regions: Mapping[str, LiveRegion]
     keeps_leftovers: bool = False
+    lost: Sequence[str] = ()
 
     def open_journals(self) -> list[Journal]:
         """Opens the journals of the regions that answer."""

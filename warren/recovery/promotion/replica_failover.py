@@ -62,7 +62,7 @@ class ReplicaFailover(FailoverProcedure):
             self._add_restore_step()
 
     def _announce_start(self) -> None:
-        self._run.announce_to_agents(self._new_primary, 0, order=self.order)
+        self._run.announce_to_agents(self._new_primary, 0, order=self.order, lost=self.scope.lost)
 
     def _await_result_and_end_entry(self) -> FailoverResult:
         summary = summarize_restore(

@@ -7,11 +7,9 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from typer.testing import CliRunner
 
 from tests.unit.recovery.estate import KNOWN, with_north
 from tests.unit.recovery.places import Place, answering, journal, killed, quiet, steps_of
-from warren.cli.app import app
 from warren.components.outputs import StackOutputs
 from warren.errors import WarrenError
 from warren.recovery.journal.entry import step_title
@@ -214,18 +212,11 @@ def test_a_failover_whose_region_does_not_reopen_fails_and_can_be_resumed(places
     assert (result.resumed, west.puts.count("warren_role")) == (True, 1)
 
 
-@pytest.mark.parametrize(("restarted", "code"), [(False, 0), (True, 1)])
-def test_a_repeated_failover_fails_if_the_region_has_closed_since(
-    places, monkeypatch, tmp_path, restarted, code
-):
-    _run(_failover(), _failover().run_preflight())
-    places["west"].settled = not restarted
-    monkeypatch.setattr("warren.cli.failover.load_outputs", lambda *_: KNOWN)
-    arguments = ["--to", "west", "--lost", "east", "--break-glass", "west", "--cwd", str(tmp_path)]
-    done = CliRunner().invoke(app, ["failover", *arguments])
-    assert done.exit_code == code, done.output
-    assert ("nothing to do" in done.output) is not restarted
-    assert ("dr.without_quorum: open" in f"{done.output} {done.exception}") is restarted
+def test_a_failover_tells_the_agents_all_regions_that_it_declares_lost(places):
+    failover = Failover(THREE, "west", "east", Path(), ["north"])
+    _run(failover, failover.run_preflight())
+    request = json.loads(places["west"].parameters["warren_promotion_request"])
+    assert (request["from"], request["lost"]) == ("east", ["north"])
 
 
 def test_briefly_silent_region_is_retried(
@@ -294,10 +285,17 @@ def test_failover_from_a_lost_standby_is_refused(places: dict[str, Place]) -> No
     assert told.value.exit_code == 2
 
 
+def test_a_region_without_the_lost_ones_messages_is_not_promoted(monkeypatch) -> None:
+    east = answering(monkeypatch, "east")["east"]
+    east.parameters["warren_role"] = {"epoch": 2, "primary": "west"}
+    with pytest.raises(WarrenError, match="east keeps no messages of west"):
+        Failover(KNOWN, "east", "west", Path()).run_preflight()
+
+
 @pytest.mark.parametrize(
     ("to", "lost", "without"),
     [
-        *(("east", "east", []), ("east", "west", []), ("west", "east", ["west"])),
+        *(("east", "east", []), ("west", "east", ["west"])),
         *(("nowhere", "east", []), ("west", "nowhere", []), ("west", "east", ["nowhere"])),
     ],
 )

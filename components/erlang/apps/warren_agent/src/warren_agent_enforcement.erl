@@ -14,15 +14,17 @@
 %% What the running brokers say. fenced: the users that a closed region refuses.
 -record(cluster, {nodes :: [node()], brokers :: [warren_agent_broker_store:broker_state()],
                   stored :: role(), declared :: role(), fenced :: limits(),
-                  memory :: warren_agent_role:memory(),
+                  memory :: warren_agent_role:memory(), lost :: warren_agent_role_lost:declarations(),
                   vouched :: none | warren_agent_role:vouched(), serving :: boolean()}).
 
 %% Before: the users that were fenced at the last turn. Returns the region's status, its clients, and the
 %% users that are fenced now. The first step that fails throws {failed, {Step, Reason}}.
 -spec enforce(broker(), warren_agent_config:fence(), limits(), integer()) -> {map(), clients(), limits()}.
 enforce(Broker, #{region := Region} = Fence, Before, Now) ->
-    #cluster{nodes = Nodes, fenced = Fenced, memory = #{boot := Boot}} = Cluster = read_cluster(Broker, Now),
+    #cluster{nodes = Nodes, fenced = Fenced, memory = #{boot := Boot, opened := Opened}} = Read =
+        read_cluster(Broker, Now),
     Peers = warren_agent_role_sync:peers(Fence, Boot, Now),
+    Cluster = Read#cluster{lost = warren_agent_role_lost:end_declarations(Peers, Opened, Read#cluster.lost)},
     Watchdogs = warren_agent_watchdog:describe(Broker, Nodes),
     Leased =
         warren_agent_watchdog:require_lease(decide_role(Cluster, Fence, Peers, Now), Fence, Watchdogs, Nodes),
@@ -33,6 +35,8 @@ enforce(Broker, #{region := Region} = Fence, Before, Now) ->
     ok = require("tell the watchdogs", warren_agent_watchdog:direct(Broker, Watchdogs, Open, Fence)),
     Users = limit_users(Broker, Before, Fenced, Open),
     update_brokers(Broker, Cluster, Verdict),
+    ok = require("write which lost regions are back",
+                 warren_agent_role_lost:store(Broker, Read#cluster.lost, Cluster#cluster.lost)),
     {Verdict#{region => Region, at => Now, peers => Peers, boot => Boot,
               declared => Cluster#cluster.declared},
      find_clients(Broker, Nodes, Users, Open), Fenced}.
@@ -43,21 +47,27 @@ read_cluster(Broker, Now) ->
     Brokers =
         require("ask the brokers what they remember", warren_agent_broker_store:read_brokers(Broker, Nodes)),
     Stored = require("read the region's role", warren_agent_broker_store:read_role(Broker)),
-    #{ordered := Declared, users := Fenced} =
+    #{ordered := Declared, users := Fenced} = Stack =
         require("read what the stack declares", warren_agent_broker_store:read_declared(Broker)),
     Memories = [Remembered || #{memory := Remembered} <- Brokers, is_map(Remembered)],
     NewBoot = binary:encode_hex(crypto:strong_rand_bytes(8), lowercase),
     Memory = warren_agent_role:cluster_memory(Memories, NewBoot, Now),
     Vouched = require("read what a failover said", read_vouched_boot(Broker, Memory)),
     Serving = require("read users' limits", is_already_serving(Broker, Memories, {Stored, Declared}, Fenced)),
+    Lost = require("read which regions are declared lost", warren_agent_role_lost:read(Broker, Stack)),
     #cluster{nodes = Nodes, brokers = Brokers, stored = Stored, declared = Declared, fenced = Fenced,
-             memory = Memory, vouched = Vouched, serving = Serving}.
+             memory = Memory, lost = Lost, vouched = Vouched, serving = Serving}.
 
 -spec decide_role(#cluster{}, warren_agent_config:fence(), map(), integer()) -> warren_agent_role:verdict().
 decide_role(#cluster{memory = #{settled := Settled} = Memory} = Cluster,
             #{region := Region, alone := WithoutQuorum} = Fence, Peers, Now) ->
+    %% With dr.automatic, silent regions may have elected another primary without a person.
+    Lost = case Fence of
+               #{automatic := _} -> [];
+               _ -> warren_agent_role_lost:list_regions(Cluster#cluster.lost) -- [Region]
+           end,
     warren_agent_role:decide(#{region => Region, alone => WithoutQuorum, peers => Peers, now => Now,
-                               members => warren_agent_config:list_voters(Fence),
+                               members => warren_agent_config:list_voters(Fence), lost => Lost,
                                ordered => Cluster#cluster.declared, kept => Cluster#cluster.stored,
                                memory => Memory#{settled := Cluster#cluster.serving orelse Settled},
                                vouched => Cluster#cluster.vouched}).

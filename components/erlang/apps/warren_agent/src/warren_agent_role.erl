@@ -25,21 +25,26 @@
 %% An epoch, and the boot in which a failover made it, knowing that no other region serves applications.
 -type vouched() :: {non_neg_integer(), binary()}.
 %% members: all regions that can be primary, this one included; ordered: as the stack declares it; kept: as
-%% the region's brokers store it; both none before the stack's first `up`.
--type inputs() :: #{region := binary(), members := [binary()], alone := without_quorum(),
+%% the region's brokers store it; both none before the stack's first `up`. lost: members that are not waited
+%% for (warren_agent_role_lost).
+-type inputs() :: #{region := binary(), members := [binary()], lost := [binary()], alone := without_quorum(),
                     ordered := none | role(), kept := none | role(), memory := memory(), now := integer(),
                     vouched := none | vouched(), peers := #{binary() => peer()}}.
 -type verdict() :: #{role := none | role(), settled := boolean(), open := boolean(), why := binary()}.
 
 %% Milliseconds after which a region whose links have not come up counts as without a quorum.
 -define(QUORUM_TIMEOUT, 30_000).
+%% Milliseconds for which a region listens before it opens without the lost ones. One of them may have
+%% returned and been promoted while these brokers were down.
+-define(LISTEN, 10_000).
 -define(WITHOUT_QUORUM,
         ", opened without a quorum as dr.without_quorum says: too few other regions answered").
 
 -spec decide(inputs()) -> verdict().
 decide(#{ordered := Declared, kept := Stored, peers := Peers, memory := Memory} = Inputs) ->
     Role = highest_role(Stored, Declared, maps:values(Peers)),
-    Settled = maps:get(settled, Memory) orelse has_quorum(Inputs) orelse is_vouched_for(Role, Inputs),
+    Settled = maps:get(settled, Memory) orelse has_quorum(Inputs) orelse is_vouched_for(Role, Inputs)
+        orelse (has_listened(Inputs) andalso has_quorum(leave_out_lost(Inputs))),
     {Open, Why} = decide_open(Role, Settled, Inputs),
     #{role => Role, settled => Settled, open => Open, why => iolist_to_binary(Why)}.
 
@@ -58,6 +63,13 @@ highest_role(Stored, Declared, Peers) ->
 %% Whether a majority of all regions, this one included, has answered.
 -spec has_quorum(inputs()) -> boolean().
 has_quorum(#{members := Members} = Inputs) -> 2 * (1 + count_answers(Inputs)) > length(Members).
+
+-spec leave_out_lost(inputs()) -> inputs().
+leave_out_lost(#{members := Members, peers := Peers, lost := Lost} = Inputs) ->
+    Inputs#{members := Members -- Lost, peers := maps:without(Lost, Peers)}.
+
+-spec has_listened(inputs()) -> boolean().
+has_listened(#{now := Now, memory := #{since := Since}}) -> Now - Since >= ?LISTEN.
 
 %% Whether a failover promoted this region in this boot. After another restart, another region may have been
 %% promoted instead.
@@ -94,7 +106,7 @@ decide_open({_, Whose} = Role, Settled,
         [] ->
             case WithoutQuorum =:= open andalso has_waited_for_quorum(Inputs) of
                 true -> {true, [Why, ?WITHOUT_QUORUM]};
-                false -> {false, explain_missing_quorum(Role, Inputs)}
+                false -> {false, explain_wait(Role, Inputs)}
             end
     end.
 
@@ -112,6 +124,15 @@ is_serving(Region, {_, Primary}) -> Region =:= Primary.
 
 -spec has_waited_for_quorum(inputs()) -> boolean().
 has_waited_for_quorum(#{now := Now, memory := #{since := Since}}) -> Now - Since >= ?QUORUM_TIMEOUT.
+
+-spec explain_wait(role(), inputs()) -> iodata().
+explain_wait(Role, #{region := Region, lost := Lost} = Inputs) ->
+    Left = leave_out_lost(Inputs),
+    case has_quorum(Left) of
+        true -> [describe_role(Role, Region), ", and listens for ", to_text(?LISTEN div 1000),
+                 " s whether a lost region is back: ", lists:join(", ", Lost)];
+        false -> explain_missing_quorum(Role, Left)
+    end.
 
 -spec explain_missing_quorum(role(), inputs()) -> iodata().
 explain_missing_quorum({Epoch, Whose}, #{members := Members} = Inputs) ->

@@ -51,6 +51,7 @@ begun(Held) ->
     Table = ets:new(cluster, [public]),
     true = ets:insert(Table, maps:to_list(maps:merge(
         #{memory => none, gate => 0, warren_role => none, warren_promoted => none, warren_fence => ?DECLARED,
+          warren_promotion_request => none, warren_returned => none,
           limits => ?LIMITS, connections => [], untracked => []}, Held))),
     warren_agent_fake:agent(east),
     Context = warren_agent_fake:context(broker(Table)),
@@ -242,6 +243,69 @@ a_region_that_just_started_opens_when_it_is_vouched_for_test() ->
             end,
     ?assertEqual(#{open => false, settled => false}, Opens(<<"another">>)),
     ?assertEqual(#{open => true, settled => true}, Opens(Boot)).
+
+%% Whether the region opens after all its brokers have restarted, while west is silent.
+opens_alone({Table, Context, Tick}) ->
+    warren_agent_cache:delete([told]),
+    restarted(Table),
+    _ = Tick(#{}),
+    ?assertMatch(#{open := false}, warren_agent_fence:status()),
+    _ = warren_agent_fence:tick(#{}, Context#{clock := fun() -> 110_000 end}),
+    map_get(open, warren_agent_fence:status()).
+
+declare_lost(Table) -> put(Table, warren_fence, [{<<"lost">>, [<<"west">>]} | ?DECLARED]).
+
+request_failover(Table, Fields) ->
+    Request = #{v => 1, id => <<"first">>, epoch => 2, from => <<"west">>, kind => failover, margin_ms => 0},
+    put(Table, warren_promotion_request, iolist_to_binary(json:encode(maps:merge(Request, Fields)))).
+
+a_region_in_dr_lost_is_not_waited_for_until_it_is_heard_again_test() ->
+    {Table, _, Tick} = Region = open_region(),
+    ?assertNot(opens_alone(Region)),
+    declare_lost(Table),
+    ?assert(opens_alone(Region)),
+    ?assert(opens_alone(Region)),
+    answered(#{}),
+    _ = Tick(#{}),
+    ?assertNot(opens_alone(Region)),
+    %% It leaves the list, and is lost a second time.
+    put(Table, warren_fence, ?DECLARED),
+    _ = Tick(#{}),
+    declare_lost(Table),
+    ?assert(opens_alone(Region)).
+
+a_region_that_a_failover_named_lost_is_not_waited_for_before_any_up_test() ->
+    {Table, _, Tick} = Region = begun(#{warren_role => [{<<"epoch">>, 1}, {<<"primary">>, <<"west">>}]}),
+    _ = Tick(#{}),
+    %% Its last message is younger than five seconds.
+    answered(#{role => {1, <<"west">>}, open => true}),
+    request_failover(Table, #{}),
+    _ = Tick(#{}),
+    put(Table, warren_role, [{<<"epoch">>, 2}, {<<"primary">>, <<"east">>}]),
+    _ = Tick(#{}),
+    ?assert(opens_alone(Region)),
+    %% It returns, and has not learned the new epoch.
+    answered(#{role => {1, <<"west">>}}),
+    _ = Tick(#{}),
+    ?assertNot(opens_alone(Region)),
+    request_failover(Table, #{id => <<"second">>, from => <<"north">>, lost => [<<"west">>]}),
+    ?assert(opens_alone(Region)).
+
+only_a_person_declares_a_region_lost_test_() ->
+    [?_test(begin
+                {Table, _, _} = Region = open_region(),
+                request_failover(Table, Fields),
+                ?assertNot(opens_alone(Region))
+            end) || Fields <- [#{kind => planned}, #{votes => [<<"east">>, <<"north">>]}]].
+
+with_automatic_failover_a_lost_region_is_waited_for_test() ->
+    {Table, _, _} = Region = open_region(),
+    #{fence := Fence} = Config = warren_agent_config:current(),
+    Automatic = #{voters => [<<"east">>, <<"west">>]},
+    warren_agent_cache:put(config, Config#{fence := Fence#{automatic => Automatic}}),
+    declare_lost(Table),
+    ?assertNot(opens_alone(Region)),
+    ?assertMatch(#{settled := false}, warren_agent_fence:status()).
 
 %% The agent beside a broker answers for its gate, and names the step that keeps it shut.
 a_gate_that_stays_shut_says_why_test() ->

@@ -13,7 +13,7 @@ peer(Role) -> #{role => Role, open => false, heard => true, answered => true}.
 
 %% East, of two regions, has just started as the primary that it was.
 seen(Changed) ->
-    maps:merge(#{region => ?E, members => [?E, ?W], alone => closed, ordered => {1, ?E},
+    maps:merge(#{region => ?E, members => [?E, ?W], lost => [], alone => closed, ordered => {1, ?E},
                  kept => {1, ?E}, memory => memory(#{}), now => 2000, vouched => none, peers => #{}},
                Changed).
 
@@ -91,6 +91,23 @@ without_quorum_setting_test_() ->
      ?_assertNot(open(Late#{alone => closed})),
      ?_assertNot(open(Late#{kept => {2, ?W}})),
      ?_assertNot(open(Late#{peers => #{?W => (peer({1, ?W}))#{open => true, answered => false}}}))].
+
+a_restarted_primary_listens_for_a_lost_region_and_then_opens_test_() ->
+    Lost = #{lost => [?W], now => 11_000},
+    [?_assertMatch(#{open := true, settled := true}, decide(Lost)),
+     ?_assertMatch(#{open := false, settled := false}, decide(Lost#{now => 10_999})),
+     ?_test(says("listens for 10 s whether a lost region is back: west", Lost#{now => 2000})),
+     ?_assertNot(open(Lost#{peers => #{?W => (peer({2, ?W}))#{answered := false}}})),
+     ?_assert(open(Lost#{ordered => {1, #{}}, kept => {2, #{?W => ?E}}}))].
+
+regions_that_are_not_lost_still_need_a_majority_test_() ->
+    Three = #{members => [?E, ?W, ?N], lost => [?W], now => 11_000},
+    Five = Three#{members => [?E, ?W, ?N, <<"south">>, <<"up">>], lost => [?W, <<"up">>]},
+    [?_assertNot(open(Three)),
+     ?_test(says("0 of 1 other regions answered since, and 1 must", Three)),
+     ?_assert(open(Three#{lost => [?N, ?W]})),
+     ?_assertNot(open(Five)),
+     ?_assert(open(Five#{peers => #{?N => peer({1, ?E})}}))].
 
 %% Whose epoch it is.
 
