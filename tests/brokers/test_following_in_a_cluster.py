@@ -1,11 +1,17 @@
-"""Links follow a primary of three brokers, and the loss of one of them stops none."""
+"""Links follow a primary of three brokers, and run only while that region is open."""
 
 from tests.brokers.cluster import make_bodies
 from tests.brokers.links.following import run_three_regions
-from tests.brokers.waiting import wait_until
+from tests.brokers.waiting import wait_for_value, wait_until
 
 _LIST_SHOVELS = """
 [proplists:get_value(name, One) || One <- rabbit_runtime_parameters:list_component(<<"shovel">>)]
+"""
+
+_LIST_RUNNING = """
+[Name || {{_, <<"warren.shovel.", _/binary>> = Name}, _, {running, _}, _, _} <- rabbit_shovel_status:status()]
+++ [proplists:get_value(upstream, Link) || Link <- rabbit_federation_status:status(),
+                                           proplists:get_value(status, Link) =:= running]
 """
 
 
@@ -50,3 +56,35 @@ def test_a_broker_that_restarts_in_the_open_region_stops_no_link(tmp_path):
         carry("again")
         started = "warren_replication: started the shovel warren.shovel.asia.billing"
         assert sum(broker.read_log().count(started) for broker in west.brokers) == 1
+
+
+def test_a_closed_region_that_lost_two_brokers_runs_no_link_when_one_returns(tmp_path):
+    """The broker that returns deletes the links' parameters before its plugins could stop the links."""
+    with run_three_regions(tmp_path, west=3) as regions:
+        east, west = regions.primary, regions.standby
+        west.wait_for_voters()
+        regions.switch_over()
+
+        def list_links() -> set[str]:
+            brokers = [broker for broker in west.brokers if broker.is_running]
+            return {name for broker in brokers for name in broker.evaluate(_LIST_RUNNING)}
+
+        wait_until(lambda: "warren.shovel.asia.billing" in list_links(), list_links)
+        survivor = max(west.brokers, key=lambda broker: len(broker.evaluate(_LIST_RUNNING)))
+        returning, lost = (broker for broker in west.brokers if broker is not survivor)
+        returning.kill()
+        lost.kill()
+        # As when its lease ends.
+        survivor.evaluate("application:set_env(rabbit, warren_memory, {whereis(rabbit_sup), #{}})")
+        regions.cut(west)
+        regions.primary, regions.epoch = east, regions.epoch + 1
+        regions.tell_role(east)
+        assert list_links()
+
+        returning.start()
+        returning.wait_until_started()
+        regions.heal()
+        wait_for_value(list_links, set())
+        bodies = make_bodies("east", 20)
+        regions.asia.publish("", bodies, "billing")
+        receive(east, "invoices", bodies)

@@ -32,6 +32,8 @@
 -define(SAVED_SUFFIXES, warren_federation).
 %% Milliseconds.
 -define(INTERVAL, 100).
+-define(STATUS_TIMEOUT, 1000).
+-define(STOP_TIMEOUT, 10_000).
 
 %% A region whose brokers have all stopped may have been replaced meanwhile, so its links must not start.
 -spec prepare_boot() -> ok.
@@ -44,7 +46,7 @@ prepare_boot() ->
         true -> ok;
         false ->
             save_suffixes(Keys),
-            %% Without telling the plugins, which have not started yet.
+            %% Without telling the plugins, which have not started yet. See stop_orphans/1.
             lists:foreach(fun({Vhost, Component, Name}) ->
                                   warren_replication_metadata:delete_parameter(Vhost, Component, Name)
                           end, Keys)
@@ -77,6 +79,7 @@ apply_templates(Openness) ->
     {Starting, Stopping} = plan_changes(Openness, Templates, Running),
     save_suffixes(Stopping),
     _ = warren_replication_parallel:map(fun stop_link/1, Stopping, ok),
+    _ = Openness =:= closed andalso map_size(Templates) > 0 andalso stop_orphans(Templates),
     maps:foreach(fun start_link/2, Starting),
     Templates.
 
@@ -115,6 +118,41 @@ start_link({Vhost, Component, Name}, Value) ->
 stop_link({Vhost, Component, Name}) ->
     _ = rabbit_runtime_parameters:clear(Vhost, Component, Name, ?ACTOR),
     logger:info("warren_replication: stopped the ~ts ~ts in vhost ~ts", [Component, Name, Vhost]).
+
+%% A link outlives its parameter if the plugin has missed the deletion: a booting broker has made it, or it
+%% timed out while the region had no majority, and took effect later.
+-spec stop_orphans(parameters()) -> ok.
+stop_orphans(Templates) ->
+    Reported = list_reported_links(),
+    Deleted = maps:without(maps:keys(list_parameters(<<>>)), Templates),
+    Orphans = [Link || {_, Key} = Link <- Reported, is_map_key(Key, Deleted)],
+    save_suffixes([Key || {_, Key} <- Orphans]),
+    _ = warren_replication_parallel:map(fun stop_orphan/1, Orphans, ok),
+    ok.
+
+-spec list_reported_links() -> [{node(), key()}].
+list_reported_links() ->
+    lists:usort([{Node, {Vhost, <<"shovel">>, Name}}
+                 || {Node, Report} <- collect_reports(rabbit_shovel_status),
+                    {Vhost, Name} <- [element(1, Report)]]
+                ++ [{Node, {Vhost, ?UPSTREAM, Name}}
+                    || {Node, Report} <- collect_reports(rabbit_federation_status),
+                       #{vhost := Vhost, upstream := Name} <- [maps:from_list(Report)]]).
+
+%% Returns what a plugin reports of its links in each broker that answers.
+-spec collect_reports(rabbit_shovel_status | rabbit_federation_status) -> [{node(), term()}].
+collect_reports(Module) ->
+    Brokers = [Node || Node <- rabbit_nodes:list_members(), lists:member(Node, nodes([this, visible]))],
+    Answers = erpc:multicall(Brokers, Module, status, [], ?STATUS_TIMEOUT),
+    [{Node, Report} || {Node, {ok, Reports}} <- lists:zip(Brokers, Answers), Report <- Reports].
+
+%% In the link's own broker, because only that one deletes its report.
+-spec stop_orphan({node(), key()}) -> ok.
+stop_orphan({Node, {Vhost, Component, Name}}) ->
+    {ok, Module} = rabbit_registry:lookup_module(runtime_parameter, binary_to_atom(Component)),
+    _ = erpc:call(Node, Module, notify_clear, [Vhost, Component, Name, ?ACTOR], ?STOP_TIMEOUT),
+    logger:info("warren_replication: stopped the ~ts ~ts in vhost ~ts, which ran without its parameter",
+                [Component, Name, Vhost]).
 
 %% A federation link binds its upstream queue through one of two exchanges, A and B. At each start it makes
 %% the unused one anew, and then deletes the other. RabbitMQ forgets which is in use with the upstream, and
