@@ -6,5 +6,6 @@ COMMITS = {
     "0.3.0": "0c26ba53",
     "0.4.0": "47a6f509",
     "0.5.0": "6043c941",
+    "0.6.0": "c30f04ab",
 }
 """Every release has a commit here, and a folder in `kept/`."""

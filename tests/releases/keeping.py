@@ -2,8 +2,9 @@
 
 Its stack files, as they are. Of those in `PLANNED`, what it registered: each resource by its URN, with the
 properties that decide whether an upgrade replaces it, moves a default under it, or touches messages. What it
-exported. The state of a small project that its embedded engine brought up (`small/`). And the example of a
-program that uses its components (`own-program/`).
+exported. The state of a small project that its embedded engine brought up (`small/`). The example of a
+program that uses its components (`own-program/`), and the programs of its guide (`components/`). And what its
+`warren init` writes, with the workflows (`project/`).
 """
 
 from __future__ import annotations
@@ -34,6 +35,9 @@ SALT = "the same for all releases"
 _LONGEST = 200
 """Characters of a text that is kept as it is; of a longer one, a digest."""
 
+_OWN_CONFIG = "config:\n  orders:image: worker:1\n"
+"""What the README of the example asks its user to set."""
+
 _FILES = ("rabbitmq.conf", "inter_node_tls.config", "enabled_plugins")
 _SECTIONS = ("vhosts[", "exchanges[", "queues[", "bindings[", "policies[")
 
@@ -54,6 +58,10 @@ def keep_release(release: str) -> None:
         for file in (*own_program.glob("*.py"), *own_program.glob("*.yaml")):
             (target / own_program.name).mkdir(exist_ok=True)
             shutil.copy(file, target / own_program.name / file.name)
+        if (files / "warren/scaffold/template").is_dir():
+            shutil.copytree(files / "examples/components", target / "components")
+            (target / own_program.name / "Pulumi.dev.yaml").write_text(_OWN_CONFIG, "utf-8")
+            _by_release("new_project", files, target / "project")
         for stack in PLANNED:
             found = describe_in_subprocess(files, stack, release, SALT, registry.address_types())
             _write(target / f"{stack}.json", reduce_description(found))

@@ -54,7 +54,8 @@ def test_a_program_for_a_releases_components_runs(program: Path, monkeypatch) ->
         read_project(program, "dev"), PlaceholderHandler({}), dry_run=True
     ).registrations
     sys.modules.pop("worker")
-    assert {"warren:region:Region", "orders:worker:Worker"} <= {item.type for item in made}
+    workloads = {"kubernetes:apps/v1:StatefulSet", "kubernetes:apps/v1:Deployment"}
+    assert workloads <= {item.type for item in made}
 
 
 @pytest.mark.parametrize(("release", "stack"), STACKS)

@@ -1,0 +1,32 @@
+# Every day: renews the certificates that are due, and changes nothing else.
+# Nobody approves it, so its environment has no reviewers, and main as its only branch.
+name: renew
+
+on:
+  schedule:
+    - cron: "47 9 * * *"
+  workflow_dispatch:
+
+permissions: {}
+
+jobs:
+  renew:
+    permissions:
+      contents: read
+      id-token: write # to sign in to the clouds by OIDC
+    strategy:
+      fail-fast: false
+      matrix:
+        stack: [prod]
+    concurrency:
+      group: renew-${{ matrix.stack }}
+      cancel-in-progress: false
+    uses: ./.github/workflows/pulumi.yaml
+    secrets:
+      KUBECONFIG_TEXT: ${{ secrets.KUBECONFIG_TEXT }}
+      PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
+      PULUMI_CONFIG_PASSPHRASE: ${{ secrets.PULUMI_CONFIG_PASSPHRASE }}
+    with:
+      stack: ${{ matrix.stack }}
+      environment: ${{ matrix.stack }}-renew
+      command: renew
