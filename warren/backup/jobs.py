@@ -34,18 +34,17 @@ list_restics() {
   for process in /proc/[0-9]*; do [ "$process/exe" -ef "$0" ] && echo "${process#/proc/}"; done
 }
 stop() {
-  for process in $sleeping $(list_restics); do kill "$process"; done
+  for process in $(list_restics); do kill "$process"; done
   while [ -n "$(list_restics)" ]; do sleep 0.2; done
   exec "$0" unlock
 }
 trap stop TERM
-sleep infinity &
-sleeping=$!
 echo waiting
-wait
+while :; do sleep 1; done
 """
 """Waits; `$0` is restic. Kubernetes signals only this shell, and a restic that is killed with the pod would
-leave a lock that holds up backups. `unlock` removes only those of processes that have ended."""
+leave a lock that holds up backups. `unlock` removes only those of processes that have ended. The shell has
+no child in the background, which would miss a signal that comes between its fork and its exec."""
 _UNLOCK_SECONDS = 30
 
 
