@@ -4,9 +4,14 @@ from __future__ import annotations
 
 import asyncio
 import signal
+from pathlib import Path
 
 import hypothesis
 import pytest
+
+from tests.support.patience import UNIT_PATIENCE
+
+UNIT_TESTS = Path(__file__).parent / "unit"
 
 pytest_plugins = ["tests.support.default_run", "tests.support.overhead"]
 
@@ -28,6 +33,15 @@ def pytest_configure() -> None:
     """A shell's background commands ignore Ctrl-C, and so would whatever a test starts to try that."""
     if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
         signal.signal(signal.SIGINT, signal.default_int_handler)
+
+
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
+    """Ends a unit test that hangs. Its fixtures have no limit, since some of them install tools."""
+    if not config.pluginmanager.hasplugin("timeout"):  # requirements.txt has no pytest-timeout
+        return
+    for item in items:
+        if item.path.is_relative_to(UNIT_TESTS) and not item.get_closest_marker("soak"):
+            item.add_marker(pytest.mark.timeout(UNIT_PATIENCE, func_only=True))
 
 
 @pytest.hookimpl(optionalhook=True)
