@@ -15,7 +15,11 @@ from warren.components.cross_region import list_watched_links
 from warren.components.links import Upstream, build_link_definitions, list_upstream_regions
 from warren.components.links.external import add_external_definitions
 from warren.components.packing import MAX_AGENT_CONFIGURATION_BYTES, MAX_OBJECT_BYTES, pack_document
-from warren.components.region_services import build_declared_fence, build_link_context
+from warren.components.region_services import (
+    build_declared_fence,
+    build_link_context,
+    build_region_revision,
+)
 from warren.components.settings import Settings
 from warren.components.settings.errors import PREFIX, build_settings_error
 from warren.components.settings.models.topology.topology import topology_in_region
@@ -89,7 +93,13 @@ def _refuse_large_agent_configuration(context: Context, settings: Settings) -> N
 def _measure_packed_definitions(region: str, context: Context, settings: Settings) -> int:
     """Returns the size in bytes of a region's definitions in their Secret."""
     document, _ = _build_placeholder_definitions(region, context, settings)
-    return len(pack_document(json.dumps(document, sort_keys=True)))
+    size = len(pack_document(json.dumps(document, sort_keys=True)))
+    # The revision names a part of the objects once more, and takes long to build for a large topology.
+    if MAX_OBJECT_BYTES // 2 < size <= MAX_OBJECT_BYTES:
+        passwords = dict.fromkeys(settings.topology.users, "")
+        revision = build_region_revision(region, context, settings, passwords, {})
+        size = len(pack_document(json.dumps({**document, "revision": revision}, sort_keys=True)))
+    return size
 
 
 def _build_placeholder_definitions(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any, TypeVar
 
 import pulumi
@@ -22,6 +22,7 @@ from warren.components.settings import Settings
 from warren.components.settings.models.dr import group_queue_patterns, list_exclusions
 from warren.components.settings.models.fence import build_fence, fenced_regions, fenced_users
 from warren.components.settings.models.links import LinkBase
+from warren.components.settings.models.links.federation import UNFETCHED_POLICY
 from warren.components.settings.models.topology.topology import topology_in_region
 from warren.components.settings.rules.disk_budget import default_backlog_bytes, default_stream_bytes
 from warren.components.topology import (
@@ -31,6 +32,9 @@ from warren.components.topology import (
     Users,
     build_definitions,
 )
+from warren.components.topology.definitions import Item
+from warren.components.topology.revision import build_revision
+from warren.components.topology.users import add_builtin_users
 
 _Value = TypeVar("_Value")
 
@@ -145,6 +149,67 @@ def build_declared_fence(region: str, settings: Settings) -> DeclaredFence | Non
     return DeclaredFence(dr.primary, dr.epoch, users, taken, dr.lost)
 
 
+def build_region_revision(
+    region: str,
+    context: Context,
+    settings: Settings,
+    passwords: Mapping[str, str],
+    hashes: Mapping[str, str],
+) -> dict[str, Any] | None:
+    """Returns the key `revision` of a region's document; None unless it and another can be primary.
+
+    Args:
+        passwords: those of applications' users, except for the users in `hashes`.
+    """
+    candidates = settings.dr.candidates
+    if region not in candidates or len(candidates) == 1:
+        return None
+    documents = {
+        name: _build_comparable_document(name, context, settings, passwords, hashes)
+        for name in candidates
+    }
+    exclusions = list_exclusions(settings.dr, settings.topology)
+    excluded = [vhost for vhost, patterns in exclusions.items() if patterns is None]
+    vhosts = settings.topology.vhosts
+    converting = sorted(name for name, vhost in vhosts.items() if vhost.convert_classic_queues)
+    return build_revision(region, documents, excluded, converting)
+
+
+def _build_comparable_document(
+    region: str,
+    context: Context,
+    settings: Settings,
+    passwords: Mapping[str, str],
+    hashes: Mapping[str, str],
+) -> dict[str, list[Item]]:
+    """Returns a region's document as the primary, without what does not route messages: addresses,
+    sizes of links' queues, operators' passwords, and the limit for the queues of removed links.
+    """
+    as_primary = settings.model_copy(
+        update={"dr": settings.dr.model_copy(update={"primary": region})}
+    )
+    sizes = dict.fromkeys(settings.regions, 1)
+    upstreams = {name: Upstream((name,), 0, name) for name in settings.regions}
+    link_context = replace(
+        build_link_context(context, settings, upstreams),
+        max_backlog_bytes=sizes,
+        max_stream_bytes=sizes,
+    )
+    links = build_link_definitions(region, settings.links, link_context)
+    users = add_builtin_users(settings.topology.users)
+    operators = {name: region for name, user in users.items() if user.is_operator}
+    document = build_definitions(
+        topology_in_region(settings.topology, region),
+        users,
+        {**passwords, **operators},
+        add_external_definitions(links, region, as_primary, dict.fromkeys(settings.external, "")),
+        hashes=hashes,
+    )
+    document.pop("global_parameters", None)
+    policies = [item for item in document["policies"] if item["name"] != UNFETCHED_POLICY]
+    return {**document, "policies": policies}
+
+
 def _select_users(
     by_user: Mapping[str, _Value], region: str, args: RegionServicesArgs
 ) -> dict[str, _Value]:
@@ -172,22 +237,20 @@ def _render_definitions(
             for (source, broker), known in zip(args.dialled.items(), hosts, strict=True)
         }
         link_context = build_link_context(context, settings, upstreams)
-        return json.dumps(
-            build_definitions(
-                topology_in_region(settings.topology, name),
-                _select_users(args.users.roles, name, args),
-                dict(zip(users, passwords, strict=True)),
-                add_external_definitions(
-                    build_link_definitions(name, settings.links, link_context),
-                    name,
-                    settings,
-                    external,
-                ),
-                build_declared_fence(name, settings),
-                dict(zip(hashed, hashes, strict=True)),
-            ),
-            sort_keys=True,
+        passwords = dict(zip(users, passwords, strict=True))
+        hashes = dict(zip(hashed, hashes, strict=True))
+        links = build_link_definitions(name, settings.links, link_context)
+        document: dict[str, Any] = build_definitions(
+            topology_in_region(settings.topology, name),
+            _select_users(args.users.roles, name, args),
+            passwords,
+            add_external_definitions(links, name, settings, external),
+            build_declared_fence(name, settings),
+            hashes,
         )
+        if revision := build_region_revision(name, context, settings, passwords, hashes):
+            document["revision"] = revision
+        return json.dumps(document, sort_keys=True)
 
     hosts = pulumi.Output.all(*(broker.hosts for broker in args.dialled.values()))
     passwords = pulumi.Output.all(*(known[user] for user in users))

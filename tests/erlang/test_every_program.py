@@ -107,7 +107,7 @@ IN_A_BROKER = {
     *(f"warren_replication_{name}" for name in ("permissions", "renewals", "timeouts")),
     *(f"warren_replication_{name}" for name in ("barriers", "confirms", "publishers")),
     *(f"warren_replication_{name}" for name in ("sync_config", "synchronizer")),
-    *(f"warren_replication_{name}" for name in ("commands", "raft")),
+    *(f"warren_replication_{name}" for name in ("commands", "declared", "owners", "raft")),
     *(f"warren_replication_{name}" for name in ("dead_end", "express", "refusal")),
     *(
         f"warren_replication_{name}"

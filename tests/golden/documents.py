@@ -65,11 +65,13 @@ def documents() -> dict[str, Any]:
         for region in ("east", "west")
     }
     secret = linked.one("kubernetes:core/v1:Secret", "east-definitions").inputs["stringData"]
+    definitions = json.loads(secret["definitions.json"])
+    del definitions["revision"]  # as the Job does before it applies the document
     marks = {"orders.work": 1795578919137, "orders.audit": None}
     queues = [ReplayQueue("shop", name, ["orders"], mark, None) for name, mark in marks.items()]
     return {
         **{f"configuration-{name}": json.loads(data["orders.json"]) for name, data in maps.items()},
-        "definitions": json.loads(secret["definitions.json"]),
+        "definitions": definitions,
         "replication": _replication(),
         "replay-order": json.loads(encode_request("one", queues, 2000, again=False)),
         "promotion-request": json.loads(

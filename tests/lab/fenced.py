@@ -59,9 +59,12 @@ class Roles(Estate):
         (self.directory / "Pulumi.roles.yaml").write_text(yaml.safe_dump({"config": config}))
         done = warren("up", *ARGUMENTS, "--json", cwd=self.directory)
         assert done.returncode == 0, done.stderr[-4000:]
+        self.read_outputs()
+        return dict(json.loads(done.stdout))
+
+    def read_outputs(self) -> None:
         shown = warren("outputs", "--json", "--show-secrets", *ARGUMENTS, cwd=self.directory)
         self.outputs = parse_stack_outputs(json.loads(shown.stdout))
-        return dict(json.loads(done.stdout))
 
     def adapt(self, config: dict[str, Any]) -> None:
         """What another estate of the kind has besides."""

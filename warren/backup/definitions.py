@@ -24,6 +24,12 @@ _OF_THE_CLUSTER = ("warren_", "cluster_name", "cluster_tags", "internal_cluster_
 _TEMPORARY = (*RESERVED_PREFIXES, "warren-load-")
 """Beginnings of names of warren's and RabbitMQ's own objects, and of those of a load test."""
 
+_QUEUE_POLICY = "warren.queue."
+"""Beginning of the policy with a declared queue's dead-letter exchange, time to live and limits."""
+
+_OWNER = "warren_owner."
+"""Beginning of the record of what a component such as `VirtualHost` has declared."""
+
 _AT_ONCE = 20
 """Objects in one import, which has to end before its request times out."""
 
@@ -75,10 +81,18 @@ def index_restorable_objects(document: Document) -> dict[tuple[str, ...], Item]:
 def _is_restorable(section: str, item: Item) -> bool:
     name = str(item.get("name", ""))
     if section == "global_parameters":
-        return not name.startswith(_OF_THE_CLUSTER)
+        return _is_vhost_record(item) or not name.startswith(_OF_THE_CLUSTER)
+    if section == "policies" or item.get("component") == "operator_policy":
+        name = name.removeprefix(_QUEUE_POLICY)
     return not (
         name.startswith(_TEMPORARY) or item.get("auto_delete") or item.get("durable") is False
     )
+
+
+def _is_vhost_record(item: Item) -> bool:
+    """Returns whether a global parameter is the record of a vhost's owner. A link is not restored, so neither
+    is its record."""
+    return item["name"].startswith(_OWNER) and "vhosts" in item["value"]["claimed"]
 
 
 def _collect_names(objects: Mapping[tuple[str, ...], Item]) -> set[tuple[str, str, str]]:
@@ -127,6 +141,8 @@ def plan_changes(
         drift = compare_object(section, item, present.get(key))
         if drift is None or (key in declared and key in present):
             continue
+        if key in present and section == "global_parameters" and _is_vhost_record(item):
+            continue  # the owner's Job has written a later one
         if key in declared:
             why = f"the stack file declares it; run `{suggest_command('warren up')}`"
         elif key in earlier:

@@ -63,7 +63,11 @@ def failover(
     ] = False,
     force: Annotated[
         bool,
-        typer.Option("--force", help="Fail over though the primary still sends heartbeats."),
+        typer.Option(
+            "--force",
+            help="Fail over though the primary still sends heartbeats, or the standby lacks changes of the "
+            "stack.",
+        ),
     ] = False,
     keep_file: KeepFile = False,
     file_only: Annotated[
@@ -127,7 +131,9 @@ def failover(
             report_done_and_write_roles(options, procedure.describe_done(), document, write_file)
         return
 
-    def refuse_healthy_primary() -> None:
+    def refuse_unsafe_failover() -> None:
+        if preflight.is_outdated and not force:
+            raise _build_outdated_error(to, lost)
         if alive and not (preflight.done or unfinished or force):
             planned = suggest_command(f"warren switchover --to {to}")
             _refuse_live_primary(to, lost, planned, ask=not yes and sys.stdin.isatty())
@@ -141,7 +147,7 @@ def failover(
         f"'failover' {effect}",
         aim,
         run=lambda: procedure.run(print_progress, print_progress),
-        guard=refuse_healthy_primary,
+        guard=refuse_unsafe_failover,
     )
     run_promotion(
         options,
@@ -172,6 +178,16 @@ def _reopen(
         report_done_and_write_roles(options, summary, document, write_file)
     elif options.as_json:
         print_json({**document, "done": False})
+
+
+def _build_outdated_error(to: str, lost: str) -> WarrenError:
+    by_file = suggest_command(f"warren failover --to {to} --lost {lost} --file-only")
+    return WarrenError(
+        f"{to} lacks changes of the stack that {lost} had, so it might not route what the applications "
+        "publish.",
+        f"Fail over by the stack file, which applies the changes before {to} opens: {by_file}, then "
+        f"{suggest_command('warren up')}. To open {to} without them, add --force. Nothing was changed.",
+    )
 
 
 def _refuse_live_primary(to: str, lost: str, switchover_command: str, *, ask: bool) -> None:

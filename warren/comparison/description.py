@@ -251,6 +251,7 @@ def _comparable_definitions(text: str, salt: str) -> dict[str, Any]:
 
         text = unpacked(text)
     document = cast("dict[str, list[dict[str, Any]]]", json.loads(text))
+    document.pop("revision", None)  # digests of the rest
     shown: dict[str, Any] = {}
     for section, entries in document.items():
         if section not in _SECTIONS:

@@ -107,6 +107,9 @@ _LEFT_OUT: Mapping[str, Any] = {"arguments": {}, "auto_delete": False, "internal
 MEMORY = "warren_declared"
 """The global parameter in which the topology job stores what it declared, to delete it when it is removed."""
 
+REVISION = "warren_revision"
+"""The global parameter in which the topology job stores a document's `revision`."""
+
 LOCKED_OUT = Drift(
     "users",
     f"user {ADMIN}",
@@ -183,9 +186,12 @@ def find_drift(declared: Document, live: Document) -> list[Drift]:
                 for one in _find_object_drift(kind, item, there.get(_identify_object(kind, item)))
             ]
     drifted = [_add_missing_contents(one, swallowed[mine] if mine else 0) for one, mine in found]
-    if not any(item["name"] == MEMORY for item in live.get("global_parameters") or ()):
-        drifted.append(Drift("global_parameters", f"global parameter {MEMORY}", "missing"))
-    return drifted
+    recorded = {item["name"] for item in live.get("global_parameters") or ()}
+    return drifted + [
+        Drift("global_parameters", f"global parameter {name}", "missing")
+        for name in ([MEMORY, REVISION] if "revision" in declared else [MEMORY])
+        if name not in recorded
+    ]
 
 
 def index_objects(document: Document) -> dict[tuple[str, ...], Item]:

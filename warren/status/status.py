@@ -10,9 +10,12 @@ from pathlib import Path
 
 from warren.components.outputs import StackOutputs
 from warren.recovery.decision import unfinished
+from warren.recovery.decision.readiness import Readiness
 from warren.recovery.decision.stack_file import compare_declared_roles
 from warren.recovery.detection import roles
+from warren.recovery.detection.agent_reports import States
 from warren.recovery.detection.replicas import describe_notices
+from warren.recovery.detection.revisions import describe_outdated, has_revision, is_outdated
 from warren.recovery.detection.trouble import collect_signals, diagnose_regions
 from warren.recovery.detection.voters import list_stall_problems, list_voter_problems, parse_voters
 from warren.recovery.promotion.design import assess_readiness
@@ -111,6 +114,7 @@ def fetch_status(
         and (lost := roles.find_replaced_region(name, primary, taken, list(regions)))
         and (ready := assess_readiness(name, lost, outputs.links, states)) is not None
     }
+    _flag_outdated_regions(outputs, regions, standbys, states)
     serving = [primary] if taken is None else [name for name in regions if name not in taken]
     differs = None
     if declared is not None:
@@ -155,6 +159,23 @@ def _add_external_problems(primary: str, found: Mapping[str, RegionAnswers]) -> 
                 f"it gets no messages from external clusters, whose shovels and upstreams are still in "
                 f"{item.fetching}: run {suggest_command('warren up')}"
             )
+
+
+def _flag_outdated_regions(
+    outputs: StackOutputs[str],
+    regions: Mapping[str, RegionStatus],
+    standbys: dict[str, Readiness],
+    states: States,
+) -> None:
+    """Adds a problem to each region that lacks changes of the stack, which makes a standby not ready."""
+    candidates = [name for name in regions if name in standbys or has_revision(name, states)]
+    for name in candidates:
+        if any(is_outdated(name, other, states) for other in regions if other != name):
+            text = describe_outdated(name, is_lost=name in outputs.lost)
+            regions[name].problems.append(text)
+            if (ready := standbys.get(name)) is not None:
+                reasons = [*ready.reasons, text]
+                standbys[name] = replace(ready, ready=False, copies_ready=False, reasons=reasons)
 
 
 def _query_regions(

@@ -94,8 +94,9 @@ class Stack:
                     f"a preview does not know {secret.name}; run it with preview=False"
                 )
             for section, objects in json.loads(unpacked(str(text))).items():
-                merged.setdefault(section, []).extend(objects if section != "owner" else ())
-        merged.pop("owner", None)
+                merged.setdefault(section, []).extend(objects)
+        for key in ("owner", "revision"):  # instructions for the Job
+            merged.pop(key, None)
         return merged
 
 

@@ -170,3 +170,22 @@ def test_a_removed_link_to_the_primary_is_not_restored_by_its_running_copy():
     live = {"vhosts": [{"name": "shop"}]}
     saved, then = live | {"parameters": [template, copy]}, {"parameters": [template]}
     assert definitions.plan_changes(saved, live, then=then, now={}, replace=False).objects == []
+
+
+def test_a_teams_queue_policy_and_record_are_restored():
+    def record(owner, section):
+        return {"name": f"warren_owner.{owner}", "value": {"claimed": {section: ["/api/x"]}}}
+
+    def plan(live):
+        stack = {"policies": saved["policies"][:1]}
+        found = definitions.plan_changes(saved, live, then=stack, now=stack, replace=True)
+        return [item["name"] for _, item in found.objects]
+
+    names = ("warren.queue.stacks", "warren.queue.teams", "warren.federation.orders")
+    saved = {
+        "vhosts": [{"name": "v"}],
+        "policies": [{"vhost": "v", "name": name} for name in names],
+        "global_parameters": [record("team", "vhosts"), record("link", "parameters")],
+    }
+    assert plan({}) == ["v", "warren_owner.team", "warren.queue.teams"]
+    assert "warren_owner.team" not in plan({"global_parameters": [record("team", "queues")]})

@@ -76,3 +76,8 @@ def test_a_stall_is_a_problem_once_it_outlasts_a_lease():
     short, long = (make_voters(stalled_seconds=seconds)["west"] for seconds in (9, 20))
     assert list(list_stall_problems(short)) == []
     assert "confirmed nothing for 20 s" in next(list_stall_problems(long))
+
+
+def test_an_election_without_an_up_to_date_standby_says_so():
+    (problem,) = list_problems(obstacle="outdated")
+    assert "lacks changes of the stack" in problem

@@ -233,3 +233,8 @@ def test_manually_added_objects_are_no_drift() -> None:
         if item["component"] == "federation-upstream":
             item["value"] = {**item["value"], "message-ttl": 86_400_000}
     assert find_drift(declared(), live) == []
+
+
+def test_a_missing_record_of_the_revision_is_drift() -> None:
+    found = find_drift({**declared(), "revision": {}}, held(declared()))
+    assert list(map(str, found)) == ["global parameter warren_revision is missing"]

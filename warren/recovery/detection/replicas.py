@@ -37,6 +37,7 @@ class Replica:
         blocked: those of its messages that can't be restored for now; `errors["restore"]` says why.
         dropped: all messages that were ever dropped from it at their queues' length limits.
         notices: the last event of each kind within a day: `rewound`, `dropped` or `forwarded`.
+        outdated: whether this region lacks something that the stack has declared in the other one.
     """
 
     failure: str = ""
@@ -54,6 +55,7 @@ class Replica:
     blocked: int = 0
     dropped: int = 0
     notices: Sequence[Item] = ()
+    outdated: bool = False
 
     def list_gaps(self, source: str) -> Iterator[str]:
         """Yields why it lacks more than the last moment of a region's messages."""

@@ -20,7 +20,7 @@ class Voter:
         pause_serial: the number of the last pause or resume.
         hears: all voters, and whether this one hears them take part.
         obstacle: why nobody replaces a primary that seems lost or stalled from here: paused, alarm,
-            hold_down, no_majority, lag, unsynchronized or undecided; None otherwise.
+            hold_down, no_majority, lag, unsynchronized, outdated or undecided; None otherwise.
         lease_seconds: `dr.automatic.lease`.
         max_lag_seconds: `dr.automatic.max_lag`.
         held_down_seconds: how much of the hold-down after the last automatic promotion is left.
@@ -122,6 +122,8 @@ def _describe_obstacle(voter: Voter, primary: str, silent: str) -> str:
         f"{by_hand}",
         "unsynchronized": "no standby that votes is recorded as synchronous, so each may lack confirmed "
         f"messages (dr.synchronous). {by_hand}",
+        "outdated": "a standby lacks changes of the stack, and no other can be promoted. A failover by the "
+        f"stack file applies them first. {by_hand}",
     }.get(voter.obstacle or "", "the election is not decided yet")
 
 

@@ -6,6 +6,7 @@ from collections.abc import Mapping
 
 from warren.errors import WarrenError
 from warren.recovery.detection import roles
+from warren.recovery.detection.revisions import list_outdated_reasons
 from warren.recovery.detection.roles import Role
 from warren.recovery.detection.unprotected import read_own_inventory
 from warren.recovery.journal.entry import PromotionKind
@@ -66,13 +67,15 @@ class Failback(Switchover):
                 f"{suggest_command(f'warren failover --to {self._to} --lost {by}')}.",
             )
         rest = {lost: other for lost, other in taken.items() if lost != self._to}
-        silent = [error.message for error in self._silent.values()]
-        notes = describe_undelivered(
-            read_own_inventory(self._regions[self._to].fetch_agent_state(), by), self._to
-        )
+        states = {by: state, self._to: self._regions[self._to].fetch_agent_state()}
+        reasons = [
+            *list_outdated_reasons(self._to, by, states, self._outputs),
+            *(error.message for error in self._silent.values()),
+        ]
+        notes = describe_undelivered(read_own_inventory(states[self._to], by), self._to)
         refuse_unprotected_region(links, self._to, by)
         replica = design.find_replica(links, self._to, by, state)
         epoch = roles.next_epoch(region_roles, self._outputs.epoch)
         return SwitchoverPreflight(
-            design.name, by, region_roles, epoch, False, silent, notes, taken=rest, replica=replica
+            design.name, by, region_roles, epoch, False, reasons, notes, taken=rest, replica=replica
         )

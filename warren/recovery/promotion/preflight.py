@@ -92,6 +92,11 @@ class FailoverPreflight:
     replica: Replica | None = None
     synchronous: SynchronousStandby | None = None
 
+    @property
+    def is_outdated(self) -> bool:
+        """Whether the region is yet to be promoted, and lacks changes of the stack that the lost one had."""
+        return not self.done and self.replica is not None and self.replica.outdated
+
     def to_json(self) -> dict[str, Any]:
         # The schema has the fields of every design.
         document = {"queues": [], "earlier": [], "holds": [], "clock_ahead_seconds": 0.0} | asdict(

@@ -76,7 +76,12 @@ class ReplicaFailover(FailoverProcedure):
         return self.preflight.replica or Replica("the agents have no report on it yet")
 
     def list_losses(self) -> list[str]:
-        return [_describe_replica_loss(self.source, self._replica), *super().list_losses()]
+        losses = [_describe_replica_loss(self.source, self._replica), *super().list_losses()]
+        if self.preflight.is_outdated:
+            losses.append(
+                f"new messages that only the stack's last changes would route: {self.to} lacks these changes"
+            )
+        return losses
 
     def describe_deliveries(self) -> list[str]:
         return _describe_restored_messages(self.source, self._replica)

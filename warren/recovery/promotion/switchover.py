@@ -9,6 +9,7 @@ from warren.components.outputs import StackOutputs
 from warren.errors import WarrenError
 from warren.recovery.decision.unfinished import describe_running
 from warren.recovery.detection import roles
+from warren.recovery.detection.revisions import list_outdated_reasons
 from warren.recovery.detection.roles import Role
 from warren.recovery.detection.unprotected import (
     LEFT_OUT,
@@ -134,6 +135,7 @@ class Switchover:
         own = read_own_inventory(states[self._to], primary)
         reasons = [
             *ready.reasons,
+            *list_outdated_reasons(self._to, primary, states, self._outputs),
             *design.list_switchover_obstacles(self._build_scope(primary), entries, own),
             *describe_running(entries),
             *(error.message for error in self._silent.values()),

@@ -32,11 +32,12 @@
 %% prevote: it would also vote. standing: it asks for votes at the epoch of its own.
 %% released: none of its brokers has a lease of a lower epoch.
 %% stalled: it is primary, and confirms nothing at the moment. alarm: it has a memory or disk alarm. Agents
-%% before 0.6.0 tell neither.
+%% before 0.6.0 tell neither. outdated: it lacks something that the stack has declared in the primary.
 %% A region that is no voter only tells its sync record.
 -type statement() :: #{epoch := non_neg_integer(), armed := boolean(), suspects := boolean(),
                        prevote := boolean(), standing := boolean(), released := non_neg_integer(),
-                       pause => pause(), stalled => boolean(), alarm => boolean(), atom() => term()}
+                       pause => pause(), stalled => boolean(), alarm => boolean(), outdated => boolean(),
+                       atom() => term()}
                    | #{sync_epoch => non_neg_integer(), sync => warren_agent_sync_record:sync_record()}.
 -type form() :: number | boolean | name | names | #{atom() => form()}.
 
@@ -73,7 +74,7 @@ parse_statement(#{<<"sync_epoch">> := _} = Json) when not is_map_key(<<"epoch">>
     take_fields(maps:with([sync, sync_epoch], ?BALLOT), Json);
 parse_statement(Json) ->
     Forms = #{suspects => boolean, prevote => boolean, standing => boolean, released => number,
-              stalled => boolean, alarm => boolean, pause => ?PAUSE},
+              stalled => boolean, alarm => boolean, outdated => boolean, pause => ?PAUSE},
     maps:merge((new())#{suspects => false, prevote => false, standing => false, released => 0},
                take_fields(maps:merge(?BALLOT, Forms), Json)).
 

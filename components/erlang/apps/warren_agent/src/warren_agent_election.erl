@@ -14,7 +14,7 @@
 -type suspicion() :: warren_agent_suspicion:suspicion().
 %% stood_at: when this region last asked for votes at a new epoch; none unless it is standing.
 -type stance() :: #{suspicion := suspicion(), prevote := boolean(), stood_at := none | integer()}.
--type obstacle() :: paused | hold_down | alarm | no_majority | lag | unsynchronized | undecided.
+-type obstacle() :: paused | hold_down | alarm | no_majority | lag | unsynchronized | outdated | undecided.
 
 %% Milliseconds before a candidate whose votes were split stands again.
 -define(ELECTION_TIMEOUT, 3000).
@@ -63,8 +63,12 @@ list_candidates(Ballot, #{region := Region, role := {_, Primary}, members := Mem
                           automatic := #{max_lag_ms := MaxLag}} = View) ->
     Lags = [{lag_ms(Name, Ballot, View), Name}
             || Name <- [Region | list_voters(prevote, View)], Name =/= Primary, lists:member(Name, Members),
-               warren_agent_sync_record:is_eligible(Name, Ballot, View)],
+               warren_agent_sync_record:is_eligible(Name, Ballot, View), not is_outdated(Name, View)],
     [Name || {Lag, Name} <- lists:sort(Lags), is_integer(Lag), Lag =< MaxLag].
+
+-spec is_outdated(binary(), view()) -> boolean().
+is_outdated(Region, #{region := Region} = View) -> maps:get(outdated, View, false);
+is_outdated(Standby, #{peers := Peers}) -> maps:get(outdated, maps:get(Standby, Peers), false).
 
 %% Returns how far a standby's replica is behind the last renewal that any voter has granted, by the
 %% primary's clock; unknown if it has not been complete at this epoch.
@@ -81,8 +85,9 @@ lag_ms(Standby, Ballot, #{region := Region, role := {Epoch, _}, peers := Peers})
 -spec vote_for_other(ballot(), [binary()], view()) -> ballot().
 vote_for_other(Ballot, Candidates, #{region := Region, role := {Epoch, _}, peers := Peers} = View) ->
     Voted = max(Epoch, voted_epoch(Ballot)),
-    %% A number is less than an atom. The synchronous standby need not be the most complete one.
-    Own = case warren_agent_sync_record:is_in_force(Ballot, View) of
+    %% A number is less than an atom. The synchronous standby need not be the most complete one, and no
+    %% candidate need be as complete as a standby that can't stand.
+    Own = case warren_agent_sync_record:is_in_force(Ballot, View) orelse is_outdated(Region, View) of
               true -> unknown;
               false -> lag_ms(Region, Ballot, View)
           end,
@@ -150,9 +155,11 @@ explain_refusal(View) ->
         _ -> alarm
     end.
 
--spec explain_no_candidate([binary()], ballot(), view()) -> lag | unsynchronized.
+-spec explain_no_candidate([binary()], ballot(), view()) -> lag | unsynchronized | outdated.
 explain_no_candidate(Willing, Ballot, View) ->
-    case lists:any(fun(Name) -> warren_agent_sync_record:is_eligible(Name, Ballot, View) end, Willing) of
-        true -> lag;
-        false -> unsynchronized
+    Eligible = [Name || Name <- Willing, warren_agent_sync_record:is_eligible(Name, Ballot, View)],
+    case lists:any(fun(Name) -> is_outdated(Name, View) end, Eligible) of
+        true -> outdated;
+        false when Eligible =:= [] -> unsynchronized;
+        false -> lag
     end.

@@ -54,21 +54,38 @@ promotions() ->
 journal() -> warren_agent_cache:get(journal, none).
 
 %% Keeps a region that is about to open closed, if it has to restore its replicas first, or lacks the old
-%% primary's last definitions.
+%% primary's last definitions, or what the stack declares.
 -spec hold_for_restore(broker(), warren_agent_role:verdict(), warren_agent_role:memory()) ->
           warren_agent_broker:answer(warren_agent_role:verdict()).
-hold_for_restore(Broker, #{open := true, role := {Epoch, _}} = Verdict, #{opened := none}) ->
-    case is_held_for_restore(Broker, Epoch) of
-        {ok, true} -> {ok, Verdict#{open := false, why := <<"it restores old messages before it opens">>}};
-        {ok, false} ->
-            case warren_agent_replication:awaits_definitions(Epoch, os:system_time(millisecond)) of
-                true ->
-                    {ok, Verdict#{open := false, why := <<"it takes the old primary's last definitions">>}};
-                false -> {ok, Verdict}
-            end;
-        Error -> Error
+hold_for_restore(Broker, #{open := true, role := {Epoch, _} = Role} = Verdict, #{opened := none}) ->
+    Now = os:system_time(millisecond),
+    Hold = fun(Why) -> {ok, Verdict#{open := false, why := Why}} end,
+    maybe
+        {ok, IsRestoring} ?= is_held_for_restore(Broker, Epoch),
+        {ok, AwaitsJob} ?= awaits_topology_job(Broker, Role),
+        IsFollowing = not IsRestoring andalso warren_agent_replication:awaits_definitions(Epoch, Now),
+        if IsRestoring -> Hold(<<"it restores old messages before it opens">>);
+           IsFollowing -> Hold(<<"it takes the old primary's last definitions">>);
+           AwaitsJob -> Hold(<<"it lacks changes of the stack, and waits for `up` to apply them">>);
+           true -> {ok, Verdict}
+        end
     end;
 hold_for_restore(_, Verdict, _) -> {ok, Verdict}.
+
+%% An update may bring the new roles to another region first, which passes them on. A command or a vote has
+%% made its own check, which a person may have overruled.
+-spec awaits_topology_job(broker(), warren_agent_role:role()) -> warren_agent_broker:answer(boolean()).
+awaits_topology_job(Broker, {Epoch, Primary}) ->
+    maybe
+        true ?= is_binary(Primary) andalso warren_agent_replication:is_outdated() orelse {ok, false},
+        {ok, #{ordered := Declared}} ?= warren_agent_broker_store:read_declared(Broker),
+        {ok, Text} ?= warren_agent_parameter:read(Broker, ?REQUEST),
+        case {Declared, warren_agent_journal:decode_request(Text)} of
+            {{Applied, _}, _} when Applied >= Epoch -> {ok, false};
+            {_, #{epoch := Epoch}} -> {ok, false};
+            _ -> {ok, true}
+        end
+    end.
 
 -spec is_held_for_restore(broker(), non_neg_integer()) -> warren_agent_broker:answer(boolean()).
 is_held_for_restore(Broker, Epoch) ->

@@ -3,7 +3,7 @@
 
 -behaviour(warren_agent_worker).
 
--export([start/1, tick/2, last_report/0, awaits_definitions/2, fence_users/2]).
+-export([start/1, tick/2, last_report/0, awaits_definitions/2, is_outdated/0, fence_users/2]).
 
 -export_type([report/0]).
 
@@ -36,6 +36,10 @@ awaits_definitions(Epoch, Now) ->
     abs(Now - Since) < ?HOLD andalso
         [Until || _ := #{followed_until := Until, answered := Answered} <- maps:get(replicas, last_report()),
                   is_integer(Until), Until < Since, Now - Answered < ?HOLD] =/= [].
+
+%% Says whether another region has told of changes of the stack that this one lacks.
+-spec is_outdated() -> boolean().
+is_outdated() -> [Source || Source := #{outdated := true} <- maps:get(replicas, last_report())] =/= [].
 
 -spec tick(integer(), warren_agent_worker:context()) -> integer().
 tick(Last, #{broker := Broker, clock := Clock}) ->

@@ -26,6 +26,7 @@ collect(Name, Now) ->
           feeds => warren_agent_worker:last_measurement(warren_agent_link_bindings, []),
           drilled => warren_agent_worker:last_measurement(warren_agent_drills, unknown),
           backed_up => warren_agent_worker:last_measurement(warren_agent_backups, unknown),
+          revision => warren_agent_worker:last_measurement(warren_agent_revision, null),
           fence => warren_agent_fence:status(), fence_failure => warren_agent_fence:last_failure(),
           promotions => warren_agent_promotion:promotions(), automatic => warren_agent_voter:last_report(),
           inventory => warren_agent_inventory:current(),
@@ -87,7 +88,7 @@ render_state(#{node := Node, name := Name, links := Links, queues := Queues, mar
                copies := Copies, last_clocks := Clocks, fence := Fence, fence_failure := Failure,
                inventory := Inventory} = Report) ->
     #{active := Active, active_node := Measuring, connected := Connected} = Node,
-    Keys = [region, now, peers, sizes, feeds, told, promotions, replication, inventories
+    Keys = [region, now, peers, sizes, feeds, told, promotions, replication, inventories, revision
             | [automatic || #{automatic := #{}} <- [Report]]],
     json:encode(
       (maps:with(Keys, Report))

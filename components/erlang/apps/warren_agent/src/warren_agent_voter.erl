@@ -87,7 +87,7 @@ collect_view(#{region := Region, members := Members} = Fence, #{role := {_, Prim
                   true -> synchronize_pause(Peers, Broker)
                end,
       %% A replica pauses during an alarm in its region.
-      alarm => maps:get(paused, Replica, false),
+      alarm => maps:get(paused, Replica, false), outdated => maps:get(outdated, Replica, false),
       complete_until => maps:get(complete_until, Replica, none), wall => Clock(),
       now => erlang:monotonic_time(millisecond)}.
 

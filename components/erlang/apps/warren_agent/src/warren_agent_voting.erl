@@ -11,6 +11,7 @@
 %% after the ballot and the peers; wall: milliseconds since 1970. peers: the other voters' statements, each
 %% with `heard` and `open`. complete_until: of the replica of the primary, by `wall`.
 %% synchronous: what the plugin reports of synchronous queues. alarm: whether this standby has one.
+%% outdated: whether it lacks something that the stack has declared in the primary.
 %% brokers: only when a renewal is due. tokens: by broker (warren_watchdog_state); leased: whether the lease
 %% lasts in any of them; limited: whether each closes when its lease ends; stalled, alarm: see
 %% warren_agent_ballot:statement(); vouched: see warren_agent_lease:is_enforced/3.
@@ -18,7 +19,7 @@
                   open := boolean(), now := integer(), wall := integer(), peers := #{binary() => map()},
                   automatic := off | warren_agent_config:automatic(), pause := warren_agent_ballot:pause(),
                   complete_until := none | integer(), synchronous => unknown | off | map(),
-                  alarm := boolean(),
+                  alarm := boolean(), outdated => boolean(),
                   brokers => #{tokens := term(), leased := boolean(), limited := boolean(),
                                stalled := boolean(), alarm := boolean(), vouched := boolean()}}.
 %% What an agent forgets when it restarts. granted_at: since when it has seen the ballot's grant.
@@ -201,10 +202,11 @@ find_suspicion(_, #{evidence := Evidence, condition := #{alarm := Alarm}}, View)
 build_statement(Ballot,
                 #{suspicion := Suspicion, prevote := Prevote, stood_at := StoodAt, released := Released,
                   condition := #{stalled := Stalled, alarm := Alarm}},
-                #{automatic := Automatic, role := {_, Primary}, peers := Peers, pause := Pause}) ->
+                #{automatic := Automatic, role := {_, Primary}, peers := Peers, pause := Pause} = View) ->
     case Automatic =/= off orelse is_map_key(epoch, maps:get(Primary, Peers, #{})) of
         true -> Ballot#{suspects => Suspicion =/= none, prevote => Prevote, standing => StoodAt =/= none,
-                        stalled => Stalled, alarm => Alarm, released => Released, pause => Pause};
+                        stalled => Stalled, alarm => Alarm, released => Released, pause => Pause,
+                        outdated => maps:get(outdated, View, false)};
         false when is_map_key(sync_epoch, Ballot) -> maps:with([sync, sync_epoch], Ballot);
         false -> none
     end;

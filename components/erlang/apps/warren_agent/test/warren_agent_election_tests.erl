@@ -62,3 +62,12 @@ a_majority_of_votes_elects_test() ->
     View = view(west, #{north => (voter(2000))#{vote => #{epoch => 2, for => west}}}),
     ?assertMatch({#{elected := #{epoch := 2, from := east, votes := [north, west], lag_ms := 1000}}, _},
                  warren_agent_election:take_part(standing(west, 2, 1000), lost, 0, View)).
+
+an_outdated_standby_does_not_stand_test() ->
+    View = (view(west, #{north => voter(never)}))#{outdated => true},
+    ?assertEqual({none, outdated}, {vote(voter(0), View), find_obstacle(voter(0), View)}).
+
+a_less_complete_standby_is_elected_in_place_of_an_outdated_one_test() ->
+    Vote = #{epoch => 2, for => north},
+    ?assertEqual(Vote, vote(voter(1000), view(north, #{west => (voter(0))#{outdated => true}}))),
+    ?assertEqual(Vote, vote(voter(0), (view(west, #{north => standing(north, 2, 1000)}))#{outdated => true})).

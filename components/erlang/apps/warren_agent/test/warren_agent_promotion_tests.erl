@@ -27,17 +27,18 @@ parameter(Name) -> case get({parameter, Name}) of undefined -> not_found; Value 
 
 tick(State) -> tick(State, fun([Name, Value, _]) -> put({parameter, Name}, Value), ok end).
 
-tick(State, Set) ->
-    Broker = warren_agent_fake:broker(
-               #{{rabbit_runtime_parameters, value_global} => fun([Name]) -> parameter(Name) end,
-                 {rabbit_runtime_parameters, set_global} => Set,
-                 {rabbit_db_rtparams, khepri_global_rp_path} => fun([Name]) -> Name end,
-                 {rabbit_khepri, get} => fun([Name, _]) ->
-                                                 case parameter(Name) of
-                                                     not_found -> {error, {khepri, node_not_found, #{}}};
-                                                     Value -> {ok, {runtime_parameters, Name, Value}}
-                                                 end end}),
-    warren_agent_promotion:tick(State, warren_agent_fake:context(Broker)).
+tick(State, Set) -> warren_agent_promotion:tick(State, warren_agent_fake:context(broker(Set))).
+
+broker(Set) ->
+    warren_agent_fake:broker(
+      #{{rabbit_runtime_parameters, value_global} => fun([Name]) -> parameter(Name) end,
+        {rabbit_runtime_parameters, set_global} => Set,
+        {rabbit_db_rtparams, khepri_global_rp_path} => fun([Name]) -> Name end,
+        {rabbit_khepri, get} => fun([Name, _]) ->
+                                        case parameter(Name) of
+                                            not_found -> {error, {khepri, node_not_found, #{}}};
+                                            Value -> {ok, {runtime_parameters, Name, Value}}
+                                        end end}).
 
 promotions() ->
     {ok, #{promotions := Promotions}} = warren_agent_journal:decode(parameter(warren_promotions)),
@@ -145,6 +146,20 @@ a_journal_of_another_version_is_not_replaced_test() ->
     put({parameter, warren_promotions}, <<"{\"v\": 2}">>),
     _ = fail_over(#{}),
     ?assertEqual(<<"{\"v\": 2}">>, parameter(warren_promotions)).
+
+%% Says whether west opens at epoch 2, when its last topology job has declared this epoch.
+opens(IsOutdated, Declared) ->
+    warren_agent_cache:put({replication, report}, #{replicas => #{?E => #{outdated => IsOutdated}}}),
+    put({parameter, warren_fence}, [{<<"epoch">>, Declared}, {<<"primary">>, ?W}, {<<"users">>, []}]),
+    Verdict = #{open => true, role => {2, ?W}, why => <<>>},
+    {ok, #{open := Open}} = warren_agent_promotion:hold_for_restore(broker(none), Verdict, #{opened => none}),
+    Open.
+
+an_outdated_region_that_the_stack_file_promotes_waits_for_its_topology_job_test() ->
+    _ = begin_west(),
+    ?assertEqual([true, false, true], [opens(false, 1), opens(true, 1), opens(true, 2)]),
+    put({parameter, warren_promotion_request}, warren_agent_fake:document("promotion-request")),
+    ?assert(opens(true, 1)).
 
 only_the_active_agent_acts_test() ->
     State = begin_west(),

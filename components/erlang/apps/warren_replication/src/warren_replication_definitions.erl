@@ -1,10 +1,11 @@
 %% Reads the definitions that applications and people have made in this region.
 %%
 %% An object's key is its path in the management API. Those that the stack declares have the value `declared`:
-%% each region gets them from the stack alone.
+%% each region gets them from the stack, or from warren_replication_declared.
 -module(warren_replication_definitions).
 
--export([export/1, list_objects/1, read_declared/1, is_followed/2, normalize/2]).
+-export([export/1, list_objects/1, list_present/0, is_item/2, read_items/0, read_declared/1, to_key/2,
+         is_followed/2, normalize/2]).
 
 -export_type([export/0, key/0, objects/0, declared/0]).
 
@@ -23,9 +24,16 @@
 %% Returns none before the stack has said which objects are its own.
 -spec export(config()) -> none | export().
 export(#{region := Region} = Config) ->
-    case list_objects(Config) of
+    Revision = warren_replication_revision:read(),
+    case read_declared(?KINDS) of
         none -> none;
-        Objects -> #{serving => find_serving_epoch(Region), objects => Objects}
+        Declared ->
+            Items = read_items(),
+            Present = list_present(),
+            Records = maps:merge(warren_replication_owners:list(all, Config),
+                                 warren_replication_declared:export(Revision, Items, Present, Config)),
+            #{serving => find_serving_epoch(Region),
+              objects => maps:merge(select_followed(Present, Declared, Config), Records)}
     end.
 
 -spec find_serving_epoch(binary()) -> none | non_neg_integer().
@@ -46,6 +54,24 @@ normalize(_, Value) -> Value.
 to_text(Name) when is_atom(Name) -> atom_to_binary(Name);
 to_text(Other) -> Other.
 
+%% Says whether a path is that of an object of its section. A topology job deletes whatever path it finds in
+%% a record, so those from another region are checked. Pure.
+-spec is_item(Section :: term(), Path :: term()) -> boolean().
+is_item(Section, Path) ->
+    try lists:member(Section, ?KINDS) andalso to_key(Section, Path) of
+        [Kind, _ | _] = Key ->
+            Kind =:= binary:replace(Section, <<"_">>, <<"-">>) andalso not lists:member(<<"..">>, Key);
+        _ -> false
+    catch
+        _:Reason:Stack -> warren_replication_faults:fall_back(false, Reason, Stack)
+    end.
+
+%% Returns the section and the path of each object that the stack declares.
+-spec read_items() -> [{binary(), binary()}].
+read_items() ->
+    [{Section, Path} || #{} = Sections <- [warren_replication_role:read_parameter(warren_declared)],
+                        Section := Paths <- Sections, Path <- Paths].
+
 %% Returns the objects of some kinds that the stack declares, as its topology job has recorded them.
 -spec read_declared([binary()]) -> none | declared().
 read_declared(Kinds) ->
@@ -65,16 +91,35 @@ to_key(_, <<"/api/", Path/binary>>) ->
 list_objects(Config) ->
     maybe
         Declared = #{} ?= read_declared(?KINDS),
-        Users = warren_replication_users:list(Declared),
-        Queues = list_queues(),
-        Found = maps:from_list(list_vhosts() ++ list_permissions(Users, Declared) ++ list_parameters()
-                               ++ list_exchanges() ++ maps:to_list(Queues) ++ list_bindings(Queues)
-                               ++ [{[<<"users">>, Name], User} || Name := User <- Users]),
-        #{Key => Value || Key := Value <- maps:merge(Found, Declared), is_followed(Key, Config)}
+        maps:merge(select_followed(list_present(), Declared, Config),
+                   warren_replication_owners:list(copies, Config))
     end.
+
+%% Returns all objects with their values, declared or not, but for administrators.
+-spec list_present() -> objects().
+list_present() ->
+    Queues = list_queues(),
+    Users = [{[<<"users">>, Name], User} || Name := User <- warren_replication_users:list(#{})],
+    #{Key => normalize(Key, Value)
+      || {Key, Value} <- list_vhosts() ++ Users ++ list_permissions() ++ list_parameters() ++ list_exchanges()
+             ++ maps:to_list(Queues) ++ list_bindings(Queues)}.
+
+-spec select_followed(objects(), declared(), config()) -> objects().
+select_followed(Present, Declared, Config) ->
+    All = maps:merge(Present, Declared),
+    #{Key => Value || Key := Value <- All, is_followed(Key, Config), has_known_user(Key, All)}.
+
+-spec has_known_user(key(), objects()) -> boolean().
+has_known_user([Kind, _, User | _], All) when Kind =:= <<"permissions">>; Kind =:= <<"topic-permissions">> ->
+    is_map_key([<<"users">>, User], All);
+has_known_user(_, _) -> true.
 
 %% Says whether an object is neither warren's own nor in a vhost that is left out. Pure.
 -spec is_followed(key(), config()) -> boolean().
+is_followed([<<"owners">>, _], _) -> true;
+%% It has the dead-letter exchange, the time to live and the limits of a queue that an owner declares.
+is_followed([<<"policies">>, Vhost, <<"warren.queue.", Queue/binary>>], Config) ->
+    is_followed([<<"queues">>, Vhost, Queue], Config);
 is_followed([<<"users">>, <<"link:", _/binary>>], _) -> false;
 is_followed([<<"users">>, Name], _) -> not warren_replication_config:is_reserved(Name);
 is_followed([Kind, _, <<"link:", _/binary>> | _], _)
@@ -100,15 +145,14 @@ list_vhosts() ->
         ++ [{[<<"deletion-protection">>, vhost:get_name(Vhost)], []}
             || Vhost <- Vhosts, vhost:is_protected_from_deletion(Vhost)].
 
--spec list_permissions(map(), declared()) -> [{key(), term()}].
-list_permissions(Users, Declared) ->
-    IsKnown = fun(User) -> is_map_key(User, Users) orelse is_map_key([<<"users">>, User], Declared) end,
+-spec list_permissions() -> [{key(), term()}].
+list_permissions() ->
     [{[<<"permissions">>, Vhost, User], {Configure, Write, Read}}
      || #{vhost := Vhost, user := User, configure := Configure, write := Write, read := Read}
-            <- to_maps(rabbit_auth_backend_internal:list_permissions()), IsKnown(User)]
+            <- to_maps(rabbit_auth_backend_internal:list_permissions())]
         ++ [{[<<"topic-permissions">>, Vhost, User, Exchange], {Write, Read}}
             || #{vhost := Vhost, user := User, exchange := Exchange, write := Write, read := Read}
-                   <- to_maps(rabbit_auth_backend_internal:list_topic_permissions()), IsKnown(User)].
+                   <- to_maps(rabbit_auth_backend_internal:list_topic_permissions())].
 
 -spec list_parameters() -> [{key(), term()}].
 list_parameters() ->

@@ -1,7 +1,8 @@
 %% Makes this region's definitions follow those of another one.
 %%
 %% A standby follows the primary: it creates, changes and deletes what the primary has. A region that takes
-%% over another one's traffic only creates what it lacks. Neither touches what the stack declares.
+%% over another one's traffic only creates what it lacks. Of what the stack declares, a standby copies only
+%% what it has missed (warren_replication_declared).
 -module(warren_replication_follower).
 
 -export([run/2, is_following/1, will_replace/3, plan_changes/4]).
@@ -24,7 +25,7 @@
 %% What an object needs comes before it.
 -define(ORDER,
         [<<"vhosts">>, <<"deletion-protection">>, <<"users">>, <<"permissions">>, <<"topic-permissions">>,
-         <<"policies">>, <<"parameters">>, <<"exchanges">>, <<"queues">>, <<"bindings">>]).
+         <<"policies">>, <<"parameters">>, <<"exchanges">>, <<"queues">>, <<"bindings">>, <<"owners">>]).
 
 -spec run(binary(), config()) -> no_return().
 run(Source, Config) -> run(Source, Config, {none, warren_replication_metadata:new(), infinity}).
@@ -110,6 +111,10 @@ find_task(Source, #{adopt := Tokens, epoch := Epoch} = Directive) ->
 -spec carry_out(binary(), task(), config()) -> integer() | infinity.
 carry_out(_, none, _) -> infinity;
 carry_out(Source, {Mode, Objects, Deleted}, Config) ->
+    Uncopied = case Mode of
+                   follow -> warren_replication_declared:follow(Objects, Config);
+                   adopt -> []
+               end,
     Began = now_ms(),
     #{} = Own = warren_replication_definitions:list_objects(Config),
     Changes = plan_changes(Mode, select_objects(Objects, Config), Deleted, select_objects(Own, Config)),
@@ -118,10 +123,10 @@ carry_out(Source, {Mode, Objects, Deleted}, Config) ->
                 || Change <- Changes, {error, Reason} <- [warren_replication_objects:change(Change)]],
     Gone = Deleted -- [Key || {Key, _} <- Failures],
     _ = Gone =:= [] orelse warren_replication_store:command({forget_deleted, Source, Gone}),
-    report_failures(Source, [Failure || {Key, Reason} = Failure <- Failures,
-                                        not is_emptying(Key, Reason, Deleted)]),
+    report_failures(Source, Uncopied ++ [Failure || {Key, Reason} = Failure <- Failures,
+                                                    not is_emptying(Key, Reason, Deleted)]),
     _ = Mode =:= follow andalso timer:sleep(min(?LONGEST_PAUSE, ?PAUSE * Took)),
-    case Failures of [] -> infinity; _ -> now_ms() + ?RETRY_AFTER end.
+    case Uncopied ++ Failures of [] -> infinity; _ -> now_ms() + ?RETRY_AFTER end.
 
 %% What a closed region's queues hold goes to the primary, and they can be deleted then.
 -spec is_emptying(key(), term(), [key()]) -> boolean().

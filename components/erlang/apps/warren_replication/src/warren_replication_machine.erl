@@ -8,7 +8,7 @@
 -export([init/1, apply/3, live_indexes/1, overview/1, version/0, which_module/1]).
 -export([summarize/1, list_queues/2, list_batches/4, get_definitions/2, list_taken/1]).
 -export([is_upgraded/1, get_checkpoint/2, describe_cursors/2, list_detached/2, list_work/3, list_claims/1,
-         list_unskipped/3, count_messages/3]).
+         list_unskipped/3, count_messages/3, find_definition/3]).
 
 -export_type([state/0, command/0, key/0]).
 
@@ -190,6 +190,11 @@ list_batches({Source, Id}, From, Count, State) ->
         #{queues := #{Id := Queue}} -> warren_replication_batches:list(From, Count, Queue);
         _ -> []
     end.
+
+-spec find_definition(binary(), warren_replication_definitions:key(), state()) -> none | term().
+find_definition(Source, Key, State) ->
+    #{definitions := #{objects := Objects}} = find_replica(Source, State),
+    maps:get(Key, Objects, none).
 
 %% Returns a region's definitions with `served`, and the keys of those that it has deleted.
 -spec get_definitions(binary(), state()) -> {map(), [warren_replication_definitions:key()]}.

@@ -40,11 +40,16 @@ has_only_parameters(Member, Seen, Applied) when Applied - Seen =< ?ENTRIES, Appl
             Applied - Seen =:=
                 length([Name
                         || _ := {_, {put, [_, runtime_params, Name], _, _}} <- Entries,
-                           is_atom(Name), Name =/= warren_role, Name =/= warren_declared])
+                           is_atom(Name), not is_exported(atom_to_binary(Name))])
     catch
         _:Reason:Stack -> warren_replication_faults:fall_back(false, Reason, Stack)
     end;
 has_only_parameters(_, _, _) -> false.
+
+%% Says whether the exported definitions depend on a global parameter.
+-spec is_exported(binary()) -> boolean().
+is_exported(<<"warren_owner.", _/binary>>) -> true;
+is_exported(Name) -> lists:member(Name, [<<"warren_role">>, <<"warren_declared">>, <<"warren_revision">>]).
 
 %% Returns when this broker has applied all that the store had committed.
 -spec catch_up(timeout()) -> ok.

@@ -10,7 +10,7 @@
 -dialyzer({no_fail_call, create/2}).
 
 -type key() :: warren_replication_definitions:key().
--type change() :: {delete, key()} | {put | replace, key(), term()}.
+-type change() :: {delete | delete_if_empty, key()} | {put | replace, key(), term()}.
 
 -define(ACTOR, <<"warren">>).
 %% The most tags of a vhost or a user.
@@ -51,7 +51,7 @@ apply_change({delete, [<<"queues">>, Vhost, Name] = Key}) ->
             rabbit_amqqueue:delete(Record, false, false, ?ACTOR);
         _ -> delete(Key)
     end;
-apply_change({delete, Key}) -> delete(Key);
+apply_change({_, Key}) -> delete(Key);
 apply_change({_, _, undecodable}) -> {error, undecodable};
 %% Their arguments can't change. Their bindings come back at the next comparison.
 apply_change({replace, [Kind | _] = Key, Value}) when Kind =:= <<"queues">>; Kind =:= <<"exchanges">> ->
@@ -70,6 +70,7 @@ apply_change({_, Key, Value}) -> create(Key, Value).
 create([<<"vhosts">>, Name], {Description, Tags, QueueType}) ->
     check_tags(Tags),
     rabbit_vhost:put_vhost(Name, Description, Tags, QueueType, undefined, ?ACTOR);
+create([<<"owners">>, Id], Record) -> warren_replication_owners:put(Id, Record);
 create([<<"deletion-protection">>, Vhost], _) -> rabbit_vhost:enable_protection_from_deletion(Vhost);
 create([<<"users">>, Name], #{tags := Tags, hashing_algorithm := Algorithm} = User) ->
     check_tags(Tags),
@@ -105,6 +106,7 @@ check_tags(Tags) ->
         orelse exit({text, "this region takes no more tags from another one. Use fewer tags"}).
 
 -spec delete(key()) -> term().
+delete([<<"owners">>, Id]) -> warren_replication_owners:delete(Id);
 delete([<<"deletion-protection">>, Vhost]) -> rabbit_vhost:disable_protection_from_deletion(Vhost);
 delete([<<"vhosts">>, Name]) ->
     case lists:all(fun is_empty/1, rabbit_amqqueue:list(Name)) of

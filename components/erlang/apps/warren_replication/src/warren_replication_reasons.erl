@@ -20,6 +20,8 @@ explain(excluded) -> "it is left out of the replication. Take it out of dr.exclu
 explain(another_type) -> "it is of another type here. Delete it, and it is declared anew with its messages";
 explain(holds_messages) ->
     "it has other arguments here, and holds messages. If that lasts, delete it in this region";
+explain(still_used) ->
+    "the stack no longer declares it, and it holds messages here. If that lasts, run `up` with this region";
 explain(outdated) ->
     "its messages wait for its new arguments from the primary. If that lasts, check the link to the primary";
 explain(full) -> "it is at its length limit. Its old messages follow when its consumers have emptied it";

@@ -61,13 +61,16 @@ describe_confirms(#{synchronous := #{without_standby := Choice}}) ->
         _ -> Stopped
     end.
 
-%% blocked: how many of its messages can't be restored for now.
+%% blocked: how many of its messages can't be restored for now. outdated: whether this region lacks something
+%% that the stack has declared, by what it knows of that one.
 -spec describe_replica(binary(), map(), map()) -> map().
 describe_replica(Peer, Stored, #{errors := Errors} = Reported) ->
     Since = os:system_time(millisecond) - ?NOTICE_LASTS,
     Undecodable = #{messages => describe_undecodable(Names) || #{undecodable := [_ | _] = Names} <- [Stored]},
+    Told = warren_replication_store:inspect(find_definition, [Peer, warren_replication_revision:key()]),
     (maps:merge_with(fun choose_later/3, maps:remove(undecodable, Stored), Reported))
         #{blocked => warren_replication_store:inspect(count_messages, [Peer, list_blocked(Peer)]),
+          outdated => warren_replication_revision:is_outdated(warren_replication_revision:read(), Told),
           errors := maps:merge(Errors, Undecodable),
           notices => [Notice || #{time := Time} = Notice <- maps:get(notices, Stored, []), Time > Since]}.
 

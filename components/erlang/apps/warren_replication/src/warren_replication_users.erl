@@ -8,8 +8,10 @@
 
 -export_type([user/0]).
 
+%% One that the stack declares has the key <<"fenced">> between regions. The agent has its limits, so it needs
+%% no tag. The key is no atom, since an earlier release would not decode that.
 -type user() :: #{password_hash := binary(), hashing_algorithm := atom(), tags := [binary()],
-                  limits := #{binary() => integer()}}.
+                  limits := #{binary() => integer()}, binary() => boolean()}.
 
 -define(TAG, "warren-fenced-").
 -define(CONNECTIONS, <<"max-connections">>).
@@ -57,6 +59,9 @@ put(Name, User, State) ->
 
 -spec convert(user(), open | closed) -> user().
 convert(User, open) -> to_unfenced(User);
+convert(#{<<"fenced">> := false} = User, closed) -> User;
+convert(#{<<"fenced">> := true, limits := Limits} = User, closed) ->
+    User#{limits := Limits#{?CONNECTIONS => 0}};
 convert(User, closed) -> to_fenced(to_unfenced(User)).
 
 -spec to_fenced(user()) -> user().

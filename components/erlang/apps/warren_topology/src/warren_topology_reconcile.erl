@@ -33,16 +33,19 @@ run(Client, Body, Pause) ->
     warren_topology_http:wait_until_up(Client),
     case maps:take(<<"owner">>, Document) of
         {Owner, Own} -> warren_topology_addition:run(Client, Owner, Own, Pause);
-        error -> apply_cluster_document(Client, Document, Pause)
+        error -> apply_cluster_document(Client, Document, Body, Pause)
     end,
     warren_topology_log:info("done", []).
 
 -spec apply_cluster_document(warren_topology_http:client(), warren_topology_document:document(),
-                             non_neg_integer()) -> ok.
-apply_cluster_document(Client, Document, Pause) ->
+                             binary(), non_neg_integer()) -> ok.
+apply_cluster_document(Client, Whole, Body, Pause) ->
+    Revision = maps:get(<<"revision">>, Whole, none),
+    Document = maps:remove(<<"revision">>, Whole),
     Now = warren_topology_document:list_items(Document),
     Owners = warren_topology_owners:read(Client),
     warren_topology_owners:refuse_claimed(Now, Owners),
+    Begun = warren_topology_revision:begin_update(Client, Revision, Body, os:system_time(millisecond)),
     Before = warren_topology_declared:read(Client) -- warren_topology_owners:list_claimed(Owners),
     KeptBefore = warren_topology_kept:read(Client),
     Options = #{remember => fun(Items) -> warren_topology_declared:write(Client, lists:usort(Before ++ Items))
@@ -51,7 +54,8 @@ apply_cluster_document(Client, Document, Pause) ->
     #{kept := Kept, reasons := Reasons} = warren_topology_pass:run(Client, Document, Before, Options, Pause),
     KeptNow = #{Path => warren_topology_kept:encode_reason(Reason) || {_, Path} := Reason <- Reasons},
     warren_topology_kept:write(Client, KeptBefore, KeptNow),
-    warren_topology_declared:write(Client, Now ++ Kept).
+    warren_topology_declared:write(Client, Now ++ Kept),
+    warren_topology_revision:finish_update(Client, Revision, Begun, Kept).
 
 -spec list_abandoned(warren_topology_http:client(), warren_topology_document:document()) ->
           [warren_topology_unfetched:queue()].
