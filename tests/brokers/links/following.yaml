@@ -51,6 +51,6 @@ topology:
           destination: { queue: parcels }
           reconnect_delay: 1s
       upstreams:
-        catalogue: { external: partner, vhost: partner, reconnect_delay: 1s }
+        catalogue: { external: partner, vhost: partner, prefetch: 30, queue_type: quorum, reconnect_delay: 1s }
       policies:
         prices: { pattern: ^prices$, apply_to: exchanges, definition: { federation-upstream: catalogue } }

@@ -19,6 +19,16 @@ BACKLOGS = (
 )
 INBOUND = ("news.read", "invoices", "parcels", "prices.read")
 
+_LIST_CONSUMERS = """
+{ok, Queue} = rabbit_amqqueue:lookup(rabbit_misc:r(Vhost, queue, Name)),
+[#{tag => element(2, One), prefetch => element(4, One)} || One <- rabbit_amqqueue:consumers(Queue)]
+"""
+
+_COUNT_DELIVERIES = """
+lists:sum([maps:get(messages_delivered_total, Counters, 0)
+           || _ := Counters <- rabbit_global_counters:overview()])
+"""
+
 
 @pytest.fixture(scope="module")
 def regions(tmp_path_factory):
@@ -179,3 +189,38 @@ def test_a_region_that_reopens_knows_through_which_exchange_its_link_is_bound(re
         wait_for_value(lambda: list_running(primary), [])
         primary.direct(open=True)
         wait_for_value(list_exchanges, [before[:-1] + "AB".replace(before[-1], "")])
+
+
+def test_a_takeover_into_a_full_queue_keeps_its_connection_and_loses_nothing(regions):
+    """A consumer that disconnects has failed its deliveries, of which a quorum queue allows 20."""
+    old, new, asia = regions.primary, regions.standby, regions.asia
+    queue = f"federation: prices -> warren-links-{old.name}:/:prices"
+
+    def list_consumers() -> list:
+        return asia.evaluate(_LIST_CONSUMERS, Vhost=PARTNER, Name=queue)
+
+    wait_until_fetching(regions)
+    old.consume("prices.read")
+    old.direct(open=False)
+    wait_for_value(list_consumers, [])
+    bodies = make_bodies("full", COUNT)
+    with asia.channel(PARTNER) as channel:
+        channel.confirm_delivery()
+        for body in bodies:
+            channel.basic_publish("prices", "a", body)
+    limit = {"max-length": 1, "overflow": "reject-publish"}
+    new.put("operator-policies", "/", "full", pattern="^prices[.]read$", definition=limit)
+    regions.switch_over()
+
+    [first] = wait_until(list_consumers)
+    delivered = asia.evaluate(_COUNT_DELIVERIES)
+    wait_until(
+        lambda: (
+            asia.evaluate(_COUNT_DELIVERIES) > delivered + 25 * COUNT or list_consumers() != [first]
+        )
+    )
+    assert list_consumers() == [first]
+    assert first["prefetch"] == 30
+    new.request("DELETE", "operator-policies", "/", "full")
+    assert set(receive(new, "prices.read", bodies)) == set(bodies)
+    wait_for_value(lambda: asia.count(queue, PARTNER), 0)

@@ -31,7 +31,8 @@
 -define(RETRY_AFTER, 2000).
 %% Milliseconds between two looks for a queue that does not exist: the upstream logs an error for each.
 -define(MISSING, 600_000).
--define(PREFETCH, 500).
+%% RabbitMQ's default for an upstream.
+-define(PREFETCH, 1000).
 %% Positions in #'P_basic'{}.
 -define(HEADERS, 4).
 -define(USER_ID, 13).
@@ -98,7 +99,9 @@ adopt_queue(#{vhost := Vhost, upstream_exchange := Exchange, uri := SafeUri, clu
     count_consumers(Connection, Queue) =:= missing andalso exit(missing),
     {_, Local} = Target = warren_replication_amqp:connect_locally(Vhost),
     {'confirm.select_ok'} = amqp_channel:call(Local, {'confirm.select', false}),
-    _ = warren_replication_amqp:consume(Source, Queue, {prefetch, ?PREFETCH}),
+    ok = amqp_channel:register_confirm_handler(Local, self()),
+    Prefetch = maps:get(<<"prefetch-count">>, Upstream, ?PREFETCH),
+    _ = warren_replication_amqp:consume(Source, Queue, {prefetch, Prefetch}),
     [{server_properties, Server}] = amqp_connection:info(Connection, [server_properties]),
     %% As in rabbit_federation_exchange_link:update_routing_headers/5. It keeps a message from going back.
     Origin = [{<<"uri">>, longstr, SafeUri}, {<<"exchange">>, longstr, Exchange},
@@ -120,29 +123,28 @@ name_queue(#{vhost := Vhost, exchange := Exchange, upstream_exchange := Source} 
                  end,
     iolist_to_binary(["federation: ", Source, " -> ", Cluster, Downstream]).
 
+%% Each delivery is published once, and both channels count from 1, so a confirm has its delivery's tag.
+%%
+%% A message that a full queue rejects is nacked, as the link does it. To reconnect instead would fail all
+%% deliveries in flight, and a quorum queue drops a message that has reached its delivery limit.
 -spec forward_messages(#adoption{}) -> no_return().
 forward_messages(Before) ->
-    #adoption{source = Source, target = {_, Local}, unbinding = Unbinding} = Adoption = unbind_queue(Before),
-    case publish_deliveries(Adoption, ?TIMEOUT, none) of
-        none -> forward_messages(Adoption);
-        Last ->
-            %% A full queue may reject a message. All come again then, as with the link.
-            amqp_channel:wait_for_confirms(Local) orelse exit(rejected),
-            warren_replication_amqp:acknowledge(Source, Last),
-            Next = case Unbinding of done -> if_unused; _ -> Unbinding end,
-            forward_messages(Adoption#adoption{unbinding = Next})
-    end.
-
-%% Returns the tag of the last delivery. No more than the prefetch can wait.
--spec publish_deliveries(#adoption{}, timeout(), none | pos_integer()) -> none | pos_integer().
-publish_deliveries(#adoption{job = #{exchange := Exchange}, target = {_, Local}} = Adoption, Wait, Last) ->
+    #adoption{job = #{exchange := Exchange}, source = {_, Source}, target = {_, Local}} = Adoption =
+        unbind_queue(Before),
     receive
-        {{'basic.deliver', _, Tag, Redelivered, _, Key}, {amqp_msg, Properties, Body}} ->
+        {{'basic.deliver', _, _, Redelivered, _, Key}, {amqp_msg, Properties, Body}} ->
             ok = amqp_channel:call(Local, {'basic.publish', 0, Exchange, Key, false, false},
                                    {amqp_msg, add_origin(Properties, Redelivered, Adoption), Body}),
-            publish_deliveries(Adoption, 0, Tag);
+            Next = case Adoption#adoption.unbinding of done -> if_unused; Unbinding -> Unbinding end,
+            forward_messages(Adoption#adoption{unbinding = Next});
+        {'basic.ack', _, _} = Ack ->
+            amqp_channel:cast(Source, Ack),
+            forward_messages(Adoption);
+        {'basic.nack', Tag, Multiple, _} ->
+            amqp_channel:cast(Source, {'basic.nack', Tag, Multiple, true}),
+            forward_messages(Adoption);
         {'basic.cancel', _, _} -> exit(missing)
-    after Wait -> Last
+    after ?TIMEOUT -> forward_messages(Adoption)
     end.
 
 -spec add_origin(tuple(), boolean(), #adoption{}) -> tuple().
