@@ -40,6 +40,7 @@ from warren.components.settings import Settings, SettingsError
 from warren.components.settings.load import complete_settings
 from warren.components.settings.models.dr import list_exclusions
 from warren.components.settings.models.fence import (
+    Fence,
     build_fence,
     fenced_regions,
     fenced_users,
@@ -47,7 +48,7 @@ from warren.components.settings.models.fence import (
     list_application_only_exchanges,
 )
 from warren.components.settings.models.links import LinkBase
-from warren.components.settings.models.links.replication import ReplicationLink
+from warren.components.settings.models.links.replication import VHOST, ReplicationLink
 from warren.components.settings.models.topology.topology import (
     has_classic_queues,
     topology_in_region,
@@ -165,10 +166,22 @@ class CrossRegion:
             ],
             expiring=list_expiring_queues(name, topology),
             exclusions=list_exclusions(self.settings.dr, self.settings.topology),
+            observed=self._list_observed_queues(name),
         )
 
+    @functools.cached_property
+    def _fence(self) -> Fence | None:
+        return build_fence(self.settings.dr, self.settings.links, self.settings.regions)
+
+    def _list_observed_queues(self, name: str) -> dict[str, list[tuple[str, str]]]:
+        routes = self._fence.observer_routes if self._fence else ()
+        return {
+            "out": [(VHOST, outgoing_role_queue(x.target)) for x in routes if x.source == name],
+            "in": [(VHOST, incoming_role_queue(x.source)) for x in routes if x.target == name],
+        }
+
     def _build_fence_configuration(self, name: str) -> FenceConfiguration | None:
-        dr, fence = self.settings.dr, build_fence(self.settings.dr, self.settings.links)
+        dr, fence = self.settings.dr, self._fence
         if fence is None or name not in fence.members:
             return None
         exempt = self.users.roles.keys() - fenced_users(self.users.roles).keys()

@@ -131,7 +131,7 @@ def build_link_context(
         max_backlog_bytes=default_backlog_bytes(settings.regions, links, settings.topology),
         max_stream_bytes=default_stream_bytes(settings.regions, links, settings.topology),
         generations=settings.tls.link_generations,
-        fence=build_fence(settings.dr, links),
+        fence=build_fence(settings.dr, links, settings.regions),
         exclusions=list_exclusions(settings.dr, settings.topology),
         ordered=group_queue_patterns(settings.dr.ordered),
         synchronous=settings.dr.synchronous,

@@ -125,6 +125,7 @@ def build_agent_configuration(
     left_out: Sequence[Mapping[str, Any]] = (),
     expiring: Sequence[tuple[str, str]] = (),
     exclusions: Mapping[str, Sequence[str] | None] | None = None,
+    observed: Mapping[str, Sequence[tuple[str, str]]] | None = None,
 ) -> dict[str, Any]:
     """Returns the configuration of the agents of `region`.
 
@@ -136,6 +137,8 @@ def build_agent_configuration(
         left_out: the vhosts and queues that the stack keeps from a standby on purpose.
         expiring: vhost and name of the queues that a standby deletes, since they have no consumers there.
         exclusions: what the replication of queues leaves out (`warren.components.settings.models.dr`).
+        observed: under `out` and `in`, vhost and name of the queues for roles between this region and its
+            observers, or the regions that it observes.
     """
     # Sorted, so that another primary does not change the configuration.
     region_links = sorted(
@@ -146,7 +149,12 @@ def build_agent_configuration(
         for link in region_links
         if (link.kind, link.target) == (REPLICATION, region)
     }
+    role_queues = {
+        direction: [_queue_reference(*item) for item in queues]
+        for direction, queues in (observed or {}).items()
+    }
     return {
+        **({"observed": role_queues} if any(role_queues.values()) else {}),
         **({"replication": {"sources": sources, "excluded": exclusions or {}}} if sources else {}),
         **({} if fence is None else {"fence": fence.to_data()}),
         **({"backup": True} if backup else {}),

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from warren.components.link_monitoring import LinkMonitoring
-from warren.components.links import following, orphaned_queues, roles
+from warren.components.links import following, observers, orphaned_queues, roles
 from warren.components.links.contract import (
     DefinitionAdditions,
     LinkContext,
@@ -34,6 +34,7 @@ def build_link_definitions(
     parts.append(following.build_additions(region, links, stack))
     if stack.fence is not None:
         parts.append(roles.build_additions(region, stack.fence, stack))
+        parts.append(observers.build_additions(region, stack.fence, stack))
     if not stack.owner:  # otherwise the vhost's own owner declares these
         parts.append(orphaned_queues.build_additions(region, stack))
     outgoing = [link for link in links if link.from_ == region]
@@ -115,6 +116,7 @@ def _compute_user_limits(links: Sequence[LinkBase], stack: LinkContext) -> dict[
     )
     if stack.fence is not None:
         needed_connections += sum(link in links for link in stack.fence.heartbeat_links.values())
+        needed_connections += sum(route.link in links for route in stack.fence.observer_routes)
     connections = limits.connections_per_exchange * max(needed_connections, 1)
     return {
         "max-connections": connections,

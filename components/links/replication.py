@@ -94,7 +94,7 @@ def build_additions(
             )
             for link in outgoing
         ],
-        exchanges=[_define_fanout_exchange(request_exchange(to)) for to in targets],
+        exchanges=[define_fanout_exchange(request_exchange(to)) for to in targets],
         queues=[
             *(define_latest_only_queue(VHOST, request_queue(to)) for to in targets),
             *(define_queue(VHOST, name, {"x-queue-type": "stream"}) for name in histories),
@@ -117,7 +117,7 @@ def describe_monitoring(link: ReplicationLink, stack: LinkContext) -> LinkMonito
     return LinkMonitoring(things="queues")
 
 
-def _define_fanout_exchange(name: str) -> Item:
+def define_fanout_exchange(name: str) -> Item:
     return {
         "vhost": VHOST,
         "name": name,

@@ -66,6 +66,7 @@ class RegionScope:
         runbooks: address of the page with a section for each alert.
         fenced: whether it is closed to applications while it is not primary.
         role_sources: the regions whose role arrives here by a shovel.
+        observer_shovels: for each shovel here that carries a role to or from an observer, the other region.
         alert_overrides: the stack's overrides of alerts, by alert.
         primary: the declared primary.
         lost: the regions of `dr.lost`; links to and from them raise no alerts.
@@ -89,6 +90,7 @@ class RegionScope:
     runbooks: str = "docs/alerts.md"
     fenced: bool = False
     role_sources: Sequence[str] = ()
+    observer_shovels: Sequence[str] = ()
     primary: str = ""
     lost: Sequence[str] = ()
     alert_overrides: Mapping[str, AlertChange] = field(default_factory=dict[str, AlertChange])
@@ -155,7 +157,7 @@ class RegionScope:
                     key = (plugins[state.path], other)
                     counts[key] = counts.get(key, 0) + 1
         # RabbitMQ counts the shovels of roles together with those of links, so they are expected too.
-        for other in self.role_sources:
+        for other in (*self.role_sources, *self.observer_shovels):
             key = (SHOVEL.plugin, other)
             counts[key] = counts.get(key, 0) + 1
         if own := self.shovels + is_open * self.shovels_while_open:
@@ -169,7 +171,7 @@ def build_region_scope(
     """Returns what a region's rules need to know. `links` are those of the whole stack."""
     broker = settings.regions[region].broker
     topology = topology_in_region(settings.topology, region)
-    fence = build_fence(settings.dr, settings.links)
+    fence = build_fence(settings.dr, settings.links, settings.regions)
     pods = [
         f"{BrokerNames(context.namespace).name}-{number}" for number in range(broker.max_replicas)
     ]
@@ -196,6 +198,11 @@ def build_region_scope(
         role_sources=sorted(set(fence.inbound_links(region)) - set(settings.dr.lost))
         if fence
         else (),
+        observer_shovels=[
+            route.link.from_
+            for route in (fence.observer_routes if fence else ())
+            if route.link.to == region and route.link.from_ not in settings.dr.lost
+        ],
         primary=settings.dr.primary,
         lost=settings.dr.lost,
         alert_overrides=settings.monitoring.alerts,

@@ -155,6 +155,7 @@ def test_every_module_has_tests(program: Application) -> None:
         "warren_agent_log",
         "warren_agent_enforcement",
         "warren_agent_role_lost",
+        "warren_agent_role_observer",
         "warren_agent_takeover",
         "warren_copies",
         *(f"warren_copies_{name}" for name in ("backup", "promotion", "scans")),

@@ -8,8 +8,32 @@ from dataclasses import dataclass
 from warren.components.settings.models.broker.broker import Broker, enabled_protocols
 from warren.components.settings.models.dr import Dr, list_application_exchanges
 from warren.components.settings.models.links.base import LinkBase
+from warren.components.settings.models.region import RegionBase
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.models.topology.users import User
+
+MIN_FENCING_SERIES = (4, 3)
+"""First series of RabbitMQ that always stores its metadata in Khepri (Raft)."""
+
+
+@dataclass(frozen=True)
+class ObserverRoute:
+    """How a role travels between an observer and a region that can become primary, in either direction.
+
+    An observer is a third region that is not fenced. Its answer counts when a primary has restarted.
+
+    Attributes:
+        link: the link between the two whose user and certificate the role uses.
+    """
+
+    source: str
+    target: str
+    link: LinkBase
+
+    @property
+    def is_pushed(self) -> bool:
+        """Whether the source delivers its role, because no link lets the target fetch it."""
+        return self.link.to == self.source
 
 
 @dataclass(frozen=True)
@@ -19,10 +43,12 @@ class Fence:
     Attributes:
         members: the regions that can become primary, and a witness.
         heartbeat_links: by source and target, the link whose user and vhost the heartbeats use.
+        observer_routes: the routes to and from all observers.
     """
 
     members: tuple[str, ...]
     heartbeat_links: Mapping[tuple[str, str], LinkBase]
+    observer_routes: Sequence[ObserverRoute] = ()
 
     def inbound_links(self, region: str) -> dict[str, LinkBase]:
         """Returns the links by which `region` receives heartbeats, by their source."""
@@ -43,13 +69,41 @@ class Fence:
         return [*(link.vhost for link in links), self.probe_vhost(region)] if links else []
 
 
-def build_fence(dr: Dr, links: Sequence[LinkBase]) -> Fence | None:
-    """Returns the stack's fence; None if fencing is off."""
-    return (
-        Fence(fenced_regions(dr), choose_heartbeat_links(fenced_regions(dr), links))
-        if dr.fence
-        else None
-    )
+def build_fence(
+    dr: Dr, links: Sequence[LinkBase], regions: Mapping[str, RegionBase] | None = None
+) -> Fence | None:
+    """Returns the stack's fence; None if fencing is off. It has no observers without `regions`."""
+    if not dr.fence:
+        return None
+    members = fenced_regions(dr)
+    routes = _list_observer_routes(dr, links, regions or {})
+    return Fence(members, choose_heartbeat_links(members, links), routes)
+
+
+def _list_observer_routes(
+    dr: Dr, links: Sequence[LinkBase], regions: Mapping[str, RegionBase]
+) -> list[ObserverRoute]:
+    """Returns the routes of each third region that is linked with every region that can become primary.
+
+    A region with fewer links could not hear of every promotion. With `dr.automatic` only voters count, since
+    the primary needs their lease. The routes use the vhost of the replication of queues.
+    """
+    if dr.automatic is not None or not dr.replicates_queues or not dr.standby:
+        return []
+    chosen = choose_heartbeat_links(list(regions), links)
+    routes: list[ObserverRoute] = []
+    for name in sorted(regions.keys() - {*dr.candidates}):
+        own = [
+            ObserverRoute(source, target, link)
+            for candidate in sorted(dr.candidates)
+            for source, target in ((candidate, name), (name, candidate))
+            if (link := chosen.get((source, target)) or chosen.get((target, source)))
+        ]
+        if len(own) == 2 * len(dr.candidates) and regions[name].broker.is_at_least(
+            *MIN_FENCING_SERIES
+        ):
+            routes += own
+    return routes
 
 
 def fenced_regions(dr: Dr) -> tuple[str, ...]:

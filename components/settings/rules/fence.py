@@ -7,15 +7,12 @@ from itertools import permutations
 
 from warren.components.settings.models.broker.broker import Broker, enabled_protocols
 from warren.components.settings.models.dr import Dr
-from warren.components.settings.models.fence import choose_heartbeat_links
+from warren.components.settings.models.fence import MIN_FENCING_SERIES, choose_heartbeat_links
 from warren.components.settings.models.links.base import LinkBase
 from warren.components.settings.models.region import RegionBase
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.models.topology.permissions import NOTHING
 from warren.components.settings.validation.model import Finding, prefix_findings
-
-MIN_FENCING_SERIES = (4, 3)
-"""First series of RabbitMQ that always stores its metadata in Khepri (Raft)."""
 
 
 def is_fenced_by_default(

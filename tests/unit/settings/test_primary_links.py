@@ -1,6 +1,7 @@
 """`primary` as an end of a link: what it stands for, what it is refused for, and what each region gets."""
 
 import json
+from urllib.parse import urlsplit
 
 import pytest
 
@@ -14,6 +15,9 @@ from warren.components.monitoring import build_region_scope
 from warren.components.region_services import build_declared_fence, build_link_context
 from warren.components.settings import parse
 from warren.components.settings.rules.warnings import list_warnings
+from warren.components.topology import build_definitions
+from warren.policies import RegisteredResource
+from warren.policies.rules.links import RULES
 
 CONTEXT = Context("warren", "dev", "mq.example.com", "rabbitmq")
 OUTBOUND = {"kind": "federation", "from": "primary", "to": "asia", "exchanges": "^orders$"}
@@ -75,6 +79,56 @@ def list_ends(values):
 def test_a_shovel_into_the_primary_does_not_cost_its_vhost_the_replication():
     assert list_ends(make_values(COPY)) == [("asia", "east", "to"), ("asia", "west", "to")]
     assert "write to: primary" in join_errors(make_values({**COPY, "to": "east"}))
+
+
+def list_role_shovels(values, name):
+    """Returns the hosts of the source and of the destination, by each shovel to or from asia."""
+    return {
+        x["name"]: tuple(urlsplit(x["value"][key]).hostname for key in ("src-uri", "dest-uri"))
+        for x in define(values, name).parameters
+        if x["name"].startswith("warren.role.") and "asia" in (name, x["name"].rpartition(".")[2])
+    }
+
+
+def test_the_end_that_runs_a_link_carries_the_third_regions_roles_both_ways():
+    assert list_role_shovels(make_values(OUTBOUND), "east") == {}
+    assert list_role_shovels(make_values(OUTBOUND), "asia") == {
+        "warren.role.from.east": ("east", None),
+        "warren.role.from.west": ("west", None),
+        "warren.role.to.east": (None, "east"),
+        "warren.role.to.west": (None, "west"),
+    }
+    assert list_role_shovels(make_values(INBOUND), "asia") == {}
+    assert list_role_shovels(make_values(INBOUND), "west") == {
+        "warren.role.from.asia": ("asia", None),
+        "warren.role.to.asia": (None, "asia"),
+    }
+    [rights] = (
+        x
+        for x in define(make_values(OUTBOUND), "east").permissions
+        if (x["user"], x["vhost"]) == ("link:east.asia:1", "warren.replication")
+    )
+    assert (rights["configure"], rights["write"], rights["read"]) == (
+        "^$",
+        r"^(warren\.role\.inbox\.asia)$",
+        r"^(warren\.role\.to\.asia)$",
+    )
+
+
+@pytest.mark.parametrize("link", [OUTBOUND, INBOUND], ids=["outbound", "inbound"])
+def test_a_third_regions_roles_violate_no_policy_on_links(link):
+    settings = parse(make_values(link), "dev")
+    resources = []
+    for name in settings.regions:
+        document = build_definitions(settings.topology, {}, {}, define(make_values(link), name))
+        inputs = {"stringData": {"definitions.json": json.dumps(document)}}
+        kind = "kubernetes:core/v1:Secret"
+        resources.append(RegisteredResource(name, kind, name, inputs=inputs))
+    assert [text for rule in RULES for _, text in rule.find(resources, True)] == []
+
+
+def test_a_third_region_that_could_not_hear_of_every_promotion_does_not_count():
+    assert list_role_shovels(make_values({**OUTBOUND, "from": "east"}), "asia") == {}
 
 
 def test_a_failover_changes_no_definition_of_a_link():
@@ -156,7 +210,9 @@ def test_plan_says_what_a_failover_does_to_a_link_that_names_a_region():
 
 
 def test_all_possible_primaries_fetch_from_one_outbound_queue():
-    queues = [queue["name"] for queue in define(make_values(COPY), "asia").queues]
+    queues = [
+        queue["name"] for queue in define(make_values(COPY), "asia").queues if queue["vhost"] == "/"
+    ]
     assert queues == ["warren.tee.primary.shovel:billing"]
 
 
@@ -198,9 +254,9 @@ def test_without_the_plugin_an_external_shovel_stays_in_the_declared_primary():
 def test_a_closed_region_is_not_expected_to_run_the_primarys_links():
     settings = parse(make_values(COPY, INBOUND, shovels={"one": FETCH}), "dev")
     scope = build_region_scope("west", CONTEXT, settings, list_watched_links(CONTEXT, settings))
-    roles = {("shovel", "east"): 1}
+    roles = {("shovel", "east"): 1, ("shovel", "asia"): 2}
     assert scope.count_expected_links(is_open=False) == roles
-    links = {("shovel", "asia"): 1, ("federation", "asia"): 1, ("shovel", "west"): 1}
+    links = {("shovel", "asia"): 3, ("federation", "asia"): 1, ("shovel", "west"): 1}
     assert scope.count_expected_links() == roles | links
 
 

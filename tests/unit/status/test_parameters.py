@@ -1,8 +1,11 @@
 """Why a shovel or an upstream does not run is said in words."""
 
+from types import SimpleNamespace
+
 import pytest
 
-from warren.status.parameters import explain_fault
+from warren.components.external_names import OWN_PARAMETERS_KEY
+from warren.status.parameters import explain_fault, list_stopped_links
 
 
 @pytest.mark.parametrize(
@@ -17,3 +20,15 @@ from warren.status.parameters import explain_fault
 )
 def test_no_erlang_term_reaches_the_operator(reported: str, said: str) -> None:
     assert explain_fault({"status": "error", "error": reported}) == f"error: {said}"
+
+
+@pytest.mark.parametrize(("is_open", "problems"), [(True, 0), (None, 0), (False, 1)])
+def test_a_shovel_from_an_external_cluster_that_runs_in_a_closed_region_is_a_problem(
+    is_open, problems
+):
+    shovel = {"vhost": "/", "name": "parcels"}
+    declared = {"declared": [shovel | {"component": "warren-primary-shovel"}]}
+    document = {"global_parameters": [{"name": OWN_PARAMETERS_KEY, "value": declared}]}
+    management = SimpleNamespace(get={"/api/shovels": [shovel | {"state": "running"}]}.get)
+    found = list_stopped_links(management, document, is_open=is_open)
+    assert ["runs in a region that is not primary" in text for text in found] == [True] * problems

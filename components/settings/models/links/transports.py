@@ -21,7 +21,7 @@ class LinkTransport:
     Attributes:
         component: component of the parameter ("federation-upstream").
         title: its name in messages ("upstream").
-        uri_keys: keys of its value with URIs of another region; each has a URI or a list of them.
+        uri_keys: keys of its value with URIs; each has a URI or a list of them.
         plugin: RabbitMQ's plugin that runs it ("federation").
         status_path: path of the management API with the state of each.
         metric: Prometheus metric that counts them by `status`.
@@ -39,10 +39,11 @@ class LinkTransport:
     find_own_faults: Callable[[Value], Iterator[str]] = lambda _: iter(())
 
     def list_remote_uris(self, value: Value) -> Iterator[str]:
-        """Yields its URIs of another region."""
+        """Yields its URIs of another region. A URI without a host connects inside the broker."""
         for key in self.uri_keys:
             given = value.get(key, [])
-            yield from ([given] if isinstance(given, str) else [str(uri) for uri in given])
+            uris = [given] if isinstance(given, str) else [str(uri) for uri in given]
+            yield from (uri for uri in uris if not uri.startswith("amqp:///"))
 
     def find_unsafe_settings(self, value: Value) -> Iterator[str]:
         """Yields settings that may lose messages, or expose them."""
@@ -88,7 +89,7 @@ UPSTREAM = LinkTransport(
 SHOVEL = LinkTransport(
     component="shovel",
     title="shovel",
-    uri_keys=("src-uri",),
+    uri_keys=("src-uri", "dest-uri"),
     plugin="shovel",
     status_path="/api/shovels",
     metric="rabbitmq_shovel_dynamic",

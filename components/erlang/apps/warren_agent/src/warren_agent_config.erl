@@ -6,8 +6,8 @@
 
 -behaviour(warren_agent_worker).
 
--export([current/0, decode/1, fence_config/0, list_voters/1, measured_queues/1, outgoing_heartbeats/1,
-         incoming_heartbeats/1, local_copies/1]).
+-export([current/0, decode/1, fence_config/0, list_voters/1, list_observers/1, measured_queues/1,
+         outgoing_heartbeats/1, incoming_heartbeats/1, local_copies/1]).
 -export([start/1, tick/2]).
 
 -export_type([config/0, queue/0, exchange/0, heartbeat/0, copy/0, route/0, link/0, fence/0, role_queue/0,
@@ -31,11 +31,12 @@
                   backlog := [queue()], feeds := [{binary(), binary(), binary()}]}.
 %% left_out: by standby, the vhosts and queues that the stack does not copy on purpose.
 %% expiring: queues that RabbitMQ deletes while they have no consumers.
+%% observed: in an observer, the queues of its roles. In a fenced region, those of its observers.
 -type config() :: #{region := binary(), queues := [queue()], links := [link()], beats := [heartbeat()],
                     copies := [copy()], certificates := [#{name := binary(), file := binary()}],
                     fence := unknown | off | fence(), backup := boolean(),
                     left_out := [{binary(), binary() | queue()}], expiring := [queue()],
-                    replication => replication()}.
+                    observed => [role_queue()], replication => replication()}.
 %% sources: the name of the link from each region with a replica here. excluded: by vhost, the patterns of the
 %% queues that are not replicated; null for all.
 -type replication() :: #{sources := #{binary() => binary()}, excluded := #{binary() => null | [binary()]}}.
@@ -64,6 +65,11 @@ fence_config() -> maps:get(fence, current()).
 -spec list_voters(fence()) -> [binary()].
 list_voters(#{automatic := #{voters := Voters}}) -> Voters;
 list_voters(#{members := Members}) -> Members.
+
+%% Returns the third regions that answer a fenced one (warren_agent_role_observer).
+-spec list_observers(config()) -> [binary()].
+list_observers(Config) ->
+    [Region || {in, _, <<"warren.role.from.", Region/binary>>} <- maps:get(observed, Config, [])].
 
 %% All queues whose watermark is measured: applications' quorum queues, and those of links.
 -spec measured_queues(config()) -> [queue()].
@@ -157,8 +163,9 @@ parse_config(#{<<"v">> := 1} = Json) ->
     #{region := Region, queues := Queues, links := Links, beats := Beats, copies := Copies,
       certificates := Certificates} =
         pick_fields([region, queues, links, beats, copies, certificates], Json),
-    Optional = #{replication => pick_fields([sources, excluded], Replication)
-                 || #{<<"replication">> := Replication} <- [Json]},
+    Optional = maps:merge(#{replication => pick_fields([sources, excluded], Replication)
+                            || #{<<"replication">> := Replication} <- [Json]},
+                          #{observed => parse_role_queues(Given) || #{<<"observed">> := Given} <- [Json]}),
     Optional#{
       region => Region,
       queues => pick_tuples([vhost, queue], Queues),
@@ -214,16 +221,20 @@ parse_route(Json) ->
 
 -spec parse_fence(binary(), map()) -> fence().
 parse_fence(Region, Json) ->
-    #{alone := WithoutQuorum, out := Out, in := In, probe := Probe, exchanges := Exchanges} = Fence =
-        pick_fields([members, alone, out, in, probe, port, exchanges], Json),
+    #{alone := WithoutQuorum, probe := Probe, exchanges := Exchanges} = Fence =
+        pick_fields([members, alone, probe, port, exchanges], Json),
     Optional = maps:merge(#{exempt => Users || #{<<"exempt">> := Users} <- [Json]},
                           #{automatic => parse_automatic(Given) || #{<<"automatic">> := Given} <- [Json]}),
     (maps:merge(Optional, maps:with([members, port], Fence)))
         #{region => Region, alone => maps:get(WithoutQuorum, #{<<"open">> => open, <<"closed">> => closed}),
-          ways => [{Direction, Vhost, Queue} || {Direction, Queues} <- [{out, Out}, {in, In}],
-                                                {Vhost, Queue} <- pick_tuples([vhost, queue], Queues)],
+          ways => parse_role_queues(Json),
           probe => hd(pick_tuples([vhost, queue], [Probe])),
           exchanges => pick_tuples([vhost, exchange], Exchanges)}.
+
+-spec parse_role_queues(map()) -> [role_queue()].
+parse_role_queues(#{<<"out">> := Out, <<"in">> := In}) ->
+    [{Direction, Vhost, Queue} || {Direction, Queues} <- [{out, Out}, {in, In}],
+                                  {Vhost, Queue} <- pick_tuples([vhost, queue], Queues)].
 
 %% New code may start before the configuration of its release is mounted.
 -spec parse_automatic(map()) -> automatic().

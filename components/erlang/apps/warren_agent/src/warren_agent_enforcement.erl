@@ -59,7 +59,7 @@ read_cluster(Broker, Now) ->
              memory = Memory, lost = Lost, vouched = Vouched, serving = Serving}.
 
 -spec decide_role(#cluster{}, warren_agent_config:fence(), map(), integer()) -> warren_agent_role:verdict().
-decide_role(#cluster{memory = #{settled := Settled} = Memory} = Cluster,
+decide_role(#cluster{memory = #{settled := Settled, boot := Boot} = Memory} = Cluster,
             #{region := Region, alone := WithoutQuorum} = Fence, Peers, Now) ->
     %% With dr.automatic, silent regions may have elected another primary without a person.
     Lost = case Fence of
@@ -68,6 +68,7 @@ decide_role(#cluster{memory = #{settled := Settled} = Memory} = Cluster,
            end,
     warren_agent_role:decide(#{region => Region, alone => WithoutQuorum, peers => Peers, now => Now,
                                members => warren_agent_config:list_voters(Fence), lost => Lost,
+                               observers => warren_agent_role_sync:observers(Boot, Now),
                                ordered => Cluster#cluster.declared, kept => Cluster#cluster.stored,
                                memory => Memory#{settled := Cluster#cluster.serving orelse Settled},
                                vouched => Cluster#cluster.vouched}).

@@ -26,10 +26,11 @@
 -type vouched() :: {non_neg_integer(), binary()}.
 %% members: all regions that can be primary, this one included; ordered: as the stack declares it; kept: as
 %% the region's brokers store it; both none before the stack's first `up`. lost: members that are not waited
-%% for (warren_agent_role_lost).
+%% for (warren_agent_role_lost). observers: see warren_agent_role_observer.
 -type inputs() :: #{region := binary(), members := [binary()], lost := [binary()], alone := without_quorum(),
                     ordered := none | role(), kept := none | role(), memory := memory(), now := integer(),
-                    vouched := none | vouched(), peers := #{binary() => peer()}}.
+                    vouched := none | vouched(), peers := #{binary() => peer()},
+                    observers := #{binary() => silent | peer()}}.
 -type verdict() :: #{role := none | role(), settled := boolean(), open := boolean(), why := binary()}.
 
 %% Milliseconds after which a region whose links have not come up counts as without a quorum.
@@ -44,7 +45,7 @@
 decide(#{ordered := Declared, kept := Stored, peers := Peers, memory := Memory} = Inputs) ->
     Role = highest_role(Stored, Declared, maps:values(Peers)),
     Settled = maps:get(settled, Memory) orelse has_quorum(Inputs) orelse is_vouched_for(Role, Inputs)
-        orelse (has_listened(Inputs) andalso has_quorum(leave_out_lost(Inputs))),
+        orelse (list_better_informed(Role, Inputs) =:= [] andalso has_other_quorum(Inputs)),
     {Open, Why} = decide_open(Role, Settled, Inputs),
     #{role => Role, settled => Settled, open => Open, why => iolist_to_binary(Why)}.
 
@@ -63,6 +64,27 @@ highest_role(Stored, Declared, Peers) ->
 %% Whether a majority of all regions, this one included, has answered.
 -spec has_quorum(inputs()) -> boolean().
 has_quorum(#{members := Members} = Inputs) -> 2 * (1 + count_answers(Inputs)) > length(Members).
+
+%% Whether there is a majority with the observers, or without the lost regions. Silent observers never take
+%% away the majority that the members have among themselves.
+-spec has_other_quorum(inputs()) -> boolean().
+has_other_quorum(Inputs) ->
+    has_quorum(add_observers(Inputs)) orelse (has_listened(Inputs) andalso has_quorum_of_the_rest(Inputs)).
+
+-spec has_quorum_of_the_rest(inputs()) -> boolean().
+has_quorum_of_the_rest(Inputs) ->
+    has_quorum(leave_out_lost(Inputs)) orelse has_quorum(leave_out_lost(add_observers(Inputs))).
+
+-spec add_observers(inputs()) -> inputs().
+add_observers(#{members := Members, peers := Peers, observers := Observers} = Inputs) ->
+    Inputs#{members := Members ++ maps:keys(Observers),
+            peers := maps:merge(Peers, #{Name => Peer || Name := #{} = Peer <- Observers})}.
+
+%% Returns the observers that know a higher role. Their word keeps a region closed, and changes no role: a
+%% third region must not be able to close the primary, or to promote a standby.
+-spec list_better_informed(none | role(), inputs()) -> [{binary(), role()}].
+list_better_informed(Role, #{observers := Observers}) ->
+    lists:sort([{Name, Known} || Name := #{role := Known} <- Observers, Known > Role]).
 
 -spec leave_out_lost(inputs()) -> inputs().
 leave_out_lost(#{members := Members, peers := Peers, lost := Lost} = Inputs) ->
@@ -104,9 +126,12 @@ decide_open({_, Whose} = Role, Settled,
         [] when Settled ->
             {true, Why};
         [] ->
-            case WithoutQuorum =:= open andalso has_waited_for_quorum(Inputs) of
-                true -> {true, [Why, ?WITHOUT_QUORUM]};
-                false -> {false, explain_wait(Role, Inputs)}
+            MayOpen = WithoutQuorum =:= open andalso has_waited_for_quorum(Inputs),
+            case list_better_informed(Role, Inputs) of
+                [{Observer, {Later, _}} | _] ->
+                    {false, [Why, ", but ", Observer, " has heard of a promotion at epoch ", to_text(Later)]};
+                [] when MayOpen -> {true, [Why, ?WITHOUT_QUORUM]};
+                [] -> {false, explain_wait(Role, Inputs)}
             end
     end.
 
@@ -127,11 +152,10 @@ has_waited_for_quorum(#{now := Now, memory := #{since := Since}}) -> Now - Since
 
 -spec explain_wait(role(), inputs()) -> iodata().
 explain_wait(Role, #{region := Region, lost := Lost} = Inputs) ->
-    Left = leave_out_lost(Inputs),
-    case has_quorum(Left) of
+    case has_quorum_of_the_rest(Inputs) of
         true -> [describe_role(Role, Region), ", and listens for ", to_text(?LISTEN div 1000),
                  " s whether a lost region is back: ", lists:join(", ", Lost)];
-        false -> explain_missing_quorum(Role, Left)
+        false -> explain_missing_quorum(Role, leave_out_lost(add_observers(Inputs)))
     end.
 
 -spec explain_missing_quorum(role(), inputs()) -> iodata().

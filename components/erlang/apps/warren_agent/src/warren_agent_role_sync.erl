@@ -8,7 +8,7 @@
 -behaviour(warren_agent_worker).
 
 -export([start/1, tick/2, handle_message/3, stop/2]).
--export([deliver_message/1, last_messages/0, peers/3, statements/2]).
+-export([deliver_message/1, last_messages/0, peers/3, observers/2, statements/2]).
 
 -type channels() :: warren_agent_channels:channels().
 
@@ -24,9 +24,10 @@ start(_) ->
 
 -spec tick(channels(), warren_agent_worker:context()) -> channels().
 tick(Channels, #{broker := Broker, clock := Clock}) ->
-    case {warren_agent_node:is_active(), warren_agent_config:fence_config()} of
-        {true, #{ways := RoleQueues}} ->
-            Message = build_message(warren_agent_fence:status(), Clock()),
+    Config = warren_agent_config:current(),
+    case {warren_agent_node:is_active(), list_role_queues(Config)} of
+        {true, [_ | _] = RoleQueues} ->
+            Message = build_message(read_status(Config, Broker), Clock()),
             lists:foldl(fun(RoleQueue, Open) -> send_or_consume(RoleQueue, Message, Broker, Open) end,
                         warren_agent_channels:close_all_except(RoleQueues, Broker, Channels), RoleQueues);
         _ ->
@@ -34,8 +35,17 @@ tick(Channels, #{broker := Broker, clock := Clock}) ->
             warren_agent_channels:close_all(Broker, Channels)
     end.
 
+-spec list_role_queues(warren_agent_config:config()) -> [warren_agent_config:role_queue()].
+list_role_queues(#{fence := #{ways := RoleQueues}} = Config) -> RoleQueues ++ maps:get(observed, Config, []);
+list_role_queues(Config) -> maps:get(observed, Config, []).
+
+-spec read_status(warren_agent_config:config(), warren_agent_broker:broker()) -> off | unknown | map().
+read_status(#{fence := off, region := Region}, Broker) ->
+    warren_agent_role_observer:update_role(Broker, Region);
+read_status(_, _) -> warren_agent_fence:status().
+
 %% none: the role is not known yet.
--spec build_message(warren_agent_fence:status(), integer()) -> none | binary().
+-spec build_message(off | unknown | map(), integer()) -> none | binary().
 build_message(#{role := {_, _} = Role, reachable := Open, boot := Boot, region := Region}, Now) ->
     Inventory = #{inventory => All || All <- [warren_agent_inventory:summaries(?MAX_NAMED)], All =/= #{}},
     Voter = #{voter => Statement || #{} = Statement <- [warren_agent_voter:statement()]},
@@ -70,14 +80,15 @@ send_or_consume({out, Vhost, Queue} = RoleQueue, Message, Broker, Channels) ->
 -spec handle_message(term(), channels(), warren_agent_worker:context()) -> channels().
 handle_message({{'basic.deliver', Consumer, Tag, _, _, _}, {amqp_msg, _, Body}}, Channels,
                #{broker := Broker, clock := Clock}) ->
-    receive_message(Body, shovel, Clock()),
     case warren_agent_channels:find_consumer(Consumer, Channels) of
-        {ok, _, Channel} -> warren_agent_amqp:ack(Broker, Channel, Tag);
+        {ok, {in, _, Queue}, Channel} ->
+            receive_message(Body, Queue, shovel, Clock()),
+            warren_agent_amqp:ack(Broker, Channel, Tag);
         none -> ok
     end,
     Channels;
 handle_message({fetched, Fetcher, Body}, Channels, #{clock := Clock}) ->
-    receive_message(Body, Fetcher, Clock()),
+    receive_message(Body, any, Fetcher, Clock()),
     Channels;
 handle_message(Message, Channels, #{broker := Broker}) ->
     warren_agent_channels:handle_closure(Message, Broker, Channels).
@@ -88,11 +99,15 @@ deliver_message(Body) ->
     ?MODULE ! {fetched, self(), Body},
     ok.
 
--spec receive_message(binary(), shovel | pid(), integer()) -> ok.
-receive_message(Body, Via, Now) ->
+%% A queue has the messages of one region, so an observer can't speak for a region that can be primary.
+-spec receive_message(binary(), Queue :: any | binary(), shovel | pid(), integer()) -> ok.
+receive_message(Body, Queue, Via, Now) ->
     case warren_agent_role_message:decode(Body) of
-        {ok, Received} ->
+        {ok, #{source := Source} = Received}
+          when Queue =:= any; Queue =:= <<"warren.role.from.", Source/binary>> ->
             record_message(Received#{arrived => Now, via => Via, offset => erlang:time_offset(millisecond)});
+        {ok, _} ->
+            warren_agent_log:failure(?MODULE, message, "~ts has the role of another region", [Queue]);
         {error, Reason} ->
             warren_agent_log:failure(?MODULE, message, "another region's role can't be read: ~ts",
                                      [warren_agent_reasons:describe(Reason)])
@@ -128,13 +143,23 @@ last_messages() ->
 %% The other regions that can be primary, and a witness. Boot: of this region's brokers.
 -spec peers(warren_agent_config:fence(), binary(), integer()) -> #{binary() => warren_agent_role:peer()}.
 peers(#{region := Region} = Fence, Boot, Now) ->
-    Voters = warren_agent_config:list_voters(Fence),
+    select_peers(warren_agent_config:list_voters(Fence), Region, Boot, Now).
+
+%% The region's observers, also those that have said nothing yet.
+-spec observers(binary(), integer()) -> #{binary() => silent | warren_agent_role:peer()}.
+observers(Boot, Now) ->
+    #{region := Region} = Config = warren_agent_config:current(),
+    Names = warren_agent_config:list_observers(Config),
+    maps:merge(maps:from_keys(Names, silent), select_peers(Names, Region, Boot, Now)).
+
+-spec select_peers([binary()], binary(), binary(), integer()) -> #{binary() => warren_agent_role:peer()}.
+select_peers(Names, Region, Boot, Now) ->
     #{Source => #{role => Role, open => Open, heard => Now - Arrived < ?SILENCE,
                   answered => maps:get(Region, Heard, none) =:= Boot}
       || Source := #{role := Role, open := Open, heard := Heard, arrived := Arrived} <- last_messages(),
-         Source =/= Region, lists:member(Source, Voters)}.
+         Source =/= Region, lists:member(Source, Names)}.
 
-%% What the same regions last said as voters, if anything; each with whether it is heard, and open.
+%% What the other voters last said as voters, if anything; each with whether it is heard, and open.
 -spec statements(warren_agent_config:fence(), integer()) -> #{binary() => map()}.
 statements(#{region := Region} = Fence, Now) ->
     #{Source => (maps:get(voter, Message, #{}))#{heard => Now - Arrived < ?SILENCE, open => Open}

@@ -43,6 +43,38 @@ sends_and_receives_roles_test() ->
     warren_agent_fake:agent(east, #{fence => off}),
     ?assertEqual(warren_agent_role_sync:start(Context), warren_agent_role_sync:tick(Again, Context)).
 
+a_region_can_not_speak_for_another_one_test() ->
+    Begun = begun(),
+    _ = hear(#{source => <<"north">>}, got(consumes), Begun),
+    ?assertEqual({7, #{}}, {got(acked), warren_agent_role_sync:last_messages()}).
+
+an_observer_stores_the_highest_role_and_answers_with_it_test() ->
+    Broker = warren_agent_fake:amqp(
+               #{{rabbit_db_rtparams, khepri_global_rp_path} => fun([Name]) -> Name end,
+                 {rabbit_khepri, get_store_id} => store,
+                 {rabbit_khepri, get} => fun([Name, _]) ->
+                                                 case get(Name) of
+                                                     undefined -> {error, {khepri, node_not_found, #{}}};
+                                                     Record -> {ok, Record}
+                                                 end end,
+                 {khepri, create} => fun([_, Name, Record]) -> put(Name, Record), ok end}),
+    erase(warren_role),
+    Queues = [{out, <<"/">>, <<"warren.role.to.west">>}, {in, <<"/">>, <<"warren.role.from.west">>}],
+    warren_agent_fake:agent(east, #{region => <<"asia">>, fence => off, observed => Queues}),
+    Context = warren_agent_fake:context(Broker),
+    Channels = warren_agent_role_sync:tick(warren_agent_role_sync:start(Context), Context),
+    Consume = got(consumes),
+    ?assertEqual(none, got(published)),
+    Answer = fun(Told, Before) ->
+                     After = warren_agent_role_sync:tick(hear(Told, Consume, {Before, Context}), Context),
+                     {_, {_, _, Body}} = got(published),
+                     {element(2, warren_agent_role_message:decode(Body)), After}
+             end,
+    {First, Open} = Answer(#{}, Channels),
+    ?assertMatch(#{source := <<"asia">>, role := {2, <<"west">>}, open := false,
+                   heard := #{<<"west">> := <<"theirs">>}}, First),
+    ?assertMatch({#{role := {2, <<"west">>}}, _}, Answer(#{role => {1, <<"east">>}}, Open)).
+
 numbered(Sender, Number, Time, Epoch) ->
     #{sequence => #{sender => Sender, number => Number}, time => Time, role => {Epoch, <<"west">>}}.
 

@@ -14,7 +14,8 @@ peer(Role) -> #{role => Role, open => false, heard => true, answered => true}.
 %% East, of two regions, has just started as the primary that it was.
 seen(Changed) ->
     maps:merge(#{region => ?E, members => [?E, ?W], lost => [], alone => closed, ordered => {1, ?E},
-                 kept => {1, ?E}, memory => memory(#{}), now => 2000, vouched => none, peers => #{}},
+                 kept => {1, ?E}, memory => memory(#{}), now => 2000, vouched => none, peers => #{},
+                 observers => #{}},
                Changed).
 
 decide(Changed) -> warren_agent_role:decide(seen(Changed)).
@@ -108,6 +109,28 @@ regions_that_are_not_lost_still_need_a_majority_test_() ->
      ?_assert(open(Three#{lost => [?N, ?W]})),
      ?_assertNot(open(Five)),
      ?_assert(open(Five#{peers => #{?N => peer({1, ?E})}}))].
+
+a_linked_third_region_counts_for_the_majority_test_() ->
+    Asia = fun(Peer) -> #{observers => #{<<"asia">> => Peer}} end,
+    Two = #{observers => #{<<"asia">> => peer({1, ?E}), <<"up">> => silent}},
+    [?_assert(open(Asia(peer({1, ?E})))),
+     ?_assertNot(open(Asia((peer({1, ?E}))#{answered := false}))),
+     ?_test(says("0 of 2 other regions answered since, and 1 must", Asia(silent))),
+     ?_assertNot(open(Two)),
+     ?_assert(open(Two#{lost => [<<"up">>], now => 11_000}))].
+
+silent_third_regions_take_no_majority_away_test_() ->
+    Silent = #{observers => #{<<"asia">> => silent, <<"up">> => silent}},
+    [?_assert(open(Silent#{peers => #{?W => peer({1, ?E})}})),
+     ?_assert(open(Silent#{lost => [?W], now => 11_000}))].
+
+a_third_region_that_knows_a_successor_keeps_the_region_closed_and_changes_no_role_test_() ->
+    Replaced = #{observers => #{<<"asia">> => peer({2, ?W})}, now => 31_000},
+    [?_assertMatch(#{open := false, role := {1, ?E}}, decide(Replaced)),
+     ?_test(says("asia has heard of a promotion at epoch 2", Replaced)),
+     ?_assertNot(open(Replaced#{lost => [?W]})),
+     ?_assertNot(open(Replaced#{alone => open})),
+     ?_assert(open(Replaced#{memory => memory(#{settled => true, opened => 1})}))].
 
 %% Whose epoch it is.
 
