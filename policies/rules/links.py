@@ -12,6 +12,7 @@ from typing import Any
 from warren.components.external_names import MIGRATION_UPSTREAM, OWN_PARAMETERS_KEY, SHOVEL_USER
 from warren.components.primary_templates import name_running_component
 from warren.components.settings.models.links import registry
+from warren.components.settings.models.links.base import PARKING_QUEUE
 from warren.components.settings.models.links.federation import UNFETCHED_POLICY
 from warren.components.settings.models.links.users import parse_downstream_region, parse_link_user
 from warren.policies.inputs import (
@@ -151,6 +152,7 @@ def _find_exposed_queues(
                 given = [key for key in _RIGHTS if re.search(str(permission.get(key, "^$")), name)]
                 if given == ["read"] and (
                     links_unknown
+                    or name == PARKING_QUEUE  # which is always empty
                     or _is_link_queue_of(str(permission.get("user")), name)
                     or any(
                         user == permission.get("user")
