@@ -17,5 +17,8 @@ LIVE_ROLE = "command:live_role"
 CHECKED_LOSSES = "command:checked_losses"
 """The config key with the losses that `warren up` accepts for one run, named as in `warren:accept_loss`."""
 
+SAFEGUARD = "warren:guards:Safeguard"
+"""The type of the empty resource that protects a component by default. `warren down` deletes it."""
+
 LOST_CONTEXT = "none, since the region is in dr.lost"
 """The context of a lost region's Kubernetes provider. No kubeconfig has it."""

@@ -45,9 +45,10 @@ from warren.components.settings.models.arguments import EstateArguments
 from warren.components.settings.validation.model import Model
 from warren.components.settings.values import duration_seconds
 from warren.components.state.deployed import keep_deployed_providers
+from warren.components.state.identity import claim_identity
 from warren.components.state.resources import ESTATE
 from warren.components.topology import Users, UsersArgs
-from warren.components.topology.declared import Declared
+from warren.components.topology.declared import DECLARED, Declared
 
 if TYPE_CHECKING:
     from warren.components.types import EstateKeywords
@@ -136,17 +137,21 @@ class Estate(pulumi.ComponentResource):
             "backup_password": backup_password,
         }
         given = {**arguments, **{key: value for key, value in objects.items() if value is not None}}
+        self._identity = identity = claim_identity(ESTATE, name, opts, (DECLARED, ""))
         if args is None:
-            args = parse_estate_arguments(name, given, opts)
+            args = parse_estate_arguments(name, given, opts, identity.name)
         else:
             text = "has no effect beside EstateArgs; pass all settings as keyword arguments"
             refuse_arguments("Estate", name, ((key, text) for key in given))
             context = keep_deployed_providers(args.context, opts)
+            if context.prefix == f"{name}-":
+                context = replace(context, prefix=f"{identity.name}-")
             settings = complete_settings(args.settings, context.stack, context.project)
             args = replace(args, context=context, settings=settings)
         refuse_large(args.context, args.settings)
         self._args = args
-        with guard_component(Owner("Estate", name), args.context, args.settings, opts) as guarded:
+        owner, opts = Owner("Estate", name, args.authority), identity.extend_options(opts)
+        with guard_component(owner, args.context, args.settings, opts) as guarded:
             super().__init__(ESTATE, name, None, guarded)
             self._create_regions()
         self._publish_outputs()
@@ -157,7 +162,7 @@ class Estate(pulumi.ComponentResource):
         context, settings = args.context, args.settings
         self.authority = args.authority or self._create_authority()
         declared = {"topology": settings.topology, "links": settings.links, "dr": settings.dr}
-        Declared(self.pulumi_resource_name, declared, child)
+        Declared(self._identity.name, declared, child)
         self.users = Users(
             context.resource_name("users"),
             UsersArgs(
@@ -234,7 +239,7 @@ class Estate(pulumi.ComponentResource):
         )
         self.passwords = pulumi.Output.secret(self.users.shared)
         self.reference = pulumi.Output.from_input(self._list_references())
-        self.register_outputs({"regions": sorted(self.regions)})
+        self.register_outputs({"regions": sorted(self.regions), **self._identity.outputs})
 
     def _list_references(self) -> dict[str, pulumi.Input[Mapping[str, Any]]]:
         witness = self._args.settings.bare_witness

@@ -77,8 +77,12 @@ def parse_estate_arguments(
     name: str,
     arguments: Mapping[str, Any],
     opts: pulumi.ResourceOptions | None,
+    first_name: str | None = None,
 ) -> EstateArgs:
     """Validates all keyword arguments of `Estate`, and logs warnings about valid ones.
+
+    Args:
+        first_name: the name that a renamed estate was first deployed under.
 
     Raises:
         ArgumentError: with each wrong argument and what to write instead.
@@ -87,7 +91,8 @@ def parse_estate_arguments(
     arguments = {key: value for key, value in arguments.items() if key not in _OBJECTS}
     providers: Providers = objects["providers"] or {}
     prefixed = arguments.get("prefixed")
-    prefix = f"{name}-" if (name != STACK_FILE_NAME if prefixed is None else prefixed) else ""
+    first = first_name or name
+    prefix = f"{first}-" if (first != STACK_FILE_NAME if prefixed is None else prefixed) else ""
     places = {key: (key,) for key in Settings.model_fields}
     parser = StackArguments("Estate", name, EstateArguments, places, prefix=prefix)
     unnamed = _list_regions_without_context(arguments.get("regions"))

@@ -34,7 +34,8 @@ from warren.components.settings.models.fence import fenced_regions
 from warren.components.settings.rules.warnings import list_warnings
 from warren.components.settings.validation.model import Finding, Loc, Model
 from warren.components.stack_arguments import DEFAULT_DOMAIN, StackArguments
-from warren.components.state.resources import CLUSTER, REGION
+from warren.components.state.identity import claim_identity
+from warren.components.state.resources import CLUSTER, NAMESPACE, REGION
 from warren.components.topology import Users, UsersArgs
 
 if TYPE_CHECKING:
@@ -89,30 +90,34 @@ class RabbitMQCluster(RegionSteps):
         """Creates the cluster.
 
         Args:
-            name: also the first label of its host name, and its region in metrics.
+            name: also the first label of its host name, and its region in metrics. Those keep their first
+                name if you rename the component with an alias.
             authority: the CA of its certificates; one of its own by default. Linked clusters need the same.
             logins: the secrets of `authentication`, by their keys in rabbitmq.conf.
         """
-        parser = _describe_arguments(name)
+        self._identity = identity = claim_identity(CLUSTER, name, opts, (NAMESPACE, ""))
+        region = identity.name
+        parser = replace(_describe_arguments(region), name=name)
         parser.refuse(_validate_shape(arguments, authority))
         settings = parser.parse(
             {key: value for key, value in arguments.items() if value is not None}
         )
-        spec = settings.regions[name]
+        spec = settings.regions[region]
         assert isinstance(spec, ExistingRegion)  # noqa: S101 - by `_describe_arguments`
         needed = dict.fromkeys(settings.login_secrets, "authentication.secrets lists it")
         parser.refuse(validate_secret_names("logins", logins or {}, needed))
         provider = find_provider_in_options(opts, "kubernetes")
         parser.refuse(_claim_namespace(name, settings.namespace, provider))
         context = build_context(settings)
-        with guard_component(Owner("RabbitMQCluster", name), context, settings, opts) as guarded:
+        owner, opts = Owner("RabbitMQCluster", name, authority), identity.extend_options(opts)
+        with guard_component(owner, context, settings, opts) as guarded:
             super().__init__(CLUSTER, name, None, guarded)
             self._create_namespace(
-                name, RegionArgs(context, spec, settings.mesh), GivenCluster(spec, provider)
+                region, RegionArgs(context, spec, settings.mesh), GivenCluster(spec, provider)
             )
             self._run_steps(context, settings, authority, logins or {})
         for text in list_warnings(settings):
-            pulumi.log.warn(text.removeprefix(f"regions.{name}.").removeprefix("broker."), self)
+            pulumi.log.warn(text.removeprefix(f"regions.{region}.").removeprefix("broker."), self)
 
     @classmethod
     def begin_region(
@@ -176,7 +181,13 @@ class RabbitMQCluster(RegionSteps):
         self.as_reference.resource = self
         self.additions = Additions()
         names = ("host", "port", "server_name", "uri", "namespace")
-        self.register_outputs({name: getattr(self, name) for name in names})
+        renamed = {} if self.is_in_estate else self._identity.outputs
+        self.register_outputs({name: getattr(self, name) for name in names} | renamed)
+
+    @property
+    def is_deployed(self) -> bool:
+        """Whether the stack's state has this cluster as a component of its own."""
+        return not self.is_in_estate and bool(self._identity.urns)
 
     @property
     def is_in_estate(self) -> bool:
@@ -231,8 +242,8 @@ def _claim_namespace(
         yield (
             "namespace",
             (
-                f"the cluster '{other}' has '{namespace}' with the same Kubernetes provider; pass another "
-                "provider in opts, or write another namespace"
+                f"the cluster '{other}' has '{namespace}' with the same Kubernetes provider; give the new "
+                "one of the two another provider in opts, or another namespace"
             ),
         )
 

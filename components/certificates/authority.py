@@ -15,6 +15,8 @@ from warren.components.inputs import as_input, mark_missing_as_unknown
 from warren.components.settings.models.arguments import AuthorityArguments
 from warren.components.settings.validation.model import Finding, Model
 from warren.components.settings.values import duration_seconds
+from warren.components.state.identity import Identity, claim_identity, wants_safeguard
+from warren.components.state.resources import AUTHORITY, OWN_AUTHORITY, ROOT_CERTIFICATE
 
 if TYPE_CHECKING:
     from warren.components.types import CertificateAuthorityKeywords
@@ -75,15 +77,23 @@ class CertificateAuthority(pulumi.ComponentResource):
             missing = "private_key" if private_key is None else "certificate"
             text = "missing; a CA of your own needs both certificate and private_key"
             refuse_arguments("CertificateAuthority", name, [(missing, text)])
-        super().__init__(
-            f"warren:{'certificates' if args else 'index'}:CertificateAuthority", name, None, opts
-        )
+        if args is None:
+            identity = claim_identity(AUTHORITY, name, opts, (ROOT_CERTIFICATE, ""))
+            super().__init__(AUTHORITY, name, None, identity.extend_options(opts))
+        else:
+            identity = Identity(name, name)  # the cluster or the estate answers for it
+            super().__init__(OWN_AUTHORITY, name, None, opts)
+        self.root: tuple[str, CertificateAuthorityArgs] | None = None
         if given.certificate is not None and private_key is not None:
             self.certificate = pulumi.Output.from_input(as_input(given.certificate))
             self.private_key = pulumi.Output.secret(private_key)
         else:
-            self._create_root(name, args or build_authority_args(name, given))
-        self.register_outputs({"certificate": self.certificate})
+            self.root = identity.name, args or build_authority_args(identity.name, given)
+            self._create_root(*self.root)
+        if args is None:
+            protect = self.root is not None and wants_safeguard(opts)
+            identity.add_safeguard(f"{identity.name}-private-key", protect=protect)
+        self.register_outputs({"certificate": self.certificate, **identity.outputs})
 
     def _create_root(self, name: str, args: CertificateAuthorityArgs) -> None:
         key = tls.PrivateKey(

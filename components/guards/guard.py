@@ -4,32 +4,38 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
-import json
 import traceback
-from collections.abc import Callable, Collection, Generator, Iterator, Sequence
+from collections.abc import Collection, Generator, Iterator, Sequence
 from dataclasses import dataclass
 from typing import Literal
 
 import pulumi
 
+from warren.components.certificates import CertificateAuthority
 from warren.components.context import Context
 from warren.components.guards import definitions
+from warren.components.guards.acceptance import Acceptance, describe_unneeded
 from warren.components.guards.access_entries import ACCESS_TYPES, correct_aliases
+from warren.components.guards.authority import find_authority_change, find_given_authority_change
 from warren.components.guards.lease import find_lease_losses, list_rekeyed_regions
 from warren.components.guards.losses import Loss, find_losses
 from warren.components.guards.lost_regions import LostRegions, is_postponed
+from warren.components.guards.other_cluster import refuse_other_cluster
 from warren.components.guards.protection import allow_renewals
 from warren.components.guards.rollout import Rollout, order_restarts
+from warren.components.guards.unclaimed import check_unclaimed, list_unclaimed, select_own_resources
 from warren.components.guards.untested_series import find_untested_series
 from warren.components.kubernetes.workload import INSTANCE
 from warren.components.settings import Settings, SettingsError
 from warren.components.settings.load import complete_settings
 from warren.components.settings.models.fence import fenced_regions
+from warren.components.state.claims import RefusedError, get_claims
 from warren.components.state.deployed import (
     DeployedState,
     read_deployed_definitions,
     read_state_once,
 )
+from warren.components.state.identity import wants_safeguard
 from warren.components.state.resources import (
     CLUSTER,
     ESTATE,
@@ -40,10 +46,6 @@ from warren.components.state.resources import (
     ResourceKey,
     read_property,
 )
-
-
-class RefusedError(SettingsError, pulumi.RunError):
-    """An update was refused before anything was changed. Pulumi prints the text without a traceback."""
 
 
 @contextlib.contextmanager
@@ -78,16 +80,28 @@ def guard_component(
 ) -> Generator[pulumi.ResourceOptions]:
     """Guards a component as `guard_update` does, unless the component is in such a block already.
 
+    A component outside such a block also gets a safeguard, since its program may drop it.
+
     Yields:
         The component's options: the caller's, with the guard.
     """
     opts = allow_renewals(opts)
     guards = (getattr(item, "__self__", None) for item in opts.transformations or ())
-    if any(isinstance(guard, _Guard) for guard in guards):
+    if outer := next((guard for guard in guards if isinstance(guard, _Guard)), None):
+        outer.authority = owner.authority
         yield opts
         return
     with _guard(context, settings, owner) as options:
         yield opts.merge(options)
+    is_estate = owner.kind == "Estate"
+    if identity := get_claims().identities.get((ESTATE if is_estate else CLUSTER, owner.name)):
+        is_declined = all(
+            "protect" in region.model_fields_set and not region.protect
+            for region in settings.regions.values()
+        )
+        prefix = context.prefix if is_estate else f"{identity.name}-"
+        protect = wants_safeguard(opts) and not is_declined
+        identity.add_safeguard(f"{prefix}brokers-and-messages", protect=protect)
 
 
 @dataclass(frozen=True)
@@ -97,10 +111,12 @@ class Owner:
     Attributes:
         kind: its class, as programs name it.
         name: its name.
+        authority: the CA that the caller has given it.
     """
 
     kind: Literal["Estate", "RabbitMQCluster"]
     name: str
+    authority: CertificateAuthority | None = None
 
 
 @contextlib.contextmanager
@@ -115,26 +131,45 @@ def _guard(
     if state is None:
         yield pulumi.ResourceOptions()
         return
-    guard = _Guard(context, settings, state, owner)
+    claims = get_claims()
+    claims.accepted.update(accepted, settings.accept_loss)
+    claims.check_at_end(
+        lambda: check_unclaimed(state, claims, _describe_acceptance(context, owner))
+    )
+    guard = _Guard(context, settings, state, owner, accepted)
     try:
         yield pulumi.ResourceOptions(transformations=[guard.record_and_hold_resource])
-        guard.check(accepted, live_role)
+        guard.check(live_role)
     except Exception as error:
         # The SDK reports the error of the waiting resources, without the place where it was raised.
         is_explained = isinstance(error, SettingsError | pulumi.RunError)
-        guard.passed.set_exception(
-            error if is_explained else pulumi.RunError(traceback.format_exc())
-        )
+        reported = error if is_explained else pulumi.RunError(traceback.format_exc())
+        guard.passed.set_exception(reported)
+        if isinstance(error, RefusedError):
+            claims.refusal = error
         raise
     guard.passed.set_result([])
+
+
+def _describe_acceptance(context: Context, owner: Owner | None) -> Acceptance:
+    if owner is None:
+        return Acceptance(f"Pulumi.{context.stack}.yaml", "warren:accept_loss: ")
+    return Acceptance(f"{owner.kind}({owner.name!r})", "accept_loss=")
 
 
 class _Guard:
     """Collects the planned resources. The SDK registers them only once `passed` has a result."""
 
     def __init__(
-        self, context: Context, settings: Settings, state: DeployedState, owner: Owner | None
+        self,
+        context: Context,
+        settings: Settings,
+        state: DeployedState,
+        owner: Owner | None,
+        accepted: Collection[str],
     ) -> None:
+        self._accepted = {*accepted, *settings.accept_loss}
+        self.authority = owner.authority if owner else None
         self._context, self._settings, self._state, self._owner = context, settings, state, owner
         lost = [context.resource_name(region) for region in settings.dr.lost]
         self._lost = LostRegions(() if state.skips_lost else lost)
@@ -161,35 +196,50 @@ class _Guard:
             return correct_aliases(args, key, self._deployed)
         if parent is not None:
             skipped = self._lost.transform(args, exists=key in self._deployed)
+            if key.type == NAMESPACE and key in self._deployed:
+                return skipped or self._keep_in_cluster(args, key)
             return skipped or self._rollout.hold_resource(args, key, parent)
         self._roots.add(args.type_)
-        below = self._state.select_below(self._roots).items()
-        is_own = self._build_ownership_test(args)
-        self._deployed = {
-            one: outputs for one, outputs in below if is_own(one.name) and not is_postponed(outputs)
-        }
-        waiting = pulumi.ResourceOptions(depends_on=pulumi.Output.from_input(self.passed))
+        self._claim_deployed(args)
+        passed = pulumi.Output.from_input(self._wait_until_passed())
+        waiting = pulumi.ResourceOptions(depends_on=passed)
         return pulumi.ResourceTransformationResult(
             args.props, pulumi.ResourceOptions.merge(args.opts, waiting)
         )
 
-    def _build_ownership_test(
-        self, root: pulumi.ResourceTransformationArgs
-    ) -> Callable[[str], bool]:
-        """Returns which names in the state belong to this component, and not to another of its class.
+    def _keep_in_cluster(
+        self, args: pulumi.ResourceTransformationArgs, key: ResourceKey
+    ) -> pulumi.ResourceTransformationResult | None:
+        """Ties a deployed namespace to its Kubernetes cluster, in a program that chooses the providers."""
+        loss = f"region/{args.name}"
+        if self._owner is None or self._state.skips_lost or loss in self._accepted:
+            return None
+        remedy = _describe_acceptance(self._context, self._owner).describe(
+            [*self._settings.accept_loss, loss]
+        )
+        uid = read_property(self._deployed[key], "metadata", "uid") or ""
+        hook = refuse_other_cluster(args.name, uid, remedy)
+        return pulumi.ResourceTransformationResult(args.props, args.opts.merge(hook))
 
-        A URN has no parent's name, but each child's name begins with that of its component.
-        """
-        if root.type_ not in (ESTATE, CLUSTER):
-            return lambda _: True
-        is_estate = root.type_ == ESTATE
-        own = self._context.prefix if is_estate else root.name
-        others = [name for name in self._state.list_names(root.type_) if name != root.name]
-        prefixes = (f"{name}-" if is_estate else name for name in others)
-        longer = tuple(prefix for prefix in prefixes if len(prefix) > len(own))
-        return lambda name: name.startswith(own) and not name.startswith(longer)
+    def _claim_deployed(self, root: pulumi.ResourceTransformationArgs) -> None:
+        """Takes the deployed resources of an outermost component as those to compare."""
+        own = select_own_resources(self._state, root.type_, root.name, self._context.prefix)
+        get_claims().urns.update(own.outputs)
+        below = own.select_below(self._roots).items()
+        self._deployed = {
+            **self._deployed,
+            **{key: outputs for key, outputs in below if not is_postponed(outputs)},
+        }
 
-    def check(self, accepted: Collection[str], live_role: tuple[int, str] | None) -> None:
+    async def _wait_until_passed(self) -> Sequence[pulumi.Resource]:
+        await self.passed
+        loss = await find_given_authority_change(self._select_reachable(), self.authority)
+        if loss is not None:
+            self._refuse_unaccepted([loss], self._accepted)
+            pulumi.log.warn(loss.text)
+        return []
+
+    def check(self, live_role: tuple[int, str] | None) -> None:
         """Refuses the update, or warns of what it does and orders its restarts."""
         settings = self._settings
         documents = list(read_deployed_definitions(self._deployed))
@@ -209,19 +259,24 @@ class _Guard:
                 settings.dr, rekeyed, primary if live_role else None, self._context.stack
             ),
             *find_losses(reachable, self._planned, self._context.stack),
+            *find_authority_change(reachable, self._planned, self.authority, self._state),
             *find_untested_series(self._deployed, settings, self._context),
             *definitions.find_removed_vhosts(list(read_deployed_definitions(reachable)), settings),
         ]
-        self._refuse_unaccepted(losses, {*accepted, *settings.accept_loss})
+        self._refuse_unaccepted(losses, self._accepted)
         needed = {loss.name for loss in losses}
+        if self.authority is not None and self.authority.root is None:
+            needed.add("ca")  # the certificate is compared once it is known
+        claims = get_claims()
+        unclaimed = {item.loss for item in list_unclaimed(self._state, claims)}
+        claims.undecided.update(unclaimed.intersection(settings.accept_loss) - needed)
         for text in (
             *(loss.text for loss in losses),
             *(definitions.describe_promotion(role, settings.dr, reachable) if role else ()),
             *(
-                f"warren:accept_loss: this update does not need '{name}'; remove it, or it accepts a "
-                "later loss unseen"
+                describe_unneeded(name)
                 for name in settings.accept_loss
-                if name not in needed
+                if name not in needed | unclaimed
             ),
         ):
             pulumi.log.warn(text)
@@ -272,18 +327,10 @@ class _Guard:
         refused = [loss for loss in losses if loss.name is not None and loss.name not in accepted]
         if not refused:
             return
-        names = dict.fromkeys([*self._settings.accept_loss, *(loss.name for loss in refused)])
-        accepted_names = json.dumps(list(names), ensure_ascii=False)
-        place, line = f"Pulumi.{self._context.stack}.yaml", f"warren:accept_loss: {accepted_names}"
-        if self._owner is not None:
-            place, line = (
-                f"{self._owner.kind}({self._owner.name!r})",
-                f"accept_loss={accepted_names}",
-            )
+        names = [*self._settings.accept_loss, *(loss.name for loss in refused if loss.name)]
         lines = [
             "This update would lose data or stop brokers. Nothing was changed.",
             *(f"  - {loss.text}." for loss in refused),
-            f"Undo the change. If you mean it, add this to {place} for one update:",
-            f"  {line}",
+            f"Undo the change. {_describe_acceptance(self._context, self._owner).describe(names)}",
         ]
         raise RefusedError("\n".join(lines))

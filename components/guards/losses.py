@@ -15,8 +15,10 @@ from warren.components.settings.values import parse_quantity
 from warren.components.state.resources import (
     CLUSTER,
     NAMESPACE,
+    OWN_AUTHORITY,
     PROVIDER,
     REGION,
+    ROOT_CERTIFICATE,
     STATEFUL_SET,
     DeployedResources,
     PlannedResource,
@@ -29,7 +31,6 @@ _CLAIM = "kubernetes:core/v1:PersistentVolumeClaim"
 _CLASS = "kubernetes:storage.k8s.io/v1:StorageClass"
 _AUTOSCALER = "kubernetes:autoscaling/v2:HorizontalPodAutoscaler"
 _PASSWORD = "random:index/randomPassword:RandomPassword"  # noqa: S105
-_AUTHORITY = "warren:certificates:CertificateAuthority"
 LINK_CERTIFICATE = ("warren:links:LinkCertificates", "warren:certificates:Certificate")
 _REGIONS = {REGION, CLUSTER}
 
@@ -40,7 +41,7 @@ _IMMUTABLE = {
     _CLAIM: (*_NAMES, "spec.storageClassName", "spec.accessModes"),
     _PASSWORD: ("length", "special"),
     "tls:index/privateKey:PrivateKey": ("algorithm", "ecdsaCurve"),
-    "tls:index/selfSignedCert:SelfSignedCert": (
+    ROOT_CERTIFICATE: (
         "validityPeriodHours",
         "subject.commonName",
         "subject.organization",
@@ -78,7 +79,7 @@ def find_losses(deployed: DeployedResources, planned: _Plan, stack: str) -> Iter
             yield from _find_retained_disks(key, outputs)
         elif key.type == _PASSWORD:
             yield from _find_password_loss(key, outputs, new)
-        elif key.types[-2:-1] == (_AUTHORITY,):
+        elif key.types[-2:-1] == (OWN_AUTHORITY,):
             yield from _find_authority_loss(key, outputs, new)
         elif key.types[-2:] == LINK_CERTIFICATE and new is None:
             yield from _find_link_certificate_loss(key, planned)
@@ -304,7 +305,7 @@ def _find_authority_loss(
     key: ResourceKey, outputs: _Outputs, new: PlannedResource | None
 ) -> Iterator[Loss]:
     if new is None and not _REGIONS.isdisjoint(key.types):
-        return  # the CA of a region's nodes goes with the region
+        return  # it goes with its region, or `find_authority_change` reports it
     if destruction := _describe_destruction(key, outputs, new):
         yield Loss(
             "ca",

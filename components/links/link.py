@@ -39,6 +39,7 @@ from warren.components.settings.validation.open_ranges import list_uncovered_ran
 from warren.components.settings.validation.pending import Pending
 from warren.components.settings.values import duration_seconds
 from warren.components.stack_arguments import StackArguments, describe_clusters
+from warren.components.state.identity import claim_identity
 from warren.components.topology.owned import (
     OwnedDefinitions,
     OwnedDefinitionsArgs,
@@ -76,6 +77,9 @@ class Link(pulumi.ComponentResource):
             type(self).__name__, name, self.ARGUMENTS, self._place(root), root=root
         )
         parser.refuse(_validate_ends(source, target, vhost))
+        token = f"warren:index:{parser.component}"
+        identity = claim_identity(token, name, opts, ("warren:certificates:Certificate", "-key"))
+        name = identity.name
         self._link = link = self._parse(name, parser, arguments)
         self._owner = OwnerName(link.kind, self._identify(name))
         self._stack = self._build_context(arguments.get("key_generation", 1))
@@ -83,8 +87,8 @@ class Link(pulumi.ComponentResource):
         admitted = self._check_admission(parser)
         inputs = link.model_dump(mode="json", by_alias=True, exclude_unset=True)
         after = pulumi.ResourceOptions(depends_on=[vhost])
-        token = f"warren:index:{parser.component}"
-        super().__init__(token, name, inputs, allow_renewals(opts).merge(after))
+        opts = identity.extend_options(allow_renewals(opts).merge(after))
+        super().__init__(token, identity.given_name, inputs, opts)
         watch = describe_link_monitoring(link, self._stack)
         self.watched = WatchedLink(link.name, link.kind, link.from_, link.to, watch)
         vhost.links[name] = link
@@ -95,7 +99,7 @@ class Link(pulumi.ComponentResource):
         ready.append(self._add_definitions(name, source, admitted, []))
         self._add_definitions(name, target, admitted, ready)
         self.user = pulumi.Output.from_input(self._stack.link_user(link))
-        self.register_outputs({"user": self.user})
+        self.register_outputs({"user": self.user, **identity.outputs})
 
     def _place(self, root: Loc) -> dict[str, Loc]:
         """Returns the path in a stack file of each argument."""
@@ -299,10 +303,12 @@ def _validate_ends(source: object, target: object, vhost: object) -> Iterator[Fi
     if not (isinstance(source, RabbitMQCluster) and isinstance(target, RabbitMQCluster)):
         return
     if source.authority is not target.authority:
-        yield (
-            "target",
-            (
-                f"{target.region} and {source.region} have different CAs; create one "
-                "CertificateAuthority, and pass it to both as `authority`"
-            ),
-        )
+        # A running cluster has to keep its CA, which its clients trust.
+        kept, other = sorted((source, target), key=lambda cluster: not cluster.is_deployed)
+        variable = kept.pulumi_resource_name.replace("-", "_")
+        advice = f"pass authority={variable}.authority to RabbitMQCluster({other.pulumi_resource_name!r})"
+        if other.is_deployed:
+            advice += (
+                f". The clients of {other.region} then need the CA certificate of {kept.region}"
+            )
+        yield "target", f"{target.region} and {source.region} have different CAs; {advice}"

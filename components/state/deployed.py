@@ -67,11 +67,6 @@ class DeployedState:
                 selected[ResourceKey(tuple(chain[start:]), name)] = outputs
         return selected
 
-    def list_names(self, type_: str) -> list[str]:
-        """Returns the names of the resources of a type, whatever their parents."""
-        keys = (urn.split("::", 3) for urn in self.outputs)
-        return [name for _, _, types, name in keys if types.rpartition("$")[2] == type_]
-
 
 _states: WeakKeyDictionary[object, DeployedState | None] = WeakKeyDictionary()
 """By the connection to the engine, of which each run of a program has its own."""

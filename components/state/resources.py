@@ -15,6 +15,31 @@ PROVIDER = "pulumi:providers:kubernetes"
 ESTATE = "warren:estate:Estate"
 REGION = "warren:region:Region"
 CLUSTER = "warren:index:RabbitMQCluster"
+AUTHORITY = "warren:index:CertificateAuthority"
+OWN_AUTHORITY = "warren:certificates:CertificateAuthority"
+"""The type of a CA that a cluster or an estate creates for itself."""
+ROOT_CERTIFICATE = "tls:index/selfSignedCert:SelfSignedCert"
+
+
+class Urn(NamedTuple):
+    """The parts of a URN.
+
+    Attributes:
+        head: the scheme, the stack and the project.
+        types: those of the resource's parents and its own, the outermost first.
+    """
+
+    head: str
+    types: tuple[str, ...]
+    name: str
+
+    @classmethod
+    def parse(cls, text: str) -> Urn:
+        stack, project, types, name = text.split("::", 3)
+        return cls(f"{stack}::{project}", tuple(types.split("$")), name)
+
+    def __str__(self) -> str:
+        return f"{self.head}::{'$'.join(self.types)}::{self.name}"
 
 
 class ResourceKey(NamedTuple):

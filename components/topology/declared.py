@@ -13,6 +13,8 @@ from typing import Any, cast
 import pulumi
 from pydantic import BaseModel
 
+DECLARED = "warren:topology:Declared"
+
 
 class Declared(pulumi.ComponentResource):
     """Settings as a text with a line for each object. The component creates nothing.
@@ -26,9 +28,7 @@ class Declared(pulumi.ComponentResource):
     def __init__(
         self, name: str, settings: Mapping[str, object], opts: pulumi.ResourceOptions | None = None
     ) -> None:
-        super().__init__(
-            "warren:topology:Declared", name, {"declared": render_declared(settings)}, opts
-        )
+        super().__init__(DECLARED, name, {"declared": render_declared(settings)}, opts)
         self.register_outputs({})
 
 

@@ -29,6 +29,7 @@ from warren.components.settings.rules.warnings import list_topology_warnings
 from warren.components.settings.validation.model import Finding, Loc, Model
 from warren.components.settings.validation.suggestions import describe_undeclared
 from warren.components.stack_arguments import StackArguments, describe_clusters
+from warren.components.state.identity import claim_identity
 from warren.components.topology.declared import render_declared
 from warren.components.topology.definitions import build_definitions
 from warren.components.topology.owned import OwnedDefinitions, OwnedDefinitionsArgs, OwnerName
@@ -39,6 +40,8 @@ if TYPE_CHECKING:
     from warren.components.types import VirtualHostKeywords
 
 Cluster = RabbitMQCluster | ClusterReference
+
+_TYPE = "warren:index:VirtualHost"
 
 
 class VirtualHost(pulumi.ComponentResource):
@@ -80,7 +83,8 @@ class VirtualHost(pulumi.ComponentResource):
             passwords: your own passwords, by user; the others are generated. A user with `password: hashed`
                 has its hash here.
         """
-        self.vhost: str = arguments.get("vhost") or name
+        identity = claim_identity(_TYPE, name, opts, ("warren:topology:Users", ""))
+        self.vhost: str = arguments.get("vhost") or identity.name
         parser = self._describe_arguments(name)
         parser.refuse(_validate_clusters(clusters))
         self.clusters = {_refer_to(cluster).name: cluster for cluster in clusters}
@@ -91,16 +95,16 @@ class VirtualHost(pulumi.ComponentResource):
         # The definitions are secret, so a preview shows what they are made from.
         declared = {"vhost": self.topology.vhosts[self.vhost], "users": self.topology.users}
         inputs = {"declared": render_declared(declared)}
-        super().__init__("warren:index:VirtualHost", name, inputs, allow_renewals(opts))
+        super().__init__(_TYPE, name, inputs, identity.extend_options(allow_renewals(opts)))
         generations = self.topology.password_generations
         self._users = Users(
-            name,
+            identity.name,
             UsersArgs(self.topology.users, [], passwords or {}, generations),
             pulumi.ResourceOptions(parent=self),
         )
         forced = bool(arguments.get("force_destroy"))
         self._applied = {
-            key: self._add_to_cluster(f"{name}-{key}", cluster, checked, forced=forced)
+            key: self._add_to_cluster(f"{identity.name}-{key}", cluster, checked, forced=forced)
             for key, cluster in self.clusters.items()
         }
         for text in list_topology_warnings(self.topology):
@@ -112,7 +116,7 @@ class VirtualHost(pulumi.ComponentResource):
                 for key, cluster in self.clusters.items()
             }
         )
-        self.register_outputs({"name": self.name})
+        self.register_outputs({"name": self.name, **identity.outputs})
 
     def credentials(
         self, user: str, cluster: RabbitMQCluster | ClusterReference

@@ -83,7 +83,11 @@ class OwnStack:
         for old, new in changes:
             assert old in text
             text = text.replace(old, new)
-        (self.directory / "program.py").write_text(f"{text}{more}\n")
+        self.write_text(f"{text}{more}\n")
+
+    def write_text(self, text: str) -> None:
+        """Writes a program that is fitted to the lab."""
+        (self.directory / "program.py").write_text(text)
         (self.directory / "__main__.py").write_text(_MAIN)
         shutil.copy(lab_defaults.__file__, self.directory)
 
@@ -99,7 +103,7 @@ class OwnStack:
         self.pulumi("preview", "--expect-no-changes", "--diff")
 
     def destroy(self) -> None:
-        self.pulumi("destroy", "--yes", "--skip-preview")
+        self.pulumi("destroy", "--yes", "--skip-preview", "--ignore-protect")
 
     def read_outputs(self) -> dict:
         return json.loads(self.pulumi("stack", "output", "--json", "--show-secrets"))

@@ -41,6 +41,33 @@ shop = mq."""
 FROM_NORTH = (
     'mq.FederationLink("north", source=north, target=west, vhost=shop, exchanges="^orders$")\n'
 )
+AS_ESTATE = """
+from pulumi_kubernetes import Provider
+
+import warren.components as mq
+
+mq.Estate(
+    "estate",
+    domain="mq.example.com",
+    namespace="{namespace}",
+    regions={{name: {{"cloud": "existing"}} for name in ("east", "west")}},
+    providers={{name: Provider(name, context=name) for name in ("east", "west")}},
+    broker={{"service": {{"allowed_sources": ["10.0.0.0/8"]}}}},
+    dr={{"primary": "east", "standby": ["west"], "shape": "active-passive", "replicate": "queues"}},
+)
+"""
+RENAMES = (
+    (
+        '\nca = mq.CertificateAuthority("ca")',
+        "\ndef was(name): return pulumi.ResourceOptions(aliases=[pulumi.Alias(name=name)])"
+        '\nca = mq.CertificateAuthority("root", opts=was("ca"))',
+    ),
+    ('RabbitMQCluster("east"', 'RabbitMQCluster("main"'),
+    ("opts=on_east)", 'opts=on_east.merge(was("east")))'),
+    ('VirtualHost(\n    "shop",', 'VirtualHost(\n    "store", opts=was("shop"),'),
+    ('FederationLink("orders",', 'FederationLink("copies", opts=was("orders"),'),
+    ('ShovelLink(\n    "billing",', 'ShovelLink(\n    "bills", opts=was("billing"),'),
+)
 
 
 @pytest.fixture(scope="module")
@@ -97,6 +124,11 @@ def test_links_dns_and_monitoring_are_deployed_changed_and_destroyed(site):
 
     # Without north, the shovel and two queues; with a domain.
     stack.write_program("dns_and_monitoring", more=EXPORT)
+    assert 'accept_loss=["region/north"]' in stack.up(fails=True)
+    accepted = ("authority=ca,", 'authority=ca, accept_loss=["region/north"],')
+    stack.write_program("dns_and_monitoring", accepted, more=EXPORT)
+    stack.up()
+    stack.write_program("dns_and_monitoring", more=EXPORT)
     stack.up()
     outputs = stack.read_outputs()
     users = outputs["credentials"]
@@ -115,6 +147,46 @@ def test_links_dns_and_monitoring_are_deployed_changed_and_destroyed(site):
     )
     stack.assert_no_difference()
 
+    stack.destroy()
+    assert_no_namespace(site)
+
+
+def test_running_clusters_keep_their_messages_through_refactorings(site):
+    stack = OwnStack(site, "links")
+    stack.write_program("links", more=EXPORT)
+    stack.up()
+    users = stack.read_outputs()["credentials"]
+    bodies = name_messages("order")
+    publish(users["east"]["shop"], "east", "orders", "key", bodies)
+
+    def identify_brokers():
+        uid = ("get", "pod", "rabbitmq-0", "-o", "jsonpath={.metadata.uid}")
+        return [site.kubectl(context, *uid) for context in REGIONS]
+
+    brokers = identify_brokers()
+    for namespace in ("rabbitmq", "another"):
+        stack.write_text(AS_ESTATE.format(namespace=namespace))
+        refusal = stack.up(fails=True)
+        assert all(
+            f"the brokers of {name} in the namespace rabbitmq" in refusal for name in REGIONS
+        )
+    assert site.kubectl("east", "get", "namespace", "another", "--ignore-not-found") == ""
+
+    stack.write_program("links", *RENAMES, more=EXPORT)
+    stack.up()
+    stack.assert_no_difference()
+    assert stack.read_outputs()["credentials"] == users
+
+    # No code of warren runs, and no preview stops the update.
+    stack.write_text("")
+    assert "east-brokers-and-messages" in stack.up(fails=True)
+    stack.write_program("links", *RENAMES, more=EXPORT)
+    stack.up()
+
+    assert identify_brokers() == brokers
+    for region in REGIONS:
+        consume(users[region]["worker"], region, "orders.work", bodies)
+    carry_messages(users, "west", "billing", "east", "invoices")
     stack.destroy()
     assert_no_namespace(site)
 

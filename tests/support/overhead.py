@@ -33,8 +33,8 @@ def pytest_configure(config: pytest.Config) -> None:
 
 
 async def _prepare_former_names(_resource, options, _supports_specs):
-    """Keeps only aliases by name, as bare names."""
-    names = [getattr(alias, "name", None) for alias in options.aliases or ()]
+    """Keeps only aliases by name, as bare names, and those that are URNs."""
+    names = [getattr(alias, "name", alias) for alias in options.aliases or ()]
     return [alias_pb2.Alias(urn=name) for name in names if isinstance(name, str)]
 
 

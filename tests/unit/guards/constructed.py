@@ -13,8 +13,9 @@ from unittest import mock
 import pulumi
 from pulumi.runtime.stack import Stack
 
-from warren.components.guards import RefusedError, guard
+from warren.components.guards import RefusedError
 from warren.components.program import build
+from warren.components.state import deployed
 from warren.components.state.deployed import DeployedState
 from warren.plan.offline import PlanHandler
 from warren.runtime import passwords
@@ -68,7 +69,7 @@ def _strip_outputs(value: Any) -> Any:
 def construct_resources(project: Project, state: DeployedState | None) -> Construction:
     """Constructs a stack's resources, and lets the guards compare them with a state."""
     with (
-        mock.patch.object(guard, "read_state_once", lambda: state),
+        mock.patch.object(deployed, "read_state", lambda: state),
         warnings.catch_warnings(),
     ):
         warnings.filterwarnings("ignore", "coroutine .* was never awaited")

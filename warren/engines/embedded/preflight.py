@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
+from warren.components.engine_protocol import SAFEGUARD
 from warren.engines.embedded import objects
 from warren.errors import WarrenError
 from warren.plan.lost import KUBERNETES_PROVIDER, LostRegions
@@ -45,7 +46,9 @@ def refuse_undeployed_lost_regions(plan: Plan, entries: Mapping[str, StateEntry]
 
 
 def refuse_protected_entries(entries: Iterable[StateEntry]) -> None:
-    _refuse_protected_urns(entry.urn for entry in entries if entry.protect)
+    _refuse_protected_urns(
+        entry.urn for entry in entries if entry.protect and entry.type != SAFEGUARD
+    )
 
 
 def _refuse_protected_urns(urns: Iterable[str]) -> None:

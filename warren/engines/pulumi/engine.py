@@ -132,7 +132,9 @@ class PulumiEngine:
             if stack is None:
                 return EngineResult({}, [], {})
             self._break_dead_lock(stack, backend, progress)
-            pulumi_recovery.read_state_summary(stack).refuse_protected()
+            stored = pulumi_recovery.read_state_summary(stack)
+            stored.refuse_protected()
+            pulumi_recovery.release_safeguards(stack, stored.safeguards)
             operation.set_collector(EventCollector(progress))
             if self.options.skip_unreachable:
                 stack.workspace.env_vars = {

@@ -8,6 +8,7 @@ import shlex
 from collections.abc import Generator
 from typing import TYPE_CHECKING
 
+from warren.components.engine_protocol import SAFEGUARD
 from warren.engines.missing_kinds import INSTALL_OPERATOR, OPERATOR_GROUP
 from warren.engines.pulumi.recovery import advise_unprotect
 from warren.engines.unreachable import advise_unreachable
@@ -34,10 +35,16 @@ def _list_remedies(*, is_down: bool) -> dict[str, str]:
     return {
         r"already exists in the cluster": (
             "Another deployment created it. If that was this stack, and its state is lost, run the command "
-            "once with PULUMI_K8S_UPSERT_EXISTING_OBJECTS=true to adopt it. Otherwise choose another "
-            "`warren:namespace`, or delete the other stack."
+            "once with PULUMI_K8S_UPSERT_EXISTING_OBJECTS=true to adopt it. Otherwise another stack "
+            "or component has its brokers there: leave that one as it is, and give the new one a namespace "
+            "of its own (`warren:namespace`, or the argument `namespace`)."
         ),
         rf'no matches for kind "\w+" in version "{re.escape(OPERATOR_GROUP)}/': INSTALL_OPERATOR,
+        rf"{SAFEGUARD}::": (
+            "The program no longer has a component whose brokers or CA are deployed. Put it back, or give it "
+            "an alias if you have renamed or moved it: see "
+            "docs/components.md#rename-move-or-remove-a-component."
+        ),
         r"it is protected|protected resource": advise_unprotect(),
         r"(?i)incorrect passphrase|passphrase must be set": (
             "Set the stack's passphrase in PULUMI_CONFIG_PASSPHRASE or PULUMI_CONFIG_PASSPHRASE_FILE."

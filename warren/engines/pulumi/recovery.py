@@ -7,6 +7,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, cast
 
+from warren.components.engine_protocol import SAFEGUARD
 from warren.errors import WarrenError
 from warren.runtime.progress import Progress
 from warren.runtime.suggestions import suggest_command
@@ -43,6 +44,7 @@ class StateSummary:
         cloud_creates: URNs of the other pending creations. They may exist in a cloud, under an unknown ID.
         primary: the primary region after the last run; "" if there was none.
         inputs: type and inputs of each resource.
+        safeguards: those of `protected` that protect a component only by default.
     """
 
     protected: list[str]
@@ -50,6 +52,7 @@ class StateSummary:
     cloud_creates: list[str]
     primary: str = ""
     inputs: Sequence[tuple[str, Mapping[str, Any]]] = ()
+    safeguards: Sequence[str] = ()
 
     def report_pending_creates(self, refresh: str, progress: Progress) -> None:
         """Prints the pending creations, and for which of them the user has to run the command `refresh`."""
@@ -66,14 +69,13 @@ class StateSummary:
             )
 
     def refuse_protected(self) -> None:
-        """Refuses to destroy a stack of which something is protected.
+        """Refuses to destroy a stack of which something is protected, other than by default.
 
         pulumi would find out only when it comes to that resource, with others gone already.
         """
-        if self.protected:
+        if protected := [urn for urn in self.protected if urn not in self.safeguards]:
             raise WarrenError(
-                f"{len(self.protected)} protected resource(s) would be deleted, such as "
-                f"{self.protected[0]}.",
+                f"{len(protected)} protected resource(s) would be deleted, such as {protected[0]}.",
                 advise_unprotect(),
             )
 
@@ -99,4 +101,15 @@ def read_state_summary(stack: automation.Stack) -> StateSummary:
             foreign.append(resource["urn"])
     primary = str(outputs[0].get("primary", "")) if outputs else ""
     inputs = [(item["type"], item.get("inputs") or {}) for item in resources]
-    return StateSummary(protected, names, foreign, primary, inputs)
+    safeguards = [
+        item["urn"] for item in resources if item["type"] == SAFEGUARD and item.get("protect")
+    ]
+    return StateSummary(protected, names, foreign, primary, inputs, safeguards)
+
+
+def release_safeguards(stack: automation.Stack, urns: Sequence[str]) -> None:
+    """Unprotects the safeguards, until the next update."""
+    workspace = cast("automation.LocalWorkspace", stack.workspace)
+    for urn in urns:
+        command = ["state", "unprotect", urn, "--yes", "--stack", stack.name]
+        workspace.pulumi_command.run(command, workspace.work_dir, workspace.env_vars)

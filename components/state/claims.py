@@ -1,0 +1,89 @@
+"""What the components of one run of a program have claimed of the stack's state."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING
+from weakref import WeakKeyDictionary
+
+import pulumi
+from pulumi.runtime.settings import get_monitor
+
+from warren.components.settings import SettingsError
+
+if TYPE_CHECKING:
+    from warren.components.state.identity import Identity
+
+
+class RefusedError(SettingsError, pulumi.RunError):
+    """An update was refused before anything was changed. Pulumi prints the text without a traceback."""
+
+
+@dataclass
+class Claims:
+    """The claims of a run so far.
+
+    Attributes:
+        identities: the latest component of each type and name.
+        urns: the deployed resources that a component of the program answers for.
+        accepted: the entries of all components' `accept_loss`.
+        undecided: those entries of which only the program's end shows whether they are needed.
+        refusal: why the update was refused. Components that have not been registered yet then never are.
+        checked: the components that were there when the program's end was checked.
+    """
+
+    identities: dict[tuple[str, str], Identity] = field(default_factory=dict)
+    urns: set[str] = field(default_factory=set[str])
+    accepted: set[str] = field(default_factory=set[str])
+    undecided: set[str] = field(default_factory=set[str])
+    refusal: Exception | None = None
+    checked: Sequence[Identity] = ()
+    _is_watching: bool = False
+
+    def build_gate(self) -> pulumi.Output[Sequence[pulumi.Resource]]:
+        """Returns a `depends_on` that fails after a refusal.
+
+        The SDK resolves it once the program ends or waits for something, so it can't make a program hang.
+        """
+
+        def raise_refusal(_: None) -> Sequence[pulumi.Resource]:
+            if self.refusal is not None:
+                raise self.refusal
+            return []
+
+        return pulumi.Output.from_input(None).apply(raise_refusal)
+
+    def check_at_end(self, check: Callable[[], None]) -> None:
+        """Runs the first check that it is given when the program has ended without an error.
+
+        Pulumi has no event for that, but registers the stack's outputs then. It deletes resources only
+        afterwards, and not at all if the program fails.
+        """
+        stack = pulumi.runtime.get_root_resource()
+        if self._is_watching or not isinstance(stack, pulumi.ComponentResource):
+            return
+        self._is_watching, register_outputs = True, stack.register_outputs
+
+        def check_and_register(outputs: pulumi.Inputs) -> None:
+            if sys.exception() is None and self.refusal is None:
+                self.checked = list(self.identities.values())
+                try:
+                    check()
+                except RefusedError as error:
+                    self.refusal = error
+                    raise
+            register_outputs(outputs)
+
+        stack.register_outputs = check_and_register
+
+
+_claims: WeakKeyDictionary[object, Claims] = WeakKeyDictionary()
+"""By the connection to the engine, of which each run of a program has its own."""
+
+
+def get_claims() -> Claims:
+    """Returns the claims of the running program."""
+    monitor = get_monitor()
+    return Claims() if monitor is None else _claims.setdefault(monitor, Claims())

@@ -1,0 +1,156 @@
+"""Refactorings of a deployed program, with the real engine and no cluster."""
+
+import json
+import os
+import re
+import shutil
+import subprocess
+import sys
+
+import pytest
+import yaml
+
+from tests.pulumi.conftest import needs_pulumi, quiet
+from tests.releases import COMMITS
+from tests.support.paths import ROOT
+from tests.support.refactorings import EAST, HARMLESS, PRELUDE, REFUSED, RENAMED, SHARED_CA, WEST
+from warren.comparison.versions import checkout
+from warren.engines.pulumi.engine import PulumiEngine
+
+pytestmark = [pytest.mark.engine, needs_pulumi]
+
+
+class Stack:
+    """A stack with its state in the project's directory."""
+
+    def __init__(self, directory):
+        self.directory = directory
+
+    def pulumi(self, *arguments, fails=False, **variables) -> str:
+        environment = {
+            "PULUMI_BACKEND_URL": f"file://{self.directory}",
+            "PULUMI_CONFIG_PASSPHRASE": "of the test",
+            "PULUMI_SKIP_UPDATE_CHECK": "true",
+        }
+        done = subprocess.run(
+            ["pulumi", *arguments, "--non-interactive", "--stack", "dev"],
+            cwd=self.directory,
+            env={**os.environ, **environment, **variables},
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+        assert bool(done.returncode) == fails, (done.stdout + done.stderr)[-6000:]
+        return done.stdout + done.stderr if fails else done.stdout
+
+    def create(self):
+        runtime = {"name": "python", "options": {"virtualenv": sys.prefix}}
+        project = {"name": "shop", "runtime": runtime}
+        (self.directory / "Pulumi.yaml").write_text(yaml.safe_dump(project))
+        self.pulumi("stack", "init")
+
+    def up(self, program, **more) -> str:
+        """Updates without a preview, which would stop what the update itself does not."""
+        (self.directory / "__main__.py").write_text(PRELUDE + program)
+        return self.pulumi("up", "--yes", "--skip-preview", **more)
+
+    def read_state(self) -> list[dict]:
+        exported = json.loads(self.pulumi("stack", "export", "--show-secrets"))
+        return exported["deployment"].get("resources", [])
+
+    def list_objects(self) -> list[str]:
+        """Returns all that the providers have made, with keys and passwords, and without URNs."""
+        made = (one for one in self.read_state() if re.match("kubernetes|tls|random", one["type"]))
+        return sorted(json.dumps([one["id"], one["outputs"]], sort_keys=True) for one in made)
+
+
+@pytest.fixture(scope="module")
+def deployed():
+    """The directory of each program that has been deployed."""
+    return {}
+
+
+@pytest.fixture
+def deploy(deployed, tmp_path, tmp_path_factory):
+    """Returns a copy of the stack of a program."""
+
+    def copy(program) -> Stack:
+        if program not in deployed:
+            first = Stack(tmp_path_factory.mktemp("deployed"))
+            first.create()
+            first.up(program)
+            deployed[program] = first.directory
+        return Stack(shutil.copytree(deployed[program], tmp_path / "project"))
+
+    return copy
+
+
+@pytest.mark.parametrize("case", REFUSED)
+def test_a_refactoring_that_loses_brokers_or_their_ca_is_refused_before_any_change(case, deploy):
+    before, after, pattern = REFUSED[case]
+    stack = deploy(before)
+    objects = stack.list_objects()
+    said = stack.up(after, fails=True)
+    assert re.search(pattern, said), said
+    assert "Traceback" not in said
+    assert stack.list_objects() == objects
+
+
+@pytest.mark.parametrize("case", HARMLESS)
+def test_a_refactoring_with_an_alias_changes_no_resource(case, deploy):
+    before, after = HARMLESS[case]
+    stack = deploy(before)
+    objects = stack.list_objects()
+    stack.up(after)
+    assert stack.list_objects() == objects
+
+
+def test_a_renamed_cluster_keeps_its_resources_when_the_alias_is_removed(deploy):
+    stack = deploy(EAST)
+    stack.up(RENAMED)
+    (stack.directory / "__main__.py").write_text(PRELUDE + 'cluster("main", on("east"))')
+    stack.pulumi("preview", "--expect-no-changes")
+
+
+def test_the_last_cluster_and_its_ca_outlive_a_program_without_them_until_destroy_is_told(deploy):
+    stack = deploy(SHARED_CA)
+    objects = stack.list_objects()
+    assert "east-brokers-and-messages" in stack.up("", fails=True)
+    assert "ca-private-key" in stack.pulumi("destroy", "--yes", "--skip-preview", fails=True)
+    assert stack.list_objects() == objects
+    stack.pulumi("destroy", "--yes", "--skip-preview", "--ignore-protect")
+    assert stack.read_state() == []
+
+
+def test_a_dropped_cluster_is_deleted_in_the_update_that_accepts_its_loss(deploy):
+    stack = deploy(EAST + WEST)
+    stack.up('cluster("east", on("east"), accept_loss=["region/west"])')
+    assert [one["urn"] for one in stack.read_state() if "StatefulSet::west" in one["urn"]] == []
+    stack.up(EAST)
+    assert [one["urn"] for one in stack.read_state() if "::west" in one["urn"]] == []
+
+
+def test_a_cluster_does_not_follow_a_provider_to_another_kubernetes_cluster(deploy):
+    stack = deploy(EAST)
+    objects = stack.list_objects()
+    assert "would be created anew" in stack.up('cluster("east", on("west"))', fails=True)
+    assert stack.list_objects() == objects
+    stack.up('cluster("east", on("west"), accept_loss=["region/east"])')
+
+
+def test_a_stack_of_the_release_without_safeguards_is_guarded_and_can_be_renamed(tmp_path):
+    stack = Stack(tmp_path)
+    stack.create()
+    with checkout(ROOT, COMMITS["0.6.0"]) as release:
+        stack.up(EAST, PYTHONPATH=str(release))
+    assert not any(one.get("protect") for one in stack.read_state())
+    before = [one for one in stack.list_objects() if "BEGIN" in one and "Secret" not in one]
+    assert "the brokers of east" in stack.up('estate("estate", namespace="other")', fails=True)
+    stack.up(RENAMED)
+    assert set(before) <= set(stack.list_objects())
+
+
+def test_warren_down_deletes_a_component_that_is_protected_only_by_default(make_project):
+    engine = PulumiEngine(make_project(PRELUDE + 'mq.CertificateAuthority("ca")'))
+    made = engine.up(quiet)
+    assert engine.down(quiet).counts == {"delete": sum(made.counts.values())}

@@ -1,0 +1,79 @@
+"""Runs one program after another on the same state, with Pulumi's URNs and mocks for the providers."""
+
+from __future__ import annotations
+
+import functools
+import tempfile
+from dataclasses import dataclass, field
+from pathlib import Path
+from unittest import mock
+
+from tests.support.refactorings import PRELUDE
+from warren.components.engine_protocol import READ_STATE
+from warren.runtime.project import read_project
+from warren.sdk import program as runner
+from warren.sdk.monitor import Monitor, Registration, RegistrationResult
+from warren.sdk.structs import from_struct
+from warren.testing.mocks import compute_own_outputs
+
+
+@dataclass
+class Update:
+    """An update, and the state that it leaves.
+
+    Attributes:
+        before: the outputs that the last update has left, by URN.
+        aliases: the deployed URN that each resource names as an alias.
+    """
+
+    before: dict = field(default_factory=dict)
+    registered: dict[str, Registration] = field(default_factory=dict)
+    outputs: dict = field(default_factory=dict)
+    aliases: dict[str, str] = field(default_factory=dict)
+    warnings: list[str] = field(default_factory=list)
+
+    def register(self, registration):
+        computed = compute_own_outputs(registration.type, registration.name)
+        outputs = {**registration.inputs, **computed} if registration.custom else {}
+        self.registered[registration.urn], self.outputs[registration.urn] = registration, outputs
+        return RegistrationResult(registration.name, outputs)
+
+    def invoke(self, token, _arguments):
+        assert token == READ_STATE
+        return {"outputs": {urn: {"outputs": one} for urn, one in self.before.items()}}
+
+    def list_inputs(self) -> dict:
+        """Returns the inputs of the providers' resources, by the URNs that they had before."""
+        custom = (item for item in self.registered.values() if item.custom)
+        return {self.aliases.get(item.urn, item.urn): item.inputs for item in custom}
+
+    def run(self, text: str) -> Update:
+        update = self
+
+        class Recorder(Monitor):
+            def RegisterResource(self, request):  # noqa: N802
+                answer = super().RegisterResource(request)
+                for urn in (*request.aliasURNs, *(alias.urn for alias in request.aliases)):
+                    if urn in update.before:
+                        update.aliases[answer.urn] = urn
+                return answer
+
+            def RegisterResourceOutputs(self, request):  # noqa: N802
+                update.outputs[request.urn] = from_struct(request.outputs)
+                return super().RegisterResourceOutputs(request)
+
+        with tempfile.TemporaryDirectory() as name, mock.patch.object(runner, "Monitor", Recorder):
+            directory = Path(name)
+            (directory / "Pulumi.yaml").write_text("name: warren\nruntime: python\n")
+            (directory / "Pulumi.dev.yaml").write_text("config: {}\n")
+            (directory / "__main__.py").write_text(PRELUDE + text)
+            ran = runner.run_program(read_project(directory, "dev"), self, dry_run=False)
+        self.warnings = list(ran.warnings)
+        return self
+
+
+@functools.cache
+def deploy(*programs: str) -> Update:
+    """Returns the last of these updates of a new stack."""
+    before = deploy(*programs[:-1]).outputs if programs[1:] else {}
+    return Update(before).run(programs[-1])
