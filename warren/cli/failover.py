@@ -126,6 +126,8 @@ def failover(
         if reopening := retry_while_silent(
             partial(promotion.plan_reopening, preflight), print_progress
         ):
+            if preflight.replica and preflight.replica.outdated and not (force or dry_run):
+                raise _build_outdated_error(to, lost)
             _reopen(reopening, options, document, gone)
         else:
             report_done_and_write_roles(options, procedure.describe_done(), document, write_file)

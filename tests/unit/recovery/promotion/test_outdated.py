@@ -82,3 +82,15 @@ def test_a_failover_to_an_outdated_standby_needs_force(monkeypatch, tmp_path):
     forced = CliRunner().invoke(app, [*arguments, "--cwd", str(tmp_path), "--force"])
     assert forced.exit_code == 0, forced.output
     assert "west lacks these changes" in forced.output
+
+
+def test_a_restarted_primary_that_is_outdated_is_reopened_only_by_force(monkeypatch, tmp_path):
+    west = answering(monkeypatch, "west", make=Replicating)["west"]
+    west.replica["outdated"], west.settled = True, False
+    west.parameters["warren_role"] = {"epoch": 3, "primary": "west"}
+    monkeypatch.setattr(command, "load_outputs", lambda *_: REPLICATED)
+    arguments = ["failover", "--to", "west", "--lost", "east", "--yes", "--break-glass", "west"]
+    refused = CliRunner().invoke(app, [*arguments, "--cwd", str(tmp_path)])
+    assert (LACKS in str(refused.exception), west.puts) == (True, [])
+    forced = CliRunner().invoke(app, [*arguments, "--cwd", str(tmp_path), "--force"])
+    assert "west is open again at epoch 3" in forced.output
