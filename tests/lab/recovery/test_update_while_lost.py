@@ -19,6 +19,15 @@ pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
 COUNT = 100
 
 
+@pytest.fixture
+def stack(regions: Roles, refusals_are_expected: None) -> Roles:
+    """The regions with east as primary, and an empty queue."""
+    if regions.declared()[0] != "east":
+        regions.begin()
+    regions.purge()
+    return regions
+
+
 def add_binding_and_user(file: Path) -> None:
     content = yaml.safe_load(file.read_text("utf-8"))
     topology = content["config"]["warren:topology"]
