@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
+from itertools import groupby
 from typing import Any
 
 from warren.clients.rabbitmq import Management
@@ -32,6 +33,15 @@ _OWNER = "warren_owner."
 
 _AT_ONCE = 20
 """Objects in one import, which has to end before its request times out."""
+
+_PARAMETER_RANKS = {
+    "vhost-limits": 0,
+    "operator_policy": 1,
+    "federation-upstream": 1,
+    "federation-upstream-set": 2,
+}
+_LINKS = 3
+"""The rank of shovels and of the policies that federate."""
 
 
 @dataclass(frozen=True)
@@ -163,11 +173,23 @@ def plan_changes(
 
 
 def import_objects(management: Management, objects: Iterable[tuple[str, Item]]) -> None:
-    """Creates objects, given with their sections. Parameters come last, since links among them would declare
-    the queues that they miss."""
-    ordered = sorted(objects, key=lambda pair: pair[0] == "parameters")
-    for first in range(0, len(ordered), _AT_ONCE):
-        document: dict[str, list[Item]] = {}
-        for section, item in ordered[first : first + _AT_ONCE]:
-            document.setdefault(section, []).append(item)
-        management.post("/api/definitions", document)
+    """Creates objects, given with their sections, so that what routes exists before what delivers.
+
+    The order is that of `warren_topology_import.erl`, which gives the reasons.
+    """
+    for _, stage in groupby(sorted(objects, key=_rank_for_import), key=_rank_for_import):
+        ordered = list(stage)
+        for first in range(0, len(ordered), _AT_ONCE):
+            document: dict[str, list[Item]] = {}
+            for section, item in ordered[first : first + _AT_ONCE]:
+                document.setdefault(section, []).append(item)
+            management.post("/api/definitions", document)
+
+
+def _rank_for_import(pair: tuple[str, Item]) -> int:
+    section, item = pair
+    if section == "parameters":
+        return _PARAMETER_RANKS.get(name_running_component(item["component"]), _LINKS)
+    if section == "policies" and any(key.startswith("federation-") for key in item["definition"]):
+        return _LINKS
+    return _LINKS + 1 if section == "permissions" else 0

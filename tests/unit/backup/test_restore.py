@@ -189,3 +189,30 @@ def test_a_teams_queue_policy_and_record_are_restored():
     }
     assert plan({}) == ["v", "warren_owner.team", "warren.queue.teams"]
     assert "warren_owner.team" not in plan({"global_parameters": [record("team", "queues")]})
+
+
+def test_a_restore_starts_links_and_admits_users_only_after_the_bindings():
+    def parameter(component):
+        return "parameters", {"component": component, "name": component}
+
+    objects = [
+        ("permissions", {"name": "permission"}),
+        ("policies", {"name": "federating", "definition": {"federation-upstream-set": "all"}}),
+        *map(parameter, ("shovel", "federation-upstream-set", "federation-upstream")),
+        ("queues", {"name": "queue"}),
+        ("bindings", {"name": "binding"}),
+    ]
+    imports = []
+    management = SimpleNamespace(
+        post=lambda _, document: imports.append(
+            [item["name"] for items in document.values() for item in items]
+        )
+    )
+    definitions.import_objects(management, objects)
+    assert imports == [
+        ["queue", "binding"],
+        ["federation-upstream"],
+        ["federation-upstream-set"],
+        ["federating", "shovel"],
+        ["permission"],
+    ]
