@@ -5,6 +5,7 @@
 -export([list_items/1, list_imported_items/1, section/2, api_path/1, sort_for_deletion/1, can_hold_messages/1,
          user_names/1, summarize/1]).
 -export([build_item/3, policy_item/3, path_parts/1, item_vhost/1, exact_pattern/1]).
+-export([list_replaced_templates/2]).
 
 -export_type([document/0, kind/0, item/0, object/0]).
 
@@ -66,6 +67,14 @@ list_items(Document) ->
     Items = list_imported_items(Document),
     lists:usort(Items ++ [{Kind, <<"/api/parameters/", Rest/binary>>}
                           || {Kind, <<?TEMPLATE, Rest/binary>>} <- Items]).
+
+%% Returns the templates whose copy the document declares itself. Until such a template is gone, the plugin
+%% overwrites or deletes that parameter. Before: what earlier documents declared.
+-spec list_replaced_templates([item()], document()) -> [item()].
+list_replaced_templates(Before, Document) ->
+    Imported = list_imported_items(Document),
+    [Item || {Kind, <<?TEMPLATE, Rest/binary>>} = Item <- Before -- Imported,
+             lists:member({Kind, <<"/api/parameters/", Rest/binary>>}, Imported)].
 
 -spec list_imported_items(document()) -> [item()].
 list_imported_items(Document) ->
@@ -135,8 +144,10 @@ deletion_ranks() ->
 -spec sort_for_deletion([item()]) -> [item()].
 sort_for_deletion(Items) ->
     Ranks = maps:from_list(deletion_ranks()),
-    %% An open region would copy a template again, so that goes first.
-    Rank = fun({_, <<?TEMPLATE, _/binary>>}) -> 0;
+    %% An open region would copy a template again, so that goes first. A shovel may need a policy's
+    %% alternate exchange.
+    Rank = fun({_, <<?TEMPLATE, _/binary>>}) -> -1;
+              ({_, <<"/api/parameters/shovel/", _/binary>>}) -> 0;
               ({Kind, _}) -> maps:get(Kind, Ranks, 10)
            end,
     [Item || {_, Item} <- lists:sort([{Rank(Item), Item} || Item <- Items])].

@@ -2,6 +2,7 @@
 -module(warren_topology_layout).
 
 -export([read/2, build_layout/2, effective_policy/3, effective_definition/3, own_policy_name/2]).
+-export([list_queues/1]).
 
 -export_type([layout/0, kind/0, level/0]).
 
@@ -21,6 +22,12 @@ read(Client, Vhost) ->
       #{Section => warren_topology_http:read(Client, warren_topology_document:api_path([Section, Vhost]), [])
         || Section
             <- ["queues", "exchanges", "bindings", "policies", "operator-policies"]}).
+
+%% Returns vhost and name of each queue of the cluster.
+-spec list_queues(warren_topology_http:client()) -> [{binary(), binary()}].
+list_queues(Client) ->
+    [{Vhost, Name} || #{<<"vhost">> := Vhost, <<"name">> := Name}
+                          <- warren_topology_http:read(Client, "/api/queues?columns=vhost,name", [])].
 
 %% Lists: the answers of the management API, by the first part of their paths.
 -spec build_layout(binary(), #{string() => json:decode_value()}) -> layout().

@@ -22,23 +22,31 @@ run(Client, Declared, Before, #{remember := Remember, list_abandoned := ListAban
     Now = warren_topology_document:list_items(Declared),
     warren_topology_vhosts:restore_access(Client, Before ++ Now),
     warren_topology_checks:check_immutable(Client, Declared),
+    {EarlierDrains, Earlier} = lists:partition(fun warren_topology_drains:is_drain/1, Before),
     #{policies := Policies} = Plan =
-        warren_topology_pruning:plan_removals(Client, add_other_users(Declared, Options), Before),
-    announce_new_items(Now, Policies, Remember),
-    _ = warren_topology_document:list_items(Policies) =:= [] orelse import_definitions(Client, Policies),
+        warren_topology_pruning:plan_removals(Client, add_other_users(Declared, Options), Earlier),
+    Drains = warren_topology_drains:plan_drains(Now, Earlier),
+    announce_new_items(Now, lists:flatmap(fun warren_topology_document:list_items/1, [Policies, Drains]),
+                       Remember),
+    import_if_any(Client, Policies),
+    lists:foreach(fun(Item) -> remove_item(Client, Item) end,
+                  warren_topology_document:list_replaced_templates(Before, Declared)),
     New = warren_topology_upstreams:list_new(Client, Declared),
     Unfinished = warren_topology_document:drop_finished_shovels(Declared, Before),
     Wanted = warren_topology_upstreams:preserve_expiries(Client, Unfinished),
-    import_definitions(Client, warren_topology_fenced_users:preserve_limits(Client, Wanted)),
+    import_if_any(Client, warren_topology_fenced_users:preserve_limits(Client, Wanted)),
+    import_if_any(Client, Drains),
     Early = warren_topology_pruning:early_removals(Plan),
-    lists:foreach(fun(Item) -> warren_topology_removal:remove(Client, Item) end, Early),
+    lists:foreach(fun(Item) -> remove_item(Client, Item) end, Early),
     warren_topology_connections:close_for_users(Client, warren_topology_document:user_names(Early), Pause),
     warren_topology_stale_links:clear_stale_reports(Client, Wanted, Before ++ Now, Pause),
     warren_topology_upstreams:adopt_queue_expiries(Client, New, Pause, 0),
+    AllDrains = lists:usort(EarlierDrains ++ warren_topology_document:list_items(Drains)),
+    Draining = warren_topology_drains:finish_drains(Client, AllDrains, Now, Pause),
     Unfetched = warren_topology_unfetched:remove(Client, ListAbandoned(), Pause),
     {Kept, Reasons} = warren_topology_pruning:remove_rest(Client, Plan, Pause),
     warren_topology_checks:check_imported(Client, warren_topology_document:drop_self_deleting(Wanted)),
-    #{kept => Kept, reasons => maps:merge(maps:from_keys(Unfetched, in_use), Reasons)}.
+    #{kept => Kept ++ Draining, reasons => maps:merge(maps:from_keys(Unfetched, in_use), Reasons)}.
 
 -spec add_other_users(document(), options()) -> document().
 add_other_users(Document, #{other_users := Names}) ->
@@ -46,33 +54,25 @@ add_other_users(Document, #{other_users := Names}) ->
                   ++ [#{<<"name">> => Name, <<"password_hash">> => <<"unknown">>} || Name <- Names]}.
 
 %% The replication of queues takes what is not declared to other regions, so it has to know of new objects
-%% before they exist. Policies: the own ones of queues that leave the document.
--spec announce_new_items([item()], document(), fun(([item()]) -> ok)) -> ok.
-announce_new_items(Now, Policies, Remember) ->
+%% before they exist. Added: what this pass makes besides the document.
+-spec announce_new_items([item()], [item()], fun(([item()]) -> ok)) -> ok.
+announce_new_items(Now, Added, Remember) ->
     Replicates =
         lists:member({<<"global_parameters">>, <<"/api/global-parameters/warren_replication">>}, Now),
-    case [Item || Replicates, Item <- warren_topology_document:drop_shovel_items(Now)]
-        ++ warren_topology_document:list_items(Policies) of
+    case [Item || Replicates, Item <- warren_topology_document:drop_shovel_items(Now)] ++ Added of
         [] -> ok;
         Items -> Remember(Items)
     end.
 
--spec import_definitions(client(), document()) -> ok.
-import_definitions(Client, Document) ->
-    case warren_topology_http:post(Client, "/api/definitions", json:encode(Document)) of
-        {Code, _} when Code =:= 200; Code =:= 204 ->
-            warren_topology_log:info("imported ~ts", [warren_topology_document:summarize(Document)]);
-        {error, Reason} ->
-            warren_topology_log:fail("the broker did not answer to the definitions: ~ts",
-                                     [warren_topology_log:describe_answer({error, Reason})]);
-        {Code, Reason} ->
-            warren_topology_log:fail("the broker refused the definitions (HTTP ~b): ~ts~ts",
-                                     [Code, Reason, suggest_remedy(Reason)])
+-spec import_if_any(client(), document()) -> ok.
+import_if_any(Client, Document) ->
+    case warren_topology_document:list_items(Document) of
+        [] -> ok;
+        _ -> warren_topology_import:import_document(Client, Document)
     end.
 
--spec suggest_remedy(unicode:chardata()) -> string().
-suggest_remedy(Reason) ->
-    case re:run(Reason, "component warren-primary-[a-z-]+ not found", [unicode, {capture, none}]) of
-        match -> " The brokers still run an older plugin of warren: run `warren restart`, and then up again.";
-        nomatch -> ""
-    end.
+-spec remove_item(client(), item()) -> ok | kept.
+remove_item(Client, {_, <<"/api/parameters/federation-upstream-set/", _/binary>>} = Set) ->
+    Remove = fun() -> warren_topology_removal:remove(Client, Set) end,
+    warren_topology_restarts:change_and_wait(Client, Remove);
+remove_item(Client, Item) -> warren_topology_removal:remove(Client, Item).

@@ -40,7 +40,8 @@ list_patterns(Policies) ->
 
 -spec list_abandoned(warren_topology_http:client(), [binary()], [warren_topology_document:object()]) ->
           [queue()].
-list_abandoned(Client, Patterns, Policies) -> select_abandoned(Patterns, Policies, list_queues(Client)).
+list_abandoned(Client, Patterns, Policies) ->
+    select_abandoned(Patterns, Policies, warren_topology_layout:list_queues(Client)).
 
 %% The queues of links that match one of the patterns, and no policy of a declared link.
 -spec select_abandoned([binary()], [warren_topology_document:object()], [queue()]) -> [queue()].
@@ -58,17 +59,12 @@ select_abandoned(Patterns, Policies, Queues) ->
 -spec is_match(binary(), binary()) -> boolean().
 is_match(Name, Pattern) -> re:run(Name, Pattern, [{capture, none}]) =:= match.
 
--spec list_queues(warren_topology_http:client()) -> [queue()].
-list_queues(Client) ->
-    [{Vhost, Name} || #{<<"vhost">> := Vhost, <<"name">> := Name}
-                          <- warren_topology_http:read(Client, "/api/queues?columns=vhost,name", [])].
-
-%% Deletes the exchange that leads to a queue. Returns whether there was one. It has the queue's name and one
-%% of two letters, in turn (rabbit_federation_exchange_link.erl, upstream_exchange_name).
+%% Deletes the exchanges that lead to a queue: the link's, A or B, and the spare, C
+%% (warren_agent_spare_exchanges). Returns whether there was one.
 -spec delete_feeding_exchange(warren_topology_http:client(), queue()) -> boolean().
 delete_feeding_exchange(Client, {Vhost, Name}) ->
     Paths = [warren_topology_document:api_path(["exchanges", Vhost, [Name, Letter]])
-             || Letter <- [" A", " B"]],
+             || Letter <- [" A", " B", " C"]],
     lists:member(true, [warren_topology_http:remove(Client, Path) || Path <- Paths]).
 
 -spec remove_if_empty(warren_topology_http:client(), queue()) -> ok | kept.

@@ -37,11 +37,11 @@ removed(Exchange, Messages) ->
     ?assertEqual([{<<"queues">>, list_to_binary(Path)}
                   || not lists:member({delete, Path}, warren_topology_fake:changed(Log))],
                  Kept),
-    [case Changed of Path -> queue; Leads -> exchange; _ -> other end
+    [case Changed of Path -> queue; _ -> lists:last(Changed) end
      || {delete, Changed} <- warren_topology_fake:changed(Log)].
 
-%% The exchange first, so that no message is added after the queue was judged. Heartbeats need not be kept.
+%% The exchanges first, so that no message is added after the queue was judged. Heartbeats need not be kept.
 an_empty_queue_goes_and_one_that_holds_messages_gets_no_more_test_() ->
-    [?_assertEqual([other, exchange | Queue], removed(Exchange, Messages))
+    [?_assertEqual("ABC" ++ Queue, removed(Exchange, Messages))
      || {Queue, Exchange, Messages} <- [{[queue], "news", 0}, {[], "news", 7},
                                         {[queue], "warren.heartbeat", 7}]].

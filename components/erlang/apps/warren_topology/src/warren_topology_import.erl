@@ -1,0 +1,122 @@
+%% Imports a document in stages, so that what routes messages exists before what delivers them.
+%%
+%% RabbitMQ's own order is permissions, policies, parameters, queues, bindings. A link would then deliver its
+%% backlog to exchanges without bindings, which confirm and drop it. And a federation policy would name an
+%% upstream set that does not exist yet: RabbitMQ then forgets which of a link's two upstream exchanges is
+%% bound, and may delete that one first (rabbit_federation_db:prune_scratch/2).
+-module(warren_topology_import).
+
+-export([import_document/2, split_into_stages/2]).
+
+-import(warren_topology_document, [section/2]).
+
+-type client() :: warren_topology_http:client().
+-type document() :: warren_topology_document:document().
+-type object() :: warren_topology_document:object().
+%% routes: users, exchanges, queues, bindings and most policies. diversions: the policies that send messages
+%% to another exchange. upstreams, upstream_sets, links: what delivers from other clusters. admissions: what
+%% lets applications and other clusters in, and the roles. limits: users once more.
+-type stage() :: routes | diversions | upstreams | upstream_sets | links | admissions | limits.
+%% The names of the queues that exist, by vhost.
+-type queues() :: #{binary() => [binary()]}.
+
+-define(STAGES, [routes, diversions, upstreams, upstream_sets, links, admissions, limits]).
+
+-spec import_document(client(), document()) -> ok.
+import_document(Client, Document) ->
+    Queues = case [Policy || Policy <- section(<<"policies">>, Document), has_dead_letters(Policy)] of
+                 [] -> [];
+                 _ -> warren_topology_layout:list_queues(Client)
+             end,
+    ByVhost = maps:groups_from_list(fun({Vhost, _}) -> Vhost end, fun({_, Name}) -> Name end, Queues),
+    lists:foreach(
+      fun(Stage) ->
+              warren_topology_restarts:change_and_wait(Client, fun() -> post_definitions(Client, Stage) end)
+      end, split_into_stages(Document, ByVhost)),
+    warren_topology_log:info("imported ~ts", [warren_topology_document:summarize(Document)]).
+
+%% Returns the documents to import, in order; none is empty. Pure.
+-spec split_into_stages(document(), queues()) -> [document()].
+split_into_stages(Document, Queues) ->
+    Clients = #{Name => true || #{<<"name">> := Name} = User <- section(<<"users">>, Document),
+                                not lists:member(<<"administrator">>, maps:get(<<"tags">>, User, []))},
+    IsFenced = [Fence || #{<<"name">> := <<"warren_fence">>} = Fence
+                             <- section(<<"global_parameters">>, Document)] =/= [],
+    %% Until the agents have the new roles, they set the limits of a user that is no longer fenced.
+    Staged = [{choose_stage(Section, Object, Clients, Queues), Section, Object}
+              || Section := Objects <- Document, Object <- Objects]
+        ++ [{limits, <<"users">>, User} || IsFenced, #{<<"limits">> := Limits} = User
+                                               <- section(<<"users">>, Document),
+                                           maps:get(<<"max-connections">>, Limits, -1) =/= 0],
+    [maps:groups_from_list(fun({_, Section, _}) -> Section end, fun({_, _, Object}) -> Object end, Part)
+     || Stage <- ?STAGES, Part <- split_stage(Stage, [One || {Of, _, _} = One <- Staged, Of =:= Stage])].
+
+%% Each upstream set restarts all links, which have to come up in between.
+-spec split_stage(stage(), [Object]) -> [[Object]].
+split_stage(_, []) -> [];
+split_stage(upstream_sets, Sets) -> [[Set] || Set <- Sets];
+split_stage(_, Objects) -> [Objects].
+
+%% Clients: the users that publish or consume. The job itself needs the administrator's permissions.
+-spec choose_stage(binary(), object(), #{binary() => true}, queues()) -> stage().
+choose_stage(<<"policies">>, Policy, _, Queues) -> choose_policy_stage(Policy, Queues);
+choose_stage(<<"parameters">>, #{<<"component">> := Component}, _, _) -> choose_parameter_stage(Component);
+choose_stage(<<"permissions">>, #{<<"user">> := User}, Clients, _) when is_map_key(User, Clients) ->
+    admissions;
+%% It tells a closed region which queues other regions' links may not consume.
+choose_stage(<<"global_parameters">>, #{<<"name">> := <<"warren_replication">>}, _, _) -> diversions;
+choose_stage(<<"global_parameters">>, _, _, _) -> admissions;
+choose_stage(_, _, _, _) -> routes.
+
+-spec choose_parameter_stage(binary()) -> stage().
+choose_parameter_stage(<<"warren-primary-", Component/binary>>) -> choose_parameter_stage(Component);
+choose_parameter_stage(<<"vhost-limits">>) -> routes;
+%% It may expire messages, which then need their dead-letter exchange.
+choose_parameter_stage(<<"operator_policy">>) -> diversions;
+choose_parameter_stage(<<"federation-upstream">>) -> upstreams;
+choose_parameter_stage(<<"federation-upstream-set">>) -> upstream_sets;
+choose_parameter_stage(_) -> links.
+
+%% A policy comes before its queues if it can: some keys count only when a queue is created, and RabbitMQ
+%% compares each queue with all policies whenever one changes. A federated queue fetches only for consumers.
+-spec choose_policy_stage(object(), queues()) -> stage().
+choose_policy_stage(#{<<"definition">> := #{} = Definition} = Policy, Queues) ->
+    ForExchanges = lists:member(maps:get(<<"apply-to">>, Policy, <<"all">>), [<<"exchanges">>, <<"all">>]),
+    Federates = ForExchanges andalso [Key || <<"federation-", _/binary>> = Key := _ <- Definition] =/= [],
+    Diverts = ForExchanges andalso is_map_key(<<"alternate-exchange">>, Definition)
+        orelse has_dead_letters(Policy) andalso matches_existing_queue(Policy, Queues),
+    if Federates -> links;
+       Diverts -> diversions;
+       true -> routes
+    end;
+choose_policy_stage(_, _) -> routes.
+
+-spec has_dead_letters(object()) -> boolean().
+has_dead_letters(#{<<"definition">> := #{<<"dead-letter-exchange">> := _}}) -> true;
+has_dead_letters(_) -> false.
+
+-spec matches_existing_queue(object(), queues()) -> boolean().
+matches_existing_queue(#{<<"vhost">> := Vhost, <<"name">> := <<"warren.queue.", Queue/binary>>}, Queues) ->
+    lists:member(Queue, maps:get(Vhost, Queues, []));
+matches_existing_queue(#{<<"vhost">> := Vhost, <<"pattern">> := Pattern}, Queues) ->
+    lists:any(fun(Queue) -> re:run(Queue, Pattern, [{capture, none}]) =:= match end,
+              maps:get(Vhost, Queues, [])).
+
+-spec post_definitions(client(), document()) -> ok.
+post_definitions(Client, Document) ->
+    case warren_topology_http:post(Client, "/api/definitions", json:encode(Document)) of
+        {Code, _} when Code =:= 200; Code =:= 204 -> ok;
+        {error, Reason} ->
+            warren_topology_log:fail("the broker did not answer to the definitions: ~ts",
+                                     [warren_topology_log:describe_answer({error, Reason})]);
+        {Code, Reason} ->
+            warren_topology_log:fail("the broker refused the definitions (HTTP ~b): ~ts~ts",
+                                     [Code, Reason, suggest_remedy(Reason)])
+    end.
+
+-spec suggest_remedy(unicode:chardata()) -> string().
+suggest_remedy(Reason) ->
+    case re:run(Reason, "component warren-primary-[a-z-]+ not found", [unicode, {capture, none}]) of
+        match -> " The brokers still run an older plugin of warren: run `warren restart`, and then up again.";
+        nomatch -> ""
+    end.

@@ -1,0 +1,56 @@
+-module(warren_topology_import_tests).
+
+-include_lib("eunit/include/eunit.hrl").
+
+-import(warren_topology_fake_objects, [binding/3, exchange/2, json/1, operator_policy/3, policy/4, queue/1]).
+
+parameter(Component) -> json(#{vhost => v, component => Component, name => Component, value => #{}}).
+
+%% For each stage, the names of its objects; the user for a permission, and the source for a binding.
+list_stages(Document, Queues) ->
+    Name = fun(#{<<"name">> := Own}) -> Own;
+              (#{<<"user">> := User}) -> <<"of ", User/binary>>;
+              (#{<<"source">> := Source}) -> <<"from ", Source/binary>>
+           end,
+    [lists:sort([binary_to_atom(Name(Object)) || _ := Objects <- Stage, Object <- Objects])
+     || Stage <- warren_topology_import:split_into_stages(json(Document), #{<<"v">> => Queues})].
+
+links_and_clients_come_after_queues_and_bindings_test() ->
+    Document =
+        #{users => [#{name => admin, tags => [administrator]}, #{name => shop, tags => []}],
+          permissions => [#{vhost => v, user => User} || User <- [admin, shop, of_another_owner]],
+          exchanges => [exchange(x, topic)], queues => [queue(q)], bindings => [binding(x, q, '#')],
+          policies => [policy(federating, '^x$', 0, #{'federation-upstream-set' => east}),
+                       policy(limiting, '^q$', 0, #{'max-length' => 1})],
+          parameters => [operator_policy(operators, '.', #{})
+                         | lists:map(fun parameter/1, [shovel, 'federation-upstream-set', 'vhost-limits',
+                                                       'warren-primary-federation-upstream'])],
+          global_parameters => [#{name => warren_fence}, #{name => warren_replication}]},
+    ?assertEqual([[admin, 'from x', limiting, 'of admin', 'of of_another_owner', q, shop, 'vhost-limits', x],
+                  [operators, warren_replication], ['warren-primary-federation-upstream'],
+                  ['federation-upstream-set'], [federating, shovel], ['of shop', warren_fence]],
+                 list_stages(Document, [])).
+
+a_policy_diverts_existing_messages_only_after_the_bindings_test_() ->
+    Dead = #{'dead-letter-exchange' => x},
+    [?_assertEqual(Stages, length(list_stages(#{bindings => [binding(x, dead, '#')], policies => [Policy]},
+                                              [<<"old">>])))
+     || {Stages, Policy} <- [{2, policy(p, '^old$', 0, Dead)}, {1, policy(p, '^new$', 0, Dead)},
+                             {2, policy('warren.queue.old', '^old$', 0, Dead)},
+                             {1, policy('warren.queue.new', '^new$', 0, Dead)},
+                             {2, policy(p, '^y$', 0, #{'alternate-exchange' => x})}]].
+
+a_user_that_is_no_longer_fenced_gets_its_limits_after_the_roles_test() ->
+    Users = [#{name => Name, limits => #{'max-connections' => Limit}} || {Name, Limit} <- [{a, 9}, {b, 0}]],
+    ?assertEqual([[a, b], [warren_fence], [a]],
+                 list_stages(#{users => Users, global_parameters => [#{name => warren_fence}]}, [])).
+
+a_template_goes_before_its_copy_is_declared_test() ->
+    Broker = warren_topology_fake_broker:start(#{}),
+    Template = <<"/api/parameters/warren-primary-shovel/v/shovel">>,
+    Value = #{<<"parameters">> => [Template, <<"/api/parameters/shovel/v/shovel">>]},
+    warren_topology_fake_broker:add(Broker, <<"global_parameters">>,
+                                    json(#{name => warren_declared, value => Value})),
+    ok = warren_topology_fake_broker:run(Broker, #{parameters => [parameter(shovel)]}),
+    ?assertMatch([{delete, [_, <<"warren-primary-shovel">> | _], _}, {post, [<<"definitions">>], _} | _],
+                 warren_topology_fake_broker:changes(Broker)).
