@@ -218,10 +218,11 @@ def _build_permission(link: FederationLink, stack: LinkContext) -> LinkPermissio
 
     Its own objects contain the downstream cluster's name, so that a region's link can't access those of
     another region; but a primary takes over those of earlier primaries. The internal exchange has the queue's
-    name with the suffix A or B (`rabbit_federation_exchange_link.erl`, upstream_exchange_name).
+    name with the suffix A or B (`rabbit_federation_exchange_link.erl`, upstream_exchange_name), and the
+    spare exchange with C (`warren_agent_spare_exchanges.erl`).
     """
     federated = [*_federated_exchanges(link, stack.topology), heartbeats.EXCHANGE]
-    own = f"{_queue_name_pattern(federated, link.targets, stack)}( [AB])?"
+    own = f"{_queue_name_pattern(federated, link.targets, stack)}( [ABC])?"
     return LinkPermission(
         user=stack.link_user(link),
         vhost=link.vhost,

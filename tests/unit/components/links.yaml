@@ -9,9 +9,9 @@ federation:
   east: &federated
     connections of link:east.west:1: 8
     rights of link:east.west:1:
-      - '^(federation: (orders|warren\.heartbeat) -> warren\-dev\-west( [AB])?)$'
-      - '^(federation: (orders|warren\.heartbeat) -> warren\-dev\-west( [AB])?)$'
-      - '^(federation: (orders|warren\.heartbeat) -> warren\-dev\-west( [AB])?|orders|warren\.heartbeat)$'
+      - '^(federation: (orders|warren\.heartbeat) -> warren\-dev\-west( [ABC])?)$'
+      - '^(federation: (orders|warren\.heartbeat) -> warren\-dev\-west( [ABC])?)$'
+      - '^(federation: (orders|warren\.heartbeat) -> warren\-dev\-west( [ABC])?|orders|warren\.heartbeat)$'
     exchange warren.heartbeat: fanout
     # With reject-publish a full one would have the primary's publishers nacked, and after twenty cuts a
     # quorum queue would drop what it had handed out each time.

@@ -19,13 +19,13 @@ measure(#{broker := Broker}) ->
 
 %% A binding leads from the exchange to the queue, or two do by way of the exchange that federation creates.
 %% That one has the queue's name and one of two letters, in turn (rabbit_federation_exchange_link,
-%% upstream_exchange_name).
+%% upstream_exchange_name); C is the spare (warren_agent_spare_exchanges).
 -spec has_route(warren_agent_broker:broker(), binary(), binary(), binary()) -> {ok, boolean()} | error.
 has_route(Broker, Vhost, Exchange, Queue) ->
     Source = {resource, Vhost, exchange, Exchange},
     Target = {resource, Vhost, queue, Queue},
     Between = [{resource, Vhost, exchange, <<Queue/binary, Letter/binary>>}
-               || Letter <- [<<" A">>, <<" B">>]],
+               || Letter <- [<<" A">>, <<" B">>, <<" C">>]],
     try
         {ok, is_bound(Broker, Source, Target)
              orelse lists:any(fun(Middle) ->

@@ -177,8 +177,9 @@ unbind_queue(#adoption{source = {Connection, Channel}, queue = Queue, own_queue 
         false -> Adoption
     end.
 
+%% The link's two, and the spare that the upstream's agent makes (warren_agent_spare_exchanges).
 -spec list_exchanges(binary()) -> [binary()].
-list_exchanges(Queue) -> [<<Queue/binary, " A">>, <<Queue/binary, " B">>].
+list_exchanges(Queue) -> [<<Queue/binary, " ", Letter>> || Letter <- "ABC"].
 
 -spec count_consumers(pid(), binary()) -> missing | non_neg_integer().
 count_consumers(Connection, Queue) ->
