@@ -44,9 +44,9 @@ test: venv ## lint, the tests without a lab, replication and each kind of link o
 test-unit: venv ## the tests without a lab
 	@$(PYTEST) tests --ignore tests/lab --ignore tests/brokers --ignore tests/clouds -m "not soak and not engine" --numprocesses auto --dist worksteal
 
-# Histories beside plain RabbitMQ, federation and shovels, and a synchronous queue through a failover.
+# Histories beside plain RabbitMQ, federation and shovels, changes under a ledger, and a synchronous queue through a failover.
 test-brokers-quick: venv
-	@$(PYTEST) -m "not soak" tests/brokers/oracle tests/brokers/links \
+	@$(PYTEST) -m "not soak" tests/brokers/oracle tests/brokers/links tests/brokers/changes \
 		tests/brokers/test_synchronous.py::test_no_confirmed_message_is_lost_with_the_primarys_disks
 
 test-brokers: venv ## the plugin and the links in bare brokers on loopback, without Kubernetes

@@ -2,10 +2,6 @@
 
 from __future__ import annotations
 
-import json
-import os
-import subprocess
-import sys
 import threading
 import time
 from collections.abc import Generator
@@ -20,13 +16,14 @@ from benchmarks.leases import watching_leases
 from tests.lab.conftest import ROOT
 from tests.lab.kube import messages_in, region_cluster, run_in_broker, stateful_set_ref
 from tests.lab.messaging import EXCHANGE, QUEUE, VHOST, Estate, Stream
+from tests.lab.releases.commands import read_outputs, warren
 from tests.lab.releases.ledger import USER, publishing_to, wait_for_more
 from tests.lab.replication.estate import EVERYTHING, consume_all
 from tests.lab.waiting import poll_until
 from tests.releases import COMMITS
 from tests.support.dev import config_without_monitoring
 from warren.comparison.versions import checkout
-from warren.components.outputs import StackOutputs, parse_stack_outputs
+from warren.components.outputs import StackOutputs
 from warren.lab.api import Lab
 from warren.recovery.detection.replicas import read_replica
 from warren.running.region import LiveRegion
@@ -36,29 +33,6 @@ pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
 REGIONS = ("east", "west")
 RATE = 100
 """Messages a second. At 500, six brokers on two cores take over three minutes each to restart."""
-
-
-def warren(code: Path, project: Path, *arguments: str) -> str:
-    """What a release's own command prints, on a project that has its code."""
-    for name in ("components", "lab", "warren", "__main__.py", "Pulumi.yaml"):
-        (project / name).unlink(missing_ok=True)
-        (project / name).symlink_to(code / name)
-    done = subprocess.run(
-        [sys.executable, "-m", "warren", *arguments, "--stack", "dev", "--engine", "embedded"],
-        cwd=project,
-        env={**os.environ, "PYTHONPATH": str(code)},
-        capture_output=True,
-        text=True,
-        check=False,
-    )
-    print(done.stderr)
-    assert done.returncode == 0, done.stderr[-3000:]
-    return done.stdout
-
-
-def read_outputs(code: Path, project: Path) -> StackOutputs[str]:
-    shown = warren(code, project, "outputs", "--json", "--show-secrets")
-    return parse_stack_outputs(json.loads(shown))
 
 
 class Application:

@@ -1,0 +1,1 @@
+"""Changes to a stack that runs, under a ledger."""
