@@ -9,7 +9,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
 import pulumi
-from pulumi_kubernetes import apps, core, meta, policy
+from pulumi_kubernetes import apps, batch, core, meta, policy
 
 from warren.components.broker import configuration, updates
 from warren.components.broker.autoscaler import create_autoscaler
@@ -20,6 +20,7 @@ from warren.components.broker.network_policy import NetworkPolicies, NetworkPoli
 from warren.components.broker.own_certificate import create_own_certificate
 from warren.components.broker.pod import build_broker_pod
 from warren.components.broker.pod_settings import allow_openshift_dns
+from warren.components.broker.rollout import create_rollout_job
 from warren.components.broker.secrets import SecretsArgs, build_secret_conf, create_broker_secrets
 from warren.components.broker.server_certificate import build_server_certificate_args
 from warren.components.broker.service_account import create_service_account
@@ -118,7 +119,9 @@ class Broker(pulumi.ComponentResource):
         primary_port: port of the page /primary at that address; None without fencing.
         server_name: DNS name in its certificate, for TLS verification whatever the address.
         certificate: the server certificate.
-        cluster: the StatefulSet; depend on it to wait until the brokers are ready.
+        cluster: the StatefulSet.
+        rollout: the Job that restarts the brokers; None with `update_strategy: OnDelete`.
+        ready: what to depend on to wait until the brokers are up to date and ready.
         links_secret: the Secret with the links' keys, which running brokers see change.
     """
 
@@ -130,6 +133,8 @@ class Broker(pulumi.ComponentResource):
     server_name: str
     certificate: Certificate
     cluster: apps.v1.StatefulSet
+    rollout: batch.v1.Job | None = None
+    ready: Sequence[pulumi.Resource]
     links_secret: core.v1.Secret
 
     def __init__(
@@ -187,6 +192,11 @@ class Broker(pulumi.ComponentResource):
                 ]
             ),
         )
+        if args.settings.update_strategy == "RollingUpdate":
+            self.rollout = create_rollout_job(
+                name, args.context, args.region, args.settings, self.cluster, child
+            )
+        self.ready = [self.cluster, *([self.rollout] if self.rollout else [])]
         create_autoscaler(
             name, args.settings, self._build_metadata(names.name), self.cluster, child
         )
@@ -402,9 +412,8 @@ class Broker(pulumi.ComponentResource):
                 replicas=args.settings.replicas,
                 # Parallel: after a full stop, nodes wait for one another and must start together.
                 pod_management_policy="Parallel",
-                update_strategy=apps.v1.StatefulSetUpdateStrategyArgs(
-                    type=args.settings.update_strategy
-                ),
+                # The Job of `rollout.py` restarts the brokers, or else their owner does.
+                update_strategy=apps.v1.StatefulSetUpdateStrategyArgs(type="OnDelete"),
                 selector=meta.v1.LabelSelectorArgs(match_labels=labels),
                 template=build_broker_pod(
                     args.settings, names, labels, checksum, args.companions, plugin=args.plugin
@@ -432,7 +441,6 @@ class Broker(pulumi.ComponentResource):
                     parent=self,
                     protect=args.protect or None,  # False would override the caller's
                     ignore_changes=updates.list_ignored_properties(args.settings),
-                    custom_timeouts=updates.compute_rollout_timeouts(args.settings),
                 ),
                 after,
             ),

@@ -9,9 +9,12 @@ from collections.abc import Mapping
 import pulumi
 
 from warren.components.broker.autoscaler import AUTOSCALED_ANNOTATION, AUTOSCALED_PROPERTIES
-from warren.components.broker.names import SERIES_ANNOTATION, STORAGE_ANNOTATION
+from warren.components.broker.names import (
+    SERIES_ANNOTATION,
+    STORAGE_ANNOTATION,
+)
 from warren.components.settings.models.broker.broker import QUORUM_GROUP_SIZE, Broker
-from warren.components.settings.values import duration_seconds
+from warren.components.update_strategy import STRATEGY_ANNOTATION
 
 _SIZE_HINT = "cluster_formation.target_cluster_size_hint = {}\n"
 _LOCATOR = "queue_leader_locator = {}\n"
@@ -50,12 +53,15 @@ def build_stateful_set_annotations(
     # An output would make the metadata depend on the class, and its replacement replace the StatefulSet.
     if isinstance(storage_class, str):
         storage += f", class {storage_class}"
-    result = {SERIES_ANNOTATION: settings.version, STORAGE_ANNOTATION: storage}
+    result = {
+        SERIES_ANNOTATION: settings.version,
+        STORAGE_ANNOTATION: storage,
+        STRATEGY_ANNOTATION: settings.update_strategy,
+        # An engine would wait for all brokers, also before a failover. The Job of `rollout.py` waits instead.
+        "pulumi.com/skipAwait": "true",
+    }
     if settings.autoscaling:
         result |= AUTOSCALED_ANNOTATION
-    if settings.update_strategy == "OnDelete":
-        # There is no rollout that an engine could wait for.
-        result["pulumi.com/skipAwait"] = "true"
     return result
 
 
@@ -66,12 +72,3 @@ def list_ignored_properties(settings: Broker) -> list[str]:
     them, and the claims, while the brokers run.
     """
     return [*(AUTOSCALED_PROPERTIES if settings.autoscaling else ()), "spec.volumeClaimTemplates"]
-
-
-def compute_rollout_timeouts(settings: Broker) -> pulumi.CustomTimeouts:
-    """Returns how long Pulumi waits for a rolling restart; its default of ten minutes is too short.
-
-    Each may take its drain timeout to stop, and ten minutes to start.
-    """
-    minutes = settings.max_replicas * (duration_seconds(settings.drain_timeout) // 60 + 10)
-    return pulumi.CustomTimeouts(create=f"{minutes}m", update=f"{minutes}m")

@@ -294,6 +294,7 @@ class _Guard:
             self._deployed,
             self._planned,
             self._state.select_unchanged().select_below(self._roots),
+            primary if promotes else None,
         )
 
     def _choose_primary(self, role: tuple[int, str] | None) -> str:

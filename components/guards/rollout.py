@@ -7,6 +7,7 @@ dependency in the state: with one, `destroy --target-dependents` of a standby wo
 from __future__ import annotations
 
 import asyncio
+import copy
 from collections.abc import Awaitable, Collection, Mapping, Sequence
 from typing import TYPE_CHECKING, cast
 
@@ -25,6 +26,7 @@ from warren.components.state.resources import (
 
 if TYPE_CHECKING:
     from pulumi_kubernetes.apps.v1 import StatefulSet
+    from pulumi_kubernetes.batch.v1 import Job
 
 RECONNECT_SECONDS = 60
 """The time for a load balancer to find a restarted broker, and for other regions' links to connect to it."""
@@ -32,9 +34,11 @@ RECONNECT_SECONDS = 60
 _BROKER = "warren:broker:Broker"
 _TOPOLOGY = "warren:topology:Topology"
 _CONFIG_MAP = "kubernetes:core/v1:ConfigMap"
+_JOB = "kubernetes:batch/v1:Job"
 
 _RESTARTING = {
     (_BROKER, STATEFUL_SET): ("",),
+    (_BROKER, _JOB): ("-rollout",),
     (_BROKER, _CONFIG_MAP): ("-config", "-plugin"),
     (_BROKER, "kubernetes:core/v1:Secret"): ("-boot",),
     ("warren:warden:Warden", _CONFIG_MAP): ("-warden",),
@@ -76,7 +80,9 @@ class Rollout:
         self._turns: dict[str, asyncio.Future[Sequence[pulumi.Resource]]] = {}
         self._previous: dict[str, str] = {}
         self._brokers: dict[str, StatefulSet] = {}
-        self._revisions: dict[str, str | None] = {}
+        self._jobs: dict[str, Job] = {}
+        self._earlier_jobs: dict[str, str | None] = {}
+        self._promoted: str | None = None
 
     def hold_resource(
         self, args: pulumi.ResourceTransformationArgs, key: ResourceKey, parent: ResourceKey
@@ -87,13 +93,19 @@ class Rollout:
             return None
         if key.name.removeprefix(parent.name) in _RESTARTING.get((parent.type, key.type), ()):
             self._restarting[key] = region
+            if key.type == _JOB:
+                self._jobs[region] = cast("Job", args.resource)
         # The topology waits too, or applications would get a password long before their brokers know it.
         elif parent.type != _TOPOLOGY:
             return None
         if region not in self._turns:
             self._turns[region] = asyncio.ensure_future(self._wait_for_turn(region))
+        opts = copy.copy(args.opts)
+        if parent.type == _TOPOLOGY and isinstance(opts.depends_on, list):
+            needed = self._select_dependencies(region, opts.depends_on)
+            opts.depends_on = pulumi.Output.from_input(asyncio.ensure_future(needed))
         waiting = pulumi.ResourceOptions(depends_on=pulumi.Output.from_input(self._turns[region]))
-        return pulumi.ResourceTransformationResult(args.props, args.opts.merge(waiting))
+        return pulumi.ResourceTransformationResult(args.props, opts.merge(waiting))
 
     def schedule(
         self,
@@ -101,22 +113,38 @@ class Rollout:
         deployed: DeployedResources,
         planned: Mapping[ResourceKey, PlannedResource],
         unchanged: Collection[ResourceKey],
+        promoted: str | None = None,
     ) -> None:
-        """Gives the regions their turns. New ones need none, nor those that are known not to restart."""
+        """Gives the regions their turns. New ones need none, nor those that are known not to restart.
+
+        Args:
+            promoted: the region that this update makes primary.
+        """
         changing = {region for key, region in self._restarting.items() if key not in unchanged}
         for key, region in self._restarting.items():
             if key.type == STATEFUL_SET and key in deployed and region in changing:
                 self._brokers[region] = cast("StatefulSet", planned[key].resource)
-                self._revisions[region] = read_property(deployed[key], "status", "updateRevision")
+            elif key.type == _JOB:
+                self._earlier_jobs[region] = read_property(deployed.get(key), "metadata", "uid")
+        self._promoted = promoted if promoted in self._brokers else None
         running = [region for region in order if region in self._brokers]
         self._previous = dict(zip(running[1:], running, strict=False))
+
+    async def _select_dependencies(
+        self, region: str, declared: Sequence[pulumi.Input[pulumi.Resource]]
+    ) -> Sequence[pulumi.Input[pulumi.Resource]]:
+        """Frees a new primary's topology, which has the roles, from restarts that may wait for a broker."""
+        await self._scheduled
+        skipped = self._jobs.get(region) if region == self._promoted else None
+        return [resource for resource in declared if resource is not skipped]
 
     async def _wait_for_turn(self, region: str) -> Sequence[pulumi.Resource]:
         await self._scheduled
         previous = self._previous.get(region)
         if previous is None:
             return []
-        status = self._brokers[previous].status
+        job = self._jobs.get(previous)
+        status = (job or self._brokers[previous]).status
         # The outputs of a failed resource are unknown, and the program goes on.
         if not await status.is_known():
             raise pulumi.RunError(
@@ -124,9 +152,10 @@ class Rollout:
                 f"restarted. Undo the change or repair {previous}; to go on without it, add it to "
                 "warren:dr.lost."
             )
-        revision = await status.apply(lambda one: one.update_revision if one else None).future()
-        if revision != self._revisions[previous] and self._are_small_voters(previous, region):
-            await _wait_for_links(previous)
+        if job is not None and self._are_small_voters(previous, region):
+            has_run = await job.metadata.uid.future() != self._earlier_jobs[previous]
+            if has_run:
+                await _wait_for_links(previous)
         return []
 
     def _are_small_voters(self, *regions: str) -> bool:

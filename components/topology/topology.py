@@ -97,7 +97,7 @@ class Topology(pulumi.ComponentResource):
         secrets = self._build_user_secrets_args()
         self.credentials = build_secret_entries(secrets)
         # Applications must not get another name or CA before the brokers have its certificate.
-        serving = [args.broker.cluster] if args.settings.certificate else []
+        serving = args.broker.ready if args.settings.certificate else []
         users = create_user_secrets(
             name, secrets, self.credentials, pulumi.ResourceOptions(parent=self, depends_on=serving)
         )
@@ -117,16 +117,21 @@ class Topology(pulumi.ComponentResource):
             name,
             pulumi.ResourceOptions(
                 parent=self,
-                depends_on=[args.broker.cluster, document, script, users[ADMIN]],
+                depends_on=[*args.broker.ready, document, script, users[ADMIN]],
                 # Delete the old Job first, since its name returns with an old document.
                 delete_before_replace=True,
             ),
         )
         self.register_outputs({"digest": self.digest})
 
-    def _build_metadata(self, name: pulumi.Input[str]) -> meta.v1.ObjectMetaArgs:
+    def _build_metadata(
+        self, name: pulumi.Input[str], annotations: Mapping[str, str] | None = None
+    ) -> meta.v1.ObjectMetaArgs:
         return meta.v1.ObjectMetaArgs(
-            name=name, namespace=self._args.context.namespace, labels=self._labels
+            name=name,
+            namespace=self._args.context.namespace,
+            labels=self._labels,
+            annotations=annotations,
         )
 
     def _build_user_secrets_args(self) -> UserSecretsArgs:
@@ -150,7 +155,9 @@ class Topology(pulumi.ComponentResource):
         return batch.v1.Job(
             f"{name}-topology",
             metadata=self._build_metadata(
-                self.digest.apply(lambda digest: f"rabbitmq-topology-{digest}")
+                self.digest.apply(lambda digest: f"rabbitmq-topology-{digest}"),
+                # A Job that has failed runs again in the next update.
+                {"pulumi.com/replaceUnready": "true"},
             ),
             spec=build_job_spec(
                 args.settings,

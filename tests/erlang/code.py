@@ -100,6 +100,7 @@ REPLICATION = Application(APPS / "warren_replication")
 WATCHDOG = Application(
     APPS / "warren_watchdog", shared=[REPLICATION.folder / "src/warren_replication_alarms.erl"]
 )
+ROLLOUT = Application(APPS / "warren_rollout")
 DNS = Application(APPS / "warren_dns")
 
 

@@ -9,6 +9,7 @@ from tests.erlang.code import (
     BACKUP,
     DNS,
     REPLICATION,
+    ROLLOUT,
     TOPOLOGY,
     WATCHDOG,
 )
@@ -17,6 +18,7 @@ PROGRAMS = {
     "backup": BACKUP,
     "dns": DNS,
     "replication": REPLICATION,
+    "rollout": ROLLOUT,
     "topology": TOPOLOGY,
     "agent": AGENT,
     "watchdog": WATCHDOG,

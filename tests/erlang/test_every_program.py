@@ -12,6 +12,7 @@ from tests.erlang.code import (
     DIALYZER,
     DNS,
     REPLICATION,
+    ROLLOUT,
     TOPOLOGY,
     WATCHDOG,
     Application,
@@ -43,6 +44,11 @@ DEFECTS = {
         ("warren_replication_machine", "Number =:= Last + 1", "Number > Last"),
         ("warren_replication_replica", "Of =:= Cluster; Count", "Of =/= Cluster; Count"),
         ("warren_replication_members", "[false] andalso", "[false] orelse"),
+    ],
+    "rollout": [
+        ("warren_rollout_choice", "Count > Known]", "Count > Known + 2]"),
+        ("warren_rollout_choice", "Outdated andalso Process", "Outdated orelse Process"),
+        ("warren_rollout", "not IsOwn andalso", "is_boolean(IsOwn) andalso"),
     ],
     "topology": [
         ("warren_topology_http", "{404, _} -> Missing;", "{404, _} -> [Missing];"),
@@ -119,7 +125,15 @@ IN_A_BROKER = {
 
 @pytest.mark.parametrize(
     ("program", "tests"),
-    [(BACKUP, 20), (DNS, 13), (REPLICATION, 40), (TOPOLOGY, 50), (AGENT, 245), (WATCHDOG, 7)],
+    [
+        (BACKUP, 20),
+        (DNS, 13),
+        (REPLICATION, 40),
+        (ROLLOUT, 28),
+        (TOPOLOGY, 50),
+        (AGENT, 245),
+        (WATCHDOG, 7),
+    ],
     ids=PROGRAMS,
 )
 def test_eunit_tests_pass(erlang: Erlang, program: Application, tests: int) -> None:
@@ -160,6 +174,7 @@ def test_every_module_has_tests(program: Application) -> None:
         "warren_copies",
         *(f"warren_copies_{name}" for name in ("backup", "promotion", "scans")),
         "warren_replication_clock",
+        "warren_rollout_api",  # needs Kubernetes: `tests/pulumi/test_missing_broker.py`
         "warren_topology_log",
         "warren_topology_pass",
         *IN_A_BROKER,
@@ -175,9 +190,9 @@ def test_dialyzer_passes(erlang: Erlang, program: Application) -> None:
     assert done.code == 0, done.output
 
 
-@every_program
-def test_erlang_does_not_mention_kubernetes(program: Application) -> None:
-    for name, text in program.files().items():
+@pytest.mark.parametrize("program", sorted(PROGRAMS.keys() - {"rollout"}))
+def test_only_the_job_that_deletes_pods_mentions_kubernetes(program: str) -> None:
+    for name, text in PROGRAMS[program].files().items():
         assert not re.search(r"kube|pod\b|configmap|serviceaccount", text, re.IGNORECASE), name
 
 

@@ -34,16 +34,11 @@ def delete_pod(estate: Estate, region: str, name: str, grace: int) -> None:
 
 
 def restart_brokers(estate: Estate, region: str) -> None:
-    """A rolling restart, as `kubectl rollout restart` makes it; waits until it is complete."""
-    api = region_cluster(estate, region)
-    mark = {"kubectl.kubernetes.io/restartedAt": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())}
-    api.request(
-        "PATCH",
-        stateful_set_ref(estate).path(),
-        {"spec": {"template": {"metadata": {"annotations": mark}}}},
-        "application/strategic-merge-patch+json",
-    )
-    wait_for_ready_brokers(api, estate)
+    """Restarts the brokers from the last to the first, each when all are ready."""
+    live = region_cluster(estate, region).request("GET", stateful_set_ref(estate).path())
+    grace = live["spec"]["template"]["spec"]["terminationGracePeriodSeconds"]
+    for ordinal in reversed(range(live["spec"]["replicas"])):
+        delete_pod(estate, region, f"rabbitmq-{ordinal}", grace)
 
 
 def run_in_broker(estate: Estate, region: str, *command: str) -> str:
@@ -80,7 +75,6 @@ def wait_for_ready_brokers(api: Cluster, estate: Estate, also: Any = lambda: Tru
             status.get("observedGeneration") == live["metadata"]["generation"]
             and status.get("readyReplicas") == wanted
             and status.get("updatedReplicas") == wanted
-            and status.get("currentRevision") == status.get("updateRevision")
             and also()
         ):
             return

@@ -84,7 +84,7 @@ class Team(Roles):
             "PULUMI_SKIP_UPDATE_CHECK": "true",
             "GITHUB_STEP_SUMMARY": str(base / "summary.md"),
         }
-        self.run("make venv")
+        self.create_venv()
         config = config_without_monitoring()
         del config["warren:lab"]
         config["warren:namespace"] = "warren-walk"
@@ -97,6 +97,9 @@ class Team(Roles):
         }
         self.file = self.directory / f"Pulumi.{STACK}.yaml"
         self.file.write_text(yaml.safe_dump({"config": config}))
+
+    def create_venv(self) -> None:
+        self.run("make venv")
 
     def run(self, script: str, code: int | None = 0) -> str:
         """Runs a script as GitHub does, and returns what it printed. `code`: None for any but 0."""

@@ -32,14 +32,14 @@ import pulumi
 from warren.components.program import build
 
 def shorten_timeout(args):
-    if args.type_.endswith(":StatefulSet"):
-        short = pulumi.ResourceOptions(custom_timeouts=pulumi.CustomTimeouts(update="10s"))
+    if args.type_.endswith(":Job") and args.name.endswith("-rollout"):
+        short = pulumi.ResourceOptions(custom_timeouts=pulumi.CustomTimeouts(create="10s"))
         return pulumi.ResourceTransformationResult(args.props, args.opts.merge(short))
 
 pulumi.runtime.register_stack_transformation(shorten_timeout)
 build()
 """
-"""The program, without its eleven minutes of patience for a broker that will never start."""
+"""The program, without its five minutes of patience for a broker that will never start."""
 
 
 @pytest.fixture(scope="module")

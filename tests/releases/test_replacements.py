@@ -17,7 +17,9 @@ from warren.comparison.compare import Comparison, compare_descriptions
 from warren.comparison.versions import checkout, describe_in_subprocess
 from warren.components.settings.models.clouds import registry
 
-DISPOSABLE = r"\w+ Job .*|\w+ ConfigMap .*-(warden|plugin(-source)?|reconcile|image-check|follower)"
+DISPOSABLE = (
+    r"\w+ Job .*|\w+ ConfigMap .*-(warden|plugin(-source)?|reconcile|image-check|follower|rollout)"
+)
 
 EXCEPTIONS = {
     # Operators got a password for each region, and links a key for each link.

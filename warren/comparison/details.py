@@ -27,6 +27,8 @@ _DIGESTS = (
     (re.compile(r"metadata\.name$"), re.compile(r"(?<=^rabbitmq-topology-)[0-9a-f]{10}$")),
     # components/broker/broker.py: a new checksum restarts the brokers.
     (re.compile(r".*\.warren\.dev/config-checksum$"), re.compile(r"^[0-9a-f]{16}$")),
+    # components/broker/rollout.py: a new digest runs the Job that restarts them.
+    (re.compile(r".*\.warren\.dev/brokers-digest$"), re.compile(r"^[0-9a-f]{16}$")),
 )
 """Properties that contain a digest, and its position in the value."""
 

@@ -16,8 +16,10 @@ from warren.engines import select
 from warren.engines.base import Engine, EngineOptions, EngineResult
 from warren.errors import WarrenError
 from warren.operations import volumes
+from warren.operations.brokers import Brokers
 from warren.recovery.promotion import by_update
 from warren.running.outputs import apply_declared_roles, parse_outputs_or_none
+from warren.running.region import ACCESS_ERRORS, open_cluster
 from warren.runtime import labs, settings
 from warren.runtime.declared_roles import read_declared_roles, read_lost_regions
 from warren.runtime.progress import Progress
@@ -94,6 +96,7 @@ class Deployment:
         for note in notes:
             self.progress(note)
         with watch.measure_part("health"):
+            wait = wait and not self._report_degraded_promotion(result)
             repairs, status = waiting.repair_and_wait(
                 project, result.outputs, self.progress, wait=wait
             )
@@ -177,6 +180,29 @@ class Deployment:
             ):
                 raise
         return engine.up(self.progress)
+
+    def _report_degraded_promotion(self, result: EngineResult) -> bool:
+        """Returns whether a new primary runs on a majority of its brokers only, and says so.
+
+        That is enough for its role, so a wait for all of them would turn a failover into a failure.
+        """
+        outputs = parse_outputs_or_none(result.outputs) if result.previous_primary else None
+        if outputs is None or result.previous_primary == outputs.primary:
+            return False
+        region = outputs.primary
+        try:
+            cluster = open_cluster(outputs, region, self.directory)
+            brokers = Brokers(region, cluster, outputs.namespace, self.progress, self.timeout)
+            ready, wanted = len(brokers.list_ready()), brokers.fetch_replica_count()
+        except (WarrenError, *ACCESS_ERRORS):
+            return False  # the wait for health reports it
+        if not wanted / 2 < ready < wanted:
+            return False
+        self.progress(
+            f"warning: {region} is primary with {ready} of {wanted} brokers, so `up` does not wait until "
+            f"the stack is healthy: {suggest_command('warren status')}"
+        )
+        return True
 
     def _report_promotion(self, result: EngineResult, declared: Settings | None) -> str:
         """Returns the summary of a promotion by the stack file; "" if the primary is the same."""

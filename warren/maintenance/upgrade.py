@@ -22,6 +22,7 @@ from warren.components.settings.rabbitmq.images import (
 )
 from warren.components.settings.rabbitmq.tested_series import describe_untested, name_acceptance
 from warren.components.settings.rules.tested_series import list_untested_regions
+from warren.components.update_strategy import read_update_strategy
 from warren.errors import WarrenError
 from warren.maintenance import restart
 from warren.maintenance.stack import MaintainedStack, broker_key
@@ -175,7 +176,7 @@ def _is_unfinished(stack: MaintainedStack, brokers: Brokers, target: UpgradeTarg
     if earlier is None:
         return False
     declared = stack.read_settings().regions[brokers.region].broker.update_strategy
-    live = brokers.fetch_stateful_set()["spec"]["updateStrategy"]["type"]
+    live = read_update_strategy(brokers.fetch_stateful_set())
     return earlier["image"] == target.image or "OnDelete" in (declared, live)
 
 

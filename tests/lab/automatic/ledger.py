@@ -7,7 +7,7 @@ import itertools
 import threading
 import time
 import uuid
-from collections.abc import Generator
+from collections.abc import Generator, Sequence
 from dataclasses import dataclass, field
 
 import pika
@@ -52,8 +52,10 @@ class Ledger:
 
 
 @contextlib.contextmanager
-def publishing_everywhere(estate: Replicated) -> Generator[Ledger]:
-    """Tries to publish to both regions all the time, each message once."""
+def publishing_everywhere(
+    estate: Replicated, regions: Sequence[str] = MEMBERS
+) -> Generator[Ledger]:
+    """Tries to publish to the regions all the time, each message once."""
     ledger, over = Ledger(), threading.Event()
 
     def publish(region: str) -> None:
@@ -74,7 +76,7 @@ def publishing_everywhere(estate: Replicated) -> Generator[Ledger]:
                     session.last_sent = sent
                     ledger.confirmed.append((region, name))
 
-    threads = [threading.Thread(target=publish, args=(name,), daemon=True) for name in MEMBERS]
+    threads = [threading.Thread(target=publish, args=(name,), daemon=True) for name in regions]
     for thread in threads:
         thread.start()
     try:

@@ -49,12 +49,13 @@ def pod(recording, region="east"):
     return recording.one("StatefulSet", region).inputs["spec"]["template"]["spec"]
 
 
-def test_pods_cannot_write_to_themselves_or_ask_kubernetes(recording):
+def test_pods_cannot_write_to_themselves_and_only_the_rollout_asks_kubernetes(recording):
     jobs = [job.inputs["spec"]["template"]["spec"] for job in recording.of("Job")]
-    assert len(jobs) == 4
+    assert len(jobs) == 6
     for spec in (*jobs, *(pod(recording, region) for region in REGIONS)):
         assert spec["securityContext"]["runAsUser"] == 999
-        assert spec["automountServiceAccountToken"] is False
+        restarts_brokers = spec.get("serviceAccountName") == "rabbitmq-rollout"
+        assert spec["automountServiceAccountToken"] is restarts_brokers
         for container in (*spec.get("initContainers", []), *spec["containers"]):
             assert container["securityContext"]["readOnlyRootFilesystem"] is True
 
@@ -213,7 +214,7 @@ def test_the_nodes_certificate_serves_both_ends_and_is_renewed(recording):
 
 def test_only_declared_traffic_is_let_in_and_out(recording):
     found = {item.name: item.inputs["spec"] for item in recording.of("NetworkPolicy")}
-    suffixes = ("default-deny", "brokers", "tools", "names")
+    suffixes = ("default-deny", "brokers", "tools", "names", "rollout")
     assert found.keys() == {f"{region}-{suffix}" for region in REGIONS for suffix in suffixes}
     for region in REGIONS:
         clients = found[f"{region}-brokers"]["ingress"][1]

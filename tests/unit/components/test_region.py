@@ -41,8 +41,8 @@ def test_region_component_works_without_the_stack_component(cloud, location, typ
     assert seen[:4] == [location, "active", "warren-test-here", type_]
     assert seen[4].startswith("amqps://")
     assert seen[4].endswith(":5671")
-    for workload in ("StatefulSet", "Job"):
-        component = recording.by_urn()[recording.one(workload).parent]
+    for workload in (recording.one("StatefulSet"), recording.one("Job", "here-topology")):
+        component = recording.by_urn()[workload.parent]
         assert "warren:region:Region::here" in component.parent
     assert recording.of("warren:estate:Estate") == []
 

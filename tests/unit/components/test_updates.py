@@ -25,6 +25,7 @@ def test_maintenance_settings_do_not_change_the_pod_template() -> None:
         "pulumi.com/skipAwait": "true",
         "warren.dev/rabbitmq-series": "4.3",
         "warren.dev/storage": "50Gi",
+        "warren.dev/update-strategy": "OnDelete",
     }
     assert after.one("RandomPassword", "east-cookie").inputs["keepers"] == {"generation": "2"}
     keys = [{key.name for key in found.of("PrivateKey")} for found in (before, after)]

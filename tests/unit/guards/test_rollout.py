@@ -9,6 +9,7 @@ from typing import Any
 
 import pytest
 
+from tests.lab.waiting import poll_until
 from tests.support.dev import config_without_monitoring
 from tests.support.paths import DEV_FILE
 from tests.support.patience import PATIENCE
@@ -27,14 +28,6 @@ NEW_USER = {"topology.users": {"late": {"role": "consumer"}}}
 PROMOTION = {"dr.primary": "west", "dr.standby": ["east"], "dr.epoch": 2}
 
 
-class RevisingServer(ReadyServer):
-    """Another pod template is another revision."""
-
-    def status(self, body):
-        revision = str(hash(json.dumps(body.get("spec", {}).get("template"), sort_keys=True)))
-        return {**super().status(body), "currentRevision": revision, "updateRevision": revision}
-
-
 class Voters(Stack):
     """The primary east, the standby west, and the witness north.
 
@@ -51,7 +44,7 @@ class Voters(Stack):
         config["warren:dr"]["automatic"] = {"witness": "north"}
         super().__init__(directory, config, {})
         for name in ("east", "west", "north"):
-            self.servers[name] = RevisingServer()
+            self.servers[name] = ReadyServer()
             self.servers[name].identity = name
             (directory / name).write_text(self.servers[name].kubeconfig())
             region = {"cloud": "existing", "context": "test", "kubeconfig": name}
@@ -65,7 +58,7 @@ class Voters(Stack):
         EmbeddedEngine(project).up(ignore_progress)
 
     def wait_until_ready(self, _cluster, ref, body, *_):
-        if ref.kind == "StatefulSet":
+        if ref.name == "rabbitmq-rollout" and ref.kind == "Job":
             region = body["metadata"]["labels"]["app.kubernetes.io/instance"].rpartition("-")[2]
             self.events.append(f"{region} begins")
             self.wait(region)
@@ -159,6 +152,27 @@ def test_an_update_and_its_retry_stop_at_the_region_that_is_not_ready(voters, mo
             voters.up(RESTART | NEW_USER)
         assert voters.events == ["west begins"]
     assert read_primary() == before
+
+
+def test_restarts_that_are_refused_do_not_hold_up_the_roles_of_a_new_primary(voters):
+    def list_topology_jobs():
+        return {
+            path for path in list(voters.servers["west"].objects) if "/jobs/rabbitmq-topo" in path
+        }
+
+    before = list_topology_jobs()
+    voters.fail_in("west")
+    with pytest.raises(WarrenError, match="west is not ready"):
+        voters.up(RESTART)
+    assert list_topology_jobs() == before
+
+    def refuse_after_the_roles(_region):
+        poll_until(lambda: list_topology_jobs() - before)
+        raise WarrenError("west is not ready.", "")
+
+    voters.wait = refuse_after_the_roles
+    with pytest.raises(WarrenError, match="west is not ready"):
+        voters.up(RESTART | PROMOTION | {"dr.lost": ["east"]})
 
 
 def read_template(voters: Voters) -> dict[str, Any]:

@@ -63,6 +63,11 @@
   reason: The same user, and its group.
 
 - tool: checkov
+  check: CKV_K8S_38 # no token of a service account
+  kinds: [Job]
+  reason: The Job that restarts brokers deletes their pods, and its Role allows no other change.
+
+- tool: checkov
   check: CKV_K8S_43 # an image by digest
   kinds: [Deployment, Job, StatefulSet]
   reason: >-

@@ -19,6 +19,7 @@ from warren.comparison.consequences.monitoring import (
 from warren.comparison.consequences.services import describe_service_change
 from warren.components.quantities import parse_quantity_or_zero
 from warren.components.settings.models.broker.service import OWN_PORTS
+from warren.components.update_strategy import read_update_strategy
 from warren.plan.differences import PropertyChange
 from warren.runtime.suggestions import suggest_command
 
@@ -119,7 +120,7 @@ def _describe_pod_template_change(change: ResourceChange) -> Iterator[Consequenc
             is_dangerous=True,
         )
     if change.kind == "changed" and not images:
-        is_on_delete = (change.new["spec"].get("updateStrategy") or {}).get("type") == "OnDelete"
+        is_on_delete = read_update_strategy(change.new) == "OnDelete"
         yield Consequence(
             f"The brokers get this change by `{suggest_command('warren restart')}`."
             if is_on_delete
@@ -269,8 +270,8 @@ def _describe_disruption_budget_change(change: ResourceChange) -> Iterator[Conse
 
 
 def _describe_job_change(change: ResourceChange) -> Iterator[Consequence]:
-    # The Job that checks the image touches no running broker.
-    if change.kind == "replaced" and not change.name.endswith("-image-check"):
+    # The Job that checks the image touches no running broker, and the StatefulSet's change tells of restarts.
+    if change.kind == "replaced" and not change.name.endswith(("-image-check", "-rollout")):
         yield Consequence("The definitions are applied to the running brokers again.")
 
 

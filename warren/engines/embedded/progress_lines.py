@@ -15,6 +15,7 @@ _POD_NAMES = {"broker": "broker", "names": "name server"}
 
 _JOB_ACTIVITIES = {
     "topology": "declaring vhosts, users, queues and links",
+    "rollout": "waiting for the brokers",
     "image-check": "checking the brokers' image",
     "certificate-check": "checking the brokers' certificate",
 }

@@ -82,8 +82,11 @@ def wait_until_ready(
     while (what := pending_reason(body)) is not None:
         pods = list_workload_pods(cluster, ref, body)
         report_failed_pods(cluster, ref, pods, gone, progress)
+        shown = body
+        if not explain_unready(pods) and (brokers := _fetch_restarted_brokers(cluster, ref, body)):
+            shown, pods = brokers, list_workload_pods(cluster, ref, brokers)
         trouble = explain_unready(pods)
-        report.report_pending(body, what, trouble)
+        report.report_pending(shown, what, trouble)
         now = time.monotonic()
         if what not in stages:
             # A rolling restart takes as long as its brokers need; each step has its own time.
@@ -109,8 +112,18 @@ def wait_until_ready(
         cluster.stop.sleep(0.5)
         body = _reread_object(cluster, ref, body)
     _refuse_failed_job(cluster, ref, body)
-    report.report_ready(body)
+    report.report_ready(_fetch_restarted_brokers(cluster, ref, body) or body)
     return body
+
+
+def _fetch_restarted_brokers(
+    cluster: Cluster, ref: ObjectRef, body: dict[str, Any]
+) -> dict[str, Any] | None:
+    """Returns the StatefulSet whose pods a Job restarts, which tells more than the Job; else None."""
+    if body["kind"] != "Job" or not ref.name.endswith("-rollout"):
+        return None
+    brokers = ObjectRef("apps/v1", "StatefulSet", ref.namespace, ref.name.removesuffix("-rollout"))
+    return _reread_object(cluster, brokers, {}) or None
 
 
 def _reread_object(cluster: Cluster, ref: ObjectRef, body: dict[str, Any]) -> dict[str, Any]:
