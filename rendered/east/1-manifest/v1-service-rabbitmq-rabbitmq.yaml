@@ -1,0 +1,36 @@
+apiVersion: v1
+kind: Service
+metadata:
+  annotations:
+    pulumi.com/skipAwait: "true"
+  labels:
+    app.kubernetes.io/component: broker
+    app.kubernetes.io/instance: shop-dev-shop-east
+    app.kubernetes.io/managed-by: pulumi
+    app.kubernetes.io/name: rabbitmq
+    app.kubernetes.io/part-of: shop
+  name: rabbitmq
+  namespace: rabbitmq
+spec:
+  ports:
+  - name: amqps
+    port: 5671
+    targetPort: amqps
+  - name: management
+    port: 15671
+    targetPort: management
+  - name: metrics
+    port: 15691
+    targetPort: metrics
+  - name: warden
+    port: 15681
+    targetPort: warden
+  - name: primary
+    port: 15682
+    targetPort: 15682
+  selector:
+    app.kubernetes.io/component: broker
+    app.kubernetes.io/instance: shop-dev-shop-east
+    app.kubernetes.io/managed-by: pulumi
+    app.kubernetes.io/name: rabbitmq
+    app.kubernetes.io/part-of: shop

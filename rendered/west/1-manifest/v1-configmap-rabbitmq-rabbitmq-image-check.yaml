@@ -1,0 +1,82 @@
+apiVersion: v1
+data:
+  warren_agent_rabbitmq.erl: |2
+
+
+
+    -module(warren_agent_rabbitmq).
+
+    -export([check/0, required_functions/0, list_missing/1]).
+
+
+    -spec check() -> no_return().
+    check() ->
+        try list_missing(required_functions()) of
+            [] ->
+                print_line("it has all that agents call", []),
+                halt(0);
+            Missing ->
+                print_line("FAILED: this image lacks functions that agents call: ~ts. Its brokers would take no "
+                           "clients. Stay with the image before it (broker.version, broker.image), or use a "
+                           "release of warren that knows this one.",
+                           [lists:join(", ", [io_lib:format("~ts:~ts/~b", [M, F, A]) || {M, F, A} <- Missing])]),
+                halt(1)
+        catch
+            Class:Reason ->
+                print_line("FAILED: the image could not be asked: ~tp", [{Class, Reason}]),
+                halt(1)
+        end.
+
+    -spec print_line(string(), [term()]) -> ok.
+    print_line(Format, Arguments) -> io:format(Format ++ "~n", Arguments).
+
+    -spec list_missing([mfa()]) -> [mfa()].
+    list_missing(Functions) ->
+        [{Module, Function, Arity} || {Module, Function, Arity} <- Functions,
+                                      code:ensure_loaded(Module) =/= {module, Module}
+                                          orelse not erlang:function_exported(Module, Function, Arity)].
+
+    -spec required_functions() -> [mfa()].
+    required_functions() ->
+        [{amqp_channel, call, 2}, {amqp_channel, cast, 2}, {amqp_channel, cast, 3}, {amqp_channel, close, 1},
+         {amqp_channel, register_confirm_handler, 2}, {amqp_channel, register_return_handler, 2},
+         {amqp_channel, subscribe, 3}, {amqp_channel, wait_for_confirms, 2},
+         {amqp_connection, close, 1}, {amqp_connection, open_channel, 1}, {amqp_connection, start, 2},
+         {amqp_uri, parse, 1},
+         {amqqueue, get_exclusive_owner, 1}, {amqqueue, get_pid, 1}, {amqqueue, get_type, 1},
+         {amqqueue, get_type_state, 1}, {amqqueue, is_auto_delete, 1}, {amqqueue, is_durable, 1},
+         {khepri, compare_and_swap, 4}, {khepri, create, 3},
+         {mc, exchange, 1},
+         {osiris_log, directory, 1},
+         {ra, aux_command, 2}, {ra, key_metrics, 1}, {ra, local_query, 3}, {ra, member_overview, 1},
+         {ra_leaderboard, lookup_leader, 1},
+         {ra_seq, floor, 2}, {ra_seq, length, 1},
+         {ra_server_proc, read_entries, 4},
+         {rabbit, is_running, 0},
+         {rabbit_amqqueue, list_names, 0}, {rabbit_amqqueue, lookup, 1},
+         {rabbit_auth_backend_internal, get_user_limits, 1}, {rabbit_auth_backend_internal, set_user_limits, 3},
+         {rabbit_binding, list_for_source_and_destination, 2},
+         {rabbit_connection_tracking, close_connections, 3},
+         {rabbit_connection_tracking, count_local_tracked_items_of_user, 1},
+         {rabbit_connection_tracking, list_of_user, 1}, {rabbit_connection_tracking, list_on_node, 1},
+         {rabbit_db_rtparams, khepri_global_rp_path, 1},
+         {rabbit_fifo, get_msg_from_cmd, 1}, {rabbit_fifo, live_indexes, 1},
+         {rabbit_khepri, get, 2}, {rabbit_khepri, get_store_id, 0},
+         {rabbit_misc, to_amqp_table, 1},
+         {rabbit_networking, close_all_user_connections, 2}, {rabbit_networking, close_connection, 2},
+         {rabbit_networking, connection_info, 2}, {rabbit_networking, local_connections, 0},
+         {rabbit_networking, local_non_amqp_connections, 0},
+         {rabbit_nodes, list_members, 0}, {rabbit_nodes, list_reachable, 0},
+         {rabbit_policy, get, 2},
+         {rabbit_runtime_parameters, set_global, 3}, {rabbit_runtime_parameters, value, 3},
+         {rabbit_runtime_parameters, value_global, 1}].
+kind: ConfigMap
+metadata:
+  labels:
+    app.kubernetes.io/component: image-check
+    app.kubernetes.io/instance: shop-dev-shop-west
+    app.kubernetes.io/managed-by: pulumi
+    app.kubernetes.io/name: rabbitmq
+    app.kubernetes.io/part-of: shop
+  name: rabbitmq-image-check
+  namespace: rabbitmq

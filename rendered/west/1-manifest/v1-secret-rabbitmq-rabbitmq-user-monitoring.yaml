@@ -1,0 +1,21 @@
+apiVersion: v1
+data:
+  ca.crt: LS0tLS1CRUdJTiBDRVJUSUZJQ0FURS0tLS0tCk1JSUJtVENDQVQrZ0F3SUJBZ0lSQUlmQzhIVFEwU0xzZXlDcHFIWWcvdEF3Q2dZSUtvWkl6ajBFQXdJd0xERVAKTUEwR0ExVUVDaE1HZDJGeWNtVnVNUmt3RndZRFZRUURFeEJ6YUc5d0lHUmxkaUJ6YUc5d0xVTkJNQjRYRFRJMgpNVEl6TVRBek1qa3hNRm9YRFRNMk1USXlPREF6TWpreE1Gb3dMREVQTUEwR0ExVUVDaE1HZDJGeWNtVnVNUmt3CkZ3WURWUVFERXhCemFHOXdJR1JsZGlCemFHOXdMVU5CTUZrd0V3WUhLb1pJemowQ0FRWUlLb1pJemowREFRY0QKUWdBRTh0bWEzeHVjN1c3MzA3TzljTU1sMVdJTE0wc1IxNjc1TWVVQmpiV3EvVGp1ZnV6VkdJVGtnR2lpSlJ3VgoranhDQVR4TkVMQWNLZjNFOXpLUmF6dkpucU5DTUVBd0RnWURWUjBQQVFIL0JBUURBZ0dHTUE4R0ExVWRFd0VCCi93UUZNQU1CQWY4d0hRWURWUjBPQkJZRUZCMUUyNktZeFY1REpwRWlRUFBhek1kMUNXWXNNQW9HQ0NxR1NNNDkKQkFNQ0EwZ0FNRVVDSUhMOGw2ZFZySllLbHlnaGdYK1JWMUkrQ2xtRDhUQjBGYVVZLy9XNTFjS1hBaUVBakFaYgpJOVozek5mNXFzaHJwWVpJSnZzbzR4M2p3eS9pVmlheDEvRkxWQ2c9Ci0tLS0tRU5EIENFUlRJRklDQVRFLS0tLS0K
+  host: cmFiYml0bXEucmFiYml0bXEuc3Zj
+  password: MERaMVVDZUV1a3lNUXFIc3VmcVNydnQ5bmduc2RpSG8=
+  port: NTY3MQ==
+  provider: d2FycmVu
+  type: cmFiYml0bXE=
+  username: bW9uaXRvcmluZw==
+  virtual-hosts: W10=
+kind: Secret
+metadata:
+  labels:
+    app.kubernetes.io/component: topology
+    app.kubernetes.io/instance: shop-dev-shop-west
+    app.kubernetes.io/managed-by: pulumi
+    app.kubernetes.io/name: rabbitmq
+    app.kubernetes.io/part-of: shop
+  name: rabbitmq-user-monitoring
+  namespace: rabbitmq
+type: servicebinding.io/rabbitmq
