@@ -17,7 +17,8 @@ def ends_with(monkeypatch, result, status=None, repaired=(), name="embedded"):
     monkeypatch.setattr("warren.engines.select.select_engine", lambda *_: engine)
     monkeypatch.setattr("warren.runtime.labs.ensure_lab", lambda *_: False)
     monkeypatch.setattr(
-        "warren.status.waiting.repair_and_wait", lambda *_, **__: (repaired, status)
+        "warren.status.waiting.repair_and_wait",
+        lambda *_, wait=True: (repaired, status if wait else None),
     )
 
 

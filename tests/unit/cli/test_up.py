@@ -40,19 +40,38 @@ def test_lasting_problem_is_reported_without_failing_up(run_up):
     assert run_up(estate("exchange orders: it is error", lasting=[gap])).exit_code == 1
 
 
-@pytest.mark.parametrize(("was", "written"), [("west", ["west"]), ("east", []), ("", [])])
-def test_up_journals_a_change_of_primary(run_up, monkeypatch, was, written):
+def end_with_primary_east(monkeypatch, was, ready=3):
+    """Returns the engine's result, and a list that gets the earlier primary of each journaled promotion."""
     monkeypatch.setattr(
         "warren.running.outputs.parse_stack_outputs", lambda found: SimpleNamespace(**found)
     )
-    found = []
+    journaled = []
     monkeypatch.setattr(
         "warren.recovery.promotion.by_update.ensure_promotion_journaled",
-        lambda before, *_, **__: found.append(before),
+        lambda before, *_, **__: journaled.append(before),
     )
-    result = EngineResult({}, (), {"primary": "east"}, previous_primary=was)
+    brokers = SimpleNamespace(list_ready=lambda: range(ready), fetch_replica_count=lambda: 3)
+    monkeypatch.setattr("warren.deployment.deploy.open_cluster", lambda *_: None)
+    monkeypatch.setattr("warren.deployment.deploy.Brokers", lambda *_: brokers)
+    outputs = {"primary": "east", "namespace": "rabbitmq"}
+    return EngineResult({}, (), outputs, previous_primary=was), journaled
+
+
+@pytest.mark.parametrize(("was", "written"), [("west", ["west"]), ("east", []), ("", [])])
+def test_up_journals_a_change_of_primary(run_up, monkeypatch, was, written):
+    result, journaled = end_with_primary_east(monkeypatch, was)
     assert run_up(estate(), result=result).exit_code == 0
-    assert found == written
+    assert journaled == written
+
+
+@pytest.mark.parametrize(("was", "ready", "code"), [("west", 2, 0), ("west", 1, 1), ("east", 2, 1)])
+def test_only_a_promotion_succeeds_with_a_majority_of_brokers(
+    run_up, monkeypatch, was, ready, code
+):
+    result, _ = end_with_primary_east(monkeypatch, was, ready)
+    done = run_up(estate("a broker is away"), result=result)
+    assert done.exit_code == code
+    assert ("east is primary with 2 of 3 brokers" in done.stderr) == (code == 0)
 
 
 def test_json_is_complete_for_an_unhealthy_stack(run_up):
