@@ -8,6 +8,13 @@ _LIST_SHOVELS = """
 [proplists:get_value(name, One) || One <- rabbit_runtime_parameters:list_component(<<"shovel">>)]
 """
 
+_TAKE_THE_LEAD = """
+warren_replication_store:is_leader() orelse
+    begin catch ra:transfer_leadership(warren_replication_store:leader(), warren_replication_store:member()),
+          false
+    end
+"""
+
 _LIST_RUNNING = """
 [Name || {{_, <<"warren.shovel.", _/binary>> = Name}, _, {running, _}, _, _} <- rabbit_shovel_status:status()]
 ++ [proplists:get_value(upstream, Link) || Link <- rabbit_federation_status:status(),
@@ -72,6 +79,8 @@ def test_a_closed_region_that_lost_two_brokers_runs_no_link_when_one_returns(tmp
         wait_until(lambda: "warren.shovel.asia.billing" in list_links(), list_links)
         survivor = max(west.brokers, key=lambda broker: len(broker.evaluate(_LIST_RUNNING)))
         returning, lost = (broker for broker in west.brokers if broker is not survivor)
+        # The store's leader runs the worker, which would stop the links even without a majority.
+        wait_until(lambda: lost.evaluate(_TAKE_THE_LEAD))
         returning.kill()
         lost.kill()
         # As when its lease ends.

@@ -203,11 +203,13 @@ def test_a_takeover_into_a_full_queue_keeps_its_connection_and_loses_nothing(reg
     old.consume("prices.read")
     old.direct(open=False)
     wait_for_value(list_consumers, [])
-    bodies = make_bodies("full", COUNT)
+    # A quorum queue overshoots its limit by the messages that are in flight.
+    bodies = make_bodies("full", 600)
     with asia.channel(PARTNER) as channel:
-        channel.confirm_delivery()
+        channel.tx_select()
         for body in bodies:
             channel.basic_publish("prices", "a", body)
+        channel.tx_commit()
     limit = {"max-length": 1, "overflow": "reject-publish"}
     new.put("operator-policies", "/", "full", pattern="^prices[.]read$", definition=limit)
     regions.switch_over()
@@ -216,7 +218,8 @@ def test_a_takeover_into_a_full_queue_keeps_its_connection_and_loses_nothing(reg
     delivered = asia.evaluate(_COUNT_DELIVERIES)
     wait_until(
         lambda: (
-            asia.evaluate(_COUNT_DELIVERIES) > delivered + 25 * COUNT or list_consumers() != [first]
+            asia.evaluate(_COUNT_DELIVERIES) > delivered + 2 * len(bodies)
+            or list_consumers() != [first]
         )
     )
     assert list_consumers() == [first]
