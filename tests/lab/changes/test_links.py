@@ -92,7 +92,7 @@ class Linked(Estate):
 
 
 @pytest.fixture(scope="module")
-def estate(tmp_path_factory, refusals_are_expected):
+def linked(tmp_path_factory, refusals_are_expected):
     found = Linked(tmp_path_factory.mktemp("changes"))
     try:
         with checkout(ROOT, COMMITS["0.6.0"]) as old:
@@ -103,39 +103,39 @@ def estate(tmp_path_factory, refusals_are_expected):
         found.lab.down()
 
 
-def test_upgrade_keeps_the_backlog_of_each_kind_of_link(estate):
-    with estate.keep_ledger() as ledger:
-        with estate.cut_asia_off():
+def test_upgrade_keeps_the_backlog_of_each_kind_of_link(linked):
+    with linked.keep_ledger() as ledger:
+        with linked.cut_asia_off():
             ledger.wait_for_more(BACKLOG)
-            estate.deploy(FOLLOWING, "--no-wait")
-        assert "HEALTHY" in estate.deploy(FOLLOWING)
+            linked.deploy(FOLLOWING, "--no-wait")
+        assert "HEALTHY" in linked.deploy(FOLLOWING)
 
 
 @pytest.mark.parametrize("letter", "AB")
-def test_federation_stays_bound_when_its_source_is_named_and_follows_again(estate, letter):
-    with estate.keep_ledger():
+def test_federation_stays_bound_when_its_source_is_named_and_follows_again(linked, letter):
+    with linked.keep_ledger():
         for stack in (replace(FOLLOWING, orders_from="east"), FOLLOWING):
-            estate.bind_by(letter)
-            estate.deploy(stack)
+            linked.bind_by(letter)
+            linked.deploy(stack)
 
 
-def test_a_refilled_region_gets_all_that_has_waited_for_it(estate):
-    estate.deploy(FOLLOWING)
-    estate.bind_by("B")
+def test_a_refilled_region_gets_all_that_has_waited_for_it(linked):
+    linked.deploy(FOLLOWING)
+    linked.bind_by("B")
 
     def is_consumed(queue: str) -> bool:
-        return estate.get("asia", "queues", VHOST, queue).get("messages") == 0
+        return linked.get("asia", "queues", VHOST, queue).get("messages") == 0
 
-    with estate.keep_ledger() as ledger:
-        with estate.cut_asia_off():
+    with linked.keep_ledger() as ledger:
+        with linked.cut_asia_off():
             ledger.wait_for_more(BACKLOG)
             poll_until(lambda: all(map(is_consumed, set(CONSUMED["asia"]) - {"news.read"})))
             claim = ObjectRef(
-                "v1", "PersistentVolumeClaim", estate.outputs.namespace, "data-rabbitmq-0"
+                "v1", "PersistentVolumeClaim", linked.outputs.namespace, "data-rabbitmq-0"
             )
-            assert region_cluster(estate, "asia").delete(claim)
-            delete_pod(estate, "asia", "rabbitmq-0", 1)
-            assert estate.get("asia", "vhosts", VHOST) is None
+            assert region_cluster(linked, "asia").delete(claim)
+            delete_pod(linked, "asia", "rabbitmq-0", 1)
+            assert linked.get("asia", "vhosts", VHOST) is None
             unbound = ledger.forget_sent_in("asia")
-        assert "HEALTHY" in estate.deploy(FOLLOWING)
+        assert "HEALTHY" in linked.deploy(FOLLOWING)
         ledger.wait_for_first(unbound)
