@@ -98,8 +98,9 @@ add_bindings(Broker, Queue, Name, Own, Spare) ->
     case list_bindings(Own) -- list_bindings(Spare) of
         [] -> ok;
         Missing ->
-            #{properties := Properties} = hd(Spare ++ Own),
-            _ = call(Broker, rabbit_exchange, declare, [Name | Properties] ++ [?ACTOR]),
+            #{properties := [Type, Durable, AutoDelete, Internal, Arguments]} = hd(Spare ++ Own),
+            _ = call(Broker, rabbit_exchange, declare,
+                     [Name, Type, Durable, AutoDelete, Internal, Arguments, ?ACTOR]),
             lists:foreach(
               fun(Binding) ->
                       Answer = warren_agent_broker:call(Broker, rabbit_binding, add, [Binding, ?ACTOR]),

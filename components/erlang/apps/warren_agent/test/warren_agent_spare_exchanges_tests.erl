@@ -11,7 +11,8 @@ list_changes(Keys, Consumers, Turns) ->
     Letter = fun({resource, _, exchange, <<?NAME " ", Last>>}) -> Last end,
     Answers = #{{rabbit_amqqueue, lookup} => {ok, queue}, {rabbit_amqqueue, stat} => {ok, 0, Consumers},
                 {rabbit_exchange, lookup} => fun([Name]) -> maps:find(Letter(Name), Keys) end,
-                {rabbit_exchange, info} => [], {rabbit_exchange, declare} => {ok, exchange},
+                {rabbit_exchange, info} => fun([_, Fields]) -> [{Field, same} || Field <- Fields] end,
+                {rabbit_exchange, declare} => {ok, exchange},
                 {rabbit_exchange, delete} => fun([Name | _]) -> Record({delete, Letter(Name)}) end,
                 {rabbit_binding, list_for_destination} =>
                     fun([To]) -> [{binding, orders, Key, To, []} || Key <- maps:get(Letter(To), Keys)] end,
