@@ -71,8 +71,9 @@ def test_links_of_a_new_region_change_only_the_other_ends_source_ranges() -> Non
     assert found[entry] == {"spec"}
     # The inputs of warren's own components only show in a preview.
     differing = [x.split("::") for x in found if x not in TOLD and not x.startswith("warren:")]
-    others = [(kind, name) for kind, name in differing if not name.startswith("use1")]
-    assert others == [], "Ireland is not linked to it"
+    others = {name for _, name in differing if not name.startswith("use1")}
+    # Ireland is not linked to it, and only records the stack's new revision.
+    assert others == {"euw1-definitions", "euw1-topology"}
     kinds = {kind for kind, _ in differing}
     assert all(kind.startswith("kubernetes:") for kind in kinds), "no cloud resource changes"
     assert "kubernetes:apps/v1:StatefulSet" not in kinds, "the primary's brokers would restart"

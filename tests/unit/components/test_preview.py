@@ -36,8 +36,8 @@ def record_readme_stack() -> Recording:
     return record_stack(read_readme_values())
 
 
-def test_inputs_of_the_readmes_stack_stay_under_600_kb() -> None:
-    assert sum(len(json.dumps(item.inputs)) for item in record_readme_stack().resources) < 600_000
+def test_inputs_of_the_readmes_stack_stay_under_650_kb() -> None:
+    assert sum(len(json.dumps(item.inputs)) for item in record_readme_stack().resources) < 650_000
 
 
 def test_each_program_is_stored_once_in_a_region() -> None:
@@ -47,7 +47,7 @@ def test_each_program_is_stored_once_in_a_region() -> None:
         for key in item.inputs["data"]
         if key.endswith(ARCHIVE_SUFFIX)
     )
-    programs = ("warren_agent", "warren_dns", "warren_replication", "warren_topology")
+    programs = [f"warren_{name}" for name in ("agent", "dns", "replication", "rollout", "topology")]
     assert stored == {(region, name): 1 for region in ("east", "west") for name in programs}
 
 
