@@ -76,6 +76,10 @@ def denying_a_node(estate: Estate, region: str, name: str) -> Generator[None]:
         yield
     finally:
         api.delete(ref)
+    poll_until(lambda: api.get(ref) is None)
+    # The scheduler retries at once for a node that returns, but only after five minutes for this.
+    if _read_condition(read_pods(estate, region).get(name, {}), "PodScheduled") == "False":
+        api.delete(ObjectRef("v1", "Pod", estate.outputs.namespace, name))
 
 
 @contextlib.contextmanager
@@ -86,3 +90,4 @@ def keeping_away(estate: Estate, region: str, name: str) -> Generator[None]:
         region_cluster(estate, region).request("DELETE", pod.path(), {"gracePeriodSeconds": 1})
         wait_until_unschedulable(estate, region, name)
         yield
+    poll_until(lambda: name in read_running_uids(estate, region))
