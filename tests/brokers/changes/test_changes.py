@@ -69,7 +69,7 @@ def change_under_ledger(
         ledger.check_arrivals(deployment.close_leaked_links)
 
 
-@pytest.mark.parametrize("letter", "AB")
+@pytest.mark.parametrize("letter", [pytest.param("A", marks=pytest.mark.soak), "B"])
 def test_federation_stays_bound_when_its_source_becomes_the_primary_and_back(deployment, letter):
     """The Job's order alone must suffice, since an external upstream has no spare exchange."""
     named, following = Stack(orders_from="east"), Stack(orders_from="primary")
