@@ -31,7 +31,7 @@ WORK = {"exchanges": {"orders": {"type": "topic"}}, "queues": {"work": {"type": 
 
 
 @pytest.fixture(scope="module")
-def started(tmp_path_factory):
+def shared_regions(tmp_path_factory):
     with run_regions(tmp_path_factory.mktemp("declared"), east=1, west=1) as regions:
         for region in regions.all:
             (folder := region.broker.directory / "job").mkdir()
@@ -43,13 +43,13 @@ def started(tmp_path_factory):
 
 
 @pytest.fixture
-def regions(started):
+def regions(shared_regions):
     """Both regions have `WORK`."""
-    started.heal()
-    for region in started.all:
+    shared_regions.heal()
+    for region in shared_regions.all:
         apply_stack(region)
-    wait_until_alike(started)
-    return started
+    wait_until_alike(shared_regions)
+    return shared_regions
 
 
 def run_job(region: Region, document: dict[str, Any]) -> None:

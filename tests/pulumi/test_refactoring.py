@@ -65,22 +65,22 @@ class Stack:
 
 
 @pytest.fixture(scope="module")
-def deployed():
+def directories():
     """The directory of each program that has been deployed."""
     return {}
 
 
 @pytest.fixture
-def deploy(deployed, tmp_path, tmp_path_factory):
+def deploy(directories, tmp_path, tmp_path_factory):
     """Returns a copy of the stack of a program."""
 
     def copy(program) -> Stack:
-        if program not in deployed:
+        if program not in directories:
             first = Stack(tmp_path_factory.mktemp("deployed"))
             first.create()
             first.up(program)
-            deployed[program] = first.directory
-        return Stack(shutil.copytree(deployed[program], tmp_path / "project"))
+            directories[program] = first.directory
+        return Stack(shutil.copytree(directories[program], tmp_path / "project"))
 
     return copy
 

@@ -92,7 +92,7 @@ class Linked(Estate):
 
 
 @pytest.fixture(scope="module")
-def linked(tmp_path_factory, refusals_are_expected):
+def own_estate(tmp_path_factory, refusals_are_expected):
     found = Linked(tmp_path_factory.mktemp("changes"))
     try:
         with checkout(ROOT, COMMITS["0.6.0"]) as old:
@@ -103,39 +103,39 @@ def linked(tmp_path_factory, refusals_are_expected):
         found.lab.down()
 
 
-def test_upgrade_keeps_the_backlog_of_each_kind_of_link(linked):
-    with linked.keep_ledger() as ledger:
-        with linked.cut_asia_off():
+def test_upgrade_keeps_the_backlog_of_each_kind_of_link(own_estate):
+    with own_estate.keep_ledger() as ledger:
+        with own_estate.cut_asia_off():
             ledger.wait_for_more(BACKLOG)
-            linked.deploy(FOLLOWING, "--no-wait")
-        assert "HEALTHY" in linked.deploy(FOLLOWING)
+            own_estate.deploy(FOLLOWING, "--no-wait")
+        assert "HEALTHY" in own_estate.deploy(FOLLOWING)
 
 
 @pytest.mark.parametrize("letter", "AB")
-def test_federation_stays_bound_when_its_source_is_named_and_follows_again(linked, letter):
-    with linked.keep_ledger():
+def test_federation_stays_bound_when_its_source_is_named_and_follows_again(own_estate, letter):
+    with own_estate.keep_ledger():
         for stack in (replace(FOLLOWING, orders_from="east"), FOLLOWING):
-            linked.bind_by(letter)
-            linked.deploy(stack)
+            own_estate.bind_by(letter)
+            own_estate.deploy(stack)
 
 
-def test_a_refilled_region_gets_all_that_has_waited_for_it(linked):
-    linked.deploy(FOLLOWING)
-    linked.bind_by("B")
+def test_a_refilled_region_gets_all_that_has_waited_for_it(own_estate):
+    own_estate.deploy(FOLLOWING)
+    own_estate.bind_by("B")
 
     def is_consumed(queue: str) -> bool:
-        return linked.get("asia", "queues", VHOST, queue).get("messages") == 0
+        return own_estate.get("asia", "queues", VHOST, queue).get("messages") == 0
 
-    with linked.keep_ledger() as ledger:
-        with linked.cut_asia_off():
+    with own_estate.keep_ledger() as ledger:
+        with own_estate.cut_asia_off():
             ledger.wait_for_more(BACKLOG)
             poll_until(lambda: all(map(is_consumed, set(CONSUMED["asia"]) - {"news.read"})))
             claim = ObjectRef(
-                "v1", "PersistentVolumeClaim", linked.outputs.namespace, "data-rabbitmq-0"
+                "v1", "PersistentVolumeClaim", own_estate.outputs.namespace, "data-rabbitmq-0"
             )
-            assert region_cluster(linked, "asia").delete(claim)
-            delete_pod(linked, "asia", "rabbitmq-0", 1)
-            assert linked.get("asia", "vhosts", VHOST) is None
+            assert region_cluster(own_estate, "asia").delete(claim)
+            delete_pod(own_estate, "asia", "rabbitmq-0", 1)
+            assert own_estate.get("asia", "vhosts", VHOST) is None
             unbound = ledger.forget_sent_in("asia")
-        assert "HEALTHY" in linked.deploy(FOLLOWING)
+        assert "HEALTHY" in own_estate.deploy(FOLLOWING)
         ledger.wait_for_first(unbound)

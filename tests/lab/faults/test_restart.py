@@ -44,46 +44,46 @@ class WithAsia(Roles):
 
 
 @pytest.fixture(scope="module")
-def linked(
+def own_estate(
     tmp_path_factory: pytest.TempPathFactory, refusals_are_expected: None
 ) -> Iterator[WithAsia]:
     with running_stack(tmp_path_factory.mktemp("restart"), WithAsia) as estate:
         yield estate
 
 
-def test_a_linked_third_region_lets_a_restarted_primary_open(linked: WithAsia) -> None:
-    linked.lab.cut("west")
+def test_a_linked_third_region_lets_a_restarted_primary_open(own_estate: WithAsia) -> None:
+    own_estate.lab.cut("west")
     try:
-        linked.restart("east")
-        linked.wait_until_open("east")
+        own_estate.restart("east")
+        own_estate.wait_until_open("east")
     finally:
-        linked.lab.heal("west")
+        own_estate.lab.heal("west")
 
 
-def test_a_region_that_a_failover_named_lost_is_not_waited_for(linked: WithAsia) -> None:
-    linked.lab.cut("east")
-    assert linked.failover("west", "east")["epoch"] == 2
-    linked.lab.cut("asia")
-    linked.restart("west")
-    linked.wait_until_open("west")
+def test_a_region_that_a_failover_named_lost_is_not_waited_for(own_estate: WithAsia) -> None:
+    own_estate.lab.cut("east")
+    assert own_estate.failover("west", "east")["epoch"] == 2
+    own_estate.lab.cut("asia")
+    own_estate.restart("west")
+    own_estate.wait_until_open("west")
 
 
 def test_a_region_that_was_heard_again_is_waited_for_until_one_command_reopens(
-    linked: WithAsia, tmp_path: Path
+    own_estate: WithAsia, tmp_path: Path
 ) -> None:
-    linked.lab.heal("east")
-    poll_until(lambda: linked.hears("west", "east"))
-    linked.lab.cut("east")
-    poll_until(lambda: not linked.hears("west", "east"))
-    role = linked.restart("west")
+    own_estate.lab.heal("east")
+    poll_until(lambda: own_estate.hears("west", "east"))
+    own_estate.lab.cut("east")
+    poll_until(lambda: not own_estate.hears("west", "east"))
+    role = own_estate.restart("west")
     assert not role["open"]
     assert "can't know whether another region is by now: 0 of 2" in role["why"]
 
-    kubeconfig = linked.directory / ".lab" / "kubeconfig"
+    kubeconfig = own_estate.directory / ".lab" / "kubeconfig"
     command = ("failover", "--to", "west", "--lost", "east", "--without", "asia", "--yes", "--json")
     glass = ("--break-glass", "lab-west", "--kubeconfig", str(kubeconfig))
     done = warren(*command, *glass, cwd=tmp_path)
     assert done.returncode == 0, done.stderr[-3000:]
     assert json.loads(done.stdout)["reopens"]
-    assert linked.takes("west")
-    assert linked.fence("west")["epoch"] == 2
+    assert own_estate.takes("west")
+    assert own_estate.fence("west")["epoch"] == 2
