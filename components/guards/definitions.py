@@ -66,15 +66,20 @@ def validate_epoch(deployed: tuple[int, str], dr: Dr) -> Iterator[str]:
         )
 
 
-def describe_promotion(role: tuple[int, str], dr: Dr, deployed: DeployedResources) -> Iterator[str]:
-    """Yields what a reviewer or an operator has to know about new roles."""
+def describe_promotion(
+    role: tuple[int, str], live_role: tuple[int, str] | None, dr: Dr, deployed: DeployedResources
+) -> Iterator[str]:
+    """Yields what a reviewer or an operator has to know about new roles.
+
+    Commands and elections promote without changing the deployed `role`. Only `warren up` knows `live_role`.
+    """
     epoch, primary = role
     if dr.epoch < epoch:
         yield (
             f"warren:dr.epoch: epoch {epoch} is deployed, with {primary} as primary, and regions ignore a "
             "lower one. This stack file may be older than the last promotion"
         )
-    if dr.epoch <= epoch or dr.primary == primary:
+    if dr.epoch <= epoch or dr.primary == primary or live_role == (dr.epoch, dr.primary):
         return
     modules = ("warren_agent_promotion.erl", "warden_promotion.erl")
     files = [name for one in deployed.values() for name in read_fields(read_property(one, "data"))]
@@ -83,13 +88,18 @@ def describe_promotion(role: tuple[int, str], dr: Dr, deployed: DeployedResource
             f"warren:dr.primary: the agents are of an earlier release. Unless a command has promoted "
             f"{dr.primary} already, nobody delivers the messages of {primary}: see docs/upgrading.md"
         )
-    elif primary in dr.lost:
+        return
+    promotion = (
+        f"warren:dr.primary: unless a command or an election has promoted {dr.primary} already, "
+        f"{dr.primary} replaces {primary}"
+    )
+    if primary in dr.lost:
         yield (
-            f"warren:dr.primary: {dr.primary} replaces {primary}, which is lost, and delivers its "
-            f"unacknowledged messages. Those that {primary} had not replicated are missing until it is back"
+            f"{promotion}, which is lost, and delivers its unacknowledged messages. Those that "
+            f"{primary} had not replicated are missing until it is back"
         )
     else:
         yield (
-            f"warren:dr.primary: {dr.primary} replaces {primary}, and delivers its unacknowledged "
-            f"messages, besides those in its own queues. If {primary} is lost, add it to dr.lost"
+            f"{promotion}, and delivers its unacknowledged messages, besides those in its own queues. "
+            f"If {primary} is lost, add it to dr.lost"
         )

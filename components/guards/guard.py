@@ -272,7 +272,11 @@ class _Guard:
         claims.undecided.update(unclaimed.intersection(settings.accept_loss) - needed)
         for text in (
             *(loss.text for loss in losses),
-            *(definitions.describe_promotion(role, settings.dr, reachable) if role else ()),
+            *(
+                definitions.describe_promotion(role, live_role, settings.dr, reachable)
+                if role
+                else ()
+            ),
             *(
                 describe_unneeded(name)
                 for name in settings.accept_loss

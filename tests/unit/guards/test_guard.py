@@ -111,11 +111,23 @@ def test_another_primary_at_the_same_epoch_is_refused(deployed_stack):
         deployed_stack.engine({"dr.primary": "west", "dr.standby": ["east"]}).up(ignore_progress)
 
 
+PROMOTED = {"dr.primary": "west", "dr.standby": ["east"], "dr.epoch": 2}
+
+
 def test_preview_warns_of_a_promotion_and_its_delivery(deployed_stack):
-    roles = {"dr.primary": "west", "dr.standby": ["east"], "dr.epoch": 2}
-    assert "If east is lost, add it to dr.lost" in deployed_stack.list_warnings(roles)
-    lost = deployed_stack.list_warnings({**roles, "dr.lost": ["east"]})
-    assert "west replaces east, which is lost, and delivers its unacknowledged messages" in lost
+    assert "dr.lost" in deployed_stack.list_warnings(PROMOTED)
+    lost = deployed_stack.list_warnings({**PROMOTED, "dr.lost": ["east"]})
+    assert "warren:dr.primary" in lost
+    assert "west replaces east" in lost
+    assert "dr.lost" not in lost
+
+
+@pytest.mark.parametrize(("live_role", "warns"), [((1, "east"), True), ((2, "west"), False)])
+def test_up_warns_of_a_promotion_only_before_the_switchover(deployed_stack, live_role, warns):
+    said = []
+    project = deployed_stack.engine(PROMOTED).project.add_live_role(live_role)
+    EmbeddedEngine(project).preview(said.append)
+    assert any("warren:dr.primary" in line for line in said) == warns
 
 
 def test_invalid_accept_loss_entry_is_refused(deployed_stack):
