@@ -52,16 +52,15 @@ CAUSES = [
         "then `warren failover`: until the first confirm",
         "once",
         1,
-        13,
-        "in the lab's tests where the standby's only broker restarts meanwhile, otherwise "
-        f"{FIRST_CONFIRM:g} s ([docs/benchmarks.md](../../docs/benchmarks.md))",
+        FIRST_CONFIRM,
+        "more than the [benchmark](../../docs/benchmarks.md#failover) measures",
     ),
     Cause(
         "planned changes of the region: drills and maintenance",
         "monthly, there and back",
         24,
-        3,
-        "1.9 to 2.9 s in the lab's tests",
+        6,
+        "the slower switchover of that benchmark, rounded up",
     ),
     Cause(
         "a broker is lost, or restarted by an upgrade: its clients connect to another",
