@@ -13,7 +13,7 @@ theme:
     - { media: "(prefers-color-scheme: dark)", scheme: slate }
 
 plugins: [search]
-hooks: [scripts/mkdocs_hooks.py]
+hooks: [scripts/mkdocs_hooks.py] # they also make the menu, of the table of pages in README.md
 
 validation:
   omitted_files: warn
@@ -30,42 +30,3 @@ markdown_extensions:
         - name: mermaid
           class: mermaid
           format: !!python/name:pymdownx.superfences.fence_code_format
-
-nav:
-  - Overview: README.md
-  - Start:
-      - Tutorial: tutorial.md
-      - Comparison: comparison.md
-      - Your own project: own-project.md
-      - Components: components.md
-      - Clouds: clouds.md
-      - Import: import.md
-  - Set up:
-      - Applications: applications.md
-      - Frameworks: frameworks.md
-      - Replication: replication.md
-      - Converted queues: converted-queues.md
-      - Synchronous queues: synchronous-queues.md
-      - Automatic failover: automatic-failover.md
-      - Links: links.md
-      - Brokers: rabbitmq.md
-      - Security: security.md
-  - Operate:
-      - Changes: changes.md
-      - Pipeline: pipeline.md
-      - Monitoring: monitoring.md
-      - Maintenance: maintenance.md
-      - Backup: backup.md
-      - Upgrading: upgrading.md
-      - Back to stock RabbitMQ: stock-rabbitmq.md
-  - Repair:
-      - Disaster recovery: disaster-recovery.md
-      - Alerts: alerts.md
-      - Troubleshooting: troubleshooting.md
-  - Look up:
-      - Configuration: configuration.md
-      - Reference: reference.md
-      - Fencing: fencing.md
-      - Architecture: architecture.md
-      - Benchmarks: benchmarks.md
-      - Standby copies: replay.md

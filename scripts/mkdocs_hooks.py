@@ -4,10 +4,25 @@ from __future__ import annotations
 
 import re
 from pathlib import Path
+from typing import Any
 
 ROOT = Path(__file__).parents[1]
 REPOSITORY_LINK = re.compile(r"\[(?P<text>[^]]+)\]\(\.\./(?P<path>[^)#]+)[^)]*\)")
 PLACEHOLDER = re.compile(r"<(domain|location|name|record|region|series)>")
+INDEX_ROW = re.compile(r"^\| ([\w ]+) \| (\[.*\(docs/.*) \|$", re.MULTILINE)
+PAGE_LINK = re.compile(r"\[([^]]+)\]\(docs/([\w-]+\.md)\)")
+
+
+def on_config(config: dict[str, Any]) -> None:
+    """Makes the site's menu of the README's table of pages. The strict build reports a page that it lacks."""
+    index = (ROOT / "README.md").read_text("utf-8").partition("\n## Documentation\n")[2]
+    config["nav"] = [
+        {"Overview": "README.md"},
+        *(
+            {part: [{title[0].upper() + title[1:]: page} for title, page in PAGE_LINK.findall(row)]}
+            for part, row in INDEX_ROW.findall(index)
+        ),
+    ]
 
 
 def on_page_content(html: str, **_: object) -> str:

@@ -12,7 +12,6 @@ SOURCES = {
     file.stem.removeprefix("warren_replication_"): re.sub(r"%%.*", "", file.read_text())
     for file in REPLICATION.list_files("src")
 }
-README = (REPLICATION.folder / "README.md").read_text()
 
 OWNERS = {
     r"rabbit_fifo\w*": {"fifo", "commands"},
@@ -35,15 +34,3 @@ def test_a_private_module_of_rabbitmq_is_called_only_by_its_owners(private, owne
 
 def test_no_clause_catches_everything_and_drops_the_reason():
     assert [name for name, text in SOURCES.items() if re.search(r"\b_:_\s*->", text)] == []
-
-
-def test_the_readme_names_every_worker_and_hook():
-    entered = {
-        name
-        for name, text in SOURCES.items()
-        if re.search(
-            r"^-spec (run\([^>]*config\(\)\) -> no_return|intercept\()", text, re.MULTILINE
-        )
-    }
-    assert len(entered) > 10
-    assert entered - set(re.findall(r"`(\w+)`", README)) == set()

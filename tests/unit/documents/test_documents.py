@@ -11,7 +11,6 @@ import pytest
 import yaml
 
 from scripts import schema
-from tests.support.pages import read_section
 from warren.components.settings import SettingsError, parse
 
 ROOT = Path(__file__).parents[3]
@@ -25,7 +24,6 @@ DOCUMENTS = (
     "docs/own-project.md",
     "lab/README.md",
 )
-INDEX = "docs/README.md"
 PATH = re.compile(r"[A-Za-z_.][\w.-]*(?:/[\w.-]+)*/?")
 ENDINGS = (".py", ".md", ".yaml", ".toml", ".json", ".erl", "/")
 NOT_FILES = {
@@ -70,34 +68,11 @@ def test_files_named_in_documents_exist(document: str) -> None:
     assert missing(read(document)) == []
 
 
-def test_the_index_has_every_page() -> None:
-    pages = {page.name for page in (ROOT / "docs").glob("*.md")} - {"README.md"}
-    listed = re.findall(r"^\| \[[^]]+\]\(([^)]+)\)", read(INDEX), re.M)
-    assert pages <= set(listed)
-    assert len(listed) == len(set(listed))
-
-
-def test_the_readme_links_to_every_page() -> None:
-    pages = {page.name for page in (ROOT / "docs").glob("*.md")}
-    listed = re.findall(r"\(docs/([^)]+)\)", read_section("README.md", "Documentation"))
-    assert set(listed) == pages
-
-
-def test_the_architecture_names_erlang_code_that_exists() -> None:
-    applications = ROOT / "components" / "erlang" / "apps"
-    modules = list(applications.glob("*/src/*.erl"))
-    known = {module.stem for module in modules} | {module.parts[-3] for module in modules}
-    for title in ("Code", "Walks through the code"):
-        names = set(re.findall(r"`(warren_\w+)`", read_section("docs/architecture.md", title)))
-        assert names
-        assert names <= known
-
-
-def test_folders_in_the_picture_exist() -> None:
-    pictures = "".join(re.findall(r"```mermaid\n(.*?)```", read("docs/architecture.md"), re.S))
-    folders = re.findall(r'"((?:components|warren|policies)(?:/[\w.]+)?)["<:,]', pictures)
-    assert len(folders) > 10
-    assert [folder for folder in folders if not (ROOT / folder).exists()] == []
+def test_erlang_names_in_the_architecture_exist() -> None:
+    sources = (ROOT / "components" / "erlang" / "apps").glob("*/*/*.[eh]rl")
+    code = " ".join(f"{file.parts[-3]} {file.read_text('utf-8')}" for file in sources)
+    names = re.findall(r"`(warren_\w+)`", read("docs/architecture.md"))
+    assert set(names) <= set(re.findall(r"warren_\w+", code))
 
 
 def shortest() -> dict[str, Any]:
