@@ -121,7 +121,8 @@ bench-failover: venv ## ten failovers by chance at 1,000 msg/s, and one by the w
 
 lock: venv ## uv.lock and requirements.txt, from the dependency groups of pyproject.toml
 	@$(VENV)/bin/uv lock
-	@$(VENV)/bin/uv export --quiet --frozen --only-group runtime --no-header --output-file requirements.txt
+	@echo '# Generated from uv.lock by `make lock`. Do not edit.' > requirements.txt
+	@$(VENV)/bin/uv export --frozen --only-group runtime --no-header >> requirements.txt
 
 clean: down ## also the virtual environment
 	@rm -rf $(VENV) .warren .lab

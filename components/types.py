@@ -1,7 +1,5 @@
-"""The types of the components' keyword arguments. docs/configuration.md explains each key.
-
-Generated from the settings' models by `python -m scripts.schema --write`.
-"""
+# Generated from the settings' models by `python -m scripts.schema --write`. Do not edit.
+"""The types of the components' keyword arguments. docs/configuration.md explains each key."""
 
 # fmt: off
 

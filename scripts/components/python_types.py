@@ -15,10 +15,9 @@ from scripts.components.catalog import (
 from scripts.tables import read_map_values
 from warren.components.settings.validation.pending import SCHEMA_KEY
 
-_HEAD = '''"""The types of the components' keyword arguments. docs/configuration.md explains each key.
-
-Generated from the settings' models by `python -m scripts.schema --write`.
-"""
+_HEAD = '''\
+# Generated from the settings' models by `python -m scripts.schema --write`. Do not edit.
+"""The types of the components' keyword arguments. docs/configuration.md explains each key."""
 
 # fmt: off
 

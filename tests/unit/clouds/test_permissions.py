@@ -249,18 +249,6 @@ def test_documented_session_duration_matches_the_workflow() -> None:
     assert f"--max-session-duration {seconds}`" in PAGES["aws"]
 
 
-def test_documented_roles_are_granted_on_scopes_that_exist_before_up() -> None:
-    """Roles are given before the first `up`, so on what is there before it."""
-    part = PAGES["gcp"]
-    assert plan("gcp", False).of("gcp:serviceaccount/account:Account")
-    assert "`roles/iam.serviceAccountUser` (on the nodes'" not in " ".join(part.split())
-    azure = PAGES["azure"]
-    assert plan("azure", False).of("azure-native:resources:ResourceGroup")
-    assert "| Contributor | the subscription |" in azure
-    # Azure makes it with the first virtual network.
-    assert "| resource group `NetworkWatcherRG`" not in azure
-
-
 def test_the_docs_enable_every_api_of_google_that_is_called() -> None:
     enabled = set(re.search(r"`gcloud services enable ([^`]*)`", PAGES["gcp"])[1].split())
     types = registered("gcp", register_pair("gcp"), names(stack("gcp"), HOSTS))

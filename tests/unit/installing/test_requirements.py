@@ -35,7 +35,7 @@ def test_the_lock_has_the_versions_of_a_group_with_hashes(group):
 
 def test_requirements_txt_is_the_export_of_the_lock():
     text = (ROOT / "requirements.txt").read_text("utf-8")
-    assert text == export_group("runtime"), "run: make lock"
+    assert text.partition("\n")[2] == export_group("runtime"), "run: make lock"
     assert "://" not in text
 
 
