@@ -21,7 +21,7 @@ from warren.components.guards.lease import find_lease_losses, list_rekeyed_regio
 from warren.components.guards.losses import Loss, find_losses
 from warren.components.guards.lost_regions import LostRegions, is_postponed
 from warren.components.guards.other_cluster import refuse_other_cluster
-from warren.components.guards.protection import allow_renewals
+from warren.components.guards.protection import allow_renewals, safeguard_additions
 from warren.components.guards.rollout import Rollout, order_restarts
 from warren.components.guards.unclaimed import check_unclaimed, list_unclaimed, select_own_resources
 from warren.components.guards.untested_series import find_untested_series
@@ -102,6 +102,7 @@ def guard_component(
         prefix = context.prefix if is_estate else f"{identity.name}-"
         protect = wants_safeguard(opts) and not is_declined
         identity.add_safeguard(f"{prefix}brokers-and-messages", protect=protect)
+        get_claims().protects_brokers |= protect
 
 
 @dataclass(frozen=True)
@@ -133,9 +134,12 @@ def _guard(
         return
     claims = get_claims()
     claims.accepted.update(accepted, settings.accept_loss)
-    claims.check_at_end(
-        lambda: check_unclaimed(state, claims, _describe_acceptance(context, owner))
-    )
+
+    def end_program() -> None:
+        check_unclaimed(state, claims, _describe_acceptance(context, owner))
+        safeguard_additions(state, claims)
+
+    claims.check_at_end(end_program)
     guard = _Guard(context, settings, state, owner, accepted)
     try:
         yield pulumi.ResourceOptions(transformations=[guard.record_and_hold_resource])

@@ -4,6 +4,11 @@ from __future__ import annotations
 
 import pulumi
 
+from warren.components.engine_protocol import SAFEGUARD
+from warren.components.state.claims import Claims
+from warren.components.state.deployed import DeployedState
+
+_ADDITIONS = "vhosts-and-links"
 _RENEWED = frozenset(
     {
         "kubernetes:batch/v1:Job",
@@ -31,6 +36,19 @@ def _unprotect(
     return pulumi.ResourceTransformationResult(
         args.props, args.opts.merge(pulumi.ResourceOptions(protect=False))
     )
+
+
+def safeguard_additions(state: DeployedState, claims: Claims) -> None:
+    """Adds one safeguard for all vhosts and links, at the program's end.
+
+    A program without clusters lacks this safeguard, so Pulumi spares what the safeguard has depended on. A
+    program that drops one vhost or link still has the safeguard, without that dependency.
+    """
+    protect = claims.protects_brokers and bool(claims.additions)
+    # Pulumi unprotects only what a program registers.
+    if protect or any(urn.endswith(f"::{SAFEGUARD}::{_ADDITIONS}") for urn in state.outputs):
+        options = pulumi.ResourceOptions(protect=protect, depends_on=claims.additions)
+        pulumi.ComponentResource(SAFEGUARD, _ADDITIONS, None, options).register_outputs({})
 
 
 class Protection(pulumi.ComponentResource):

@@ -39,6 +39,7 @@ from warren.components.settings.validation.open_ranges import list_uncovered_ran
 from warren.components.settings.validation.pending import Pending
 from warren.components.settings.values import duration_seconds
 from warren.components.stack_arguments import StackArguments, describe_clusters
+from warren.components.state.claims import get_claims
 from warren.components.state.identity import claim_identity
 from warren.components.topology.owned import (
     OwnedDefinitions,
@@ -89,6 +90,7 @@ class Link(pulumi.ComponentResource):
         after = pulumi.ResourceOptions(depends_on=[vhost])
         opts = identity.extend_options(allow_renewals(opts).merge(after))
         super().__init__(token, identity.given_name, inputs, opts)
+        get_claims().additions.append(self)
         watch = describe_link_monitoring(link, self._stack)
         self.watched = WatchedLink(link.name, link.kind, link.from_, link.to, watch)
         vhost.links[name] = link

@@ -32,6 +32,8 @@ class Claims:
         undecided: those entries of which only the program's end shows whether they are needed.
         refusal: why the update was refused. Components that have not been registered yet then never are.
         checked: the components that were there when the program's end was checked.
+        additions: the program's vhosts and links.
+        protects_brokers: whether a cluster or an estate has a protected safeguard.
     """
 
     identities: dict[tuple[str, str], Identity] = field(default_factory=dict)
@@ -40,6 +42,8 @@ class Claims:
     undecided: set[str] = field(default_factory=set[str])
     refusal: Exception | None = None
     checked: Sequence[Identity] = ()
+    additions: list[pulumi.Resource] = field(default_factory=list[pulumi.Resource])
+    protects_brokers: bool = False
     _is_watching: bool = False
 
     def build_gate(self) -> pulumi.Output[Sequence[pulumi.Resource]]:

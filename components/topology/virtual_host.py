@@ -29,6 +29,7 @@ from warren.components.settings.rules.warnings import list_topology_warnings
 from warren.components.settings.validation.model import Finding, Loc, Model
 from warren.components.settings.validation.suggestions import describe_undeclared
 from warren.components.stack_arguments import StackArguments, describe_clusters
+from warren.components.state.claims import get_claims
 from warren.components.state.identity import claim_identity
 from warren.components.topology.declared import render_declared
 from warren.components.topology.definitions import build_definitions
@@ -96,6 +97,7 @@ class VirtualHost(pulumi.ComponentResource):
         declared = {"vhost": self.topology.vhosts[self.vhost], "users": self.topology.users}
         inputs = {"declared": render_declared(declared)}
         super().__init__(_TYPE, name, inputs, identity.extend_options(allow_renewals(opts)))
+        get_claims().additions.append(self)
         generations = self.topology.password_generations
         self._users = Users(
             identity.name,

@@ -177,11 +177,12 @@ def test_running_clusters_keep_their_messages_through_refactorings(site):
     stack.assert_no_difference()
     assert stack.read_outputs()["credentials"] == users
 
-    # No code of warren runs here, so the preview must stop at the protected resource.
+    # No code of warren runs, and no preview stops the update.
     stack.write_text("")
-    assert "east-brokers-and-messages" in stack.pulumi("up", "--yes", fails=True)
+    assert "east-brokers-and-messages" in stack.up(fails=True)
     stack.write_program("links", *RENAMES, more=EXPORT)
     stack.up()
+    assert stack.read_outputs()["credentials"] == users
 
     assert identify_brokers() == brokers
     for region in REGIONS:

@@ -13,11 +13,28 @@ import yaml
 from tests.pulumi.conftest import needs_pulumi, quiet
 from tests.releases import COMMITS
 from tests.support.paths import ROOT
-from tests.support.refactorings import EAST, HARMLESS, PRELUDE, REFUSED, RENAMED, SHARED_CA, WEST
+from tests.support.refactorings import (
+    EAST,
+    HARMLESS,
+    LINKED,
+    NAMES,
+    PRELUDE,
+    REFUSED,
+    RENAMED,
+    SHARED_CA,
+    WEST,
+)
 from warren.comparison.versions import checkout
 from warren.engines.pulumi.engine import PulumiEngine
 
 pytestmark = [pytest.mark.engine, needs_pulumi]
+
+WITHOUT_HELM = """
+kubernetes.helm.v3.Release = lambda resource, name, opts, **_: kubernetes.core.v1.ConfigMap(
+    resource, metadata={"name": name}, opts=opts
+)
+"""
+"""A Helm release needs a cluster, so a ConfigMap takes its place in the graph of resources."""
 
 
 class Stack:
@@ -120,6 +137,23 @@ def test_the_last_cluster_and_its_ca_outlive_a_program_without_them_until_destro
     assert stack.list_objects() == objects
     stack.pulumi("destroy", "--yes", "--skip-preview", "--ignore-protect")
     assert stack.read_state() == []
+
+
+def test_vhosts_and_links_outlive_an_empty_program_and_can_still_be_dropped_one_by_one(deploy):
+    stack = deploy(WITHOUT_HELM + LINKED.format(**NAMES))
+    alias = '"store", opts=ResourceOptions(aliases=[Alias(name="shop")])'
+    renamed = WITHOUT_HELM + LINKED.format(**NAMES | {"shop": alias})
+    stack.up(renamed)
+    objects = stack.list_objects()
+    said = stack.up("", fails=True)
+    assert stack.list_objects() == objects
+    assert "vhosts-and-links" in said
+    stack.up(renamed)
+    assert stack.list_objects() == objects
+
+    for start, kind in (("mq.ShovelLink", "ShovelLink"), ("shop = ", "VirtualHost")):
+        stack.up(renamed.partition(start)[0])
+        assert [one["urn"] for one in stack.read_state() if kind in one["urn"]] == []
 
 
 def test_a_dropped_cluster_is_deleted_in_the_update_that_accepts_its_loss(deploy):

@@ -55,6 +55,22 @@ _OTHER_CA = 'cluster("east", on("east"), authority=mq.CertificateAuthority({}))'
 _EAST_GOES = r"RabbitMQCluster\('east'\): the brokers of east in the namespace rabbitmq"
 _CA_CHANGES = r"east: the brokers would get another CA.*authority=east\.authority"
 
+LINKED = """
+east = cluster({east})
+west = cluster("west", on("west"), authority={authority})
+shop = mq.VirtualHost({shop}, clusters=[east, west], users={{"app": {{"role": "consumer"}}}},
+                      exchanges={{"orders": {{"type": "topic"}}}}, queues={{"invoices": {{}}}})
+mq.FederationLink({orders}, source=east, target=west, vhost=shop, exchanges="^orders$")
+mq.ShovelLink({billing}, source=west, target=east, vhost=shop, mode="copy", source_exchange="orders",
+              destination_queue="invoices")
+"""
+NAMES = {
+    "east": '"east", on("east")',
+    "authority": "east.authority",
+    **{name: f'"{name}"' for name in ("shop", "orders", "billing")},
+}
+"""What `LINKED` is first formatted with."""
+
 REFUSED = {
     "a cluster rewritten as an estate": (EAST, 'estate("estate")', _EAST_GOES),
     "an estate in another namespace": (EAST, 'estate("estate", namespace="other")', _EAST_GOES),

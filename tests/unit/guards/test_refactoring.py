@@ -5,26 +5,20 @@ import re
 import pytest
 
 from tests.support.certificates import CA
-from tests.support.refactorings import EAST, HARMLESS, REFUSED, RENAMED, SHARED_CA, WEST
+from tests.support.refactorings import (
+    EAST,
+    HARMLESS,
+    LINKED,
+    NAMES,
+    REFUSED,
+    RENAMED,
+    SHARED_CA,
+    WEST,
+)
 from tests.unit.guards.updates import Update, deploy
 from warren.components import ArgumentError
 from warren.components.engine_protocol import SAFEGUARD
 from warren.components.guards import RefusedError
-
-LINKED = """
-east = cluster({east})
-west = cluster("west", on("west"), authority={authority})
-shop = mq.VirtualHost({shop}, clusters=[east, west], users={{"app": {{"role": "consumer"}}}},
-                      exchanges={{"orders": {{"type": "topic"}}}}, queues={{"invoices": {{}}}})
-mq.FederationLink({orders}, source=east, target=west, vhost=shop, exchanges="^orders$")
-mq.ShovelLink({billing}, source=west, target=east, vhost=shop, mode="copy", source_exchange="orders",
-              destination_queue="invoices")
-"""
-NAMES = {
-    "east": '"east", on("east")',
-    "authority": "east.authority",
-    **{name: f'"{name}"' for name in ("shop", "orders", "billing")},
-}
 
 
 def list_safeguards(update):
@@ -105,8 +99,21 @@ def test_a_safeguard_is_protected_and_depends_on_the_brokers_and_the_ca():
     assert spared >= {urn for urn in update.list_inputs() if "pulumi:providers" not in urn}
 
 
+def test_the_safeguards_spare_vhosts_and_links_with_their_passwords():
+    update = deploy(LINKED.format(**NAMES))
+    protected = (item for item in list_safeguards(update).values() if item.protect)
+    spared = {urn for item in protected for urn in item.dependencies}
+    assert spared >= {urn for urn in update.list_inputs() if "pulumi:providers" not in urn}
+
+
+def test_the_safeguard_of_the_last_vhost_is_unprotected_when_the_vhost_is_dropped():
+    update = deploy(LINKED.format(**NAMES), EAST + WEST)
+    assert not list_safeguards(update)["vhosts-and-links"].protect
+
+
 def test_protect_false_declines_the_safeguard():
-    (safeguard,) = list_safeguards(deploy('cluster("east", on("east", protect=False))')).values()
+    program = 'mq.VirtualHost("shop", clusters=[cluster("east", on("east", protect=False))])'
+    (safeguard,) = list_safeguards(deploy(program)).values()
     assert not safeguard.protect
 
 
