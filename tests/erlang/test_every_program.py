@@ -35,14 +35,14 @@ DEFECTS = {
     ],
     "replication": [
         ("warren_replication_cursor", "when Last < Head", "when Last =< Head"),
-        ("warren_replication_progress", "Grew < Undelivered", "Grew > Undelivered"),
+        ("warren_replication_progress", "GrewAt < ReadyAt", "GrewAt > ReadyAt"),
         (
             "warren_replication_wire",
             "is_binary(Id) andalso IsValid(Value)",
             "is_binary(Id) orelse IsValid(Value)",
         ),
         ("warren_replication_machine", "Number =:= Last + 1", "Number > Last"),
-        ("warren_replication_replica", "Of =:= Cluster; Count", "Of =/= Cluster; Count"),
+        ("warren_replication_replica", "(QueueCluster =:= Source", "(QueueCluster =/= Source"),
         ("warren_replication_members", "[false] andalso", "[false] orelse"),
     ],
     "rollout": [

@@ -15,10 +15,10 @@
                    pieces => [index()]}.
 %% batches: by their last index. last: the last index that was stored, or that another region has restored.
 %% taken: the index up to which this region has restored the queue. marks: the dead letters by their reason,
-%% and the messages that could not be decoded. aside: such a reason for all its messages. orphaned: when its
-%% region was found to have gone back in time; lost_after: the index after which that lacks the stream.
-%% owner: the id of this region's queue whose dead letters they are. ended: the epoch at which the primary
-%% deleted the stream.
+%% and the messages that could not be decoded. aside: the queue is a quarantine, for such a reason.
+%% orphaned: when its region was found to have gone back in time; lost_after: the index after which that lacks
+%% the stream. owner: the id of this region's queue whose dead letters they are. ended: the epoch at which the
+%% primary deleted the stream.
 -type queue() :: #{vhost := binary(), name := binary(), arguments := list(), cluster := binary(),
                    batches := gb_trees:tree(index(), batch()), count := non_neg_integer(), last := index(),
                    taken := index(), stamp => warren_replication_cursor:stamp(),

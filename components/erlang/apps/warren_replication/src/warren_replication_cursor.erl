@@ -24,7 +24,8 @@
 -type dated() :: {time(), ranges()}.
 
 %% spans: by bucket, the listed indexes that no other live message has; one range if there is one priority.
-%% trimmed: a stream's first offset. marked: the dead letters that the receiver knows as such.
+%% trimmed: a stream's first offset. loose: the unordered messages (warren_replication_fifo). marked: the dead
+%% letters that the receiver knows as such.
 -record(cursor, {sent :: index(), stamp :: stamp(), applied :: index(), term = none :: term(),
                  listed = 0 :: index(), newest = 0 :: index(), unlisted = 0 :: non_neg_integer(),
                  backlog = [] :: [] | read(), edges = #{} :: map(), trimmed = 0 :: index(),
@@ -34,7 +35,7 @@
 
 %% Bytes that a message takes beyond the size that its queue knows.
 -define(OVERHEAD, 200).
-%% The most dates that are kept for loose messages.
+%% The most dates that are kept for unordered messages.
 -define(DATES, 8).
 %% Bytes that a queue gets at least when it has its turn.
 -define(SHARE, 65_536).
@@ -203,9 +204,10 @@ take_marks(#cursor{sent = Sent, dead = Dead, marked = Marked} = Cursor) ->
     {#{Reason => Ranges || Reason := [_ | _] = Ranges <- New}, Cursor#cursor{marked = Known}}.
 
 %% Returns the index up to which the receiver has the queue, and the queue's newest one.
--spec find_position(cursor()) -> caught_up | {index(), index()}.
+-spec find_position(cursor()) -> caught_up | warren_replication_progress:position().
 find_position(#cursor{backlog = [], listed = Listed, newest = Newest}) when Listed >= Newest -> caught_up;
-find_position(#cursor{sent = Sent, listed = Listed, newest = Newest}) -> {min(Sent, Listed), Newest}.
+find_position(#cursor{sent = Sent, listed = Listed, newest = Newest}) ->
+    #{sent => min(Sent, Listed), newest => Newest}.
 
 -spec needs_page(cursor()) -> boolean().
 needs_page(#cursor{backlog = Backlog, listed = Listed, newest = Newest}) ->

@@ -10,7 +10,7 @@
 -type index() :: warren_replication_ranges:index().
 -type message() :: warren_replication_payload:message().
 
-%% Milliseconds between two attempts with messages that were set aside.
+%% Milliseconds between two attempts with quarantined messages.
 -define(DEAD_LETTERS, 1000).
 -define(UNDECODABLE, 30_000).
 %% Milliseconds between two looks at a queue without room.

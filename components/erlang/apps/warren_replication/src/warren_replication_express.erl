@@ -120,7 +120,7 @@ note_answer(#{applied := Applied, page := Page, unlisted := Unlisted, loose := L
 note_deaths(_, _, unchanged, Express) -> Express;
 note_deaths(Id, #{deaths := Deaths}, Targets, #express{extents = Extents} = Express) ->
     Extent = (find_extent(Id, Express))#{deaths := Deaths, targets := Targets,
-                                         died := warren_replication_progress:add_settling(now_ms())},
+                                         died := warren_replication_progress:add_dead_letter_delay(now_ms())},
     Express#express{extents = Extents#{Id => Extent}}.
 
 %% Only what the look itself has seen counts as sent. A pass may have sent more meanwhile, and passed over a

@@ -177,10 +177,14 @@ forget_queue(Id, #feed{cursors = Cursors, changed = Changed, behind = Behind, si
               behind = maps:remove(Id, Behind), silent = maps:remove(Id, Silent),
               unverified = maps:remove(Id, Feed#feed.unverified)}.
 
+%% Each removal has a time at which its messages were still ready. At PresentAt, the queue had them all.
 -spec add_removals(id(), [{time(), all | warren_replication_ranges:ranges()}], time(), feed()) -> feed().
-add_removals(Id, Removals, Seen, #feed{progress = Progress} = Feed) ->
-    Times = {Seen, now_ms()},
-    Add = fun(Removal, Before) -> warren_replication_progress:add_removal(Id, Removal, Times, Before) end,
+add_removals(Id, Removals, PresentAt, #feed{progress = Progress} = Feed) ->
+    Times = #{present_at => PresentAt, noticed_at => now_ms()},
+    Add = fun({ReadyAt, Indexes}, Before) ->
+                  Removal = Times#{indexes => Indexes, ready_at => ReadyAt},
+                  warren_replication_progress:add_removal(Id, Removal, Before)
+          end,
     Feed#feed{progress = lists:foldl(Add, Progress, Removals)}.
 
 -spec find_changed(feed()) -> feed().
@@ -265,7 +269,7 @@ end_pass(Began, #feed{cursors = Cursors, behind = Behind, changed = Changed, cat
     Silent = maps:with(maps:keys(Changed), Feed#feed.silent),
     Known = #{Id => Position
               || Id := _ <- Behind,
-                 {_, _} = Position <- [warren_replication_cursor:find_position(maps:get(Id, Cursors))]},
+                 #{} = Position <- [warren_replication_cursor:find_position(maps:get(Id, Cursors))]},
     Unknown = case warren_replication_catalog:has_unnamed(Catalog) of
                   true -> [unnamed | maps:keys(Changed)];
                   false -> maps:keys(Changed)

@@ -26,6 +26,7 @@
 %% format 2 has them.
 -opaque state() :: #{replicas := #{binary() => replica()}, garbage := non_neg_integer(),
                      checkpoints => #{binary() => checkpoint()}}.
+%% Commands are stored, and keep their names. `set_aside` quarantines messages.
 -type command() :: {open, Source :: binary(), Session :: binary()} |
                    {session, Source :: binary(), {binary(), pos_integer()},
                     {piece | append | commit, term()}} |
@@ -69,8 +70,8 @@ execute(_, {open, Source, Session}, State) ->
 execute(Entry, {session, Source, {Session, Number}, Command}, State) ->
     case find_replica(Source, State) of
         #{session := {Session, Last}} = Replica when Number =:= Last + 1 ->
-            Changed = warren_replication_replica:receive_command(Entry, Command,
-                                                                 Replica#{session := {Session, Number}}),
+            Changed = warren_replication_replica:apply_command(Entry, Command,
+                                                               Replica#{session := {Session, Number}}),
             {believe_claims(Command, put_replica(Source, Changed, State)), ok};
         _ -> {State, {error, stale_session}}
     end;
@@ -97,9 +98,10 @@ execute(_, _, State) -> {State, {error, not_upgraded}}.
 execute_format_2(_, {checkpoint, Peer, Checkpoint}, #{checkpoints := Checkpoints} = State) ->
     State#{checkpoints := Checkpoints#{Peer => Checkpoint}};
 execute_format_2(_, {skip, Source, LastIndexes}, State) -> skip_claimed(Source, LastIndexes, State);
-execute_format_2(Entry, {set_aside, {Source, Id}, Messages}, State) ->
+execute_format_2(Entry, {set_aside, {Source, Id}, {Fields, Indexes}}, State) ->
     Replica = find_replica(Source, State),
-    put_replica(Source, warren_replication_replica:set_aside(Entry, Id, Messages, Replica), State);
+    Changed = warren_replication_replica:quarantine_messages(Entry, Id, Indexes, Fields, Replica),
+    put_replica(Source, Changed, State);
 execute_format_2(_, {drop, Key, Indexes}, State) ->
     update_queue(Key, fun(Queue) -> warren_replication_batches:drop(Indexes, Queue) end, State);
 execute_format_2(_, {returned, Key}, State) ->

@@ -3,24 +3,28 @@
 -include_lib("eunit/include/eunit.hrl").
 
 -define(GONE, #{<<"a">> => [{1, 2}]}).
+-define(REMOVAL, #{indexes => [{1, 2}], ready_at => 200, present_at => 200, noticed_at => 301}).
 
-%% Runs passes 100 ms apart with these positions of another queue, and returns the removals of each. The third
-%% finds that messages have gone which were undelivered at the second.
+%% Runs passes 100 ms apart, at which queue b is fully sent (whole), unknown, or at {Sent, Newest}. The third
+%% pass notices that messages have left queue a. Returns the due removals of each pass from the third on.
 run_passes(Positions) ->
-    Pass = fun({Number, Position}, Before) ->
-                   Found = case Number of
-                               3 -> warren_replication_progress:add_removal(<<"a">>, {200, [{1, 2}]},
-                                                                            {200, 301}, Before);
-                               _ -> Before
-                           end,
-                   Lagging = #{<<"b">> => Position || Position =/= whole},
-                   Ended = warren_replication_progress:end_pass(Number * 100, Lagging, Found),
-                   warren_replication_progress:take_removals(due, Ended)
-           end,
-    {[_, _ | Removals], Progress} = lists:mapfoldl(Pass, warren_replication_progress:new(),
-                                                   lists:enumerate(Positions)),
+    {[_, _ | Removals], Progress} =
+        lists:mapfoldl(fun run_pass/2, warren_replication_progress:new(), lists:enumerate(Positions)),
     {Removals, warren_replication_progress:complete_until(Progress),
      warren_replication_progress:acknowledged_until(Progress)}.
+
+run_pass({Number, Position}, Before) ->
+    Noticed = case Number of
+                  3 -> warren_replication_progress:add_removal(<<"a">>, ?REMOVAL, Before);
+                  _ -> Before
+              end,
+    Positions = case Position of
+                    whole -> #{};
+                    unknown -> #{<<"b">> => unknown};
+                    {Sent, Newest} -> #{<<"b">> => #{sent => Sent, newest => Newest}}
+                end,
+    Ended = warren_replication_progress:end_pass(Number * 100, Positions, Noticed),
+    warren_replication_progress:take_removals(due, Ended).
 
 removal_waits_for_a_later_pass_test() ->
     ?assertEqual({[#{}], 300, 200}, run_passes([whole, whole, whole])),

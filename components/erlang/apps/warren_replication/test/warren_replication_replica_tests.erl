@@ -39,10 +39,9 @@ pieces_of_a_batch_stay_in_the_log_while_it_is_live_test() ->
                  [Entries([]), Entries([append(?Q, [1])]),
                      Entries([append(?Q, [1]), commit(#{removed => #{?Q => all}})])]).
 
-messages_that_are_set_aside_outlive_their_queue_test() ->
-    {State,
-     _} = Store = run([{set_aside, {?EAST, ?Q}, {#{aside => rejected}, [{2, 2}]}}, {take, {?EAST, ?Q}, 3, 2},
-                       {session, ?EAST, {<<"s">>, 3}, commit(#{removed => #{?Q => all}})}],
-                      store([append(?Q, [1, 2, 3]), commit(#{})])),
+quarantined_messages_outlive_their_queue_test() ->
+    Commands = [{set_aside, {?EAST, ?Q}, {#{aside => rejected}, [{2, 2}]}}, {take, {?EAST, ?Q}, 3, 2},
+                {session, ?EAST, {<<"s">>, 3}, commit(#{removed => #{?Q => all}})}],
+    {State, _} = Store = run(Commands, store([append(?Q, [1, 2, 3]), commit(#{})])),
     ?assertMatch(#{messages := 1, orphaned := 0}, summary(Store)),
     ?assertEqual([2], warren_replication_machine:live_indexes(State)).
