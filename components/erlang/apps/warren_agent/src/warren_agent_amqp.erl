@@ -13,6 +13,8 @@
 %% Where a consumer starts in a stream: seconds since 1970, or an offset. none: for other queues.
 -type start_position() :: none | first | {timestamp | offset, integer()}.
 
+%% The name of the agent's connections, as operators know it from the list of connections.
+-define(NAME, <<"warden">>).
 %% Unacknowledged deliveries: few, since a stream also delivers applications' messages, which may be large.
 -define(PREFETCH, 10).
 %% A slow confirm is still a confirm: giving up early would report a busy broker as one that confirms nothing.
@@ -30,7 +32,7 @@ connect(Broker, Vhost) ->
     Direct = {amqp_params_direct, none, none, Vhost, Node, none, []},
     maybe
         {ok, Connection} ?=
-            expect_process(warren_agent_broker:call(Broker, amqp_connection, start, [Direct, <<"warden">>])),
+            expect_process(warren_agent_broker:call(Broker, amqp_connection, start, [Direct, ?NAME])),
         true = link(Connection),
         {ok, Connection}
     end.
@@ -41,8 +43,7 @@ connect_by_uri(Broker, Uri) ->
     maybe
         {ok, {ok, Parameters}} ?= warren_agent_broker:call(Broker, amqp_uri, parse, [binary_to_list(Uri)]),
         {ok, {ok, Connection}} ?=
-            warren_agent_broker:call_within(infinity, Broker, amqp_connection, start,
-                                            [Parameters, <<"warden">>]),
+            warren_agent_broker:call_within(infinity, Broker, amqp_connection, start, [Parameters, ?NAME]),
         true = link(Connection),
         {ok, Connection}
     else

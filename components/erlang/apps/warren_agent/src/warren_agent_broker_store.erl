@@ -16,7 +16,7 @@
 %% Limits by user, as RabbitMQ has them.
 -type limits() :: #{binary() => #{binary() => integer()}}.
 %% What the stack declares: the role, the users that a closed region refuses, and dr.lost.
--type declared() :: #{ordered := none | warren_agent_role:role(), users := limits(), lost := [binary()]}.
+-type declared() :: #{declared := none | warren_agent_role:role(), users := limits(), lost := [binary()]}.
 %% A running broker. life: identifies the run of its RabbitMQ, which may end while its Erlang VM goes on.
 -type broker_state() :: #{node := node(), life := term(), memory := none | warren_agent_role:memory(),
                           shut := boolean()}.
@@ -79,11 +79,11 @@ parse_time(_) -> error.
 %% Reads the role and the fenced users of the stack, as the topology job has imported them.
 -spec read_declared(broker()) -> warren_agent_broker:answer(declared()).
 read_declared(Broker) ->
-    read_parameter(Broker, ?FENCE, #{ordered => none, users => #{}, lost => []},
+    read_parameter(Broker, ?FENCE, #{declared => none, users => #{}, lost => []},
                    fun(Object) ->
                            case {warren_agent_role:from_fields(Object), Object} of
                                {{_, _} = Role, #{<<"users">> := Users}} ->
-                                   #{ordered => Role, lost => maps:get(<<"lost">>, Object, []),
+                                   #{declared => Role, lost => maps:get(<<"lost">>, Object, []),
                                      users => #{User => to_map(Limits) || User := Limits <- to_map(Users)}};
                                _ -> error
                            end

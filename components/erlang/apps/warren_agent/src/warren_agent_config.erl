@@ -20,9 +20,9 @@
 -type heartbeat() :: #{link := binary(), source := binary(), target := binary(), vhost := binary(),
                        exchange := binary(), routing_key := binary(), queue := binary(),
                        stream := boolean()}.
-%% tee: the outbound queue. via: other exchanges whose messages reach the queues through this one.
+%% outbound: the outbound queue. via: other exchanges whose messages reach the queues through this one.
 -type copy() :: #{link := binary(), source := binary(), target := binary(), vhost := binary(),
-                  exchange := binary(), tee := binary(), stream := binary(), holes := binary(),
+                  exchange := binary(), outbound := binary(), stream := binary(), holes := binary(),
                   queues := [binary()], routes := [route()], via := [binary()]}.
 %% How a replay's messages get into queues: published to `entry`.
 -type route() :: #{queues := [binary()], entry := binary(), exchanges := [map()], bindings := [map()]}.
@@ -42,7 +42,8 @@
 -type replication() :: #{sources := #{binary() => binary()}, excluded := #{binary() => null | [binary()]}}.
 %% members: the regions that can be primary. exempt: only if the brokers have a watchdog, the users that it
 %% lets in while the region is closed.
--type fence() :: #{region := binary(), members := [binary()], alone := warren_agent_role:without_quorum(),
+-type fence() :: #{region := binary(), members := [binary()],
+                   without_quorum := warren_agent_role:without_quorum(),
                    ways := [role_queue()], probe := queue(), port := inet:port_number(),
                    exchanges := [exchange()], exempt => [binary()], automatic => automatic()}.
 %% voters: the members, and the witness.
@@ -76,7 +77,7 @@ list_observers(Config) ->
 measured_queues(#{region := Region, queues := Queues, links := Links, copies := Copies}) ->
     lists:usort(Queues ++ [Queue || #{backlog := Backlog} <- Links, Queue <- Backlog]
                 ++ [{Vhost, Name}
-                    || #{source := Source, vhost := Vhost, tee := Outbound, holes := Holes,
+                    || #{source := Source, vhost := Vhost, outbound := Outbound, holes := Holes,
                          queues := Carried} <- Copies,
                        Source =:= Region, Name <- [Outbound, Holes | Carried]]).
 
@@ -205,11 +206,13 @@ parse_link(Json) ->
     Link#{backlog := pick_tuples([vhost, queue], Backlog),
           feeds := pick_tuples([vhost, exchange, queue], Feeds)}.
 
+%% The document's key for the outbound queue is `tee`.
 -spec parse_copy(map()) -> copy().
 parse_copy(Json) ->
-    #{routes := Routes} = Copy =
+    #{tee := Outbound, routes := Routes} = Copy =
         pick_fields([link, source, target, vhost, exchange, tee, stream, holes, queues, routes], Json),
-    Copy#{routes := [parse_route(Route) || Route <- Routes], via => maps:get(<<"via">>, Json, [])}.
+    (maps:remove(tee, Copy))#{outbound => Outbound, routes := [parse_route(Route) || Route <- Routes],
+                              via => maps:get(<<"via">>, Json, [])}.
 
 -spec parse_route(map()) -> route().
 parse_route(Json) ->
@@ -219,6 +222,7 @@ parse_route(Json) ->
            bindings := [pick_fields([source, destination, destination_type, routing_key, arguments], Binding)
                         || Binding <- Bindings]}.
 
+%% The document's key for `without_quorum` is `alone`.
 -spec parse_fence(binary(), map()) -> fence().
 parse_fence(Region, Json) ->
     #{alone := WithoutQuorum, probe := Probe, exchanges := Exchanges} = Fence =
@@ -226,8 +230,8 @@ parse_fence(Region, Json) ->
     Optional = maps:merge(#{exempt => Users || #{<<"exempt">> := Users} <- [Json]},
                           #{automatic => parse_automatic(Given) || #{<<"automatic">> := Given} <- [Json]}),
     (maps:merge(Optional, maps:with([members, port], Fence)))
-        #{region => Region, alone => maps:get(WithoutQuorum, #{<<"open">> => open, <<"closed">> => closed}),
-          ways => parse_role_queues(Json),
+        #{region => Region, ways => parse_role_queues(Json),
+          without_quorum => maps:get(WithoutQuorum, #{<<"open">> => open, <<"closed">> => closed}),
           probe => hd(pick_tuples([vhost, queue], [Probe])),
           exchanges => pick_tuples([vhost, exchange], Exchanges)}.
 

@@ -47,7 +47,7 @@ read_cluster(Broker, Now) ->
     Brokers =
         require("ask the brokers what they remember", warren_agent_broker_store:read_brokers(Broker, Nodes)),
     Stored = require("read the region's role", warren_agent_broker_store:read_role(Broker)),
-    #{ordered := Declared, users := Fenced} = Stack =
+    #{declared := Declared, users := Fenced} = Stack =
         require("read what the stack declares", warren_agent_broker_store:read_declared(Broker)),
     Memories = [Remembered || #{memory := Remembered} <- Brokers, is_map(Remembered)],
     NewBoot = binary:encode_hex(crypto:strong_rand_bytes(8), lowercase),
@@ -60,16 +60,16 @@ read_cluster(Broker, Now) ->
 
 -spec decide_role(#cluster{}, warren_agent_config:fence(), map(), integer()) -> warren_agent_role:verdict().
 decide_role(#cluster{memory = #{settled := Settled, boot := Boot} = Memory} = Cluster,
-            #{region := Region, alone := WithoutQuorum} = Fence, Peers, Now) ->
+            #{region := Region, without_quorum := WithoutQuorum} = Fence, Peers, Now) ->
     %% With dr.automatic, silent regions may have elected another primary without a person.
     Lost = case Fence of
                #{automatic := _} -> [];
                _ -> warren_agent_role_lost:list_regions(Cluster#cluster.lost) -- [Region]
            end,
-    warren_agent_role:decide(#{region => Region, alone => WithoutQuorum, peers => Peers, now => Now,
+    warren_agent_role:decide(#{region => Region, without_quorum => WithoutQuorum, peers => Peers, now => Now,
                                members => warren_agent_config:list_voters(Fence), lost => Lost,
                                observers => warren_agent_role_sync:observers(Boot, Now),
-                               ordered => Cluster#cluster.declared, kept => Cluster#cluster.stored,
+                               declared => Cluster#cluster.declared, stored => Cluster#cluster.stored,
                                memory => Memory#{settled := Cluster#cluster.serving orelse Settled},
                                vouched => Cluster#cluster.vouched}).
 

@@ -122,10 +122,10 @@ record_heartbeat(_, none, _) -> ok.
 merge_heartbeat(#{time := Time, marks := Watermarks} = Heartbeat, Now, Last) ->
     SentAt = #{Queue => Time || Queue := _ <- Watermarks},
     case Last of
-        none -> Heartbeat#{arrived => Now, marked => SentAt};
-        #{time := Before, marks := Previous, marked := Times} when Time >= Before ->
+        none -> Heartbeat#{arrived => Now, sent_at => SentAt};
+        #{time := Before, marks := Previous, sent_at := Times} when Time >= Before ->
             Heartbeat#{arrived => Now, marks := maps:merge(Previous, Watermarks),
-                       marked => maps:merge(Times, SentAt)};
+                       sent_at => maps:merge(Times, SentAt)};
         _ -> Last
     end.
 

@@ -20,7 +20,7 @@ tick(Channels, #{broker := Broker, clock := Clock}) ->
         false -> warren_agent_channels:close_all(Broker, Channels);
         true ->
             Config = warren_agent_config:current(),
-            Watermarks = warren_agent_cache:entries_of_kind(mark),
+            Watermarks = warren_agent_cache:entries_of_kind(watermark),
             lists:foldl(fun(Route, Open) ->
                                 publish_heartbeat(Route, build_heartbeat(Route, Config, Watermarks, Clock()),
                                                   Broker, Open)

@@ -25,7 +25,7 @@ link_lags(#{region := Region, links := Links} = Config, Cached, Now) ->
                           Of =:= Name, Late <- heartbeat_lag(Beat, Cached, Now)]},
                 {<<"backlog">>, [{warren_agent_watermark:age_ms(Watermark, Now), false}
                                  || From =:= Region, Queue <- Queues,
-                                    #{{mark, Queue} := Watermark} <- [Cached]]}],
+                                    #{{watermark, Queue} := Watermark} <- [Cached]]}],
         Lags =/= [],
         %% A link with several routes is as late as the slowest.
         {Lag, AtLeast} <- [lists:max(Lags)]].

@@ -1,4 +1,7 @@
 %% The page /metrics, in Prometheus' text format (version 0.0.4). Pure.
+%%
+%% Users' dashboards and alerts have these names and labels. In them, `warden` is the agent, `orders` its
+%% configuration, `mark` a watermark, and the state `alone` means that confirms wait for no standby.
 -module(warren_agent_metrics).
 
 -export([render/1]).
@@ -39,7 +42,7 @@ measurement_families(#{links := Links, queues := Queues, marks := Watermarks, co
       <<"Members of a quorum queue whose processes run.">>,
       [{[{vhost, V}, {queue, Q}], Count} || {V, Q} := Count <- maps:iterator(Members, ordered)]},
      {<<"warren_mark_age_seconds">>, gauge,
-      <<"Time since the mark of another region's queue was told: how stale it is.">>,
+      <<"Time since the watermark of another region's queue was sent: how stale it is.">>,
       [{pick_labels([source, vhost, queue], Watermark), Age / 1000}
        || #{age := Age} = Watermark <- Watermarks]},
      {<<"warren_copy_complete">>, gauge,
@@ -159,12 +162,12 @@ agent_families(#{node := #{active := Active, connected := Connected}, certificat
                  sent := Sent, received := Received, failures := Failures, turns := Turns,
                  memory := Memory, processor := Processor}) ->
     [{<<"warren_warden_active">>, gauge,
-      <<"Whether this warden is the one of its region that measures.">>,
+      <<"Whether this agent is the one of its region that measures.">>,
       [{[], to_number(Active)}]},
      {<<"warren_warden_connected">>, gauge,
-      <<"Whether this warden reaches the broker beside it.">>, [{[], to_number(Connected)}]},
+      <<"Whether this agent reaches the broker beside it.">>, [{[], to_number(Connected)}]},
      {<<"warren_certificate_expiry_timestamp_seconds">>, gauge,
-      <<"When a certificate of the broker beside this warden ends, since the epoch.">>,
+      <<"When a certificate of the broker beside this agent ends, since the epoch.">>,
       [{[{certificate, Name}], End} || {Name, End} <- Certificates]},
      {<<"warren_warden_heartbeats_sent_total">>, counter, <<"Heartbeats sent.">>, [{[], Sent}]},
      {<<"warren_warden_heartbeats_received_total">>, counter, <<"Heartbeats received.">>,
@@ -173,7 +176,7 @@ agent_families(#{node := #{active := Active, connected := Connected}, certificat
       samples_by_worker(Failures)},
      {<<"warren_warden_turn_duration_seconds">>, gauge, <<"How long a part's last turn took.">>,
       samples_by_worker(#{Worker => Took / 1000 || Worker := Took <- Turns})},
-     {<<"warren_warden_memory_bytes">>, gauge, <<"Memory that the warden's Erlang uses.">>,
+     {<<"warren_warden_memory_bytes">>, gauge, <<"Memory that the agent's Erlang uses.">>,
       [{[], Memory}]},
      {<<"warren_warden_cpu_seconds_total">>, counter, <<"Processor time that it has used.">>,
       [{[], Processor / 1000}]}].
@@ -181,7 +184,6 @@ agent_families(#{node := #{active := Active, connected := Connected}, certificat
 -spec samples_by_worker(#{module() => number()}) -> [{labels(), number()}].
 samples_by_worker(Values) -> lists:sort([{[{part, name_part(Worker)}], Value} || Worker := Value <- Values]).
 
-%% Users' dashboards and alerts have these names.
 -spec name_part(module()) -> binary().
 name_part(Worker) ->
     Name = re:replace(atom_to_list(Worker), "^warren_[a-z]+_", "", [{return, list}]),

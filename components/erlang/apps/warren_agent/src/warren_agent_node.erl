@@ -123,7 +123,7 @@ elect_active(Agents, IsPatient) ->
     Ready = [Agent || Agent := #{running := Running} <- Agents, Node <- Running, agent_node(Node) =:= Agent],
     hd([Agent || {_, Agent} <- lists:sort(Active)] ++ lists:sort(Silent) ++ lists:sort(Ready) ++ [none]).
 
-%% The node of the agent beside a broker.
+%% The node of the agent beside a broker. Agents of all releases have the node name `warden`.
 -spec agent_node(node()) -> node().
 agent_node(Node) ->
     [_, Host] = string:split(atom_to_list(Node), "@"),

@@ -78,7 +78,7 @@ hold_for_restore(_, Verdict, _) -> {ok, Verdict}.
 awaits_topology_job(Broker, {Epoch, Primary}) ->
     maybe
         true ?= is_binary(Primary) andalso warren_agent_replication:is_outdated() orelse {ok, false},
-        {ok, #{ordered := Declared}} ?= warren_agent_broker_store:read_declared(Broker),
+        {ok, #{declared := Declared}} ?= warren_agent_broker_store:read_declared(Broker),
         {ok, Text} ?= warren_agent_parameter:read(Broker, ?REQUEST),
         case {Declared, warren_agent_journal:decode_request(Text)} of
             {{Applied, _}, _} when Applied >= Epoch -> {ok, false};

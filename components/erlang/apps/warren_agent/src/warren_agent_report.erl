@@ -14,7 +14,7 @@
 collect(Name, Now) ->
     %% A page has lines for each queue.
     warren_agent_worker:limit_heap(),
-    Cached = warren_agent_cache:entries_of_kinds([mark, beat, told, listening, first]),
+    Cached = warren_agent_cache:entries_of_kinds([watermark, beat, told, listening, first]),
     Config = warren_agent_config:current(),
     Built = build(Config, warren_agent_node:status(), Cached, Now),
     (add_replicas(Built, Config, warren_agent_replication:last_report(), Cached))
@@ -77,12 +77,13 @@ add_replicas(Report, _, _, _) -> Report.
 queue_rows(Cached, Now) ->
     [#{vhost => Vhost, queue => Queue, age => warren_agent_watermark:age_ms(Watermark, Now),
        mark => Time, empty => Empty, measured => At}
-     || {mark, {Vhost, Queue}} := #{time := Time, at := At, empty := Empty} = Watermark
+     || {watermark, {Vhost, Queue}} := #{time := Time, at := At, empty := Empty} = Watermark
             <- maps:iterator(Cached, ordered),
         is_integer(Time)].
 
 %% The page /state: JSON. Durations are in seconds, times in milliseconds since 1970. `warren status` ignores
-%% `warden`, `connected`, `sizes` and `feeds`, which are for people.
+%% `warden` (the agent's name), `connected`, `sizes` and `feeds`, which are for people. The keys `mark` and
+%% `marks` hold watermarks.
 -spec render_state(report()) -> iodata().
 render_state(#{node := Node, name := Name, links := Links, queues := Queues, marks := Watermarks,
                copies := Copies, last_clocks := Clocks, fence := Fence, fence_failure := Failure,

@@ -24,13 +24,13 @@
 -type without_quorum() :: closed | open.
 %% An epoch, and the boot in which a failover made it, knowing that no other region serves applications.
 -type vouched() :: {non_neg_integer(), binary()}.
-%% members: all regions that can be primary, this one included; ordered: as the stack declares it; kept: as
-%% the region's brokers store it; both none before the stack's first `up`. lost: members that are not waited
+%% members: all regions that can be primary, this one included. declared: the role in the stack; stored: the
+%% role in the region's brokers; both none before the stack's first `up`. lost: members that are not waited
 %% for (warren_agent_role_lost). observers: see warren_agent_role_observer.
--type inputs() :: #{region := binary(), members := [binary()], lost := [binary()], alone := without_quorum(),
-                    ordered := none | role(), kept := none | role(), memory := memory(), now := integer(),
-                    vouched := none | vouched(), peers := #{binary() => peer()},
-                    observers := #{binary() => silent | peer()}}.
+-type inputs() :: #{region := binary(), members := [binary()], lost := [binary()],
+                    without_quorum := without_quorum(), declared := none | role(), stored := none | role(),
+                    memory := memory(), now := integer(), vouched := none | vouched(),
+                    peers := #{binary() => peer()}, observers := #{binary() => silent | peer()}}.
 -type verdict() :: #{role := none | role(), settled := boolean(), open := boolean(), why := binary()}.
 
 %% Milliseconds after which a region whose links have not come up counts as without a quorum.
@@ -42,7 +42,7 @@
         ", opened without a quorum as dr.without_quorum says: too few other regions answered").
 
 -spec decide(inputs()) -> verdict().
-decide(#{ordered := Declared, kept := Stored, peers := Peers, memory := Memory} = Inputs) ->
+decide(#{declared := Declared, stored := Stored, peers := Peers, memory := Memory} = Inputs) ->
     Role = highest_role(Stored, Declared, maps:values(Peers)),
     Settled = maps:get(settled, Memory) orelse has_quorum(Inputs) orelse is_vouched_for(Role, Inputs)
         orelse (list_better_informed(Role, Inputs) =:= [] andalso has_other_quorum(Inputs)),
@@ -116,7 +116,7 @@ decide_open({_, Taken} = Role, _, #{region := Region, memory := #{opened := Befo
   when is_map(Taken), Before =/= none ->
     {true, describe_role(Role, Region)};
 decide_open({_, Whose} = Role, Settled,
-            #{region := Region, peers := Peers, alone := WithoutQuorum} = Inputs) ->
+            #{region := Region, peers := Peers, without_quorum := WithoutQuorum} = Inputs) ->
     Why = describe_role(Role, Region),
     %% With active-active no region has to close first.
     case [Peer || Peer := #{heard := true, open := true} <- maps:iterator(Peers, ordered),

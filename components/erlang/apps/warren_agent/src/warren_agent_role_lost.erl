@@ -30,7 +30,7 @@ read(Broker, Declared) ->
     end.
 
 -spec list_by_stack(warren_agent_broker_store:declared()) -> map().
-list_by_stack(#{ordered := {Epoch, _}, lost := Regions}) -> declare(<<"stack">>, Epoch, Regions);
+list_by_stack(#{declared := {Epoch, _}, lost := Regions}) -> declare(<<"stack">>, Epoch, Regions);
 list_by_stack(_) -> #{}.
 
 %% An election's request has votes. A request without `lost` names only the old primary.

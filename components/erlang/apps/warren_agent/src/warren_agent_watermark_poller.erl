@@ -30,7 +30,7 @@ tick(State, #{broker := Broker, clock := Clock} = Context) ->
             warren_agent_worker:wake(warren_agent_heartbeat_publisher),
             Next;
         false ->
-            warren_agent_cache:delete([mark]),
+            warren_agent_cache:delete([watermark]),
             start(Context)
     end.
 
@@ -38,10 +38,10 @@ tick(State, #{broker := Broker, clock := Clock} = Context) ->
 -spec forget_removed_queues(#{queue() => term()}) -> ok.
 forget_removed_queues(Keep) ->
     case [Queue
-          || {mark, Queue} <- maps:keys(warren_agent_cache:entries_of_kind(mark)),
+          || {watermark, Queue} <- maps:keys(warren_agent_cache:entries_of_kind(watermark)),
              not is_map_key(Queue, Keep)] of
         [] -> ok;
-        _ -> warren_agent_cache:delete([mark])
+        _ -> warren_agent_cache:delete([watermark])
     end.
 
 -spec refresh_servers(state(), [queue()], broker(), integer()) -> state().
@@ -98,10 +98,10 @@ poll_node(Broker, Clock, Node, Queues) ->
 poll_lengths(Broker, Node, Queues) ->
     Answer = warren_agent_broker:call_each_on(Broker, Node, {ra, member_overview},
                                               [Server || {_, Server} <- Queues]),
-    _ = [warren_agent_cache:put({mark, Queue}, Watermark#{length => Length})
+    _ = [warren_agent_cache:put({watermark, Queue}, Watermark#{length => Length})
          || {ok, Overviews} <- [Answer],
             {{Queue, _}, {ok, #{machine := #{num_messages := Length}}, _}} <- lists:zip(Queues, Overviews),
-            #{} = Watermark <- [warren_agent_cache:get({mark, Queue}, none)]],
+            #{} = Watermark <- [warren_agent_cache:get({watermark, Queue}, none)]],
     ok.
 
 %% All in one request; if one queue makes it fail, each by itself.
@@ -121,8 +121,8 @@ query_oldest(Broker, Node, Servers) ->
 -spec record_watermark(queue(), {integer(), integer()}, map(), term()) -> ok.
 record_watermark(Queue, {Here, There}, #{last_index := Last, last_applied := Applied}, {ok, Oldest})
   when is_integer(Oldest) ->
-    warren_agent_cache:put({mark, Queue},
+    warren_agent_cache:put({watermark, Queue},
                            warren_agent_watermark:update(#{asked => Here, oldest => Oldest - There + Here,
                                                            last => Last, applied => Applied},
-                                                         warren_agent_cache:get({mark, Queue}, none)));
+                                                         warren_agent_cache:get({watermark, Queue}, none)));
 record_watermark(_, _, _, _) -> ok.

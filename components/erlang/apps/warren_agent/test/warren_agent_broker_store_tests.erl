@@ -46,13 +46,13 @@ declared_test_() ->
         json:decode(warren_agent_fake:document("definitions")),
     #{<<"users">> := Users} = Fence,
     Declared = fun(Broker) -> warren_agent_broker_store:read_declared(Broker) end,
-    Expected = {ok, #{ordered => {1, <<"east">>}, users => Users, lost => []}},
+    Expected = {ok, #{declared => {1, <<"east">>}, users => Users, lost => []}},
     [?_assertMatch(#{<<"till">> := #{<<"max-connections">> := _}}, Users),
      ?_assertEqual(Expected, Declared(holds(warren_fence, Fence))),
      ?_assertEqual(Expected, Declared(holds(warren_fence, Fence#{<<"users">> := [{User, maps:to_list(Limits)}
                                                                                  || User := Limits
                                                                                         <- Users]}))),
-     ?_assertEqual({ok, #{ordered => none, users => #{}, lost => []}}, Declared(missing())),
+     ?_assertEqual({ok, #{declared => none, users => #{}, lost => []}}, Declared(missing())),
      ?_assertMatch({error, _}, Declared(holds(warren_fence, #{})))].
 
 nodes_test_() ->

@@ -20,7 +20,7 @@ a_configuration_is_read_test_() ->
      ?_assertMatch([#{routes := [#{exchanges := [#{type := <<"topic">>}],
                                    bindings := [#{routing_key := <<"#">>}]}]}],
                    warren_agent_config:local_copies(Config)),
-     ?_assertEqual(#{region => <<"east">>, members => [<<"east">>, <<"west">>], alone => closed,
+     ?_assertEqual(#{region => <<"east">>, members => [<<"east">>, <<"west">>], without_quorum => closed,
                      port => 15_682,
                      ways => [{out, <<"shop">>, <<"warren.role.to.west">>},
                               {in, <<"shop">>, <<"warren.role.from.west">>}],

@@ -110,7 +110,7 @@ a_start_closes_first_and_opens_the_gate_then_test() ->
     ?assertMatch(#{open := false}, warren_agent_fence:status()),
     ?assertEqual(?CLOSED, held(Table, limits)).
 
-%% A running estate gets a fence: its brokers restart one by one before anything is declared.
+%% A running stack gets a fence: its brokers restart one by one before anything is declared.
 enabling_the_fence_keeps_a_serving_region_open_test() ->
     {Table, _, Tick} = begun(#{warren_fence => none}),
     State = Tick(#{}),

@@ -44,7 +44,7 @@ the_latest_is_kept_and_all_is_acknowledged_test() ->
     _ = lists:foldl(Hear, listening(), [{1, 500, #{<<"a">> => 1, <<"b">> => 1}}, {2, 700, #{<<"a">> => 2}},
                                         {3, 600, #{<<"a">> => 9}}]),
     ?assertMatch(#{time := 700, marks := #{<<"a">> := 2, <<"b">> := 1},
-                   marked := #{<<"a">> := 700, <<"b">> := 500}, arrived := 100_000},
+                   sent_at := #{<<"a">> := 700, <<"b">> := 500}, arrived := 100_000},
                  warren_agent_cache:get(?KEY, none)),
     ?assertEqual([1, 2, 3], [got(acked), got(acked), got(acked)]).
 

@@ -22,7 +22,7 @@ lag_without_a_heartbeat_is_a_lower_bound_test_() ->
      || Now <- [3000, 60_000]] ++ [?_assertEqual([], lag(west, #{}, 5))].
 
 source_reports_the_backlog_age_test_() ->
-    Outbound = {mark, {<<"shop">>, <<"warren.tee.west.orders">>}},
+    Outbound = {watermark, {<<"shop">>, <<"warren.tee.west.orders">>}},
     [?_assertEqual([{<<"backlog">>, Lag, false}], lag(east, #{Outbound => Watermark}, 9000))
      || {Watermark, Lag} <- [{#{empty => true, at => 100}, 0}, {#{empty => false, oldest => 2500}, 6500}]].
 

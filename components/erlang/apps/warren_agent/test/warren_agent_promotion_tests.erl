@@ -72,7 +72,7 @@ the_first_role_is_no_promotion_test() ->
 a_failover_by_the_stack_is_journaled_and_replayed_test() ->
     Replaying = fail_over(begin_west()),
     ?assertEqual({ok, #{id => <<"epoch-2-east">>, again => false, margin => 1500,
-                        marks => #{?WORK => 80_000}}}, order()),
+                        watermarks => #{?WORK => 80_000}}}, order()),
     report(<<"epoch-2-east">>, <<"carrying">>),
     Later = tick(Replaying),
     ?assertMatch([#{state := <<"replaying">>}], promotions()),

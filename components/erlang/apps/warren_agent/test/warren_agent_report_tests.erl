@@ -11,12 +11,12 @@
 west(Active) ->
     Found = #{{beat, ?STREAM, <<"east">>} => #{time => 90_000, arrived => 90_050, holes => [],
                                                marks => #{<<"orders.work">> => 80_000},
-                                               marked => #{<<"orders.work">> => 90_000}},
+                                               sent_at => #{<<"orders.work">> => 90_000}},
               {first, ?STREAM} => #{time => 80_500},
               {told, <<"east">>} => #{time => 94_000, arrived => 94_100},
-              {mark, {<<"shop">>, <<"orders.work">>}} =>
+              {watermark, {<<"shop">>, <<"orders.work">>}} =>
                   #{time => 93_000, oldest => 93_000, empty => false, at => 94_500},
-              {mark, {<<"shop">>, <<"new">>}} => #{time => none, empty => true, at => 94_500}},
+              {watermark, {<<"shop">>, <<"new">>}} => #{time => none, empty => true, at => 94_500}},
     Node = #{connected => true, active => Active, active_node => 'warden@a', running => ['rabbit@a'],
              absent => []},
     Orders = #{vhost => <<"shop">>, exchange => <<"orders">>},

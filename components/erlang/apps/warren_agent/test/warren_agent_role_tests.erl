@@ -13,8 +13,8 @@ peer(Role) -> #{role => Role, open => false, heard => true, answered => true}.
 
 %% East, of two regions, has just started as the primary that it was.
 seen(Changed) ->
-    maps:merge(#{region => ?E, members => [?E, ?W], lost => [], alone => closed, ordered => {1, ?E},
-                 kept => {1, ?E}, memory => memory(#{}), now => 2000, vouched => none, peers => #{},
+    maps:merge(#{region => ?E, members => [?E, ?W], lost => [], without_quorum => closed, declared => {1, ?E},
+                 stored => {1, ?E}, memory => memory(#{}), now => 2000, vouched => none, peers => #{},
                  observers => #{}},
                Changed).
 
@@ -29,12 +29,12 @@ says(Text, Changed) ->
 
 %% Who promotes a region that has just started says so of that start, and of no other.
 vouched_region_opens_test_() ->
-    Promoted = #{ordered => {1, ?W}, kept => {2, ?E}},
+    Promoted = #{declared => {1, ?W}, stored => {2, ?E}},
     [?_assertNot(open(Promoted)),
      ?_assert(open(Promoted#{vouched => {2, <<"boot">>}})),
      ?_assertNot(open(Promoted#{vouched => {2, <<"an earlier one">>}})),
      ?_assertNot(open(Promoted#{vouched => {1, <<"boot">>}})),
-     ?_assertNot(open(#{kept => {2, ?W}, vouched => {2, <<"boot">>}})),
+     ?_assertNot(open(#{stored => {2, ?W}, vouched => {2, <<"boot">>}})),
      %% Whoever is seen to be open still is to close first.
      ?_assertNot(open(Promoted#{vouched => {2, <<"boot">>},
                                 peers => #{?W => (peer({1, ?W}))#{open := true, answered := false}}}))].
@@ -43,14 +43,14 @@ vouched_region_opens_test_() ->
 
 restarted_region_is_closed_until_a_peer_answers_test_() ->
     [?_assertNot(open(#{})),
-     ?_assertNot(open(#{kept => none})),
+     ?_assertNot(open(#{stored => none})),
      ?_test(says("0 of 1 other regions answered since, and 1 must", #{})),
      ?_assert(open(#{peers => #{?W => peer({1, ?E})}})),
-     ?_assert(open(#{kept => none, peers => #{?W => peer({1, ?E})}})),
-     ?_assertMatch(#{role := none, open := false}, decide(#{ordered => none, kept => none})),
+     ?_assert(open(#{stored => none, peers => #{?W => peer({1, ?E})}})),
+     ?_assertMatch(#{role := none, open := false}, decide(#{declared => none, stored => none})),
      ?_assertMatch(#{role := {2, ?W}},
-                   decide(#{ordered => none, kept => none, peers => #{?W => peer({2, ?W})}})),
-     ?_assert(open(#{ordered => none, peers => #{?W => peer({1, ?E})}})),
+                   decide(#{declared => none, stored => none, peers => #{?W => peer({2, ?W})}})),
+     ?_assert(open(#{declared => none, peers => #{?W => peer({1, ?E})}})),
      %% Heard, and not of this start: what was on its way before.
      ?_assertNot(open(#{peers => #{?W => (peer({1, ?E}))#{answered => false}}})),
      %% Who answered since, and is silent by now, has answered.
@@ -80,7 +80,7 @@ it_is_settled_once_a_majority_answered_test_() ->
      ?_assertMatch(#{settled := true}, decide(#{memory => memory(#{settled => true})}))].
 
 without_quorum_setting_test_() ->
-    Late = #{alone => open, now => 31_000},
+    Late = #{without_quorum => open, now => 31_000},
     [?_assertNot(open(Late#{now => 30_999})),
      ?_assert(open(Late)),
      ?_test(says("opened without a quorum as dr.without_quorum says", Late)),
@@ -89,8 +89,8 @@ without_quorum_setting_test_() ->
                  Late#{memory => memory(#{opened => 1})})),
      ?_assertEqual("primary at epoch 1", why(Late#{memory => memory(#{opened => 1}),
                                                    peers => #{?W => peer({1, ?E})}})),
-     ?_assertNot(open(Late#{alone => closed})),
-     ?_assertNot(open(Late#{kept => {2, ?W}})),
+     ?_assertNot(open(Late#{without_quorum => closed})),
+     ?_assertNot(open(Late#{stored => {2, ?W}})),
      ?_assertNot(open(Late#{peers => #{?W => (peer({1, ?W}))#{open => true, answered => false}}}))].
 
 a_restarted_primary_listens_for_a_lost_region_and_then_opens_test_() ->
@@ -99,7 +99,7 @@ a_restarted_primary_listens_for_a_lost_region_and_then_opens_test_() ->
      ?_assertMatch(#{open := false, settled := false}, decide(Lost#{now => 10_999})),
      ?_test(says("listens for 10 s whether a lost region is back: west", Lost#{now => 2000})),
      ?_assertNot(open(Lost#{peers => #{?W => (peer({2, ?W}))#{answered := false}}})),
-     ?_assert(open(Lost#{ordered => {1, #{}}, kept => {2, #{?W => ?E}}}))].
+     ?_assert(open(Lost#{declared => {1, #{}}, stored => {2, #{?W => ?E}}}))].
 
 regions_that_are_not_lost_still_need_a_majority_test_() ->
     Three = #{members => [?E, ?W, ?N], lost => [?W], now => 11_000},
@@ -129,7 +129,7 @@ a_third_region_that_knows_a_successor_keeps_the_region_closed_and_changes_no_rol
     [?_assertMatch(#{open := false, role := {1, ?E}}, decide(Replaced)),
      ?_test(says("asia has heard of a promotion at epoch 2", Replaced)),
      ?_assertNot(open(Replaced#{lost => [?W]})),
-     ?_assertNot(open(Replaced#{alone => open})),
+     ?_assertNot(open(Replaced#{without_quorum => open})),
      ?_assert(open(Replaced#{memory => memory(#{settled => true, opened => 1})}))].
 
 %% Whose epoch it is.
@@ -137,31 +137,31 @@ a_third_region_that_knows_a_successor_keeps_the_region_closed_and_changes_no_rol
 a_higher_epoch_closes_wherever_it_comes_from_test_() ->
     Opened = #{memory => memory(#{settled => true, opened => 1})},
     [?_assert(open(Opened)),
-     ?_assertNot(open(Opened#{ordered => {2, ?W}})),
-     ?_assertNot(open(Opened#{kept => {2, ?W}})),
+     ?_assertNot(open(Opened#{declared => {2, ?W}})),
+     ?_assertNot(open(Opened#{stored => {2, ?W}})),
      ?_assertNot(open(Opened#{peers => #{?W => peer({2, ?W})}})),
      %% Silent by now, and of before the start: an epoch that was told is never taken back.
      ?_assertNot(open(Opened#{peers => #{?W => #{role => {2, ?W}, open => false, heard => false,
                                                  answered => false}}})),
      ?_assertMatch(#{role := {2, ?W}}, decide(Opened#{peers => #{?W => peer({2, ?W})}})),
-     ?_test(says("west is primary at epoch 2", Opened#{kept => {2, ?W}}))].
+     ?_test(says("west is primary at epoch 2", Opened#{stored => {2, ?W}}))].
 
 highest_epoch_wins_test_() ->
     [?_assertMatch(#{role := {3, ?N}},
-                   decide(#{ordered => {2, ?W}, peers => #{?N => peer({3, ?N}), ?W => peer({2, ?W})}})),
-     ?_assertMatch(#{role := {4, ?E}}, decide(#{kept => {4, ?E}, ordered => {2, ?W}}))].
+                   decide(#{declared => {2, ?W}, peers => #{?N => peer({3, ?N}), ?W => peer({2, ?W})}})),
+     ?_assertMatch(#{role := {4, ?E}}, decide(#{stored => {4, ?E}, declared => {2, ?W}}))].
 
 an_epoch_is_never_lowered_test() ->
     ?assertMatch(#{role := {5, ?W}},
-                 decide(#{kept => {5, ?W}, ordered => {1, ?E}, peers => #{?W => peer({2, ?W})}})).
+                 decide(#{stored => {5, ?W}, declared => {1, ?E}, peers => #{?W => peer({2, ?W})}})).
 
 all_regions_break_an_epoch_tie_alike_test_() ->
-    [?_assertMatch(#{role := {2, ?W}}, decide(#{kept => {2, ?E}, peers => #{?W => peer({2, ?W})}})),
+    [?_assertMatch(#{role := {2, ?W}}, decide(#{stored => {2, ?E}, peers => #{?W => peer({2, ?W})}})),
      ?_assertMatch(#{role := {2, ?W}},
-                   decide(#{region => ?W, kept => {2, ?W}, peers => #{?E => peer({2, ?E})}}))].
+                   decide(#{region => ?W, stored => {2, ?W}, peers => #{?E => peer({2, ?E})}}))].
 
 another_primary_without_another_epoch_changes_nothing_test_() ->
-    Edited = #{memory => memory(#{settled => true, opened => 1}), ordered => {1, ?W}},
+    Edited = #{memory => memory(#{settled => true, opened => 1}), declared => {1, ?W}},
     [?_assert(open(Edited)),
      ?_assertMatch(#{role := {1, ?E}}, decide(Edited)),
      ?_assertNot(open(Edited#{region => ?W}))].
@@ -169,7 +169,7 @@ another_primary_without_another_epoch_changes_nothing_test_() ->
 %% A promotion.
 
 promoted_region_opens_when_the_old_primary_has_closed_test_() ->
-    Promoted = #{region => ?W, ordered => {2, ?W}, memory => memory(#{settled => true})},
+    Promoted = #{region => ?W, declared => {2, ?W}, memory => memory(#{settled => true})},
     Old = (peer({1, ?E}))#{open => true},
     [?_assertNot(open(Promoted#{peers => #{?E => Old}})),
      ?_test(says("waits for east to close", Promoted#{peers => #{?E => Old}})),
@@ -179,7 +179,7 @@ promoted_region_opens_when_the_old_primary_has_closed_test_() ->
      ?_assert(open(Promoted))].
 
 region_promoted_at_startup_needs_a_quorum_test_() ->
-    Promoted = #{region => ?W, ordered => {2, ?W}},
+    Promoted = #{region => ?W, declared => {2, ?W}},
     [?_assertNot(open(Promoted)),
      ?_assert(open(Promoted#{peers => #{?E => peer({2, ?W})}}))].
 
@@ -187,16 +187,16 @@ open_region_stays_open_test_() ->
     Open = #{memory => memory(#{settled => true, opened => 1})},
     [?_assert(open(Open)),
      %% One that has not heard yet that it was replaced closes by itself.
-     ?_assert(open(#{memory => memory(#{settled => true, opened => 2}), kept => {2, ?E},
+     ?_assert(open(#{memory => memory(#{settled => true, opened => 2}), stored => {2, ?E},
                      peers => #{?W => (peer({1, ?W}))#{open => true}}})),
      %% Open at an earlier epoch is not open at this one.
-     ?_assertNot(open(#{memory => memory(#{settled => true, opened => 1}), kept => {3, ?E},
+     ?_assertNot(open(#{memory => memory(#{settled => true, opened => 1}), stored => {3, ?E},
                         peers => #{?W => (peer({2, ?W}))#{open => true}}}))].
 
 %% Where each region serves traffic of its own.
 
 own(Changed) ->
-    maps:merge(#{ordered => {1, #{}}, kept => {1, #{}}, memory => memory(#{settled => true, opened => 1})},
+    maps:merge(#{declared => {1, #{}}, stored => {1, #{}}, memory => memory(#{settled => true, opened => 1})},
                Changed).
 
 each_region_is_open_beside_the_others_test_() ->
@@ -209,39 +209,40 @@ each_region_is_open_beside_the_others_test_() ->
      ?_test(says("can't know whether another region has taken that over by now: 0 of 1", Started)),
      ?_assert(open(Started#{peers => #{?W => West}})),
      ?_assertNot(open(Started#{peers => #{?W => West#{answered := false}}})),
-     ?_assert(open(Started#{alone => open, now => 31_000, peers => #{?W => West#{answered := false}}}))].
+     ?_assert(open(Started#{without_quorum => open, now => 31_000,
+                            peers => #{?W => West#{answered := false}}}))].
 
 a_region_whose_traffic_was_taken_over_closes_test_() ->
     Taken = {2, #{?E => ?W}},
     [?_assertNot(open(own(#{peers => #{?W => (peer(Taken))#{open := true}}}))),
-     ?_assertNot(open(own(#{kept => Taken}))),
-     ?_assertNot(open(own(#{ordered => Taken}))),
-     ?_assertNot(open(own(#{kept => Taken, vouched => {2, <<"boot">>}}))),
-     ?_test(says("west has taken over its traffic at epoch 2", own(#{kept => Taken}))),
+     ?_assertNot(open(own(#{stored => Taken}))),
+     ?_assertNot(open(own(#{declared => Taken}))),
+     ?_assertNot(open(own(#{stored => Taken, vouched => {2, <<"boot">>}}))),
+     ?_test(says("west has taken over its traffic at epoch 2", own(#{stored => Taken}))),
      %% The stack file's dr.lost says nothing at the same epoch.
-     ?_assertNot(open(own(#{kept => Taken, ordered => {2, #{}}}))),
+     ?_assertNot(open(own(#{stored => Taken, declared => {2, #{}}}))),
      ?_assertEqual("west has taken over its traffic at epoch 2",
-                   why(own(#{kept => Taken, ordered => {2, #{}}})))].
+                   why(own(#{stored => Taken, declared => {2, #{}}})))].
 
 region_that_takes_over_stays_open_test_() ->
     Taken = {2, #{?W => ?E}},
     Old = (peer({1, #{}}))#{open := true},
-    [?_assert(open(own(#{kept => Taken, peers => #{?W => Old}}))),
-     ?_test(says("serves its own traffic and that of west at epoch 2", own(#{kept => Taken}))),
-     ?_assert(open(own(#{kept => Taken, memory => memory(#{opened => 1})}))),
-     ?_assertNot(open(own(#{kept => Taken, memory => memory(#{})}))),
-     ?_assert(open(own(#{kept => Taken, memory => memory(#{}), vouched => {2, <<"boot">>}})))].
+    [?_assert(open(own(#{stored => Taken, peers => #{?W => Old}}))),
+     ?_test(says("serves its own traffic and that of west at epoch 2", own(#{stored => Taken}))),
+     ?_assert(open(own(#{stored => Taken, memory => memory(#{opened => 1})}))),
+     ?_assertNot(open(own(#{stored => Taken, memory => memory(#{})}))),
+     ?_assert(open(own(#{stored => Taken, memory => memory(#{}), vouched => {2, <<"boot">>}})))].
 
 traffic_is_handed_back_by_a_higher_epoch_test_() ->
-    Closed = own(#{kept => {2, #{?E => ?W}}, memory => memory(#{settled => true})}),
+    Closed = own(#{stored => {2, #{?E => ?W}}, memory => memory(#{settled => true})}),
     Back = (peer({3, #{}}))#{open := true},
     [?_assert(open(Closed#{peers => #{?W => Back}})),
      %% Another one's stays where it is.
      ?_assertNot(open(Closed#{peers => #{?W => Back#{role := {3, #{?E => ?W}}}}}))].
 
 another_shape_needs_another_epoch_test_() ->
-    [?_assertNot(open(own(#{kept => {1, ?W}}))),
-     ?_assert(open(own(#{kept => {1, ?W}, ordered => {2, #{}}})))].
+    [?_assertNot(open(own(#{stored => {1, ?W}}))),
+     ?_assert(open(own(#{stored => {1, ?W}, declared => {2, #{}}})))].
 
 serves_test_() ->
     [?_assertEqual(Serves, warren_agent_role:is_serving(?E, {1, Whose}))

@@ -27,8 +27,8 @@ again(Answers, Names) ->
                            (warren_agent_fake:config(east))#{queues := Queues, links := [], copies := []}),
     Context = warren_agent_fake:context(warren_agent_fake:broker(Answers)),
     _ = warren_agent_watermark_poller:tick(warren_agent_watermark_poller:start(Context), Context),
-    #{Name => {Time, Empty} || {mark, {_, Name}} := #{time := Time, empty := Empty}
-                                   <- warren_agent_cache:entries_of_kind(mark)}.
+    #{Name => {Time, Empty} || {watermark, {_, Name}} := #{time := Time, empty := Empty}
+                                   <- warren_agent_cache:entries_of_kind(watermark)}.
 
 each_leader_is_asked_test() ->
     ?assertEqual(#{<<"one">> => {96_000, false}, <<"two">> => {99_900, true}},
@@ -57,7 +57,8 @@ lengths_are_polled_only_with_backups_test_() ->
                                         #{queues => [Queue], links => [], copies => [], backup => Backup}),
                 Context = warren_agent_fake:context(warren_agent_fake:broker(Answers)),
                 _ = warren_agent_watermark_poller:tick(warren_agent_watermark_poller:start(Context), Context),
-                ?assertEqual(Length, maps:get(length, warren_agent_cache:get({mark, Queue}, none), unknown))
+                ?assertEqual(Length,
+                             maps:get(length, warren_agent_cache:get({watermark, Queue}, none), unknown))
             end) || {Backup, Length} <- [{true, 4}, {false, unknown}]].
 
 %% A follower knows less than the leader.

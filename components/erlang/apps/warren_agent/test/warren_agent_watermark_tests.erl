@@ -31,7 +31,7 @@ an_empty_queue_that_is_silent_grows_older_test() ->
 watermark_is_none_until_known_test() ->
     ?assertMatch(#{time := none}, warren_agent_watermark:update(answer(1000, 1000, 5, 3), none)).
 
-%% Under load some of the log is always on its way: the mark follows a turn behind.
+%% Under load some of the log is always on its way: the watermark follows a turn behind.
 watermark_of_a_busy_empty_queue_is_a_turn_behind_test() ->
     Turn =
         fun(N, Before) -> warren_agent_watermark:update(answer(N * 1000, N * 1000 + 1, N * 500, N * 500 - 3),

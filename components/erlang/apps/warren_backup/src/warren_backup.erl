@@ -119,7 +119,7 @@ store_snapshot(#{config := #{<<"region">> := Region}, work := WorkDir, restic :=
     Manifest = Contents#{region => Region, time => Time},
     ok = file:write_file(filename:join(WorkDir, "manifest.json"), json:encode(Manifest)),
     Messages = lists:sum([Count || #{<<"messages">> := Count} <- Parts]),
-    Needs = lists:min([Time | [Mark || #{<<"oldest">> := Mark} <- Parts, is_integer(Mark)]]),
+    Needs = lists:min([Time | [Oldest || #{<<"oldest">> := Oldest} <- Parts, is_integer(Oldest)]]),
     Gap = #{gap => 1 || #{<<"gap">> := true} <- Parts},
     warren_backup_restic:store_snapshot(Restic, Region,
                                         Gap#{time => Time, needs => Needs, messages => Messages}),

@@ -17,8 +17,8 @@ stream(Items) ->
                  end)
     end.
 
-message(Offset, {Time, Mark}) ->
-    Body = iolist_to_binary(json:encode(#{v => 1, time => Time, marks => #{work => Mark}})),
+message(Offset, {Time, Watermark}) ->
+    Body = iolist_to_binary(json:encode(#{v => 1, time => Time, marks => #{work => Watermark}})),
     (message(Offset, Body))#{type := <<"warren.heartbeat">>};
 message(Offset, replay) -> (message(Offset, <<"{}">>))#{type := <<"warren.replay">>};
 message(Offset, Body) ->

@@ -19,7 +19,7 @@ watermark_rows(Config, Cached, Now) ->
                    age => max(0, Now - maps:get(Queue, SentAt))}
                  || #{source := Source, vhost := Vhost, stream := Stream, queues := Queues}
                         <- warren_agent_config:local_copies(Config),
-                    #{{beat, {Vhost, Stream}, Source} := #{marks := Watermarks, marked := SentAt}}
+                    #{{beat, {Vhost, Stream}, Source} := #{marks := Watermarks, sent_at := SentAt}}
                         <- [Cached],
                     Queue <- Queues, #{Queue := Watermark} <- [Watermarks]]).
 
@@ -30,13 +30,13 @@ list_sizes() -> warren_agent_worker:last_measurement(warren_copies_sizes, []).
 %% copy has a gap.
 -spec fill_heartbeat({binary(), binary(), binary()}, warren_agent_config:config(), map()) -> map().
 fill_heartbeat({Vhost, Exchange, Key}, #{region := Region, copies := Copies}, Watermarks) ->
-    Carried = [Copy || #{source := Source, vhost := In, tee := Outbound} = Copy <- Copies,
+    Carried = [Copy || #{source := Source, vhost := In, outbound := Outbound} = Copy <- Copies,
                        {Source, In, Outbound, <<>>} =:= {Region, Vhost, Key, Exchange}],
-    Measured = #{Queue => maps:get({mark, {Vhost, Queue}}, Watermarks, #{})
+    Measured = #{Queue => maps:get({watermark, {Vhost, Queue}}, Watermarks, #{})
                  || #{queues := Queues} <- Carried, Queue <- Queues},
     Fields = #{marks => #{Queue => Time || Queue := #{time := Time} <- Measured, is_integer(Time)},
                holes => [Copied || #{exchange := Copied, holes := Holes} <- Carried,
-                                   #{{mark, {Vhost, Holes}} := #{empty := false}} <- [Watermarks]]},
+                                   #{{watermark, {Vhost, Holes}} := #{empty := false}} <- [Watermarks]]},
     case #{Queue => Length || Queue := #{length := Length} <- Measured} of
         Lengths when map_size(Lengths) > 0 -> Fields#{lengths => Lengths};
         _ -> Fields

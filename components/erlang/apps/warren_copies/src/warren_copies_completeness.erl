@@ -80,6 +80,7 @@ assess_copy(#{source := Source, vhost := Vhost, stream := Stream} = Copy, Cached
                        codes => [no_heartbeat]}
     end.
 
+%% The texts say "mark" for a watermark: the commands of earlier releases recognize a gap by its text.
 -spec list_gaps(warren_agent_config:copy(), map(), integer()) -> [{code(), binary()}].
 list_gaps(#{exchange := Exchange, queues := Queues}, #{marks := Watermarks, holes := Holes}, First) ->
     Dropped = case lists:member(Exchange, Holes) of

@@ -8,9 +8,9 @@
 -export_type([order/0, key/0, progress/0]).
 
 %% id: of the replay; again: also deliver what an earlier replay delivered; margin: milliseconds before each
-%% watermark; marks: watermarks of the queues to fill, none if unknown.
+%% watermark. watermarks: of the queues to fill, none if unknown. In the parameter, each is a `mark`.
 -type order() :: #{id := binary(), again := boolean(), margin := non_neg_integer(),
-                   marks := #{warren_agent_config:queue() => integer() | none}}.
+                   watermarks := #{warren_agent_config:queue() => integer() | none}}.
 %% Of a job: the vhost, the copied exchange and the first queue that it fills.
 -type key() :: {binary(), binary(), binary()}.
 %% The progress of a job, with some of ?PROGRESS.
@@ -37,7 +37,7 @@ order_from_json(#{<<"v">> := 1, <<"id">> := Id, <<"margin_ms">> := Margin, <<"ag
                   <<"queues">> := Queues})
   when is_binary(Id), is_integer(Margin), Margin >= 0 ->
     #{id => Id, again => Again, margin => Margin,
-      marks => maps:from_list([parse_watermark(Queue) || Queue <- Queues])}.
+      watermarks => maps:from_list([parse_watermark(Queue) || Queue <- Queues])}.
 
 -spec parse_watermark(map()) -> {warren_agent_config:queue(), none | integer()}.
 parse_watermark(#{<<"vhost">> := Vhost, <<"queue">> := Queue, <<"mark">> := null}) -> {{Vhost, Queue}, none};
@@ -46,7 +46,7 @@ parse_watermark(#{<<"vhost">> := Vhost, <<"queue">> := Queue, <<"mark">> := Wate
     {{Vhost, Queue}, Watermark}.
 
 -spec encode_order(order()) -> binary().
-encode_order(#{id := Id, again := Again, margin := Margin, marks := Watermarks}) ->
+encode_order(#{id := Id, again := Again, margin := Margin, watermarks := Watermarks}) ->
     Queues = [#{vhost => Vhost, queue => Queue, mark => case Watermark of none -> null; _ -> Watermark end}
               || {Vhost, Queue} := Watermark <- maps:iterator(Watermarks, ordered)],
     iolist_to_binary(json:encode(#{v => 1, id => Id, again => Again, margin_ms => Margin, queues => Queues})).
@@ -56,7 +56,7 @@ encode_order(#{id := Id, again := Again, margin := Margin, marks := Watermarks})
 -spec plan_jobs(binary(), order(), warren_agent_config:config(),
                 Progress :: {binary(), #{key() => progress()}}) ->
           [{key(), warren_copies_replay_job:job()}].
-plan_jobs(Source, #{id := Id, marks := Watermarks} = Order, Config, {Last, Progress}) ->
+plan_jobs(Source, #{id := Id, watermarks := Watermarks} = Order, Config, {Last, Progress}) ->
     Same = Id =:= Last,
     [{Key, #{vhost => Vhost, exchange => Exchange, stream => Stream, queues => Queues, route => Route,
              from => start_position(Order, Same, Done, Wanted), floor => floor_offset(Order, Same, Done),

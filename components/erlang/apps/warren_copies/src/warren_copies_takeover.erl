@@ -75,7 +75,7 @@ plan_replays(#{id := Id, from := From} = Promotion, Previous, #{now := Now, foun
         ++ list_gaps(maps:keys(Wanted), View) ++ Unreachable,
     {Promotion#{state := <<"replaying">>, ordered => Now, lacking => Lacking,
                 marks => #{Source => key_by_name(Watermarks) || Source := Watermarks <- Wanted}},
-     #{Source => #{id => Id, again => false, margin => Margin, marks => Watermarks}
+     #{Source => #{id => Id, again => false, margin => Margin, watermarks => Watermarks}
        || Source := Watermarks <- Wanted}}.
 
 %% What the old primary had received by its own promotion, and may not have acknowledged, is not in its

@@ -28,15 +28,15 @@ job(From) ->
 begun(From) when not is_map(From) -> begun(job(From));
 begun(Job) ->
     {Pid, _} = warren_copies_replay_job:start(Job, broker(self()), self()),
-    {{_, _, <<"copy">>, <<>>, false, _}, {amqp_msg, _, Watermark}} = published(),
+    {{_, _, <<"copy">>, <<>>, false, _}, {amqp_msg, _, Marker}} = published(),
     Pid ! {'basic.ack', 1, false},
-    {Pid, Watermark}.
+    {Pid, Marker}.
 
 %% The same when it consumes the messages, from an offset.
 carrying(From, Offset) ->
-    {Pid, Watermark} = begun(From),
+    {Pid, Marker} = begun(From),
     {<<"carry">>, Offset, Pid} = consumes(),
-    {Pid, Watermark}.
+    {Pid, Marker}.
 
 consumes() -> receive {consumes, Consumer, From, Pid} -> {Consumer, From, Pid} end.
 
@@ -51,8 +51,8 @@ beat(Pid, Consumer, Tag, Offset, Time) ->
 
 message(Pid, Tag, Offset, Body) -> deliver(Pid, <<"carry">>, Tag, Offset, undefined, Body).
 
-mark(Pid, Consumer, Tag, Offset, Watermark) ->
-    deliver(Pid, Consumer, Tag, Offset, <<"warren.replay">>, Watermark).
+deliver_marker(Pid, Consumer, Tag, Offset, Marker) ->
+    deliver(Pid, Consumer, Tag, Offset, <<"warren.replay">>, Marker).
 
 published() -> receive {published, Published} -> Published after 500 -> none end.
 
@@ -81,7 +81,7 @@ told(Pid) -> receive {replayed, Pid, Done} -> Done after 3000 -> none end.
 replays_up_to_the_end_marker_test_() ->
     warren_agent_fake:isolated(
       fun() ->
-              {Pid, Watermark} = carrying({offset, 7}, 7),
+              {Pid, Marker} = carrying({offset, 7}, 7),
               %% Of the chunk before the offset, a heartbeat, and two messages.
               message(Pid, 1, 6, <<"earlier">>),
               beat(Pid, <<"carry">>, 2, 7, 1),
@@ -89,8 +89,8 @@ replays_up_to_the_end_marker_test_() ->
               message(Pid, 4, 9, <<"b">>),
               ?assertEqual({{<<"twin">>, <<"key">>}, [{<<"own">>, longstr, <<"kept">>}], <<"a">>}, next()),
               {_, _, <<"b">>} = next(),
-              mark(Pid, <<"carry">>, 5, 10, <<"of another replay">>),
-              mark(Pid, <<"carry">>, 6, 11, Watermark),
+              deliver_marker(Pid, <<"carry">>, 5, 10, <<"of another replay">>),
+              deliver_marker(Pid, <<"carry">>, 6, 11, Marker),
               %% It ends when all is confirmed, not before; what comes after the end is not its.
               message(Pid, 7, 12, <<"later">>),
               Pid ! {'basic.ack', 2, false},
@@ -118,22 +118,22 @@ unconfirmed_message_is_not_acknowledged_test_() ->
 unroutable_message_is_not_counted_test_() ->
     warren_agent_fake:isolated(
       fun() ->
-              {Pid, Watermark} = carrying({offset, 0}, 0),
+              {Pid, Marker} = carrying({offset, 0}, 0),
               message(Pid, 1, 0, <<"a">>),
               message(Pid, 2, 1, <<"b">>),
               Pid ! {{'basic.return', 312, <<"NO_ROUTE">>, <<"twin">>, <<"key">>}, {amqp_msg, x, <<"a">>}},
               Pid ! {'basic.ack', 3, true},
-              mark(Pid, <<"carry">>, 3, 2, Watermark),
+              deliver_marker(Pid, <<"carry">>, 3, 2, Marker),
               ?assertMatch({normal, #{read := 2, delivered := 1}}, ended(Pid))
       end).
 
 nacked_message_is_republished_test_() ->
     warren_agent_fake:isolated(
       fun() ->
-              {Pid, Watermark} = carrying({offset, 0}, 0),
+              {Pid, Marker} = carrying({offset, 0}, 0),
               message(Pid, 1, 0, <<"a">>),
               {_, _, <<"a">>} = First = next(),
-              mark(Pid, <<"carry">>, 2, 1, Watermark),
+              deliver_marker(Pid, <<"carry">>, 2, 1, Marker),
               Pid ! {'basic.nack', 2, false, false},
               timer:sleep(300),
               ?assertEqual(First, next()),
@@ -154,13 +154,13 @@ it_begins_at_the_last_heartbeat_before_the_time_test_() ->
 looks_further_back_and_reports_the_gap_test_() ->
     warren_agent_fake:isolated(
       fun() ->
-              {Pid, Watermark} = begun({time, 10_000_000}),
+              {Pid, Marker} = begun({time, 10_000_000}),
               [begin
                    {Consumer, From, Pid} = consumes(),
                    beat(Pid, Consumer, 1, 5, 10_000_700)
                end || From <- [9940, 6400, <<"first">>]],
               ?assertMatch({<<"carry">>, 0, Pid}, consumes()),
-              mark(Pid, <<"carry">>, 1, 6, Watermark),
+              deliver_marker(Pid, <<"carry">>, 1, 6, Marker),
               ?assertMatch({normal, #{short_ms := 700, delivered := 0}}, ended(Pid))
       end).
 
@@ -168,19 +168,19 @@ looks_further_back_and_reports_the_gap_test_() ->
 it_begins_at_the_last_heartbeat_of_all_test_() ->
     warren_agent_fake:isolated(
       fun() ->
-              {Pid, Watermark} = begun({time, 100_000}),
+              {Pid, Marker} = begun({time, 100_000}),
               {Consumer, _, Pid} = consumes(),
               beat(Pid, Consumer, 1, 20, 98_000),
-              mark(Pid, Consumer, 2, 25, Watermark),
+              deliver_marker(Pid, Consumer, 2, 25, Marker),
               ?assertMatch({<<"carry">>, 20, Pid}, consumes())
       end).
 
 messages_of_an_earlier_replay_are_skipped_test_() ->
     warren_agent_fake:isolated(
       fun() ->
-              {Pid, Watermark} = carrying((job({offset, 20}))#{floor := 25}, 25),
+              {Pid, Marker} = carrying((job({offset, 20}))#{floor := 25}, 25),
               message(Pid, 1, 24, <<"delivered">>),
-              mark(Pid, <<"carry">>, 2, 50, Watermark),
+              deliver_marker(Pid, <<"carry">>, 2, 50, Marker),
               ?assertMatch({normal, #{read := 0}}, ended(Pid))
       end).
 

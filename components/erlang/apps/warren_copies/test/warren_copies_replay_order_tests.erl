@@ -3,7 +3,7 @@
 -include_lib("eunit/include/eunit.hrl").
 
 -define(KEY, {<<"shop">>, <<"orders">>, <<"orders.work">>}).
--define(MARK, 1_795_578_919_137).
+-define(WATERMARK, 1_795_578_919_137).
 
 %% The order as Python writes it, changed.
 decode(Changed) ->
@@ -39,7 +39,7 @@ invalid_order_is_rejected_test_() ->
 job_start_position_test_() ->
     Going = #{state => <<"carrying">>, next => 77, read => 3},
     Ended = #{state => <<"done">>, next => 91, 'end' => 90, made => <<"s">>},
-    Watermark = {time, ?MARK - 2000},
+    Watermark = {time, ?WATERMARK - 2000},
     [?_assertMatch(#{from := From, floor := Floor, before := Before}, job(Changed, Last, Done))
      || {From, Floor, Before, Changed, Last, Done} <-
             [{Watermark, 0, #{}, #{}, <<>>, #{}},

@@ -14,7 +14,7 @@ found(Known, From) ->
 
 offsets_apply_to_the_same_stream_only_test_() ->
     [?_assertEqual({{offset, 50}, 25}, found(<<"copy_2">>, {offset, 50})),
-     %% By a warden that did not tell yet.
+     %% By an agent that did not tell yet.
      ?_assertEqual({{offset, 50}, 25}, found(none, {offset, 50})),
      ?_assertEqual({first, 0}, found(<<"copy_1">>, {offset, 50})),
      ?_assertEqual({{time, 9}, 0}, found(<<"copy_1">>, {time, 9}))].

@@ -65,7 +65,7 @@ a_requested_planned_change_gets_no_partial_replay_under_its_id_test() ->
 a_new_agent_looks_for_watermarks_before_it_replays_everything_test() ->
     Lost = (view([]))#{lost := [?E]},
     ?assertEqual(wait, decide(#{}, Lost#{since := 999_000})),
-    ?assertMatch({_, #{?E := #{marks := #{?WORK := none}}}},
+    ?assertMatch({_, #{?E := #{watermarks := #{?WORK := none}}}},
                  warren_agent_takeover:advance(waiting(#{}), none, Lost)).
 
 a_clock_that_is_ahead_widens_the_margin_test() ->
@@ -85,7 +85,7 @@ advance_after(Previous) ->
 inherited_messages_are_replayed_unless_acknowledged_test_() ->
     Previous = #{from => ?N, marks => #{?N => #{<<"shop/orders.work">> => 5}}},
     Sources = fun(More) -> maps:keys(element(2, advance_after(maps:merge(Previous, More)))) end,
-    [?_assertMatch({_, #{?N := #{id := <<"id">>, marks := #{?WORK := 5}}}}, advance_after(Previous)),
+    [?_assertMatch({_, #{?N := #{id := <<"id">>, watermarks := #{?WORK := 5}}}}, advance_after(Previous)),
      ?_assertEqual([?E, ?N], Sources(#{clock => 900_001})),
      ?_assertEqual([?E], Sources(#{clock => 900_000}))].
 

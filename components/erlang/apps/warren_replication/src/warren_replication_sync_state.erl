@@ -24,10 +24,11 @@
                                     settled := boolean()}}.
 
 %% proposal: the last record that it made. trusted: no election can go by a record of another standby.
+%% without_standby: confirms wait for nobody.
 %% chosen: the standby that confirms wait for; joining since a time, caught up, or named.
 -record(state, {config :: warren_replication_config:config(), epoch = 0 :: non_neg_integer(),
                 proposal = none :: none | sync_record(), trusted = false :: boolean(),
-                alone = false :: boolean(), settled = false :: boolean(),
+                without_standby = false :: boolean(), settled = false :: boolean(),
                 chosen = none :: none | {binary(), integer() | caught_up | named}}).
 -opaque state() :: #state{}.
 
@@ -59,7 +60,7 @@ follow_standbys(#{live := Live} = View, #state{chosen = {Standby, Stage}} = Stat
         false -> follow_standbys(View, State#state{chosen = none})
     end;
 follow_standbys(#{live := []}, #state{chosen = none, trusted = true} = State) ->
-    State#state{alone = can_go_alone(State)};
+    State#state{without_standby = can_continue_without_standby(State)};
 follow_standbys(_, State) -> State.
 
 -spec propose_record(view(), state()) -> state().
@@ -71,7 +72,7 @@ propose_record(#{live := Live} = View, #state{chosen = Chosen, proposal = Propos
                  {none, none} -> list_standbys(State) -- Live =/= [];
                  _ -> false
              end,
-    case IsLost andalso (Live =/= [] orelse can_go_alone(State)) of
+    case IsLost andalso (Live =/= [] orelse can_continue_without_standby(State)) of
         true -> State#state{chosen = none, trusted = false, proposal = make_record(<<>>, View, State)};
         false -> State
     end.
@@ -91,7 +92,7 @@ rank_record(#{epoch := Epoch, serial := Serial}) -> {Epoch, Serial}.
 %% Says whether it wants to know which standbys have all synchronous queues as they are now.
 -spec needs_audit(state()) -> boolean().
 needs_audit(#state{chosen = {_, Stage}}) -> is_integer(Stage);
-needs_audit(#state{settled = Settled, alone = Alone}) -> Settled orelse Alone.
+needs_audit(#state{settled = Settled, without_standby = WithoutStandby}) -> Settled orelse WithoutStandby.
 
 %% A standby has them as they were when an audit began. Publishers start to wait only for one that is close.
 -spec record_audit(binary(), {Began :: integer(), Now :: integer()}, state()) -> state().
@@ -102,8 +103,8 @@ record_audit(Standby, {Began, Now},
              #state{chosen = none, config = #{synchronous := #{timeout := Timeout}}} = State)
   when Now - Began < Timeout div 4 ->
     case State#state.settled of
-        true -> State#state{alone = false, chosen = {Standby, Now}};
-        false -> State#state{alone = false}
+        true -> State#state{without_standby = false, chosen = {Standby, Now}};
+        false -> State#state{without_standby = false}
     end;
 record_audit(_, _, State) -> State.
 
@@ -111,22 +112,24 @@ record_audit(_, _, State) -> State.
 -spec is_enough([binary()], state()) -> boolean().
 is_enough(Having, #state{trusted = false} = State) -> list_standbys(State) -- Having =:= [];
 is_enough(Having, #state{chosen = {Standby, _}}) -> lists:member(Standby, Having);
-is_enough(Having, #state{alone = Alone}) -> Alone orelse Having =/= [].
+is_enough(Having, #state{without_standby = WithoutStandby}) -> WithoutStandby orelse Having =/= [].
 
-%% joining: confirms wait for a standby, but none is named yet.
+%% joining: confirms wait for a standby, but none is named yet. alone: they wait for no standby. The agent
+%% reads these states, and they are labels of a metric.
 -spec describe(Live :: [binary()], state()) ->
           #{state := synchronous | joining | alone | refusing, proposal := none | sync_record()}.
 describe(Live, #state{proposal = Proposal} = State) ->
     #{proposal => Proposal,
       state => case {is_enough(Live, State), State} of
                    {false, _} -> refusing;
-                   {_, #state{alone = true}} -> alone;
+                   {_, #state{without_standby = true}} -> alone;
                    {_, #state{trusted = true, chosen = {_, named}}} -> synchronous;
                    _ -> joining
                end}.
 
--spec can_go_alone(state()) -> boolean().
-can_go_alone(#state{config = #{synchronous := #{without_standby := Choice}}}) -> Choice =:= <<"continue">>.
+-spec can_continue_without_standby(state()) -> boolean().
+can_continue_without_standby(#state{config = #{synchronous := #{without_standby := Choice}}}) ->
+    Choice =:= <<"continue">>.
 
 -spec list_standbys(state()) -> [binary()].
 list_standbys(#state{config = #{peers := Peers}}) -> maps:keys(Peers).

@@ -263,7 +263,7 @@ report_state(Live, #synchronizer{state = State, waits = All} = Server) ->
                                                           reported => now_ms()}),
     Server#synchronizer{waits = Waits}.
 
-%% An alert would miss a time alone that falls between two scrapes.
+%% An alert would miss a time without a standby that falls between two scrapes.
 -spec log_change(Before :: term(), atom()) -> ok.
 log_change(alone, alone) -> ok;
 log_change(_, alone) -> logger:warning("warren_replication: synchronous queues confirm without a standby");

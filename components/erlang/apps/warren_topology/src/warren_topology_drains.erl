@@ -16,8 +16,8 @@
 -type outbound() :: #{vhost := binary(), queue := binary(), target := binary(), shovel := binary(),
                       exchanges := [binary()]}.
 
-%% Outbound queues are named by `ShovelLink.outbound_queue`. A drain's shovel and exchange have the old
-%% queue's name, with another beginning of the same length.
+%% Outbound queues have `tee` in their names (`ShovelLink.outbound_queue`). A drain's shovel and exchange have
+%% the old queue's name, with another beginning of the same length.
 -define(OUTBOUND, "warren.tee.").
 -define(DRAIN, "warren.old.").
 

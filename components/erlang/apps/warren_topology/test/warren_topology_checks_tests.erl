@@ -45,9 +45,9 @@ queue_with_other_arguments_is_refused_test_() ->
      || Body <- [<<"{\"arguments\":{\"x-queue-type\":\"classic\"}}">>, <<"{\"arguments\":[]}">>,
                  <<"{\"arguments\":{\"x-queue-type\":\"quorum\",\"x-max-length\":1}}">>]].
 
-%% An estate whose copies are older has to be able to change its roles.
+%% A stack whose copies are older has to be able to change its roles.
 legacy_outbound_queue_is_kept_test_() ->
-    Tee = fun(Name, Arguments) ->
+    Check = fun(Name, Arguments) ->
                   Has = json:encode(#{<<"arguments">> => Arguments}),
                   Path = "/api/queues/shop/" ++ binary_to_list(Name),
                   {Client, Log} = warren_topology_fake:client(#{{get, Path} => {200, iolist_to_binary(Has)}}),
@@ -56,9 +56,9 @@ legacy_outbound_queue_is_kept_test_() ->
                   ok = warren_topology_checks:check_immutable(Client, #{<<"queues">> => [Queue]}),
                   warren_topology_fake:changed(Log)
           end,
-    [?_assertEqual([], Tee(<<"warren.tee.west.orders">>, ?QUORUM)),
-     ?_assertThrow({failed, _}, Tee(<<"warren.tee.west.orders">>, #{})),
-     ?_assertThrow({failed, _}, Tee(<<"orders">>, ?QUORUM))].
+    [?_assertEqual([], Check(<<"warren.tee.west.orders">>, ?QUORUM)),
+     ?_assertThrow({failed, _}, Check(<<"warren.tee.west.orders">>, #{})),
+     ?_assertThrow({failed, _}, Check(<<"orders">>, ?QUORUM))].
 
 %% `up` goes on: roles have to change whatever an object was made as.
 other_durability_only_warns_test_() ->
