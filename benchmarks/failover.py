@@ -36,7 +36,7 @@ from benchmarks.traffic import QUEUE, VHOST, Consumer, Publisher, drain_queue
 from examples.client.names import addresses
 from warren.clients.kubernetes import Cluster
 from warren.clients.streams import exec_in_pod
-from warren.components.outputs import StackOutputs, parse_stack_outputs
+from warren.components.shared.stack_outputs import StackOutputs, parse_stack_outputs
 from warren.lab.api import Lab, interrupt_as_error
 from warren.lab.errors import LabError
 

@@ -17,7 +17,7 @@ from pika.exceptions import ConnectionBlockedTimeout
 from benchmarks.testbed import BROKER_MEMORY, REGIONS
 from benchmarks.traffic import EXCHANGE, QUEUE, VHOST, Consumer, Publisher, connection_parameters
 from examples.client.connection import Lost, losses_by_their_name
-from warren.components.outputs import StackOutputs
+from warren.components.shared.stack_outputs import StackOutputs
 
 RATE = 5000
 ALARM_SECONDS = 40

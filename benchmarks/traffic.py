@@ -16,7 +16,7 @@ import pika
 from pika.spec import Basic
 
 from examples.client.connection import Lost, losses_by_their_name
-from warren.components.outputs import StackOutputs
+from warren.components.shared.stack_outputs import StackOutputs
 
 VHOST, EXCHANGE, QUEUE = "shop", "orders", "orders.work"
 WINDOW = 2000

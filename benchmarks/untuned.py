@@ -27,7 +27,7 @@ def strip_tuning(conf: str, common: Sequence[str] = ()) -> str:
 def build(common: Sequence[str]) -> None:
     """Registers the stack. No setting removes warren's own keys, so their rendering is wrapped."""
     from warren.components import program
-    from warren.components.broker import configuration
+    from warren.components.rabbitmq.broker import configuration
 
     rendered = configuration.render_rabbitmq_conf
 

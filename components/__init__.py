@@ -10,15 +10,15 @@ from importlib import import_module
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from warren.components.arguments import ArgumentError
-    from warren.components.certificates import CertificateAuthority
     from warren.components.estate import Estate
     from warren.components.links.federation_link import FederationLink
     from warren.components.links.shovel_link import ShovelLink
-    from warren.components.monitoring.monitoring import Monitoring
+    from warren.components.public_monitoring import Monitoring
+    from warren.components.rabbitmq.certificates import CertificateAuthority
+    from warren.components.rabbitmq.cluster_reference import ClusterReference
     from warren.components.rabbitmq_cluster import RabbitMQCluster
-    from warren.components.reference import ClusterReference
-    from warren.components.topology.virtual_host import VirtualHost
+    from warren.components.settings.keywords.validation import ArgumentError
+    from warren.components.virtual_host import VirtualHost
 
 __all__ = [
     "ArgumentError",
@@ -36,15 +36,15 @@ __version__ = "0.7.0.dev0"
 """The version of warren. The package's metadata, `warren --version` and the outputs read it here."""
 
 _MODULES = {
-    "ArgumentError": "arguments",
-    "CertificateAuthority": "certificates",
-    "ClusterReference": "reference",
+    "ArgumentError": "settings.keywords.validation",
+    "CertificateAuthority": "rabbitmq.certificates",
+    "ClusterReference": "rabbitmq.cluster_reference",
     "Estate": "estate",
     "FederationLink": "links.federation_link",
-    "Monitoring": "monitoring.monitoring",
+    "Monitoring": "monitoring",
     "RabbitMQCluster": "rabbitmq_cluster",
     "ShovelLink": "links.shovel_link",
-    "VirtualHost": "topology.virtual_host",
+    "VirtualHost": "virtual_host",
 }
 
 if not TYPE_CHECKING:  # a type checker would take any misspelt name for one of these

@@ -9,41 +9,41 @@ from typing import TYPE_CHECKING, Any, ClassVar, Unpack
 import pulumi
 
 from warren.components import __version__
-from warren.components.arguments import refuse_arguments
 from warren.components.backup import create_buckets
-from warren.components.certificates import CertificateAuthority, CertificateAuthorityArgs
-from warren.components.context import MAX_COMMON_NAME_LENGTH, shorten_name
-from warren.components.cross_region import CrossRegion
-from warren.components.dns import (
+from warren.components.clouds.dns import (
     Naming,
     NamingArgs,
     PrimaryFollowing,
     build_naming,
     order_regions,
 )
-from warren.components.document_size import refuse_large
-from warren.components.estate_arguments import (
+from warren.components.guards import Owner, Protection, guard_component
+from warren.components.links import LinkCertificates, LinkCertificatesArgs
+from warren.components.rabbitmq.certificates import CertificateAuthority, CertificateAuthorityArgs
+from warren.components.rabbitmq_cluster import RabbitMQCluster
+from warren.components.regions.cross_region import CrossRegion
+from warren.components.regions.document_size import refuse_large
+from warren.components.regions.estate_settings import (
     NAMING,
     EstateArgs,
     Providers,
     Secrets,
     parse_estate_arguments,
 )
-from warren.components.guards import Owner, Protection, guard_component
-from warren.components.links import LinkCertificates, LinkCertificatesArgs
-from warren.components.outputs import (
+from warren.components.regions.running_context import build_context
+from warren.components.regions.steps import RegionArgs, build_region_cloud
+from warren.components.settings.keywords.validation import refuse_arguments
+from warren.components.settings.load import complete_settings
+from warren.components.settings.models.arguments import EstateArguments
+from warren.components.settings.validation.model import Model
+from warren.components.settings.values import duration_seconds
+from warren.components.shared.context import MAX_COMMON_NAME_LENGTH, shorten_name
+from warren.components.shared.stack_outputs import (
     NamesOutputs,
     StackOutputs,
     encode_outputs_copy,
     serialize_outputs,
 )
-from warren.components.rabbitmq_cluster import RabbitMQCluster
-from warren.components.region_steps import RegionArgs, build_region_cloud
-from warren.components.running_context import build_context
-from warren.components.settings.load import complete_settings
-from warren.components.settings.models.arguments import EstateArguments
-from warren.components.settings.validation.model import Model
-from warren.components.settings.values import duration_seconds
 from warren.components.state.deployed import keep_deployed_providers
 from warren.components.state.identity import claim_identity
 from warren.components.state.resources import ESTATE

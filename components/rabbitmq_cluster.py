@@ -10,30 +10,33 @@ from weakref import WeakKeyDictionary
 import pulumi
 from pulumi.runtime.settings import get_monitor
 
-from warren.components.additions import Additions
-from warren.components.arguments import validate_secret_names
-from warren.components.certificates import CertificateAuthority
-from warren.components.certificates.authority import build_authority_args, validate_authority
-from warren.components.client import ClientOutputs
 from warren.components.clouds import Cloud
 from warren.components.clouds.existing.given import GivenCluster, name_missing_context
-from warren.components.context import Context
-from warren.components.cross_region import CrossRegion
 from warren.components.guards import Owner, guard_component
-from warren.components.kubernetes.uid import read_uid
-from warren.components.outputs import serialize_outputs
-from warren.components.providers import find_provider_in_options
-from warren.components.reference import ClusterFacts, ClusterReference, Failover
-from warren.components.region_steps import RegionArgs, RegionSteps
-from warren.components.running_context import build_context
+from warren.components.rabbitmq.certificates import CertificateAuthority
+from warren.components.rabbitmq.certificates.authority import (
+    build_authority_args,
+    validate_authority,
+)
+from warren.components.rabbitmq.cluster_reference import ClusterFacts, ClusterReference, Failover
+from warren.components.regions.cross_region import CrossRegion
+from warren.components.regions.running_context import build_context
+from warren.components.regions.steps import RegionArgs, RegionSteps
+from warren.components.regions.vhosts_and_links import Additions
 from warren.components.settings import Settings
+from warren.components.settings.keywords.as_stack_file import DEFAULT_DOMAIN, StackArguments
+from warren.components.settings.keywords.validation import validate_secret_names
 from warren.components.settings.models.arguments import AuthorityArguments, ClusterArguments
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.clouds.existing import ExistingRegion
 from warren.components.settings.models.fence import fenced_regions
 from warren.components.settings.rules.warnings import list_warnings
 from warren.components.settings.validation.model import Finding, Loc, Model
-from warren.components.stack_arguments import DEFAULT_DOMAIN, StackArguments
+from warren.components.shared.client_settings import ClientOutputs
+from warren.components.shared.context import Context
+from warren.components.shared.kubernetes.uid import read_uid
+from warren.components.shared.providers import find_provider_in_options
+from warren.components.shared.stack_outputs import serialize_outputs
 from warren.components.state.identity import claim_identity
 from warren.components.state.resources import CLUSTER, NAMESPACE, REGION
 from warren.components.topology import Users, UsersArgs

@@ -10,8 +10,8 @@ from typing import Any, cast
 
 import pulumi
 
-from warren.components.packing import unpacked
 from warren.components.settings.validation.open_ranges import is_public
+from warren.components.shared.document_compression import unpacked
 from warren.policies.model import RegisteredResource
 
 UNKNOWN: str = pulumi.runtime.rpc.UNKNOWN

@@ -15,8 +15,8 @@ from pydantic.alias_generators import to_snake
 
 from provider.estate import Estate
 from provider.inputs import resolve_inputs
+from provider.public_classes import CLASSES, import_component, name_type_token
 from warren.components import ClusterReference
-from warren.components.catalog import CLASSES, import_component, name_type_token
 from warren.components.settings import SettingsError
 
 _NAMES = {name_type_token(name): name for name in CLASSES}

@@ -7,9 +7,9 @@ from typing import Any
 import pulumi
 
 from warren import components
-from warren.components.estate_arguments import parse_estate_arguments
-from warren.components.outputs import serialize_outputs
+from warren.components.regions.estate_settings import parse_estate_arguments
 from warren.components.settings.running import refuse_empty_passphrase
+from warren.components.shared.stack_outputs import serialize_outputs
 
 _unprefixed: dict[str, str] = {}
 """By stack, the name of its estate without a prefix. A preview and its update construct the same one."""

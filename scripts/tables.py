@@ -6,7 +6,7 @@ import json
 from collections.abc import Iterator
 from typing import Any, cast
 
-from warren.components.settings.validation.pending import SCHEMA_KEY
+from warren.components.shared.pending import SCHEMA_KEY
 
 Json = dict[str, Any]
 

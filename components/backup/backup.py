@@ -16,10 +16,13 @@ from pulumi_kubernetes import batch, core, meta
 from warren.components.backup.buckets import ManagedBucket
 from warren.components.backup.pod import STORAGE_CA, build_backup_pod
 from warren.components.backup.storage import StorageAccess, resolve_storage_access
-from warren.components.backup_names import BACKUP_OBJECT_NAME, STORAGE_KEY
-from warren.components.broker.names import AMQPS_PORT, MANAGEMENT_PORT, BrokerNames
-from warren.components.context import Context
-from warren.components.kubernetes import (
+from warren.components.rabbitmq.broker.names import AMQPS_PORT, MANAGEMENT_PORT, BrokerNames
+from warren.components.settings.models.backup import Backup as BackupSettings
+from warren.components.settings.models.broker.broker import Broker
+from warren.components.settings.values import duration_ms
+from warren.components.shared.context import Context
+from warren.components.shared.document_compression import pack_document
+from warren.components.shared.kubernetes import (
     NetworkPolicyArgs,
     Workload,
     create_network_policy,
@@ -27,10 +30,7 @@ from warren.components.kubernetes import (
     read_copies_modules,
     read_erlang_modules,
 )
-from warren.components.packing import pack_document
-from warren.components.settings.models.backup import Backup as BackupSettings
-from warren.components.settings.models.broker.broker import Broker
-from warren.components.settings.values import duration_ms
+from warren.components.shared.names.backup import BACKUP_OBJECT_NAME, STORAGE_KEY
 from warren.components.topology.users import ADMIN
 
 JOB = Workload("rabbitmq", "backup")

@@ -8,9 +8,9 @@ from typing import Any, Protocol, cast
 
 import pulumi
 
-from warren.components.context import Context
 from warren.components.settings import Settings
 from warren.components.settings.models.backup import PlannedBucket, plan_buckets
+from warren.components.shared.context import Context
 
 
 class BucketComponent(Protocol):

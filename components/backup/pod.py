@@ -7,19 +7,19 @@ from collections.abc import Mapping
 from pulumi_kubernetes import core, meta
 
 from warren.components.backup.storage import REPOSITORY_MOUNT_PATH, StorageAccess
-from warren.components.backup_names import BACKUP_OBJECT_NAME, RESTIC_PATH
-from warren.components.broker.names import USER_ID, BrokerNames
-from warren.components.broker.pod_settings import apply_pod_settings
-from warren.components.broker.tolerations import build_tolerations
-from warren.components.kubernetes import (
+from warren.components.rabbitmq.broker.names import USER_ID, BrokerNames
+from warren.components.rabbitmq.broker.pod_settings import apply_pod_settings
+from warren.components.rabbitmq.broker.tolerations import build_tolerations
+from warren.components.settings.models.backup import Backup, BackupStorage
+from warren.components.settings.models.broker.broker import Broker
+from warren.components.settings.models.topology.users import user_secret_name
+from warren.components.shared.kubernetes import (
     LOW_CPU_FLAGS,
     container_security,
     pod_security,
     project_config_map,
 )
-from warren.components.settings.models.backup import Backup, BackupStorage
-from warren.components.settings.models.broker.broker import Broker
-from warren.components.settings.models.topology.users import user_secret_name
+from warren.components.shared.names.backup import BACKUP_OBJECT_NAME, RESTIC_PATH
 from warren.components.topology.users import ADMIN
 
 STORAGE_CA = "storage-ca.pem"

@@ -9,7 +9,10 @@ from dataclasses import dataclass, field
 import pulumi
 
 from warren.components.backup.buckets import ManagedBucket
-from warren.components.kubernetes.network_rules import (
+from warren.components.settings.models.backup import BackupStorage
+from warren.components.settings.models.clouds import registry
+from warren.components.settings.models.clouds.object_storage import Repository
+from warren.components.shared.kubernetes.network_rules import (
     EVERYWHERE,
     METADATA_SERVICE,
     Egress,
@@ -18,9 +21,6 @@ from warren.components.kubernetes.network_rules import (
     select_namespace,
     select_ports,
 )
-from warren.components.settings.models.backup import BackupStorage
-from warren.components.settings.models.clouds import registry
-from warren.components.settings.models.clouds.object_storage import Repository
 
 REPOSITORY_MOUNT_PATH = "/warren/volume"
 

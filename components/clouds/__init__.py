@@ -8,8 +8,8 @@ from __future__ import annotations
 import pulumi
 
 from warren.components.clouds.contract import Cloud, import_cloud_module
-from warren.components.context import Context
 from warren.components.settings.models.region import RegionBase
+from warren.components.shared.context import Context
 
 __all__ = ["Cloud", "build_cloud"]
 

@@ -8,10 +8,10 @@ from typing import Any, Protocol, cast
 
 import pulumi
 
-from warren.components.context import Context
-from warren.components.dns.contract import Naming, NamingArgs
+from warren.components.clouds.dns.contract import Naming, NamingArgs
 from warren.components.settings import SettingsError
 from warren.components.settings.models.clouds import registry
+from warren.components.shared.context import Context
 
 
 class Cloud(Protocol):

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
 
-from warren.components.certificates import CertificateAuthority
 from warren.components.guards.losses import Loss
+from warren.components.rabbitmq.certificates import CertificateAuthority
 from warren.components.state.deployed import DeployedState
 from warren.components.state.resources import (
     OWN_AUTHORITY,

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from warren.components.erlang_archive import is_archive_of
 from warren.components.guards.losses import Loss
 from warren.components.settings import Settings
 from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.links.replication import VHOST
+from warren.components.shared.erlang_archive import is_archive_of
 from warren.components.state.resources import DeployedResources, read_fields, read_property
 from warren.components.topology.definitions import FENCE_PARAMETER
 

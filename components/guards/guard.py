@@ -11,8 +11,6 @@ from typing import Literal
 
 import pulumi
 
-from warren.components.certificates import CertificateAuthority
-from warren.components.context import Context
 from warren.components.guards import definitions
 from warren.components.guards.acceptance import Acceptance, describe_unneeded
 from warren.components.guards.access_entries import ACCESS_TYPES, correct_aliases
@@ -25,10 +23,12 @@ from warren.components.guards.protection import allow_renewals, safeguard_additi
 from warren.components.guards.rollout import Rollout, order_restarts
 from warren.components.guards.unclaimed import check_unclaimed, list_unclaimed, select_own_resources
 from warren.components.guards.untested_series import find_untested_series
-from warren.components.kubernetes.workload import INSTANCE
+from warren.components.rabbitmq.certificates import CertificateAuthority
 from warren.components.settings import Settings, SettingsError
 from warren.components.settings.load import complete_settings
 from warren.components.settings.models.fence import fenced_regions
+from warren.components.shared.context import Context
+from warren.components.shared.kubernetes.workload import INSTANCE
 from warren.components.state.claims import RefusedError, get_claims
 from warren.components.state.deployed import (
     DeployedState,

@@ -8,10 +8,10 @@ from typing import Any
 
 import pulumi
 
-from warren.components.broker.names import BROKER, SERIES_ANNOTATION
-from warren.components.kubernetes.workload import COMPONENT
+from warren.components.rabbitmq.broker.names import BROKER, SERIES_ANNOTATION
 from warren.components.settings.models.clouds import registry
 from warren.components.settings.values import parse_quantity
+from warren.components.shared.kubernetes.workload import COMPONENT
 from warren.components.state.resources import (
     CLUSTER,
     NAMESPACE,

@@ -12,8 +12,8 @@ from collections.abc import Collection, Mapping
 
 import pulumi
 
-from warren.components.engine_protocol import LOST_CONTEXT
-from warren.components.kubernetes.workload import INSTANCE
+from warren.components.shared.engine_protocol import LOST_CONTEXT
+from warren.components.shared.kubernetes.workload import INSTANCE
 from warren.components.state.resources import (
     NAMESPACE,
     PROVIDER,

@@ -7,9 +7,9 @@ from dataclasses import dataclass
 
 import pulumi
 
-from warren.components.engine_protocol import SAFEGUARD
 from warren.components.guards.acceptance import Acceptance, describe_unneeded
 from warren.components.guards.losses import is_broker
+from warren.components.shared.engine_protocol import SAFEGUARD
 from warren.components.state.claims import Claims, RefusedError, get_claims
 from warren.components.state.deployed import DeployedState
 from warren.components.state.identity import UNCHECKED, list_deployed_components

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
-from warren.components.link_monitoring import LinkMonitoring
 from warren.components.links import following, observers, orphaned_queues, roles
 from warren.components.links.contract import (
     DefinitionAdditions,
@@ -15,6 +14,7 @@ from warren.components.links.contract import (
 )
 from warren.components.settings.models.links import LinkBase, kind_of_link
 from warren.components.settings.models.topology.limits import UNLIMITED
+from warren.components.shared.link_monitoring import LinkMonitoring
 from warren.components.topology.definitions import Item, LinkDefinitions
 
 

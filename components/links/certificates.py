@@ -7,7 +7,11 @@ from dataclasses import dataclass
 
 import pulumi
 
-from warren.components.certificates import Certificate, CertificateArgs, CertificateAuthority
+from warren.components.rabbitmq.certificates import (
+    Certificate,
+    CertificateArgs,
+    CertificateAuthority,
+)
 from warren.components.settings.models.links import LinkBase, certificate_file_stem, link_user_name
 from warren.components.settings.models.stack import Tls
 from warren.components.settings.values import duration_seconds

@@ -12,10 +12,8 @@ from importlib import import_module
 from typing import Any, Protocol, cast
 from urllib.parse import quote, urlencode
 
-from warren.components.broker.configuration import link_file_path
-from warren.components.broker.names import LINKS_DIRECTORY
-from warren.components.link_monitoring import LinkMonitoring
-from warren.components.primary_templates import name_template_component
+from warren.components.rabbitmq.broker.configuration import link_file_path
+from warren.components.rabbitmq.broker.names import LINKS_DIRECTORY
 from warren.components.settings.models.dr import Synchronous
 from warren.components.settings.models.fence import Fence
 from warren.components.settings.models.links import (
@@ -25,6 +23,8 @@ from warren.components.settings.models.links import (
     link_user_name,
 )
 from warren.components.settings.models.topology.topology import Topology
+from warren.components.shared.link_monitoring import LinkMonitoring
+from warren.components.shared.names.link_templates import name_template_component
 from warren.components.topology.definitions import Item, QueuePolicy
 
 CONNECT_TIMEOUT_MS = 10_000

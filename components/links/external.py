@@ -5,14 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import replace
 
-from warren.components.external_names import (
-    MIGRATION_KEY,
-    MIGRATION_UPSTREAM,
-    OWN_PARAMETERS_KEY,
-    SHOVEL_USER,
-)
 from warren.components.links.external_parameters import ExternalParameters
-from warren.components.primary_templates import name_template_component
 from warren.components.settings import Settings
 from warren.components.settings.models.topology.topology import (
     list_parameters_in_region,
@@ -20,6 +13,13 @@ from warren.components.settings.models.topology.topology import (
     topology_in_region,
 )
 from warren.components.settings.rules.primary_links import can_follow_primary
+from warren.components.shared.names.external import (
+    MIGRATION_KEY,
+    MIGRATION_UPSTREAM,
+    OWN_PARAMETERS_KEY,
+    SHOVEL_USER,
+)
+from warren.components.shared.names.link_templates import name_template_component
 from warren.components.topology.definitions import Item, LinkDefinitions, QueuePolicy
 from warren.components.topology.passwords import ALGORITHM
 

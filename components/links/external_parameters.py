@@ -9,9 +9,12 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from urllib.parse import quote, urlsplit
 
-from warren.components.broker.names import LINKS_DIRECTORY, external_ca_file, external_client_file
-from warren.components.external_names import MIGRATION_UPSTREAM, fenced_local_uri
 from warren.components.links.shovel_parameters import local_uri
+from warren.components.rabbitmq.broker.names import (
+    LINKS_DIRECTORY,
+    external_ca_file,
+    external_client_file,
+)
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.external import External
 from warren.components.settings.models.topology.parameters import (
@@ -21,6 +24,7 @@ from warren.components.settings.models.topology.parameters import (
     VhostUpstream,
 )
 from warren.components.settings.values import duration_ms, duration_seconds
+from warren.components.shared.names.external import MIGRATION_UPSTREAM, fenced_local_uri
 from warren.components.topology.definitions import Item
 
 _PUBLIC_CAS = "/etc/ssl/certs/ca-certificates.crt"

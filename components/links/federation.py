@@ -10,13 +10,6 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from warren.components.link_monitoring import (
-    BacklogQueue,
-    HeartbeatRoute,
-    LinkMonitoring,
-    LinkStateProbe,
-    RequiredBinding,
-)
 from warren.components.links import heartbeats
 from warren.components.links.contract import (
     DefinitionAdditions,
@@ -39,6 +32,13 @@ from warren.components.settings.rabbitmq.names import (
     build_name_pattern,
 )
 from warren.components.settings.values import duration_seconds
+from warren.components.shared.link_monitoring import (
+    BacklogQueue,
+    HeartbeatRoute,
+    LinkMonitoring,
+    LinkStateProbe,
+    RequiredBinding,
+)
 from warren.components.topology.definitions import BACKLOG_PRIORITY, Item
 
 _QUEUE_PREFIX = "federation: "

@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING, Any, ClassVar, Unpack
 
 import pulumi
 
+from warren.components.link import Link
 from warren.components.links import federation
-from warren.components.links.link import Link
 from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.settings.models.arguments import FederationLinkArguments
 from warren.components.settings.validation.model import Model
-from warren.components.topology.virtual_host import VirtualHost
+from warren.components.virtual_host import VirtualHost
 
 if TYPE_CHECKING:
     from warren.components.types import FederationLinkKeywords

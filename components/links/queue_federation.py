@@ -10,7 +10,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from warren.components.link_monitoring import LinkMonitoring, LinkStateProbe
 from warren.components.links.contract import (
     DefinitionAdditions,
     LinkContext,
@@ -22,6 +21,7 @@ from warren.components.settings.models.links.transports import UPSTREAM
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.rabbitmq.names import build_name_pattern
 from warren.components.settings.values import duration_seconds
+from warren.components.shared.link_monitoring import LinkMonitoring, LinkStateProbe
 from warren.components.topology.definitions import QueuePolicy
 
 

@@ -13,7 +13,6 @@ import json
 import re
 from collections.abc import Sequence
 
-from warren.components.link_monitoring import LinkMonitoring
 from warren.components.links.contract import (
     SEGMENT_BYTES,
     DefinitionAdditions,
@@ -26,6 +25,7 @@ from warren.components.links.roles import define_latest_only_queue
 from warren.components.settings.models.dr import group_queue_patterns
 from warren.components.settings.models.links.replication import VHOST, ReplicationLink
 from warren.components.settings.values import duration_ms
+from warren.components.shared.link_monitoring import LinkMonitoring
 from warren.components.topology.definitions import Item
 
 PARAMETER = "warren_replication"

@@ -13,7 +13,6 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
-from warren.components.link_monitoring import BacklogQueue, LinkMonitoring, RequiredBinding
 from warren.components.links.contract import (
     DefinitionAdditions,
     LinkContext,
@@ -31,6 +30,7 @@ from warren.components.links.shovel_parameters import (
 from warren.components.settings.models.links import ShovelLink
 from warren.components.settings.models.topology.topology import topology_in_region
 from warren.components.settings.values import duration_seconds
+from warren.components.shared.link_monitoring import BacklogQueue, LinkMonitoring, RequiredBinding
 from warren.components.topology.definitions import BACKLOG_PRIORITY, Item
 
 

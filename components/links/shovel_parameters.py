@@ -11,8 +11,8 @@ from dataclasses import dataclass
 from typing import Any, Literal
 from urllib.parse import quote
 
-from warren.components.link_monitoring import LinkStateProbe
 from warren.components.settings.models.links.transports import SHOVEL
+from warren.components.shared.link_monitoring import LinkStateProbe
 from warren.components.topology.definitions import Item
 
 AckMode = Literal["on-confirm", "on-publish", "no-ack"]

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from warren.components.link_monitoring import LinkMonitoring
 from warren.components.links.contract import DefinitionAdditions, LinkContext
 from warren.components.settings.models.links.replication import VHOST
 from warren.components.settings.models.links.witness import WitnessLink
+from warren.components.shared.link_monitoring import LinkMonitoring
 
 
 def build_additions(

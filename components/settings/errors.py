@@ -16,8 +16,8 @@ from warren.components.settings.validation.model import (
     format_key_path,
     prefix_findings,
 )
-from warren.components.settings.validation.pending import Unresolved
 from warren.components.settings.validation.suggestions import list_valid_keys, suggest_similar
+from warren.components.shared.pending import Unresolved
 
 MAX_ERRORS_SHOWN = 40
 """Errors shown in one run."""

@@ -10,8 +10,6 @@ from typing import Any
 import pulumi
 from pulumi.runtime import config as runtime_config
 
-from warren.components.engine_protocol import CHECKED_LOSSES, LIVE_ROLE
-from warren.components.external_names import CERTIFICATE_SUFFIX
 from warren.components.settings.errors import build_settings_error, format_findings
 from warren.components.settings.load import (
     PREFIX,
@@ -32,6 +30,8 @@ from warren.components.settings.rules.designs import list_settings_designs
 from warren.components.settings.rules.warnings import list_warnings
 from warren.components.settings.validation.credentials import suggest_secret_command
 from warren.components.settings.validation.model import Finding
+from warren.components.shared.engine_protocol import CHECKED_LOSSES, LIVE_ROLE
+from warren.components.shared.names.external import CERTIFICATE_SUFFIX
 
 PASSWORD = "password-"  # noqa: S105
 """Prefix of keys with a user's given password: `warren:password-<user>`."""

@@ -22,10 +22,10 @@ from pydantic import (
 )
 from pydantic_core import core_schema
 
-from warren.components.durations import DURATION, duration_ms, duration_seconds
-from warren.components.quantities import QUANTITY, parse_quantity
 from warren.components.settings.rabbitmq.patterns import find_pattern_error
-from warren.components.settings.validation.pending import AcceptsListOutput, AcceptsOutput
+from warren.components.shared.durations import DURATION, duration_ms, duration_seconds
+from warren.components.shared.pending import AcceptsListOutput, AcceptsOutput
+from warren.components.shared.quantities import QUANTITY, parse_quantity
 
 
 def parse_major_minor(version: str) -> tuple[int, int]:

@@ -18,9 +18,9 @@ import pulumi
 from pulumi.runtime.proto.resource_pb2_grpc import ResourceMonitorStub
 from pulumi.runtime.settings import get_monitor
 
-from warren.components.context import Context
-from warren.components.engine_protocol import READ_STATE, SKIPS_LOST, UNCHANGED
-from warren.components.packing import unpacked
+from warren.components.shared.context import Context
+from warren.components.shared.document_compression import unpacked
+from warren.components.shared.engine_protocol import READ_STATE, SKIPS_LOST, UNCHANGED
 from warren.components.state.resources import ESTATE, DeployedResources, ResourceKey, read_property
 
 _DEFINITIONS = "definitions.json"

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 
 import pulumi
 
-from warren.components.engine_protocol import SAFEGUARD
+from warren.components.shared.engine_protocol import SAFEGUARD
 from warren.components.state.aliases import list_former_names, read_parent_type
 from warren.components.state.claims import RefusedError, get_claims
 from warren.components.state.deployed import DeployedState, read_state_once

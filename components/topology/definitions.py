@@ -7,13 +7,13 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from warren.components.converted_arguments import CONVERTED, CONVERTED_MAX_PRIORITY
 from warren.components.settings.models.topology.limits import VhostLimits
 from warren.components.settings.models.topology.queues import Queue
 from warren.components.settings.models.topology.topology import Topology, vhost_limits
 from warren.components.settings.models.topology.users import User, detect_hash_algorithm
 from warren.components.settings.models.topology.vhost import Exchange, Vhost, effective_policy
 from warren.components.settings.values import duration_ms
+from warren.components.shared.converted_queues import CONVERTED, CONVERTED_MAX_PRIORITY
 from warren.components.topology.passwords import ALGORITHM, NO_CONNECTIONS, hash_password
 from warren.components.topology.permissions import (
     build_names_pattern,

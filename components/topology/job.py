@@ -6,12 +6,12 @@ from collections.abc import Mapping
 
 from pulumi_kubernetes import batch, core, meta
 
-from warren.components.broker.names import MANAGEMENT_PORT, USER_ID, BrokerNames
-from warren.components.broker.pod_settings import apply_pod_settings
-from warren.components.broker.tolerations import build_tolerations
-from warren.components.kubernetes import Workload, container_security, pod_security
+from warren.components.rabbitmq.broker.names import MANAGEMENT_PORT, USER_ID, BrokerNames
+from warren.components.rabbitmq.broker.pod_settings import apply_pod_settings
+from warren.components.rabbitmq.broker.tolerations import build_tolerations
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.topology.users import user_secret_name
+from warren.components.shared.kubernetes import Workload, container_security, pod_security
 from warren.components.topology.users import ADMIN
 
 JOB = Workload("rabbitmq", "topology")

@@ -18,10 +18,10 @@ from typing import Any
 import pulumi
 from pulumi_kubernetes import batch, core, helm, meta
 
-from warren.components.broker.names import BrokerNames
-from warren.components.context import shorten_name
-from warren.components.packing import pack_document
-from warren.components.reference import ClusterFacts, ClusterReference
+from warren.components.rabbitmq.broker.names import BrokerNames
+from warren.components.rabbitmq.cluster_reference import ClusterFacts, ClusterReference
+from warren.components.shared.context import shorten_name
+from warren.components.shared.document_compression import pack_document
 from warren.components.topology.job import DOCUMENT_FILE, JOB, build_job_spec, mount_document
 
 _CHART = Path(__file__).parent / "removal_chart"

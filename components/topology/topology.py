@@ -15,15 +15,15 @@ from dataclasses import dataclass
 import pulumi
 from pulumi_kubernetes import batch, core, meta
 
-from warren.components.broker.broker import Broker
-from warren.components.client import ClientOutputs
-from warren.components.context import Context
-from warren.components.kubernetes import (
+from warren.components.rabbitmq.broker.broker import Broker
+from warren.components.settings.models.broker.broker import Broker as BrokerSettings
+from warren.components.shared.client_settings import ClientOutputs
+from warren.components.shared.context import Context
+from warren.components.shared.document_compression import pack_document
+from warren.components.shared.kubernetes import (
     pack_erlang_program,
     read_copies_modules,
 )
-from warren.components.packing import pack_document
-from warren.components.settings.models.broker.broker import Broker as BrokerSettings
 from warren.components.topology.job import JOB, PROGRAM_CONFIG_MAP, build_job_spec, mount_document
 from warren.components.topology.user_secrets import (
     UserSecretsArgs,

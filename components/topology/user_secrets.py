@@ -14,15 +14,15 @@ from typing import Any
 import pulumi
 from pulumi_kubernetes import core, meta
 
-from warren.components.broker.names import AMQPS_PORT
-from warren.components.client import (
+from warren.components.rabbitmq.broker.names import AMQPS_PORT
+from warren.components.settings.models.topology.users import object_name, user_secret_name
+from warren.components.shared.client_settings import (
     CLIENT_KEY,
     ClientOutputs,
     Endpoint,
     build_amqp_uri,
     build_client_document,
 )
-from warren.components.settings.models.topology.users import object_name, user_secret_name
 
 TYPE = "servicebinding.io/rabbitmq"
 """Type of a Secret with a user's credentials, as in the specification."""

@@ -9,12 +9,16 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from warren.components.external_names import MIGRATION_UPSTREAM, OWN_PARAMETERS_KEY, SHOVEL_USER
-from warren.components.primary_templates import name_running_component
 from warren.components.settings.models.links import registry
 from warren.components.settings.models.links.base import PARKING_QUEUE
 from warren.components.settings.models.links.federation import UNFETCHED_POLICY
 from warren.components.settings.models.links.users import parse_downstream_region, parse_link_user
+from warren.components.shared.names.external import (
+    MIGRATION_UPSTREAM,
+    OWN_PARAMETERS_KEY,
+    SHOVEL_USER,
+)
+from warren.components.shared.names.link_templates import name_running_component
 from warren.policies.inputs import (
     as_integer,
     as_mappings,

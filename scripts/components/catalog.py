@@ -11,7 +11,7 @@ from typing import Any, cast
 
 from pydantic.json_schema import models_json_schema
 
-from warren.components.catalog import CLASSES, import_component
+from provider.public_classes import CLASSES, import_component
 
 Json = dict[str, Any]
 

@@ -11,6 +11,7 @@ from collections.abc import Mapping
 
 from pydantic.alias_generators import to_camel
 
+from provider.public_classes import CLASSES, name_type_token
 from scripts.components.catalog import (
     Component,
     Json,
@@ -22,8 +23,7 @@ from scripts.components.catalog import (
 )
 from scripts.tables import read_map_values
 from warren.components import __version__
-from warren.components.catalog import CLASSES, name_type_token
-from warren.components.outputs import LinkOutputs, RegionOutputs
+from warren.components.shared.stack_outputs import LinkOutputs, RegionOutputs
 
 _STRING: Json = {"type": "string"}
 _PYTHON_ONLY = {"Providers", "kubernetes.Provider", "pulumi.ProviderResource"}

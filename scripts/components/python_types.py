@@ -13,7 +13,7 @@ from scripts.components.catalog import (
     read_model_name,
 )
 from scripts.tables import read_map_values
-from warren.components.settings.validation.pending import SCHEMA_KEY
+from warren.components.shared.pending import SCHEMA_KEY
 
 _HEAD = '''\
 # Generated from the settings' models by `python -m scripts.schema --write`. Do not edit.

@@ -14,8 +14,8 @@ from scripts.components.catalog import (
 )
 from scripts.tables import format_row, render_key_rows
 from warren.components import ClusterReference, VirtualHost
-from warren.components.outputs import RegionOutputs, StackOutputs
 from warren.components.settings import Settings
+from warren.components.shared.stack_outputs import RegionOutputs, StackOutputs
 
 _HEAD = """# Reference of the components
 

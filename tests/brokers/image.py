@@ -10,8 +10,8 @@ import tarfile
 from pathlib import Path
 
 from warren.comparison.versions import checkout
-from warren.components.erlang_archive import ARCHIVE_SUFFIX, pack_modules
-from warren.components.kubernetes import pack_erlang_program
+from warren.components.shared.erlang_archive import ARCHIVE_SUFFIX, pack_modules
+from warren.components.shared.kubernetes import pack_erlang_program
 from warren.lab import prerequisites
 from warren.lab.images import DEFAULT_RABBITMQ, PATH, RABBITMQ
 from warren.lab.parts import build_cached, build_rabbitmq_image, cache_root

@@ -8,9 +8,9 @@ import subprocess
 from tests.brokers.broker import find_free_port
 from tests.brokers.image import build_command
 from tests.brokers.waiting import SECONDS, wait_for_value
-from warren.components.broker.configuration import render_inter_node_tls
-from warren.components.broker.names import CONFIG_DIRECTORY, DIST_DIRECTORY
-from warren.components.broker.preload import render_preload_files
+from warren.components.rabbitmq.broker.configuration import render_inter_node_tls
+from warren.components.rabbitmq.broker.names import CONFIG_DIRECTORY, DIST_DIRECTORY
+from warren.components.rabbitmq.broker.preload import render_preload_files
 from warren.lab.pki import CertificateAuthority
 
 # Prints the most MiB that a process of either end refers to, after a burst and many small messages.

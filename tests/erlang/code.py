@@ -8,8 +8,8 @@ from pathlib import Path
 
 from tests.erlang.toolchain import PLT, Erlang, Finished
 from warren.components.backup.backup import SHARED_MODULES
-from warren.components.kubernetes import ERLANG, pack_erlang_program
-from warren.components.kubernetes.erlang_program import list_copies_files
+from warren.components.shared.kubernetes import ERLANG, pack_erlang_program
+from warren.components.shared.kubernetes.erlang_program import list_copies_files
 
 APPS = ERLANG / "apps"
 

@@ -9,7 +9,7 @@ import pytest
 
 from tests.erlang.code import AGENT, DIALYZER, REPLICATION, WATCHDOG, run_script
 from tests.erlang.toolchain import Erlang, Finished
-from warren.components.kubernetes import pack_erlang_program
+from warren.components.shared.kubernetes import pack_erlang_program
 
 
 def check_metrics_page(erlang: Erlang, change: str = "") -> Finished:

@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from tests.erlang.toolchain import Erlang
-from warren.components.broker.own_certificate import SCRIPT
-from warren.components.kubernetes import LOW_CPU_FLAGS
+from warren.components.rabbitmq.broker.own_certificate import SCRIPT
+from warren.components.shared.kubernetes import LOW_CPU_FLAGS
 from warren.lab.pki import CertificateAuthority
 
 

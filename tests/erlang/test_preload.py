@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from tests.erlang.toolchain import Erlang
-from warren.components.kubernetes import ERLANG
+from warren.components.shared.kubernetes import ERLANG
 
 PRELOAD = ERLANG / "apps/warren_broker/priv/preload.eval"
 

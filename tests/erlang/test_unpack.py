@@ -9,8 +9,8 @@ import pytest
 
 from tests.erlang.code import APPS, run_script
 from tests.erlang.toolchain import Erlang
-from warren.components.erlang_archive import pack_modules, strip_comments
-from warren.components.kubernetes import pack_erlang_program
+from warren.components.shared.erlang_archive import pack_modules, strip_comments
+from warren.components.shared.kubernetes import pack_erlang_program
 
 UNPACK = '#!/usr/bin/env escript\n-include("unpack.hrl").\nmain(_) -> unpack_modules("out").\n'
 

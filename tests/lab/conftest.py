@@ -29,7 +29,7 @@ from tests.lab.messaging import Estate
 from tests.support.dev import config_without_monitoring
 from warren.clients.kubernetes import Cluster
 from warren.clients.objects import ObjectRef, make_reference
-from warren.components.outputs import parse_stack_outputs
+from warren.components.shared.stack_outputs import parse_stack_outputs
 from warren.lab.api import Lab
 
 ROOT = Path(__file__).parents[2]

@@ -24,7 +24,7 @@ from tests.lab.waiting import poll_until
 from tests.support.dev import config_without_monitoring
 from warren.clients import agent
 from warren.clients.streams import forward_port
-from warren.components.outputs import parse_stack_outputs
+from warren.components.shared.stack_outputs import parse_stack_outputs
 from warren.errors import WarrenError
 from warren.lab.api import Lab
 from warren.running.region import LiveRegion

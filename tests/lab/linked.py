@@ -20,7 +20,7 @@ from tests.lab.kube import delete_pod
 from tests.lab.messaging import EXCHANGE, QUEUE, VHOST, Estate, Lost
 from tests.support.dev import config_without_monitoring
 from tests.support.patience import PATIENCE
-from warren.components.outputs import parse_stack_outputs
+from warren.components.shared.stack_outputs import parse_stack_outputs
 
 REGIONS = ("east", "west", "north")
 ARGUMENTS = ("--stack", "links", "--engine", "embedded")

@@ -18,7 +18,7 @@ from pika.exceptions import AMQPError
 
 from examples.client.connection import losses_by_their_name
 from tests.support.patience import PATIENCE
-from warren.components.outputs import StackOutputs
+from warren.components.shared.stack_outputs import StackOutputs
 
 ROOT = Path(__file__).parents[2]
 VHOST = "shop"

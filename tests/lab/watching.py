@@ -15,7 +15,7 @@ from urllib.parse import quote
 from tests.lab.kube import region_cluster
 from tests.lab.messaging import Estate
 from warren.clients.streams import forward_port
-from warren.components.monitoring import prometheus
+from warren.components.prometheus import configuration as prometheus
 from warren.lab.api import Lab
 from warren.lab.monitoring import MONITORING
 

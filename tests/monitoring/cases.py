@@ -6,7 +6,7 @@ from pathlib import Path
 
 import yaml
 
-from warren.components.prometheus_names import AGENT_JOB, BROKER_JOB, QUEUES_JOB
+from warren.components.shared.names.prometheus import AGENT_JOB, BROKER_JOB, QUEUES_JOB
 
 FILE = yaml.safe_load(Path(__file__).with_name("alerts.yaml").read_text("utf-8"))
 JOBS = {"rabbitmq_detailed_": QUEUES_JOB, "rabbitmq_": BROKER_JOB, "warren_": AGENT_JOB}

@@ -5,9 +5,8 @@ import json
 import re
 
 from tests.monitoring.cases import with_
-from warren.components.monitoring import build_rules
-from warren.components.monitoring.model import Alert
-from warren.components.monitoring.rules import EVALUATION_INTERVAL, common_alert_labels
+from warren.components.prometheus.model import Alert
+from warren.components.prometheus.rules import EVALUATION_INTERVAL, build_rules, common_alert_labels
 
 
 def alerts(scope):

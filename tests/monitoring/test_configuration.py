@@ -16,7 +16,9 @@ from tests.support.loopback import serving_on_loopback
 from tests.support.monitored_estate import scope
 from tests.support.patience import PATIENCE
 from tests.unit.monitoring.stacks import RECEIVERS
-from warren.components.monitoring import alertmanager, prometheus, render_rule_file
+from warren.components.prometheus import alertmanager
+from warren.components.prometheus import configuration as prometheus
+from warren.components.prometheus.rules import render_rule_file
 from warren.components.settings.models.receivers import Receiver
 from warren.lab.pki import CertificateAuthority
 

@@ -13,8 +13,9 @@ import yaml
 
 from tests.lab.waiting import poll_until
 from tests.support.monitored_estate import scope
-from warren.components.monitoring import prometheus, remote_write
-from warren.components.monitoring.yaml_files import render_yaml
+from warren.components.prometheus import configuration as prometheus
+from warren.components.prometheus import remote_write
+from warren.components.prometheus.yaml_files import render_yaml
 from warren.components.settings.models.remote_write import RemoteWrite
 from warren.lab.pki import CertificateAuthority
 

@@ -5,9 +5,9 @@ from dataclasses import replace
 from tests.monitoring.cases import CASES, with_
 from tests.monitoring.promtool import run, select_rules, trials
 from tests.support.monitored_estate import scope
-from warren.components.monitoring.model import RecordingRule
-from warren.components.monitoring.operator import PrometheusRuleSpec
-from warren.components.monitoring.selectors import confine_rule
+from warren.components.prometheus.model import RecordingRule
+from warren.components.prometheus.operator import PrometheusRuleSpec
+from warren.components.prometheus.selectors import confine_rule
 
 OURS = scope("west")
 THEIRS = replace(OURS, stack="billing", namespace="billing-mq")

@@ -19,7 +19,7 @@ from tests.lab.fenced import Roles
 from tests.lab.waiting import poll_until
 from tests.pulumi.conftest import ROOT
 from tests.support.dev import config_without_monitoring
-from warren.components.outputs import parse_stack_outputs
+from warren.components.shared.stack_outputs import parse_stack_outputs
 from warren.lab.api import Lab
 
 STACK = "walk"

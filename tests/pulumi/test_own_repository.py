@@ -21,7 +21,7 @@ from benchmarks.traffic import drain_queue
 from tests.lab.waiting import poll_until
 from tests.pulumi.conftest import REGIONS, ROOT, needs_pulumi, needs_root
 from tests.support.programs import run_actionlint
-from warren.components.outputs import parse_stack_outputs
+from warren.components.shared.stack_outputs import parse_stack_outputs
 from warren.lab.api import Lab
 
 pytestmark = [pytest.mark.engine, needs_pulumi, needs_root]

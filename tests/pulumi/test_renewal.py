@@ -26,7 +26,7 @@ from tests.pulumi.conftest import ROOT, MakeProject, needs_pulumi, needs_root
 from tests.support.aged_certificates import age_certificate
 from tests.support.dev import config_without_monitoring
 from tests.support.projects import server
-from warren.components.outputs import parse_stack_outputs
+from warren.components.shared.stack_outputs import parse_stack_outputs
 from warren.lab.api import Lab
 from warren.running.region import list_broker_pods
 
@@ -39,7 +39,7 @@ REGIONS = ("east", "west")
 
 SMALL = """
 import pulumi, pulumi_kubernetes as k
-from warren.components.certificates import Certificate, CertificateArgs, CertificateAuthority
+from warren.components.rabbitmq.certificates import Certificate, CertificateArgs, CertificateAuthority
 config = pulumi.Config("warren")
 ca = CertificateAuthority("ca")
 # As with a provider of the user, the Secret is replaced; on the lab it changes in place.

@@ -17,8 +17,8 @@ from tests.releases.keeping import KEPT, OUTPUTS_OF, ROOT
 from tests.releases.upgrades import IN_PLACE, RELEASES, STACKS, describe_upgrade, plan_upgrade
 from tests.support.paths import PROJECT
 from warren.comparison.description import PlaceholderHandler
-from warren.components import outputs
 from warren.components.settings.models.clouds import registry
+from warren.components.shared import stack_outputs as outputs
 from warren.plan import offline
 from warren.plan.state import StackState
 from warren.runtime import settings

@@ -1,6 +1,6 @@
 """The outputs that a client of a stack reads."""
 
-from warren.components.client import ClientOutputs, Endpoint
+from warren.components.shared.client_settings import ClientOutputs, Endpoint
 
 CLIENT = ClientOutputs[str](
     global_=Endpoint("amqp.rabbit.lab", 5671, "amqp.rabbit.lab", 30),

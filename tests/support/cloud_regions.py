@@ -4,8 +4,8 @@ from copy import deepcopy
 
 import pytest
 
-from warren.components.context import Context
 from warren.components.settings import SettingsError, parse
+from warren.components.shared.context import Context
 
 OPERATORS = "203.0.113.0/26"
 CONTEXT = Context(project="warren", stack="test", domain="mq.test", namespace="rabbitmq")

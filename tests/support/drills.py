@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from tests.unit.recovery.estate import BOTH
-from warren.components.client import ClientOutputs, Endpoint
+from warren.components.shared.client_settings import ClientOutputs, Endpoint
 from warren.recovery.drill import drill
 from warren.recovery.drill.drill import (
     DrillOptions,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from warren.components.erlang_archive import ARCHIVE_SUFFIX, unpack_modules
+from warren.components.shared.erlang_archive import ARCHIVE_SUFFIX, unpack_modules
 
 
 def read_packed_modules(data: Mapping[str, str]) -> dict[str, str]:

@@ -4,7 +4,7 @@ import pulumi
 
 from tests.support.cloud_regions import CONTEXT, region, values
 from tests.support.recorder import record
-from warren.components.dns import (
+from warren.components.clouds.dns import (
     NamingArgs,
     RegionAddress,
     build_naming,

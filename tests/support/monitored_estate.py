@@ -5,10 +5,10 @@ import functools
 from dataclasses import replace
 
 from tests.support.cloud_regions import region, values
-from warren.components.context import Context
-from warren.components.cross_region import list_watched_links
-from warren.components.monitoring import build_region_scope
+from warren.components.prometheus.scope import build_region_scope
+from warren.components.regions.cross_region import list_watched_links
 from warren.components.settings import parse
+from warren.components.shared.context import Context
 
 CONTEXT = Context("warren", "test", "mq.example.com", "rabbitmq")
 

@@ -3,10 +3,8 @@
 import re
 
 from tests.support.monitored_estate import scope
-from warren.components.monitoring import (
-    build_rules,
-)
-from warren.components.monitoring.model import Alert, RecordingRule
+from warren.components.prometheus.model import Alert, RecordingRule
+from warren.components.prometheus.rules import build_rules
 
 REGIONS = ("east", "west", "lone")
 

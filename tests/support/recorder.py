@@ -14,7 +14,7 @@ import pulumi
 from pulumi.runtime import mocks, rpc
 from pulumi.runtime.proto import resource_pb2
 
-from warren.components.engine_protocol import READ_STATE
+from warren.components.shared.engine_protocol import READ_STATE
 from warren.plan.model import Step
 from warren.testing.mocks import IDENTITIES, Mocks
 

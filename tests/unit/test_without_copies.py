@@ -10,10 +10,10 @@ import pytest
 
 from tests.support.paths import PROJECT
 from tests.support.words import COPY_WORDS
-from warren.components.dashboards import list_dashboards
+from warren.components.prometheus.dashboards import list_dashboards
 
 ROOT = Path(__file__).parents[2]
-ROOM = ("warren/copies", "components/copies")
+ROOM = ("warren/copies", "components/legacy/copies")
 
 IMPORT_ALL = """
 import importlib, pathlib, sys

@@ -10,7 +10,7 @@ from warren.backup.history import SavedQueue, SavedRegion, download_region
 from warren.backup.repository import Repository
 from warren.backup.storage import BackupStorage
 from warren.backup.times import format_time
-from warren.components.designs import import_design_modules
+from warren.components.shared.legacy_hooks import import_design_modules
 from warren.errors import WarrenError
 from warren.running.region import LiveRegion
 from warren.runtime.progress import Progress
@@ -71,7 +71,7 @@ class QueueCount:
 
 
 class SavedMessages(Protocol):
-    """Messages of a vhost that a design of `components/designs.py` has backed up."""
+    """Messages of a vhost that a design of `components/shared/legacy_hooks.py` has backed up."""
 
     vhost: str
 

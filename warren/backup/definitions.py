@@ -13,7 +13,7 @@ from itertools import groupby
 from typing import Any
 
 from warren.clients.rabbitmq import Management
-from warren.components.primary_templates import is_template, name_running_component
+from warren.components.shared.names.link_templates import is_template, name_running_component
 from warren.errors import WarrenError
 from warren.running.region import RESERVED_PREFIXES
 from warren.runtime.suggestions import suggest_command

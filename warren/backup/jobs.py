@@ -14,7 +14,7 @@ from typing import Any
 from warren.clients.kubernetes import Cluster
 from warren.clients.objects import ObjectRef
 from warren.clients.pods import explain_unready, is_hopeless, quote_newest_log, read_log
-from warren.components.backup_names import BACKUP_OBJECT_NAME, RESTIC_PATH, STORAGE_KEY
+from warren.components.shared.names.backup import BACKUP_OBJECT_NAME, RESTIC_PATH, STORAGE_KEY
 from warren.errors import WarrenError
 from warren.running.region import POLL_SECONDS, translate_failures
 from warren.running.workloads import Workload

@@ -15,8 +15,8 @@ from typing import IO, Any
 
 from warren.backup.times import format_time
 from warren.clients.streams import ExecResult
-from warren.components.packing import unpacked
 from warren.components.settings.models.clouds import registry
+from warren.components.shared.document_compression import unpacked
 from warren.errors import WarrenError
 from warren.runtime.progress import Progress
 from warren.runtime.suggestions import suggest_command

@@ -12,8 +12,8 @@ from warren.backup.contents import BackupContents, QueueCount
 from warren.backup.replica_delivery import deliver_queue
 from warren.clients.agent import parse_pod_name
 from warren.clients.rabbitmq import Management
-from warren.components.quantities import format_size
 from warren.components.settings.models.links.replication import VHOST
+from warren.components.shared.quantities import format_size
 from warren.errors import WarrenError
 from warren.recovery.detection.roles import parse_role
 from warren.running.region import (

@@ -12,8 +12,8 @@ from typing import IO
 from warren.backup.jobs import CONTAINER, BackupJobs
 from warren.backup.repository import Repository
 from warren.clients.streams import ExecResult, exec_in_pod
-from warren.components.backup_names import RESTIC_PATH
-from warren.components.outputs import StackOutputs
+from warren.components.shared.names.backup import RESTIC_PATH
+from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
 from warren.running.region import open_cluster, refuse_unknown_regions, translate_failures
 from warren.runtime.progress import Progress

@@ -47,7 +47,7 @@ from warren.cli.template import template
 from warren.cli.up import up
 from warren.cli.upgrade import upgrade
 from warren.components import __version__
-from warren.components.designs import import_design_modules
+from warren.components.shared.legacy_hooks import import_design_modules
 from warren.errors import WarrenError, read_program_fault
 from warren.runtime.stopping import INTERRUPTED
 

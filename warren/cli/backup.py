@@ -19,7 +19,7 @@ from warren.cli.common import (
     print_result,
 )
 from warren.cli.recovery import BreakGlass, Kubeconfig
-from warren.components.outputs import StackOutputs
+from warren.components.shared.stack_outputs import StackOutputs
 from warren.deployment.outputs import load_outputs
 from warren.running.region import LiveRegion, open_cluster, refuse_unknown_regions
 

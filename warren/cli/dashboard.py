@@ -55,7 +55,7 @@ def dashboard(
 
 
 def _write_grafana_files(out: Path) -> None:
-    from warren.components.dashboards import render_dashboards
+    from warren.components.prometheus.dashboards import render_dashboards
 
     try:
         out.mkdir(parents=True, exist_ok=True)

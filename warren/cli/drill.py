@@ -26,7 +26,7 @@ from warren.cli.procedure import Proposal, confirm_and_run
 from warren.cli.promotion import Force, refuse_blocked
 from warren.cli.recovery import BreakGlass, Kubeconfig
 from warren.cli.roles_file import NO_CHANGE, write_roles
-from warren.components.outputs import StackOutputs
+from warren.components.shared.stack_outputs import StackOutputs
 from warren.deployment.outputs import load_outputs
 from warren.errors import WarrenError
 from warren.recovery.drill.drill import Drill, DrillOptions, DrillOutcome

@@ -6,7 +6,11 @@ from typing import Any
 
 import typer
 
-from warren.components.durations import LONGEST_SECONDS, format_duration, parse_option_duration
+from warren.components.shared.durations import (
+    LONGEST_SECONDS,
+    format_duration,
+    parse_option_duration,
+)
 
 METAVAR = "DURATION"
 

@@ -18,7 +18,7 @@ from urllib.parse import urlencode
 from warren.clients.kubernetes import ApiError, Cluster
 from warren.clients.reasons import UnansweredError, explain_error, explain_status
 from warren.clients.streams import connect_https
-from warren.components.prometheus_names import PROMETHEUS, PROMETHEUS_PORT
+from warren.components.shared.names.prometheus import PROMETHEUS, PROMETHEUS_PORT
 
 SECONDS = 10.0
 """For each step."""

@@ -247,7 +247,7 @@ def _secret_content(content: Mapping[str, Any], salt: str) -> dict[str, Any]:
 def _comparable_definitions(text: str, salt: str) -> dict[str, Any]:
     if not text.startswith("{"):
         # Here, since an earlier release's components, which this runs too, have no such module.
-        from warren.components.packing import unpacked
+        from warren.components.shared.document_compression import unpacked
 
         text = unpacked(text)
     document = cast("dict[str, list[dict[str, Any]]]", json.loads(text))

@@ -21,7 +21,7 @@ def unpack_config_map(resource: dict[str, Any]) -> dict[str, Any]:
     if archive is None:
         return resource
     # Here, since an earlier release's components, which this runs too, have no such module.
-    from warren.components.erlang_archive import unpack_modules
+    from warren.components.shared.erlang_archive import unpack_modules
 
     files = {key: text for key, text in data.items() if key != archive}
     return {

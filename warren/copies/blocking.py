@@ -6,7 +6,7 @@ import time
 from collections.abc import Iterable, Sequence
 from pathlib import Path
 
-from warren.components.outputs import StackOutputs
+from warren.components.shared.stack_outputs import StackOutputs
 from warren.copies.leftovers.quarantine import Quarantine
 from warren.copies.leftovers.queues import MOVED, Leftover
 from warren.copies.received import replay_end_ms

@@ -7,7 +7,7 @@ import time
 from collections.abc import Sequence
 from pathlib import Path
 
-from warren.components.outputs import LinkOutputs, StackOutputs
+from warren.components.shared.stack_outputs import LinkOutputs, StackOutputs
 from warren.copies.leftovers.quarantine import Quarantine
 from warren.copies.replay.request import ReplayQueue
 from warren.copies.replay.target import ReplayTarget

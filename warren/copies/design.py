@@ -6,7 +6,7 @@ from collections.abc import Collection, Sequence
 from dataclasses import replace
 from typing import cast
 
-from warren.components.outputs import LinkOutputs
+from warren.components.shared.stack_outputs import LinkOutputs
 from warren.copies.blocking import (
     describe_stale_queues,
     describe_unacknowledged_replays,

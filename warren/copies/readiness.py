@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
-from warren.components.outputs import LinkOutputs
+from warren.components.shared.stack_outputs import LinkOutputs
 from warren.copies.reports import list_copies, list_copy_gaps, read_copy_progress, select_watermarks
 from warren.recovery.decision.readiness import MARGIN_SECONDS, UNFENCED, Readiness
 from warren.recovery.detection import roles

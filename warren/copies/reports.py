@@ -6,8 +6,8 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any, cast
 
-from warren.components.link_monitoring import CopiedExchange
-from warren.components.outputs import LinkOutputs
+from warren.components.shared.link_monitoring import CopiedExchange
+from warren.components.shared.stack_outputs import LinkOutputs
 from warren.recovery.detection.agent_reports import (
     AgentReport,
     States,

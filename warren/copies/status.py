@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
-from warren.components.durations import describe_duration
-from warren.components.link_monitoring import CopiedExchange, LinkMonitoring
-from warren.components.outputs import LinkOutputs
+from warren.components.shared.durations import describe_duration
+from warren.components.shared.link_monitoring import CopiedExchange, LinkMonitoring
+from warren.components.shared.stack_outputs import LinkOutputs
 from warren.copies.design import DESIGN
 from warren.copies.reports import describe_incomplete_copies, read_gap_codes
 from warren.copies.unreplicated import describe_returned_region, find_undelivered_regions

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from pathlib import Path
 
-from warren.components.outputs import LinkOutputs, StackOutputs
+from warren.components.shared.stack_outputs import LinkOutputs, StackOutputs
 from warren.copies.reports import list_copies
 from warren.errors import WarrenError
 from warren.recovery.decision.unfinished import describe_running

@@ -8,8 +8,8 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from warren.components.outputs import StackOutputs
 from warren.components.settings import Settings
+from warren.components.shared.stack_outputs import StackOutputs
 from warren.deployment.live_role import fetch_live_role
 from warren.deployment.losses import check_losses
 from warren.engines import select

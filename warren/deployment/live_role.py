@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from warren.components.outputs import StackOutputs
 from warren.components.settings import Settings
+from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
 from warren.recovery.promotion.actions import fetch_role
 from warren.running.region import ACCESS_ERRORS, LiveRegion

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from warren.components.outputs import StackOutputs
 from warren.components.settings import Settings
+from warren.components.shared.stack_outputs import StackOutputs
 from warren.deployment import removal
 from warren.runtime.project import Project
 

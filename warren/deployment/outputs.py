@@ -7,7 +7,7 @@ import sys
 from collections.abc import Sequence
 from pathlib import Path
 
-from warren.components.outputs import StackOutputs
+from warren.components.shared.stack_outputs import StackOutputs
 from warren.engines.select import NOT_UP, read_stack_outputs
 from warren.errors import WarrenError
 from warren.recovery.break_glass import read_outputs_from_region

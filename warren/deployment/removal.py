@@ -14,7 +14,7 @@ from typing import Any, cast
 from warren.clients.kubernetes import ApiError
 from warren.clients.objects import ObjectRef
 from warren.clients.rabbitmq import Management
-from warren.components.outputs import StackOutputs
+from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
 from warren.running.queues import index_message_counts
 from warren.running.region import RESERVED_PREFIXES, LiveRegion, list_queues, open_cluster

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from warren.components.outputs import replace_roles
+from warren.components.shared.stack_outputs import replace_roles
 from warren.engines.select import has_embedded_state
 from warren.errors import WarrenError
 from warren.plan.state import StackState

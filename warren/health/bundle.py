@@ -18,7 +18,7 @@ from typing import Any
 from warren.clients import agent
 from warren.clients.objects import pluralize_kind
 from warren.clients.pods import read_log
-from warren.components.outputs import StackOutputs
+from warren.components.shared.stack_outputs import StackOutputs
 from warren.health.findings import Health
 from warren.health.redaction import Redactor, extract_secrets
 from warren.health.survey import HealthSurvey

@@ -11,8 +11,8 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, cast
 from urllib.parse import quote, quote_plus, unquote
 
-from warren.components.packing import unpacked
 from warren.components.settings.validation.credentials import is_credential
+from warren.components.shared.document_compression import unpacked
 from warren.values import MASK
 
 _PUBLIC = re.compile(r"type|provider|host|port|username|namespace|virtual-hosts?|.*\.crt")

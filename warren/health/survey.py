@@ -13,7 +13,7 @@ from typing import Any
 from warren.clients.kubernetes import ApiError, Cluster
 from warren.clients.objects import ObjectRef
 from warren.clients.rabbitmq import Login, Management, ManagementError
-from warren.components.outputs import StackOutputs
+from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
 from warren.health import brokers, objects
 from warren.health.cookies import compare_cookie

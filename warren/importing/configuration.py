@@ -6,10 +6,10 @@ import re
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from warren.components.quantities import parse_quantity_or_zero
 from warren.components.settings.models.broker.broker import Resources
 from warren.components.settings.rabbitmq.plugins import DEFAULT_PLUGINS, DEFAULT_PLUGINS_SINCE_4_1
 from warren.components.settings.rabbitmq.releases import load_releases
+from warren.components.shared.quantities import parse_quantity_or_zero
 from warren.errors import WarrenError
 from warren.importing import kubernetes_fields, listeners
 from warren.importing.erlang_terms import ERLANG_TERMS_ADVICE

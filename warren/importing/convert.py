@@ -9,7 +9,6 @@ from copy import deepcopy
 from dataclasses import dataclass
 from typing import Any
 
-from warren.components.quantities import parse_quantity_or_zero
 from warren.components.settings import parse
 from warren.components.settings.models.broker.broker import (
     DEFAULT_WAL_BYTES,
@@ -18,6 +17,7 @@ from warren.components.settings.models.broker.broker import (
 )
 from warren.components.settings.rules.protection import Protection, judge_protection
 from warren.components.settings.rules.topology import PERMIT
+from warren.components.shared.quantities import parse_quantity_or_zero
 from warren.importing import (
     applications,
     configuration,

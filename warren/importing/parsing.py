@@ -9,7 +9,7 @@ from typing import Any, cast
 
 import yaml
 
-from warren.components.quantities import format_size
+from warren.components.shared.quantities import format_size
 from warren.errors import WarrenError
 from warren.importing import operators
 from warren.importing.validation import has_more_values

@@ -9,15 +9,15 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from warren.components.converted_arguments import (
-    CONVERTED,
-    CONVERTED_MAX_PRIORITY,
-    drop_conversion_arguments,
-)
 from warren.components.settings.rabbitmq.arguments import (
     QUEUE_ARGUMENTS,
 )
 from warren.components.settings.validation.model import Loc
+from warren.components.shared.converted_queues import (
+    CONVERTED,
+    CONVERTED_MAX_PRIORITY,
+    drop_conversion_arguments,
+)
 from warren.importing.notes import Notes
 from warren.importing.policies import find_classic_policy_keys
 from warren.scaffold.stack import CLASSIC_DEFAULT, CONVERSION

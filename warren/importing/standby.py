@@ -7,7 +7,6 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from warren.components.packing import MAX_AGENT_CONFIGURATION_BYTES, MAX_OBJECT_BYTES
 from warren.components.settings import Settings
 from warren.components.settings.errors import escape_control_characters
 from warren.components.settings.load import find_settings_errors
@@ -29,6 +28,10 @@ from warren.components.settings.rules.replication import (
     list_duplicating_upstreams,
 )
 from warren.components.settings.validation.model import format_key_path
+from warren.components.shared.document_compression import (
+    MAX_AGENT_CONFIGURATION_BYTES,
+    MAX_OBJECT_BYTES,
+)
 from warren.errors import WarrenError
 from warren.importing.notes import Notes
 
@@ -95,7 +98,7 @@ def choose_dr_settings(settings: Settings, notes: Notes, *, replicated: bool) ->
         WarrenError: there are more quorum queues than an agent can watch; exit code 2.
     """
     vhosts = settings.topology.vhosts
-    # Estimates, a little too high, of what components/agent/configuration.py writes. A plan has the exact
+    # Estimates, a little too high, of what components/failover/agent/configuration.py writes. A plan has the exact
     # check, but takes longer than the whole import.
     sizes = [
         30 + len(name) + len(key)

@@ -10,8 +10,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import IO, Any, cast
 
-from warren.components.outputs import StackOutputs
 from warren.components.settings.models.region import AMQPS_PORT
+from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
 from warren.load.binary import build_client
 from warren.load.pod import ClientPod

@@ -11,8 +11,8 @@ from typing import Any
 import yaml
 
 from warren.clients.kubernetes import ApiError
-from warren.components.outputs import StackOutputs
 from warren.components.settings import Settings
+from warren.components.shared.stack_outputs import StackOutputs
 from warren.deployment.deploy import Deployment
 from warren.errors import WarrenError
 from warren.operations.brokers import Brokers

@@ -22,7 +22,7 @@ from warren.components.settings.rabbitmq.images import (
 )
 from warren.components.settings.rabbitmq.tested_series import describe_untested, name_acceptance
 from warren.components.settings.rules.tested_series import list_untested_regions
-from warren.components.update_strategy import read_update_strategy
+from warren.components.shared.update_strategy import read_update_strategy
 from warren.errors import WarrenError
 from warren.maintenance import restart
 from warren.maintenance.stack import MaintainedStack, broker_key

@@ -10,8 +10,8 @@ from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
 from warren.clients.rabbitmq import Login, Management, ManagementError, open_management_url
-from warren.components.external_names import MIGRATION_KEY, MIGRATION_UPSTREAM
-from warren.components.outputs import StackOutputs
+from warren.components.shared.names.external import MIGRATION_KEY, MIGRATION_UPSTREAM
+from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
 from warren.recovery.detection import roles
 from warren.running.region import Item, LiveRegion, ask_regions

@@ -10,8 +10,8 @@ from collections.abc import Iterable, Sequence
 from typing import Literal
 
 from warren.clients.rabbitmq import Management
-from warren.components.external_names import MIGRATION_UPSTREAM, fenced_local_uri
-from warren.components.primary_templates import name_template_component
+from warren.components.shared.names.external import MIGRATION_UPSTREAM, fenced_local_uri
+from warren.components.shared.names.link_templates import name_template_component
 from warren.migration.clusters import MigrationClusters
 from warren.running.queues import Shovels, delete_shovel, list_shovels
 from warren.running.region import Item, api_path

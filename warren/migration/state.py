@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from typing import Literal
 
 from warren.clients.rabbitmq import Management, ManagementError
-from warren.components.external_names import MIGRATION_UPSTREAM
+from warren.components.shared.names.external import MIGRATION_UPSTREAM
 from warren.migration.clusters import MigrationClusters
 from warren.migration.links import (
     CONSUMER_ARGUMENT,

@@ -10,10 +10,10 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 from warren.clients.kubernetes import ApiError
-from warren.components.outputs import StackOutputs
 from warren.components.settings import Settings
 from warren.components.settings.models.region import RegionBase
 from warren.components.settings.values import parse_quantity
+from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
 from warren.operations import rolling
 from warren.operations.brokers import RERUN_REMEDY, Brokers, has_annotation

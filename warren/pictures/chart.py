@@ -12,7 +12,7 @@ import re
 from collections.abc import Sequence
 
 from warren.clients.prometheus import Series
-from warren.components.dashboards.model import Unit
+from warren.components.prometheus.dashboards.model import Unit
 from warren.pictures.formatting import format_with_unit
 
 WIDTH, HEIGHT = 480, 190

@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 
-from warren.components.dashboards.model import Unit
-from warren.components.durations import LARGE_UNITS
-from warren.components.quantities import format_digits, format_scaled, format_size
+from warren.components.prometheus.dashboards.model import Unit
+from warren.components.shared.durations import LARGE_UNITS
+from warren.components.shared.quantities import format_digits, format_scaled, format_size
 
 _COUNTS = ((10**9, "G"), (10**6, "M"), (10**3, "k"))
 

@@ -9,7 +9,7 @@ from collections.abc import Callable, Mapping, Sequence
 from html import escape
 
 from warren.clients.prometheus import Series
-from warren.components.dashboards.model import Unit
+from warren.components.prometheus.dashboards.model import Unit
 from warren.load.results import LatencySummary, LoadReport
 from warren.pictures.chart import render_chart
 from warren.pictures.formatting import format_with_unit

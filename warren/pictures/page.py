@@ -8,8 +8,8 @@ from dataclasses import dataclass
 from html import escape
 
 from warren.clients.prometheus import Series
-from warren.components.dashboards import list_dashboards
-from warren.components.dashboards.model import Dashboard, Level, Panel, PanelKind
+from warren.components.prometheus.dashboards import list_dashboards
+from warren.components.prometheus.dashboards.model import Dashboard, Level, Panel, PanelKind
 from warren.pictures.chart import render_chart
 from warren.pictures.formatting import expand_legend, format_with_unit
 from warren.pictures.style import MAX_LINES, STYLE

@@ -7,8 +7,8 @@ import atexit
 import gc
 from collections.abc import Mapping
 
-from warren.components.engine_protocol import READ_STATE, SKIPS_LOST
 from warren.components.settings.models.clouds import registry
+from warren.components.shared.engine_protocol import READ_STATE, SKIPS_LOST
 from warren.plan import renewal
 from warren.plan.differences import PropertyChange, diff
 from warren.plan.lost import LostRegions

@@ -10,8 +10,8 @@ from urllib.parse import quote
 
 from warren.clients.kubernetes import ApiError, Cluster
 from warren.clients.reasons import UnansweredError
-from warren.components.client import CLIENT_KEY, parse_client_document
-from warren.components.outputs import (
+from warren.components.shared.client_settings import CLIENT_KEY, parse_client_document
+from warren.components.shared.stack_outputs import (
     OUTPUTS_COMPONENT,
     OUTPUTS_KEY,
     OUTPUTS_SECRET,

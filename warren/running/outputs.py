@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from warren.components.outputs import OutputsError, StackOutputs, parse_stack_outputs
+from warren.components.shared.stack_outputs import OutputsError, StackOutputs, parse_stack_outputs
 from warren.errors import WarrenError
 from warren.runtime.declared_roles import DeclaredRoles
 from warren.runtime.suggestions import suggest_command

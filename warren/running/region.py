@@ -22,8 +22,8 @@ from warren.clients.objects import ObjectRef
 from warren.clients.pods import list_pods
 from warren.clients.rabbitmq import Login, Management, ManagementError, open_management
 from warren.clients.reasons import explain_error
-from warren.components.outputs import StackOutputs
-from warren.components.packing import unpacked
+from warren.components.shared.document_compression import unpacked
+from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
 from warren.runtime.polling import poll, skip_repeats
 from warren.runtime.progress import Progress

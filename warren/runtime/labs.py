@@ -7,7 +7,7 @@ from collections.abc import Generator
 from pathlib import Path
 from typing import Any, cast
 
-from warren.components.outputs import StackOutputs
+from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
 from warren.runtime.progress import Progress
 from warren.runtime.project import Project

@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, cast
 
-from warren.components.engine_protocol import CHECKED_LOSSES, LIVE_ROLE
+from warren.components.shared.engine_protocol import CHECKED_LOSSES, LIVE_ROLE
 from warren.errors import WarrenError
 from warren.runtime import keys, yaml_file
 from warren.runtime.suggestions import suggest_command

@@ -9,7 +9,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-from warren.components.durations import describe_elapsed
+from warren.components.shared.durations import describe_elapsed
 
 STARTED = "WARREN_STARTED"
 """Environment variable with the start of the command that runs `warren`, in seconds since 1970, so that

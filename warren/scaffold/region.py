@@ -8,10 +8,10 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from warren.components.quantities import parse_quantity_or_zero
 from warren.components.settings.models.broker.broker import Resources
 from warren.components.settings.models.clouds import registry
 from warren.components.settings.values import parse_major_minor
+from warren.components.shared.quantities import parse_quantity_or_zero
 from warren.scaffold.survey import ClusterSurvey
 
 Item = dict[str, Any]

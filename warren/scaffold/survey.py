@@ -11,7 +11,7 @@ from urllib.parse import urlencode
 
 from warren.clients.kubernetes import LIST_LIMIT, ApiError, Cluster
 from warren.clients.reasons import UnansweredError
-from warren.components.quantities import parse_quantity_or_zero
+from warren.components.shared.quantities import parse_quantity_or_zero
 from warren.errors import WarrenError
 from warren.scaffold.contexts import KubeContext
 

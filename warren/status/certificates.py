@@ -11,7 +11,7 @@ from typing import Any
 
 from warren.clients.kubernetes import ApiError, Cluster
 from warren.clients.objects import ObjectRef
-from warren.components.backup_names import BACKUP_OBJECT_NAME
+from warren.components.shared.names.backup import BACKUP_OBJECT_NAME
 from warren.runtime.certificates import parse_certificates
 from warren.runtime.suggestions import suggest_command
 from warren.values import mapping_at, value_at

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from warren.components.client import build_client_document
+from warren.components.shared.client_settings import build_client_document
 from warren.errors import WarrenError
 from warren.running.outputs import parse_outputs_or_none
 from warren.runtime.suggestions import suggest_command
@@ -14,7 +14,7 @@ from warren.values import MASK, Properties
 def client_document(
     outputs: Properties, user: str, region: str | None, vhost: str | None, *, secrets: bool
 ) -> dict[str, Any]:
-    """Returns a client's settings (`warren.components.client.build_client_document`).
+    """Returns a client's settings (`warren.components.shared.client_settings.build_client_document`).
 
     Args:
         outputs: the outputs of the stack, with marked secrets.

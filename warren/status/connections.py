@@ -13,7 +13,7 @@ from functools import partial
 from pathlib import Path
 
 from warren.clients.rabbitmq import ManagementError
-from warren.components.outputs import StackOutputs
+from warren.components.shared.stack_outputs import StackOutputs
 from warren.running.region import ACCESS_ERRORS, RegionBrokers, api_path, explain_failure
 
 AT_ONCE = 4

@@ -1,13 +1,13 @@
-"""What `status` asks of the designs in `components/designs.py`."""
+"""What `status` asks of the designs in `components/shared/legacy_hooks.py`."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Protocol
 
-from warren.components.designs import import_design_modules
-from warren.components.link_monitoring import LinkMonitoring
-from warren.components.outputs import LinkOutputs
+from warren.components.shared.legacy_hooks import import_design_modules
+from warren.components.shared.link_monitoring import LinkMonitoring
+from warren.components.shared.stack_outputs import LinkOutputs
 from warren.recovery.decision.readiness import Readiness
 from warren.recovery.detection.agent_reports import AgentReport, States
 from warren.recovery.journal.entry import Entry

@@ -19,7 +19,7 @@ from dataclasses import dataclass
 from typing import Any, Literal, cast
 
 from warren.clients.rabbitmq import Management, ManagementError
-from warren.components.converted_arguments import drop_conversion_arguments
+from warren.components.shared.converted_queues import drop_conversion_arguments
 from warren.running.region import ADMIN, FENCE_PARAMETER, DeclaredDefinitions, api_path
 from warren.status import transient
 

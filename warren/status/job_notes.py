@@ -8,7 +8,7 @@ from pathlib import Path
 
 from warren.clients.kubernetes import ApiError
 from warren.clients.pods import list_pods, read_log
-from warren.components.outputs import StackOutputs
+from warren.components.shared.stack_outputs import StackOutputs
 from warren.running.outputs import parse_outputs_or_none
 from warren.running.region import open_cluster
 from warren.values import Properties

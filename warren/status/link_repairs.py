@@ -18,8 +18,8 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from warren.components.outputs import StackOutputs
 from warren.components.settings.models.links import link_user_name
+from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
 from warren.running.region import ACCESS_ERRORS, RegionBrokers, explain_failure
 from warren.runtime.progress import Progress

@@ -12,13 +12,13 @@ from dataclasses import dataclass, field
 from typing import Any
 from urllib.parse import quote
 
-from warren.components.link_monitoring import (
+from warren.components.shared.link_monitoring import (
     REPLICATION,
     LinkMonitoring,
     LinkStateProbe,
     RequiredBinding,
 )
-from warren.components.outputs import LinkOutputs
+from warren.components.shared.stack_outputs import LinkOutputs
 from warren.recovery.detection import agent_reports
 from warren.recovery.detection.replicas import read_replica
 from warren.status.designs import Depths, list_status_designs

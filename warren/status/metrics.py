@@ -8,9 +8,9 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from warren.clients.prometheus import PrometheusError, Series, open_prometheus
-from warren.components.dashboards import list_dashboards
-from warren.components.dashboards.model import PanelKind
-from warren.components.outputs import StackOutputs
+from warren.components.prometheus.dashboards import list_dashboards
+from warren.components.prometheus.dashboards.model import PanelKind
+from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
 from warren.running.region import open_cluster
 

@@ -6,8 +6,8 @@ import re
 from collections.abc import Sequence
 
 from warren.clients.rabbitmq import Management
-from warren.components.external_names import MIGRATION_UPSTREAM, OWN_PARAMETERS_KEY
-from warren.components.primary_templates import is_template, name_running_component
+from warren.components.shared.names.external import MIGRATION_UPSTREAM, OWN_PARAMETERS_KEY
+from warren.components.shared.names.link_templates import is_template, name_running_component
 from warren.running.region import Item
 from warren.status.links import describe_stray_link
 

@@ -21,7 +21,7 @@ from warren.clients.objects import ObjectRef
 from warren.clients.pods import list_pods, read_log
 from warren.clients.rabbitmq import ManagementError
 from warren.clients.streams import exec_in_pod
-from warren.components.outputs import StackOutputs
+from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
 from warren.running.outputs import parse_outputs_or_none
 from warren.running.region import ACCESS_ERRORS, ADMIN, RegionBrokers, explain_failure

@@ -14,7 +14,7 @@ from warren.clients.kubernetes import ApiError, Cluster
 from warren.clients.objects import ObjectRef
 from warren.clients.rabbitmq import Login, Management, ManagementError
 from warren.clients.reasons import UnansweredError, explain_status
-from warren.components.outputs import StackOutputs
+from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
 from warren.recovery.detection import agent_reports, roles
 from warren.recovery.journal.entry import Entry
@@ -38,7 +38,7 @@ from warren.status.unprotected import list_uncopied_queues
 LOST = "skipped, since it is in dr.lost"
 
 AUTOSCALED = "warren/autoscaled"
-"""The annotation of a StatefulSet with an autoscaler (`components/broker/autoscaler.py`)."""
+"""The annotation of a StatefulSet with an autoscaler (`components/rabbitmq/broker/autoscaler.py`)."""
 
 _USER = "monitoring"
 

@@ -8,7 +8,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from warren.components.outputs import StackOutputs
+from warren.components.shared.stack_outputs import StackOutputs
 from warren.recovery.decision import unfinished
 from warren.recovery.decision.readiness import Readiness
 from warren.recovery.decision.stack_file import compare_declared_roles

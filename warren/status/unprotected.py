@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
-from warren.components.outputs import LinkOutputs
+from warren.components.shared.stack_outputs import LinkOutputs
 from warren.recovery.detection import unprotected as inventories
 from warren.recovery.detection.agent_reports import States
 from warren.recovery.detection.replicas import is_replicated

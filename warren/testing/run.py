@@ -18,7 +18,7 @@ from pulumi.output import Unknown
 from pulumi.runtime import rpc
 from pulumi.runtime.mocks import MockMonitor
 
-from warren.components.packing import unpacked
+from warren.components.shared.document_compression import unpacked
 from warren.testing.mocks import Mocks
 
 UNKNOWN = "(known after up)"

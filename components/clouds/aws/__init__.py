@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pulumi
 
-from warren.components.clouds.aws.cloud import AwsCloud, AwsCloudArgs
-from warren.components.context import Context
-from warren.components.dns.contract import Naming, NamingArgs
+from warren.components.clouds.aws.region import AwsCloud, AwsCloudArgs
+from warren.components.clouds.dns.contract import Naming, NamingArgs
 from warren.components.settings.models.clouds.aws import AwsNaming, AwsRegion
+from warren.components.shared.context import Context
 
 __all__ = ["AwsCloud", "AwsCloudArgs", "build_names", "build_region"]
 
@@ -21,6 +21,6 @@ def build_region(
 def build_names(
     name: str, settings: AwsNaming, args: NamingArgs, opts: pulumi.ResourceOptions | None
 ) -> Naming:
-    from warren.components.clouds.aws.dns import AwsNames
+    from warren.components.clouds.aws.dns_zone import AwsNames
 
     return AwsNames(name, settings, args, opts)

@@ -9,16 +9,16 @@ from dataclasses import dataclass
 import pulumi
 from pulumi_aws import eks, iam, s3
 
-from warren.components.backup_names import BACKUP_OBJECT_NAME
 from warren.components.clouds.aws.identity import (
     build_allow_statement,
     pod_trust_policy,
     render_policy,
 )
-from warren.components.inputs import (
+from warren.components.settings.models.backup import OLD_VERSION_DAYS, PlannedBucket
+from warren.components.shared.inputs import (
     apply_inputs,
 )
-from warren.components.settings.models.backup import OLD_VERSION_DAYS, PlannedBucket
+from warren.components.shared.names.backup import BACKUP_OBJECT_NAME
 
 _LIST = ["s3:GetBucketLocation", "s3:ListBucket"]
 

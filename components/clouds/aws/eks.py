@@ -9,7 +9,7 @@ import pulumi
 import pulumi_kubernetes as kubernetes
 from pulumi_aws import ec2, get_caller_identity_output, get_region_output, iam
 
-from warren.components.clouds.aws.cluster import AwsCluster, AwsClusterArgs
+from warren.components.clouds.aws.control_plane import AwsCluster, AwsClusterArgs
 from warren.components.clouds.aws.existing_network import AwsExistingVpc, AwsExistingVpcArgs
 from warren.components.clouds.aws.identity import AwsIdentity, AwsIdentityArgs
 from warren.components.clouds.aws.keys import AwsKeys, AwsKeysArgs
@@ -17,19 +17,15 @@ from warren.components.clouds.aws.load_balancer import service_annotations
 from warren.components.clouds.aws.network import AwsNetwork, AwsNetworkArgs
 from warren.components.clouds.aws.node_pools import AwsNodePools, AwsNodePoolsArgs
 from warren.components.clouds.aws.provider import PACKAGE, use_callers_provider
-from warren.components.clusters.arguments import build_cluster_context, parse_cluster_arguments
-from warren.components.clusters.given_provider import (
+from warren.components.clouds.clusters.cluster_base import ManagedCluster, join_ranges
+from warren.components.clouds.clusters.given_provider import (
     read_provider_settings,
 )
-from warren.components.clusters.managed import ManagedCluster, join_ranges
-from warren.components.clusters.readers import READERS, Readers
-from warren.components.context import Context
-from warren.components.inputs import (
-    apply_inputs,
-    as_input,
-    format_input,
+from warren.components.clouds.clusters.keywords import (
+    build_cluster_context,
+    parse_cluster_arguments,
 )
-from warren.components.providers import find_provider_in_options
+from warren.components.clouds.clusters.readers import READERS, Readers
 from warren.components.settings.models.clouds.aws.arguments import AwsClusterArguments
 from warren.components.settings.models.clouds.aws.existing_network import AwsExistingNetwork
 from warren.components.settings.models.clouds.aws.facts import arn_partition as partition_of
@@ -37,7 +33,14 @@ from warren.components.settings.models.clouds.aws.facts import default_zone_ids
 from warren.components.settings.models.clouds.aws.region import EksSettings
 from warren.components.settings.models.clouds.base import ZONES, Api
 from warren.components.settings.validation.model import Model
-from warren.components.settings.validation.pending import Pending
+from warren.components.shared.context import Context
+from warren.components.shared.inputs import (
+    apply_inputs,
+    as_input,
+    format_input,
+)
+from warren.components.shared.pending import Pending
+from warren.components.shared.providers import find_provider_in_options
 
 if TYPE_CHECKING:
     from warren.components.types import AwsClusterKeywords

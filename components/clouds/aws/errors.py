@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 import pulumi
 
-from warren.components.clusters.retries import build_retry_hook, is_retryable
+from warren.components.clouds.clusters.retries import build_retry_hook, is_retryable
 
 NO_GRANT_YET = ("not authorized to perform: kms:CreateGrant",)
 """EKS creates a grant for the cluster's key on behalf of the caller. The caller's permission depends on the

@@ -8,20 +8,20 @@ from dataclasses import dataclass
 import pulumi
 from pulumi_aws import ec2
 
-from warren.components.clusters.network_checks import (
+from warren.components.clouds.clusters.network_checks import (
     OWN_NETWORK,
     RefuseNetwork,
     has_tags,
     require_valid_network,
     validate_subnet_ranges,
 )
-from warren.components.inputs import (
-    as_input,
-    resolve_model,
-)
 from warren.components.settings.models.clouds.aws.existing_network import AwsExistingNetwork
 from warren.components.settings.models.clouds.aws.facts import WITHOUT_CONTROL_PLANES
 from warren.components.settings.validation.model import Finding
+from warren.components.shared.inputs import (
+    as_input,
+    resolve_model,
+)
 
 
 @dataclass(frozen=True)

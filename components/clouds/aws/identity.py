@@ -14,7 +14,7 @@ from typing import Any
 import pulumi
 from pulumi_aws import iam
 
-from warren.components.inputs import (
+from warren.components.shared.inputs import (
     apply_inputs,
     format_input,
 )

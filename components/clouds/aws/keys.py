@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 import pulumi
 from pulumi_aws import kms
 
-from warren.components.inputs import (
+from warren.components.shared.inputs import (
     apply_inputs,
 )
 

@@ -12,10 +12,10 @@ from collections.abc import Mapping, Sequence
 
 import pulumi
 
-from warren.components.inputs import (
+from warren.components.settings.models.clouds.aws.facts import AWS_SUBNETS
+from warren.components.shared.inputs import (
     apply_inputs,
 )
-from warren.components.settings.models.clouds.aws.facts import AWS_SUBNETS
 
 _PREFIX = "service.beta.kubernetes.io/aws-load-balancer"
 

@@ -14,9 +14,9 @@ from warren.components.clouds.aws.identity import (
     pod_trust_policy,
     render_policy,
 )
-from warren.components.inputs import apply_inputs
-from warren.components.prometheus_names import PROMETHEUS
 from warren.components.settings.models.clouds.aws.facts import arn_partition
+from warren.components.shared.inputs import apply_inputs
+from warren.components.shared.names.prometheus import PROMETHEUS
 
 
 @dataclass(frozen=True)

@@ -14,8 +14,8 @@ import pulumi
 from pulumi_aws import cloudwatch, ec2, iam
 
 from warren.components.clouds.aws.identity import build_allow_statement, render_policy
-from warren.components.clusters.addresses import plan_zonal_inputs
-from warren.components.inputs import (
+from warren.components.clouds.clusters.addresses import plan_zonal_inputs
+from warren.components.shared.inputs import (
     apply_inputs,
     as_input,
 )

@@ -7,16 +7,16 @@ from typing import TYPE_CHECKING, ClassVar, Unpack
 
 import pulumi
 
+from warren.components.clouds.storage_class import (
+    StorageClassComponent,
+    StorageClassSpec,
+    parse_storage_arguments,
+)
 from warren.components.settings.models.clouds.aws.arguments import AwsStorageClassArguments
 from warren.components.settings.models.clouds.aws.region import AwsStorage
 from warren.components.settings.models.clouds.aws.rules import TAGS
 from warren.components.settings.models.clouds.tags import OWN_TAGS
 from warren.components.settings.validation.model import Model
-from warren.components.storage.storage_class import (
-    StorageClassComponent,
-    StorageClassSpec,
-    parse_storage_arguments,
-)
 
 if TYPE_CHECKING:
     from warren.components.types import AwsStorageClassKeywords

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pulumi
 
-from warren.components.clouds.azure.cloud import AzureCloud, AzureCloudArgs
-from warren.components.context import Context
-from warren.components.dns.contract import Naming, NamingArgs
+from warren.components.clouds.azure.region import AzureCloud, AzureCloudArgs
+from warren.components.clouds.dns.contract import Naming, NamingArgs
 from warren.components.settings.models.clouds.azure import AzureNaming, AzureRegion
+from warren.components.shared.context import Context
 
 __all__ = ["AzureCloud", "AzureCloudArgs", "build_names", "build_region"]
 
@@ -21,6 +21,6 @@ def build_region(
 def build_names(
     name: str, settings: AzureNaming, args: NamingArgs, opts: pulumi.ResourceOptions | None
 ) -> Naming:
-    from warren.components.clouds.azure.dns import AzureNames
+    from warren.components.clouds.azure.dns_zone import AzureNames
 
     return AzureNames(name, settings, args, opts)

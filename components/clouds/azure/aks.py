@@ -10,7 +10,7 @@ import pulumi
 import pulumi_kubernetes as kubernetes
 from pulumi_azure_native import authorization, resources
 
-from warren.components.clouds.azure.cluster import AzureCluster, AzureClusterArgs
+from warren.components.clouds.azure.control_plane import AzureCluster, AzureClusterArgs
 from warren.components.clouds.azure.existing_network import AzureExistingVnet, AzureExistingVnetArgs
 from warren.components.clouds.azure.identity import AzureIdentity, AzureIdentityArgs
 from warren.components.clouds.azure.keys import AzureKeys, AzureKeysArgs
@@ -22,22 +22,16 @@ from warren.components.clouds.azure.names import (
 from warren.components.clouds.azure.network import AzureNetwork, AzureNetworkArgs
 from warren.components.clouds.azure.node_pools import AzureNodePools, AzureNodePoolsArgs
 from warren.components.clouds.azure.provider import PACKAGE, use_callers_provider
-from warren.components.clusters.arguments import build_cluster_context, parse_cluster_arguments
-from warren.components.clusters.given_provider import (
+from warren.components.clouds.clusters.cluster_base import ManagedCluster, join_ranges
+from warren.components.clouds.clusters.given_provider import (
     read_provider_setting,
     read_provider_settings,
 )
-from warren.components.clusters.managed import ManagedCluster, join_ranges
-from warren.components.clusters.readers import Readers
-from warren.components.context import Context
-from warren.components.inputs import (
-    apply_inputs,
-    as_input,
-    derive_list_setting,
-    derive_setting,
-    format_input,
+from warren.components.clouds.clusters.keywords import (
+    build_cluster_context,
+    parse_cluster_arguments,
 )
-from warren.components.providers import find_provider_in_options
+from warren.components.clouds.clusters.readers import Readers
 from warren.components.settings.models.clouds.azure.arguments import (
     AzureClusterArguments,
     parse_subnet_id,
@@ -47,6 +41,15 @@ from warren.components.settings.models.clouds.azure.region import AksSettings
 from warren.components.settings.models.clouds.base import Api
 from warren.components.settings.models.clouds.values import is_private
 from warren.components.settings.validation.model import Model
+from warren.components.shared.context import Context
+from warren.components.shared.inputs import (
+    apply_inputs,
+    as_input,
+    derive_list_setting,
+    derive_setting,
+    format_input,
+)
+from warren.components.shared.providers import find_provider_in_options
 
 if TYPE_CHECKING:
     from warren.components.types import AzureClusterKeywords

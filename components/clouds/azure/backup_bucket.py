@@ -8,7 +8,6 @@ from dataclasses import dataclass
 import pulumi
 from pulumi_azure_native import authorization, containerservice, managedidentity, resources, storage
 
-from warren.components.backup_names import BACKUP_OBJECT_NAME
 from warren.components.clouds.azure.identity import create_pod_credential
 from warren.components.clouds.azure.names import (
     STORAGE_BLOB_DATA_CONTRIBUTOR,
@@ -17,6 +16,7 @@ from warren.components.clouds.azure.names import (
 )
 from warren.components.settings.models.backup import OLD_VERSION_DAYS, PlannedBucket
 from warren.components.settings.models.clouds.azure.backup import CONTAINER
+from warren.components.shared.names.backup import BACKUP_OBJECT_NAME
 
 
 @dataclass(frozen=True)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from warren.components.clusters.cluster_checks import NETWORK_CHANGE_REMEDY
+from warren.components.clouds.clusters.cluster_checks import NETWORK_CHANGE_REMEDY
 
 _PROFILE = "apiServerAccessProfile"
 

@@ -14,21 +14,21 @@ from pulumi_azure_native import network
 from warren.components.clouds.azure.identity import AzureIdentity
 from warren.components.clouds.azure.names import NETWORK_CONTRIBUTOR
 from warren.components.clouds.azure.network import ZONES
-from warren.components.clusters.managed import label_items
-from warren.components.clusters.network_checks import (
+from warren.components.clouds.clusters.cluster_base import label_items
+from warren.components.clouds.clusters.network_checks import (
     OWN_NETWORK,
     RefuseNetwork,
     has_tags,
     require_valid_network,
     validate_subnet_ranges,
 )
-from warren.components.inputs import (
+from warren.components.settings.models.clouds.azure.existing_network import AzureExistingNetwork
+from warren.components.settings.validation.model import Finding
+from warren.components.shared.inputs import (
     as_input,
     format_input,
     resolve_model,
 )
-from warren.components.settings.models.clouds.azure.existing_network import AzureExistingNetwork
-from warren.components.settings.validation.model import Finding
 
 
 @dataclass(frozen=True)

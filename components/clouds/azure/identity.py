@@ -13,7 +13,7 @@ import pulumi
 from pulumi_azure_native import authorization, containerservice, managedidentity
 
 from warren.components.clouds.azure.names import role_definition_id
-from warren.components.inputs import (
+from warren.components.shared.inputs import (
     apply_inputs,
 )
 

@@ -22,7 +22,7 @@ from warren.components.clouds.azure.names import (
     suffixed_name,
 )
 from warren.components.clouds.azure.role_propagation import build_role_retry_hook
-from warren.components.inputs import (
+from warren.components.shared.inputs import (
     apply_inputs,
 )
 

@@ -11,7 +11,7 @@ from pulumi_azure_native import authorization, containerservice, managedidentity
 
 from warren.components.clouds.azure.identity import create_pod_credential
 from warren.components.clouds.azure.names import MONITORING_METRICS_PUBLISHER, role_definition_id
-from warren.components.prometheus_names import PROMETHEUS
+from warren.components.shared.names.prometheus import PROMETHEUS
 
 
 @dataclass(frozen=True)

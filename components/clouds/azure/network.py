@@ -18,8 +18,8 @@ from warren.components.clouds.azure.names import (
     STORAGE_BLOB_DATA_CONTRIBUTOR,
     globally_unique_name,
 )
-from warren.components.clusters.addresses import plan_zonal_inputs
-from warren.components.inputs import (
+from warren.components.clouds.clusters.addresses import plan_zonal_inputs
+from warren.components.shared.inputs import (
     apply_inputs,
     as_input,
 )

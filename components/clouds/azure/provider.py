@@ -5,20 +5,20 @@ from __future__ import annotations
 import pulumi
 from pulumi_azure_native import Provider, authorization
 
-from warren.components.clusters.given_provider import (
+from warren.components.clouds.clusters.given_provider import (
     ProviderSettings,
     build_pinned_options,
     warn_of_other_login,
 )
-from warren.components.context import Context
-from warren.components.inputs import (
-    apply_inputs,
-    as_input,
-)
-from warren.components.providers import find_given_provider
 from warren.components.settings.models.clouds.azure import AzureNaming
 from warren.components.settings.models.clouds.azure.facts import azure_environment
 from warren.components.settings.models.clouds.azure.region import AksSettings
+from warren.components.shared.context import Context
+from warren.components.shared.inputs import (
+    apply_inputs,
+    as_input,
+)
+from warren.components.shared.providers import find_given_provider
 
 PACKAGE = "azure-native"
 

@@ -13,7 +13,7 @@ from collections.abc import Sequence
 
 import pulumi
 
-from warren.components.clusters.retries import (
+from warren.components.clouds.clusters.retries import (
     ATTEMPTS,
     PAUSE_SECONDS,
     build_retry_hook,

@@ -7,14 +7,14 @@ from typing import TYPE_CHECKING, ClassVar, Unpack
 
 import pulumi
 
-from warren.components.settings.models.clouds.azure.arguments import AzureStorageClassArguments
-from warren.components.settings.models.clouds.azure.region import AzureDisks, AzureRegion
-from warren.components.settings.validation.model import Model
-from warren.components.storage.storage_class import (
+from warren.components.clouds.storage_class import (
     StorageClassComponent,
     StorageClassSpec,
     parse_storage_arguments,
 )
+from warren.components.settings.models.clouds.azure.arguments import AzureStorageClassArguments
+from warren.components.settings.models.clouds.azure.region import AzureDisks, AzureRegion
+from warren.components.settings.validation.model import Model
 
 if TYPE_CHECKING:
     from warren.components.types import AzureStorageClassKeywords

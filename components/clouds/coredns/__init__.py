@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pulumi
 
-from warren.components.clouds.coredns.names import CorednsNames
-from warren.components.dns.contract import NamingArgs
+from warren.components.clouds.coredns.dns_zone import CorednsNames
+from warren.components.clouds.dns.contract import NamingArgs
 from warren.components.settings.models.clouds.coredns import CorednsNaming
 
 __all__ = ["CorednsNames", "build_names"]

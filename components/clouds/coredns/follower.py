@@ -13,9 +13,9 @@ from collections.abc import Mapping
 import pulumi
 from pulumi_kubernetes import core
 
-from warren.components.clouds.coredns import zone
-from warren.components.dns.contract import PrimaryFollowing, RegionCluster
-from warren.components.kubernetes import (
+from warren.components.clouds.coredns import zone_file as zone
+from warren.components.clouds.dns.contract import PrimaryFollowing, RegionCluster
+from warren.components.shared.kubernetes import (
     LOW_CPU_FLAGS,
     container_security,
     pack_erlang_program,

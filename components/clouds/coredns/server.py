@@ -7,14 +7,15 @@ from collections.abc import Mapping, Sequence
 import pulumi
 from pulumi_kubernetes import apps, core, meta
 
-from warren.components.broker.pod_settings import apply_pod_settings
-from warren.components.broker.tolerations import build_tolerations
-from warren.components.clouds.coredns import follower, zone
-from warren.components.dns.contract import RegionCluster
-from warren.components.kubernetes import container_security, pod_security
+from warren.components.clouds.coredns import follower
+from warren.components.clouds.coredns import zone_file as zone
+from warren.components.clouds.dns.contract import RegionCluster
+from warren.components.rabbitmq.broker.pod_settings import apply_pod_settings
+from warren.components.rabbitmq.broker.tolerations import build_tolerations
 from warren.components.settings.models.broker.placement import Toleration
 from warren.components.settings.models.broker.pods import Pods
 from warren.components.settings.models.clouds.coredns import CorednsNaming
+from warren.components.shared.kubernetes import container_security, pod_security
 
 USER_ID = 65532
 """The user of CoreDNS' own image ("nonroot")."""

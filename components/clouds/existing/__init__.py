@@ -6,9 +6,9 @@ import pulumi
 
 from warren.components.clouds.existing.cluster import ExistingCluster, ExistingClusterArgs
 from warren.components.clouds.existing.given import read_storage_class
-from warren.components.context import Context
-from warren.components.inputs import as_input
 from warren.components.settings.models.clouds.existing import ExistingRegion
+from warren.components.shared.context import Context
+from warren.components.shared.inputs import as_input
 
 __all__ = ["ExistingCluster", "ExistingClusterArgs", "build_region"]
 

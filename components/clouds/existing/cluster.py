@@ -7,9 +7,9 @@ from dataclasses import dataclass, field
 
 import pulumi
 
+from warren.components.clouds.clusters.provider import create_kubernetes_provider
 from warren.components.clouds.contract import Cloud
-from warren.components.clusters.provider import create_kubernetes_provider
-from warren.components.inputs import as_input_list
+from warren.components.shared.inputs import as_input_list
 
 
 @dataclass(frozen=True)

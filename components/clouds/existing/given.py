@@ -5,8 +5,8 @@ from __future__ import annotations
 import pulumi
 
 from warren.components.clouds.contract import Cloud
-from warren.components.inputs import as_input, drop_dependencies
 from warren.components.settings.models.clouds.existing import ExistingRegion
+from warren.components.shared.inputs import as_input, drop_dependencies
 
 
 class GivenCluster(Cloud):

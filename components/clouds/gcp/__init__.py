@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pulumi
 
-from warren.components.clouds.gcp.cloud import GcpCloud, GcpCloudArgs
-from warren.components.context import Context
-from warren.components.dns.contract import Naming, NamingArgs
+from warren.components.clouds.dns.contract import Naming, NamingArgs
+from warren.components.clouds.gcp.region import GcpCloud, GcpCloudArgs
 from warren.components.settings.models.clouds.gcp import GcpNaming, GcpRegion
+from warren.components.shared.context import Context
 
 __all__ = ["GcpCloud", "GcpCloudArgs", "build_names", "build_region"]
 
@@ -21,6 +21,6 @@ def build_region(
 def build_names(
     name: str, settings: GcpNaming, args: NamingArgs, opts: pulumi.ResourceOptions | None
 ) -> Naming:
-    from warren.components.clouds.gcp.dns import GcpNames
+    from warren.components.clouds.gcp.dns_zone import GcpNames
 
     return GcpNames(name, settings, args, opts)

@@ -8,11 +8,11 @@ from dataclasses import dataclass
 import pulumi
 from pulumi_gcp import storage
 
-from warren.components.backup_names import BACKUP_OBJECT_NAME
-from warren.components.inputs import (
+from warren.components.settings.models.backup import OLD_VERSION_DAYS, PlannedBucket
+from warren.components.shared.inputs import (
     format_input,
 )
-from warren.components.settings.models.backup import OLD_VERSION_DAYS, PlannedBucket
+from warren.components.shared.names.backup import BACKUP_OBJECT_NAME
 
 _WRITER_ROLES = ("objectUser", "legacyBucketReader")
 """restic reads the bucket's own attributes when it creates a repository."""

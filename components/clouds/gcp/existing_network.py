@@ -12,23 +12,23 @@ from dataclasses import dataclass
 import pulumi
 from pulumi_gcp import compute
 
-from warren.components.clouds.gcp.network import PODS_RANGE, NetworkAttachment
-from warren.components.clusters.network_checks import (
+from warren.components.clouds.clusters.network_checks import (
     OWN_NETWORK,
     RefuseNetwork,
     require_valid_network,
     validate_subnet_ranges,
 )
-from warren.components.inputs import (
+from warren.components.clouds.gcp.network import PODS_RANGE, NetworkAttachment
+from warren.components.settings.models.clouds.gcp.existing_network import GcpExistingNetwork
+from warren.components.settings.models.clouds.values import is_known
+from warren.components.settings.validation.model import Finding
+from warren.components.shared.inputs import (
     apply_inputs,
     as_input,
     format_input,
     resolve_model,
 )
-from warren.components.settings.models.clouds.gcp.existing_network import GcpExistingNetwork
-from warren.components.settings.models.clouds.values import is_known
-from warren.components.settings.validation.model import Finding
-from warren.components.settings.validation.pending import Pending
+from warren.components.shared.pending import Pending
 
 
 @dataclass(frozen=True)

@@ -10,7 +10,17 @@ import pulumi
 import pulumi_kubernetes as kubernetes
 from pulumi_gcp import organizations
 
-from warren.components.clouds.gcp.cluster import GcpCluster, GcpClusterArgs
+from warren.components.clouds.clusters.cluster_base import ManagedCluster, join_ranges
+from warren.components.clouds.clusters.given_provider import (
+    read_provider_setting,
+    read_provider_settings,
+)
+from warren.components.clouds.clusters.keywords import (
+    build_cluster_context,
+    parse_cluster_arguments,
+)
+from warren.components.clouds.clusters.readers import Readers
+from warren.components.clouds.gcp.control_plane import GcpCluster, GcpClusterArgs
 from warren.components.clouds.gcp.existing_network import GcpExistingVpc, GcpExistingVpcArgs
 from warren.components.clouds.gcp.identity import ACCOUNT_LIMIT, GcpIdentity, GcpIdentityArgs
 from warren.components.clouds.gcp.keys import GcpKeys, GcpKeysArgs
@@ -19,20 +29,6 @@ from warren.components.clouds.gcp.logs import GcpLogs, GcpLogsArgs
 from warren.components.clouds.gcp.network import GcpNetwork, GcpNetworkArgs
 from warren.components.clouds.gcp.node_pools import GcpNodePools, GcpNodePoolsArgs
 from warren.components.clouds.gcp.provider import PACKAGE, use_callers_provider
-from warren.components.clusters.arguments import build_cluster_context, parse_cluster_arguments
-from warren.components.clusters.given_provider import (
-    read_provider_setting,
-    read_provider_settings,
-)
-from warren.components.clusters.managed import ManagedCluster, join_ranges
-from warren.components.clusters.readers import Readers
-from warren.components.context import Context
-from warren.components.inputs import (
-    apply_inputs,
-    as_input,
-    derive_setting,
-)
-from warren.components.providers import find_provider_in_options
 from warren.components.settings.models.clouds.base import ZONES, Api
 from warren.components.settings.models.clouds.gcp.arguments import (
     GcpClusterArguments,
@@ -42,6 +38,13 @@ from warren.components.settings.models.clouds.gcp.existing_network import GcpExi
 from warren.components.settings.models.clouds.gcp.facts import default_zone_names
 from warren.components.settings.models.clouds.gcp.region import GkeSettings
 from warren.components.settings.validation.model import Model
+from warren.components.shared.context import Context
+from warren.components.shared.inputs import (
+    apply_inputs,
+    as_input,
+    derive_setting,
+)
+from warren.components.shared.providers import find_provider_in_options
 
 if TYPE_CHECKING:
     from warren.components.types import GcpClusterKeywords

@@ -13,7 +13,7 @@ import pulumi
 from pulumi_gcp import kms
 
 from warren.components.clouds.gcp.grants import GrantPropagation
-from warren.components.inputs import (
+from warren.components.shared.inputs import (
     apply_inputs,
     format_input,
 )

@@ -11,8 +11,8 @@ from dataclasses import dataclass
 import pulumi
 from pulumi_gcp import compute
 
-from warren.components.clusters.addresses import plan_regional_subnets
-from warren.components.inputs import (
+from warren.components.clouds.clusters.addresses import plan_regional_subnets
+from warren.components.shared.inputs import (
     as_input,
     derive_setting,
 )

@@ -7,16 +7,16 @@ import json
 import pulumi
 from pulumi_gcp import Provider
 
-from warren.components.clusters.given_provider import (
+from warren.components.clouds.clusters.given_provider import (
     ProviderSettings,
     build_pinned_options,
     warn_of_other_login,
 )
-from warren.components.context import Context
-from warren.components.inputs import (
+from warren.components.shared.context import Context
+from warren.components.shared.inputs import (
     as_input,
 )
-from warren.components.providers import find_given_provider
+from warren.components.shared.providers import find_given_provider
 
 PACKAGE = "gcp"
 

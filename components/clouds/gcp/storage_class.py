@@ -7,14 +7,14 @@ from typing import TYPE_CHECKING, ClassVar, Unpack
 
 import pulumi
 
-from warren.components.settings.models.clouds.gcp.arguments import GcpStorageClassArguments
-from warren.components.settings.models.clouds.gcp.region import GcpStorage
-from warren.components.settings.validation.model import Model
-from warren.components.storage.storage_class import (
+from warren.components.clouds.storage_class import (
     StorageClassComponent,
     StorageClassSpec,
     parse_storage_arguments,
 )
+from warren.components.settings.models.clouds.gcp.arguments import GcpStorageClassArguments
+from warren.components.settings.models.clouds.gcp.region import GcpStorage
+from warren.components.settings.validation.model import Model
 
 if TYPE_CHECKING:
     from warren.components.types import GcpStorageClassKeywords

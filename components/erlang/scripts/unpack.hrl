@@ -1,5 +1,5 @@
 %% Unpacks the modules that lie beside the escript that includes this file. They are a JSON object of file
-%% names and texts, as bzip2 in base64 (components/erlang_archive.py). Erlang has no bzip2.
+%% names and texts, as bzip2 in base64 (components/shared/erlang_archive.py). Erlang has no bzip2.
 
 -mode(compile).
 

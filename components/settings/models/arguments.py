@@ -21,7 +21,6 @@ from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.models.topology.users import User, VhostName
 from warren.components.settings.models.topology.vhost import Vhost
 from warren.components.settings.validation.model import Finding, Model
-from warren.components.settings.validation.pending import AcceptsOutput
 from warren.components.settings.values import (
     CaCertificates,
     CidrInputs,
@@ -32,6 +31,7 @@ from warren.components.settings.values import (
     duration_seconds,
     make_stand_in_name,
 )
+from warren.components.shared.pending import AcceptsOutput
 
 Fields = dict[str, Any]
 

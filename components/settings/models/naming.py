@@ -15,8 +15,8 @@ from warren.components.settings.models.region import (
     RegionBase,
 )
 from warren.components.settings.validation.model import Finding, Model
-from warren.components.settings.validation.pending import Pending
 from warren.components.settings.values import Ipv4Cidr, Label, StringFormat
+from warren.components.shared.pending import Pending
 
 # With more than an hour, clients would keep the address of a lost region for that long.
 Ttl = Annotated[int, Field(ge=1, le=3600)]

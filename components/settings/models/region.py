@@ -13,7 +13,6 @@ from pydantic import AfterValidator, Field
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.validation.model import Finding, Loc, Model
 from warren.components.settings.validation.open_ranges import EVERYWHERE, is_public
-from warren.components.settings.validation.pending import AcceptsOutput
 from warren.components.settings.values import (
     CidrInputs,
     DnsName,
@@ -22,6 +21,7 @@ from warren.components.settings.values import (
     ObjectRef,
     make_stand_in_name,
 )
+from warren.components.shared.pending import AcceptsOutput
 
 
 class ManagementIngress(Model):

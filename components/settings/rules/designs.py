@@ -1,16 +1,16 @@
-"""What the settings ask of the designs in `components/designs.py`."""
+"""What the settings ask of the designs in `components/shared/legacy_hooks.py`."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from typing import Protocol
 
-from warren.components.designs import import_design_modules
 from warren.components.settings.models.backup import Backup
 from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.links.base import LinkBase
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.validation.model import Finding
+from warren.components.shared.legacy_hooks import import_design_modules
 
 Rule = Callable[[Settings], Iterator[Finding]]
 

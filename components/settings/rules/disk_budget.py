@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 
-from warren.components.quantities import format_size
 from warren.components.settings.models.links.base import LinkBase
 from warren.components.settings.models.region import RegionBase
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.validation.model import Finding
 from warren.components.settings.values import parse_quantity
+from warren.components.shared.quantities import format_size
 
 
 def usable_disk_bytes(region: RegionBase) -> int:

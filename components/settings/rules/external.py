@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from warren.components.external_names import MIGRATION_UPSTREAM
 from warren.components.settings.models.external import MAX_FEDERATED_QUEUES
 from warren.components.settings.models.links.base import find_consumer_hazard
 from warren.components.settings.models.stack import Settings
@@ -27,6 +26,7 @@ from warren.components.settings.rabbitmq.patterns import find_pattern_error as w
 from warren.components.settings.rabbitmq.patterns import matches_pattern, validate_match_time
 from warren.components.settings.validation.model import Finding, chain_findings, prefix_findings
 from warren.components.settings.validation.suggestions import describe_undeclared
+from warren.components.shared.names.external import MIGRATION_UPSTREAM
 
 
 def validate_shovels_and_upstreams(settings: Settings) -> Iterator[Finding]:

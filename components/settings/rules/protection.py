@@ -9,7 +9,6 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass
 from typing import Any, Literal, Protocol, get_args
 
-from warren.components.designs import import_design_modules
 from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.links.base import LinkBase
 from warren.components.settings.models.topology.topology import (
@@ -20,6 +19,7 @@ from warren.components.settings.models.topology.topology import (
 from warren.components.settings.models.topology.vhost import Vhost, effective_policy
 from warren.components.settings.rabbitmq.arguments import QUEUE_TYPES_BY_APPLY_TO
 from warren.components.settings.rabbitmq.patterns import matches_pattern
+from warren.components.shared.legacy_hooks import import_design_modules
 
 Cause = Literal[
     "classic",
@@ -128,7 +128,7 @@ class Protection:
 
 
 class DesignProtection(Protocol):
-    """The module `protection` of a design in `components/designs.py`."""
+    """The module `protection` of a design in `components/shared/legacy_hooks.py`."""
 
     TEXTS: Mapping[Cause, tuple[str, str]]
 

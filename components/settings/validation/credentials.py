@@ -8,7 +8,7 @@ import shlex
 from collections.abc import Iterator, Mapping
 from typing import Any, cast
 
-from warren.components.external_names import CERTIFICATE_SUFFIX
+from warren.components.shared.names.external import CERTIFICATE_SUFFIX
 
 _CREDENTIAL_KEYS = re.compile(
     r"(pass(word|wd|phrase)?|secret|token|(access|account|api|private|secret|storage)[_-]?key"

@@ -18,13 +18,13 @@ from tests.brokers.broker import HOST, Broker, find_free_port
 from tests.brokers.cluster import Cluster
 from tests.brokers.link import Link
 from tests.brokers.links.certificates import Authority
-from warren.components.broker.names import LINKS_DIRECTORY
-from warren.components.context import Context
 from warren.components.links import Upstream, build_link_definitions
-from warren.components.region_services import build_link_context
+from warren.components.rabbitmq.broker.names import LINKS_DIRECTORY
+from warren.components.regions.services import build_link_context
 from warren.components.settings import parse
 from warren.components.settings.models.broker.broker import enabled_plugins
 from warren.components.settings.models.links import certificate_file_stem, link_user_name
+from warren.components.shared.context import Context
 from warren.components.topology import build_definitions
 
 SETTINGS = parse(yaml.safe_load(Path(__file__).with_name("stack.yaml").read_text("utf-8")))

@@ -19,7 +19,7 @@ from tests.lab.fenced import ARGUMENTS
 from tests.lab.messaging import EXCHANGE, VHOST, Lost
 from tests.lab.replication.estate import EVERYTHING, USER, Replicated
 from tests.lab.waiting import poll_until
-from warren.components.broker.names import CONFIG_DIRECTORY
+from warren.components.rabbitmq.broker.names import CONFIG_DIRECTORY
 from warren.lab.pki import CertificateAuthority
 from warren.recovery.detection.voters import Voter, parse_voter
 

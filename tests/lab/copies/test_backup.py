@@ -15,7 +15,7 @@ from tests.lab.waiting import poll_until
 from warren.backup.jobs import CONTAINER, BackupJobs
 from warren.clients.objects import ObjectRef
 from warren.clients.streams import exec_in_pod
-from warren.components.backup_names import BACKUP_OBJECT_NAME, RESTIC_PATH
+from warren.components.shared.names.backup import BACKUP_OBJECT_NAME, RESTIC_PATH
 from warren.running.region import api_path
 
 pytestmark = pytest.mark.own_lab

@@ -15,7 +15,7 @@ from tests.lab.definitions import Broker, assert_broker_accepts_all
 from tests.lab.messaging import Estate
 from tests.support.dev import config_without_monitoring
 from tests.support.random_settings import random_topologies
-from warren.components.outputs import parse_stack_outputs
+from warren.components.shared.stack_outputs import parse_stack_outputs
 from warren.lab.api import Lab
 
 pytestmark = pytest.mark.lab

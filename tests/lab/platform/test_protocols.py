@@ -36,8 +36,8 @@ from tests.lab.protocols import connecting_device, make_stream_producer
 from tests.lab.waiting import poll_until
 from tests.support.patience import PATIENCE
 from warren.clients.kubernetes import Cluster
-from warren.components.client import build_client_document
 from warren.components.settings.models.links import link_user_name
+from warren.components.shared.client_settings import build_client_document
 from warren.lab.pki import CertificateAuthority
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]

@@ -8,7 +8,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from warren.components.outputs import StackOutputs, parse_stack_outputs
+from warren.components.shared.stack_outputs import StackOutputs, parse_stack_outputs
 
 
 def warren(code: Path, project: Path, *arguments: str) -> str:

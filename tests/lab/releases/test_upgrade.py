@@ -23,7 +23,7 @@ from tests.lab.waiting import poll_until
 from tests.releases import COMMITS
 from tests.support.dev import config_without_monitoring
 from warren.comparison.versions import checkout
-from warren.components.outputs import StackOutputs
+from warren.components.shared.stack_outputs import StackOutputs
 from warren.lab.api import Lab
 from warren.recovery.detection.replicas import read_replica
 from warren.running.region import LiveRegion

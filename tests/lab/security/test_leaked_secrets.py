@@ -19,7 +19,7 @@ from tests.lab.dev_stack import EMBEDDED, write_changed_project
 from tests.lab.kube import region_cluster
 from tests.lab.messaging import Estate
 from warren.clients.rabbitmq import Login, ManagementError, open_management
-from warren.components.outputs import StackOutputs, parse_stack_outputs
+from warren.components.shared.stack_outputs import StackOutputs, parse_stack_outputs
 
 pytestmark = pytest.mark.lab
 REGIONS = ("east", "west")

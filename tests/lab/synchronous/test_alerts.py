@@ -11,7 +11,7 @@ from tests.lab.messaging import VHOST
 from tests.lab.replication.estate import EVERYTHING, USER, Replicated
 from tests.lab.waiting import poll_until
 from tests.lab.watching import Hook, monitoring_settings, query_series
-from warren.components.dashboards import list_dashboards
+from warren.components.prometheus.dashboards import list_dashboards
 from warren.lab.monitoring import MONITORING
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]

@@ -27,7 +27,7 @@ from tests.lab.kube import run_in_broker
 from tests.lab.messaging import Estate
 from tests.lab.operations import publish_operation
 from tests.support.patience import PATIENCE
-from warren.components.outputs import parse_stack_outputs
+from warren.components.shared.stack_outputs import parse_stack_outputs
 
 pytestmark = pytest.mark.lab
 

@@ -24,7 +24,7 @@ from tests.lab.messaging import QUEUE
 from tests.lab.replication.estate import Replicated
 from tests.lab.waiting import poll_until
 from tests.support.tutorial import PAGE, insert_outputs, read_scripts
-from warren.components.outputs import parse_stack_outputs
+from warren.components.shared.stack_outputs import parse_stack_outputs
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
 

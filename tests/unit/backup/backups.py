@@ -7,7 +7,7 @@ import struct
 from warren.backup import contents
 from warren.backup.repository import Repository
 from warren.clients.streams import ExecResult
-from warren.components.copies.replay_routes import build_replay_routes
+from warren.components.legacy.copies.replay_routes import build_replay_routes
 from warren.components.settings.models.topology.vhost import Vhost
 
 COPY = {"source": "east", "vhost": "shop", "exchange": "orders", "stream": "copy"}

@@ -3,7 +3,7 @@
 import pika
 import pytest
 
-from warren.components.copies.replay_routes import build_replay_routes
+from warren.components.legacy.copies.replay_routes import build_replay_routes
 from warren.components.settings.models.topology.vhost import Vhost
 from warren.copies.backup.records import CopyRecord
 from warren.copies.backup.routing import Route

@@ -12,7 +12,7 @@ import pytest
 
 from benchmarks import client
 from benchmarks.client import LoadClient, QueueReader
-from warren.components.outputs import RegionOutputs, StackOutputs
+from warren.components.shared.stack_outputs import RegionOutputs, StackOutputs
 
 GO = pytest.mark.skipif(shutil.which("go") is None, reason="skipped: no `go` on PATH")
 PASSWORD = "se/cr et"

@@ -1,7 +1,7 @@
 """How the tuning benchmark judges."""
 
 from benchmarks import tuning, untuned
-from warren.components.broker.pod import UNBOUND_SCHEDULERS
+from warren.components.rabbitmq.broker.pod import UNBOUND_SCHEDULERS
 
 NOISY = [100, 300, 150, 80, 220, 120] * (tuning.PAIRS // 6)
 

@@ -12,8 +12,8 @@ from tests.support.cloud_regions import region, values
 from tests.support.recorder import record
 from warren.cli.app import app
 from warren.components.clouds import build_cloud
-from warren.components.context import Context
 from warren.components.settings import parse
+from warren.components.shared.context import Context
 from warren.plan.aws_policy import MANAGED_POLICY_LIMIT, count_characters, split_policy
 
 ACCOUNT, OTHER = "123456789012", "210987654321"

@@ -10,7 +10,7 @@ from tests.support.client_outputs import CLIENT
 from tests.support.paths import PROJECT
 from tests.unit.cli.deployed import OUTPUTS
 from warren.cli.app import app
-from warren.components.outputs import serialize_outputs
+from warren.components.shared.stack_outputs import serialize_outputs
 from warren.errors import WarrenError
 from warren.values import mark_secret
 

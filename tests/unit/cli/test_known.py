@@ -10,7 +10,7 @@ from typer.main import get_command
 from tests.unit.recovery.estate import KNOWN
 from tests.unit.status.regions import estate
 from warren.cli.app import app
-from warren.components.outputs import serialize_outputs
+from warren.components.shared.stack_outputs import serialize_outputs
 from warren.copies.replay import text as module
 from warren.copies.replay.request import ReplayJob, ReplayProgress
 from warren.copies.replay.text import ReplayProgressPrinter

@@ -72,7 +72,7 @@ def warren(directory, *arguments):
 
 
 def test_program_and_config_are_compared_with_a_reference(repository):
-    edit(repository, "_probe(5, 3)", "_probe(7, 3)", "components/broker/pod.py")
+    edit(repository, "_probe(5, 3)", "_probe(7, 3)", "components/rabbitmq/broker/pod.py")
     edit(repository, "max_length: 1000 ", "max_length: 2000 ")
     # The old version's own engine has no say: it may be one that can't answer.
     edit(repository, "import hashlib", "import nothing", "warren/comparison/description.py")

@@ -6,7 +6,7 @@ from itertools import combinations
 from hypothesis import given
 from hypothesis import strategies as st
 
-from warren.components.clusters.addresses import (
+from warren.components.clouds.clusters.addresses import (
     nth_address,
     plan_regional_subnets,
     plan_zonal_subnets,

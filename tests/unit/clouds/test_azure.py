@@ -5,7 +5,7 @@ import pytest
 from tests.support.cloud_regions import CONTEXT
 from tests.unit.clouds.plans import plan
 from warren.components.clouds.azure import names
-from warren.components.clouds.azure.cluster import extract_api_ca, workspace_retention_days
+from warren.components.clouds.azure.control_plane import extract_api_ca, workspace_retention_days
 from warren.components.clouds.azure.load_balancer import service_annotations
 
 

@@ -18,11 +18,11 @@ from warren.components.clouds.aws.errors import (
     build_log_group_error_hook,
 )
 from warren.components.clouds.azure.checks import validate_api_access, validate_system_vm_size
-from warren.components.clouds.gcp.grants import PROPAGATION_SECONDS, GrantPropagation
-from warren.components.clusters.cluster_checks import (
+from warren.components.clouds.clusters.cluster_checks import (
     build_validation_hook,
     validate_kubernetes_version,
 )
+from warren.components.clouds.gcp.grants import PROPAGATION_SECONDS, GrantPropagation
 from warren.components.settings.models.clouds.azure.facts import AKS_NEWEST_FOR_NEW
 
 EKS, AKS = CLUSTERS["aws"], CLUSTERS["azure"]

@@ -13,7 +13,7 @@ from tests.support.cloud_regions import region, values
 from tests.support.dev_program import values as stack_values
 from tests.support.recorder import UNKNOWN, record
 from warren.components.clouds.coredns import follower
-from warren.components.clouds.coredns.zone import Zone, render_corefile
+from warren.components.clouds.coredns.zone_file import Zone, render_corefile
 from warren.components.program import build
 from warren.components.settings import SettingsError, parse
 

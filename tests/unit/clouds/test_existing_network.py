@@ -27,13 +27,13 @@ from tests.unit.clouds.existing_networks import (
 from tests.unit.clouds.plans import ADDRESSES, CLUSTERS, POOLS
 from warren import policies
 from warren.components.clouds import build_cloud
-from warren.components.clouds.aws.cluster import validate_vpc
+from warren.components.clouds.aws.control_plane import validate_vpc
 from warren.components.clouds.azure.checks import validate_subnet
-from warren.components.clouds.gcp.cluster import MAX_PODS_PER_NODE
-from warren.components.clusters.network_checks import (
+from warren.components.clouds.clusters.network_checks import (
     refuse_network_of_region,
     require_valid_network,
 )
+from warren.components.clouds.gcp.control_plane import MAX_PODS_PER_NODE
 from warren.components.estate import build_context
 from warren.components.settings import parse
 from warren.components.settings.models.clouds.aws.facts import AWS_SUBNETS

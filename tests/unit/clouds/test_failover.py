@@ -11,7 +11,7 @@ from warren.comparison.compare import compare_descriptions
 from warren.comparison.description import describe_project
 from warren.components.clouds import build_cloud
 from warren.components.clouds.contract import import_cloud_module
-from warren.components.dns.contract import NamingArgs, RegionAddress
+from warren.components.clouds.dns.contract import NamingArgs, RegionAddress
 from warren.components.settings import parse
 from warren.components.settings.models.clouds import registry
 from warren.runtime.project import Project

@@ -5,7 +5,7 @@ import pytest
 from tests.support.cloud_regions import CONTEXT, settings
 from tests.support.recorder import record
 from warren.components.clouds import build_cloud
-from warren.components.clouds.gcp.cluster import maintenance_window
+from warren.components.clouds.gcp.control_plane import maintenance_window
 from warren.components.clouds.gcp.node_pools import boot_disk_type
 from warren.components.settings.models.clouds.base import Maintenance
 

@@ -15,7 +15,7 @@ from tests.unit.clouds.plans import CLUSTERS, PACKAGES, of_cloud
 from tests.unit.clouds.programs import NAMINGS, create_provider, fail, read_login, run
 from warren.components.backup.buckets import create_buckets
 from warren.components.clouds import build_cloud
-from warren.components.dns import NamingArgs, RegionAddress, build_naming
+from warren.components.clouds.dns import NamingArgs, RegionAddress, build_naming
 from warren.components.settings import parse
 from warren.testing.mocks import IDENTITIES
 

@@ -9,11 +9,11 @@ from tests.support.cloud_regions import CLOUDS, region, values
 from tests.support.global_names import FENCED, HOSTS, NAMING, names, stack
 from tests.support.recorder import record
 from tests.support.samples import mark_others_as_soak
-from warren.components.dns import (
+from warren.components.clouds.dns import (
     health_checker_ranges,
     order_regions,
 )
-from warren.components.dns.plan import FailoverPair, build_failover_chain
+from warren.components.clouds.dns.records import FailoverPair, build_failover_chain
 from warren.components.program import build
 from warren.components.settings import SettingsError, parse
 from warren.components.settings.models.naming import record_type_of_host

@@ -9,10 +9,10 @@ from tests.support.dev_values import dev
 from tests.support.global_names import TOPOLOGY
 from tests.support.recorder import record
 from tests.unit.clouds.plans import ADDRESSES
-from warren.components.broker.ingress import ManagementIngress, ManagementIngressArgs
-from warren.components.broker.names import BROKER, BrokerNames
-from warren.components.broker.network_policy import NetworkPolicies, NetworkPoliciesArgs
 from warren.components.program import build
+from warren.components.rabbitmq.broker.ingress import ManagementIngress, ManagementIngressArgs
+from warren.components.rabbitmq.broker.names import BROKER, BrokerNames
+from warren.components.rabbitmq.broker.network_policy import NetworkPolicies, NetworkPoliciesArgs
 from warren.components.settings import SettingsError, parse
 from warren.components.settings.models.region import ManagementIngress as IngressSettings
 from warren.testing.mocks import compute_own_outputs

@@ -23,16 +23,20 @@ from tests.unit.clouds.programs import (
     run,
 )
 from warren.components import Estate
-from warren.components.arguments import ArgumentError, parse_arguments, validate_by_model
 from warren.components.clouds import build_cloud
-from warren.components.dns import NamingArgs, RegionAddress, build_naming
+from warren.components.clouds.dns import NamingArgs, RegionAddress, build_naming
+from warren.components.settings.keywords.validation import (
+    ArgumentError,
+    parse_arguments,
+    validate_by_model,
+)
 from warren.components.settings.models.clouds.registry import cloud_facts
 from warren.components.settings.models.naming import NamingBase
 from warren.components.settings.models.region import RegionBase
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.rules.backup import validate_storage
 from warren.components.settings.validation.model import Model
-from warren.components.settings.validation.pending import AcceptsListOutput, AcceptsOutput, Pending
+from warren.components.shared.pending import AcceptsListOutput, AcceptsOutput, Pending
 
 EACH = "*"
 """In a path, each item of a list."""

@@ -19,7 +19,7 @@ from tests.support.cloud_regions import REGIONS
 from tests.support.loopback import serving_on_loopback
 from tests.support.programs import kubelogin
 from tests.unit.clouds.plans import built
-from warren.components.clouds.azure.cluster import ENTRA_SERVER
+from warren.components.clouds.azure.control_plane import ENTRA_SERVER
 from warren.components.settings.models.clouds.azure import AzureRegion
 
 LOGINS = [

@@ -10,7 +10,7 @@ from warren.comparison.compare import compare_descriptions
 from warren.comparison.consequences import ResourceChange, list_consequences
 from warren.comparison.description import describe_project
 from warren.comparison.property_diff import diff_properties
-from warren.components.engine_protocol import LOST_CONTEXT
+from warren.components.shared.engine_protocol import LOST_CONTEXT
 from warren.runtime.project import Project
 
 AWS = "service.beta.kubernetes.io/aws-load-balancer-"

@@ -6,7 +6,7 @@ from typing import Any
 
 from warren.comparison.erlang_programs import unpack_config_map
 from warren.comparison.property_diff import diff_properties
-from warren.components.erlang_archive import pack_modules
+from warren.components.shared.erlang_archive import pack_modules
 
 
 def describe_plugin(digest: str, source: str) -> dict[str, Any]:

@@ -6,9 +6,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Literal
 
-from warren.components.link_monitoring import BacklogQueue, LinkMonitoring, LinkStateProbe
 from warren.components.links.contract import DefinitionAdditions, LinkContext, LinkPermission
 from warren.components.settings.models.links import LinkBase, LinkKind
+from warren.components.shared.link_monitoring import BacklogQueue, LinkMonitoring, LinkStateProbe
 from warren.components.topology.definitions import QueuePolicy
 
 

@@ -8,19 +8,19 @@ import pytest
 from tests.support.cloud_regions import region, values
 from tests.support.erlang_programs import read_packed_modules
 from tests.support.recorder import record, secret_content
-from warren.components.agent import WatchedLink, build_agent_configuration
-from warren.components.agent.configuration import FenceConfiguration
-from warren.components.kubernetes import pack_erlang_program
-from warren.components.link_monitoring import (
+from warren.components.failover.agent import WatchedLink, build_agent_configuration
+from warren.components.failover.agent.configuration import FenceConfiguration
+from warren.components.program import build
+from warren.components.settings import parse
+from warren.components.settings.models.topology.topology import Topology
+from warren.components.shared.kubernetes import pack_erlang_program
+from warren.components.shared.link_monitoring import (
     BacklogQueue,
     CopiedExchange,
     HeartbeatRoute,
     LinkMonitoring,
     RequiredBinding,
 )
-from warren.components.program import build
-from warren.components.settings import parse
-from warren.components.settings.models.topology.topology import Topology
 
 SHOP = {"queues": {"work": {}, "old": {"type": "classic"}, "log": {"type": "stream"}}}
 BLOG = {"queues": {"posts": {"type": "quorum"}}}

@@ -1,10 +1,10 @@
 """What agents are told of the stack, to count the messages that a failover would not carry."""
 
-from warren.components.copies.agent import find_entry_exchanges, list_uncopied_queues
-from warren.components.link_monitoring import CopiedExchange
+from warren.components.legacy.copies.agent import find_entry_exchanges, list_uncopied_queues
 from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.rules.protection import list_expiring_queues
+from warren.components.shared.link_monitoring import CopiedExchange
 
 SHOP = {
     "exchanges": {name: {"type": "fanout"} for name in ("front", "both", "orders", "audit")},

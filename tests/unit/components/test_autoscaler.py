@@ -8,10 +8,11 @@ from tests.support.cloud_regions import region, values
 from tests.support.monitored_estate import scope
 from tests.support.recorder import record
 from warren.components.estate import Estate, EstateArgs, build_context
-from warren.components.monitoring import build_region_scope, render_rule_groups
-from warren.components.monitoring.alerts import load_alert_templates
-from warren.components.monitoring.brokers import EXPECTED
-from warren.components.monitoring.prometheus import render_prometheus_files
+from warren.components.prometheus.alerts import load_alert_templates
+from warren.components.prometheus.brokers import EXPECTED
+from warren.components.prometheus.configuration import render_prometheus_files
+from warren.components.prometheus.rules import render_rule_groups
+from warren.components.prometheus.scope import build_region_scope
 from warren.components.settings import parse
 
 

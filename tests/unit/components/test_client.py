@@ -10,8 +10,12 @@ from tests.support.client_outputs import CLIENT
 from tests.support.dev_program import record_dev_program
 from tests.support.dev_values import dev_with_changes
 from tests.unit.components.estates import built
-from warren.components.client import build_amqp_uri, build_client_document
-from warren.components.outputs import OutputsError, parse_client_outputs, serialize_outputs
+from warren.components.shared.client_settings import build_amqp_uri, build_client_document
+from warren.components.shared.stack_outputs import (
+    OutputsError,
+    parse_client_outputs,
+    serialize_outputs,
+)
 from warren.testing.mocks import PASSWORD
 
 

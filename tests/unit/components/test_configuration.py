@@ -2,14 +2,14 @@
 
 import pytest
 
-from warren.components.broker.configuration import (
+from warren.components.rabbitmq.broker.configuration import (
     FAILURE_DETECTION,
     memory_for_rabbitmq,
     render_inter_node_tls,
     render_rabbitmq_conf,
 )
-from warren.components.broker.names import BrokerNames
-from warren.components.broker.pod import build_broker_environment
+from warren.components.rabbitmq.broker.names import BrokerNames
+from warren.components.rabbitmq.broker.pod import build_broker_environment
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.rabbitmq.releases import load_releases
 from warren.components.settings.values import parse_major_minor

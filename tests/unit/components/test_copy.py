@@ -8,11 +8,11 @@ import re
 import pytest
 
 from tests.unit.components.links import estate, link
-from warren.components.link_monitoring import BacklogQueue, HeartbeatRoute, RequiredBinding
 from warren.components.links import build_link_definitions, describe_link_monitoring
 from warren.components.settings.models.links.federation import UNFETCHED_POLICY
 from warren.components.settings.models.topology.users import User
 from warren.components.settings.rabbitmq.names import MAX_PATTERN_BYTES
+from warren.components.shared.link_monitoring import BacklogQueue, HeartbeatRoute, RequiredBinding
 from warren.components.topology.definitions import build_definitions
 
 TEE, HOLES, COPY = "warren.tee.west.orders", "warren.holes.west.orders", "warren.copy.east.orders"

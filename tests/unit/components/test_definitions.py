@@ -13,7 +13,7 @@ from hypothesis import strategies as st
 
 from tests.unit.components.links import REGIONS, estate, link
 from warren.components.links import build_link_definitions
-from warren.components.monitoring.scope import total_connection_limit
+from warren.components.prometheus.scope import total_connection_limit
 from warren.components.settings.models.clouds.existing import ExistingRegion
 from warren.components.settings.models.topology.policies import Policy
 from warren.components.settings.models.topology.routing import find_alternate_exchange

@@ -11,12 +11,13 @@ from typer.testing import CliRunner
 from tests.support.cloud_regions import region
 from tests.support.dev_values import dev
 from warren.cli.app import app
-from warren.components import document_size, packing
-from warren.components.context import Context
-from warren.components.document_size import measure_size_by_setting, refuse_large
 from warren.components.links import Upstream, build_link_definitions
-from warren.components.region_services import build_link_context
+from warren.components.regions import document_size
+from warren.components.regions.document_size import measure_size_by_setting, refuse_large
+from warren.components.regions.services import build_link_context
 from warren.components.settings import SettingsError, parse
+from warren.components.shared import document_compression as packing
+from warren.components.shared.context import Context
 from warren.components.topology import add_builtin_users, build_definitions
 from warren.errors import WarrenError
 
@@ -127,7 +128,8 @@ def test_oversized_agent_configuration_is_refused(monkeypatch: pytest.MonkeyPatc
         sum(measure_size_by_setting("west", CONTEXT, settings).values()) < packing.MAX_OBJECT_BYTES
     )
     monkeypatch.setattr(
-        "warren.components.document_size.MAX_AGENT_CONFIGURATION_BYTES", packing.MAX_OBJECT_BYTES
+        "warren.components.regions.document_size.MAX_AGENT_CONFIGURATION_BYTES",
+        packing.MAX_OBJECT_BYTES,
     )
     with pytest.raises(SettingsError, match=r"warren:links: the agent configuration of region '"):
         refuse_large(CONTEXT, settings)

@@ -1,6 +1,6 @@
 """Erlang programs are packed, to the same bytes everywhere."""
 
-from warren.components.erlang_archive import pack_modules, unpack_modules
+from warren.components.shared.erlang_archive import pack_modules, unpack_modules
 
 MODULES = {"b.erl": "-module(b).\n", "a.erl": "%% Why.\n-module(a).\n"}
 

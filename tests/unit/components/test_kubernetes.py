@@ -8,15 +8,15 @@ from pulumi_kubernetes import core, meta
 
 from tests.support.cloud_regions import CONTEXT
 from tests.support.recorder import record
-from warren.components.broker.network_policy import allow_to_brokers
-from warren.components.kubernetes import (
+from warren.components.rabbitmq.broker.network_policy import allow_to_brokers
+from warren.components.shared.kubernetes import (
     NetworkPolicyArgs,
     Workload,
     container_security,
     create_network_policy,
     pod_security,
 )
-from warren.components.kubernetes.network_rules import (
+from warren.components.shared.kubernetes.network_rules import (
     allow_dns,
     allow_from,
     allow_kubernetes_api,
@@ -26,7 +26,7 @@ from warren.components.kubernetes.network_rules import (
     select_pods,
     select_ports,
 )
-from warren.components.kubernetes.workload import PART_OF
+from warren.components.shared.kubernetes.workload import PART_OF
 
 PROMETHEUS = Workload("prometheus", "metrics")
 LABELS = PROMETHEUS.labels(CONTEXT, "east")

@@ -9,9 +9,9 @@ import pytest
 
 from tests.support import stack_files
 from tests.unit.rendered.manifests import manifests
-from warren.components.broker.configuration import render_rabbitmq_conf
-from warren.components.broker.names import BrokerNames
-from warren.components.broker.pod import build_broker_environment, build_broker_pod
+from warren.components.rabbitmq.broker.configuration import render_rabbitmq_conf
+from warren.components.rabbitmq.broker.names import BrokerNames
+from warren.components.rabbitmq.broker.pod import build_broker_environment, build_broker_pod
 from warren.components.settings.models.broker.broker import Broker
 
 NAMES = BrokerNames("rabbitmq")

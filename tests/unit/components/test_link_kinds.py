@@ -13,10 +13,10 @@ from tests.unit.components.links import estate
 from tests.unit.components.made_up_kind import KIND
 from warren.components.links import assemble, build_link_definitions
 from warren.components.links.contract import LinkPermission
-from warren.components.outputs import parse_link_outputs
 from warren.components.program import build
 from warren.components.settings import SettingsError, parse
 from warren.components.settings.models.links import register_link_kind_temporarily
+from warren.components.shared.stack_outputs import parse_link_outputs
 from warren.status.links import assess_link
 
 

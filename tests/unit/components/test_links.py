@@ -9,7 +9,6 @@ import pytest
 import yaml
 
 from tests.unit.components.links import estate, link
-from warren.components.link_monitoring import LinkMonitoring
 from warren.components.links import build_link_definitions, describe_link_monitoring
 from warren.components.links.shovel_parameters import (
     DestinationEndpoint,
@@ -17,8 +16,9 @@ from warren.components.links.shovel_parameters import (
     define_shovel,
     local_uri,
 )
-from warren.components.outputs import LinkOutputs
 from warren.components.settings.models.links.federation import UNFETCHED_POLICY
+from warren.components.shared.link_monitoring import LinkMonitoring
+from warren.components.shared.stack_outputs import LinkOutputs
 from warren.components.topology.definitions import build_definitions
 from warren.status.drift import MEMORY, find_drift
 from warren.status.links import assess_link

@@ -8,13 +8,13 @@ import pulumi
 from tests.support.dev_values import dev_with_changes
 from tests.support.recorder import record
 from warren.components import __version__
-from warren.components.outputs import (
+from warren.components.program import build
+from warren.components.settings import parse
+from warren.components.shared.stack_outputs import (
     StackOutputs,
     parse_stack_outputs,
     serialize_outputs,
 )
-from warren.components.program import build
-from warren.components.settings import parse
 from warren.status.reconcile import restore_administrators
 
 

@@ -9,17 +9,17 @@ import pytest
 
 from tests.support.dev_values import collect_errors, dev_with_changes
 from tests.support.recorder import Recording, record
-from warren.components.client import (
+from warren.components.program import build
+from warren.components.settings import parse
+from warren.components.settings.models.broker.certificates import is_own_secret
+from warren.components.shared.client_settings import (
     PUBLIC_CA,
     ClientOutputs,
     Endpoint,
     build_client_document,
     parse_client_document,
 )
-from warren.components.outputs import parse_client_outputs, serialize_outputs
-from warren.components.program import build
-from warren.components.settings import parse
-from warren.components.settings.models.broker.certificates import is_own_secret
+from warren.components.shared.stack_outputs import parse_client_outputs, serialize_outputs
 from warren.lab.pki import CertificateAuthority
 
 NAME = "mq.example.com"

@@ -8,10 +8,10 @@ import pytest
 
 from tests.support.dev_values import collect_errors, dev_with_changes, stack_with_shape
 from tests.support.recorder import Recording, record
-from warren.components.broker.names import BrokerNames
-from warren.components.broker.pod import UNBOUND_SCHEDULERS, build_broker_environment
-from warren.components.broker.pod_settings import PORT_LIMIT
 from warren.components.program import build
+from warren.components.rabbitmq.broker.names import BrokerNames
+from warren.components.rabbitmq.broker.pod import UNBOUND_SCHEDULERS, build_broker_environment
+from warren.components.rabbitmq.broker.pod_settings import PORT_LIMIT
 from warren.components.settings import parse
 from warren.components.settings.models.broker.pods import Pods
 

@@ -14,9 +14,9 @@ import yaml
 from tests.support.changes import copy_with_value
 from tests.support.pages import read_blocks
 from tests.support.recorder import Recording, record
-from warren.components.erlang_archive import ARCHIVE_SUFFIX
 from warren.components.program import build
 from warren.components.settings import parse
+from warren.components.shared.erlang_archive import ARCHIVE_SUFFIX
 from warren.components.topology.declared import render_declared
 
 QUEUE = {"type": "quorum", "max_length": 5000}

@@ -9,10 +9,10 @@ import pytest
 
 from tests.support.dev_program import record_dev_program, values
 from tests.support.recorder import record
-from warren.components.outputs import decode_outputs_copy, serialize_outputs
 from warren.components.program import build
 from warren.components.settings import SettingsError, parse
 from warren.components.settings.rules.warnings import list_warnings
+from warren.components.shared.stack_outputs import decode_outputs_copy, serialize_outputs
 from warren.testing.mocks import PASSWORD, PRIVATE_KEY, compute_own_outputs
 
 REGIONS = ("east", "west")

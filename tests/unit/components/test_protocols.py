@@ -9,20 +9,20 @@ import pytest
 
 from tests.support.dev_values import dev_with_changes
 from tests.support.recorder import Recording, record
-from warren.components.broker.configuration import render_rabbitmq_conf
-from warren.components.broker.names import BrokerNames
-from warren.components.client import (
+from warren.components.program import build
+from warren.components.rabbitmq.broker.configuration import render_rabbitmq_conf
+from warren.components.rabbitmq.broker.names import BrokerNames
+from warren.components.settings import parse
+from warren.components.settings.models.broker.broker import Broker
+from warren.components.settings.rabbitmq.releases import load_releases
+from warren.components.settings.values import parse_major_minor
+from warren.components.shared.client_settings import (
     ClientOutputs,
     Endpoint,
     build_client_document,
     parse_client_document,
 )
-from warren.components.outputs import parse_client_outputs, serialize_outputs
-from warren.components.program import build
-from warren.components.settings import parse
-from warren.components.settings.models.broker.broker import Broker
-from warren.components.settings.rabbitmq.releases import load_releases
-from warren.components.settings.values import parse_major_minor
+from warren.components.shared.stack_outputs import parse_client_outputs, serialize_outputs
 
 ALL = ["rabbitmq_web_mqtt", "rabbitmq_web_stomp", "rabbitmq_stream"]
 

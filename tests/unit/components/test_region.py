@@ -5,11 +5,11 @@ import pytest
 
 from tests.support.cloud_regions import CONTEXT, region, values
 from tests.support.recorder import record
-from warren.components.certificates import CertificateAuthority, CertificateAuthorityArgs
-from warren.components.client import ClientOutputs
-from warren.components.region import BrokersArgs, Region, RegionArgs
-from warren.components.region_services import RegionServicesArgs
+from warren.components.legacy.region import BrokersArgs, Region, RegionArgs
+from warren.components.rabbitmq.certificates import CertificateAuthority, CertificateAuthorityArgs
+from warren.components.regions.services import RegionServicesArgs
 from warren.components.settings import parse
+from warren.components.shared.client_settings import ClientOutputs
 from warren.components.topology import Users, UsersArgs
 
 

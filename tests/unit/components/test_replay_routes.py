@@ -5,7 +5,7 @@ import re
 from hypothesis import given
 from hypothesis import strategies as st
 
-from warren.components.copies.replay_routes import build_replay_routes
+from warren.components.legacy.copies.replay_routes import build_replay_routes
 from warren.components.settings.models.topology.vhost import Vhost
 
 

@@ -6,10 +6,10 @@ from typing import Any
 import pytest
 
 from tests.support.dev_values import stack_with_shape
-from warren.components.context import Context
-from warren.components.region_services import build_region_revision
+from warren.components.regions.services import build_region_revision
 from warren.components.settings import parse
 from warren.components.settings.load import complete_settings
+from warren.components.shared.context import Context
 
 LINK = {"kind": "federation", "from": "primary", "to": "asia", "exchanges": "^orders$"}
 

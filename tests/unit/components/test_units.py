@@ -2,7 +2,7 @@
 
 import pytest
 
-from warren.components import durations, quantities
+from warren.components.shared import durations, quantities
 
 
 @pytest.mark.parametrize(

@@ -15,9 +15,13 @@ from tests.support.prometheus_rules import every, read
 from tests.unit.monitoring.metrics import DRAWN, SOURCES
 from tests.unit.monitoring.stacks import registered, stack
 from warren.cli.app import app
-from warren.components.dashboards import SIDECAR_LABEL, list_dashboards, render_dashboards
-from warren.components.dashboards.model import Level, Panel
-from warren.components.monitoring.model import RecordingRule
+from warren.components.prometheus.dashboards import (
+    SIDECAR_LABEL,
+    list_dashboards,
+    render_dashboards,
+)
+from warren.components.prometheus.dashboards.model import Level, Panel
+from warren.components.prometheus.model import RecordingRule
 
 SCHEMA = json.loads(Path(__file__).with_name("grafana_schema.json").read_text("utf-8"))
 NAMES = sorted(render_dashboards())

@@ -9,7 +9,7 @@ import yaml
 
 from tests.support.projects import ignore_progress
 from tests.unit.recovery.estate import KNOWN
-from warren.components.outputs import parse_stack_outputs, serialize_outputs
+from warren.components.shared.stack_outputs import parse_stack_outputs, serialize_outputs
 from warren.engines.output_roles import update_output_roles
 from warren.engines.pulumi.recovery import read_state_summary
 from warren.plan.state import StackState

@@ -21,8 +21,8 @@ from warren.values import reveal_secrets
 
 PROGRAM = """
 import pulumi, pulumi_kubernetes as k
-from warren.components.certificates import Certificate, CertificateArgs, CertificateAuthority
-from warren.components.kubernetes import encode_secret_data
+from warren.components.rabbitmq.certificates import Certificate, CertificateArgs, CertificateAuthority
+from warren.components.shared.kubernetes import encode_secret_data
 ca = CertificateAuthority("ca")
 for region in ("east", "west"):
     cloud = pulumi.ComponentResource("warren:clouds:ExistingCluster", region)

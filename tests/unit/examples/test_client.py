@@ -32,7 +32,7 @@ from examples.client.pace import Pace
 from examples.client.retry import Backoff, until_done
 from examples.client.settings import Settings, load
 from tests.support.client_outputs import CLIENT
-from warren.components.client import build_client_document
+from warren.components.shared.client_settings import build_client_document
 
 
 def test_backoff_doubles_to_its_cap_and_resets_on_progress() -> None:

@@ -31,9 +31,9 @@ from tests.unit.guards.schema_keys import (
 )
 from warren.comparison.compare import Comparison, compare_descriptions
 from warren.comparison.description import PlaceholderHandler, describe_run
-from warren.components.engine_protocol import READ_STATE
 from warren.components.guards import RefusedError, guard
 from warren.components.settings.models.clouds import registry
+from warren.components.shared.engine_protocol import READ_STATE
 from warren.components.state.deployed import DeployedState
 from warren.plan.offline import PlanHandler
 from warren.plan.state import StateEntry

@@ -4,8 +4,8 @@ from typing import Any
 
 import pytest
 
-from warren.components.broker.names import SERIES_ANNOTATION
 from warren.components.guards.losses import find_losses
+from warren.components.rabbitmq.broker.names import SERIES_ANNOTATION
 from warren.components.state.resources import PROVIDER, STATEFUL_SET, PlannedResource, ResourceKey
 
 BROKERS = ResourceKey(("warren:broker:Broker", STATEFUL_SET), "east")

@@ -17,8 +17,8 @@ from tests.support.refactorings import (
 )
 from tests.unit.guards.updates import Update, deploy
 from warren.components import ArgumentError
-from warren.components.engine_protocol import SAFEGUARD
 from warren.components.guards import RefusedError
+from warren.components.shared.engine_protocol import SAFEGUARD
 
 
 def list_safeguards(update):

@@ -16,8 +16,8 @@ from tests.support.patience import PATIENCE
 from tests.support.projects import ignore_progress
 from tests.unit.guards.deployed import ReadyServer, Stack
 from warren.clients.objects import ObjectRef
-from warren.components import replication
-from warren.components.agent import agent
+from warren.components import failover as replication
+from warren.components.failover.agent import agent
 from warren.components.guards import RefusedError, rollout
 from warren.engines.embedded import objects
 from warren.engines.embedded.engine import EmbeddedEngine

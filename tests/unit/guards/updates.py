@@ -9,7 +9,7 @@ from pathlib import Path
 from unittest import mock
 
 from tests.support.refactorings import PRELUDE
-from warren.components.engine_protocol import READ_STATE
+from warren.components.shared.engine_protocol import READ_STATE
 from warren.runtime.project import read_project
 from warren.sdk import program as runner
 from warren.sdk.monitor import Monitor, Registration, RegistrationResult

@@ -7,16 +7,16 @@ import pytest
 from tests.support.recorder import record
 from tests.unit.importing.command import FILES
 from tests.unit.importing.conversion import QUEUE, TARGET, converted
-from warren.components import packing
-from warren.components.agent import agent
-from warren.components.broker import names
+from warren.components.failover.agent import agent
 from warren.components.links.external import add_external_definitions
 from warren.components.program import build
+from warren.components.rabbitmq.broker import names
 from warren.components.settings import parse
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.broker.placement import PREFERRED, REQUIRED, ZONE
 from warren.components.settings.models.broker.service import OWN_PORTS
 from warren.components.settings.rules.warnings import list_warnings
+from warren.components.shared import document_compression as packing
 from warren.components.topology import LinkDefinitions
 from warren.importing import files
 from warren.importing.convert import convert_to_stack

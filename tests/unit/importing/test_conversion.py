@@ -10,8 +10,9 @@ from benchmarks.importing import generate_definitions
 from tests.support.cloud_regions import CONTEXT
 from tests.unit.importing.command import FILES
 from tests.unit.importing.conversion import QUEUE, converted
-from warren.components import document_size, packing
+from warren.components.regions import document_size
 from warren.components.settings.rules.topology import PERMIT
+from warren.components.shared import document_compression as packing
 from warren.errors import WarrenError
 from warren.importing import files, standby
 from warren.importing.notes import Notes

@@ -24,7 +24,7 @@ ROOT = Path(__file__).parents[3]
 PYPROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))
 PROJECT = PYPROJECT["project"]
 SAME_MODULES = (
-    "import components.region, warren.components.region as r; assert components.region is r"
+    "import components.region, warren.components.legacy.region as r; assert components.region is r"
 )
 
 

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 from tests.support.monitored_estate import scope
 from tests.unit.monitoring.stacks import registered, stack
-from warren.components.monitoring.cardinality import MAX_SERIES_INPUT, estimate_max_series
+from warren.components.prometheus.cardinality import MAX_SERIES_INPUT, estimate_max_series
 from warren.plan.monitoring import describe_series_limits
 
 

@@ -8,8 +8,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from tests.support.monitored_estate import scope
-from warren.components.monitoring import render_rule_groups
-from warren.components.monitoring import yaml_files as documents
+from warren.components.prometheus import yaml_files as documents
+from warren.components.prometheus.rules import render_rule_groups
 
 
 def by(dumper, content):

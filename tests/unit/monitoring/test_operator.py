@@ -12,8 +12,8 @@ from tests.support.monitored_estate import scope
 from tests.support.recorder import record, secret_content
 from tests.unit.monitoring.crds import faults
 from tests.unit.monitoring.stacks import RECEIVERS, SECRETS, registered, stack
-from warren.components.monitoring import render_rule_groups
 from warren.components.program import build
+from warren.components.prometheus.rules import render_rule_groups
 from warren.components.settings import SettingsError
 from warren.components.settings.models.monitoring import Monitoring
 

@@ -9,7 +9,7 @@ from tests.support.openapi import faults
 from tests.support.recorder import secret_content
 from tests.unit.monitoring.stacks import RECEIVERS, SECRETS, registered, stack
 from warren import policies
-from warren.components.monitoring.alertmanager import list_receiver_ports as receivers_ports
+from warren.components.prometheus.alertmanager import list_receiver_ports as receivers_ports
 from warren.components.settings.models.receivers import Receiver
 
 PIN = "@sha256:" + "0" * 64

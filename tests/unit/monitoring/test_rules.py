@@ -12,21 +12,17 @@ from tests.support.monitored_estate import scope
 from tests.support.prometheus_rules import REGIONS, every, read
 from tests.unit.components.made_up_kind import KIND
 from tests.unit.monitoring.metrics import DRAWN, SOURCES, WARDEN
-from warren.components.agent import WatchedLink
-from warren.components.dashboards import list_dashboards
-from warren.components.link_monitoring import LinkMonitoring, LinkStateProbe
-from warren.components.monitoring import (
-    RegionScope,
-    build_rules,
-    render_rule_file,
-    render_rule_groups,
-)
-from warren.components.monitoring.model import Alert, RecordingRule, Severity
-from warren.components.monitoring.scraping import list_scrape_jobs
+from warren.components.failover.agent import WatchedLink
+from warren.components.prometheus.dashboards import list_dashboards
+from warren.components.prometheus.model import Alert, RecordingRule, Severity
+from warren.components.prometheus.rules import build_rules, render_rule_file, render_rule_groups
+from warren.components.prometheus.scope import RegionScope
+from warren.components.prometheus.scraping import list_scrape_jobs
 from warren.components.settings.models.links import register_link_kind_temporarily
 from warren.components.settings.models.links.transports import SHOVEL
 from warren.components.settings.models.monitoring import ALERTS, AlertChange, Thresholds
 from warren.components.settings.values import duration_seconds
+from warren.components.shared.link_monitoring import LinkMonitoring, LinkStateProbe
 from warren.copies.preflight import CLOCK_TOLERANCE_SECONDS
 from warren.recovery.decision.readiness import MARGIN_SECONDS
 

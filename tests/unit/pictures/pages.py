@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from warren.clients.prometheus import Series
-from warren.components.dashboards import list_dashboards
-from warren.components.dashboards.model import PanelKind
+from warren.components.prometheus.dashboards import list_dashboards
+from warren.components.prometheus.dashboards.model import PanelKind
 from warren.pictures.page import TimeSpan, render_dashboards_page
 from warren.status.metrics import RegionMetrics
 

@@ -10,8 +10,8 @@ import pytest
 
 from tests.unit.pictures.pages import build_region_metrics, render_page
 from warren.clients.prometheus import Series
-from warren.components.dashboards import list_dashboards
-from warren.components.dashboards.model import PanelKind, Unit
+from warren.components.prometheus.dashboards import list_dashboards
+from warren.components.prometheus.dashboards.model import PanelKind, Unit
 from warren.pictures.chart import render_chart
 from warren.pictures.formatting import expand_legend, format_with_unit
 from warren.status.metrics import RegionMetrics

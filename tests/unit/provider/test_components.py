@@ -14,10 +14,10 @@ from pulumi.runtime.proto import provider_pb2, provider_pb2_grpc
 from pydantic.alias_generators import to_camel, to_snake
 
 from provider.construct import ComponentProvider
+from provider.public_classes import CLASSES, import_component, name_type_token
 from tests.support.paths import ROOT
 from tests.support.patience import PATIENCE
 from warren import testing
-from warren.components.catalog import CLASSES, import_component, name_type_token
 from warren.components.settings.models.stack import Settings
 
 SCHEMA = json.loads((ROOT / "provider" / "schema.json").read_text("utf-8"))

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from warren.components.link_monitoring import CopiedExchange, LinkMonitoring
-from warren.components.outputs import LinkOutputs, RegionOutputs, StackOutputs
+from warren.components.shared.link_monitoring import CopiedExchange, LinkMonitoring
+from warren.components.shared.stack_outputs import LinkOutputs, RegionOutputs, StackOutputs
 
 
 def _region(name: str, role: str) -> RegionOutputs[str]:

@@ -18,7 +18,7 @@ from tests.unit.recovery.estate import BOTH
 from tests.unit.recovery.places import Place, answering
 from tests.unit.recovery.queues import Queues, faked
 from warren.cli.app import app
-from warren.components.outputs import LinkOutputs, serialize_outputs
+from warren.components.shared.stack_outputs import LinkOutputs, serialize_outputs
 from warren.recovery.journal import run
 from warren.runtime.declared_roles import read_declared_roles
 from warren.runtime.project import read_project

@@ -5,8 +5,8 @@ from dataclasses import replace
 
 from tests.unit.recovery.estate import KNOWN
 from tests.unit.recovery.places import Place
-from warren.components.link_monitoring import LinkMonitoring
-from warren.components.outputs import LinkOutputs
+from warren.components.shared.link_monitoring import LinkMonitoring
+from warren.components.shared.stack_outputs import LinkOutputs
 
 LINKS = [
     LinkOutputs(

@@ -12,9 +12,9 @@ import pytest
 
 from tests.unit.recovery.estate import KNOWN
 from warren.clients.kubernetes import ApiError
-from warren.components.client import ClientOutputs, Endpoint, build_client_document
-from warren.components.outputs import OUTPUTS_KEY, serialize_outputs
-from warren.components.outputs import encode_outputs_copy as kept_of
+from warren.components.shared.client_settings import ClientOutputs, Endpoint, build_client_document
+from warren.components.shared.stack_outputs import OUTPUTS_KEY, serialize_outputs
+from warren.components.shared.stack_outputs import encode_outputs_copy as kept_of
 from warren.errors import WarrenError
 from warren.recovery import break_glass
 from warren.running.region import NotDeclaredError

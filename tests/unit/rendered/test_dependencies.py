@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 
 from tests.unit.rendered.manifests import requests_by_urn
-from warren.components.broker.names import STORAGE_ANNOTATION
+from warren.components.rabbitmq.broker.names import STORAGE_ANNOTATION
 from warren.components.settings.models.clouds import registry
 from warren.sdk import monitor
 

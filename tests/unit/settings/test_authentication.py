@@ -10,9 +10,9 @@ import pytest
 from tests.support.certificates import CA
 from tests.support.dev_values import collect_errors, dev_with_changes, stack_with_shape
 from tests.support.recorder import Recording, record
-from warren.components.broker.configuration import render_config_files, render_secret_conf
-from warren.components.broker.names import BrokerNames
 from warren.components.program import build
+from warren.components.rabbitmq.broker.configuration import render_config_files, render_secret_conf
+from warren.components.rabbitmq.broker.names import BrokerNames
 from warren.components.settings import SettingsError, parse
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.rabbitmq.releases import load_releases

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from tests.support.dev_values import collect_errors, dev_with_changes
-from warren.components.broker.configuration import render_enabled_plugins
+from warren.components.rabbitmq.broker.configuration import render_enabled_plugins
 from warren.components.settings import parse
 from warren.components.settings.models.broker import broker as broker_module
 from warren.components.settings.models.broker.broker import Broker, find_missing_exchange_plugin

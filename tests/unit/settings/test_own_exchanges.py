@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from tests.support.dev_values import collect_errors, dev, dev_with_changes, stack_with_shape
-from warren.components.copies.replay_routes import build_replay_routes
+from warren.components.legacy.copies.replay_routes import build_replay_routes
 from warren.components.settings import parse
 from warren.components.settings.models.dr import list_application_exchanges
 from warren.components.settings.models.topology.exchanges import (

@@ -7,14 +7,14 @@ import pytest
 
 from tests.support.cloud_regions import region
 from tests.support.dev_values import collect_errors
-from warren.components.context import Context
-from warren.components.cross_region import list_watched_links
 from warren.components.links import Upstream, build_link_definitions
 from warren.components.links.external import add_external_definitions
-from warren.components.monitoring import build_region_scope
-from warren.components.region_services import build_declared_fence, build_link_context
+from warren.components.prometheus.scope import build_region_scope
+from warren.components.regions.cross_region import list_watched_links
+from warren.components.regions.services import build_declared_fence, build_link_context
 from warren.components.settings import parse
 from warren.components.settings.rules.warnings import list_warnings
+from warren.components.shared.context import Context
 from warren.components.topology import build_definitions
 from warren.policies import RegisteredResource
 from warren.policies.rules.links import RULES

@@ -3,7 +3,7 @@
 import pytest
 
 from tests.support.dev_values import dev, stack_with_shape
-from warren.components.copies.settings import list_caveats
+from warren.components.legacy.copies.settings import list_caveats
 from warren.components.settings import parse
 from warren.components.settings.rules.protection import judge_protection
 from warren.components.settings.rules.warnings import list_warnings

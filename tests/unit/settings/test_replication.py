@@ -4,7 +4,7 @@ import pytest
 
 from tests.support.dev_values import FEDERATION, collect_errors, stack_with_shape
 from tests.unit.settings.replicated import build_replicating_stack, read_plugin_configuration
-from warren.components.copies.settings import list_caveats
+from warren.components.legacy.copies.settings import list_caveats
 from warren.components.settings import parse
 from warren.components.settings.models.dr import list_exclusions
 from warren.components.settings.rules.protection import judge_protection

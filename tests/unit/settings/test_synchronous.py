@@ -5,7 +5,8 @@ import pytest
 from tests.support.dev_values import collect_errors
 from tests.support.monitored_estate import CONTEXT
 from tests.unit.settings.replicated import build_replicating_stack, read_plugin_configuration
-from warren.components.monitoring import build_region_scope, render_rule_groups
+from warren.components.prometheus.rules import render_rule_groups
+from warren.components.prometheus.scope import build_region_scope
 from warren.components.settings import parse
 from warren.components.settings.rules.warnings import list_warnings
 

@@ -10,7 +10,7 @@ import pytest
 from tests.unit.recovery.estate import KNOWN, with_north
 from tests.unit.recovery.places import Place, answering
 from warren.clients.rabbitmq import ManagementError
-from warren.components.outputs import serialize_outputs
+from warren.components.shared.stack_outputs import serialize_outputs
 
 OUTPUTS = serialize_outputs(with_north(replace(KNOWN, links=[])))
 

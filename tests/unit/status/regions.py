@@ -18,7 +18,7 @@ from tests.support.management import Broker
 from tests.unit.recovery.estate import KNOWN
 from tests.unit.status import documents
 from warren.clients.rabbitmq import Login, Management, ManagementError
-from warren.components.outputs import serialize_outputs
+from warren.components.shared.stack_outputs import serialize_outputs
 from warren.running.outputs import parse_outputs
 from warren.status.status import fetch_status
 from warren.status.status_model import RegionStatus, StackStatus

@@ -8,11 +8,11 @@ from typing import Any
 
 import pytest
 
-from warren.components.link_monitoring import LinkMonitoring
 from warren.components.links import LinkContext, describe_link_monitoring
-from warren.components.outputs import LinkOutputs
 from warren.components.settings.models.links import CopyLink
 from warren.components.settings.models.topology.topology import Topology
+from warren.components.shared.link_monitoring import LinkMonitoring
+from warren.components.shared.stack_outputs import LinkOutputs
 from warren.copies.status import list_counted_queues
 from warren.status.links import LinkStatus, assess_link
 from warren.status.status_model import RegionStatus, StackStatus

@@ -10,7 +10,7 @@ from typer.testing import CliRunner
 
 from tests.unit.status.administered import OUTPUTS, brokers
 from warren.cli.app import app
-from warren.components.outputs import parse_stack_outputs
+from warren.components.shared.stack_outputs import parse_stack_outputs
 
 __all__ = ["brokers"]
 

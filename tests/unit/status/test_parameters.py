@@ -4,7 +4,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from warren.components.external_names import OWN_PARAMETERS_KEY
+from warren.components.shared.names.external import OWN_PARAMETERS_KEY
 from warren.status.parameters import explain_fault, list_stopped_links
 
 

@@ -23,8 +23,8 @@ from tests.unit.status.regions import (
     estate,
     status_after_up,
 )
-from warren.components.link_monitoring import BacklogQueue, LinkMonitoring, RequiredBinding
-from warren.components.outputs import LinkOutputs, parse_stack_outputs
+from warren.components.shared.link_monitoring import BacklogQueue, LinkMonitoring, RequiredBinding
+from warren.components.shared.stack_outputs import LinkOutputs, parse_stack_outputs
 from warren.errors import WarrenError
 from warren.status.region_query import get_message_count
 from warren.status.status import fetch_status

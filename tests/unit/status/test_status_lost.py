@@ -11,9 +11,13 @@ import pytest
 from tests.unit.status.regions import Estate, estate, status_after_up
 from warren.components.links import LinkContext as LinkEstate
 from warren.components.links import describe_link_monitoring
-from warren.components.outputs import LinkOutputs, parse_stack_outputs, serialize_outputs
 from warren.components.settings.models.links import CopyLink
 from warren.components.settings.models.topology.topology import Topology
+from warren.components.shared.stack_outputs import (
+    LinkOutputs,
+    parse_stack_outputs,
+    serialize_outputs,
+)
 from warren.runtime.declared_roles import DeclaredRoles
 from warren.status import reconcile, region_query
 from warren.status.status import fetch_status

@@ -6,8 +6,8 @@ import json
 from collections.abc import Iterator
 
 from warren.comparison.consequences.model import Consequence, ResourceChange
-from warren.components.backup_names import BACKUP_OBJECT_NAME, STORAGE_KEY
 from warren.components.settings.models.clouds import registry
+from warren.components.shared.names.backup import BACKUP_OBJECT_NAME, STORAGE_KEY
 
 
 def is_of_backup_bucket(change: ResourceChange) -> bool:

@@ -16,8 +16,8 @@ from warren.comparison.consequences.limits import (
     shorter_time_rule,
 )
 from warren.comparison.consequences.model import Consequence, ResourceChange
-from warren.components.converted_arguments import drop_conversion_arguments
 from warren.components.settings.models.links.registry import link_policy_keys
+from warren.components.shared.converted_queues import drop_conversion_arguments
 
 
 def describe_definitions_change(change: ResourceChange) -> Iterator[Consequence]:

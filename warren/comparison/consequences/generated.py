@@ -57,7 +57,7 @@ def _describe_certificate_change(change: ResourceChange) -> Iterator[Consequence
 
 
 def _is_for_inter_node_tls(change: ResourceChange) -> bool:
-    """Returns whether it is for a region's inter-node TLS (`components/broker/distribution.py`)."""
+    """Returns whether it is for a region's inter-node TLS (`components/rabbitmq/broker/distribution.py`)."""
     return change.name.endswith(("-distribution", "-distribution-ca"))
 
 

@@ -17,9 +17,9 @@ from warren.comparison.consequences.monitoring import (
     is_monitoring_server,
 )
 from warren.comparison.consequences.services import describe_service_change
-from warren.components.quantities import parse_quantity_or_zero
 from warren.components.settings.models.broker.service import OWN_PORTS
-from warren.components.update_strategy import read_update_strategy
+from warren.components.shared.quantities import parse_quantity_or_zero
+from warren.components.shared.update_strategy import read_update_strategy
 from warren.plan.differences import PropertyChange
 from warren.runtime.suggestions import suggest_command
 

@@ -12,10 +12,10 @@ from dataclasses import dataclass
 from typing import Any, cast
 
 from warren.comparison.consequences.model import Consequence
-from warren.components.durations import describe_duration
 from warren.components.settings.models.links.federation import UNFETCHED_POLICY
 from warren.components.settings.models.links.registry import link_policy_keys
 from warren.components.settings.models.links.users import USER
+from warren.components.shared.durations import describe_duration
 
 DefinitionsEntry = Mapping[str, Any]
 LimitRule = Callable[[str, DefinitionsEntry, DefinitionsEntry], Iterator[Consequence]]

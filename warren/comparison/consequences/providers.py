@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from warren.comparison.consequences.model import Consequence, ResourceChange
-from warren.components.engine_protocol import LOST_CONTEXT
+from warren.components.shared.engine_protocol import LOST_CONTEXT
 
 KUBERNETES_PROVIDER = "pulumi:providers:kubernetes"
 

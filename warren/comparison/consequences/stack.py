@@ -9,9 +9,9 @@ from warren.comparison.consequences.clouds import describe_cloud_stacks
 from warren.comparison.consequences.model import Consequence
 from warren.comparison.consequences.protection import compare_protection
 from warren.comparison.consequences.retained_disks import describe_retained_disks
-from warren.components.link_monitoring import REPLICATION
 from warren.components.settings.models.links.registry import find_link_kind
 from warren.components.settings.rules.automatic import TCP_CHECK_WARNING
+from warren.components.shared.link_monitoring import REPLICATION
 from warren.runtime.suggestions import suggest_command
 
 Spec = Mapping[str, Any]

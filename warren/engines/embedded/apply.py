@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from warren.clients.kubernetes import Cluster
 from warren.clients.objects import ObjectRef
-from warren.components.engine_protocol import READ_STATE, UNCHANGED
+from warren.components.shared.engine_protocol import READ_STATE, UNCHANGED
 from warren.engines.embedded import certificates, objects, passwords
 from warren.engines.embedded.clusters import Clusters, stored_identity
 from warren.engines.embedded.progress_lines import prefix_with_region

@@ -9,7 +9,7 @@ from typing import Any
 
 from warren.clients.kubernetes import ApiError, Cluster
 from warren.clients.objects import ObjectRef, make_reference
-from warren.components.durations import parse_go_duration
+from warren.components.shared.durations import parse_go_duration
 from warren.engines.embedded.ignore_changes import drop_foreign_fields, keep_ignored_fields
 from warren.engines.embedded.unchanged import is_same_revision
 from warren.engines.embedded.waiting import DEFAULT_SECONDS, job_failure, wait_until_ready

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
-from warren.components.engine_protocol import SAFEGUARD
+from warren.components.shared.engine_protocol import SAFEGUARD
 from warren.engines.embedded import objects
 from warren.errors import WarrenError
 from warren.plan.lost import KUBERNETES_PROVIDER, LostRegions

@@ -8,7 +8,7 @@ import shlex
 from collections.abc import Generator
 from typing import TYPE_CHECKING
 
-from warren.components.engine_protocol import SAFEGUARD
+from warren.components.shared.engine_protocol import SAFEGUARD
 from warren.engines.missing_kinds import INSTALL_OPERATOR, OPERATOR_GROUP
 from warren.engines.pulumi.recovery import advise_unprotect
 from warren.engines.unreachable import advise_unreachable

@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, cast
 
-from warren.components.engine_protocol import SAFEGUARD
+from warren.components.shared.engine_protocol import SAFEGUARD
 from warren.errors import WarrenError
 from warren.runtime.progress import Progress
 from warren.runtime.suggestions import suggest_command

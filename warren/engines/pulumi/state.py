@@ -22,7 +22,7 @@ from typing import Any, cast
 
 import yaml
 
-from warren.components.engine_protocol import CHECKED_LOSSES, LIVE_ROLE
+from warren.components.shared.engine_protocol import CHECKED_LOSSES, LIVE_ROLE
 from warren.runtime.project import Project
 from warren.runtime.suggestions import suggest_command
 from warren.values import value_at

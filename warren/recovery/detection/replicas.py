@@ -6,8 +6,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, fields
 from typing import Any, cast
 
-from warren.components.link_monitoring import REPLICATION
-from warren.components.outputs import LinkOutputs
+from warren.components.shared.link_monitoring import REPLICATION
+from warren.components.shared.stack_outputs import LinkOutputs
 from warren.recovery.detection.agent_reports import Item, format_clock_time
 
 BEHIND_SECONDS = 10.0

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import cast
 
-from warren.components.outputs import StackOutputs
+from warren.components.shared.stack_outputs import StackOutputs
 from warren.recovery.detection.agent_reports import Item, States
 from warren.recovery.detection.replicas import read_replica
 from warren.runtime.suggestions import suggest_command

@@ -12,8 +12,8 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path
 
-from warren.components.client import build_client_document
-from warren.components.outputs import StackOutputs
+from warren.components.shared.client_settings import build_client_document
+from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
 from warren.recovery.drill.measurements import DrillFigures, ProbeLog, TimelineStep, compute_figures
 from warren.recovery.drill.probe import Probe, ProbeRoute

@@ -1,6 +1,6 @@
 """The probe of a drill: publishes with confirms and consumes, as an application would.
 
-It connects with the same settings as applications (`warren.components.client`): names, port, CA, user. It
+It connects with the same settings as applications (`warren.components.shared.client_settings`): names, port, CA, user. It
 resolves the global name again before each attempt. Without a DNS zone it tries the regions' names in turn.
 """
 
@@ -43,7 +43,7 @@ class Probe:
 
     Args:
         client_settings: The client's settings with the password
-            (`warren.components.client.build_client_document`); and `places`, to which it connects in turn:
+            (`warren.components.shared.client_settings.build_client_document`); and `places`, to which it connects in turn:
             each has a host, port, server name and heartbeat, and may have its own CA.
         rate: Messages a second.
         prefix: Begins its messages' names, to tell them from those of other drills.

@@ -8,7 +8,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from warren.components.outputs import StackOutputs
+from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
 from warren.recovery.journal.entry import Entry, merge_journals, step_title
 from warren.recovery.journal.journal import Journal

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from pathlib import Path
 
-from warren.components.outputs import StackOutputs
+from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
 from warren.recovery.journal.entry import Entry, insert_ended_entry
 from warren.recovery.journal.history import open_region_journal, read_history

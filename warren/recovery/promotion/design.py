@@ -1,6 +1,6 @@
 """What a promotion asks of the design by which a standby has the messages of another region.
 
-`Design` itself answers for the replication of queues. Each design of `components/designs.py` overrides it.
+`Design` itself answers for the replication of queues. Each design of `components/shared/legacy_hooks.py` overrides it.
 """
 
 from __future__ import annotations
@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 
-from warren.components.designs import import_design_modules
-from warren.components.outputs import LinkOutputs
+from warren.components.shared.legacy_hooks import import_design_modules
+from warren.components.shared.stack_outputs import LinkOutputs
 from warren.errors import WarrenError
 from warren.recovery.decision.readiness import Readiness, assess_replica
 from warren.recovery.detection.agent_reports import States

@@ -7,7 +7,7 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Any
 
-from warren.components.outputs import StackOutputs
+from warren.components.shared.stack_outputs import StackOutputs
 from warren.recovery.detection.replicas import Replica
 from warren.recovery.detection.roles import Role
 from warren.recovery.detection.synchronous import SynchronousStandby

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from warren.components.outputs import StackOutputs
+from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
 from warren.recovery.decision.unfinished import describe_running
 from warren.recovery.detection import roles

@@ -13,7 +13,7 @@ from collections.abc import Iterator, Mapping
 from warren.components.settings.models.broker.service import OWN_PORTS, Service
 from warren.components.settings.rabbitmq.plugins import PROTOCOLS
 from warren.components.settings.validation.model import Finding
-from warren.components.settings.validation.pending import Pending
+from warren.components.shared.pending import Pending
 
 _AWS = "service.beta.kubernetes.io/aws-load-balancer"
 

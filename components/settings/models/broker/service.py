@@ -19,7 +19,7 @@ OWN_PORTS = {
     "warden": 15681,
     "primary": 15682,
 }
-"""Ports that the Services have anyway (`components/broker/names.py`)."""
+"""Ports that the Services have anyway (`components/rabbitmq/broker/names.py`)."""
 
 _BETWEEN_NODES = frozenset((4369, 25672, *range(6000, 6501), *range(35672, 35683)))
 

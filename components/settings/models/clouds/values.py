@@ -8,8 +8,8 @@ from typing import Annotated
 from pydantic import AfterValidator, Field
 from pydantic_core import PydanticCustomError
 
-from warren.components.settings.validation.pending import AcceptsListOutput, AcceptsOutput, Pending
 from warren.components.settings.values import Ipv4Cidr, StringFormat, make_stand_in_range
+from warren.components.shared.pending import AcceptsListOutput, AcceptsOutput, Pending
 
 MIN_API_PREFIX_LENGTH = 8
 """Shortest prefix length that is allowed for the Kubernetes API."""

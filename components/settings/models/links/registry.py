@@ -76,7 +76,7 @@ _kinds: dict[str, LinkKind] = {
     "copy": LinkKind(
         "copy",
         CopyLink,
-        "warren.components.copies.link",
+        "warren.components.legacy.copies.link",
         transports=(SHOVEL,),
         declared_prefixes=("warren.tee.", "warren.copy."),
         readable_prefixes=("warren.tee.",),

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Literal
 
-from warren.components.link_monitoring import REPLICATION
 from warren.components.settings.models.links.base import LinkBase
 from warren.components.settings.models.topology.vhost import Vhost
+from warren.components.shared.link_monitoring import REPLICATION
 
 VHOST = "warren.replication"
 """The vhost of these links. It is warren's own, so that applications' permissions can't reach into it."""

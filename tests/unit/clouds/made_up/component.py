@@ -8,9 +8,9 @@ import pulumi
 import pulumi_kubernetes as kubernetes
 
 from tests.unit.clouds.made_up.facts import MadeUpNaming, MadeUpRegion
-from warren.components.clusters.provider import create_kubernetes_provider
-from warren.components.context import Context
-from warren.components.dns.contract import NamingArgs
+from warren.components.clouds.clusters.provider import create_kubernetes_provider
+from warren.components.clouds.dns.contract import NamingArgs
+from warren.components.shared.context import Context
 
 
 class Harbour(pulumi.CustomResource):

@@ -14,8 +14,8 @@ import pytest
 
 from warren.clients import agent
 from warren.clients.rabbitmq import Login
-from warren.components.link_monitoring import BacklogQueue, LinkMonitoring
-from warren.components.outputs import LinkOutputs
+from warren.components.shared.link_monitoring import BacklogQueue, LinkMonitoring
+from warren.components.shared.stack_outputs import LinkOutputs
 from warren.copies.reports import describe_incomplete_copies
 from warren.recovery.detection.agent_reports import (
     AgentReport,

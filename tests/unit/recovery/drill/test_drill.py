@@ -18,8 +18,8 @@ from tests.unit.recovery.places import Place as Region
 from tests.unit.recovery.places import answering, journal
 from tests.unit.recovery.queues import faked
 from warren.cli.app import app
-from warren.components.client import Endpoint
-from warren.components.outputs import NamesOutputs
+from warren.components.shared.client_settings import Endpoint
+from warren.components.shared.stack_outputs import NamesOutputs
 from warren.errors import WarrenError
 from warren.recovery.drill import drill
 from warren.recovery.drill.drill import (

@@ -10,7 +10,7 @@ import pytest
 
 from tests.unit.recovery.estate import KNOWN, with_north
 from tests.unit.recovery.places import Place, answering, journal, killed, quiet, steps_of
-from warren.components.outputs import StackOutputs
+from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
 from warren.recovery.journal.entry import step_title
 from warren.recovery.promotion import actions

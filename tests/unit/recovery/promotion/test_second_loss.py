@@ -12,7 +12,7 @@ import pytest
 
 from tests.unit.recovery.estate import KNOWN, copied, with_north
 from tests.unit.recovery.places import Place, answering, journal, quiet
-from warren.components.outputs import StackOutputs
+from warren.components.shared.stack_outputs import StackOutputs
 from warren.recovery.journal.entry import PromotionKind
 from warren.recovery.journal.journal import create_entry, format_utc_now
 from warren.recovery.promotion.failover import Failover

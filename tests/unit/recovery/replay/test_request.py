@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from tests.unit.recovery.estate import KNOWN
-from warren.components.outputs import StackOutputs
+from warren.components.shared.stack_outputs import StackOutputs
 from warren.copies.replay.request import (
     encode_request,
     list_replay_queues,

@@ -1,5 +1,5 @@
 %% The agent's configuration: a JSON file that the component's configuration.py writes and describes, read
-%% again when it changes. A large one is gzip in base64 (components/packing.py).
+%% again when it changes. A large one is gzip in base64 (components/shared/document_compression.py).
 %%
 %% If a file can't be read, that is logged, and the last good configuration stays.
 -module(warren_agent_config).

@@ -3,7 +3,7 @@
 
 -export([await_running/2]).
 
-%% `LinkStateProbe` of `components/link_monitoring.py`.
+%% `LinkStateProbe` of `components/shared/link_monitoring.py`.
 -type probe() :: #{binary() => json:decode_value()}.
 
 %% Checks, two seconds apart. A running broker gets the link's key after up to 90 s.

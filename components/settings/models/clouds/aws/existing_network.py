@@ -11,8 +11,8 @@ from warren.components.settings.models.clouds.base import ZONES
 from warren.components.settings.models.clouds.existing_network import ExistingNetwork
 from warren.components.settings.models.clouds.values import accept_output
 from warren.components.settings.validation.model import Finding, Model, find_duplicates
-from warren.components.settings.validation.pending import AcceptsListOutput
 from warren.components.settings.values import StringFormat
+from warren.components.shared.pending import AcceptsListOutput
 
 _ID = "[0-9a-f]{8}([0-9a-f]{9})?"
 VpcId = Annotated[

@@ -41,8 +41,8 @@ from warren.components.settings.models.clouds.values import (
     is_private,
 )
 from warren.components.settings.validation.model import Finding, prefix_findings
-from warren.components.settings.validation.pending import AcceptsListOutput
 from warren.components.settings.values import StringFormat
+from warren.components.shared.pending import AcceptsListOutput
 
 _GROUP = r"^/subscriptions/[^/]+/resource[Gg]roups/[^/]+/providers"
 _GROUP_STAND_IN = "/subscriptions/stand-in/resourceGroups/stand-in/providers"

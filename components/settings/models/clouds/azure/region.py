@@ -51,8 +51,8 @@ from warren.components.settings.validation.model import (
     Model,
     find_duplicates,
 )
-from warren.components.settings.validation.pending import AcceptsListOutput
 from warren.components.settings.values import Series, TextInput
+from warren.components.shared.pending import AcceptsListOutput
 
 AzureLocation = Annotated[
     str,

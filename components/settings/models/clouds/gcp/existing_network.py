@@ -17,8 +17,8 @@ from warren.components.settings.models.clouds.values import (
     make_stand_in_network,
 )
 from warren.components.settings.validation.model import Finding
-from warren.components.settings.validation.pending import AcceptsOutput
 from warren.components.settings.values import StringFormat
+from warren.components.shared.pending import AcceptsOutput
 
 NODE_RANGE = 128
 """Addresses of the pods' range that each node takes: twice its 64 pods."""

@@ -1,7 +1,0 @@
-"""A region's RabbitMQ cluster on Kubernetes."""
-
-from warren.components.broker.broker import Broker, BrokerArgs
-from warren.components.broker.names import BrokerNames
-from warren.components.broker.network_policy import CLIENT_NAMESPACE
-
-__all__ = ["CLIENT_NAMESPACE", "Broker", "BrokerArgs", "BrokerNames"]

@@ -1,0 +1,113 @@
+"""`warren:clouds:AwsCloud`: all resources of a region on AWS."""
+
+# A region has `egress` and `pods` as lists of inputs, where its base class has one Output for each.
+# pyright: reportIncompatibleVariableOverride=false
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+import pulumi
+
+from warren.components.clouds.aws.backup_bucket import AwsBackupBucket, AwsBackupBucketArgs
+from warren.components.clouds.aws.eks import Cluster
+from warren.components.clouds.aws.load_balancer import ALLOCATIONS, service_annotations
+from warren.components.clouds.aws.metrics_writer import AwsMetricsWriter, AwsMetricsWriterArgs
+from warren.components.clouds.aws.provider import choose_provider
+from warren.components.clouds.aws.reserved_addresses import AwsEntry, AwsEntryArgs
+from warren.components.clouds.aws.storage_class import TAG_PARAMETERS, storage_class_spec
+from warren.components.clouds.region_base import ManagedCloud
+from warren.components.settings.models.backup import PlannedBucket
+from warren.components.settings.models.clouds.aws import AwsRegion
+from warren.components.settings.models.clouds.aws.facts import AWS_SUBNETS
+from warren.components.settings.models.clouds.aws.facts import arn_partition as partition_of
+from warren.components.settings.models.clouds.base import ZONES
+from warren.components.settings.models.clouds.load_balancer import (
+    is_public_load_balancer,
+    needs_reserved_address,
+)
+from warren.components.settings.models.remote_write import RemoteWrite
+from warren.components.shared.context import Context
+
+
+@dataclass(frozen=True)
+class AwsCloudArgs:
+    context: Context
+    settings: AwsRegion
+
+
+class AwsCloud(ManagedCloud, Cluster):
+    """An `aws.Cluster` with the brokers' storage class, load balancer addresses and bucket."""
+
+    egress: Sequence[pulumi.Input[str]]
+
+    def __init__(
+        self, name: str, args: AwsCloudArgs, opts: pulumi.ResourceOptions | None = None
+    ) -> None:
+        pulumi.ComponentResource.__init__(self, "warren:clouds:AwsCloud", name, None, opts)
+        self._settings = settings = args.settings
+        self._entry: AwsEntry | None = None
+        self._inside, given = choose_provider(self, args.context, settings.account, settings.region)
+        self.egress = self._create(args.context, settings, settings.network.existing, given)
+        self._finish_region(
+            args.context,
+            storage_class_spec(settings.storage, self.volume_key, self._tags),
+            TAG_PARAMETERS if settings.has_tags_key() else (),
+        )
+        self.addresses = self._entry.addresses if self._entry else []
+        self.service_annotations = service_annotations(
+            self._tags,
+            self._entry.allocations if self._entry else None,
+            _load_balancer_subnets(settings),
+        )
+        self.fixed_annotations = tuple(
+            key for key in (ALLOCATIONS, AWS_SUBNETS) if key in self.service_annotations
+        )
+        self._namespace = args.context.namespace
+
+    def _reserve_addresses(self) -> Sequence[pulumi.Resource]:
+        if not needs_reserved_address(self._settings.broker.service):
+            return ()
+        args = AwsEntryArgs(zones=ZONES, protect=self._settings.protect, tags=self._tags)
+        self._entry = AwsEntry(self.pulumi_resource_name, args, self._inside)
+        return self._entry.resources
+
+    def create_bucket(self, bucket: PlannedBucket) -> AwsBackupBucket:
+        """Registers the bucket and the identity of the region's backups; implements `BucketHost`."""
+        args = AwsBackupBucketArgs(
+            bucket,
+            partition=partition_of(self._settings.region),
+            account=self._settings.account,
+            cluster=self._cluster.cluster.name,
+            cluster_arn=self._cluster_arn,
+            namespace=self._namespace,
+            protect=self._settings.protect,
+            tags=self._tags,
+        )
+        return AwsBackupBucket(self.pulumi_resource_name, args, self._inside)
+
+    def create_metrics_writer(
+        self, servers: Sequence[RemoteWrite]
+    ) -> tuple[None, Sequence[pulumi.Resource]]:
+        """Registers the role of the region's Prometheus; implements `MetricsWriterHost`."""
+        args = AwsMetricsWriterArgs(
+            [item.workspace for item in servers if item.sigv4 is not None and item.workspace],
+            cluster=self._cluster.cluster.name,
+            cluster_arn=self._cluster_arn,
+            namespace=self._namespace,
+            tags=self._tags,
+        )
+        return None, AwsMetricsWriter(self.pulumi_resource_name, args, self._inside).ready
+
+
+def _load_balancer_subnets(settings: AwsRegion) -> Sequence[str]:
+    """Returns the load balancer's subnets in an existing VPC, where AWS can't find them by their tags."""
+    existing, service = settings.network.existing, settings.broker.service
+    if existing is None or service.type != "LoadBalancer":
+        return ()
+    return (
+        (existing.public_subnets or ())
+        if is_public_load_balancer(service)
+        else existing.private_subnets
+    )

@@ -1,0 +1,87 @@
+"""The base of the components that create a Kubernetes cluster in a cloud."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import ClassVar
+
+import pulumi
+import pulumi_kubernetes as kubernetes
+
+from warren.components.clouds.clusters.provider import create_kubernetes_provider
+from warren.components.clouds.clusters.readers import Readers, grant_read_access
+from warren.components.settings.keywords.validation import refuse_arguments
+from warren.components.settings.validation.model import Finding
+from warren.components.shared.context import Context
+from warren.components.shared.inputs import as_input_list, join_lists
+from warren.components.shared.pending import Pending
+
+
+class ManagedCluster(pulumi.ComponentResource):
+    """What `aws.Cluster`, `azure.Cluster` and `gcp.Cluster` share, also as regions of an estate."""
+
+    _CLASS_NAME: ClassVar[str]
+    """The class as programs name it, for errors."""
+
+    _NETWORK_ARGUMENTS: ClassVar[Mapping[str, str]]
+    """The argument for each key of a stack file's `network.existing` that has another name."""
+
+    _WORKLOAD: ClassVar[str] = "Kubernetes"
+    """Begins the descriptions of cloud resources."""
+
+    provider: kubernetes.Provider
+    kubeconfig: pulumi.Output[str]
+    cluster_name: str
+
+    def _connect_cluster(
+        self,
+        context: Context,
+        kubeconfig: pulumi.Output[str],
+        after: Sequence[pulumi.Resource],
+        readers: Readers,
+    ) -> None:
+        """Registers the cluster's Kubernetes provider, whose objects wait for `after`, and its readers."""
+        name = self.pulumi_resource_name
+        self.kubeconfig = kubeconfig
+        self.provider = create_kubernetes_provider(
+            name,
+            context=self.cluster_name,
+            kubeconfig=kubeconfig,
+            cluster_identifier=context.cluster_name(name),
+            opts=pulumi.ResourceOptions(parent=self, depends_on=list(after)),
+        )
+        inside = pulumi.ResourceOptions(parent=self, provider=self.provider)
+        grant_read_access(name, context, readers, inside)
+
+    def _refuse_network(self, findings: Sequence[Finding]) -> None:
+        """Raises an error for what a lookup has found wrong with the existing network."""
+        arguments = self._NETWORK_ARGUMENTS
+        first = next(iter(arguments.values()))
+        refuse_arguments(
+            self._CLASS_NAME,
+            self.pulumi_resource_name,
+            [
+                (arguments.get(str(key), key), text.replace("network.existing", first))
+                for key, text in findings
+            ],
+        )
+
+    def _register_attributes(self, *more: str) -> None:
+        """Registers the attributes that all clusters have, and `more`, as the component's outputs."""
+        common = ("provider", "kubeconfig", "cluster_name", "egress", "pods", "volume_key")
+        names = (*common, "load_balancer_annotations", *more)
+        self.register_outputs({name: getattr(self, name) for name in names})
+
+
+def join_ranges(ranges: Sequence[pulumi.Input[str]]) -> pulumi.Output[Sequence[str]]:
+    """Returns address ranges, which may be settings that stand for Outputs, as one Output."""
+    return join_lists([as_input_list(ranges)])
+
+
+def label_items(values: Sequence[str]) -> dict[str, str]:
+    """Returns settings by what tells their resources apart: the value, or for an Output its number."""
+    outputs = [item for item in values if isinstance(item, Pending)]
+    return {
+        f"output-{outputs.index(item) + 1}" if isinstance(item, Pending) else item: item
+        for item in values
+    }

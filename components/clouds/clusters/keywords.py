@@ -1,0 +1,94 @@
+"""Validates the arguments of a cluster that is a component by itself, and names it in its cloud."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Collection, Mapping
+from typing import Any, TypeVar
+
+import pulumi
+
+from warren.components.settings.keywords.validation import (
+    find_unknown_arguments,
+    parse_arguments,
+    refuse_arguments,
+    validate_by_model,
+)
+from warren.components.settings.validation.model import Model
+from warren.components.shared.context import Context, shorten_name
+
+_Model = TypeVar("_Model", bound=Model)
+
+_NAME = r"[a-z]([-a-z0-9]{0,38}[a-z0-9])?"
+_MAX_LABEL_LENGTH = 63
+
+Lookup = Callable[[], pulumi.Output[Any]]
+"""Asks the provider for the value of an argument."""
+
+
+def parse_cluster_arguments(
+    component: str,
+    name: str,
+    model: type[_Model],
+    arguments: Mapping[str, Any],
+    lookups: Mapping[str, Lookup | None],
+    lists: Collection[str] = (),
+) -> _Model:
+    """Validates a cluster's name and arguments. None stands for an argument that is left out.
+
+    Args:
+        component: the class as programs name it, such as `aws.Cluster`.
+        lookups: where arguments come from if they are left out; None if the provider can't be asked.
+        lists: those of them that are lists, whose lookup gives the only item.
+
+    Raises:
+        ArgumentError: the name or the arguments are wrong.
+    """
+    values = {key: value for key, value in arguments.items() if value is not None}
+    missing = {key: lookup for key, lookup in lookups.items() if key not in values}
+    findings = [*find_unknown_arguments(arguments, model.model_fields)]
+    findings += [(key, _describe_missing(key)) for key, lookup in missing.items() if not lookup]
+    if not re.fullmatch(_NAME, name):
+        text = "it names resources in the cloud; write up to 40 lower-case letters, digits and '-'"
+        findings.append(("name", f"{text}, a letter first"))
+    refuse_arguments(component, name, findings)
+    for key, lookup in missing.items():
+        if lookup:
+            value = look_up_argument(component, name, key, lookup)
+            values[key] = [value] if key in lists else value
+    return parse_arguments(component, name, values, validate_by_model(model))
+
+
+def look_up_argument(component: str, name: str, key: str, lookup: Lookup) -> pulumi.Output[Any]:
+    """Returns the provider's value of an argument that is left out. The Output fails if there is none."""
+
+    def check(value: object) -> object:
+        # An offline plan asks no provider.
+        if not value and not pulumi.runtime.is_dry_run():
+            refuse_arguments(component, name, [(key, _describe_missing(key))])
+        return value or pulumi.UNKNOWN
+
+    return lookup().apply(check)
+
+
+def _describe_missing(key: str) -> str:
+    return f"missing, and no provider in opts has one; write {key}=..."
+
+
+def build_cluster_context() -> Context:
+    """Returns the context of a cluster outside an estate.
+
+    Pulumi allows names of projects and stacks that no cloud takes, so they are reduced to DNS labels.
+    """
+    project, stack = (
+        re.sub(r"[^a-z0-9]+", "-", name.lower()).strip("-")
+        for name in (pulumi.get_project(), pulumi.get_stack())
+    )
+    if not project[:1].isalpha():
+        project = f"p{project}"
+    return Context(
+        project=shorten_name(project, _MAX_LABEL_LENGTH),
+        stack=shorten_name(stack, _MAX_LABEL_LENGTH),
+        domain="",
+        namespace="",
+    )

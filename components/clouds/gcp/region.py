@@ -1,0 +1,83 @@
+"""`warren:clouds:GcpCloud`: all resources of a region on Google Cloud."""
+
+# A region has `egress` and `pods` as lists of inputs, where its base class has one Output for each.
+# pyright: reportIncompatibleVariableOverride=false
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+import pulumi
+from pulumi_gcp import compute
+
+from warren.components.clouds.gcp.backup_bucket import GcpBackupBucket, GcpBackupBucketArgs
+from warren.components.clouds.gcp.gke import Cluster
+from warren.components.clouds.gcp.load_balancer import service_annotations
+from warren.components.clouds.gcp.provider import choose_provider
+from warren.components.clouds.gcp.storage_class import TAG_PARAMETERS, storage_class_spec
+from warren.components.clouds.region_base import ManagedCloud
+from warren.components.settings.models.backup import PlannedBucket
+from warren.components.settings.models.clouds.gcp import GcpRegion
+from warren.components.settings.models.clouds.load_balancer import needs_reserved_address
+from warren.components.shared.context import Context
+
+
+@dataclass(frozen=True)
+class GcpCloudArgs:
+    context: Context
+    settings: GcpRegion
+
+
+class GcpCloud(ManagedCloud, Cluster):
+    """A `gcp.Cluster` with the brokers' storage class, load balancer address and bucket."""
+
+    egress: Sequence[pulumi.Input[str]]
+    pods: Sequence[str]
+
+    def __init__(
+        self, name: str, args: GcpCloudArgs, opts: pulumi.ResourceOptions | None = None
+    ) -> None:
+        pulumi.ComponentResource.__init__(self, "warren:clouds:GcpCloud", name, None, opts)
+        self._settings = settings = args.settings
+        self._entry: compute.Address | None = None
+        self._inside, given = choose_provider(self, args.context, settings.project, settings.region)
+        egress, pods = self._create(args.context, settings, settings.network.existing, given)
+        self.egress, self.pods = egress, [pods]
+        self._finish_region(
+            args.context,
+            storage_class_spec(settings.storage, self.volume_key, self._labels),
+            TAG_PARAMETERS if settings.has_tags_key() else (),
+        )
+        self.addresses = [self._entry.address] if self._entry else []
+        self.service_annotations = service_annotations(self._entry.name if self._entry else None)
+        self._namespace = args.context.namespace
+
+    def _reserve_addresses(self) -> Sequence[pulumi.Resource]:
+        settings = self._settings
+        if not needs_reserved_address(settings.broker.service):
+            return ()
+        self._entry = compute.Address(
+            f"{self.pulumi_resource_name}-entry",
+            region=settings.region,
+            address_type="EXTERNAL",
+            network_tier="PREMIUM",
+            labels=self._labels,
+            opts=pulumi.ResourceOptions.merge(
+                self._inside, pulumi.ResourceOptions(protect=settings.protect or None)
+            ),
+        )
+        return [self._entry]
+
+    def create_bucket(self, bucket: PlannedBucket) -> GcpBackupBucket:
+        """Registers the bucket and the identity of the region's backups; implements `BucketHost`."""
+        args = GcpBackupBucketArgs(
+            bucket,
+            project=self._settings.project,
+            project_number=self._settings.project_number,
+            cluster=self._cluster.cluster,
+            namespace=self._namespace,
+            protect=self._settings.protect,
+            labels=self._labels,
+        )
+        return GcpBackupBucket(self.pulumi_resource_name, args, self._inside)

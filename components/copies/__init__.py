@@ -1,5 +1,0 @@
-"""Standby copies in a plan: the rules of their settings, their links, agent configuration and monitoring.
-
-They are deprecated for RabbitMQ 4.3 and later (docs/replay.md). Nothing imports this package:
-`components/designs.py` registers it.
-"""

@@ -1,0 +1,18 @@
+"""The agent beside each broker, which measures what RabbitMQ's APIs do not report."""
+
+from warren.components.failover.agent.agent import Agent, AgentArgs
+from warren.components.failover.agent.configuration import (
+    FenceConfiguration,
+    WatchedLink,
+    build_agent_configuration,
+    certificate_files,
+)
+
+__all__ = [
+    "Agent",
+    "AgentArgs",
+    "FenceConfiguration",
+    "WatchedLink",
+    "build_agent_configuration",
+    "certificate_files",
+]

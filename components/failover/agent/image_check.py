@@ -1,0 +1,156 @@
+"""Checks that the brokers' image has the functions that agents call, before a broker runs it.
+
+A Job in that image: `rabbitmq-server` finds RabbitMQ's modules in the image, and `warren_agent_rabbitmq.erl`
+checks them before RabbitMQ starts. The brokers depend on the Job, so if a function is missing, `up` fails
+with its name before any broker restarts. The Job's name depends on the image and the functions, so it runs
+once for each. Only for fenced regions: without fencing, an agent that lacks a function only measures less.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+import pulumi
+from pulumi_kubernetes import batch, core, meta
+
+from warren.components.rabbitmq.broker.names import DATA_DIRECTORY, USER_ID, BrokerNames
+from warren.components.rabbitmq.broker.pod_settings import apply_pod_settings
+from warren.components.rabbitmq.broker.source_plugin import config_map_name
+from warren.components.rabbitmq.broker.tolerations import build_tolerations
+from warren.components.settings.models.broker.broker import Broker
+from warren.components.settings.rabbitmq.tested_series import TESTED_SERIES
+from warren.components.shared.context import Context
+from warren.components.shared.erlang_archive import compute_digest, strip_comments
+from warren.components.shared.kubernetes import (
+    SourcePlugin,
+    Workload,
+    container_security,
+    pod_security,
+    project_config_map,
+    read_erlang_modules,
+)
+
+CHECK = Workload("rabbitmq", "image-check")
+
+MODULE = "warren_agent_rabbitmq"
+
+_DIRECTORY = "/etc/warren-check"
+
+_SCRIPT = (
+    f"erlc -o /tmp {_DIRECTORY}/{MODULE}.erl && "
+    f"exec env 'ERL_AFLAGS=-pa /tmp -s {MODULE} check' rabbitmq-server"
+)
+
+# The agents' list is compiled into the plugin, whose check then covers the calls of that module too.
+_SCRIPT_WITH_PLUGIN = (
+    f"escript {_DIRECTORY}/compile_plugin.escript /tmp && "
+    f"erlc -o /tmp/{{name}}-1/ebin {_DIRECTORY}/{MODULE}.erl && exec env "
+    f"'ERL_AFLAGS=-pa /tmp/{{name}}-1/ebin -s {{name}}_image check {{series}} -s {MODULE} check' "
+    "rabbitmq-server"
+)
+
+
+def create_image_check_job(
+    name: str,
+    context: Context,
+    region: str,
+    settings: Broker,
+    names: BrokerNames,
+    opts: pulumi.ResourceOptions,
+    plugin: SourcePlugin | None = None,
+    plugin_source: Sequence[pulumi.Resource] = (),
+) -> batch.v1.Job:
+    """Creates the Job that checks the image, and the ConfigMap that it reads.
+
+    Args:
+        plugin: a plugin that has to compile in the image, and whose series, calls and records the
+            image has to have.
+        plugin_source: the plugin's ConfigMap.
+    """
+    # A copy of one small module: the agents' own ConfigMap changes only when it is the region's turn.
+    source = strip_comments(read_erlang_modules("warren_agent")[f"{MODULE}.erl"])
+    # A guard has refused a declared series that is untested, unless the stack accepts it or already runs it.
+    series = " ".join(sorted({*TESTED_SERIES, settings.version}))
+    script = _SCRIPT_WITH_PLUGIN.format(name=plugin.name, series=series) if plugin else _SCRIPT
+    digest = compute_digest(
+        "\n".join([settings.image, source, plugin.digest + series if plugin else ""])
+    )
+    labels = CHECK.labels(context, region)
+    object_name = f"{names.name}-image-check"
+    code = core.v1.ConfigMap(
+        f"{name}-image-check",
+        metadata=meta.v1.ObjectMetaArgs(name=object_name, namespace=names.namespace, labels=labels),
+        data={f"{MODULE}.erl": source},
+        opts=opts,
+    )
+    mounted = [object_name, *([config_map_name(names, plugin)] if plugin else [])]
+    writable = {"tmp": "/tmp", "data": DATA_DIRECTORY, "log": "/var/log/rabbitmq"}  # noqa: S108
+    container = core.v1.ContainerArgs(
+        name="check",
+        image=settings.image,
+        image_pull_policy=settings.image_pull_policy,
+        command=["sh", "-c", script],
+        env=[
+            core.v1.EnvVarArgs(name=key, value=value)
+            for key, value in {
+                "HOME": "/tmp",  # noqa: S108
+                "LANG": "C.UTF-8",
+                "RABBITMQ_NODENAME": "check@localhost",
+                "RABBITMQ_LOGS": "-",
+            }.items()
+        ],
+        resources=core.v1.ResourceRequirementsArgs(
+            requests={"cpu": "20m", "memory": "64Mi"}, limits={"memory": "256Mi"}
+        ),
+        security_context=container_security(),
+        volume_mounts=[
+            core.v1.VolumeMountArgs(name="code", mount_path=_DIRECTORY, read_only=True),
+            *(
+                core.v1.VolumeMountArgs(name=volume, mount_path=path)
+                for volume, path in writable.items()
+            ),
+        ],
+    )
+    template = core.v1.PodTemplateSpecArgs(
+        metadata=meta.v1.ObjectMetaArgs(labels=labels),
+        spec=core.v1.PodSpecArgs(
+            restart_policy="Never",
+            automount_service_account_token=False,
+            enable_service_links=False,
+            security_context=pod_security(USER_ID),
+            image_pull_secrets=[
+                core.v1.LocalObjectReferenceArgs(name=secret)
+                for secret in settings.image_pull_secrets
+            ]
+            or None,
+            tolerations=build_tolerations(settings.placement.tolerations),
+            containers=[container],
+            volumes=[
+                core.v1.VolumeArgs(
+                    name="code",
+                    projected=core.v1.ProjectedVolumeSourceArgs(
+                        sources=[project_config_map(one) for one in mounted]
+                    ),
+                ),
+                *(
+                    core.v1.VolumeArgs(name=volume, empty_dir=core.v1.EmptyDirVolumeSourceArgs())
+                    for volume in writable
+                ),
+            ],
+        ),
+    )
+    return batch.v1.Job(
+        f"{name}-image-check",
+        metadata=meta.v1.ObjectMetaArgs(
+            name=f"{object_name}-{digest}", namespace=names.namespace, labels=labels
+        ),
+        spec=batch.v1.JobSpecArgs(
+            backoff_limit=1,
+            active_deadline_seconds=600,
+            template=apply_pod_settings(settings.pods, template, erlang_image=settings.image),
+        ),
+        opts=pulumi.ResourceOptions.merge(
+            opts,
+            pulumi.ResourceOptions(depends_on=[code, *plugin_source], delete_before_replace=True),
+        ),
+    )

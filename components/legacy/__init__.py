@@ -1,0 +1,1 @@
+"""What only programs and stacks of earlier releases need. No other folder imports this one."""

@@ -1,5 +1,0 @@
-"""Objects for a service mesh."""
-
-from warren.components.mesh.istio import IstioMesh, IstioMeshArgs, mesh_namespace_labels
-
-__all__ = ["IstioMesh", "IstioMeshArgs", "mesh_namespace_labels"]

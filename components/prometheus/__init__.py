@@ -1,0 +1,1 @@
+"""The parts of `Monitoring`: alerts, dashboards, scrape targets, and a Prometheus with its Alertmanager."""

@@ -1,0 +1,52 @@
+"""Dashboards of a region's Prometheus as data, for Grafana and for `warren dashboard`."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from functools import cache
+from types import MappingProxyType
+
+from warren.components.prometheus.dashboards.cluster import CLUSTER
+from warren.components.prometheus.dashboards.grafana import (
+    SIDECAR_LABEL,
+    dashboard_file_name,
+    render_dashboard,
+)
+from warren.components.prometheus.dashboards.links import LINKS
+from warren.components.prometheus.dashboards.model import Dashboard
+from warren.components.prometheus.dashboards.overview import OVERVIEW
+from warren.components.prometheus.dashboards.queues import QUEUES_
+from warren.components.prometheus.dashboards.recovery import RECOVERY
+from warren.components.shared.legacy_hooks import import_design_modules
+
+
+def list_dashboards(link_kinds: frozenset[str] | None = None) -> list[Dashboard]:
+    """Returns the dashboards in order, for a stack with these kinds of links; by default for any stack.
+
+    A design of `components/shared/legacy_hooks.py` adds its `PANELS` to the first rows, for links of its `LINK_KIND`.
+    """
+    additions = [
+        design.PANELS
+        for design in import_design_modules("warren.components.{}.dashboards")
+        if link_kinds is None or design.LINK_KIND in link_kinds
+    ]
+    dashboards: list[Dashboard] = []
+    for item in (OVERVIEW, CLUSTER, QUEUES_, LINKS, RECOVERY):
+        first, *others = item.rows
+        added = [panel for by_name in additions for panel in by_name.get(item.name, ())]
+        dashboards.append(
+            replace(item, rows=[replace(first, panels=[*first.panels, *added]), *others])
+        )
+    return dashboards
+
+
+@cache
+def render_dashboards(link_kinds: frozenset[str] | None = None) -> Mapping[str, str]:
+    """Returns the JSON for Grafana of each of `list_dashboards`, by file name."""
+    return MappingProxyType(
+        {dashboard_file_name(item): render_dashboard(item) for item in list_dashboards(link_kinds)}
+    )
+
+
+__all__ = ["SIDECAR_LABEL", "list_dashboards", "render_dashboards"]

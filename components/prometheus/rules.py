@@ -1,0 +1,87 @@
+"""All rules of a region, and the file that Prometheus reads."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import Any
+
+from warren.components.prometheus.brokers import build_broker_rules
+from warren.components.prometheus.links import build_link_rules
+from warren.components.prometheus.model import Alert, Rule, RuleGroup, Severity
+from warren.components.prometheus.queues import build_queue_rules
+from warren.components.prometheus.roles import build_role_rules
+from warren.components.prometheus.scope import RegionScope
+from warren.components.prometheus.selectors import confine_rule
+from warren.components.prometheus.yaml_files import render_yaml
+
+EVALUATION_INTERVAL = "15s"
+"""The evaluation interval, the same as the scrape interval."""
+
+
+def build_rules(scope: RegionScope) -> Sequence[RuleGroup]:
+    fenced = (build_role_rules(scope),) if scope.fenced else ()
+    return [
+        replace(group, rules=[_apply_overrides(rule, scope) for rule in group.rules])
+        for group in (
+            build_broker_rules(scope),
+            build_queue_rules(scope),
+            build_link_rules(scope),
+            *fenced,
+        )
+    ]
+
+
+def _apply_overrides(rule: Rule, scope: RegionScope) -> Rule:
+    """Applies the stack's `monitoring.alerts` to a rule."""
+    change = scope.alert_overrides.get(rule.name)
+    if change is None or not isinstance(rule, Alert):
+        return rule
+    return replace(
+        rule,
+        duration=rule.duration if change.for_ is None else change.for_,
+        severity=rule.severity if change.severity is None else Severity(change.severity),
+    )
+
+
+def common_alert_labels(scope: RegionScope) -> dict[str, str]:
+    """Returns the labels of all alerts of a region. The Prometheus Operator routes alerts by the
+    namespace.
+    """
+    return {
+        "service": "rabbitmq",
+        "stack": scope.stack,
+        "region": scope.region,
+        "namespace": scope.namespace,
+    }
+
+
+def render_rule_groups(scope: RegionScope, *, is_shared: bool = False) -> list[dict[str, Any]]:
+    """Returns the value of `groups` in a rule file, and of `spec.groups` in a PrometheusRule.
+
+    Args:
+        is_shared: whether the Prometheus may have other stacks too. The rules then select by the labels
+            that the PodMonitor gives to the region's series.
+    """
+    common, groups = common_alert_labels(scope), build_rules(scope)
+    if is_shared:
+        own = {"namespace": scope.namespace, "region": scope.region}
+        groups = [
+            replace(group, rules=[confine_rule(rule, own) for rule in group.rules])
+            for group in groups
+        ]
+    return [
+        {
+            "name": group.name,
+            "interval": EVALUATION_INTERVAL,
+            "rules": [
+                rule.to_data(common, scope.runbooks) if isinstance(rule, Alert) else rule.to_data()
+                for rule in group.rules
+            ],
+        }
+        for group in groups
+    ]
+
+
+def render_rule_file(scope: RegionScope) -> str:
+    return render_yaml({"groups": render_rule_groups(scope)})

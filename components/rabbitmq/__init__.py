@@ -1,0 +1,1 @@
+"""The parts of one RabbitMQ cluster on Kubernetes: brokers, certificates and the service mesh."""

@@ -1,0 +1,7 @@
+"""A region's RabbitMQ cluster on Kubernetes."""
+
+from warren.components.rabbitmq.broker.broker import Broker, BrokerArgs
+from warren.components.rabbitmq.broker.names import BrokerNames
+from warren.components.rabbitmq.broker.network_policy import CLIENT_NAMESPACE
+
+__all__ = ["CLIENT_NAMESPACE", "Broker", "BrokerArgs", "BrokerNames"]

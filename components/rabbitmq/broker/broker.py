@@ -1,0 +1,451 @@
+"""`warren:broker:Broker`: the RabbitMQ cluster of one region, as a StatefulSet.
+
+It needs no operator, so in a disaster the region's Kubernetes API is enough.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+
+import pulumi
+from pulumi_kubernetes import apps, batch, core, meta, policy
+
+from warren.components.rabbitmq.broker import configuration, updates
+from warren.components.rabbitmq.broker.autoscaler import create_autoscaler
+from warren.components.rabbitmq.broker.distribution import Distribution, DistributionArgs
+from warren.components.rabbitmq.broker.ingress import ManagementIngress, ManagementIngressArgs
+from warren.components.rabbitmq.broker.names import AMQPS_PORT, BROKER, PRIMARY_PORT, BrokerNames
+from warren.components.rabbitmq.broker.network_policy import NetworkPolicies, NetworkPoliciesArgs
+from warren.components.rabbitmq.broker.own_certificate import create_own_certificate
+from warren.components.rabbitmq.broker.pod import build_broker_pod
+from warren.components.rabbitmq.broker.pod_settings import allow_openshift_dns
+from warren.components.rabbitmq.broker.rollout import create_rollout_job
+from warren.components.rabbitmq.broker.secrets import (
+    SecretsArgs,
+    build_secret_conf,
+    create_broker_secrets,
+)
+from warren.components.rabbitmq.broker.server_certificate import build_server_certificate_args
+from warren.components.rabbitmq.broker.service_account import create_service_account
+from warren.components.rabbitmq.broker.services import (
+    create_client_service,
+    create_load_balancer_service,
+    create_nodes_service,
+    load_balancer_host,
+)
+from warren.components.rabbitmq.broker.source_plugin import lasting_copy_name
+from warren.components.rabbitmq.certificates import Certificate, CertificateAuthority
+from warren.components.settings.models.broker.broker import Broker as BrokerSettings
+from warren.components.settings.models.broker.broker import client_ports
+from warren.components.settings.models.external import External
+from warren.components.settings.models.region import Advertise
+from warren.components.settings.models.region import ManagementIngress as ManagementSettings
+from warren.components.settings.models.stack import NODES_CA, Tls
+from warren.components.shared.context import Context
+from warren.components.shared.inputs import as_input
+from warren.components.shared.kubernetes import Sidecar, SourcePlugin
+from warren.components.shared.kubernetes.network_rules import EVERYWHERE
+
+
+@dataclass(frozen=True)
+class BrokerArgs:
+    """Arguments of a region's broker.
+
+    Attributes:
+        authority: the CA that signs the server certificate; inter-node TLS has a separate one.
+        boot_definitions: RabbitMQ definitions (JSON, secret) that a new cluster imports: the administrator
+            with a password hash.
+        links: certificates of the links that this region runs, by link name.
+        storage_class: the volumes' StorageClass; None for the cluster's default.
+        addresses: reserved addresses of the AMQPS load balancer, if any.
+        service_annotations: the annotations that the cloud's load balancer needs.
+        fixed_annotations: annotations whose change replaces the Service.
+        allowed_sources: address ranges that may connect by AMQPS.
+        pods: ranges that are used inside the cluster only, if its cloud knows them.
+        upstreams: address ranges of the regions that this one's links connect to.
+        upstream_ports: AMQPS ports of the regions that this one's links connect to.
+        advertise: address to use instead of the load balancer's.
+        management: the Ingress of the management UI, or None.
+        protect: whether to protect the resources that hold messages from deletion.
+        companions: sidecars of each broker.
+        logins: secrets of `broker.authentication`, by their keys in rabbitmq.conf.
+        external: clusters outside the stack that the brokers connect to, by name.
+        external_certificates: client certificates with their keys (PEM), by external cluster.
+        fenced: whether brokers refuse connections when they start (`configuration.render_rabbitmq_conf`),
+            and the load balancer also serves the page /primary.
+        classic_queues: whether the region's topology may have any; they are then spread over the brokers.
+        volumes_after: resources that must exist before a volume is claimed, such as the storage class.
+        plugin: a plugin that each pod compiles and enables; a change of its source restarts the brokers.
+            Its ConfigMap (`create_plugin_config_map`) must be among the dependencies of a companion.
+    """
+
+    context: Context
+    region: str
+    settings: BrokerSettings
+    authority: CertificateAuthority
+    tls: Tls
+    boot_definitions: pulumi.Input[str]
+    links: Mapping[str, Certificate] = field(default_factory=dict)
+    storage_class: pulumi.Input[str] | None = None
+    service_annotations: Mapping[str, pulumi.Input[str]] = field(
+        default_factory=dict[str, pulumi.Input[str]]
+    )
+    fixed_annotations: Sequence[str] = ()
+    addresses: Sequence[pulumi.Input[str]] = ()
+    allowed_sources: Sequence[pulumi.Input[str]] = field(default_factory=tuple)
+    pods: Sequence[str] = ()
+    upstreams: Sequence[pulumi.Input[str]] = ()
+    upstream_ports: Sequence[int] = ()
+    advertise: Advertise | None = None
+    management: ManagementSettings | None = None
+    protect: bool = False
+    companions: Sequence[Sidecar] = ()
+    fenced: bool = False
+    logins: Mapping[str, pulumi.Input[str]] = field(default_factory=dict[str, pulumi.Input[str]])
+    external: Mapping[str, External] = field(default_factory=dict[str, External])
+    classic_queues: bool = True
+    volumes_after: Sequence[pulumi.Resource] = ()
+    plugin: SourcePlugin | None = None
+    external_certificates: Mapping[str, pulumi.Input[str]] = field(
+        default_factory=dict[str, pulumi.Input[str]]
+    )
+
+
+class Broker(pulumi.ComponentResource):
+    """A RabbitMQ cluster.
+
+    Attributes:
+        host: address under which clients reach it (IP or DNS name).
+        hosts: addresses at which other regions reach it: the reserved ones of its load balancer, or `host`.
+            Any of them works.
+        port: AMQPS port at that address.
+        primary_port: port of the page /primary at that address; None without fencing.
+        server_name: DNS name in its certificate, for TLS verification whatever the address.
+        certificate: the server certificate.
+        cluster: the StatefulSet.
+        rollout: the Job that restarts the brokers; None with `update_strategy: OnDelete`.
+        ready: what to depend on to wait until the brokers are up to date and ready.
+        links_secret: the Secret with the links' keys, which running brokers see change.
+    """
+
+    names: BrokerNames
+    host: pulumi.Output[str]
+    hosts: pulumi.Output[Sequence[str]]
+    port: int
+    primary_port: int | None
+    server_name: str
+    certificate: Certificate
+    cluster: apps.v1.StatefulSet
+    rollout: batch.v1.Job | None = None
+    ready: Sequence[pulumi.Resource]
+    links_secret: core.v1.Secret
+
+    def __init__(
+        self, name: str, args: BrokerArgs, opts: pulumi.ResourceOptions | None = None
+    ) -> None:
+        super().__init__("warren:broker:Broker", name, None, opts)
+        self._args = args
+        self.names = names = BrokerNames(args.context.namespace)
+        labels = BROKER.labels(args.context, args.region)
+        child = pulumi.ResourceOptions(parent=self)
+
+        access = create_service_account(name, args.settings, names, labels, child)
+        headless = create_nodes_service(name, names, labels, child)
+        create_client_service(name, args.settings, names, labels, args.fenced, child)
+        load_balancer = create_load_balancer_service(
+            name,
+            args.settings,
+            names,
+            labels,
+            args.service_annotations,
+            args.fixed_annotations,
+            args.allowed_sources,
+            args.fenced,
+            child,
+        )
+        self._create_network_policies(name, labels, child)
+        self._create_management_ingress(name, labels, child)
+        self.server_name = args.context.host(args.region)
+        self._resolve_address(load_balancer)
+        self.certificate = self._create_server_certificate(name)
+        config, certificate_checks = self._create_config_map(name, child)
+        mounted = self._create_secrets(name)
+        self.links_secret = mounted[0]
+        policy.v1.PodDisruptionBudget(
+            name,
+            metadata=self._build_metadata(names.name),
+            spec=policy.v1.PodDisruptionBudgetSpecArgs(
+                max_unavailable=1, selector=meta.v1.LabelSelectorArgs(match_labels=labels)
+            ),
+            opts=child,
+        )
+        self.cluster = self._create_stateful_set(
+            name,
+            labels,
+            config,
+            pulumi.ResourceOptions(
+                depends_on=[
+                    *access,
+                    headless,
+                    *mounted,
+                    *certificate_checks,
+                    *self._create_plugin_config_map(name),
+                    *args.volumes_after,
+                    *(item for companion in args.companions for item in companion.dependencies),
+                ]
+            ),
+        )
+        if args.settings.update_strategy == "RollingUpdate":
+            self.rollout = create_rollout_job(
+                name, args.context, args.region, args.settings, self.cluster, child
+            )
+        self.ready = [self.cluster, *([self.rollout] if self.rollout else [])]
+        create_autoscaler(
+            name, args.settings, self._build_metadata(names.name), self.cluster, child
+        )
+        self.register_outputs(
+            {"host": self.host, "port": self.port, "server_name": self.server_name}
+        )
+
+    def _build_metadata(
+        self, name: str, annotations: Mapping[str, str] | None = None
+    ) -> meta.v1.ObjectMetaArgs:
+        return meta.v1.ObjectMetaArgs(
+            name=name,
+            annotations=annotations,
+            namespace=self.names.namespace,
+            labels=BROKER.labels(self._args.context, self._args.region),
+        )
+
+    def _create_network_policies(
+        self, name: str, labels: Mapping[str, str], child: pulumi.ResourceOptions
+    ) -> None:
+        args = self._args
+        if not args.settings.network_policies:
+            return
+        if args.settings.pods.security_context == "platform":
+            allow_openshift_dns(name, self.names.namespace, labels, child)
+        logins = args.settings.authentication
+        keeps_addresses = args.settings.service.external_traffic_policy == "Local"
+        NetworkPolicies(
+            name,
+            NetworkPoliciesArgs(
+                namespace=self.names.namespace,
+                labels=labels,
+                # If nodes rewrite client addresses, only the load balancer can check them.
+                allowed_sources=args.allowed_sources if keeps_addresses else [EVERYWHERE],
+                pods=list(dict.fromkeys([*args.settings.service.pods, *args.pods])),
+                upstreams=args.upstreams,
+                upstream_ports=args.upstream_ports,
+                ingress_namespace=(
+                    args.management.controller_namespace if args.management else None
+                ),
+                kubernetes_api=not args.settings.is_at_least(4, 1),
+                fenced=args.fenced,
+                protocols=client_ports(args.settings),
+                logins=None if logins is None else (logins.servers, logins.ports),
+                external=tuple(args.external.values()),
+                management_for_clients=args.settings.service.management_api,
+            ),
+            child,
+        )
+
+    def _create_management_ingress(
+        self, name: str, labels: Mapping[str, str], child: pulumi.ResourceOptions
+    ) -> None:
+        args = self._args
+        if args.management is None:
+            return
+        authority = f"{self.names.name}-ca"
+        core.v1.Secret(
+            f"{name}-ca",
+            metadata=self._build_metadata(authority),
+            string_data={"ca.crt": args.authority.certificate},
+            opts=child,
+        )
+        ManagementIngress(
+            name,
+            ManagementIngressArgs(
+                names=self.names,
+                labels=labels,
+                settings=args.management,
+                certificate_authority=f"{self.names.namespace}/{authority}",
+            ),
+            child,
+        )
+
+    def _resolve_address(self, load_balancer: core.v1.Service) -> None:
+        advertise = self._args.advertise
+        port = PRIMARY_PORT if advertise is None else advertise.primary_port
+        self.primary_port = port if self._args.fenced else None
+        if advertise is not None:
+            self.host, self.port = (
+                pulumi.Output.from_input(as_input(advertise.host)),
+                advertise.port,
+            )
+            self.hosts = self.host.apply(lambda host: [host])
+            return
+        in_cluster_host = (
+            f"{self.names.load_balancer_service}.{self.names.namespace}.svc.cluster.local"
+        )
+        self.port = AMQPS_PORT
+        if self._args.settings.service.type == "LoadBalancer":
+            self.host = load_balancer_host(load_balancer, in_cluster_host)
+        else:
+            self.host = pulumi.Output.from_input(in_cluster_host)
+        reserved = self._args.addresses
+        self.hosts = (
+            pulumi.Output.all(*reserved) if reserved else self.host.apply(lambda host: [host])
+        )
+
+    def _create_server_certificate(self, name: str) -> Certificate:
+        args = self._args
+        stable = [
+            self.server_name,
+            args.context.global_name,
+            *self.names.certificate_names(),
+        ]
+        external_hosts = pulumi.Output.all(self.host, self.hosts).apply(
+            lambda resolved: list(dict.fromkeys([resolved[0], *resolved[1]]))
+        )
+        return Certificate(
+            f"{name}-server",
+            build_server_certificate_args(
+                args.region, args.authority, args.tls, stable, external_hosts
+            ),
+            pulumi.ResourceOptions(parent=self),
+        )
+
+    def _create_config_map(
+        self, name: str, child: pulumi.ResourceOptions
+    ) -> tuple[Mapping[str, str], list[pulumi.Resource]]:
+        """Creates the ConfigMap. Returns its files, and what brokers wait for with `broker.certificate`."""
+        args = self._args
+        own_settings = args.settings.certificate
+        files = configuration.render_config_files(
+            args.settings,
+            self.names,
+            args.context.cluster_name(args.region),
+            fenced=args.fenced,
+            hosts=own_settings.host_names(args.context.global_name) if own_settings else (),
+            classic_queues=args.classic_queues,
+            own_plugins=[args.plugin.name] if args.plugin else (),
+        )
+        certificate_checks = create_own_certificate(
+            name, args.context, args.region, args.settings, child
+        )
+        config = core.v1.ConfigMap(
+            f"{name}-config",
+            metadata=self._build_metadata(
+                f"{self.names.name}-config",
+                {NODES_CA: "both"} if args.tls.nodes_ca == "both" else None,
+            ),
+            data=files,
+            # A broker that restarts during the check must not read the new files yet.
+            opts=pulumi.ResourceOptions(parent=self, depends_on=certificate_checks),
+        )
+        return files, [config] if certificate_checks else []
+
+    def _create_plugin_config_map(self, name: str) -> list[pulumi.Resource]:
+        """Creates the copy of the source for pods that outlive an update (`source_plugin.py`)."""
+        settings, plugin = self._args.settings, self._args.plugin
+        if plugin is None or settings.update_strategy != "OnDelete":
+            return []
+        # A broker that restarts must not compile a source that the image check refuses.
+        checks = [item for companion in self._args.companions for item in companion.dependencies]
+        source = core.v1.ConfigMap(
+            f"{name}-plugin",
+            metadata=self._build_metadata(lasting_copy_name(self.names)),
+            data=plugin.files,
+            opts=pulumi.ResourceOptions(parent=self, depends_on=checks),
+        )
+        return [source]
+
+    def _create_secrets(self, name: str) -> list[core.v1.Secret]:
+        args = self._args
+        distribution = Distribution(
+            name,
+            DistributionArgs(args.context, args.region, self.names, args.tls),
+            pulumi.ResourceOptions(parent=self),
+        )
+        nodes = (
+            distribution.files_for_both(args.authority, self.certificate)
+            if args.tls.nodes_ca == "both"
+            else distribution.files()
+        )
+        return create_broker_secrets(
+            name,
+            SecretsArgs(
+                names=self.names,
+                metadata=self._build_metadata,
+                boot_definitions=args.boot_definitions,
+                logins=args.logins,
+                authority=args.authority.certificate,
+                certificate=self.certificate,
+                distribution=nodes,
+                links=args.links,
+                external_cas={key: item.ca for key, item in args.external.items() if item.ca},
+                external_certificates=args.external_certificates,
+                cookie_generation=args.settings.cookie_generation,
+            ),
+            self,
+        )
+
+    def _create_stateful_set(
+        self,
+        name: str,
+        labels: dict[str, str],
+        files: Mapping[str, str],
+        after: pulumi.ResourceOptions,
+    ) -> apps.v1.StatefulSet:
+        args, names = self._args, self.names
+        secret = pulumi.Output.from_input(args.boot_definitions)
+        if args.logins:
+            secret = pulumi.Output.concat(secret, build_secret_conf(args.logins))
+        plugin = args.plugin.files if args.plugin else {}
+        checksum = updates.compute_config_checksum(args.settings, {**files, **plugin}, secret)
+        return apps.v1.StatefulSet(
+            name,
+            metadata=self._build_metadata(
+                names.name,
+                updates.build_stateful_set_annotations(args.settings, args.storage_class),
+            ),
+            spec=apps.v1.StatefulSetSpecArgs(
+                service_name=names.nodes_service,
+                replicas=args.settings.replicas,
+                # Parallel: after a full stop, nodes wait for one another and must start together.
+                pod_management_policy="Parallel",
+                # The Job of `rollout.py` restarts the brokers, or else their owner does.
+                update_strategy=apps.v1.StatefulSetUpdateStrategyArgs(type="OnDelete"),
+                selector=meta.v1.LabelSelectorArgs(match_labels=labels),
+                template=build_broker_pod(
+                    args.settings, names, labels, checksum, args.companions, plugin=args.plugin
+                ),
+                persistent_volume_claim_retention_policy=(
+                    apps.v1.StatefulSetPersistentVolumeClaimRetentionPolicyArgs(
+                        when_deleted="Retain", when_scaled="Retain"
+                    )
+                ),
+                volume_claim_templates=[
+                    core.v1.PersistentVolumeClaimArgs(
+                        metadata=meta.v1.ObjectMetaArgs(name="data", labels=labels),
+                        spec=core.v1.PersistentVolumeClaimSpecArgs(
+                            access_modes=["ReadWriteOnce"],
+                            storage_class_name=args.storage_class,
+                            resources=core.v1.VolumeResourceRequirementsArgs(
+                                requests={"storage": args.settings.storage}
+                            ),
+                        ),
+                    )
+                ],
+            ),
+            opts=pulumi.ResourceOptions.merge(
+                pulumi.ResourceOptions(
+                    parent=self,
+                    protect=args.protect or None,  # False would override the caller's
+                    ignore_changes=updates.list_ignored_properties(args.settings),
+                ),
+                after,
+            ),
+        )

@@ -1,0 +1,29 @@
+"""What a broker's Erlang evaluates before RabbitMQ starts."""
+
+from __future__ import annotations
+
+from warren.components.rabbitmq.broker import client_ca
+from warren.components.rabbitmq.broker.names import CONFIG_DIRECTORY
+from warren.components.shared.erlang_archive import strip_comments
+from warren.components.shared.kubernetes import ERLANG
+
+_APPLICATION = ERLANG / "apps/warren_broker"
+
+
+def render_preload_files(*, trusts_client_ca: bool) -> dict[str, str]:
+    """Returns `preload.eval`, and the modules that it compiles and starts."""
+    modules = {client_ca.MODULE: client_ca.START_ARGUMENTS} if trusts_client_ca else {}
+    modules["warren_broker_garbage"] = ""
+    expressions = "".join(
+        f'{{ok, _, Beam{number}}} = compile:file("{CONFIG_DIRECTORY}/{module}.erl", [binary, report]),\n'
+        f'{{module, _}} = code:load_binary({module}, "{module}.erl", Beam{number}),\n'
+        f"{module}:start({arguments}).\n\n"
+        for number, (module, arguments) in enumerate(modules.items())
+    )
+    return {
+        "preload.eval": expressions + (_APPLICATION / "priv/preload.eval").read_text("utf-8"),
+        **{
+            f"{module}.erl": strip_comments((_APPLICATION / f"src/{module}.erl").read_text("utf-8"))
+            for module in modules
+        },
+    }

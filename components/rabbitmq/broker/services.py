@@ -1,0 +1,185 @@
+"""The brokers' Services: headless for the nodes, in-cluster for clients, and the load balancer."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+import pulumi
+from pulumi_kubernetes import core, meta
+
+from warren.components.rabbitmq.broker.names import (
+    AGENT_PORT,
+    AMQPS_PORT,
+    DISTRIBUTION_PORT,
+    EPMD_PORT,
+    MANAGEMENT_PORT,
+    METRICS_PORT,
+    PRIMARY_PORT,
+    BrokerNames,
+)
+from warren.components.settings.models.broker.broker import Broker
+from warren.components.settings.models.broker.broker import enabled_protocol_ports as more_ports
+from warren.components.shared.inputs import as_input, as_input_list
+from warren.components.shared.kubernetes import await_annotations, load_balancer_address
+
+_NODE_PORTS = {
+    "epmd": EPMD_PORT,
+    "distribution": DISTRIBUTION_PORT,
+    "amqps": AMQPS_PORT,
+    "management": MANAGEMENT_PORT,
+    "metrics": METRICS_PORT,
+    "warden": AGENT_PORT,
+}
+_CLIENT_PORTS = {
+    "amqps": AMQPS_PORT,
+    "management": MANAGEMENT_PORT,
+    "metrics": METRICS_PORT,
+    "warden": AGENT_PORT,
+}
+
+
+def _build_named_ports(ports: Mapping[str, int]) -> list[core.v1.ServicePortArgs]:
+    return [
+        core.v1.ServicePortArgs(name=name, port=port, target_port=name)
+        for name, port in ports.items()
+    ]
+
+
+def _build_protocol_ports(broker: Broker) -> list[core.v1.ServicePortArgs]:
+    """Returns the ports of protocols that plugins speak, and the extra ones."""
+    return [
+        core.v1.ServicePortArgs(name=name, port=port, target_port=port)
+        for name, port in more_ports(broker).items()
+    ] + [
+        core.v1.ServicePortArgs(name=name, port=item.port, target_port=item.listener_port)
+        for name, item in sorted(broker.service.extra_ports.items())
+    ]
+
+
+def _build_primary_port(node_port: int | None = None) -> core.v1.ServicePortArgs:
+    """Returns the port of `/primary`. Its target is a number, since naming the container's port would
+    change the pod template and restart the brokers.
+    """
+    return core.v1.ServicePortArgs(
+        name="primary", port=PRIMARY_PORT, target_port=PRIMARY_PORT, node_port=node_port
+    )
+
+
+def create_nodes_service(
+    name: str, names: BrokerNames, labels: Mapping[str, str], opts: pulumi.ResourceOptions
+) -> core.v1.Service:
+    """Creates the headless Service. It includes nodes that are not ready, since they have to find one
+    another to become ready.
+    """
+    return core.v1.Service(
+        f"{name}-nodes",
+        metadata=meta.v1.ObjectMetaArgs(
+            name=names.nodes_service,
+            namespace=names.namespace,
+            labels=dict(labels),
+            annotations=await_annotations(),
+        ),
+        spec=core.v1.ServiceSpecArgs(
+            cluster_ip="None",
+            publish_not_ready_addresses=True,
+            selector=dict(labels),
+            ports=_build_named_ports(_NODE_PORTS),
+        ),
+        opts=opts,
+    )
+
+
+def create_client_service(
+    name: str,
+    broker: Broker,
+    names: BrokerNames,
+    labels: Mapping[str, str],
+    fenced: bool,
+    opts: pulumi.ResourceOptions,
+) -> core.v1.Service:
+    """Creates the Service for clients inside the cluster, the topology Job and Prometheus."""
+    ports = [
+        *_build_named_ports(_CLIENT_PORTS),
+        *([_build_primary_port()] if fenced else []),
+        *_build_protocol_ports(broker),
+    ]
+    return core.v1.Service(
+        f"{name}-client",
+        metadata=meta.v1.ObjectMetaArgs(
+            name=names.client_service,
+            namespace=names.namespace,
+            labels=dict(labels),
+            annotations=await_annotations(),
+        ),
+        spec=core.v1.ServiceSpecArgs(selector=dict(labels), ports=ports),
+        opts=opts,
+    )
+
+
+def create_load_balancer_service(
+    name: str,
+    broker: Broker,
+    names: BrokerNames,
+    labels: Mapping[str, str],
+    annotations: Mapping[str, pulumi.Input[str]],
+    fixed_annotations: Sequence[str],
+    allowed_sources: Sequence[pulumi.Input[str]],
+    fenced: bool,
+    opts: pulumi.ResourceOptions,
+) -> core.v1.Service:
+    """Creates the Service for clients outside the cluster: AMQPS, plugins' protocols and, in a fenced
+    region, `/primary`.
+
+    Management and metrics are not exposed. The broker terminates TLS, not the load balancer, since links log
+    in with their certificate.
+    """
+    if fixed_annotations:
+        replacing = pulumi.ResourceOptions(
+            replace_on_changes=[f'metadata.annotations["{key}"]' for key in fixed_annotations],
+            delete_before_replace=True,
+        )
+        opts = pulumi.ResourceOptions.merge(opts, replacing)
+    is_load_balancer = broker.service.type == "LoadBalancer"
+    primary = [_build_primary_port(broker.service.primary_node_port)] if fenced else []
+    return core.v1.Service(
+        f"{name}-amqps",
+        metadata=meta.v1.ObjectMetaArgs(
+            name=names.load_balancer_service,
+            namespace=names.namespace,
+            labels=dict(labels),
+            annotations={
+                **await_annotations(broker.service.type),
+                **annotations,
+                **{key: as_input(value) for key, value in broker.service.annotations.items()},
+            },
+        ),
+        spec=core.v1.ServiceSpecArgs(
+            type=broker.service.type,
+            # Without it nodes rewrite client addresses, and no rule on addresses would match.
+            external_traffic_policy=(
+                None
+                if broker.service.type == "ClusterIP"
+                else broker.service.external_traffic_policy
+            ),
+            selector=dict(labels),
+            ports=[
+                core.v1.ServicePortArgs(
+                    name="amqps",
+                    port=AMQPS_PORT,
+                    target_port="amqps",
+                    node_port=broker.service.node_port,
+                ),
+                *primary,
+                *_build_protocol_ports(broker),
+            ],
+            load_balancer_source_ranges=as_input_list(allowed_sources)
+            if is_load_balancer
+            else None,
+        ),
+        opts=opts,
+    )
+
+
+def load_balancer_host(service: core.v1.Service, fallback: str) -> pulumi.Output[str]:
+    """Returns the load balancer's address: an IP address, or a host name on AWS."""
+    return load_balancer_address(service).apply(lambda address: address or fallback)

@@ -1,0 +1,117 @@
+"""What a vhost needs to know about a cluster, also in another stack."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Any, Literal, cast
+
+import pulumi
+from pydantic import ValidationError
+
+from warren.components.settings.keywords.validation import ArgumentError, build_argument_error
+from warren.components.settings.models.broker.broker import Broker
+from warren.components.shared.context import Context
+
+FORMAT = 1
+
+Failover = Literal["none", "replicated", "copied"]
+
+
+@dataclass(frozen=True)
+class ClusterFacts:
+    """The part of a reference that is known in every preview.
+
+    Attributes:
+        context: the identity of the cluster's own stack.
+        region: the cluster's name there.
+        failover: whether the cluster is fenced, and then whether its queues are replicated or copied.
+        broker: the brokers' settings, without those of their Service.
+    """
+
+    context: Context
+    region: str
+    failover: Failover
+    broker: Broker
+
+    def encode(self) -> str:
+        """Returns the facts as JSON. A reference has only texts, which every language passes on intact."""
+        context, broker = self.context, self.broker
+        identity = ("project", "stack", "domain", "namespace", "record", "prefix")
+        given = broker.model_dump(mode="json", exclude_unset=True, exclude={"service"})
+        facts = {
+            "format": FORMAT,
+            "context": {key: getattr(context, key) for key in identity},
+            "region": self.region,
+            "failover": self.failover,
+            # Another release may have other defaults for these two.
+            "broker": {**given, "image": broker.image, "version": broker.version},
+        }
+        return json.dumps(facts, sort_keys=True)
+
+
+class ClusterReference:
+    """A cluster of another stack, for `VirtualHost`. This is not a resource.
+
+        platform = pulumi.StackReference("acme/platform/prod")
+        references = platform.require_output("reference")
+        east = ClusterReference("east", references["east"], provider=my_provider)
+
+    Args:
+        name: what this program calls the cluster.
+        reference: the `reference` of a `RabbitMQCluster`, or of one region of an `Estate`.
+        provider: a Kubernetes provider for that cluster; that of the vhost's options by default.
+
+    Raises:
+        ArgumentError: `reference` is something else. For an Output, that is told once its value is known.
+    """
+
+    def __init__(
+        self,
+        name: str,
+        reference: pulumi.Input[Mapping[str, Any]],
+        *,
+        provider: pulumi.ProviderResource | None = None,
+    ) -> None:
+        self.name, self.provider = name, provider
+        self.entries = reference
+        self.resource: pulumi.Resource | None = None  # the cluster, if it is of this program
+        self.facts = self.read("cluster").apply(self._decode_facts)
+
+    def read(self, key: str) -> pulumi.Output[Any]:
+        """Returns one entry. In the cluster's own program it is known whether or not the others are."""
+        if isinstance(self.entries, Mapping):
+            return pulumi.Output.from_input(self._select_entry(self.entries, key))
+        whole = pulumi.Output.from_input(self.entries)
+        return whole.apply(lambda known: self._select_entry(known, key))
+
+    def build_options(self, parent: pulumi.Resource) -> pulumi.ResourceOptions:
+        """Returns the options of a resource in the cluster."""
+        after = [] if self.resource is None else [self.resource]
+        providers = {} if self.provider is None else {"kubernetes": self.provider}
+        return pulumi.ResourceOptions(parent=parent, providers=providers, depends_on=after)
+
+    def _select_entry(self, reference: object, key: str) -> Any:
+        entries = cast("Mapping[str, Any]", reference if isinstance(reference, Mapping) else {})
+        if "cluster" not in entries:
+            raise self._build_error(
+                "is no cluster's reference; export `cluster.reference`, or of an Estate "
+                '`estate.reference["east"]`, and pass that'
+            )
+        return entries.get(key)
+
+    def _decode_facts(self, text: str) -> ClusterFacts:
+        facts = json.loads(text)
+        try:
+            if facts["format"] == FORMAT:
+                broker = Broker.model_validate(facts["broker"])
+                return ClusterFacts(
+                    Context(**facts["context"]), facts["region"], facts["failover"], broker
+                )
+        except ValidationError:
+            pass  # a setting that only a later release has
+        raise self._build_error("is of a later release of warren; upgrade warren in this program")
+
+    def _build_error(self, text: str) -> ArgumentError:
+        return build_argument_error("ClusterReference", self.name, [("reference", text)])

@@ -1,0 +1,36 @@
+"""What a program has added to one of its clusters so far."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+
+import pulumi
+
+from warren.components.failover.agent import WatchedLink
+from warren.components.settings.models.topology.vhost import Vhost
+
+
+@dataclass
+class Additions:
+    """The vhosts and links of a cluster, by which conflicts are found and its monitoring is made.
+
+    Attributes:
+        vhosts: by their names in RabbitMQ.
+        users: the names of the vhosts' users.
+        links: the links that begin or end in the cluster.
+        monitoring: the name of its `Monitoring`, once it has one.
+    """
+
+    vhosts: dict[str, Vhost] = field(default_factory=dict[str, Vhost])
+    users: set[str] = field(default_factory=set[str])
+    links: list[WatchedLink] = field(default_factory=list[WatchedLink])
+    monitoring: str | None = None
+
+    def warn_if_unwatched(self, component: pulumi.Resource) -> None:
+        """Warns of a vhost or a link that comes after the cluster's monitoring, which has no rules for it."""
+        if self.monitoring is not None:
+            pulumi.log.warn(
+                f"Monitoring({self.monitoring!r}) has no alerts for {component.pulumi_resource_name}, since "
+                "it was created first. Create it after all vhosts and links of its cluster",
+                component,
+            )

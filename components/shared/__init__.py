@@ -1,0 +1,1 @@
+"""What all components and the command may import: formats, names, units and Kubernetes' helpers."""

@@ -1,0 +1,107 @@
+"""Turns settings that may stand for an Output into the inputs of resources."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Sequence
+from typing import Any, TypeVar, cast
+
+import pulumi
+from pydantic import BaseModel
+
+from warren.components.shared.pending import Pending
+
+_Plain = TypeVar("_Plain")
+_Model = TypeVar("_Model", bound=BaseModel)
+
+
+def as_input(value: _Plain) -> _Plain | pulumi.Output[str]:
+    """Returns the Output that a setting stands for, or else the setting itself."""
+    if not isinstance(value, Pending):
+        return value
+    position = value.position
+    return value.source if position is None else value.source.apply(lambda items: items[position])
+
+
+def as_input_list(values: Iterable[pulumi.Input[str]]) -> pulumi.Input[Sequence[pulumi.Input[str]]]:
+    """Returns a list of settings as an input. An item that stands for a whole list gives all of that list."""
+    items = list(values)
+    if not any(_is_whole_list(item) for item in items):
+        return [as_input(item) for item in items]
+    parts = [
+        item.source if isinstance(item, Pending) and item.position == 0 else [as_input(item)]
+        for item in items
+        if not (isinstance(item, Pending) and item.position)
+    ]
+    return join_lists(parts)
+
+
+def apply_inputs(function: Callable[..., _Plain], *values: Any) -> _Plain | pulumi.Output[_Plain]:
+    """Calls a function with the values of inputs and settings, or of lists of them.
+
+    Returns:
+        The function's result if all values are plain, and otherwise an Output of it.
+    """
+    if not any(map(_has_output, values)):
+        return function(*values)
+    inputs = [as_input_list(item) if isinstance(item, list) else as_input(item) for item in values]
+    return pulumi.Output.all(*inputs).apply(lambda known: function(*known))
+
+
+def format_input(template: str, *values: pulumi.Input[str]) -> pulumi.Input[str]:
+    """Fills in a template of `str.format` with inputs or settings."""
+    return apply_inputs(template.format, *values)
+
+
+def derive_setting(function: Callable[[str], str], value: str) -> str:
+    """Returns what a function makes of a setting, which stands for an Output if the setting does."""
+    if not isinstance(value, Pending):
+        return function(value)
+    return Pending(function(value), apply_inputs(function, value))
+
+
+def derive_list_setting(function: Callable[[list[str]], list[str]], values: list[str]) -> list[str]:
+    """Returns what a function makes of a list of settings, whose length may depend on their values."""
+    derived = apply_inputs(function, values)
+    return [Pending(values[0], derived, 0)] if isinstance(derived, pulumi.Output) else derived
+
+
+def resolve_model(model: _Model) -> pulumi.Input[_Model]:
+    """Returns a model with the values of its Outputs in place of their stand-ins; not in nested models."""
+    fields = vars(model)
+    return apply_inputs(
+        lambda *known: model.model_copy(update=dict(zip(fields, known, strict=True))),
+        *fields.values(),
+    )
+
+
+def _has_output(value: object) -> bool:
+    items: Iterable[object] = value if isinstance(value, list) else [value]
+    return any(isinstance(item, Pending | pulumi.Output) for item in items)
+
+
+def join_lists(parts: Sequence[pulumi.Input[Sequence[Any]]]) -> pulumi.Output[list[Any]]:
+    """Returns the items of all lists as one list."""
+    return pulumi.Output.all(*parts).apply(lambda lists: [item for one in lists for item in one])
+
+
+def _is_whole_list(item: object) -> bool:
+    return isinstance(item, Pending) and item.position is not None
+
+
+def drop_dependencies(value: pulumi.Input[str]) -> pulumi.Input[str]:
+    """Returns a value that is known at the same time, but that makes no resource depend on its origin.
+
+    When Pulumi deletes a resource before it replaces it, it replaces the dependent resources too.
+    """
+    if not isinstance(value, pulumi.Output):
+        return value
+    return pulumi.Output(
+        set(), value.future(with_unknowns=True), value.is_known(), value.is_secret()
+    )
+
+
+def mark_missing_as_unknown(value: pulumi.Output[str]) -> pulumi.Output[str]:
+    """Returns a computed output, which is unknown under a test's mocks that only hand the inputs back."""
+    return value.apply(
+        lambda known: cast("str", pulumi.UNKNOWN) if cast("object", known) is None else known
+    )

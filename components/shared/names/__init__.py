@@ -1,0 +1,1 @@
+"""Names in a running stack that the program gives and the command reads."""

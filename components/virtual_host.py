@@ -1,0 +1,338 @@
+"""`VirtualHost`: a vhost with its queues, policies and users, in one or more clusters."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from typing import TYPE_CHECKING, Any, ClassVar, Unpack, cast
+
+import pulumi
+
+from warren.components.failover.agent import build_agent_configuration
+from warren.components.guards.protection import allow_renewals
+from warren.components.links import LinkContext, build_link_definitions
+from warren.components.rabbitmq.broker.names import BrokerNames
+from warren.components.rabbitmq.cluster_reference import ClusterFacts, ClusterReference
+from warren.components.rabbitmq_cluster import RabbitMQCluster
+from warren.components.settings.keywords.as_stack_file import StackArguments, describe_clusters
+from warren.components.settings.keywords.validation import (
+    build_argument_error,
+    validate_secret_names,
+)
+from warren.components.settings.models.arguments import VirtualHostArguments
+from warren.components.settings.models.clouds.existing import ExistingRegion
+from warren.components.settings.models.links import LinkBase
+from warren.components.settings.models.region import RegionBase
+from warren.components.settings.models.topology.topology import Topology, topology_in_region
+from warren.components.settings.models.topology.users import BUILT_IN_USERS
+from warren.components.settings.models.topology.vhost import Vhost
+from warren.components.settings.rules.disk_budget import default_backlog_bytes
+from warren.components.settings.rules.warnings import list_topology_warnings
+from warren.components.settings.validation.model import Finding, Loc, Model
+from warren.components.settings.validation.suggestions import describe_undeclared
+from warren.components.shared.stack_outputs import parse_client_outputs
+from warren.components.state.claims import get_claims
+from warren.components.state.identity import claim_identity
+from warren.components.topology.declared import render_declared
+from warren.components.topology.definitions import build_definitions
+from warren.components.topology.owned import OwnedDefinitions, OwnedDefinitionsArgs, OwnerName
+from warren.components.topology.user_secrets import UserSecretsArgs, build_secret_entries
+from warren.components.topology.users import Users, UsersArgs, add_builtin_users
+
+if TYPE_CHECKING:
+    from warren.components.types import VirtualHostKeywords
+
+Cluster = RabbitMQCluster | ClusterReference
+
+_TYPE = "warren:index:VirtualHost"
+
+
+class VirtualHost(pulumi.ComponentResource):
+    """A vhost with its exchanges, queues, bindings, policies and users, the same in each of its clusters.
+
+    It changes and deletes only its own objects. A queue with messages or consumers stays when it is no longer
+    declared, and when the component is deleted without `force_destroy`.
+
+        shop = VirtualHost("shop", clusters=[east], queues={"work": {}}, users={"app": {"role": "consumer"}})
+        Secret("mq", string_data=shop.credentials("app", east))
+
+    Attributes:
+        name: the vhost's name in RabbitMQ.
+        user_credentials: what `credentials` returns, by cluster and user; secret.
+
+    Raises:
+        ArgumentError: the arguments are wrong; nothing is registered.
+    """
+
+    ARGUMENTS: ClassVar[type[Model]] = VirtualHostArguments
+
+    name: pulumi.Output[str]
+    user_credentials: pulumi.Output[Mapping[str, Mapping[str, Mapping[str, str]]]]
+
+    def __init__(
+        self,
+        name: str,
+        *,
+        clusters: Sequence[RabbitMQCluster | ClusterReference],
+        passwords: Mapping[str, pulumi.Input[str]] | None = None,
+        opts: pulumi.ResourceOptions | None = None,
+        **arguments: Unpack[VirtualHostKeywords],
+    ) -> None:
+        """Creates the vhost in each cluster.
+
+        Args:
+            clusters: clusters of this program, or references to those of another stack. Of an estate, name
+                all regions that can become primary.
+            passwords: your own passwords, by user; the others are generated. A user with `password: hashed`
+                has its hash here.
+        """
+        identity = claim_identity(_TYPE, name, opts, ("warren:topology:Users", ""))
+        self.vhost: str = arguments.get("vhost") or identity.name
+        parser = self._describe_arguments(name)
+        parser.refuse(_validate_clusters(clusters))
+        self.clusters = {_refer_to(cluster).name: cluster for cluster in clusters}
+        arguments = _mark_given_passwords(arguments, passwords or {})
+        self.topology, checked = self._parse(parser, arguments)
+        self.links: dict[str, LinkBase] = {}
+        parser.refuse([*self._validate_users(passwords or {}), *self._find_conflicts()])
+        # The definitions are secret, so a preview shows what they are made from.
+        declared = {"vhost": self.topology.vhosts[self.vhost], "users": self.topology.users}
+        inputs = {"declared": render_declared(declared)}
+        super().__init__(_TYPE, name, inputs, identity.extend_options(allow_renewals(opts)))
+        get_claims().additions.append(self)
+        generations = self.topology.password_generations
+        self._users = Users(
+            identity.name,
+            UsersArgs(self.topology.users, [], passwords or {}, generations),
+            pulumi.ResourceOptions(parent=self),
+        )
+        forced = bool(arguments.get("force_destroy"))
+        self._applied = {
+            key: self._add_to_cluster(f"{identity.name}-{key}", cluster, checked, forced=forced)
+            for key, cluster in self.clusters.items()
+        }
+        for text in list_topology_warnings(self.topology):
+            pulumi.log.warn(text.removeprefix(f"topology.vhosts.{self.vhost}."), self)
+        self.name = pulumi.Output.from_input(self.vhost)
+        self.user_credentials = pulumi.Output.secret(
+            {
+                key: {user: self.credentials(user, cluster) for user in self.topology.users}
+                for key, cluster in self.clusters.items()
+            }
+        )
+        self.register_outputs({"name": self.name, **identity.outputs})
+
+    def credentials(
+        self, user: str, cluster: RabbitMQCluster | ClusterReference
+    ) -> pulumi.Output[Mapping[str, str]]:
+        """Returns a user's connection settings as the content of a Secret, in Service Binding's form; secret.
+
+        `uri`, `host` and `port` are for pods in that cluster, whose namespace needs the label
+        `warren/client: "true"`. `global-uri` is for applications outside it.
+
+        Raises:
+            ArgumentError: the vhost has no such user or cluster.
+        """
+        reference = _refer_to(cluster)
+        for key, value, known in (
+            ("user", user, self.topology.users),
+            ("cluster", reference.name, self.clusters),
+        ):
+            if value not in known:
+                finding = (key, describe_undeclared(key, value, known))
+                raise build_argument_error("VirtualHost.credentials", self.vhost, [finding])
+        entries = reference.facts.apply(
+            lambda facts: self._build_credentials(user, reference, facts)
+        )
+        # By the URN, which a preview knows: what uses the credentials comes after the user, and goes before.
+        applied = self._applied[reference.name].job.urn
+        return pulumi.Output.secret(applied.apply(lambda _: entries))
+
+    def _describe_arguments(self, name: str) -> StackArguments:
+        root: Loc = ("topology", "vhosts", self.vhost if isinstance(self.vhost, str) else name)
+        places: dict[str, Loc] = {key: (*root, key) for key in Vhost.model_fields}
+        places |= {key: ("topology", key) for key in ("users", "password_generations")}
+        others = {"topology": {"vhosts": {root[-1]: {}}, "users": {}}}
+        return StackArguments("VirtualHost", name, VirtualHostArguments, places, others, root)
+
+    def _parse(
+        self, parser: StackArguments, arguments: Mapping[str, Any]
+    ) -> tuple[Topology, pulumi.Output[object]]:
+        """Returns the topology, and an Output that fails if it does not fit another stack's brokers."""
+
+        def parse(regions: Mapping[str, RegionBase], *, with_rules: bool = True) -> Topology:
+            others = {**parser.others, **describe_clusters(regions)}
+            return replace(parser, others=others, with_rules=with_rules).parse(arguments).topology
+
+        def parse_for_facts(facts: Mapping[str, ClusterFacts]) -> Topology:
+            parser.refuse(_find_unreplicated(facts))
+            return parse({key: _describe_region(key, known) for key, known in facts.items()})
+
+        local = {key: one for key, one in self.clusters.items() if isinstance(one, RabbitMQCluster)}
+        if len(local) == len(self.clusters):
+            return parse_for_facts(
+                {key: one.facts for key, one in local.items()}
+            ), pulumi.Output.from_input(None)
+        unknown = ExistingRegion(cloud="existing", context="unknown")
+        topology = parse(dict.fromkeys(self.clusters, unknown), with_rules=False)
+        facts = {key: _refer_to(cluster).facts for key, cluster in self.clusters.items()}
+        return topology, pulumi.Output.all(**facts).apply(parse_for_facts)
+
+    def _validate_users(self, passwords: Mapping[str, object]) -> Iterator[Finding]:
+        users = self.topology.users
+        needed = {
+            key: f"users.{key}.password is '{user.password}'"
+            for key, user in users.items()
+            if user.password != "generated"  # noqa: S105
+        }
+        yield from validate_secret_names("passwords", passwords, needed)
+        for key, user in users.items():
+            if user.is_operator:
+                yield (
+                    ("users", key, "role"),
+                    (
+                        f"a user of role {user.role} is for the whole cluster; write producer, consumer or "
+                        "application, or use the cluster's own admin and monitoring"
+                    ),
+                )
+
+    def _find_conflicts(self) -> Iterator[Finding]:
+        """Reports what this program has declared in a cluster already. The Job finds that of others."""
+        for key, cluster in self.clusters.items():
+            if not isinstance(cluster, RabbitMQCluster):
+                continue
+            own = cluster.settings.topology
+            if self.vhost in (*own.vhosts, *cluster.additions.vhosts):
+                yield "vhost", f"'{self.vhost}' is already declared in {key}; write another name"
+            for user in sorted(self.topology.users.keys() & {*own.users, *cluster.additions.users}):
+                yield ("users", user), f"is already declared in {key}; write another name"
+
+    def _add_to_cluster(
+        self, name: str, cluster: Cluster, checked: pulumi.Output[object], *, forced: bool
+    ) -> OwnedDefinitions:
+        reference = _refer_to(cluster)
+        topology = topology_in_region(self.topology, reference.name)
+        if isinstance(cluster, RabbitMQCluster):
+            cluster.additions.vhosts |= topology.vhosts
+            cluster.additions.users |= set(topology.users)
+            cluster.additions.warn_if_unwatched(self)
+        known = pulumi.Output.all(reference.facts, self._users.shared, self._users.hashes, checked)
+        return OwnedDefinitions(
+            name,
+            OwnedDefinitionsArgs(
+                owner=OwnerName("vhost", [self.vhost]),
+                cluster=reference,
+                document=known.apply(lambda values: _build_document(topology, *values[:3])),
+                agent_configuration=build_agent_configuration(reference.name, topology, []),
+                always={"operators": BUILT_IN_USERS},
+                on_removal={
+                    "fetched": {"vhost": self.vhost, "pattern": "^federation: "},
+                    "force_destroy": [self.vhost] if forced else [],
+                },
+            ),
+            reference.build_options(self),
+        )
+
+    def _build_credentials(
+        self, user: str, reference: ClusterReference, facts: ClusterFacts
+    ) -> pulumi.Output[Mapping[str, str]]:
+        names, applications = (
+            BrokerNames(facts.context.namespace),
+            self.topology.vhosts_by_application_user(),
+        )
+        certificate = facts.broker.certificate
+        args = UserSecretsArgs(
+            namespace=names.namespace,
+            labels={},
+            host=f"{names.client_service}.{names.namespace}.svc",
+            heartbeat=facts.broker.configuration.heartbeat,
+            passwords={key: value for key, value in self._users.shared.items() if key == user},
+            certificate_authority=reference.read("ca"),
+            vhosts=(self.vhost,),
+            applications=applications,
+            client=reference.read("client").apply(
+                lambda client: parse_client_outputs({**json.loads(client), "vhosts": applications})
+            ),
+            hashed=[user] if user in self._users.hashes else [],
+            global_ca=certificate.ca if certificate else None,
+        )
+        return pulumi.Output.from_input(cast("Mapping[str, str]", build_secret_entries(args)[user]))
+
+
+def _refer_to(cluster: Cluster) -> ClusterReference:
+    return cluster.as_reference if isinstance(cluster, RabbitMQCluster) else cluster
+
+
+def _validate_clusters(clusters: object) -> Iterator[Finding]:
+    remedy = 'write a list of RabbitMQCluster, or ClusterReference("east", reference) for another stack\'s'
+    if not isinstance(clusters, list | tuple) or not clusters:
+        yield "clusters", f"has no cluster; {remedy}"
+        return
+    names: list[str] = []
+    for number, cluster in enumerate(cast("Sequence[object]", clusters)):
+        if not isinstance(cluster, Cluster):
+            yield ("clusters", number), f"is no cluster; {remedy}"
+        elif (name := _refer_to(cluster).name) in names:
+            yield ("clusters", number), f"'{name}' is listed twice; remove one"
+        else:
+            names.append(name)
+
+
+def _mark_given_passwords(
+    arguments: Mapping[str, Any], passwords: Mapping[str, object]
+) -> dict[str, Any]:
+    """Returns the arguments, in which a user that has a password says so."""
+    users = arguments.get("users")
+    if not isinstance(users, Mapping):
+        return dict(arguments)
+    marked = {
+        name: {"password": "given", **user}
+        if name in passwords and isinstance(user, Mapping)
+        else user
+        for name, user in cast("Mapping[str, Any]", users).items()
+    }
+    return {**arguments, "users": marked}
+
+
+def _find_unreplicated(facts: Mapping[str, ClusterFacts]) -> Iterator[Finding]:
+    for key, known in facts.items():
+        if known.failover == "copied":
+            yield (
+                "clusters",
+                (
+                    f"{key} is fenced and replicates no queues, so this vhost would neither be fenced nor "
+                    "survive a failover; give its estate dr.replicate: queues"
+                ),
+            )
+
+
+def _describe_region(name: str, facts: ClusterFacts) -> ExistingRegion:
+    """Returns a region with the cluster's brokers, for the rules. Its Service does not concern a vhost."""
+    service = facts.broker.service.model_copy(update={"type": "ClusterIP"})
+    broker = facts.broker.model_copy(update={"service": service})
+    return ExistingRegion.model_construct(cloud="existing", context=name, broker=broker)
+
+
+def _build_document(
+    topology: Topology, facts: ClusterFacts, passwords: Mapping[str, str], hashes: Mapping[str, str]
+) -> dict[str, Any]:
+    """Returns the vhost's definitions. The cluster's own users get permissions, and stay the cluster's."""
+    region = facts.region
+    links = LinkContext(
+        topology,
+        upstreams={},
+        cluster_names={region: facts.context.cluster_name(region)},
+        max_backlog_bytes=default_backlog_bytes(
+            {region: _describe_region(region, facts)}, [], topology
+        ),
+    )
+    document = build_definitions(
+        topology,
+        add_builtin_users(topology.users),
+        {**dict.fromkeys(BUILT_IN_USERS, ""), **passwords},
+        build_link_definitions(region, [], links),
+        hashes=hashes,
+    )
+    users = [user for user in document["users"] if user["name"] not in BUILT_IN_USERS]
+    return {**document, "users": users}
