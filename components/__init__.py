@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from warren.components.estate import Estate
     from warren.components.links.federation_link import FederationLink
     from warren.components.links.shovel_link import ShovelLink
-    from warren.components.public_monitoring import Monitoring
+    from warren.components.monitoring import Monitoring
     from warren.components.rabbitmq.certificates import CertificateAuthority
     from warren.components.rabbitmq.cluster_reference import ClusterReference
     from warren.components.rabbitmq_cluster import RabbitMQCluster

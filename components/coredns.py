@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, ClassVar, Unpack
 
 import pulumi
 
-from warren.components.public_dns import DnsBase
+from warren.components.dns import DnsBase
 from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.settings.models.arguments import derive_dns_arguments
 from warren.components.settings.models.clouds.coredns import CorednsNaming

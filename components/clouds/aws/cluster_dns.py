@@ -9,7 +9,7 @@ import pulumi
 from pulumi_aws import get_caller_identity_output
 
 from warren.components.clouds.aws.provider import PACKAGE
-from warren.components.public_dns import DnsBase
+from warren.components.dns import DnsBase
 from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.settings.models.arguments import derive_dns_arguments
 from warren.components.settings.models.clouds.aws import AwsNaming

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 import pulumi
 
 from warren.components.clouds.aws.backup_bucket import AwsBackupBucket, AwsBackupBucketArgs
-from warren.components.clouds.aws.eks import Cluster
+from warren.components.clouds.aws.cluster import Cluster
 from warren.components.clouds.aws.load_balancer import ALLOCATIONS, service_annotations
 from warren.components.clouds.aws.metrics_writer import AwsMetricsWriter, AwsMetricsWriterArgs
 from warren.components.clouds.aws.provider import choose_provider

@@ -10,7 +10,7 @@ import pulumi
 from pulumi_azure_native import authorization
 
 from warren.components.clouds.azure.provider import PACKAGE
-from warren.components.public_dns import DnsBase
+from warren.components.dns import DnsBase
 from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.settings.models.arguments import derive_dns_arguments
 from warren.components.settings.models.clouds.azure import AzureNaming

@@ -10,8 +10,8 @@ from dataclasses import dataclass
 
 import pulumi
 
-from warren.components.clouds.azure.aks import Cluster
 from warren.components.clouds.azure.backup_bucket import AzureBackupBucket, AzureBackupBucketArgs
+from warren.components.clouds.azure.cluster import Cluster
 from warren.components.clouds.azure.identity import AzureIdentity
 from warren.components.clouds.azure.load_balancer import service_annotations
 from warren.components.clouds.azure.metrics_writer import AzureMetricsWriter, AzureMetricsWriterArgs

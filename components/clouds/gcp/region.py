@@ -12,7 +12,7 @@ import pulumi
 from pulumi_gcp import compute
 
 from warren.components.clouds.gcp.backup_bucket import GcpBackupBucket, GcpBackupBucketArgs
-from warren.components.clouds.gcp.gke import Cluster
+from warren.components.clouds.gcp.cluster import Cluster
 from warren.components.clouds.gcp.load_balancer import service_annotations
 from warren.components.clouds.gcp.provider import choose_provider
 from warren.components.clouds.gcp.storage_class import TAG_PARAMETERS, storage_class_spec
