@@ -18,8 +18,8 @@ from benchmarks.generated_stacks import STACKS
 from benchmarks.leases import watching_leases
 from benchmarks.overload import ALARM_SECONDS, prepare_stack, raise_alarms
 from benchmarks.testbed import REGIONS, Testbed, describe_machine, empty_testbed
-from warren.running.region import LiveRegion
-from warren.runtime.polling import poll
+from warren.clients.stack.region import LiveRegion
+from warren.project.polling import poll
 
 VOTERS = (*REGIONS, "witness")
 ROUND_TRIP_MS, BAD_ROUND_TRIP_MS, BAD_LOSS = 60, 300, 0.05

@@ -13,8 +13,8 @@ from urllib.parse import quote
 
 from warren.components.shared.stack_outputs import StackOutputs
 from warren.lab.parts import Progress
-from warren.load import binary
-from warren.load.results import LatencySummary
+from warren.observe.load import binary
+from warren.observe.load.results import LatencySummary
 
 SOURCE = binary.SOURCE
 VHOST = "shop"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from warren.clients.kubernetes import Cluster
 from warren.clients.streams import exec_in_pod
-from warren.runtime.polling import poll
+from warren.project.polling import poll
 
 _TAKE = """
 {{ok, Q}} = rabbit_amqqueue:lookup({{resource, <<"{vhost}">>, queue, <<"{queue}">>}}),

@@ -10,7 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from warren.clients.kubernetes import ApiError, Cluster
 from warren.clients.reasons import UnansweredError
-from warren.running.region import list_ready_pods
+from warren.clients.stack.region import list_ready_pods
 
 INTERVAL_SECONDS = 5
 """Less than a broker takes to restart. All brokers log an end, so one that is not restarting still has it."""

@@ -25,8 +25,8 @@ from benchmarks.testbed import BROKER_MEMORY, REGIONS, Testbed, describe_machine
 from benchmarks.traffic import EXCHANGE, QUEUE, VHOST, connection_parameters
 from examples.client.connection import Lost, losses_by_their_name
 from warren.clients.kubernetes import Cluster
-from warren.running.region import LiveRegion, open_cluster
-from warren.runtime.polling import poll
+from warren.clients.stack.region import LiveRegion, open_cluster
+from warren.project.polling import poll
 
 BROKERS = range(3)
 CUT_SECONDS = 25

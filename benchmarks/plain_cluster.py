@@ -10,7 +10,7 @@ import pika
 from benchmarks.traffic import EXCHANGE, QUEUE, VHOST
 from warren.clients.kubernetes import Cluster
 from warren.clients.objects import make_reference
-from warren.runtime.polling import poll
+from warren.project.polling import poll
 
 NAME, NAMESPACE = "plain", "default"
 BROKERS = 3

@@ -21,14 +21,14 @@ from benchmarks import testbed, untuned
 from benchmarks.agent import is_agent_process, parse_process_usage
 from benchmarks.testbed import Testbed
 from warren.clients.objects import ObjectRef
+from warren.clients.stack.region import LiveRegion
 from warren.errors import WarrenError
 from warren.lab import cgroups
 from warren.lab.errors import LabError
-from warren.load.profiles import PROFILES, Profile
-from warren.load.run import LoadTest
-from warren.load.scratch import ScratchVhost, create_scratch_vhost
-from warren.running.region import LiveRegion
-from warren.runtime.stopping import Stop
+from warren.observe.load.profiles import PROFILES, Profile
+from warren.observe.load.run import LoadTest
+from warren.observe.load.scratch import ScratchVhost, create_scratch_vhost
+from warren.project.stopping import Stop
 
 FIGURES = ("confirmed/s", "CPU µs/message, busiest broker", "CPU µs/message, all brokers")
 PAIRS = 12

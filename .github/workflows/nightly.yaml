@@ -31,7 +31,7 @@ jobs:
           python-version: "3.12"
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version-file: warren/load/go/go.mod # the lab alone does with an older Go
+          go-version-file: warren/observe/load/go/go.mod # the lab alone does with an older Go
           cache: false
       - name: Install the Pulumi CLI
         uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0

@@ -77,7 +77,7 @@ jobs:
       - name: Refuse a runner that no cluster lets in
         env:
           RUNNER_LABEL: ${{ vars.RUNNER }}
-        run: python -m warren.scaffold.runner_check "$STACK" "$RUNNER_LABEL"
+        run: python -m warren.setup.new_project.runner_check "$STACK" "$RUNNER_LABEL"
 
       - name: Sign in to the state and to existing clusters
         env:

@@ -28,7 +28,7 @@ jobs:
           python-version: "3.12"
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version-file: warren/load/go/go.mod # the lab alone does with an older Go
+          go-version-file: warren/observe/load/go/go.mod # the lab alone does with an older Go
           cache: false
       - name: Soak
         run: sudo env "PATH=$PATH" make soak

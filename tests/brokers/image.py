@@ -9,12 +9,12 @@ import subprocess
 import tarfile
 from pathlib import Path
 
-from warren.comparison.versions import checkout
 from warren.components.shared.erlang_archive import ARCHIVE_SUFFIX, pack_modules
 from warren.components.shared.kubernetes import pack_erlang_program
 from warren.lab import prerequisites
 from warren.lab.images import DEFAULT_RABBITMQ, PATH, RABBITMQ
 from warren.lab.parts import build_cached, build_rabbitmq_image, cache_root
+from warren.plan.comparison.versions import checkout
 
 ROOT = Path(__file__).parents[2]
 

@@ -13,7 +13,7 @@ from tests.support.cloud_regions import region, values
 from tests.support.paths import ROOT
 from warren.components.settings.models.clouds import registry
 from warren.components.settings.models.region import RegionBase
-from warren.runtime.project import Project
+from warren.project.project import Project
 
 TABLE = yaml.safe_load(Path(__file__).with_name("cases.yaml").read_text("utf-8"))
 ADVERTISED = {

@@ -9,8 +9,8 @@ from tests.clouds.translation import Referring, digest
 from tests.support.cloud_regions import REGIONS
 from tests.support.paths import ROOT
 from tests.support.recorder import IDENTITIES
-from warren.runtime.project import Project
-from warren.sdk.monitor import RegistrationResult
+from warren.plan.sdk.monitor import RegistrationResult
+from warren.project.project import Project
 
 SUBSCRIPTION = f"/subscriptions/{REGIONS['azure']['subscription']}"
 IDS = {

@@ -3,9 +3,9 @@
 from tests.support.changes import copy_with_value
 from tests.support.paths import ROOT
 from tests.support.stack_files import FILES, config
-from warren.comparison.description import describe_project
 from warren.components.settings.models.clouds import registry
-from warren.runtime.project import Project
+from warren.plan.comparison.description import describe_project
+from warren.project.project import Project
 
 BACKUP = {
     "to": {"managed": {"aws": "us-west-2", "azure": "northeurope", "gcp": "asia-northeast2"}},

@@ -10,8 +10,8 @@ from tests.clouds.cases import CASES, TABLE, list_keys, make_project
 from tests.clouds.changes import plan_changes
 from tests.clouds.stacks import describe_stack
 from tests.clouds.translation import translate
-from warren.comparison.compare import compare_descriptions
 from warren.components.settings.models.clouds import registry
+from warren.plan.comparison.compare import compare_descriptions
 
 BRIDGED = [case for case in CASES if case.cloud != "azure"]
 BASES = {stack: f"base {n}" for n, stack in enumerate(dict.fromkeys(x.before for x in BRIDGED))}

@@ -6,7 +6,7 @@ import pytest
 from tests.clouds import azure
 from tests.clouds.examples import NetworkStack, SignedIn, copy_example
 from tests.clouds.translation import Resource, translate
-from warren.sdk.program import run_program
+from warren.plan.sdk.program import run_program
 
 SIZE_GIB = 100
 

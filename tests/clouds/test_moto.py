@@ -15,7 +15,7 @@ from tests.clouds.stacks import find_stacks
 from tests.clouds.translation import Referring, add_prefix, translate
 from tests.support.environments import tool_environment
 from warren.plan.aws_policy import build_aws_policy
-from warren.runtime.settings import validate_settings
+from warren.project.settings import validate_settings
 
 STACKS = find_stacks("aws")
 AT_ONCE = "-parallelism=100"

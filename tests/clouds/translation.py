@@ -9,10 +9,10 @@ import json
 import re
 from dataclasses import dataclass, field, replace
 
-from warren.comparison.description import PlaceholderHandler
 from warren.components.settings.models.clouds import registry
-from warren.sdk.monitor import RegistrationResult
-from warren.sdk.program import run_program
+from warren.plan.comparison.description import PlaceholderHandler
+from warren.plan.sdk.monitor import RegistrationResult
+from warren.plan.sdk.program import run_program
 from warren.values import has_marker, reveal_secrets
 
 CLOUDS = {"aws": "aws", "gcp": "google"}

@@ -13,10 +13,10 @@ from typing import Any, cast
 import yaml
 
 from tests.support.paths import ROOT
-from warren.comparison.compare import Comparison, compare_descriptions
-from warren.comparison.description import describe_project
 from warren.components.settings.models.clouds import registry
-from warren.runtime.project import Project
+from warren.plan.comparison.compare import Comparison, compare_descriptions
+from warren.plan.comparison.description import describe_project
+from warren.project.project import Project
 
 HERE = Path(__file__).parent
 

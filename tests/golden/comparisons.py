@@ -11,9 +11,9 @@ from pathlib import Path
 from typing import Any
 
 from tests.golden.cases import CASES, HERE, describe_versions
-from warren.comparison.compare import compare_descriptions
-from warren.comparison.details import build_sections
-from warren.comparison.text import render_markdown, render_text
+from warren.plan.comparison.compare import compare_descriptions
+from warren.plan.comparison.details import build_sections
+from warren.plan.comparison.text import render_markdown, render_text
 
 ANSWERS = HERE / "against"
 

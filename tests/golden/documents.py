@@ -14,10 +14,10 @@ from tests.support.dev_values import stack_with_shape
 from tests.support.recorder import Recording, record
 from warren.components.program import build
 from warren.components.settings import parse
-from warren.copies.replay.request import ReplayQueue, encode_request
-from warren.recovery.journal.journal import create_entry
-from warren.recovery.journal.records import format_request
-from warren.recovery.promotion.actions import build_role
+from warren.legacy.copies.replay.request import ReplayQueue, encode_request
+from warren.recover.journal.journal import create_entry
+from warren.recover.journal.records import format_request
+from warren.recover.promotion.actions import build_role
 
 FOLDER = Path(__file__).parent / "erlang"
 

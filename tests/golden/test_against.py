@@ -7,7 +7,7 @@ import pytest
 from tests.golden.cases import CASES, compare_named_case
 from tests.golden.comparisons import ANSWERS, IN_FULL, render_answers
 from tests.golden.documents import REWRITE
-from warren.comparison import text as comparison
+from warren.plan.comparison import text as comparison
 
 
 @pytest.mark.parametrize("name", CASES)

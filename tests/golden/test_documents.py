@@ -3,16 +3,16 @@
 import json
 
 from tests.golden.documents import REWRITE, answers, read
-from warren.copies.replay.request import parse_progress
-from warren.recovery.detection.agent_reports import Lag, parse_agent_report, read_link_lag
-from warren.recovery.detection.roles import parse_role
-from warren.recovery.detection.unprotected import (
+from warren.legacy.copies.replay.request import parse_progress
+from warren.recover.detection.agent_reports import Lag, parse_agent_report, read_link_lag
+from warren.recover.detection.roles import parse_role
+from warren.recover.detection.unprotected import (
     Inventory,
     UnprotectedQueue,
     read_own_inventory,
     read_received_inventory,
 )
-from warren.recovery.journal.records import read_records
+from warren.recover.journal.records import read_records
 
 
 def test_documents_for_erlang_match_the_golden_files():

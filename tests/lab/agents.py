@@ -15,9 +15,9 @@ from warren.clients import agent
 from warren.clients.agent import parse_pod_name
 from warren.clients.objects import ObjectRef
 from warren.clients.rabbitmq import Login
+from warren.clients.stack.region import list_ready_pods
 from warren.clients.streams import forward_port
 from warren.components.shared.erlang_archive import ARCHIVE_SUFFIX, pack_modules
-from warren.running.region import list_ready_pods
 
 PODS = [f"rabbitmq-{number}" for number in range(3)]
 

@@ -10,10 +10,10 @@ from typing import Any
 from tests.lab.conftest import DRY_RUN, ROOT
 from warren.clients.kubernetes import Cluster
 from warren.clients.objects import make_reference
-from warren.engines.embedded.objects import build_body
+from warren.deploy.engines.embedded.objects import build_body
 from warren.plan import offline
 from warren.plan.state import StackState
-from warren.runtime.project import read_project
+from warren.project.project import read_project
 from warren.values import is_unknown
 
 UNKNOWN = "unknowns"

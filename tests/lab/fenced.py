@@ -23,11 +23,11 @@ from tests.lab.messaging import EXCHANGE, QUEUE, VHOST, Estate, Lost
 from tests.lab.waiting import poll_until
 from tests.support.dev import config_without_monitoring
 from warren.clients import agent
+from warren.clients.stack.region import LiveRegion
 from warren.clients.streams import forward_port
 from warren.components.shared.stack_outputs import parse_stack_outputs
 from warren.errors import WarrenError
 from warren.lab.api import Lab
-from warren.running.region import LiveRegion
 
 PRIMARY_PORT = 15682
 ARGUMENTS = ("--stack", "roles", "--engine", "embedded")

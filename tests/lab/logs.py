@@ -10,8 +10,8 @@ from datetime import UTC, datetime
 from tests.lab.kube import region_cluster
 from tests.lab.messaging import Estate
 from warren.clients.kubernetes import ApiError
+from warren.clients.stack.region import list_ready_pods
 from warren.errors import WarrenError
-from warren.running.region import list_ready_pods
 
 READ = 4000
 """Lines of each broker's log that are looked at, from its end."""

@@ -10,7 +10,7 @@ from tests.lab.kube import region_cluster
 from tests.lab.messaging import Estate
 from tests.lab.waiting import poll_until
 from warren.clients.objects import ObjectRef
-from warren.running.region import list_broker_pods
+from warren.clients.stack.region import list_broker_pods
 
 REPAIRED = "repaired"
 """A pod that gains this label gets its node all the same."""

@@ -14,7 +14,7 @@ import yaml
 
 from tests.support.dev import config_with_copies
 from warren.lab.api import Lab
-from warren.runtime.project import Project, read_project
+from warren.project.project import Project, read_project
 
 ROOT = Path(__file__).parents[2]
 REGIONS = ("east", "west")

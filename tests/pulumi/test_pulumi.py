@@ -10,13 +10,13 @@ import pytest
 
 from tests.pulumi.conftest import MakeProject, needs_pulumi, quiet
 from tests.pulumi.programs import FAILS, FOREIGN, PROTECTED, VALUES
-from warren.engines.pulumi import state as pulumi_state
-from warren.engines.pulumi.engine import PulumiEngine
-from warren.engines.select import select_engine
+from warren.deploy.engines.pulumi import state as pulumi_state
+from warren.deploy.engines.pulumi.engine import PulumiEngine
+from warren.deploy.engines.select import select_engine
 from warren.errors import WarrenError
 from warren.plan import offline
 from warren.plan.state import StackState
-from warren.runtime.project import Project
+from warren.project.project import Project
 from warren.values import MASK, is_secret, mask_secrets, reveal_secrets
 
 pytestmark = [pytest.mark.engine, needs_pulumi]

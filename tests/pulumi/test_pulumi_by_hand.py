@@ -7,8 +7,8 @@ import time
 import yaml
 
 from tests.pulumi.conftest import MakeProject
-from warren.engines.pulumi.silence import report_during_silence
-from warren.engines.pulumi.state import (
+from warren.deploy.engines.pulumi.silence import report_during_silence
+from warren.deploy.engines.pulumi.state import (
     Backend,
     plain_pulumi_instructions,
     select_backend,

@@ -15,14 +15,14 @@ from tests.pulumi.conftest import (
     quiet,
 )
 from tests.pulumi.programs import OBJECTS
-from warren.engines.base import EngineOptions
-from warren.engines.pulumi import recovery as pulumi_recovery
-from warren.engines.pulumi.engine import PulumiEngine
+from warren.deploy.engines.base import EngineOptions
+from warren.deploy.engines.pulumi import recovery as pulumi_recovery
+from warren.deploy.engines.pulumi.engine import PulumiEngine
 from warren.errors import WarrenError
 from warren.plan import offline
 from warren.plan.model import Plan
 from warren.plan.state import StackState
-from warren.runtime.project import Project
+from warren.project.project import Project
 
 pytestmark = [pytest.mark.engine, needs_pulumi, needs_root, pytest.mark.usefixtures("clusters")]
 

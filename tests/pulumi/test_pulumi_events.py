@@ -9,8 +9,8 @@ from pulumi.automation import CommandResult, InvalidVersionError, events
 from pulumi.automation.errors import create_command_error
 
 from tests.pulumi.conftest import MakeProject
-from warren.engines.pulumi.errors import explain_pulumi_errors
-from warren.engines.pulumi.events import EventCollector, parse_step
+from warren.deploy.engines.pulumi.errors import explain_pulumi_errors
+from warren.deploy.engines.pulumi.events import EventCollector, parse_step
 from warren.errors import WarrenError
 from warren.values import MASK, SECRET_SIGNATURE, SIGNATURE
 

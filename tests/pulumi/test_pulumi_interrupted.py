@@ -17,9 +17,9 @@ import pytest
 from tests.pulumi.conftest import ROOT, MakeProject, dev_settings, needs_pulumi, quiet
 from tests.pulumi.programs import SLEEPS
 from tests.support.patience import PATIENCE
-from warren.engines.pulumi.engine import PulumiEngine
+from warren.deploy.engines.pulumi.engine import PulumiEngine
 from warren.errors import WarrenError
-from warren.runtime.project import Project
+from warren.project.project import Project
 
 pytestmark = [pytest.mark.engine, needs_pulumi]
 

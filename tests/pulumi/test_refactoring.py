@@ -24,8 +24,8 @@ from tests.support.refactorings import (
     SHARED_CA,
     WEST,
 )
-from warren.comparison.versions import checkout
-from warren.engines.pulumi.engine import PulumiEngine
+from warren.deploy.engines.pulumi.engine import PulumiEngine
+from warren.plan.comparison.versions import checkout
 
 pytestmark = [pytest.mark.engine, needs_pulumi]
 

@@ -26,9 +26,9 @@ from tests.pulumi.conftest import ROOT, MakeProject, needs_pulumi, needs_root
 from tests.support.aged_certificates import age_certificate
 from tests.support.dev import config_without_monitoring
 from tests.support.projects import server
+from warren.clients.stack.region import list_broker_pods
 from warren.components.shared.stack_outputs import parse_stack_outputs
 from warren.lab.api import Lab
-from warren.running.region import list_broker_pods
 
 __all__ = ["server"]
 

@@ -19,8 +19,8 @@ from tests.lab.waiting import poll_until
 from tests.pulumi.conftest import needs_pulumi, needs_root
 from tests.pulumi.team import STACK, Team
 from warren.clients.objects import ObjectRef
+from warren.clients.stack.region import list_broker_pods
 from warren.lab.api import Lab
-from warren.running.region import list_broker_pods
 
 pytestmark = [pytest.mark.engine, needs_pulumi, needs_root]
 

@@ -11,11 +11,11 @@ import pytest
 import yaml
 
 from tests.pulumi.conftest import MakeProject
-from warren.engines.pulumi import state as pulumi_state
-from warren.engines.select import select_engine
+from warren.deploy.engines.pulumi import state as pulumi_state
+from warren.deploy.engines.select import select_engine
 from warren.errors import WarrenError
 from warren.plan.state import StackState, StateEntry
-from warren.runtime.project import Project
+from warren.project.project import Project
 
 PROGRAM = "print('not run')"
 

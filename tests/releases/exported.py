@@ -11,11 +11,11 @@ from pathlib import Path
 def main(checkout: str, stack: str) -> str:
     """The outputs as JSON."""
     sys.path.insert(0, str(Path(__file__).parents[2]))
-    from warren.comparison.description import PlaceholderHandler
     from warren.components.settings.models.clouds import registry
-    from warren.runtime.project import read_project
-    from warren.runtime.release_modules import load_release_components
-    from warren.sdk.program import run_program
+    from warren.plan.comparison.description import PlaceholderHandler
+    from warren.plan.sdk.program import run_program
+    from warren.project.project import read_project
+    from warren.project.release_modules import load_release_components
     from warren.values import mask_secrets, reveal_secrets
 
     handler = PlaceholderHandler(registry.address_types())

@@ -19,8 +19,8 @@ from pathlib import Path
 from typing import Any, cast
 
 from tests.releases import COMMITS
-from warren.comparison.versions import checkout, describe_in_subprocess
 from warren.components.settings.models.clouds import registry
+from warren.plan.comparison.versions import checkout, describe_in_subprocess
 from warren.values import is_secret
 
 ROOT = Path(__file__).parents[2]
@@ -58,7 +58,7 @@ def keep_release(release: str) -> None:
         for file in (*own_program.glob("*.py"), *own_program.glob("*.yaml")):
             (target / own_program.name).mkdir(exist_ok=True)
             shutil.copy(file, target / own_program.name / file.name)
-        if (files / "warren/scaffold/template").is_dir():
+        if (files / "warren/setup/new_project/template").is_dir():
             shutil.copytree(files / "examples/components", target / "components")
             (target / own_program.name / "Pulumi.dev.yaml").write_text(_OWN_CONFIG, "utf-8")
             _by_release("new_project", files, target / "project")
@@ -111,7 +111,7 @@ def read_description(release: str, stack: str) -> dict[str, Any]:
 
 
 def reduce_description(description: Mapping[str, Any]) -> dict[str, Any]:
-    """A description (`warren.comparison.description.describe_project`) with what an upgrade hangs on
+    """A description (`warren.plan.comparison.description.describe_project`) with what an upgrade hangs on
     alone."""
     return {
         **{key: description[key] for key in ("facts", "regions", "links", "lost")},

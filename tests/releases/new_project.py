@@ -9,8 +9,8 @@ from pathlib import Path
 def main(checkout: str, target: str) -> None:
     """Leaves out the requirements, which say where warren was installed from."""
     sys.path.insert(0, checkout)
-    from warren.scaffold.files import PROJECT_NAME, build_project_files
-    from warren.scaffold.requirements import Origin
+    from warren.setup.new_project.files import PROJECT_NAME, build_project_files
+    from warren.setup.new_project.requirements import Origin
 
     assert Path(sys.modules["warren"].__file__ or "").is_relative_to(checkout)
     for name, content in build_project_files("existing", Origin(), "# Kept.").items():

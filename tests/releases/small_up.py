@@ -44,8 +44,8 @@ def main(checkout: str, target: str) -> None:
     """Writes `small/` into the target."""
     server = _start_api_server()
     sys.path.insert(0, checkout)
-    from warren.engines.embedded.engine import EmbeddedEngine
-    from warren.runtime.project import read_project
+    from warren.deploy.engines.embedded.engine import EmbeddedEngine
+    from warren.project.project import read_project
 
     assert Path(sys.modules["warren"].__file__ or "").is_relative_to(checkout)
     with tempfile.TemporaryDirectory() as work:

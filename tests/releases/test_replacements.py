@@ -13,9 +13,9 @@ import pytest
 from tests.releases import COMMITS
 from tests.releases.keeping import KEPT, PLANNED, ROOT, SALT, reduce_description
 from tests.releases.upgrades import STACKS, plan_upgrade
-from warren.comparison.compare import Comparison, compare_descriptions
-from warren.comparison.versions import checkout, describe_in_subprocess
 from warren.components.settings.models.clouds import registry
+from warren.plan.comparison.compare import Comparison, compare_descriptions
+from warren.plan.comparison.versions import checkout, describe_in_subprocess
 
 DISPOSABLE = (
     r"\w+ Job .*|\w+ ConfigMap .*-(warden|plugin(-source)?|reconcile|image-check|follower|rollout)"

@@ -16,14 +16,14 @@ from tests.golden.documents import REWRITE
 from tests.releases.keeping import KEPT, OUTPUTS_OF, ROOT
 from tests.releases.upgrades import IN_PLACE, RELEASES, STACKS, describe_upgrade, plan_upgrade
 from tests.support.paths import PROJECT
-from warren.comparison.description import PlaceholderHandler
 from warren.components.settings.models.clouds import registry
 from warren.components.shared import stack_outputs as outputs
 from warren.plan import offline
+from warren.plan.comparison.description import PlaceholderHandler
+from warren.plan.sdk.program import run_program
 from warren.plan.state import StackState
-from warren.runtime import settings
-from warren.runtime.project import Project, read_project
-from warren.sdk.program import run_program
+from warren.project import settings
+from warren.project.project import Project, read_project
 from warren.values import UNKNOWN_TEXT, mask_secrets, reveal_secrets
 
 HOLDS = (

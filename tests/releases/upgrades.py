@@ -9,11 +9,11 @@ import yaml
 
 from tests.releases import COMMITS
 from tests.releases.keeping import KEPT, PLANNED, ROOT, SALT, read_description, reduce_description
-from warren.comparison.compare import Comparison, compare_descriptions
-from warren.comparison.description import describe_project
-from warren.comparison.details import format_short_value
 from warren.components.settings.models.clouds import registry
-from warren.runtime.project import Project
+from warren.plan.comparison.compare import Comparison, compare_descriptions
+from warren.plan.comparison.description import describe_project
+from warren.plan.comparison.details import format_short_value
+from warren.project.project import Project
 
 RELEASES = list(COMMITS)
 STACKS = [(release, stack) for release in RELEASES for stack in PLANNED]

@@ -6,13 +6,13 @@ from dataclasses import replace
 
 from tests.unit.recovery.estate import BOTH
 from warren.components.shared.client_settings import ClientOutputs, Endpoint
-from warren.recovery.drill import drill
-from warren.recovery.drill.drill import (
+from warren.recover.drill import drill
+from warren.recover.drill.drill import (
     DrillOptions,
     DrillOutcome,
 )
-from warren.recovery.drill.measurements import ProbeLog
-from warren.recovery.drill.probe import ProbeRoute
+from warren.recover.drill.measurements import ProbeLog
+from warren.recover.drill.probe import ProbeRoute
 
 PLACE = ProbeRoute("shop", "orders", "work", "drill", "drill")
 WANTED = DrillOptions("west", PLACE, 100, 0, stay=False, max_pause=3)

@@ -5,8 +5,8 @@ from collections.abc import Callable
 import pytest
 
 from tests.support.api_server import ApiServer
-from warren.engines.embedded.engine import EmbeddedEngine
-from warren.runtime.project import Project, read_project
+from warren.deploy.engines.embedded.engine import EmbeddedEngine
+from warren.project.project import Project, read_project
 
 PROGRAM = """
 import pulumi, pulumi_random as random, pulumi_kubernetes as k

@@ -13,7 +13,7 @@ from tests.support.words import COPY_WORDS
 from warren.components.prometheus.dashboards import list_dashboards
 
 ROOT = Path(__file__).parents[2]
-ROOM = ("warren/copies", "components/legacy/copies")
+ROOM = ("warren/legacy/copies", "components/legacy/copies")
 
 IMPORT_ALL = """
 import importlib, pathlib, sys
@@ -28,7 +28,7 @@ PLAN = """
 import pathlib
 from warren.plan import offline
 from warren.plan.state import StackState
-from warren.runtime.project import read_project
+from warren.project.project import read_project
 here = pathlib.Path.cwd()
 _, run = offline.make_plan_with_run(read_project(here, "dev"), StackState(here / "none"), print)
 for item in run.registrations:
@@ -54,7 +54,7 @@ def test_a_checkout_without_the_room_imports_and_plans_the_same(tmp_path: Path) 
 
     for folder in ROOM:
         shutil.rmtree(tmp_path / folder)
-    registration = tmp_path / "components" / "designs.py"
+    registration = tmp_path / "components/shared/legacy_hooks.py"
     registration.write_text(re.sub(r' *"copies",.*\n', "", registration.read_text()))
 
     assert all(

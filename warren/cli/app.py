@@ -49,7 +49,7 @@ from warren.cli.upgrade import upgrade
 from warren.components import __version__
 from warren.components.shared.legacy_hooks import import_design_modules
 from warren.errors import WarrenError, read_program_fault
-from warren.runtime.stopping import INTERRUPTED
+from warren.project.stopping import INTERRUPTED
 
 app = typer.Typer(
     no_args_is_help=True,

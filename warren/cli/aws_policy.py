@@ -10,8 +10,8 @@ from typing import Annotated
 import typer
 
 from warren.cli.common import Cwd, StackName, exit_with_error
-from warren.runtime.project import read_project
-from warren.runtime.settings import validate_settings
+from warren.project.project import read_project
+from warren.project.settings import validate_settings
 
 _BUCKET = r"(?:s3://)?([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])(?:[/?].*)?"
 _KEY = r"arn:[a-z-]+:kms:[a-z0-9-]+:[0-9]{12}:key/[A-Za-z0-9-]+"

@@ -19,9 +19,9 @@ from warren.cli.common import (
     print_result,
 )
 from warren.cli.recovery import BreakGlass, Kubeconfig
+from warren.clients.stack.region import LiveRegion, open_cluster, refuse_unknown_regions
 from warren.components.shared.stack_outputs import StackOutputs
-from warren.deployment.outputs import load_outputs
-from warren.running.region import LiveRegion, open_cluster, refuse_unknown_regions
+from warren.deploy.outputs import load_outputs
 
 SCHEMA = "warren.backup/1"
 
@@ -88,8 +88,8 @@ def backup(
 def _create_backups(
     outputs: StackOutputs[str], directory: Path, regions: list[str], *, as_json: bool
 ) -> None:
-    from warren.backup.jobs import BackupJobs
     from warren.errors import WarrenError
+    from warren.maintain.backup.jobs import BackupJobs
 
     logs: dict[str, list[str]] = {}
     errors: dict[str, WarrenError] = {}
@@ -113,7 +113,7 @@ def _create_backups(
 def _print_backups(
     outputs: StackOutputs[str], directory: Path, regions: list[str], *, as_json: bool
 ) -> None:
-    from warren.backup import storage, text
+    from warren.maintain.backup import storage, text
 
     near = outputs.primary if regions[0] in outputs.lost else regions[0]
     with storage.open_storage(outputs, directory, near, print_progress) as stored:
@@ -135,8 +135,8 @@ def _verify_backup(
     *,
     as_json: bool,
 ) -> None:
-    from warren.backup import contents, storage, text, times
-    from warren.backup.verify import verify_backup
+    from warren.maintain.backup import contents, storage, text, times
+    from warren.maintain.backup.verify import verify_backup
 
     source, place = regions
     wanted = contents.RestoreRequest(source, times.parse_time(at or times.LATEST))

@@ -17,9 +17,9 @@ from warren.cli.common import (
     print_progress,
     print_result,
 )
-from warren.engines.select import read_stack_outputs
-from warren.runtime.project import read_project
-from warren.status.client import client_document, warn_of_missing_zone
+from warren.deploy.engines.select import read_stack_outputs
+from warren.observe.status.client import client_document, warn_of_missing_zone
+from warren.project.project import read_project
 
 
 def client(

@@ -14,7 +14,7 @@ import typer
 from warren import IS_CHECKOUT
 from warren.cli.durations import duration_option
 from warren.cli.terminal import format_for_stream
-from warren.runtime.suggestions import suggest_command
+from warren.project.suggestions import suggest_command
 
 StackName = Annotated[
     str, typer.Option("--stack", "-s", help="The stack, with its settings in Pulumi.<stack>.yaml.")

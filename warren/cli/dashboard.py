@@ -17,7 +17,7 @@ from warren.cli.common import (
     print_result,
 )
 from warren.cli.durations import duration_option
-from warren.deployment.outputs import load_outputs
+from warren.deploy.outputs import load_outputs
 from warren.errors import WarrenError
 
 
@@ -70,8 +70,8 @@ def _write_grafana_files(out: Path) -> None:
 
 
 def _write_report(file: Path, since: int, stack: str, engine: str, directory: Path) -> None:
-    from warren.pictures.page import TimeSpan, render_dashboards_page
-    from warren.status.metrics import fetch_metrics
+    from warren.observe.charts.page import TimeSpan, render_dashboards_page
+    from warren.observe.status.metrics import fetch_metrics
 
     moment = time.time()
     outputs = load_outputs(directory, stack, engine)

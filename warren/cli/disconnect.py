@@ -21,10 +21,10 @@ from warren.cli.common import (
     print_result,
 )
 from warren.cli.recovery import BreakGlass, Kubeconfig
-from warren.deployment.outputs import load_outputs
+from warren.deploy.outputs import load_outputs
 
 if TYPE_CHECKING:
-    from warren.status.connections import DisconnectResult
+    from warren.observe.status.connections import DisconnectResult
 
 SCHEMA = "warren.disconnect/1"
 
@@ -51,7 +51,7 @@ def disconnect(
     reconnect. Lost regions (dr.lost) are skipped. Exit codes: 0 success; 1 a region did not answer; 2 no
     such user or region. Example: warren disconnect --user producer
     """
-    from warren.status.connections import disconnect_user as end_all
+    from warren.observe.status.connections import disconnect_user as end_all
 
     directory = cwd.resolve()
     outputs = load_outputs(directory, stack, engine, break_glass, kubeconfig)

@@ -10,8 +10,8 @@ from typing import Annotated
 import typer
 
 from warren.cli.common import exit_with_error, print_result
-from warren.runtime.shipped import locate_shipped_folder
-from warren.runtime.suggestions import suggest_command
+from warren.project.shipped import locate_shipped_folder
+from warren.project.suggestions import suggest_command
 
 MOVED_PAGES = {
     "agent": "architecture",

@@ -21,8 +21,8 @@ from warren.cli.common import (
     print_progress,
     print_result,
 )
-from warren.engines.base import Engine, EngineOptions
-from warren.runtime.project import Project, read_project
+from warren.deploy.engines.base import Engine, EngineOptions
+from warren.project.project import Project, read_project
 
 SCHEMA = "warren.down/1"
 
@@ -48,9 +48,9 @@ def down(
     Exit codes: 0 deleted; 1 refused or failed; 2 invalid settings, or not confirmed. Example: warren down
     --stack dev --lab --yes
     """
-    from warren.engines.embedded.clear_state import clear_stack_state
-    from warren.engines.select import select_engine
-    from warren.runtime import labs
+    from warren.deploy.engines.embedded.clear_state import clear_stack_state
+    from warren.deploy.engines.select import select_engine
+    from warren.project import labs
 
     project = read_project(cwd.resolve(), stack)
     if not yes:
@@ -86,8 +86,8 @@ def down(
 
 def _messages(engine: Engine, project: Project) -> Iterable[str]:
     """Messages that would be deleted with the queues."""
-    from warren.deployment.removal import describe_held_messages
-    from warren.running.outputs import parse_outputs_or_none
+    from warren.clients.stack.outputs import parse_outputs_or_none
+    from warren.deploy.removal import describe_held_messages
 
     outputs = parse_outputs_or_none(engine.outputs())
     return describe_held_messages(outputs, project.directory) if outputs else ()

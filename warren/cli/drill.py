@@ -27,19 +27,19 @@ from warren.cli.promotion import Force, refuse_blocked
 from warren.cli.recovery import BreakGlass, Kubeconfig
 from warren.cli.roles_file import NO_CHANGE, write_roles
 from warren.components.shared.stack_outputs import StackOutputs
-from warren.deployment.outputs import load_outputs
+from warren.deploy.outputs import load_outputs
 from warren.errors import WarrenError
-from warren.recovery.drill.drill import Drill, DrillOptions, DrillOutcome
-from warren.recovery.drill.loss import (
+from warren.project.labs import cut_off_region, refuse_regions_outside_lab
+from warren.project.suggestions import suggest_command
+from warren.recover.drill.drill import Drill, DrillOptions, DrillOutcome
+from warren.recover.drill.loss import (
     PAUSE_BEYOND_LEASE_SECONDS,
     LossDrill,
     find_standby,
     require_armed_voter,
 )
-from warren.recovery.drill.probe import ProbeRoute
-from warren.recovery.promotion.text import format_switchover_plan
-from warren.runtime.labs import cut_off_region, refuse_regions_outside_lab
-from warren.runtime.suggestions import suggest_command
+from warren.recover.drill.probe import ProbeRoute
+from warren.recover.promotion.text import format_switchover_plan
 
 SCHEMA = "warren.drill/1"
 MAX_PAUSE_SECONDS = 3.0
@@ -159,7 +159,7 @@ def drill(
             there=preflight.source,
         )
     # Not at the top: every command loads this module, and only a drill has a report.
-    from warren.recovery.drill import report as drill_report
+    from warren.recover.drill import report as drill_report
 
     file = _write_report(drill_report.render_drill_page(outcome), directory, report)
     if as_json:

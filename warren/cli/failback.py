@@ -16,8 +16,8 @@ from warren.cli.promotion import (
     run_planned_promotion,
 )
 from warren.cli.recovery import BreakGlass, Kubeconfig
-from warren.deployment.outputs import load_outputs
-from warren.recovery.promotion.failback import Failback
+from warren.deploy.outputs import load_outputs
+from warren.recover.promotion.failback import Failback
 
 
 def failback(

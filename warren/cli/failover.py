@@ -27,14 +27,14 @@ from warren.cli.procedure import Proposal, confirm_and_run
 from warren.cli.promotion import PromotionOptions, report_done_and_write_roles, run_promotion
 from warren.cli.recovery import BreakGlass, Kubeconfig
 from warren.cli.roles_file import declare_roles, write_roles
-from warren.deployment.outputs import load_declared_roles, load_outputs
+from warren.clients.stack.region import retry_while_silent
+from warren.deploy.outputs import load_declared_roles, load_outputs
 from warren.errors import WarrenError
-from warren.recovery.decision.readiness import MARGIN_SECONDS
-from warren.recovery.promotion.failover import Failover
-from warren.recovery.promotion.reopening import Reopening
-from warren.recovery.promotion.text import format_failover_plan, format_failover_result
-from warren.running.region import retry_while_silent
-from warren.runtime.suggestions import suggest_command
+from warren.project.suggestions import suggest_command
+from warren.recover.decision.readiness import MARGIN_SECONDS
+from warren.recover.promotion.failover import Failover
+from warren.recover.promotion.reopening import Reopening
+from warren.recover.promotion.text import format_failover_plan, format_failover_result
 
 SCHEMA = "warren.failover/1"
 

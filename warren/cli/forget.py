@@ -36,7 +36,7 @@ def forget(
     Exit codes: 0 success; 1 refused or failed; 2 invalid arguments; 3 not up; 130 interrupted: run it again.
     Example: warren forget --region east rabbitmq-2
     """
-    from warren.maintenance.forget import plan_forget
+    from warren.maintain.forget import plan_forget
 
     options = MaintenanceOptions("forget", stack, timeout, dry_run, yes, as_json, engine, cwd)
     run_maintenance(

@@ -18,7 +18,7 @@ from warren.cli.common import (
 )
 from warren.cli.files import refuse_unwritable, write_result_file
 from warren.cli.recovery import BreakGlass, Kubeconfig
-from warren.deployment.outputs import load_declared_roles, load_outputs
+from warren.deploy.outputs import load_declared_roles, load_outputs
 
 
 def health(
@@ -42,11 +42,11 @@ def health(
     Exit codes: 0 no findings; 1 findings; 2 invalid arguments; 3 no broker answers, or not up.
     Example: warren health --stack prod --support support.tar.gz
     """
-    from warren.health.bundle import build_bundle
-    from warren.health.findings import Health
-    from warren.health.survey import HealthSurvey, skip_lost_region
-    from warren.running.region import ask_regions, refuse_unknown_regions
-    from warren.status.status import fetch_status
+    from warren.clients.stack.region import ask_regions, refuse_unknown_regions
+    from warren.observe.health.bundle import build_bundle
+    from warren.observe.health.findings import Health
+    from warren.observe.health.survey import HealthSurvey, skip_lost_region
+    from warren.observe.status.status import fetch_status
 
     refuse_unwritable(support, "--support")
     directory = cwd.resolve()

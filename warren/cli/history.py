@@ -18,8 +18,8 @@ from warren.cli.common import (
     print_result,
 )
 from warren.cli.recovery import BreakGlass, Kubeconfig
-from warren.deployment.outputs import load_outputs
-from warren.recovery.journal.history import format_history, read_history
+from warren.deploy.outputs import load_outputs
+from warren.recover.journal.history import format_history, read_history
 
 SCHEMA = "warren.history/1"
 

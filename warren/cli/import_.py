@@ -29,10 +29,10 @@ from warren.cli.new_project import (
     RegionContexts,
     ServiceType,
 )
-from warren.runtime.suggestions import suggest_command
+from warren.project.suggestions import suggest_command
 
 if TYPE_CHECKING:
-    from warren.importing.source import ImportSource
+    from warren.setup.importing.source import ImportSource
 
 _CONTEXT = "CONTEXT"
 """Stands for the context of a cluster that was not named."""
@@ -88,14 +88,14 @@ def import_(
 
     Example: warren import definitions.json rabbitmq.conf --region east=kind-east --region west=kind-west
     """
-    from warren.importing import secrets_file
-    from warren.importing.convert import convert_to_stack
-    from warren.importing.files import read_files
-    from warren.importing.notes import Notes
-    from warren.importing.source import ImportSource
-    from warren.scaffold import project
-    from warren.scaffold.contexts import choose_contexts
-    from warren.scaffold.stack import NewStackOptions, survey_clusters
+    from warren.setup.importing import secrets_file
+    from warren.setup.importing.convert import convert_to_stack
+    from warren.setup.importing.files import read_files
+    from warren.setup.importing.notes import Notes
+    from warren.setup.importing.source import ImportSource
+    from warren.setup.new_project import project
+    from warren.setup.new_project.contexts import choose_contexts
+    from warren.setup.new_project.stack import NewStackOptions, survey_clusters
 
     directory = cwd.resolve()
     if project.stack_file_path(directory, stack).exists() and not dry_run:
@@ -151,7 +151,7 @@ def _log_in_and_add_export(
     file: str, user: str, ca: Path | None, migrate: str, source: ImportSource
 ) -> None:
     from warren.clients.rabbitmq import Login
-    from warren.importing import management_api
+    from warren.setup.importing import management_api
 
     if not user:
         exit_with_error("Name an administrator of that RabbitMQ with --user.", 2)

@@ -17,7 +17,7 @@ from warren.cli.new_project import (
     ServiceType,
 )
 from warren.errors import WarrenError
-from warren.runtime.suggestions import suggest_command
+from warren.project.suggestions import suggest_command
 
 
 def init(
@@ -41,12 +41,16 @@ def init(
     Example: warren init --region east=kind-east --region west=kind-west
     """
     from warren.components.settings.validation.model import format_key_path
-    from warren.runtime import stack_text
-    from warren.scaffold import project
-    from warren.scaffold.contexts import choose_contexts
-    from warren.scaffold.files import STACKS, build_project_files, check_cloud
-    from warren.scaffold.requirements import find_origin
-    from warren.scaffold.stack import NewStackOptions, build_starter_settings, survey_clusters
+    from warren.project import stack_text
+    from warren.setup.new_project import project
+    from warren.setup.new_project.contexts import choose_contexts
+    from warren.setup.new_project.files import STACKS, build_project_files, check_cloud
+    from warren.setup.new_project.requirements import find_origin
+    from warren.setup.new_project.stack import (
+        NewStackOptions,
+        build_starter_settings,
+        survey_clusters,
+    )
 
     check_cloud(cloud)
     directory = cwd.resolve()

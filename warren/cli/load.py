@@ -22,9 +22,9 @@ from warren.cli.common import (
 )
 from warren.cli.durations import duration_option
 from warren.cli.files import refuse_unwritable, write_result_file
-from warren.deployment.outputs import load_outputs
-from warren.load.profiles import PROFILES
-from warren.runtime.stopping import INTERRUPTED, Stop, stop_on_signals
+from warren.deploy.outputs import load_outputs
+from warren.observe.load.profiles import PROFILES
+from warren.project.stopping import INTERRUPTED, Stop, stop_on_signals
 
 LONGEST_SECONDS = 86_400
 
@@ -71,8 +71,8 @@ def load(
     Exit codes: 0 the region carried the load; 1 it did not, or the run failed; 2 invalid arguments; 3 not up;
     130 interrupted. Example: warren load --region east --profile orders --duration 2m --report load.html
     """
-    from warren.load.run import LoadTest
-    from warren.running.region import LiveRegion
+    from warren.clients.stack.region import LiveRegion
+    from warren.observe.load.run import LoadTest
 
     if profile not in PROFILES:
         exit_with_error(
@@ -104,7 +104,7 @@ def load(
     else:
         print_result(str(report))
     if report_file is not None:
-        from warren.pictures.load import render_load_page
+        from warren.observe.charts.load import render_load_page
 
         write_result_file(report_file, render_load_page(report).encode(), "--report")
     raise typer.Exit(INTERRUPTED if report.interrupted else 1 if report.problems else 0)

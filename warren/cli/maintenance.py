@@ -16,8 +16,8 @@ from warren.cli.procedure import Proposal, confirm_and_run
 from warren.errors import WarrenError
 
 if TYPE_CHECKING:
-    from warren.maintenance.stack import MaintainedStack
-    from warren.runtime.procedure import Procedure
+    from warren.maintain.stack import MaintainedStack
+    from warren.project.procedure import Procedure
 
 Timeout = Annotated[
     int,
@@ -71,11 +71,11 @@ def run_maintenance(
     Raises:
         WarrenError: it is refused, or a step failed.
     """
-    from warren.operations.brokers import RERUN_REMEDY
-    from warren.running.region import ACCESS_ERRORS, explain_failure
-    from warren.runtime.lock import lock_stack
-    from warren.runtime.stack_file import format_diff
-    from warren.runtime.stopping import interrupt_on_termination
+    from warren.brokers.brokers import RERUN_REMEDY
+    from warren.clients.stack.region import ACCESS_ERRORS, explain_failure
+    from warren.project.lock import lock_stack
+    from warren.project.stack_file import format_diff
+    from warren.project.stopping import interrupt_on_termination
 
     stack = _open_stack(options)
     before = stack.read_text()
@@ -123,8 +123,8 @@ def _confirm_and_run_procedure(
 
 
 def _open_stack(options: MaintenanceOptions) -> MaintainedStack:
-    from warren.deployment.deploy import Deployment
-    from warren.maintenance.stack import MaintainedStack
+    from warren.deploy.deploy import Deployment
+    from warren.maintain.stack import MaintainedStack
 
     directory = options.cwd.resolve()
     deployment = Deployment(

@@ -22,8 +22,8 @@ from warren.cli.common import (
 )
 from warren.cli.durations import duration_option
 from warren.cli.procedure import Proposal, confirm_and_run
-from warren.deployment.outputs import load_outputs
-from warren.runtime.suggestions import suggest_command
+from warren.deploy.outputs import load_outputs
+from warren.project.suggestions import suggest_command
 
 SCHEMA = "warren.migrate/1"
 
@@ -79,9 +79,9 @@ def migrate(
 
     Example: warren migrate start
     """
-    from warren.migration import steps, text
-    from warren.migration.clusters import OldClusterError, connect_clusters
-    from warren.migration.state import fetch_migration_state
+    from warren.setup.migration import steps, text
+    from warren.setup.migration.clusters import OldClusterError, connect_clusters
+    from warren.setup.migration.state import fetch_migration_state
 
     directory = cwd.resolve()
     sides = connect_clusters(load_outputs(directory, stack, engine), directory, management)

@@ -9,7 +9,7 @@ from typing import Annotated
 import typer
 
 from warren.cli.common import print_result
-from warren.runtime.suggestions import suggest_command
+from warren.project.suggestions import suggest_command
 
 RegionContexts = Annotated[
     list[str] | None,

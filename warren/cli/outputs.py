@@ -9,8 +9,8 @@ from typing import Annotated
 import typer
 
 from warren.cli.common import Cwd, EngineName, Json, StackName, print_json, print_result
-from warren.engines.select import read_stack_outputs
-from warren.runtime.project import read_project
+from warren.deploy.engines.select import read_stack_outputs
+from warren.project.project import read_project
 from warren.values import mask_secrets, reveal_secrets
 
 SCHEMA = "warren.outputs/1"

@@ -15,8 +15,8 @@ from warren.cli.common import (
     print_result,
 )
 from warren.cli.recovery import BreakGlass, Kubeconfig
-from warren.deployment.outputs import load_outputs
-from warren.recovery.pause import PauseResult, set_pause
+from warren.deploy.outputs import load_outputs
+from warren.recover.pause import PauseResult, set_pause
 
 SCHEMA = "warren.pause/1"
 

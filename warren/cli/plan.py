@@ -21,8 +21,8 @@ from warren.cli.common import (
     print_result,
 )
 from warren.plan.model import Plan
-from warren.runtime import settings
-from warren.runtime.project import Project, read_project
+from warren.project import settings
+from warren.project.project import Project, read_project
 
 CHANGES_EXIT_CODE = 4
 """Exit code when there are changes; 2 is for invalid settings and arguments."""
@@ -44,9 +44,9 @@ def preview(
     Exit codes: 0 success; 1 refused or failed; 2 invalid settings; 4 there are changes (with
     --detailed-exitcode). Example: warren preview --stack prod --detailed-exitcode
     """
-    from warren.deployment.losses import check_losses
-    from warren.engines.select import select_engine
-    from warren.running.outputs import parse_outputs_or_none
+    from warren.clients.stack.outputs import parse_outputs_or_none
+    from warren.deploy.engines.select import select_engine
+    from warren.deploy.losses import check_losses
 
     project = read_project(cwd.resolve(), stack)
     settings.check_keys(project)
@@ -152,8 +152,8 @@ def _print_comparison(
     policies: bool,
 ) -> bool:
     """Prints how two versions differ. True if they do not."""
-    from warren.comparison import text
-    from warren.comparison.compare import compare_with_reference
+    from warren.plan.comparison import text
+    from warren.plan.comparison.compare import compare_with_reference
 
     for notice in read_project(directory, stack).list_notices():
         print_progress(f"warning: {notice}")

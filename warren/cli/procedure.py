@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import Generic, TypeVar
 
 from warren.cli.common import confirm_by_name
-from warren.runtime.procedure import do_nothing
+from warren.project.procedure import do_nothing
 
 Result = TypeVar("Result")
 

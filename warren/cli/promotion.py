@@ -13,11 +13,11 @@ import typer
 from warren.cli.common import print_json, print_progress, print_result
 from warren.cli.procedure import Proposal, confirm_and_run
 from warren.cli.roles_file import StackFileChange, write_roles
+from warren.clients.stack.region import retry_while_silent
 from warren.errors import WarrenError
-from warren.recovery.promotion.procedure import Promotion, Result
-from warren.recovery.promotion.switchover import Switchover
-from warren.recovery.promotion.text import format_switchover_plan, format_switchover_result
-from warren.running.region import retry_while_silent
+from warren.recover.promotion.procedure import Promotion, Result
+from warren.recover.promotion.switchover import Switchover
+from warren.recover.promotion.text import format_switchover_plan, format_switchover_result
 
 Without = Annotated[
     list[str] | None,

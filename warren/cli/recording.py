@@ -10,7 +10,7 @@ from typer.core import TyperCommand, TyperGroup, TyperOption
 from warren.cli.durations import METAVAR
 from warren.cli.old_names import COMMAND_FLAGS, convert_region_arguments
 from warren.components.shared.durations import format_duration
-from warren.runtime.suggestions import CARRIED, CommandRun, record_run
+from warren.project.suggestions import CARRIED, CommandRun, record_run
 
 
 class RecordingCommand(TyperCommand):

@@ -22,7 +22,7 @@ from warren.cli.common import (
 from warren.cli.procedure import Proposal, confirm_and_run
 
 if TYPE_CHECKING:
-    from warren.deployment.renewal import StackRenewal
+    from warren.deploy.renewal import StackRenewal
     from warren.plan.renewal import Renewal
 
 SCHEMA = "warren.renew/1"
@@ -43,9 +43,9 @@ def renew(
     region; 2 invalid arguments; 3 not up; 130 interrupted: run it again. Example: warren renew --stack prod
     --yes
     """
-    from warren.deployment.renewal import plan_stack_renewal, renew_clusters
-    from warren.engines.select import select_engine
-    from warren.runtime.project import read_project
+    from warren.deploy.engines.select import select_engine
+    from warren.deploy.renewal import plan_stack_renewal, renew_clusters
+    from warren.project.project import read_project
 
     project = read_project(cwd.resolve(), stack)
     chosen = select_engine(project, engine)

@@ -11,7 +11,7 @@ import typer
 from warren.cli.common import Cwd, DryRun, EngineName, Json, StackName, Yes, exit_with_error
 from warren.cli.maintenance import MaintenanceOptions, RegionsOption, Timeout, run_maintenance
 from warren.cli.up import TIMEOUT_SECONDS
-from warren.runtime.suggestions import suggest_command
+from warren.project.suggestions import suggest_command
 
 
 def restart(
@@ -37,7 +37,7 @@ def restart(
     Exit codes: 0 success; 1 refused or failed; 2 invalid arguments; 3 not up; 130 interrupted: run it again.
     Example: warren restart --region east
     """
-    from warren.maintenance.restart import plan_restart
+    from warren.maintain.restart import plan_restart
 
     if broker is not None and len(regions or ()) != 1:
         example = suggest_command(f"warren restart --region REGION --broker {shlex.quote(broker)}")

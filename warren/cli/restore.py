@@ -22,10 +22,10 @@ from warren.cli.common import (
     print_result,
 )
 from warren.cli.recovery import BreakGlass, Kubeconfig
-from warren.deployment.outputs import load_outputs
+from warren.clients.stack.region import LiveRegion, refuse_unknown_regions
+from warren.deploy.outputs import load_outputs
 from warren.errors import WarrenError
-from warren.running.region import LiveRegion, refuse_unknown_regions
-from warren.runtime.stopping import INTERRUPTED
+from warren.project.stopping import INTERRUPTED
 
 SCHEMA = "warren.restore/1"
 
@@ -87,9 +87,9 @@ def restore(
 
     Example: warren restore --at 2026-12-21T03:00Z --queue orders.work --dry-run
     """
-    from warren.backup import contents, storage, text, times
-    from warren.backup.delivery import AGAIN
-    from warren.backup.restore import Restore, RestoreOptions
+    from warren.maintain.backup import contents, storage, text, times
+    from warren.maintain.backup.delivery import AGAIN
+    from warren.maintain.backup.restore import Restore, RestoreOptions
 
     time, definitions = times.parse_time(at), definitions and not (queue or vhost or into)
     if not definitions and not messages:

@@ -8,7 +8,7 @@ from typing import Any
 
 from warren.cli.common import print_progress
 from warren.errors import WarrenError
-from warren.runtime import stack_file
+from warren.project import stack_file
 
 
 @dataclass(frozen=True)
@@ -95,8 +95,8 @@ def declare_roles(file: Path, to: str, lost: str, epoch: int, *, dry_run: bool) 
 
 def _update_outputs(file: Path) -> None:
     """Updates the stack's outputs. Imports late, since loading the state's modules takes time."""
-    from warren.engines.output_roles import update_output_roles
-    from warren.runtime.project import read_project
+    from warren.deploy.engines.output_roles import update_output_roles
+    from warren.project.project import read_project
 
     try:
         update_output_roles(

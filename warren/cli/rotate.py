@@ -42,7 +42,7 @@ def rotate(
     Exit codes: 0 success; 1 refused or failed; 2 invalid arguments; 3 not up; 130 interrupted: run it again.
     Example: warren rotate passwords --user producer
     """
-    from warren.maintenance.rotate import (
+    from warren.maintain.rotate import (
         plan_certificate_rotation,
         plan_cookie_rotation,
         plan_password_rotation,

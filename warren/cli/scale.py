@@ -44,7 +44,7 @@ def scale(
     Exit codes: 0 success; 1 refused or failed; 2 invalid arguments; 3 not up; 130 interrupted: run it again.
     Example: warren scale --region east 5
     """
-    from warren.maintenance.scale import plan_scaling
+    from warren.maintain.scale import plan_scaling
 
     if count is None and storage is None:
         exit_with_error("Give a number of brokers, --storage, or both.", 2)

@@ -24,11 +24,11 @@ from warren.cli.common import (
 from warren.cli.durations import duration_option
 from warren.cli.recovery import BreakGlass, Kubeconfig
 from warren.cli.terminal import format_for_stream
-from warren.deployment.outputs import load_declared_roles, load_outputs
-from warren.running.outputs import apply_declared_roles
-from warren.status.status import fetch_status
-from warren.status.status_model import StackStatus
-from warren.status.text import format_status
+from warren.clients.stack.outputs import apply_declared_roles
+from warren.deploy.outputs import load_declared_roles, load_outputs
+from warren.observe.status.status import fetch_status
+from warren.observe.status.status_model import StackStatus
+from warren.observe.status.text import format_status
 
 PATIENCE_SECONDS = 2.0
 """Time without output after which the command says what it is waiting for."""
@@ -99,7 +99,7 @@ def status(
     finally:
         patient.cancel()
     if wait:
-        from warren.status.waiting import wait_until_healthy
+        from warren.observe.status.waiting import wait_until_healthy
 
         result = wait_until_healthy(result, read_status, print_progress)
     if as_json:

@@ -26,9 +26,9 @@ def template(
 
     Example: warren template --cloud aws --to templates/aws
     """
-    from warren.scaffold.files import check_cloud
-    from warren.scaffold.project import write_template
-    from warren.scaffold.requirements import find_origin
+    from warren.setup.new_project.files import check_cloud
+    from warren.setup.new_project.project import write_template
+    from warren.setup.new_project.requirements import find_origin
 
     check_cloud(cloud)
     directory = (to or Path(tempfile.mkdtemp(prefix="warren-template-"))).resolve()

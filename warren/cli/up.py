@@ -49,10 +49,10 @@ def up(
     no standby has; these are reported. Exit codes: 0 success; 1 failed, or not healthy in time; 2 invalid
     settings; 130 interrupted: run it again. Example: warren up --stack dev
     """
-    from warren.deployment.deploy import Deployment
-    from warren.engines import text
-    from warren.runtime.timing import Stopwatch
-    from warren.status.text import format_status
+    from warren.deploy.deploy import Deployment
+    from warren.deploy.engines import text
+    from warren.observe.status.text import format_status
+    from warren.project.timing import Stopwatch
 
     watch = Stopwatch(os.environ, Path(sys.prefix))
     report = Deployment(cwd.resolve(), stack, engine, print_progress, TIMEOUT_SECONDS).bring_up(

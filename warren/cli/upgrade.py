@@ -42,7 +42,7 @@ def upgrade(
     Exit codes: 0 success; 1 refused or failed; 2 invalid arguments; 3 not up; 130 interrupted: run it again.
     Example: warren upgrade --image rabbitmq:4.3.6-management
     """
-    from warren.maintenance.upgrade import UpgradeTarget, plan_upgrade
+    from warren.maintain.upgrade import UpgradeTarget, plan_upgrade
 
     target = UpgradeTarget.from_image(image, series)
     options = MaintenanceOptions("upgrade", stack, timeout, dry_run, yes, as_json, engine, cwd)

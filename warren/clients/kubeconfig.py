@@ -24,7 +24,7 @@ from urllib.request import getproxies, proxy_bypass
 import yaml
 
 from warren.errors import WarrenError
-from warren.runtime.suggestions import suggest_command, suggest_kubectl
+from warren.project.suggestions import suggest_command, suggest_kubectl
 
 _POOL = 64
 """Parallel connections to one server: as many as resources are deployed at a time."""

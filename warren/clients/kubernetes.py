@@ -13,9 +13,9 @@ from warren.clients import kubeconfig as kubeconfigs
 from warren.clients.objects import ObjectRef
 from warren.clients.reasons import UnansweredError, explain_error, explain_status
 from warren.errors import WarrenError
-from warren.runtime.progress import Progress
-from warren.runtime.stopping import Stop
-from warren.runtime.suggestions import suggest_command
+from warren.project.progress import Progress
+from warren.project.stopping import Stop
+from warren.project.suggestions import suggest_command
 
 if TYPE_CHECKING:
     import websocket

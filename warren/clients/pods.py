@@ -8,7 +8,7 @@ from urllib.parse import urlencode
 
 from warren.clients.kubernetes import ApiError, Cluster
 from warren.clients.objects import ObjectRef
-from warren.runtime.progress import Progress
+from warren.project.progress import Progress
 
 _HOPELESS = {
     "ImagePullBackOff",

@@ -13,7 +13,7 @@ from typing import Any, Literal, cast
 import pulumi
 
 from warren.plan.model import Step
-from warren.sdk.annotations import (
+from warren.plan.sdk.annotations import (
     Property,
     argument_properties,
     is_arguments_class,

@@ -11,7 +11,7 @@ from warren.components.settings import Settings
 from warren.components.settings.models.backup import plan_buckets
 from warren.components.settings.models.clouds.aws import AwsNaming, AwsRegion
 from warren.components.settings.models.clouds.aws.facts import arn_partition
-from warren.runtime.shipped import locate_shipped_folder
+from warren.project.shipped import locate_shipped_folder
 
 Policy = dict[str, Any]
 _Values = Mapping[str, str]

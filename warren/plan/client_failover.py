@@ -6,8 +6,8 @@ from collections.abc import Iterator
 
 from warren.components.settings.rules.client_failover import ClientFailover, compute_client_failover
 from warren.errors import WarrenError
-from warren.runtime.project import Project
-from warren.runtime.settings import parse_settings
+from warren.project.project import Project
+from warren.project.settings import parse_settings
 
 
 def read_client_failover(project: Project) -> ClientFailover | None:

@@ -6,8 +6,8 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Protocol
 
-from warren.runtime.declared_roles import read_lost_regions
-from warren.runtime.project import Project
+from warren.project.declared_roles import read_lost_regions
+from warren.project.project import Project
 
 KUBERNETES_PROVIDER = "pulumi:providers:kubernetes"
 

@@ -6,8 +6,8 @@ from collections.abc import Iterable, Mapping
 from typing import Any, cast
 
 from warren.errors import WarrenError
-from warren.runtime.project import Project
-from warren.runtime.suggestions import suggest_command
+from warren.project.project import Project
+from warren.project.suggestions import suggest_command
 
 _CONFIGURATION = "kubernetes:core/v1:ConfigMap"
 _STACKS_CA = '{cacertfile,"/etc/rabbitmq-tls/ca.crt"}'

@@ -14,11 +14,11 @@ from warren.plan.differences import PropertyChange, diff
 from warren.plan.lost import LostRegions
 from warren.plan.model import Operation, Plan, Step
 from warren.plan.replacement import changes_outside, paths_hidden_from_plan, replacement_paths
+from warren.plan.sdk.monitor import Registration, RegistrationResult
+from warren.plan.sdk.program import ProgramRun, run_program
 from warren.plan.state import StackState, StateEntry
-from warren.runtime.progress import Progress
-from warren.runtime.project import Project
-from warren.sdk.monitor import Registration, RegistrationResult
-from warren.sdk.program import ProgramRun, run_program
+from warren.project.progress import Progress
+from warren.project.project import Project
 from warren.values import UNKNOWN, Properties
 
 

@@ -10,8 +10,8 @@ from warren import policies
 from warren.plan import arguments
 from warren.plan.model import Plan, Step
 from warren.policies import find_violations, resource_from_registration, secrets
-from warren.runtime.listing import join_first
-from warren.runtime.project import Project
+from warren.project.listing import join_first
+from warren.project.project import Project
 
 MAX_NAMES = 6
 

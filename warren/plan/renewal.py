@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from typing import Any, cast
 
 from warren.plan.state import StateEntry
-from warren.runtime.certificates import parse_certificates
+from warren.project.certificates import parse_certificates
 from warren.values import Properties, is_secret, mapping_at, mark_secret, reveal_secrets
 
 _OWN_CERTIFICATE = "warren:certificates:Certificate$tls:index/locallySignedCert:LocallySignedCert::"

@@ -19,7 +19,7 @@ from pathlib import Path
 from typing import Any
 
 from warren.errors import WarrenError
-from warren.runtime.suggestions import suggest_command
+from warren.project.suggestions import suggest_command
 from warren.values import Properties
 
 VERSION = 1

@@ -41,7 +41,7 @@ def find_shared_clusters(settings: Settings) -> Iterator[Finding]:
     """Reports regions with the same Kubernetes context, which would overwrite each other's brokers.
 
     This compares the settings only. Two files or contexts of the same cluster are found by asking the cluster
-    (`warren/engines/embedded/clusters.py`).
+    (`warren/deploy/engines/embedded/clusters.py`).
     """
     seen: dict[tuple[str, str], str] = {}
     for name, region in settings.regions.items():

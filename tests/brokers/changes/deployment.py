@@ -24,7 +24,6 @@ from tests.brokers.links.certificates import Authority
 from tests.brokers.links.linked import CONTEXT, configure_brokers
 from tests.brokers.regions import RELEASE, Region, Regions
 from tests.brokers.waiting import wait_for_value, wait_until
-from warren.comparison.versions import checkout
 from warren.components.links import Upstream, build_link_definitions
 from warren.components.rabbitmq.broker.names import LINKS_DIRECTORY
 from warren.components.regions.services import build_link_context, build_region_revision
@@ -32,6 +31,7 @@ from warren.components.settings.models.links import certificate_file_stem, link_
 from warren.components.topology import build_definitions
 from warren.components.topology.users import add_builtin_users
 from warren.lab.parts import build_cached, cache_root
+from warren.plan.comparison.versions import checkout
 
 DELAY = 0.02
 """Seconds each way between regions, so that a moment without a binding lasts for several messages."""

@@ -21,7 +21,7 @@ from tests.lab.replication.estate import EVERYTHING, USER, Replicated
 from tests.lab.waiting import poll_until
 from warren.components.rabbitmq.broker.names import CONFIG_DIRECTORY
 from warren.lab.pki import CertificateAuthority
-from warren.recovery.detection.voters import Voter, parse_voter
+from warren.recover.detection.voters import Voter, parse_voter
 
 MEMBERS = ("east", "west")
 WITNESS = "witness"

@@ -22,9 +22,9 @@ from tests.lab.waiting import poll_until
 from tests.releases import COMMITS
 from tests.support.dev import config_without_monitoring
 from warren.clients.objects import ObjectRef
-from warren.comparison.versions import checkout
+from warren.clients.stack.region import LiveRegion, api_path
 from warren.lab.api import Lab
-from warren.running.region import LiveRegion, api_path
+from warren.plan.comparison.versions import checkout
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
 

@@ -10,9 +10,9 @@ from tests.lab.kube import region_cluster
 from tests.lab.messaging import EXCHANGE, VHOST
 from tests.lab.waiting import poll_until
 from warren.clients.objects import make_reference
+from warren.clients.stack.region import LiveRegion, list_queues
 from warren.lab.images import DEFAULT_RABBITMQ
 from warren.lab.restic import RESTIC
-from warren.running.region import LiveRegion, list_queues
 
 URGENT = "urgent é/orders"
 """Gets every tenth message, by a headers exchange behind the topic exchange. Nobody consumes it."""

@@ -12,11 +12,11 @@ from tests.lab.fenced import running_stack
 from tests.lab.kube import delete_pod, region_cluster
 from tests.lab.messaging import QUEUE, VHOST
 from tests.lab.waiting import poll_until
-from warren.backup.jobs import CONTAINER, BackupJobs
 from warren.clients.objects import ObjectRef
+from warren.clients.stack.region import api_path
 from warren.clients.streams import exec_in_pod
 from warren.components.shared.names.backup import BACKUP_OBJECT_NAME, RESTIC_PATH
-from warren.running.region import api_path
+from warren.maintain.backup.jobs import CONTAINER, BackupJobs
 
 pytestmark = pytest.mark.own_lab
 

@@ -20,7 +20,7 @@ from tests.lab.kube import (
 )
 from tests.lab.messaging import EXCHANGE, VHOST
 from tests.lab.waiting import poll_until
-from warren.recovery.decision.readiness import MARGIN_SECONDS
+from warren.recover.decision.readiness import MARGIN_SECONDS
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
 UNSETTLED = 50

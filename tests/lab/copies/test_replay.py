@@ -17,8 +17,8 @@ from tests.lab.copies.estate import Unfenced
 from tests.lab.kube import kill_agent_in_pod, messages_in
 from tests.lab.messaging import EXCHANGE, QUEUE, Estate, Lost, Stream
 from tests.lab.waiting import poll_until
-from warren.copies.replay.request import progress_parameter_name
-from warren.running.region import LiveRegion, read_parameter
+from warren.clients.stack.region import LiveRegion, read_parameter
+from warren.legacy.copies.replay.request import progress_parameter_name
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
 

@@ -8,7 +8,7 @@ from tests.lab.conftest import warren
 from tests.lab.kube import delete_pod, region_cluster, run_in_broker
 from tests.lab.waiting import poll_until
 from tests.support.leaks import find_leaked_secrets
-from warren.health.brokers import CHECKS
+from warren.observe.health.brokers import CHECKS
 
 
 def health(*arguments):

@@ -10,7 +10,7 @@ import pytest
 from tests.lab.conftest import shared_project_directory, warren
 from tests.lab.waiting import poll_until
 from tests.support.patience import PATIENCE
-from warren.running.region import LiveRegion, api_path, list_queues
+from warren.clients.stack.region import LiveRegion, api_path, list_queues
 
 LOAD = ("load", "--json", "--engine", "embedded", "--rate", "100")
 

@@ -28,7 +28,7 @@ from tests.lab.messaging import Lost
 from tests.lab.waiting import poll_until
 from warren.clients.kubernetes import ApiError
 from warren.clients.reasons import UnansweredError
-from warren.running.region import LiveRegion
+from warren.clients.stack.region import LiveRegion
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
 UNSETTLED = 50

@@ -15,7 +15,7 @@ from tests.lab.messaging import VHOST, Lost
 from tests.lab.replication.estate import USER, Replicated, consume_all
 from tests.lab.waiting import poll_until
 from warren.components.settings.models.topology.permissions import ALL_BUT_LINK_OBJECTS
-from warren.recovery.detection.voters import parse_voter
+from warren.recover.detection.voters import parse_voter
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
 

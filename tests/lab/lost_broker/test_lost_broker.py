@@ -15,7 +15,7 @@ from tests.lab.fenced import running_stack
 from tests.lab.kube import delete_pod, region_cluster, wait_for_ready_brokers
 from tests.lab.lost_broker.checks import check_service_without, expecting_no_event
 from tests.lab.waiting import poll_until
-from warren.running.region import LiveRegion, read_parameter
+from warren.clients.stack.region import LiveRegion, read_parameter
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
 

@@ -12,9 +12,9 @@ from tests.lab.dev_stack import EMBEDDED
 from tests.lab.kube import region_cluster
 from tests.lab.messaging import Estate
 from tests.support.patience import PATIENCE
+from warren.brokers.brokers import Brokers
+from warren.brokers.cluster_state import broker_names
 from warren.components.shared.stack_outputs import parse_stack_outputs
-from warren.operations.brokers import Brokers
-from warren.operations.cluster_state import broker_names
 
 THREE = broker_names(3)
 

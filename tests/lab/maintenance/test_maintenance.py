@@ -9,9 +9,9 @@ from pika.exceptions import AMQPError
 
 from tests.lab.maintenance.site import THREE, Site
 from tests.lab.maintenance.traffic import lossless_traffic
+from warren.brokers import maintenance_lock
 from warren.clients.objects import ObjectRef
-from warren.operations import maintenance_lock
-from warren.running.region import read_secret
+from warren.clients.stack.region import read_secret
 
 pytestmark = [pytest.mark.own_lab, pytest.mark.usefixtures("refusals_are_expected")]
 

@@ -19,9 +19,9 @@ from tests.lab.maintenance.conftest import STACK
 from tests.lab.messaging import EXCHANGE, QUEUE, Estate
 from tests.lab.waiting import poll_until
 from tests.support.patience import PATIENCE
+from warren.brokers.brokers import Brokers
 from warren.components.shared.stack_outputs import parse_stack_outputs
 from warren.lab.api import Lab
-from warren.operations.brokers import Brokers
 
 pytestmark = pytest.mark.own_lab
 

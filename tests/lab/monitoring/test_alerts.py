@@ -36,10 +36,10 @@ from tests.lab.watching import (
 )
 from tests.unit.monitoring.metrics import DRAWN, SOURCES
 from warren.clients.objects import ObjectRef
+from warren.clients.stack.region import LiveRegion
 from warren.clients.streams import exec_in_pod
 from warren.components.prometheus.dashboards import list_dashboards
 from warren.lab.monitoring import MONITORING
-from warren.running.region import LiveRegion
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab, pytest.mark.soak]
 

@@ -22,11 +22,11 @@ from tests.lab.replication.estate import EVERYTHING, consume_all
 from tests.lab.waiting import poll_until
 from tests.releases import COMMITS
 from tests.support.dev import config_without_monitoring
-from warren.comparison.versions import checkout
+from warren.clients.stack.region import LiveRegion
 from warren.components.shared.stack_outputs import StackOutputs
 from warren.lab.api import Lab
-from warren.recovery.detection.replicas import read_replica
-from warren.running.region import LiveRegion
+from warren.plan.comparison.versions import checkout
+from warren.recover.detection.replicas import read_replica
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
 

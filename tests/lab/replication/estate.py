@@ -13,8 +13,8 @@ from tests.lab.fenced import ARGUMENTS, Roles
 from tests.lab.kube import run_in_broker
 from tests.lab.messaging import VHOST
 from tests.lab.waiting import poll_until
+from warren.clients.stack.region import LiveRegion, api_path, list_queues
 from warren.components.shared.client_settings import build_client_document
-from warren.running.region import LiveRegion, api_path, list_queues
 
 USER = "app"
 EVERYTHING = {"configure": ".*", "write": ".*", "read": ".*"}

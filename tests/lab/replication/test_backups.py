@@ -16,7 +16,7 @@ from tests.lab.replication.messages import PROPERTIES, make_bodies, publish, rea
 from tests.lab.waiting import poll_until
 from warren.clients.objects import make_reference
 from warren.clients.rabbitmq import ManagementError
-from warren.running.region import api_path
+from warren.clients.stack.region import api_path
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
 

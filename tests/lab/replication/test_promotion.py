@@ -13,7 +13,7 @@ from tests.lab.messaging import VHOST, Lost
 from tests.lab.replication.estate import EVERYTHING, QUORUM, USER, consume_all
 from tests.lab.replication.messages import PROPERTIES, make_bodies, publish, read_bodies
 from tests.lab.waiting import poll_until
-from warren.running.region import api_path
+from warren.clients.stack.region import api_path
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
 

@@ -12,7 +12,7 @@ from tests.lab.fenced import running_stack
 from tests.lab.messaging import QUEUE, VHOST
 from tests.lab.replication.estate import QUORUM, STREAM, USER, Replicated, consume_all
 from tests.lab.waiting import poll_until
-from warren.recovery.detection.voters import parse_voter
+from warren.recover.detection.voters import parse_voter
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
 

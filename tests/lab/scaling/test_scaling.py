@@ -9,10 +9,10 @@ import pytest
 from tests.lab.maintenance.site import THREE, Site
 from tests.lab.maintenance.traffic import lossless_traffic
 from tests.lab.waiting import poll_until
+from warren.brokers.cluster_state import broker_names
 from warren.clients.objects import ObjectRef
 from warren.lab.objects import STORAGE_CLASS
-from warren.maintenance.restart import object_uid
-from warren.operations.cluster_state import broker_names
+from warren.maintain.restart import object_uid
 
 pytestmark = [pytest.mark.own_lab, pytest.mark.usefixtures("refusals_are_expected")]
 

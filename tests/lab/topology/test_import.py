@@ -14,11 +14,11 @@ from tests.support.random_settings import PREFIX
 from warren.components.settings import parse
 from warren.components.settings.models.topology.permissions import ALL_BUT_LINK_OBJECTS
 from warren.components.topology import LinkDefinitions, build_definitions
-from warren.importing.convert import convert_to_stack
-from warren.importing.notes import Notes
-from warren.importing.source import ImportSource
-from warren.scaffold.contexts import KubeContext
-from warren.scaffold.stack import NewStackOptions
+from warren.setup.importing.convert import convert_to_stack
+from warren.setup.importing.notes import Notes
+from warren.setup.importing.source import ImportSource
+from warren.setup.new_project.contexts import KubeContext
+from warren.setup.new_project.stack import NewStackOptions
 
 pytestmark = pytest.mark.lab
 

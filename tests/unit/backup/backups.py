@@ -4,11 +4,11 @@ import hashlib
 import json
 import struct
 
-from warren.backup import contents
-from warren.backup.repository import Repository
 from warren.clients.streams import ExecResult
 from warren.components.legacy.copies.replay_routes import build_replay_routes
 from warren.components.settings.models.topology.vhost import Vhost
+from warren.maintain.backup import contents
+from warren.maintain.backup.repository import Repository
 
 COPY = {"source": "east", "vhost": "shop", "exchange": "orders", "stream": "copy"}
 SHOP = Vhost.model_validate(

@@ -6,8 +6,8 @@ import json
 import pytest
 
 from tests.unit.backup.backups import Backups, beat
-from warren.backup.replica_records import AMQP_091, EVENT, OFFSET, ReplicaRecord
 from warren.errors import WarrenError
+from warren.maintain.backup.replica_records import AMQP_091, EVENT, OFFSET, ReplicaRecord
 
 
 def event(**fields):

@@ -10,10 +10,10 @@ import pytest
 from typer.testing import CliRunner
 
 from tests.support.patience import PATIENCE
-from warren.backup.jobs import IDLE_SCRIPT
 from warren.cli.app import app
 from warren.clients.streams import ExecResult
 from warren.errors import WarrenError
+from warren.maintain.backup.jobs import IDLE_SCRIPT
 
 
 class Cluster:
@@ -54,7 +54,7 @@ def stack_outputs(monkeypatch):
     regions = {"east": Cluster(), "west": Cluster()}
     found = SimpleNamespace(regions=regions, lost=[], primary="west", namespace="rabbitmq")
     monkeypatch.setattr("warren.cli.backup.load_outputs", lambda *_: found)
-    monkeypatch.setattr("warren.backup.jobs.POLL_SECONDS", 0)
+    monkeypatch.setattr("warren.maintain.backup.jobs.POLL_SECONDS", 0)
     for module in ("cli.backup", "backup.storage"):
         monkeypatch.setattr(f"warren.{module}.open_cluster", lambda _, name, __: regions[name])
     yield found
@@ -103,7 +103,7 @@ def test_a_lost_regions_backups_are_read_in_another_unless_they_are_on_its_volum
         assert (cluster, command[1]) == (stack_outputs.regions["west"], "RESTIC_REPOSITORY=east")
         return ExecResult(0, '[{"id": "1a2b", "tags": ["time=0", "messages=1200", "gap=1"]}]', "")
 
-    monkeypatch.setattr("warren.backup.storage.exec_in_pod", execute)
+    monkeypatch.setattr("warren.maintain.backup.storage.exec_in_pod", execute)
     stack_outputs.lost, stack_outputs.regions["east"].gone = ["east"], True
     listed = backup("list", "--region", "east").stdout
     assert "1a2b  definitions, 1,200 messages of other regions; GAP" in listed

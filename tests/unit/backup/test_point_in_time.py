@@ -7,10 +7,10 @@ from pathlib import Path
 import pytest
 
 from tests.unit.backup.backups import beat
-from warren.backup import times
 from warren.clients.streams import ExecResult
-from warren.copies.backup.records import CopyRecord, read_records
 from warren.errors import WarrenError
+from warren.legacy.copies.backup.records import CopyRecord, read_records
+from warren.maintain.backup import times
 
 
 def taken(contents, queue):

@@ -8,9 +8,9 @@ from unittest import mock
 import pytest
 from typer.testing import CliRunner
 
-from warren.backup import definitions
 from warren.cli.app import app
 from warren.errors import WarrenError
+from warren.maintain.backup import definitions
 
 NODE = {"name": "rabbit@rabbitmq-0.nodes", "disk_free": 10**6, "disk_free_limit": 1000}
 
@@ -31,7 +31,7 @@ def east(backups, monkeypatch):
 
     found.api.get = get
     for name in ("_TICK_SECONDS", "_COUNT_SECONDS"):
-        monkeypatch.setattr(f"warren.backup.restore.{name}", 0)
+        monkeypatch.setattr(f"warren.maintain.backup.restore.{name}", 0)
     known = SimpleNamespace(primary="east", regions={"east": None})
     for name, value in {
         "cli.restore.load_outputs": known,

@@ -5,8 +5,8 @@ import pytest
 
 from warren.components.legacy.copies.replay_routes import build_replay_routes
 from warren.components.settings.models.topology.vhost import Vhost
-from warren.copies.backup.records import CopyRecord
-from warren.copies.backup.routing import Route
+from warren.legacy.copies.backup.records import CopyRecord
+from warren.legacy.copies.backup.routing import Route
 
 
 def route(exchanges, *bindings):

@@ -10,13 +10,13 @@ from unittest import mock
 
 import pytest
 
-from warren.backup.storage import BackupStorage
 from warren.errors import WarrenError
+from warren.maintain.backup.storage import BackupStorage
 
 PROGRAM = """
 import os, signal, sys
 from unittest import mock
-from warren.backup import storage
+from warren.maintain.backup import storage
 
 number = signal.Signals[sys.argv[1]]
 signal.signal(number, signal.SIG_DFL)
@@ -70,8 +70,8 @@ def test_another_regions_repository_is_checked_without_writing_a_lock(monkeypatc
     execute = mock.Mock()
     monkeypatch.setattr(BackupStorage, "_open_jobs", mock.Mock())
     monkeypatch.setattr(BackupStorage, "_choose_reader", lambda *_: mock.MagicMock(region=reader))
-    monkeypatch.setattr("warren.backup.storage.exec_in_pod", execute)
-    monkeypatch.setattr("warren.backup.storage.Repository", lambda _, restic, *__: restic)
+    monkeypatch.setattr("warren.maintain.backup.storage.exec_in_pod", execute)
+    monkeypatch.setattr("warren.maintain.backup.storage.Repository", lambda _, restic, *__: restic)
     with contextlib.ExitStack() as cleanup:
         BackupStorage(None, None, "west", print, cleanup).open_repository("east")(
             ["check"], 1, None

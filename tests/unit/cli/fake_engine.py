@@ -3,9 +3,9 @@
 from dataclasses import replace
 from types import SimpleNamespace
 
-from warren.engines.base import EngineResult
-from warren.status.links import LinkStatus
-from warren.status.status_model import RegionStatus, StackStatus
+from warren.deploy.engines.base import EngineResult
+from warren.observe.status.links import LinkStatus
+from warren.observe.status.status_model import RegionStatus, StackStatus
 
 SAME = EngineResult({"same": 3}, (), {})
 
@@ -14,10 +14,10 @@ def ends_with(monkeypatch, result, status=None, repaired=(), name="embedded"):
     """Has engines do nothing, with this result, and the estate be as given after it."""
     engine = SimpleNamespace(name=name, outputs=lambda: None)
     engine.up = engine.down = lambda _say: result
-    monkeypatch.setattr("warren.engines.select.select_engine", lambda *_: engine)
-    monkeypatch.setattr("warren.runtime.labs.ensure_lab", lambda *_: False)
+    monkeypatch.setattr("warren.deploy.engines.select.select_engine", lambda *_: engine)
+    monkeypatch.setattr("warren.project.labs.ensure_lab", lambda *_: False)
     monkeypatch.setattr(
-        "warren.status.waiting.repair_and_wait",
+        "warren.observe.status.waiting.repair_and_wait",
         lambda *_, wait=True: (repaired, status if wait else None),
     )
 

@@ -16,12 +16,12 @@ from tests.support.patience import PATIENCE
 from warren.cli import app as cli
 from warren.clients.reasons import Reason, UnansweredError
 from warren.components import __version__
-from warren.engines.embedded.engine import EmbeddedEngine
+from warren.deploy.engines.embedded.engine import EmbeddedEngine
 from warren.errors import WarrenError
 from warren.plan.model import Plan, Step
+from warren.plan.sdk.program import ProgramRun
 from warren.plan.text import format_plan_tree
-from warren.runtime.project import read_project
-from warren.sdk.program import ProgramRun
+from warren.project.project import read_project
 
 ROOT = Path(__file__).parents[3]
 COMMANDS = (

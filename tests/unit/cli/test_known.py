@@ -10,14 +10,14 @@ from typer.main import get_command
 from tests.unit.recovery.estate import KNOWN
 from tests.unit.status.regions import estate
 from warren.cli.app import app
+from warren.clients.stack.outputs import parse_outputs
 from warren.components.shared.stack_outputs import serialize_outputs
-from warren.copies.replay import text as module
-from warren.copies.replay.request import ReplayJob, ReplayProgress
-from warren.copies.replay.text import ReplayProgressPrinter
-from warren.deployment.outputs import load_outputs
+from warren.deploy.outputs import load_outputs
 from warren.errors import WarrenError
-from warren.running.outputs import parse_outputs
-from warren.status.status import fetch_status
+from warren.legacy.copies.replay import text as module
+from warren.legacy.copies.replay.request import ReplayJob, ReplayProgress
+from warren.legacy.copies.replay.text import ReplayProgressPrinter
+from warren.observe.status.status import fetch_status
 
 GROUP = get_command(app)
 
@@ -52,7 +52,7 @@ def test_break_glass_works_without_a_project(clone, monkeypatch, tmp_path_factor
     with pytest.raises(WarrenError, match="--break-glass CONTEXT"):
         load_outputs(tmp_path_factory.mktemp("empty"), "prod", "embedded")
     monkeypatch.setattr(
-        "warren.deployment.outputs.read_outputs_from_region", lambda context, *_: (context, KNOWN)
+        "warren.deploy.outputs.read_outputs_from_region", lambda context, *_: (context, KNOWN)
     )
     assert load_outputs(Path("/nowhere"), "prod", "auto", "kind-west") == ("kind-west", KNOWN)
 

@@ -13,13 +13,13 @@ from tests.support.paths import PROJECT
 from tests.unit.recovery.brokers import East, answering
 from tests.unit.recovery.estate import KNOWN
 from warren.cli.app import app
-from warren.copies import unreplicated
-from warren.copies.leftovers.queues import expired_queue_name, quarantine_queue_name
-from warren.recovery.journal.entry import StepRecord
-from warren.recovery.journal.history import History
-from warren.recovery.journal.journal import create_entry
+from warren.legacy.copies import unreplicated
+from warren.legacy.copies.leftovers.queues import expired_queue_name, quarantine_queue_name
+from warren.recover.journal.entry import StepRecord
+from warren.recover.journal.history import History
+from warren.recover.journal.journal import create_entry
 
-MODULE = importlib.import_module("warren.copies.commands.leftovers")
+MODULE = importlib.import_module("warren.legacy.copies.commands.leftovers")
 
 
 @pytest.fixture
@@ -152,7 +152,7 @@ def test_an_interruption_leaves_the_move_to_the_brokers(east, monkeypatch):
     def interrupted(*_: object, **__: object) -> None:
         raise KeyboardInterrupt
 
-    monkeypatch.setattr("warren.copies.leftovers.quarantine.run_moves", interrupted)
+    monkeypatch.setattr("warren.legacy.copies.leftovers.quarantine.run_moves", interrupted)
     done = asked("--set-aside", "--yes")
     assert done.exit_code == 130
     assert "the brokers finish the move" in done.stderr
@@ -160,7 +160,7 @@ def test_an_interruption_leaves_the_move_to_the_brokers(east, monkeypatch):
 
 
 def test_unmoved_messages_exit_with_1(east: East, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("warren.copies.leftovers.shovels.ROUNDS", 1)
+    monkeypatch.setattr("warren.legacy.copies.leftovers.shovels.ROUNDS", 1)
     east.on_look.append(
         lambda: east.shovels.update({name: (2, given) for name, (_, given) in east.shovels.items()})
     )

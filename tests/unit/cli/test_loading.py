@@ -15,8 +15,12 @@ LIGHT = [
     *("warren.cli.status", "warren.cli.outputs", "warren.cli.client", "warren.cli.app"),
     *("warren.cli.failover", "warren.cli.switchover", "warren.cli.history"),
     *("warren.cli.failback", "warren.cli.drill", "warren.cli.dashboard"),
-    *("warren.copies.commands.replay", "warren.copies.commands.leftovers", "warren.cli.disconnect"),
-    "warren.status.status",
+    *(
+        "warren.legacy.copies.commands.replay",
+        "warren.legacy.copies.commands.leftovers",
+        "warren.cli.disconnect",
+    ),
+    "warren.observe.status.status",
 ]
 
 SCRIPT = """
@@ -120,5 +124,5 @@ def test_querying_a_stack_imports_no_sdk(tmp_path: Path) -> None:
 
 
 def test_import_check_detects_heavy_modules() -> None:
-    assert "pulumi" in heavy(loaded(SCRIPT, "warren.sdk.program"))
+    assert "pulumi" in heavy(loaded(SCRIPT, "warren.plan.sdk.program"))
     assert heavy(["warren.components.links", "pulumi_aws.ec2", "kubernetes.client"])

@@ -11,13 +11,13 @@ from typer.testing import CliRunner
 
 from tests.golden.cases import HERE as GOLDEN
 from warren.cli.app import app
-from warren.comparison import text as comparison
-from warren.comparison import violations
-from warren.comparison.compare import ViolationDiff, compare_with_reference
-from warren.comparison.description import describe_project
 from warren.errors import WarrenError
+from warren.plan.comparison import text as comparison
+from warren.plan.comparison import violations
+from warren.plan.comparison.compare import ViolationDiff, compare_with_reference
+from warren.plan.comparison.description import describe_project
 from warren.plan.policies import Violation
-from warren.runtime.project import read_project
+from warren.project.project import read_project
 
 ROOT = Path(__file__).parents[3]
 
@@ -51,7 +51,7 @@ def same_program(monkeypatch: pytest.MonkeyPatch) -> None:
                 )
         return known[key]
 
-    monkeypatch.setattr("warren.comparison.compare.describe_in_subprocess", described)
+    monkeypatch.setattr("warren.plan.comparison.compare.describe_in_subprocess", described)
 
 
 def commit(directory):
@@ -75,7 +75,7 @@ def test_program_and_config_are_compared_with_a_reference(repository):
     edit(repository, "_probe(5, 3)", "_probe(7, 3)", "components/rabbitmq/broker/pod.py")
     edit(repository, "max_length: 1000 ", "max_length: 2000 ")
     # The old version's own engine has no say: it may be one that can't answer.
-    edit(repository, "import hashlib", "import nothing", "warren/comparison/description.py")
+    edit(repository, "import hashlib", "import nothing", "warren/plan/comparison/description.py")
     subprocess.run(["git", "add", "-A"], cwd=repository, check=True)
     shutil.copy(repository / "Pulumi.t.yaml", repository / "Pulumi.new.yaml")
     result = compare_with_reference(repository, "t", "HEAD")

@@ -16,7 +16,7 @@ from typer.main import get_command
 import warren
 from warren.cli.app import app
 from warren.lab.cli import app as lab
-from warren.runtime.suggestions import UNKNOWN_STACK, suggest_command
+from warren.project.suggestions import UNKNOWN_STACK, suggest_command
 
 SOURCE = Path(warren.__file__).parent
 GROUPS: dict[str, Any] = {"warren": get_command(app), "lab": get_command(lab)}

@@ -10,7 +10,7 @@ from tests.support.paths import PROJECT
 from tests.unit.cli.fake_engine import SAME, ends_with, estate
 from warren.cli.app import app
 from warren.cli.terminal import format_for_stream, wrap_and_colour
-from warren.engines.base import EngineResult
+from warren.deploy.engines.base import EngineResult
 from warren.values import mark_secret
 
 COLUMNS = 48
@@ -69,7 +69,7 @@ def test_up_output_fits_the_terminal(monkeypatch):
 
 def test_down_output_is_formatted_for_the_terminal(monkeypatch):
     ends_with(monkeypatch, EngineResult({"delete": 3}, (), {}), name="pulumi")
-    monkeypatch.setattr("warren.runtime.labs.delete_lab", lambda *_: True)
+    monkeypatch.setattr("warren.project.labs.delete_lab", lambda *_: True)
     monkeypatch.setattr("warren.cli.common.format_for_stream", lambda text: f"({text})")
     lines = printed(monkeypatch, "down", "--yes", "--lab", "--stack", "dev")
     assert lines == ["(3 resources of 'dev' deleted.)", "(The lab is deleted.)"]

@@ -11,7 +11,7 @@ from typer.testing import CliRunner
 from tests.support.paths import PROJECT
 from tests.unit.cli.fake_engine import SAME, ends_with, estate
 from warren.cli.app import app
-from warren.engines.base import EngineResult
+from warren.deploy.engines.base import EngineResult
 from warren.values import mark_secret
 
 
@@ -43,16 +43,16 @@ def test_lasting_problem_is_reported_without_failing_up(run_up):
 def end_with_primary_east(monkeypatch, was, ready=3):
     """Returns the engine's result, and a list that gets the earlier primary of each journaled promotion."""
     monkeypatch.setattr(
-        "warren.running.outputs.parse_stack_outputs", lambda found: SimpleNamespace(**found)
+        "warren.clients.stack.outputs.parse_stack_outputs", lambda found: SimpleNamespace(**found)
     )
     journaled = []
     monkeypatch.setattr(
-        "warren.recovery.promotion.by_update.ensure_promotion_journaled",
+        "warren.recover.promotion.by_update.ensure_promotion_journaled",
         lambda before, *_, **__: journaled.append(before),
     )
     brokers = SimpleNamespace(list_ready=lambda: range(ready), fetch_replica_count=lambda: 3)
-    monkeypatch.setattr("warren.deployment.deploy.open_cluster", lambda *_: None)
-    monkeypatch.setattr("warren.deployment.deploy.Brokers", lambda *_: brokers)
+    monkeypatch.setattr("warren.deploy.deploy.open_cluster", lambda *_: None)
+    monkeypatch.setattr("warren.deploy.deploy.Brokers", lambda *_: brokers)
     outputs = {"primary": "east", "namespace": "rabbitmq"}
     return EngineResult({}, (), outputs, previous_primary=was), journaled
 
@@ -136,7 +136,7 @@ RUNS = (
 )
 def test_json_has_its_schema_and_is_deterministic(monkeypatch, schema, arguments):
     told = []
-    monkeypatch.setattr("warren.runtime.timing.Stopwatch.to_json", lambda _: {})
+    monkeypatch.setattr("warren.project.timing.Stopwatch.to_json", lambda _: {})
     for result, repaired in RUNS:
         ends_with(monkeypatch, result, None, repaired)
         monkeypatch.setattr(

@@ -5,7 +5,7 @@ from contextlib import closing
 
 from tests.support.api_server import ApiServer
 from warren.clients.kubernetes import Cluster
-from warren.sdk.program import WORKERS
+from warren.plan.sdk.program import WORKERS
 
 
 def test_no_write_of_a_burst_is_dropped(tmp_path):

@@ -16,7 +16,7 @@ import pytest
 from tests.support.addresses import make_cluster
 from warren.clients.kubeconfig import ApiAccess, load_access
 from warren.clients.reasons import UnansweredError
-from warren.engines.embedded.certificates import create_resource
+from warren.deploy.engines.embedded.certificates import create_resource
 from warren.errors import WarrenError
 from warren.values import reveal_secrets
 

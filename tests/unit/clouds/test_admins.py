@@ -6,10 +6,10 @@ import pytest
 
 from tests.support.cloud_regions import CONTEXT, settings
 from tests.support.recorder import record
-from warren.comparison.renames import rename_resources
 from warren.components.clouds import build_cloud
 from warren.components.guards import guard
 from warren.components.state.deployed import DeployedState
+from warren.plan.comparison.renames import rename_resources
 
 ANN, BOB, EVE = (f"arn:aws:iam::123456789012:role/team/{name}" for name in ("ann", "bob", "eve"))
 TYPES = ("AccessEntry", "AccessPolicyAssociation")

@@ -7,10 +7,10 @@ import pytest
 from tests.support.cloud_regions import CONTEXT, settings
 from tests.support.recorder import record
 from tests.unit.clouds.plans import plan
-from warren.comparison.consequences import ResourceChange, list_consequences
 from warren.components.clouds import build_cloud
 from warren.components.clouds.azure.names import VIRTUAL_MACHINE_CONTRIBUTOR
 from warren.components.settings.models.clouds.azure.changes import describe_disk_groups
+from warren.plan.comparison.consequences import ResourceChange, list_consequences
 
 
 @cache

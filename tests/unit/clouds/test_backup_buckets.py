@@ -9,7 +9,6 @@ from tests.support.cloud_regions import CLOUDS, region, values
 from tests.support.dev_values import collect_errors
 from tests.support.recorder import record
 from tests.unit.clouds.buckets import MANAGED, PLACES, parse_pair, register_pair
-from warren.comparison.consequences import ResourceChange, list_consequences
 from warren.components.clouds.azure import names
 from warren.components.program import build
 from warren.components.settings import parse
@@ -17,6 +16,7 @@ from warren.components.settings.models.backup import plan_buckets
 from warren.components.settings.models.clouds import registry
 from warren.components.settings.rules.warnings import list_warnings
 from warren.plan.aws_policy import build_aws_policy
+from warren.plan.comparison.consequences import ResourceChange, list_consequences
 
 ROLE = "arn:aws:iam::123456789012:role/backup"
 

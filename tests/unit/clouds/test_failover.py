@@ -7,14 +7,14 @@ import pytest
 from tests.support.cloud_regions import CLOUDS, CONTEXT, region, settings, values
 from tests.support.paths import ROOT
 from tests.unit.clouds.programs import NAMINGS, create_provider, run
-from warren.comparison.compare import compare_descriptions
-from warren.comparison.description import describe_project
 from warren.components.clouds import build_cloud
 from warren.components.clouds.contract import import_cloud_module
 from warren.components.clouds.dns.contract import NamingArgs, RegionAddress
 from warren.components.settings import parse
 from warren.components.settings.models.clouds import registry
-from warren.runtime.project import Project
+from warren.plan.comparison.compare import compare_descriptions
+from warren.plan.comparison.description import describe_project
+from warren.project.project import Project
 
 SKIPPED = {"skipCredentialsValidation", "skipRequestingAccountId"}
 """The settings without which AWS' provider calls STS when it starts."""

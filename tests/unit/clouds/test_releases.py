@@ -11,8 +11,8 @@ import pytest
 from tests.support.cloud_regions import CLOUDS
 from tests.unit.clouds.plans import plan
 from tests.unit.clouds.release import FOLDER
-from warren.comparison.cloud_replacement import cloud_replacement_paths
-from warren.comparison.ignore_changes import apply_ignore_changes
+from warren.plan.comparison.cloud_replacement import cloud_replacement_paths
+from warren.plan.comparison.ignore_changes import apply_ignore_changes
 from warren.plan.differences import diff
 from warren.plan.replacement import replacement_paths
 

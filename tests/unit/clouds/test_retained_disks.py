@@ -4,12 +4,12 @@ import pytest
 
 from tests.support.cloud_regions import region, values
 from tests.support.paths import ROOT
-from warren.comparison.consequences.stack import describe_stack_changes
-from warren.comparison.description import describe_project
 from warren.components.guards.losses import find_losses
 from warren.components.settings.models.clouds import registry
 from warren.components.state.resources import ResourceKey
-from warren.runtime.project import Project
+from warren.plan.comparison.consequences.stack import describe_stack_changes
+from warren.plan.comparison.description import describe_project
+from warren.project.project import Project
 
 CLASS = "kubernetes:storage.k8s.io/v1:StorageClass"
 

@@ -6,12 +6,12 @@ import pytest
 
 from tests.support.paths import ROOT
 from tests.support.stack_files import read_sample
-from warren.comparison.compare import compare_descriptions
-from warren.comparison.consequences import ResourceChange, list_consequences
-from warren.comparison.description import describe_project
-from warren.comparison.property_diff import diff_properties
 from warren.components.shared.engine_protocol import LOST_CONTEXT
-from warren.runtime.project import Project
+from warren.plan.comparison.compare import compare_descriptions
+from warren.plan.comparison.consequences import ResourceChange, list_consequences
+from warren.plan.comparison.description import describe_project
+from warren.plan.comparison.property_diff import diff_properties
+from warren.project.project import Project
 
 AWS = "service.beta.kubernetes.io/aws-load-balancer-"
 AZURE = "service.beta.kubernetes.io/azure-"

@@ -2,7 +2,7 @@
 
 import pytest
 
-from warren.comparison.compare import compare_descriptions
+from warren.plan.comparison.compare import compare_descriptions
 from warren.values import UNKNOWN
 
 

@@ -11,13 +11,13 @@ from hypothesis import strategies as st
 
 from tests.golden.cases import compare_named_case
 from tests.unit.clouds.made_up.facts import FACTS
-from warren.comparison import text as comparison
-from warren.comparison.cloud_replacement import cloud_replacement_paths
-from warren.comparison.diagram import render_diagram
-from warren.comparison.property_diff import diff_properties
 from warren.components.settings.models.clouds import registry
+from warren.plan.comparison import text as comparison
+from warren.plan.comparison.cloud_replacement import cloud_replacement_paths
+from warren.plan.comparison.diagram import render_diagram
+from warren.plan.comparison.property_diff import diff_properties
 from warren.plan.differences import PropertyChange
-from warren.sdk.annotations import argument_properties, is_arguments_class, resource_properties
+from warren.plan.sdk.annotations import argument_properties, is_arguments_class, resource_properties
 from warren.values import UNKNOWN, mark_secret
 
 NAMED, FORMATTED = {"name": "d"}, "the same content, formatted differently"

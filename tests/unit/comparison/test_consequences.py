@@ -4,12 +4,12 @@ import re
 
 import pytest
 
-from warren.comparison.consequences import ResourceChange, list_consequences
-from warren.comparison.consequences.access import is_open_to_internet
-from warren.comparison.consequences.images import describe_image_change, image_version
-from warren.comparison.ignore_changes import apply_ignore_changes
-from warren.comparison.property_diff import diff_properties
 from warren.components.settings.models.stack import NODES_CA
+from warren.plan.comparison.consequences import ResourceChange, list_consequences
+from warren.plan.comparison.consequences.access import is_open_to_internet
+from warren.plan.comparison.consequences.images import describe_image_change, image_version
+from warren.plan.comparison.ignore_changes import apply_ignore_changes
+from warren.plan.comparison.property_diff import diff_properties
 from warren.plan.replacement import replacement_paths
 
 AKS = "azure-native:containerservice:ManagedCluster"

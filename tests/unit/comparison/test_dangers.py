@@ -7,7 +7,7 @@ import pytest
 import yaml
 
 from tests.support.comparisons import compare_change
-from warren.comparison import text as comparison
+from warren.plan.comparison import text as comparison
 
 CASES = yaml.safe_load(Path(__file__).with_name("dangers.yaml").read_text("utf-8"))
 

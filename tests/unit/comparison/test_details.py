@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 from tests.golden.cases import compare_named_case
-from warren.comparison import text as comparison
-from warren.comparison.compare import Difference
+from warren.plan.comparison import text as comparison
+from warren.plan.comparison.compare import Difference
 from warren.plan.differences import PropertyChange
 
 SERVICE = "kubernetes:core/v1:Service"

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from warren.comparison.erlang_programs import unpack_config_map
-from warren.comparison.property_diff import diff_properties
 from warren.components.shared.erlang_archive import pack_modules
+from warren.plan.comparison.erlang_programs import unpack_config_map
+from warren.plan.comparison.property_diff import diff_properties
 
 
 def describe_plugin(digest: str, source: str) -> dict[str, Any]:

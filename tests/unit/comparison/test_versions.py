@@ -5,9 +5,9 @@ import subprocess
 
 import pytest
 
-from warren.comparison.versions import checkout
 from warren.errors import WarrenError
-from warren.runtime.project import read_project
+from warren.plan.comparison.versions import checkout
+from warren.project.project import read_project
 
 
 @pytest.fixture

@@ -8,12 +8,12 @@ import pytest
 from tests.support.dev_values import collect_errors, stack_with_shape
 from tests.support.erlang_programs import read_packed_modules
 from tests.support.recorder import record
-from warren.comparison.consequences import ResourceChange, list_consequences
 from warren.components.backup.storage import resolve_storage_access
 from warren.components.program import build
 from warren.components.settings import SettingsError, parse
 from warren.components.settings.models.backup import BackupStorage
 from warren.components.settings.rules.warnings import list_warnings
+from warren.plan.comparison.consequences import ResourceChange, list_consequences
 
 ROLE = "arn:aws:iam::111122223333:role/backup"
 CLIENT = "00000000-0000-0000-0000-000000000001"

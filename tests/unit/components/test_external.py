@@ -8,10 +8,10 @@ import pytest
 from tests.support.certificates import CA
 from tests.support.dev_values import collect_errors, stack_with_shape
 from tests.support.recorder import record, secret_content
-from warren.comparison.description import _comparable_definitions
 from warren.components.program import build
 from warren.components.settings import parse
 from warren.components.settings.rules.warnings import list_warnings
+from warren.plan.comparison.description import _comparable_definitions
 from warren.policies import find_violations, resource_from_registration
 from warren.policies.inputs import find_definitions
 from warren.policies.rules.links import RULES

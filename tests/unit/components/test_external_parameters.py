@@ -15,8 +15,8 @@ from warren.components.links.external_parameters import ExternalParameters
 from warren.components.program import build
 from warren.components.settings import SettingsError, parse
 from warren.components.settings.rules.warnings import list_warnings
-from warren.runtime.passwords import UNKNOWN_CERTIFICATE, read_secrets
-from warren.runtime.project import Project
+from warren.project.passwords import UNKNOWN_CERTIFICATE, read_secrets
+from warren.project.project import Project
 
 PEM = f"{UNKNOWN_CERTIFICATE}\nhunter"
 FILE = "/etc/rabbitmq-links/external.far.client.pem"

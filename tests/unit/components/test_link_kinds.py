@@ -17,7 +17,7 @@ from warren.components.program import build
 from warren.components.settings import SettingsError, parse
 from warren.components.settings.models.links import register_link_kind_temporarily
 from warren.components.shared.stack_outputs import parse_link_outputs
-from warren.status.links import assess_link
+from warren.observe.status.links import assess_link
 
 
 @pytest.fixture(autouse=True)

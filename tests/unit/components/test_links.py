@@ -20,8 +20,8 @@ from warren.components.settings.models.links.federation import UNFETCHED_POLICY
 from warren.components.shared.link_monitoring import LinkMonitoring
 from warren.components.shared.stack_outputs import LinkOutputs
 from warren.components.topology.definitions import build_definitions
-from warren.status.drift import MEMORY, find_drift
-from warren.status.links import assess_link
+from warren.observe.status.drift import MEMORY, find_drift
+from warren.observe.status.links import assess_link
 
 SHOP = {
     "exchanges": {"orders": {}, "audit": {"type": "direct"}},

@@ -15,7 +15,7 @@ from warren.components.shared.stack_outputs import (
     parse_stack_outputs,
     serialize_outputs,
 )
-from warren.status.reconcile import restore_administrators
+from warren.observe.status.reconcile import restore_administrators
 
 
 def test_foreign_outputs_skip_restoring_the_administrator(tmp_path: Path) -> None:

@@ -9,7 +9,7 @@ from tests.support.pages import CLOUD_TITLES, read_section
 from tests.support.paths import ROOT
 from warren.components.settings import parse
 from warren.components.settings.values import parse_quantity
-from warren.scaffold.files import read_sample_stack
+from warren.setup.new_project.files import read_sample_stack
 
 FILES = [
     file

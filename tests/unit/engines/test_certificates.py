@@ -7,7 +7,7 @@ from cryptography import x509
 from cryptography.hazmat.primitives import serialization
 from cryptography.x509.oid import ExtendedKeyUsageOID
 
-from warren.engines.embedded.certificates import create_resource
+from warren.deploy.engines.embedded.certificates import create_resource
 from warren.errors import WarrenError
 from warren.plan.renewal import is_renewal_due
 from warren.values import is_secret, reveal_secrets

@@ -16,10 +16,10 @@ from tests.support.patience import PATIENCE
 from tests.support.projects import PROGRAM, ignore_progress, run_embedded_up
 from tests.support.samples import mark_others_as_soak
 from warren.clients.objects import pluralize_kind
-from warren.engines.base import EngineOptions
-from warren.engines.embedded.engine import EmbeddedEngine
+from warren.deploy.engines.base import EngineOptions
+from warren.deploy.engines.embedded.engine import EmbeddedEngine
 from warren.errors import WarrenError
-from warren.runtime.lock import lock_stack
+from warren.project.lock import lock_stack
 from warren.values import has_marker, mask_secrets, reveal_secrets
 
 ROOT = Path(__file__).parents[3]
@@ -187,8 +187,8 @@ import sys
 from pathlib import Path
 sys.path.insert(0, sys.argv[1])
 from warren.errors import WarrenError
-from warren.engines.embedded.engine import EmbeddedEngine
-from warren.runtime.project import read_project
+from warren.deploy.engines.embedded.engine import EmbeddedEngine
+from warren.project.project import read_project
 try:
     EmbeddedEngine(read_project(Path(sys.argv[2]), "test")).up(lambda text: print(text, flush=True))
 except WarrenError as error:

@@ -6,7 +6,7 @@ import pytest
 
 from tests.support.projects import Make, run_embedded_up
 from warren.errors import WarrenError
-from warren.runtime.stopping import INTERRUPTED, Stop
+from warren.project.stopping import INTERRUPTED, Stop
 
 
 def test_interrupted_up_reports_only_the_interruption(

@@ -10,11 +10,11 @@ import yaml
 from tests.support.projects import ignore_progress
 from tests.unit.recovery.estate import KNOWN
 from warren.components.shared.stack_outputs import parse_stack_outputs, serialize_outputs
-from warren.engines.output_roles import update_output_roles
-from warren.engines.pulumi.recovery import read_state_summary
+from warren.deploy.engines.output_roles import update_output_roles
+from warren.deploy.engines.pulumi.recovery import read_state_summary
 from warren.plan.state import StackState
-from warren.runtime.lock import lock_stack
-from warren.runtime.project import read_project
+from warren.project.lock import lock_stack
+from warren.project.project import read_project
 
 
 def _project(directory):

@@ -4,7 +4,7 @@ import pytest
 
 from tests.support.api_server import ApiServer
 from tests.support.projects import run_embedded_up
-from warren.engines.embedded.ignore_changes import drop_foreign_fields, keep_ignored_fields
+from warren.deploy.engines.embedded.ignore_changes import drop_foreign_fields, keep_ignored_fields
 
 SET = "/apis/apps/v1/namespaces/space/statefulsets/brokers"
 PROGRAM = """

@@ -6,13 +6,13 @@ import pytest
 
 from tests.support.api_server import ApiServer
 from tests.support.projects import ignore_progress
-from warren.engines import text
-from warren.engines.base import EngineOptions
-from warren.engines.embedded.engine import EmbeddedEngine
+from warren.deploy.engines import text
+from warren.deploy.engines.base import EngineOptions
+from warren.deploy.engines.embedded.engine import EmbeddedEngine
 from warren.errors import WarrenError
 from warren.plan.text import format_plan_tree
-from warren.runtime.declared_roles import read_lost_regions
-from warren.runtime.project import Project, read_project
+from warren.project.declared_roles import read_lost_regions
+from warren.project.project import Project, read_project
 
 PROGRAM = """
 import pulumi, pulumi_kubernetes as k, pulumi_random as random

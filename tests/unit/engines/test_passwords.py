@@ -4,7 +4,7 @@ import string
 
 import pytest
 
-from warren.engines.embedded.passwords import SPECIAL, create_resource
+from warren.deploy.engines.embedded.passwords import SPECIAL, create_resource
 from warren.errors import WarrenError
 from warren.values import is_secret, reveal_secrets
 

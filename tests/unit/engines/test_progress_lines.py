@@ -5,8 +5,8 @@ from types import SimpleNamespace
 import pytest
 
 from warren.clients.objects import ObjectRef
-from warren.engines.embedded import waiting
-from warren.engines.embedded.engine import EmbeddedEngine
+from warren.deploy.engines.embedded import waiting
+from warren.deploy.engines.embedded.engine import EmbeddedEngine
 from warren.errors import WarrenError
 
 BROKERS = ObjectRef("apps/v1", "StatefulSet", "rabbitmq", "rabbitmq")

@@ -15,8 +15,8 @@ from warren.cli.app import app
 from warren.errors import WarrenError
 from warren.plan.renewal import replace_certificates
 from warren.plan.state import StackState
-from warren.runtime.certificates import parse_certificates
-from warren.runtime.project import read_project
+from warren.project.certificates import parse_certificates
+from warren.project.project import read_project
 from warren.values import reveal_secrets
 
 PROGRAM = """

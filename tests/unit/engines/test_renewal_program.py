@@ -10,7 +10,7 @@ SCRIPT = """
 import asyncio, logging
 from types import SimpleNamespace
 from pulumi.runtime import run_in_stack
-from warren.engines.pulumi import renewal
+from warren.deploy.engines.pulumi import renewal
 
 class Faulty:
     def __del__(self):

@@ -3,7 +3,7 @@
 import pytest
 
 from tests.support.projects import PROGRAM, ignore_progress, run_embedded_up
-from warren.engines.embedded.engine import EmbeddedEngine
+from warren.deploy.engines.embedded.engine import EmbeddedEngine
 
 COUNTED = """
 import pathlib

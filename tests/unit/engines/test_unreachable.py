@@ -12,10 +12,10 @@ from pulumi.automation.errors import create_command_error
 
 from tests.support.api_server import ApiServer
 from tests.support.projects import ignore_progress, run_embedded_up
-from warren.engines.embedded.engine import EmbeddedEngine
-from warren.engines.pulumi import engine
+from warren.deploy.engines.embedded.engine import EmbeddedEngine
+from warren.deploy.engines.pulumi import engine
 from warren.errors import WarrenError
-from warren.runtime.project import Project
+from warren.project.project import Project
 
 Make = Callable[..., Project]
 

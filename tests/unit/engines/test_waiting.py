@@ -6,8 +6,8 @@ import pytest
 
 from warren.clients.kubernetes import Cluster
 from warren.clients.objects import ObjectRef
-from warren.engines.embedded import waiting
-from warren.engines.embedded.waiting import wait_until_ready
+from warren.deploy.engines.embedded import waiting
+from warren.deploy.engines.embedded.waiting import wait_until_ready
 from warren.errors import WarrenError
 
 JOB = ObjectRef("batch/v1", "Job", "space", "topology")

@@ -18,10 +18,10 @@ from warren.components.program import build
 from warren.components.state import deployed
 from warren.components.state.deployed import DeployedState
 from warren.plan.offline import PlanHandler
-from warren.runtime import passwords
-from warren.runtime.project import Project
-from warren.sdk import direct
-from warren.sdk.monitor import Monitor
+from warren.plan.sdk import direct
+from warren.plan.sdk.monitor import Monitor
+from warren.project import passwords
+from warren.project.project import Project
 
 GUARDED = (
     "pulumi:providers:kubernetes",  # without it, a region leaves its cluster

@@ -13,8 +13,8 @@ from tests.support.changes import copy_with_value
 from tests.support.paths import DEV_FILE
 from tests.support.projects import ignore_progress
 from warren.components.settings.rules.protection import UNDECLARED
-from warren.engines.embedded.engine import EmbeddedEngine
-from warren.runtime.project import read_project
+from warren.deploy.engines.embedded.engine import EmbeddedEngine
+from warren.project.project import read_project
 
 
 class ReadyServer(ApiServer):

@@ -3,9 +3,9 @@
 import pytest
 
 from tests.support.projects import ignore_progress
-from warren.engines.embedded.engine import EmbeddedEngine
+from warren.deploy.engines.embedded.engine import EmbeddedEngine
 from warren.errors import WarrenError
-from warren.runtime.project import read_project
+from warren.project.project import read_project
 
 
 def test_a_dropped_ca_is_refused_and_down_deletes_it(tmp_path):

@@ -29,16 +29,16 @@ from tests.unit.guards.schema_keys import (
     has_one_value,
     list_keys,
 )
-from warren.comparison.compare import Comparison, compare_descriptions
-from warren.comparison.description import PlaceholderHandler, describe_run
 from warren.components.guards import RefusedError, guard
 from warren.components.settings.models.clouds import registry
 from warren.components.shared.engine_protocol import READ_STATE
 from warren.components.state.deployed import DeployedState
+from warren.plan.comparison.compare import Comparison, compare_descriptions
+from warren.plan.comparison.description import PlaceholderHandler, describe_run
 from warren.plan.offline import PlanHandler
+from warren.plan.sdk.program import run_program
 from warren.plan.state import StateEntry
-from warren.runtime.project import Project
-from warren.sdk.program import run_program
+from warren.project.project import Project
 from warren.values import reveal_secrets
 
 KEYS = [name for name in list_keys() if not has_one_value(name)]

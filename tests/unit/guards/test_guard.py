@@ -9,7 +9,7 @@ from tests.support.changes import MISSING
 from tests.support.projects import ignore_progress
 from warren.components.guards import RefusedError
 from warren.components.settings import SettingsError
-from warren.engines.embedded.engine import EmbeddedEngine
+from warren.deploy.engines.embedded.engine import EmbeddedEngine
 from warren.errors import WarrenError
 
 WITHOUT_WEST = {"regions.west": MISSING, "dr": {"primary": "east"}, "tls": MISSING}

@@ -5,9 +5,9 @@ from typing import Any
 
 import pytest
 
+from warren.clients.stack.region import make_silent_error
 from warren.components.settings.models.dr import Dr
-from warren.deployment import live_role
-from warren.running.region import make_silent_error
+from warren.deploy import live_role
 
 DR = Dr.model_validate({"primary": "east", "fence": True, "automatic": {}})
 

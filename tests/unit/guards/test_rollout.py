@@ -19,8 +19,8 @@ from warren.clients.objects import ObjectRef
 from warren.components import failover as replication
 from warren.components.failover.agent import agent
 from warren.components.guards import RefusedError, rollout
-from warren.engines.embedded import objects
-from warren.engines.embedded.engine import EmbeddedEngine
+from warren.deploy.engines.embedded import objects
+from warren.deploy.engines.embedded.engine import EmbeddedEngine
 from warren.errors import WarrenError
 
 RESTART = {"broker.configuration.heartbeat": 20}

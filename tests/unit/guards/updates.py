@@ -10,10 +10,10 @@ from unittest import mock
 
 from tests.support.refactorings import PRELUDE
 from warren.components.shared.engine_protocol import READ_STATE
-from warren.runtime.project import read_project
-from warren.sdk import program as runner
-from warren.sdk.monitor import Monitor, Registration, RegistrationResult
-from warren.sdk.structs import from_struct
+from warren.plan.sdk import program as runner
+from warren.plan.sdk.monitor import Monitor, Registration, RegistrationResult
+from warren.plan.sdk.structs import from_struct
+from warren.project.project import read_project
 from warren.testing.mocks import compute_own_outputs
 
 

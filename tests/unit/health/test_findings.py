@@ -8,9 +8,9 @@ import pytest
 
 from warren.clients.kubernetes import ApiError
 from warren.clients.streams import ExecResult
-from warren.health import brokers, cookies, objects, survey
-from warren.health.findings import Check, Health, RegionHealth
-from warren.runtime.shipped import locate_shipped_folder
+from warren.observe.health import brokers, cookies, objects, survey
+from warren.observe.health.findings import Check, Health, RegionHealth
+from warren.project.shipped import locate_shipped_folder
 
 
 def condition(name, status):

@@ -13,9 +13,9 @@ import pytest
 
 from tests.support.leaks import find_leaked_secrets
 from warren.clients.kubernetes import ApiError
-from warren.health.bundle import build_bundle
-from warren.health.findings import Health
-from warren.health.redaction import Redactor, extract_secrets
+from warren.observe.health.bundle import build_bundle
+from warren.observe.health.findings import Health
+from warren.observe.health.redaction import Redactor, extract_secrets
 
 
 def b64(text):

@@ -4,10 +4,10 @@ from dataclasses import replace
 from pathlib import Path
 
 from tests.unit.importing.conversion import TARGET
-from warren.importing import files
-from warren.importing.convert import convert_to_stack
-from warren.importing.notes import Notes
-from warren.importing.source import ImportSource
+from warren.setup.importing import files
+from warren.setup.importing.convert import convert_to_stack
+from warren.setup.importing.notes import Notes
+from warren.setup.importing.source import ImportSource
 
 BROUGHT = Path(__file__).with_name("brought")
 OLD_SERIES = replace(TARGET, image="rabbitmq:4.2.5-management")

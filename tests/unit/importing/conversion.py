@@ -3,12 +3,12 @@
 from dataclasses import replace
 
 from warren.components.settings import parse
-from warren.importing import configuration
-from warren.importing.convert import convert_to_stack
-from warren.importing.notes import Notes
-from warren.importing.source import ImportSource
-from warren.scaffold.contexts import KubeContext
-from warren.scaffold.stack import NewStackOptions
+from warren.setup.importing import configuration
+from warren.setup.importing.convert import convert_to_stack
+from warren.setup.importing.notes import Notes
+from warren.setup.importing.source import ImportSource
+from warren.setup.new_project.contexts import KubeContext
+from warren.setup.new_project.stack import NewStackOptions
 
 TARGET = NewStackOptions(
     {name: KubeContext(name) for name in ("east", "west")}, "rabbit.example.com"

@@ -12,10 +12,10 @@ import yaml
 
 from tests.unit.importing.conversion import TARGET
 from warren.errors import WarrenError
-from warren.importing import files
-from warren.importing.convert import convert_to_stack
-from warren.importing.notes import Notes
-from warren.importing.source import ImportSource
+from warren.setup.importing import files
+from warren.setup.importing.convert import convert_to_stack
+from warren.setup.importing.notes import Notes
+from warren.setup.importing.source import ImportSource
 
 DESCRIPTIVE = re.compile(
     r"(.*/)?(apiVersion|metadata/(name|namespace)|rabbitmqClusterReference/name)"

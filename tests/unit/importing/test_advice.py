@@ -9,9 +9,9 @@ from tests.support.certificates import CA
 from tests.support.paths import ROOT
 from tests.unit.importing.brought_files import OLD_SERIES, Import
 from tests.unit.importing.conversion import TARGET
-from warren.comparison.description import describe_project
 from warren.components.settings import parse
-from warren.runtime.project import Project
+from warren.plan.comparison.description import describe_project
+from warren.project.project import Project
 
 SHOP = "topology/vhosts/shop"
 PIDBOX = f"{SHOP}/queues/celery@worker-0.celery.pidbox"

@@ -8,7 +8,7 @@ import yaml
 
 from tests.unit.importing.brought_files import VALUES, Import, manifest
 from warren.errors import WarrenError
-from warren.importing.placeholders import is_placeholder
+from warren.setup.importing.placeholders import is_placeholder
 
 
 def flux(name="mq", chart="rabbitmq", **spec):

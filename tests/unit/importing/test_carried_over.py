@@ -18,10 +18,10 @@ from warren.components.settings.models.broker.service import OWN_PORTS
 from warren.components.settings.rules.warnings import list_warnings
 from warren.components.shared import document_compression as packing
 from warren.components.topology import LinkDefinitions
-from warren.importing import files
-from warren.importing.convert import convert_to_stack
-from warren.importing.notes import Notes
-from warren.importing.source import ImportSource
+from warren.setup.importing import files
+from warren.setup.importing.convert import convert_to_stack
+from warren.setup.importing.notes import Notes
+from warren.setup.importing.source import ImportSource
 
 LEFT_OUT = {
     "definitions-3.13.json": {

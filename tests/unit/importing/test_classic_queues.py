@@ -7,8 +7,8 @@ import pytest
 
 from tests.unit.importing.brought_files import OLD_SERIES, Import
 from tests.unit.importing.conversion import ONE_REGION, TARGET
-from warren.importing import standby
-from warren.scaffold.stack import build_starter_settings
+from warren.setup.importing import standby
+from warren.setup.new_project.stack import build_starter_settings
 
 CONVERTED = {"type": "quorum", "converted": True}
 DELAY = {

@@ -14,10 +14,10 @@ from warren.components.regions import document_size
 from warren.components.settings.rules.topology import PERMIT
 from warren.components.shared import document_compression as packing
 from warren.errors import WarrenError
-from warren.importing import files, standby
-from warren.importing.notes import Notes
-from warren.importing.source import ImportSource
-from warren.runtime import yaml_file
+from warren.project import yaml_file
+from warren.setup.importing import files, standby
+from warren.setup.importing.notes import Notes
+from warren.setup.importing.source import ImportSource
 
 ROUTED = {"queues": [QUEUE], "bindings": [{"source": "amq.topic", "destination": "work"}]}
 HTTP_LOGIN = "auth_backends.1 = http\nauth_http.user_path = https://192.0.2.1/user"

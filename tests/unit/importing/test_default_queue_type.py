@@ -4,9 +4,9 @@ import yaml
 
 from tests.support.paths import ROOT
 from tests.unit.importing.brought_files import BROUGHT
-from warren.comparison.compare import compare_descriptions
-from warren.comparison.description import describe_project
-from warren.runtime.project import Project
+from warren.plan.comparison.compare import compare_descriptions
+from warren.plan.comparison.description import describe_project
+from warren.project.project import Project
 
 
 def collect_dangers(before, after):

@@ -13,8 +13,8 @@ from tests.unit.importing.silent_keys import (
     find_ignored_values,
     read_documents,
 )
-from warren.importing import definition_keys
-from warren.importing.known_keys import CARRIED
+from warren.setup.importing import definition_keys
+from warren.setup.importing.known_keys import CARRIED
 
 NOT_IMPORTED_ALONE = ("stack-*", "yaml-error-*", "values.prod.yaml")
 SAMPLES = [

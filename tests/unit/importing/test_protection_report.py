@@ -8,10 +8,10 @@ import yaml
 from tests.support.pages import read_section
 from tests.support.paths import ROOT
 from tests.unit.importing.command import FILES, REGIONS, imported, run
-from warren.comparison.compare import compare_descriptions
-from warren.comparison.description import describe_project
 from warren.components.settings.rules.warnings import list_warnings
-from warren.runtime.project import Project
+from warren.plan.comparison.compare import compare_descriptions
+from warren.plan.comparison.description import describe_project
+from warren.project.project import Project
 
 BROUGHT = FILES.with_name("brought")
 

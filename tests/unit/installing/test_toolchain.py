@@ -9,7 +9,7 @@ from pathlib import Path
 
 import yaml
 
-from warren.scaffold.project import write_project
+from warren.setup.new_project.project import write_project
 
 ROOT = Path(__file__).parents[3]
 

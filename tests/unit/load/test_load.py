@@ -10,13 +10,13 @@ from typer.testing import CliRunner
 
 from warren.cli.app import app
 from warren.errors import WarrenError
-from warren.load import binary
-from warren.load.profiles import PROFILES
-from warren.load.results import LatencySummary
-from warren.load.run import ClientMonitor
-from warren.load.scratch import create_scratch_vhost
-from warren.pictures.load import render_load_page
-from warren.runtime.stopping import Stop
+from warren.observe.charts.load import render_load_page
+from warren.observe.load import binary
+from warren.observe.load.profiles import PROFILES
+from warren.observe.load.results import LatencySummary
+from warren.observe.load.run import ClientMonitor
+from warren.observe.load.scratch import create_scratch_vhost
+from warren.project.stopping import Stop
 
 ORDERS = PROFILES["orders"]
 FIGURES = dict.fromkeys(("published", "arrived"), asdict(LatencySummary(200, 200, 1, 2, 3, 5, 4)))

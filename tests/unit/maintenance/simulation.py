@@ -13,12 +13,12 @@ import re
 from pathlib import Path
 from types import SimpleNamespace
 
+from warren.brokers import volumes
+from warren.brokers.cluster_state import broker_names
 from warren.clients.kubernetes import ApiError, Cluster
+from warren.clients.stack.region import SilentRegionError
 from warren.errors import WarrenError
-from warren.maintenance.stack import MaintainedStack
-from warren.operations import volumes
-from warren.operations.cluster_state import broker_names
-from warren.running.region import SilentRegionError
+from warren.maintain.stack import MaintainedStack
 
 ROOT = Path(__file__).parents[3]
 STACK = (ROOT / "tests/lab/maintenance/stack.yaml").read_text()

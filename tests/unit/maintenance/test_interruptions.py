@@ -8,13 +8,13 @@ from types import SimpleNamespace
 import pytest
 
 from tests.unit.maintenance.simulation import STACK, Killed, Simulation
+from warren.brokers import maintenance_lock, volumes
+from warren.brokers.brokers import Brokers
 from warren.errors import WarrenError
-from warren.maintenance import forget, restart, rotate, scale, upgrade
-from warren.maintenance.stack import MaintainedStack
-from warren.operations import maintenance_lock, volumes
-from warren.operations.brokers import Brokers
-from warren.runtime import polling
-from warren.runtime.stack_edit import apply_edits
+from warren.maintain import forget, restart, rotate, scale, upgrade
+from warren.maintain.stack import MaintainedStack
+from warren.project import polling
+from warren.project.stack_edit import apply_edits
 
 FIVE = STACK.replace("    storage: 1Gi", "    storage: 1Gi\n    replicas: 5")
 NEW = upgrade.UpgradeTarget.from_image("lab.local/rabbitmq:4.3-next", None)
@@ -79,7 +79,7 @@ def simulate(tmp_path, monkeypatch):
         monkeypatch.setattr(MaintainedStack, name, remembered)
     for module in ("stack", "upgrade"):
         monkeypatch.setattr(
-            f"warren.maintenance.{module}.apply_edits", remember(apply_edits, lambda *a: a)
+            f"warren.maintain.{module}.apply_edits", remember(apply_edits, lambda *a: a)
         )
     monkeypatch.setattr("os.fsync", lambda _: None)
     monkeypatch.setattr(maintenance_lock, "DURATION_SECONDS", 0)
@@ -171,6 +171,6 @@ def test_a_restart_continues_only_in_its_regions_and_for_a_day(
     simulation.sleep(0)
     simulation.steps.clear()
     later = SimpleNamespace(time=lambda: time.time() + days * 24 * 3600)
-    monkeypatch.setattr("warren.operations.checkpoints.time", later)
+    monkeypatch.setattr("warren.brokers.checkpoints.time", later)
     simulation.run(COMMANDS["restart"][1])
     assert "".join(step[-1] for step in simulation.steps if "DELETE pods" in step) == restarted

@@ -8,14 +8,14 @@ import pytest
 
 from tests.support.patience import PATIENCE
 from tests.unit.maintenance.simulation import LEASE, Api
+from warren.brokers import maintenance_lock
+from warren.brokers.brokers import Brokers
+from warren.brokers.maintenance_lock import MaintenanceLock
 from warren.cli import maintenance
 from warren.clients.kubernetes import ApiError
 from warren.errors import WarrenError
-from warren.maintenance.stack import MaintainedStack
-from warren.operations import maintenance_lock
-from warren.operations.brokers import Brokers
-from warren.operations.maintenance_lock import MaintenanceLock
-from warren.runtime.procedure import Procedure
+from warren.maintain.stack import MaintainedStack
+from warren.project.procedure import Procedure
 
 
 @pytest.fixture(autouse=True)

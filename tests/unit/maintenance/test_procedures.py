@@ -9,16 +9,16 @@ from unittest.mock import Mock
 
 import pytest
 
+from warren.brokers import members, rolling, volumes
+from warren.brokers.brokers import Brokers
+from warren.brokers.cluster_state import ClusterState, QueueMembership, broker_names
 from warren.clients.objects import ObjectRef
 from warren.errors import WarrenError
-from warren.maintenance import forget, restart, rotate, scale, upgrade
-from warren.maintenance.stack import MaintainedStack, broker_key
-from warren.operations import members, rolling, volumes
-from warren.operations.brokers import Brokers
-from warren.operations.cluster_state import ClusterState, QueueMembership, broker_names
-from warren.runtime.procedure import Procedure
-from warren.runtime.stack_edit import apply_edits
-from warren.runtime.stack_file import edit_roles
+from warren.maintain import forget, restart, rotate, scale, upgrade
+from warren.maintain.stack import MaintainedStack, broker_key
+from warren.project.procedure import Procedure
+from warren.project.stack_edit import apply_edits
+from warren.project.stack_file import edit_roles
 
 ROOT = Path(__file__).parents[3]
 FIVE = broker_names(5)
@@ -65,7 +65,7 @@ def east(monkeypatch: pytest.MonkeyPatch) -> Mock:
     }
     found.wait_while_pending = lambda pending: Brokers.wait_while_pending(found, pending)
     found.wait_for_settled_state = lambda: Brokers.wait_for_settled_state(found)
-    monkeypatch.setattr("warren.operations.brokers._POLL_SECONDS", 0)
+    monkeypatch.setattr("warren.brokers.brokers._POLL_SECONDS", 0)
     regions = {
         "east": found,
         "west": Mock(wraps=found, region="west", checkpoints=make_checkpoints()),

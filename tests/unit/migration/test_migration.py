@@ -11,11 +11,11 @@ from tests.support.management import Broker
 from warren.cli.app import app
 from warren.clients.rabbitmq import Login, open_management_url
 from warren.errors import WarrenError
-from warren.migration import steps
-from warren.migration.clusters import MigrationClusters, OldCluster
-from warren.migration.state import fetch_migration_state
-from warren.migration.text import advise_next_step, format_migration
-from warren.status.parameters import explain_fault
+from warren.observe.status.parameters import explain_fault
+from warren.setup.migration import steps
+from warren.setup.migration.clusters import MigrationClusters, OldCluster
+from warren.setup.migration.state import fetch_migration_state
+from warren.setup.migration.text import advise_next_step, format_migration
 
 OURS = {"vhost": "/", "name": "warren.migration"}
 SETS = "/api/parameters/federation-upstream-set"
@@ -169,7 +169,7 @@ def test_an_empty_and_unused_cluster_is_disconnected(make_migration, brokers):
 def test_stop_succeeds_while_the_old_cluster_does_not_answer(make_migration, brokers, monkeypatch):
     gone = make_migration({"whoami": b"<html>"})
     monkeypatch.setattr("warren.cli.migrate.load_outputs", lambda *_: None)
-    monkeypatch.setattr("warren.migration.clusters.connect_clusters", lambda *_: gone)
+    monkeypatch.setattr("warren.setup.migration.clusters.connect_clusters", lambda *_: gone)
     assert CliRunner().invoke(app, ["migrate"]).exit_code == 1
     done = CliRunner().invoke(app, ["migrate", "stop", "--yes", "--json"])
     assert done.exit_code == 0, done.output

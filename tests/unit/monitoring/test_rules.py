@@ -23,8 +23,8 @@ from warren.components.settings.models.links.transports import SHOVEL
 from warren.components.settings.models.monitoring import ALERTS, AlertChange, Thresholds
 from warren.components.settings.values import duration_seconds
 from warren.components.shared.link_monitoring import LinkMonitoring, LinkStateProbe
-from warren.copies.preflight import CLOCK_TOLERANCE_SECONDS
-from warren.recovery.decision.readiness import MARGIN_SECONDS
+from warren.legacy.copies.preflight import CLOCK_TOLERANCE_SECONDS
+from warren.recover.decision.readiness import MARGIN_SECONDS
 
 ROOT = Path(__file__).parents[3]
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from warren.clients.prometheus import Series
 from warren.components.prometheus.dashboards import list_dashboards
 from warren.components.prometheus.dashboards.model import PanelKind
-from warren.pictures.page import TimeSpan, render_dashboards_page
-from warren.status.metrics import RegionMetrics
+from warren.observe.charts.page import TimeSpan, render_dashboards_page
+from warren.observe.status.metrics import RegionMetrics
 
 END, SINCE = 1795900000.0, 3600
 LABELS = {

@@ -15,7 +15,7 @@ import pytest
 from scripts.pictures import BROWSERS, render_terminal, run_browser
 from tests.support.drills import build_failed_drill
 from tests.unit.pictures.pages import build_region_metrics, render_page
-from warren.recovery.drill.report import render_drill_page as report
+from warren.recover.drill.report import render_drill_page as report
 
 needs_browser = pytest.mark.skipif(
     not any(map(shutil.which, BROWSERS)),

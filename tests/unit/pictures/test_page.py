@@ -12,9 +12,9 @@ from tests.unit.pictures.pages import build_region_metrics, render_page
 from warren.clients.prometheus import Series
 from warren.components.prometheus.dashboards import list_dashboards
 from warren.components.prometheus.dashboards.model import PanelKind, Unit
-from warren.pictures.chart import render_chart
-from warren.pictures.formatting import expand_legend, format_with_unit
-from warren.status.metrics import RegionMetrics
+from warren.observe.charts.chart import render_chart
+from warren.observe.charts.formatting import expand_legend, format_with_unit
+from warren.observe.status.metrics import RegionMetrics
 
 
 class Tags(HTMLParser):

@@ -6,8 +6,8 @@ from tests.support.paths import ROOT
 from warren.plan import offline
 from warren.plan.policies import check_plan
 from warren.plan.state import StackState
-from warren.runtime import settings
-from warren.runtime.project import list_stacks, read_project
+from warren.project import settings
+from warren.project.project import list_stacks, read_project
 
 
 @pytest.mark.parametrize("stack", list_stacks(ROOT))

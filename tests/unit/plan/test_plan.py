@@ -21,7 +21,7 @@ from warren.plan.differences import PropertyChange, diff
 from warren.plan.model import Plan
 from warren.plan.replacement import replacement_paths
 from warren.plan.state import StackState
-from warren.runtime.project import Project
+from warren.project.project import Project
 from warren.values import UNKNOWN, is_unknown, mark_secret, mask_secrets
 
 
@@ -57,7 +57,7 @@ if sys.argv[2] == "short":
 # Called last of all.
 atexit.register(lambda: print(gc.get_freeze_count() > 0))
 from warren.plan import offline
-from warren.runtime.project import read_project
+from warren.project.project import read_project
 from warren.plan.state import StackState
 directory = Path(sys.argv[1])
 offline.make_plan(read_project(directory, "test"), StackState(directory / "state"))
@@ -82,7 +82,7 @@ LOADED = """
 import sys
 from pathlib import Path
 from warren.plan import offline
-from warren.runtime.project import read_project
+from warren.project.project import read_project
 from warren.plan.state import StackState
 offline.make_plan(read_project(Path(sys.argv[1]), "dev"), StackState(Path("nowhere")))
 print({name.partition(".")[0] for name in sys.modules if name.startswith("pulumi_")})

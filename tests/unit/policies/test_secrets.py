@@ -14,7 +14,7 @@ from warren.components.settings.running import load
 from warren.plan.model import Plan
 from warren.plan.policies import check_plan
 from warren.policies import secrets
-from warren.runtime.project import read_project
+from warren.project.project import read_project
 
 
 @pytest.mark.parametrize("provider", ["", "passphrase", "default"])
@@ -80,7 +80,7 @@ def test_an_empty_passphrase_stops_the_program(monkeypatch: pytest.MonkeyPatch) 
 
 def test_comparison_checks_the_secrets_provider(tmp_path: Path) -> None:
     """Its versions are described each by itself, and judged there."""
-    from warren.comparison import description
+    from warren.plan.comparison import description
 
     for name in ("Pulumi.yaml", "__main__.py"):
         (tmp_path / name).symlink_to(ROOT / name)

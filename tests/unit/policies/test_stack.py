@@ -23,9 +23,9 @@ from tests.unit.policies.estate import (
     budget,
 )
 from warren import policies
-from warren.comparison.consequences.limits import DefinitionsPair, describe_policy_change
 from warren.components.settings.models.links import register_link_kind_temporarily
 from warren.components.settings.models.links.transports import SHOVEL
+from warren.plan.comparison.consequences.limits import DefinitionsPair, describe_policy_change
 from warren.policies import RegisteredResource
 
 

@@ -11,7 +11,7 @@ import pytest
 
 from tests.unit.recovery import places
 from warren.clients.rabbitmq import ManagementError
-from warren.copies.leftovers import quarantine, shovels
+from warren.legacy.copies.leftovers import quarantine, shovels
 
 Message = dict[str, Any]
 CLOSED = {"open": False, "reachable": False, "why": "it is told", "connections": 0, "peers": {}}

@@ -19,11 +19,11 @@ from tests.unit.recovery.places import Place, answering
 from tests.unit.recovery.queues import Queues, faked
 from warren.cli.app import app
 from warren.components.shared.stack_outputs import LinkOutputs, serialize_outputs
-from warren.recovery.journal import run
-from warren.runtime.declared_roles import read_declared_roles
-from warren.runtime.project import read_project
-from warren.status import region_query
-from warren.status import status as estate_status
+from warren.observe.status import region_query
+from warren.observe.status import status as estate_status
+from warren.project.declared_roles import read_declared_roles
+from warren.project.project import read_project
+from warren.recover.journal import run
 
 OTHER = {"east": "west", "west": "east"}
 
@@ -146,9 +146,9 @@ def fake_stack(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Esta
         region.other = regions[OTHER[name]]
     found = Estate(tmp_path, regions, queues)
     monkeypatch.setattr(
-        "warren.deployment.outputs.read_stack_outputs", lambda *_: serialize_outputs(found.outputs)
+        "warren.deploy.outputs.read_stack_outputs", lambda *_: serialize_outputs(found.outputs)
     )
-    monkeypatch.setattr("warren.running.region.list_ready_pods", lambda *_: ["rabbitmq-0"])
+    monkeypatch.setattr("warren.clients.stack.region.list_ready_pods", lambda *_: ["rabbitmq-0"])
     monkeypatch.setattr(estate_status, "assess_link", _running)
 
     def asked(*given: Any) -> None:
@@ -161,7 +161,7 @@ def fake_stack(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Esta
 
 
 def _running(spec: LinkOutputs, *_: object) -> Any:
-    from warren.status.links import LinkStatus
+    from warren.observe.status.links import LinkStatus
 
     return LinkStatus(spec.name, spec.kind, spec.from_, spec.to, "running", 0)
 

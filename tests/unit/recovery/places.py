@@ -13,14 +13,14 @@ import pytest
 
 from tests.unit.recovery.config_maps import ConfigMaps
 from warren.clients.rabbitmq import ManagementError
-from warren.copies.replay import target
+from warren.clients.stack import region
 from warren.errors import WarrenError
-from warren.recovery.journal import run
-from warren.recovery.journal.entry import step_title
-from warren.recovery.journal.journal import Journal
-from warren.recovery.promotion import actions, closed_region
-from warren.running import region
-from warren.runtime.progress import Progress
+from warren.legacy.copies.replay import target
+from warren.project.progress import Progress
+from warren.recover.journal import run
+from warren.recover.journal.entry import step_title
+from warren.recover.journal.journal import Journal
+from warren.recover.promotion import actions, closed_region
 
 
 class Place:
@@ -184,7 +184,7 @@ def answering(
     for module in (region, actions, target):
         monkeypatch.setattr(module, "POLL_SECONDS", 0)
     monkeypatch.setattr(closed_region, "SETTLED_SECONDS", 0)
-    monkeypatch.setattr("warren.copies.closed_region.SETTLED_SECONDS", 0)
+    monkeypatch.setattr("warren.legacy.copies.closed_region.SETTLED_SECONDS", 0)
     return found
 
 

@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from warren.copies import blocking, closed_region
+from warren.legacy.copies import blocking, closed_region
 
 
 class Queues:

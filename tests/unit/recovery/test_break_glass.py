@@ -12,12 +12,12 @@ import pytest
 
 from tests.unit.recovery.estate import KNOWN
 from warren.clients.kubernetes import ApiError
+from warren.clients.stack.region import NotDeclaredError
 from warren.components.shared.client_settings import ClientOutputs, Endpoint, build_client_document
 from warren.components.shared.stack_outputs import OUTPUTS_KEY, serialize_outputs
 from warren.components.shared.stack_outputs import encode_outputs_copy as kept_of
 from warren.errors import WarrenError
-from warren.recovery import break_glass
-from warren.running.region import NotDeclaredError
+from warren.recover import break_glass
 
 
 def _kept(**changed: Any) -> dict[str, Any]:

@@ -13,10 +13,10 @@ from typer.testing import CliRunner
 from tests.unit.recovery.fake_stack import Estate, fake_stack
 from warren.cli import recovery
 from warren.cli.app import app
-from warren.copies.replay.text import ReplayProgressPrinter
 from warren.errors import WarrenError
-from warren.recovery.promotion import actions, failover
-from warren.runtime.suggestions import UNKNOWN_STACK
+from warren.legacy.copies.replay.text import ReplayProgressPrinter
+from warren.project.suggestions import UNKNOWN_STACK
+from warren.recover.promotion import actions, failover
 
 __all__ = ["fake_stack"]
 
@@ -46,7 +46,7 @@ def test_a_failover_without_the_state_suggests_commands_that_need_none(
     lost_primary: Estate, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(
-        "warren.deployment.outputs.read_outputs_from_region", lambda *_: lost_primary.outputs
+        "warren.deploy.outputs.read_outputs_from_region", lambda *_: lost_primary.outputs
     )
     options = "--break-glass 'west one' --kubeconfig 'my file'"
     done = CliRunner().invoke(app, shlex.split(f"{OVER} {options}"))
@@ -88,7 +88,7 @@ def test_stalled_replay_suggests_the_agents_log_command(
         given.append((region, logs))
         return ReplayProgressPrinter(region, logs, print)
 
-    monkeypatch.setattr("warren.copies.procedure.ReplayProgressPrinter", make_teller)
+    monkeypatch.setattr("warren.legacy.copies.procedure.ReplayProgressPrinter", make_teller)
     assert lost_primary.type(OVER).exit_code == 0
     logs = "kubectl --context west --namespace rabbitmq logs rabbitmq-0 --container warden"
     assert given == [("west", logs)]

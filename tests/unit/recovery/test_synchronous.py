@@ -13,19 +13,19 @@ from tests.support.drills import KNOWN, WANTED
 from tests.unit.recovery.places import answering, quiet
 from tests.unit.recovery.replicating import LINKS, REPLICATED, Replicating
 from warren.cli.app import app
-from warren.recovery.decision.readiness import Readiness
-from warren.recovery.detection import synchronous
-from warren.recovery.detection.roles import parse_role
-from warren.recovery.drill import loss
-from warren.recovery.drill.drill import DrillOutcome
-from warren.recovery.drill.measurements import ProbeLog
-from warren.recovery.drill.report import drill_to_json, format_drill_report, render_drill_page
-from warren.recovery.journal.records import read_records
-from warren.recovery.promotion.failover import Failover
-from warren.recovery.promotion.text import format_failover_plan
-from warren.status.status_model import RegionStatus, StackStatus
-from warren.status.synchronous import add_synchronous_queues
-from warren.status.text import format_status
+from warren.observe.status.status_model import RegionStatus, StackStatus
+from warren.observe.status.synchronous import add_synchronous_queues
+from warren.observe.status.text import format_status
+from warren.recover.decision.readiness import Readiness
+from warren.recover.detection import synchronous
+from warren.recover.detection.roles import parse_role
+from warren.recover.drill import loss
+from warren.recover.drill.drill import DrillOutcome
+from warren.recover.drill.measurements import ProbeLog
+from warren.recover.drill.report import drill_to_json, format_drill_report, render_drill_page
+from warren.recover.journal.records import read_records
+from warren.recover.promotion.failover import Failover
+from warren.recover.promotion.text import format_failover_plan
 
 REPORT = {
     **{"state": "synchronous", "standby": "west", "proven": True, "without_standby": "refuse"},

@@ -8,8 +8,8 @@ import pytest
 
 from tests.unit.recovery.fake_stack import fake_stack
 from tests.unit.recovery.places import unprotected
-from warren.recovery.detection.unprotected import list_obstacles, read_received_inventory
-from warren.recovery.promotion import closed_region
+from warren.recover.detection.unprotected import list_obstacles, read_received_inventory
+from warren.recover.promotion import closed_region
 
 __all__ = ["fake_stack"]
 

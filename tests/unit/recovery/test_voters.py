@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from warren.recovery.detection.voters import (
+from warren.recover.detection.voters import (
     list_stall_problems,
     list_voter_problems,
     parse_voters,

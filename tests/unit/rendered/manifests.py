@@ -16,9 +16,9 @@ from tests.support import stack_files
 from tests.support.paths import ROOT
 from warren.lab.kubernetes_release import VERSION as LAB_KUBERNETES
 from warren.plan import offline
+from warren.plan.sdk import monitor
 from warren.plan.state import StackState
-from warren.runtime.project import Project
-from warren.sdk import monitor
+from warren.project.project import Project
 from warren.values import is_unknown, reveal_secrets
 
 STACKS = [name for name in stack_files.VARIANTS if name != "everything"]

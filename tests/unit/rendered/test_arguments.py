@@ -11,7 +11,7 @@ from tests.unit.rendered.manifests import VARIANTS, steps
 from warren.cli.app import app
 from warren.plan import arguments
 from warren.plan.model import Plan
-from warren.sdk import annotations as sdk
+from warren.plan.sdk import annotations as sdk
 from warren.values import UNKNOWN, mark_secret, reveal_secrets
 
 VPC = "aws:ec2/vpc:Vpc"

@@ -7,7 +7,7 @@ import pytest
 from tests.unit.rendered.manifests import requests_by_urn
 from warren.components.rabbitmq.broker.names import STORAGE_ANNOTATION
 from warren.components.settings.models.clouds import registry
-from warren.sdk import monitor
+from warren.plan.sdk import monitor
 
 CLASS = "kubernetes:storage.k8s.io/v1:StorageClass"
 SET = "kubernetes:apps/v1:StatefulSet"

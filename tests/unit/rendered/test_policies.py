@@ -13,7 +13,7 @@ from tests.unit.rendered.manifests import STACKS, steps
 from warren import policies
 from warren.plan import offline
 from warren.plan.state import StackState
-from warren.runtime.project import Project
+from warren.project.project import Project
 from warren.values import reveal_secrets
 
 SECRET, SET = "kubernetes:core/v1:Secret", "kubernetes:apps/v1:StatefulSet"

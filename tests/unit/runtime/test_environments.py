@@ -6,8 +6,8 @@ from tests.support.projects import make_project, server
 from warren.errors import WarrenError
 from warren.plan.offline import make_plan
 from warren.plan.state import StackState
-from warren.runtime.project import read_project
-from warren.runtime.settings import validate_settings
+from warren.project.project import read_project
+from warren.project.settings import validate_settings
 
 __all__ = ["make_project", "server"]
 

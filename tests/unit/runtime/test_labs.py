@@ -8,8 +8,8 @@ from typing import Any
 
 import pytest
 
-from warren.runtime import labs
-from warren.runtime.project import Project
+from warren.project import labs
+from warren.project.project import Project
 
 
 class Started:

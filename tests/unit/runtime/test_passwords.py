@@ -10,8 +10,8 @@ import pytest
 from warren.components.settings.models import monitoring as monitoring_models
 from warren.components.settings.models.topology.users import detect_hash_algorithm
 from warren.errors import WarrenError
-from warren.runtime.passwords import UNKNOWN, password_variable, read_secrets, receiver_variable
-from warren.runtime.project import Project
+from warren.project.passwords import UNKNOWN, password_variable, read_secrets, receiver_variable
+from warren.project.project import Project
 
 TOPOLOGY = {
     "users": {

@@ -5,8 +5,8 @@ from types import SimpleNamespace
 import pytest
 
 from warren.errors import WarrenError
-from warren.runtime import polling
-from warren.runtime.stopping import Stop
+from warren.project import polling
+from warren.project.stopping import Stop
 
 
 @pytest.mark.parametrize(

@@ -9,7 +9,7 @@ import pytest
 from warren.errors import WarrenError
 from warren.plan.offline import make_plan
 from warren.plan.state import StackState
-from warren.runtime.project import read_project
+from warren.project.project import read_project
 
 
 def write(directory: Path, stack: str) -> Path:

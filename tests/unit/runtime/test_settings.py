@@ -9,8 +9,8 @@ import pytest
 
 from tests.support.paths import PROJECT
 from warren.errors import WarrenError
-from warren.runtime.project import read_project
-from warren.runtime.settings import validate_settings
+from warren.project.project import read_project
+from warren.project.settings import validate_settings
 
 
 def checked(**more: Any) -> None:

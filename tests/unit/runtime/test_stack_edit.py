@@ -3,7 +3,7 @@
 import pytest
 
 from warren.errors import WarrenError
-from warren.runtime.stack_edit import apply_edits
+from warren.project.stack_edit import apply_edits
 
 TEXT = """config:
   warren:regions:

@@ -8,7 +8,7 @@ import pytest
 import yaml
 
 from warren.errors import WarrenError
-from warren.runtime.stack_file import edit_roles, format_diff, replace_file
+from warren.project.stack_file import edit_roles, format_diff, replace_file
 
 BLOCK = """# Ours.
 config:

@@ -15,7 +15,7 @@ import pytest
 from warren.clients.kubeconfig import locate_file
 from warren.components.settings import SettingsError
 from warren.components.settings.load import parse
-from warren.runtime.suggestions import (
+from warren.project.suggestions import (
     CARRIED,
     CommandRun,
     record_run,

@@ -7,7 +7,7 @@ import json
 import time
 from pathlib import Path
 
-from warren.runtime.timing import STARTED, Stopwatch
+from warren.project.timing import STARTED, Stopwatch
 
 
 def note(folder: Path, at: float) -> None:

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from warren.errors import WarrenError
-from warren.runtime.project import read_project
+from warren.project.project import read_project
 
 LAUGHS = "a0: &a0 [x, x]\n" + "".join(
     f"a{n}: &a{n} [{', '.join([f'*a{n - 1}'] * 9)}]\n" for n in range(1, 12)

@@ -8,8 +8,8 @@ from typer.testing import CliRunner
 from tests.support.api_server import ApiServer
 from warren.cli.app import app
 from warren.components.settings.rules.warnings import list_warnings
-from warren.runtime.project import read_project
-from warren.runtime.settings import validate_settings
+from warren.project.project import read_project
+from warren.project.settings import validate_settings
 
 NODES, SERVICES = "/api/v1/nodes", "/api/v1/services"
 CLASSES = "/apis/storage.k8s.io/v1/storageclasses"

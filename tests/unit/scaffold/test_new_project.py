@@ -12,8 +12,8 @@ from tests.support.paths import ROOT
 from warren.cli.app import app
 from warren.components.settings import parse
 from warren.errors import WarrenError
-from warren.scaffold.files import CLOUDS, STACKS, WORKFLOWS, read_sample_stack
-from warren.scaffold.requirements import (
+from warren.setup.new_project.files import CLOUDS, STACKS, WORKFLOWS, read_sample_stack
+from warren.setup.new_project.requirements import (
     Origin,
     build_requirement_files,
     find_checkout_origin,

@@ -8,8 +8,8 @@ import pytest
 
 from warren.errors import WarrenError
 from warren.plan.offline import PlanHandler
-from warren.runtime.project import Project
-from warren.sdk.program import run_program
+from warren.plan.sdk.program import run_program
+from warren.project.project import Project
 
 
 def test_a_missing_program_is_a_wrong_setting(tmp_path: Path) -> None:

@@ -19,9 +19,9 @@ from tests.support.recorder import Answers
 from tests.support.samples import mark_others_as_soak
 from warren.errors import WarrenError
 from warren.plan.offline import PlanHandler
-from warren.runtime.project import Project, read_project
-from warren.sdk import program
-from warren.sdk.monitor import Registration, RegistrationResult
+from warren.plan.sdk import program
+from warren.plan.sdk.monitor import Registration, RegistrationResult
+from warren.project.project import Project, read_project
 from warren.values import Properties
 
 ROOT = Path(__file__).parents[3]

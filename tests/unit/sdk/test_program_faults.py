@@ -8,8 +8,8 @@ import pytest
 
 from warren.cli import app as commands
 from warren.plan.offline import PlanHandler
-from warren.runtime.project import Project
-from warren.sdk.program import run_program
+from warren.plan.sdk.program import run_program
+from warren.project.project import Project
 
 BROKEN = """
 def divided(by):

@@ -12,13 +12,13 @@ from tests.support.dev import config_without_monitoring
 from tests.support.global_names import NAMING
 from tests.support.paths import DEV_FILE
 from warren.cli.app import app
-from warren.comparison.consequences import describe_stack_changes
-from warren.comparison.description import describe_project
 from warren.components.settings import parse
 from warren.components.settings.rules.client_failover import compute_client_failover
 from warren.components.settings.rules.warnings import list_warnings
 from warren.plan.client_failover import describe_client_failover
-from warren.runtime.project import read_project
+from warren.plan.comparison.consequences import describe_stack_changes
+from warren.plan.comparison.description import describe_project
+from warren.project.project import read_project
 
 ZONES = {**NAMING, "coredns": {"cloud": "coredns"}}
 TCP = {**NAMING["aws"], "health_check": {"kind": "tcp"}}

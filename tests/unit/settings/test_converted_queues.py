@@ -12,9 +12,9 @@ from warren.components.settings import parse
 from warren.components.settings.models.links.replication import VHOST
 from warren.components.settings.rules.warnings import list_warnings
 from warren.components.topology import LinkDefinitions, build_definitions
-from warren.importing.queues import RELAXED_REDECLARATION_KEY
-from warren.importing.releases import merge_values
-from warren.status.drift import compare_object
+from warren.observe.status.drift import compare_object
+from warren.setup.importing.queues import RELAXED_REDECLARATION_KEY
+from warren.setup.importing.releases import merge_values
 
 CONVERTED = {"x-queue-type": "quorum", "x-warren-converted": True}
 

@@ -42,9 +42,9 @@ from warren.components.settings.validation.model import Finding
 from warren.errors import WarrenError
 from warren.plan import offline
 from warren.plan.state import StackState
-from warren.runtime import project
-from warren.runtime.project import Project
-from warren.runtime.settings import check_keys
+from warren.project import project
+from warren.project.project import Project
+from warren.project.settings import check_keys
 
 pytestmark = pytest.mark.soak
 

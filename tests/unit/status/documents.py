@@ -7,7 +7,7 @@ import random
 from collections.abc import Callable
 from typing import Any
 
-from warren.status.drift import MEMORY, list_internal_exchanges
+from warren.observe.status.drift import MEMORY, list_internal_exchanges
 
 Document = dict[str, list[dict[str, Any]]]
 

@@ -18,10 +18,10 @@ from tests.support.management import Broker
 from tests.unit.recovery.estate import KNOWN
 from tests.unit.status import documents
 from warren.clients.rabbitmq import Login, Management, ManagementError
+from warren.clients.stack.outputs import parse_outputs
 from warren.components.shared.stack_outputs import serialize_outputs
-from warren.running.outputs import parse_outputs
-from warren.status.status import fetch_status
-from warren.status.status_model import RegionStatus, StackStatus
+from warren.observe.status.status import fetch_status
+from warren.observe.status.status_model import RegionStatus, StackStatus
 
 BROKERS = "/apis/apps/v1/namespaces/rabbitmq/statefulsets/rabbitmq"
 AUTOSCALER = "/apis/autoscaling/v2/namespaces/rabbitmq/horizontalpodautoscalers/rabbitmq"
@@ -145,7 +145,7 @@ class Estate:
 @pytest.fixture
 def estate(monkeypatch: pytest.MonkeyPatch) -> Iterator[Estate]:
     found = Estate()
-    monkeypatch.setattr("warren.running.region.open_management", found.opened)
+    monkeypatch.setattr("warren.clients.stack.region.open_management", found.opened)
     yield found
     for region in found.regions.values():
         region.close()

@@ -13,11 +13,11 @@ from warren.components.settings.models.links import CopyLink
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.shared.link_monitoring import LinkMonitoring
 from warren.components.shared.stack_outputs import LinkOutputs
-from warren.copies.status import list_counted_queues
-from warren.status.links import LinkStatus, assess_link
-from warren.status.status_model import RegionStatus, StackStatus
-from warren.status.text import format_status
-from warren.status.unprotected import describe_uncopied_queues, list_uncopied_queues
+from warren.legacy.copies.status import list_counted_queues
+from warren.observe.status.links import LinkStatus, assess_link
+from warren.observe.status.status_model import RegionStatus, StackStatus
+from warren.observe.status.text import format_status
+from warren.observe.status.unprotected import describe_uncopied_queues, list_uncopied_queues
 
 LINK = CopyLink.model_validate(
     {"from": "east", "to": "west", "vhost": "shop", "exchanges": ".*", "max_age": "12h"}

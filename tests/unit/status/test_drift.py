@@ -18,7 +18,7 @@ from tests.unit.status.documents import (
     with_,
     without,
 )
-from warren.status.drift import MEMORY, find_drift
+from warren.observe.status.drift import MEMORY, find_drift
 
 CASES: dict[str, tuple[Callable[[Document], None], str]] = {
     "policy gone": (

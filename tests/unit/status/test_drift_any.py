@@ -16,7 +16,7 @@ from tests.unit.status.documents import (
     queue_entry,
     user_entry,
 )
-from warren.status.drift import find_drift
+from warren.observe.status.drift import find_drift
 
 NAMES = st.text(max_size=4) | st.sampled_from(["orders", "a b", "ä/€", "'", "{name}", "%2F", "[]"])
 VALUES = st.booleans() | st.integers(0, 9) | NAMES

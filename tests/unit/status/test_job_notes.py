@@ -9,8 +9,8 @@ import pytest
 
 from tests.unit.status.administered import OUTPUTS
 from warren.clients.kubernetes import ApiError
-from warren.running import region as access
-from warren.status import job_notes
+from warren.clients.stack import region as access
+from warren.observe.status import job_notes
 
 RAN = [
     "update kubernetes:core/v1:Secret east-definitions",

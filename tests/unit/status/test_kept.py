@@ -8,9 +8,9 @@ from typing import Any
 import pytest
 
 from tests.unit.status.regions import Estate, estate
-from warren.running.outputs import parse_outputs
-from warren.status import reconcile
-from warren.status.text import format_status
+from warren.clients.stack.outputs import parse_outputs
+from warren.observe.status import reconcile
+from warren.observe.status.text import format_status
 
 __all__ = ["estate"]
 

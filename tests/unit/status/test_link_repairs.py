@@ -8,12 +8,12 @@ from typing import Any
 import pytest
 
 from tests.unit.status.administered import OUTPUTS, brokers
+from warren.clients.stack.outputs import parse_outputs
 from warren.errors import WarrenError
-from warren.running.outputs import parse_outputs
-from warren.status import link_repairs
-from warren.status.link_repairs import OrphanCloser, list_connections_without_channel
-from warren.status.links import LinkRestart, LinkStatus, RivalConsumer
-from warren.status.status_model import StackStatus
+from warren.observe.status import link_repairs
+from warren.observe.status.link_repairs import OrphanCloser, list_connections_without_channel
+from warren.observe.status.links import LinkRestart, LinkStatus, RivalConsumer
+from warren.observe.status.status_model import StackStatus
 
 __all__ = ["brokers"]
 

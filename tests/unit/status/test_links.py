@@ -14,14 +14,14 @@ from warren.components.settings.models.links.registry import list_link_kinds
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.shared.link_monitoring import LinkMonitoring
 from warren.components.shared.stack_outputs import LinkOutputs
-from warren.status.links import (
+from warren.observe.status.links import (
     LinkStatus,
     assess_link,
     assess_link_of_lost_region,
     assess_standby_link,
 )
-from warren.status.status_model import StackStatus
-from warren.status.text import format_status
+from warren.observe.status.status_model import StackStatus
+from warren.observe.status.text import format_status
 
 LINK = FederationLink.model_validate(
     {"from": "east", "to": "west", "vhost": "shop", "exchanges": ".*"}

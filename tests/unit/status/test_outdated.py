@@ -6,9 +6,9 @@ from pathlib import Path
 import pytest
 
 from tests.unit.recovery.replicating import REPLICATED, Replicating
-from warren.recovery.detection.roles import parse_role
-from warren.status import region_query
-from warren.status.status import fetch_status
+from warren.observe.status import region_query
+from warren.observe.status.status import fetch_status
+from warren.recover.detection.roles import parse_role
 
 
 def fetch(monkeypatch, west_applied: str):

@@ -5,7 +5,7 @@ from types import SimpleNamespace
 import pytest
 
 from warren.components.shared.names.external import OWN_PARAMETERS_KEY
-from warren.status.parameters import explain_fault, list_stopped_links
+from warren.observe.status.parameters import explain_fault, list_stopped_links
 
 
 @pytest.mark.parametrize(

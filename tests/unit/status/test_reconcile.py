@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from warren.status.drift import Drift, describe_drift
-from warren.status.reconcile import copy_job
+from warren.observe.status.drift import Drift, describe_drift
+from warren.observe.status.reconcile import copy_job
 
 JOB: dict[str, Any] = {
     "metadata": {

@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 
 from tests.unit.status.regions import Estate, estate
-from warren.running.outputs import parse_outputs
-from warren.status import reconcile
+from warren.clients.stack.outputs import parse_outputs
+from warren.observe.status import reconcile
 
 __all__ = ["estate"]
 

@@ -26,8 +26,8 @@ from tests.unit.status.regions import (
 from warren.components.shared.link_monitoring import BacklogQueue, LinkMonitoring, RequiredBinding
 from warren.components.shared.stack_outputs import LinkOutputs, parse_stack_outputs
 from warren.errors import WarrenError
-from warren.status.region_query import get_message_count
-from warren.status.status import fetch_status
+from warren.observe.status.region_query import get_message_count
+from warren.observe.status.status import fetch_status
 
 __all__ = ["estate"]
 

@@ -18,10 +18,10 @@ from warren.components.shared.stack_outputs import (
     parse_stack_outputs,
     serialize_outputs,
 )
-from warren.runtime.declared_roles import DeclaredRoles
-from warren.status import reconcile, region_query
-from warren.status.status import fetch_status
-from warren.status.text import format_status
+from warren.observe.status import reconcile, region_query
+from warren.observe.status.status import fetch_status
+from warren.observe.status.text import format_status
+from warren.project.declared_roles import DeclaredRoles
 
 __all__ = ["estate"]
 

@@ -8,11 +8,11 @@ from tests.support.dev_values import dev
 from tests.unit.status.regions import estate
 from warren.components.settings import parse
 from warren.components.settings.rules.warnings import list_warnings
-from warren.engines.embedded.engine import EmbeddedEngine
+from warren.deploy.engines.embedded.engine import EmbeddedEngine
 from warren.errors import WarrenError
-from warren.runtime.project import read_project
-from warren.scaffold import project
-from warren.status.text import format_status
+from warren.observe.status.text import format_status
+from warren.project.project import read_project
+from warren.setup.new_project import project
 
 __all__ = ["estate"]
 

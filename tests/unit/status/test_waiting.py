@@ -7,11 +7,11 @@ from pathlib import Path
 
 import pytest
 
-from warren.recovery.detection.agent_reports import AgentReport
-from warren.runtime.project import Project
-from warren.status import waiting
-from warren.status.links import LinkStatus
-from warren.status.status_model import RegionStatus, StackStatus
+from warren.observe.status import waiting
+from warren.observe.status.links import LinkStatus
+from warren.observe.status.status_model import RegionStatus, StackStatus
+from warren.project.project import Project
+from warren.recover.detection.agent_reports import AgentReport
 
 CONTENDED = "2 connections consume 'q' in east"
 
@@ -44,7 +44,7 @@ def _settled(world: World, monkeypatch: pytest.MonkeyPatch) -> StackStatus | Non
         sleep = staticmethod(world.sleep)
 
     monkeypatch.setattr(waiting, "time", Clock)
-    monkeypatch.setattr("warren.runtime.polling.time", Clock)
+    monkeypatch.setattr("warren.project.polling.time", Clock)
     monkeypatch.setattr(waiting, "fetch_status", world.status)
     monkeypatch.setattr(waiting, "parse_outputs", lambda *_: None)
     monkeypatch.setattr(waiting, "OrphanCloser", lambda *_: world)

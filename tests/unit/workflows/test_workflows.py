@@ -16,7 +16,7 @@ import yaml
 from tests.support.paths import PROJECT
 from tests.support.patience import PATIENCE
 from tests.support.programs import run_actionlint
-from warren.scaffold import runner_check
+from warren.setup.new_project import runner_check
 
 ROOT = Path(__file__).parents[3]
 FOLDER = ROOT / ".github" / "workflows"

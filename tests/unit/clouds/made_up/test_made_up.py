@@ -11,18 +11,18 @@ from scripts import schema
 from tests.support.cloud_regions import OPERATORS, region, values
 from tests.support.recorder import record
 from tests.unit.clouds.made_up.facts import FACTS
-from warren.comparison.consequences.clouds import describe_cloud_change
-from warren.comparison.consequences.model import ResourceChange
-from warren.comparison.description import describe_project
 from warren.components.program import build
 from warren.components.settings import SettingsError, parse
 from warren.components.settings.models.clouds import registry
 from warren.components.settings.models.clouds.load_balancer import has_private_address
+from warren.plan.comparison.consequences.clouds import describe_cloud_change
+from warren.plan.comparison.consequences.model import ResourceChange
+from warren.plan.comparison.description import describe_project
 from warren.plan.differences import PropertyChange
 from warren.policies import secrets
 from warren.policies.model import RegisteredResource
 from warren.policies.rules.stack import RULES
-from warren.runtime.project import Project
+from warren.project.project import Project
 
 ROOT = Path(__file__).parents[4]
 HERE = {"cloud": "made-up", "island": "utopia", "api": {"authorized": [OPERATORS]}}

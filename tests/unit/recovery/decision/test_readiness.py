@@ -9,10 +9,10 @@ import pytest
 
 from tests.unit.recovery.brokers import CLOSED
 from tests.unit.recovery.estate import KNOWN
-from warren.recovery.decision.readiness import Readiness
-from warren.recovery.promotion.design import assess_readiness
-from warren.status.status_model import StackStatus
-from warren.status.text import format_status
+from warren.observe.status.status_model import StackStatus
+from warren.observe.status.text import format_status
+from warren.recover.decision.readiness import Readiness
+from warren.recover.promotion.design import assess_readiness
 
 NOW = 100_000
 ROLE = {**CLOSED, "epoch": 1, "primary": "east"}

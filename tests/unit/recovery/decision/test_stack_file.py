@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from warren.recovery.decision.stack_file import compare_declared_roles
-from warren.recovery.detection.roles import Role
-from warren.runtime.declared_roles import DeclaredRoles
+from warren.project.declared_roles import DeclaredRoles
+from warren.recover.decision.stack_file import compare_declared_roles
+from warren.recover.detection.roles import Role
 
 WEST = Role(2, "west", True, True, "primary at epoch 2", 0, {})
 OWN = Role(2, "", True, True, "serves its own traffic at epoch 2", 0, {}, taken={})

@@ -5,11 +5,11 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any
 
-from warren.recovery.decision.unfinished import find_command_of_epoch, find_unfinished_promotion
-from warren.recovery.journal.entry import Entry, PromotionKind, StepRecord
-from warren.recovery.journal.journal import create_entry
-from warren.status.status_model import StackStatus
-from warren.status.text import format_status
+from warren.observe.status.status_model import StackStatus
+from warren.observe.status.text import format_status
+from warren.recover.decision.unfinished import find_command_of_epoch, find_unfinished_promotion
+from warren.recover.journal.entry import Entry, PromotionKind, StepRecord
+from warren.recover.journal.journal import create_entry
 
 
 def _make_entry(

@@ -16,16 +16,16 @@ from warren.clients import agent
 from warren.clients.rabbitmq import Login
 from warren.components.shared.link_monitoring import BacklogQueue, LinkMonitoring
 from warren.components.shared.stack_outputs import LinkOutputs
-from warren.copies.reports import describe_incomplete_copies
-from warren.recovery.detection.agent_reports import (
+from warren.legacy.copies.reports import describe_incomplete_copies
+from warren.observe.status.links import LinkStatus, assess_link
+from warren.observe.status.status_model import RegionStatus, StackStatus
+from warren.observe.status.text import format_status
+from warren.recover.detection.agent_reports import (
     AgentReport,
     Lag,
     parse_agent_report,
     read_link_lag,
 )
-from warren.status.links import LinkStatus, assess_link
-from warren.status.status_model import RegionStatus, StackStatus
-from warren.status.text import format_status
 
 SPEC = LinkOutputs(
     "copy",

@@ -10,8 +10,13 @@ import pytest
 
 from tests.unit.recovery.estate import KNOWN
 from tests.unit.status.documents import declared, held
-from warren.recovery.detection.agent_reports import AgentReport
-from warren.recovery.detection.roles import (
+from warren.clients.stack.region import FENCE_PARAMETER, is_fenced
+from warren.observe.status.drift import find_drift, list_fenced_users
+from warren.observe.status.status import assign_roles
+from warren.observe.status.status_model import RegionStatus, StackStatus
+from warren.observe.status.text import format_status
+from warren.recover.detection.agent_reports import AgentReport
+from warren.recover.detection.roles import (
     Role,
     find_current_primary,
     find_replaced_region,
@@ -20,11 +25,6 @@ from warren.recovery.detection.roles import (
     next_epoch,
     parse_role,
 )
-from warren.running.region import FENCE_PARAMETER, is_fenced
-from warren.status.drift import find_drift, list_fenced_users
-from warren.status.status import assign_roles
-from warren.status.status_model import RegionStatus, StackStatus
-from warren.status.text import format_status
 
 TOLD = {
     "role": {

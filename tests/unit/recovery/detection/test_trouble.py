@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from warren.recovery.detection.agent_reports import AgentReport
-from warren.recovery.detection.roles import Role
-from warren.recovery.detection.trouble import US, RegionSignals, collect_signals, diagnose_regions
+from warren.recover.detection.agent_reports import AgentReport
+from warren.recover.detection.roles import Role
+from warren.recover.detection.trouble import US, RegionSignals, collect_signals, diagnose_regions
 
 WELL = RegionSignals(True, 3, 3, {"west": True, "north": True})
 GONE = RegionSignals(False, 0, 3)

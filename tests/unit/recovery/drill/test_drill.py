@@ -21,18 +21,18 @@ from warren.cli.app import app
 from warren.components.shared.client_settings import Endpoint
 from warren.components.shared.stack_outputs import NamesOutputs
 from warren.errors import WarrenError
-from warren.recovery.drill import drill
-from warren.recovery.drill.drill import (
+from warren.recover.drill import drill
+from warren.recover.drill.drill import (
     DRILLED_PARAMETER,
     Drill,
     DrillOptions,
     DrillOutcome,
     summarize_drill,
 )
-from warren.recovery.drill.measurements import ProbeLog, compute_figures, count_per_bin
-from warren.recovery.drill.probe import ProbeRoute
-from warren.recovery.drill.report import drill_to_json, format_drill_report, render_drill_page
-from warren.recovery.promotion import switchover
+from warren.recover.drill.measurements import ProbeLog, compute_figures, count_per_bin
+from warren.recover.drill.probe import ProbeRoute
+from warren.recover.drill.report import drill_to_json, format_drill_report, render_drill_page
+from warren.recover.promotion import switchover
 
 
 class Probe:
@@ -129,7 +129,7 @@ def test_probe_uses_the_global_name_if_there_is_one(
 def test_a_stopped_drill_names_the_primary_and_can_be_resumed(
     places: dict[str, Region], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("warren.copies.closed_region.DRAIN_SECONDS", 0)
+    monkeypatch.setattr("warren.legacy.copies.closed_region.DRAIN_SECONDS", 0)
     places["east"].tees = [9]
     found, _ = _run_drill()
     assert (found.verdict, found.unfinished_target, found.primary, found.epoch) == (
@@ -161,7 +161,7 @@ def test_the_drill_switches_back_once_nothing_blocks(
     def reasons(*_: object) -> list[str]:
         return left.pop(0) if left else []
 
-    monkeypatch.setattr("warren.copies.design.describe_unacknowledged_replays", reasons)
+    monkeypatch.setattr("warren.legacy.copies.design.describe_unacknowledged_replays", reasons)
     found, said = _run_drill()
     assert (found.verdict, found.primary) == (verdict, primary)
     told = [

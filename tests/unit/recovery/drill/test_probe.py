@@ -7,8 +7,8 @@ import time
 
 import pytest
 
-from warren.recovery.drill import probe as drill_probe
-from warren.recovery.drill.probe import Probe, ProbeRoute
+from warren.recover.drill import probe as drill_probe
+from warren.recover.drill.probe import Probe, ProbeRoute
 
 PLACE = ProbeRoute("shop", "drill", "drill", "drill", "drill")
 

@@ -11,13 +11,13 @@ from tests.unit.recovery import estate
 from tests.unit.recovery.places import Place, answering, journal, killed, quiet, steps_of
 from tests.unit.recovery.queues import Queues, faked
 from warren.errors import WarrenError
-from warren.recovery.journal import run
-from warren.recovery.journal.entry import StepRecord
-from warren.recovery.journal.journal import create_entry
-from warren.recovery.promotion.failback import Failback
-from warren.recovery.promotion.switchover import Switchover
-from warren.recovery.promotion.switchover_steps import SwitchoverResult
-from warren.recovery.promotion.text import format_switchover_plan
+from warren.recover.journal import run
+from warren.recover.journal.entry import StepRecord
+from warren.recover.journal.journal import create_entry
+from warren.recover.promotion.failback import Failback
+from warren.recover.promotion.switchover import Switchover
+from warren.recover.promotion.switchover_steps import SwitchoverResult
+from warren.recover.promotion.text import format_switchover_plan
 
 BOTH = replace(estate.BOTH, lost=["east"])
 FIRST = ["tail carried", "tail replayed", "tail settled", "returned set aside"]
@@ -107,7 +107,7 @@ def test_unacknowledged_recovered_messages_keep_the_epoch_from_being_raised(
     places: dict[str, Place], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """No copy has it. Whichever planned change is tried next finds it in its way."""
-    monkeypatch.setattr("warren.copies.failback.ACKNOWLEDGE_SECONDS", 0)
+    monkeypatch.setattr("warren.legacy.copies.failback.ACKNOWLEDGE_SECONDS", 0)
     places["east"].mark = 99_999
     with pytest.raises(
         WarrenError, match=r"in west have not acknowledged the messages of east .*shop/work"

@@ -9,17 +9,17 @@ from typing import Any
 import pytest
 
 from tests.unit.status.regions import Estate, estate
-from warren.copies import unreplicated
-from warren.recovery.journal.entry import (
+from warren.legacy.copies import unreplicated
+from warren.observe.status import region_query as module
+from warren.observe.status.text import format_status
+from warren.recover.journal.entry import (
     Entry,
     PromotionKind,
     StepRecord,
     parse_entries,
     serialize_newest_entries,
 )
-from warren.recovery.journal.journal import create_entry
-from warren.status import region_query as module
-from warren.status.text import format_status
+from warren.recover.journal.journal import create_entry
 
 __all__ = ["estate"]
 MAPS = "/api/v1/namespaces/rabbitmq/configmaps/warren-journal"

@@ -11,11 +11,11 @@ import pytest
 from tests.unit.recovery.estate import KNOWN
 from tests.unit.recovery.places import Place, answering, journal
 from warren.clients.kubernetes import ApiError
-from warren.copies.received import list_received_replays
-from warren.recovery.journal.entry import merge_journals
-from warren.recovery.journal.history import format_history
-from warren.recovery.journal.journal import create_entry, format_utc_now
-from warren.recovery.promotion.by_update import ensure_promotion_journaled
+from warren.legacy.copies.received import list_received_replays
+from warren.recover.journal.entry import merge_journals
+from warren.recover.journal.history import format_history
+from warren.recover.journal.journal import create_entry, format_utc_now
+from warren.recover.promotion.by_update import ensure_promotion_journaled
 
 PROMOTED = replace(KNOWN, primary="west", epoch=2)
 

@@ -15,8 +15,8 @@ from tests.unit.recovery.places import quiet
 from warren.clients.kubernetes import ApiError
 from warren.clients.objects import ObjectRef
 from warren.errors import WarrenError
-from warren.recovery.journal import run
-from warren.recovery.journal.entry import (
+from warren.recover.journal import run
+from warren.recover.journal.entry import (
     MAX_CHARACTERS,
     Entry,
     StepRecord,
@@ -25,13 +25,13 @@ from warren.recovery.journal.entry import (
     put_entry_and_cancel_others,
     serialize_newest_entries,
 )
-from warren.recovery.journal.journal import (
+from warren.recover.journal.journal import (
     Journal,
     create_entry,
     format_utc_now,
     has_unfinished_entry,
 )
-from warren.recovery.journal.run import acquire_promotion
+from warren.recover.journal.run import acquire_promotion
 
 GONE = 2**22 + 1
 """No process has this number: Linux' own limit is below."""

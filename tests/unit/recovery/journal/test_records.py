@@ -12,22 +12,22 @@ import pytest
 from tests.golden.documents import read
 from tests.unit.recovery.estate import BOTH, with_north
 from tests.unit.recovery.places import Place, answering, journal, quiet
-from warren.copies.received import list_received_replays
-from warren.copies.replay.target import ReplayTarget
-from warren.copies.unreplicated import refuse_undelivered
 from warren.errors import WarrenError
-from warren.recovery.decision.unfinished import (
+from warren.legacy.copies.received import list_received_replays
+from warren.legacy.copies.replay.target import ReplayTarget
+from warren.legacy.copies.unreplicated import refuse_undelivered
+from warren.recover.decision.unfinished import (
     describe_gaps,
     describe_running,
     find_unfinished_promotion,
 )
-from warren.recovery.journal.history import format_history, read_history
-from warren.recovery.journal.journal import create_entry, format_utc_now
-from warren.recovery.journal.records import read_records
-from warren.recovery.promotion.by_update import ensure_promotion_journaled
-from warren.recovery.promotion.failback import Failback
-from warren.recovery.promotion.failover import Failover
-from warren.recovery.promotion.switchover import Switchover
+from warren.recover.journal.history import format_history, read_history
+from warren.recover.journal.journal import create_entry, format_utc_now
+from warren.recover.journal.records import read_records
+from warren.recover.promotion.by_update import ensure_promotion_journaled
+from warren.recover.promotion.failback import Failback
+from warren.recover.promotion.failover import Failover
+from warren.recover.promotion.switchover import Switchover
 
 PROMOTED = replace(BOTH, primary="west", epoch=2)
 (DONE,) = read("promotions")["promotions"]

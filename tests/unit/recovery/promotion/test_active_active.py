@@ -9,12 +9,12 @@ import pytest
 from tests.unit.recovery.estate import BOTH, with_north
 from tests.unit.recovery.places import Place, answering, killed, quiet, steps_of
 from tests.unit.recovery.queues import faked
-from warren.copies.received import HeldMessages
 from warren.errors import WarrenError
-from warren.recovery.promotion.failback import Failback
-from warren.recovery.promotion.failover import Failover
-from warren.recovery.promotion.switchover import Switchover
-from warren.recovery.promotion.text import format_failover_plan, format_switchover_plan
+from warren.legacy.copies.received import HeldMessages
+from warren.recover.promotion.failback import Failback
+from warren.recover.promotion.failover import Failover
+from warren.recover.promotion.switchover import Switchover
+from warren.recover.promotion.text import format_failover_plan, format_switchover_plan
 
 NORTH = with_north(BOTH)
 
@@ -58,7 +58,7 @@ def test_an_open_regions_messages_do_not_count_as_duplicates(
     places: dict[str, Place], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     there = [HeldMessages("shop/work", 3, 0)]
-    monkeypatch.setattr("warren.copies.preflight.list_held_messages", lambda *_: there)
+    monkeypatch.setattr("warren.legacy.copies.preflight.list_held_messages", lambda *_: there)
     assert Failover(BOTH, "west", "east", Path()).run_preflight().holds == []
     _set_roles(places, 2, west="east")
     assert Failover(BOTH, "west", "east", Path()).run_preflight().holds == there, "it was closed"

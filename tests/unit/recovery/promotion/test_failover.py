@@ -10,15 +10,15 @@ import pytest
 
 from tests.unit.recovery.estate import KNOWN, with_north
 from tests.unit.recovery.places import Place, answering, journal, killed, quiet, steps_of
+from warren.clients.stack import region
 from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
-from warren.recovery.journal.entry import step_title
-from warren.recovery.promotion import actions
-from warren.recovery.promotion.failover import Failover
-from warren.recovery.promotion.failover_steps import FailoverResult
-from warren.recovery.promotion.preflight import FailoverPreflight
-from warren.recovery.promotion.text import format_failover_plan, format_failover_result
-from warren.running import region
+from warren.recover.journal.entry import step_title
+from warren.recover.promotion import actions
+from warren.recover.promotion.failover import Failover
+from warren.recover.promotion.failover_steps import FailoverResult
+from warren.recover.promotion.preflight import FailoverPreflight
+from warren.recover.promotion.text import format_failover_plan, format_failover_result
 
 THREE = with_north(KNOWN)
 STEPS = ["epoch", "replay ordered", "open", "serves", "replayed"]

@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from warren.recovery.promotion import handover
+from warren.recover.promotion import handover
 
 
 class Clock:

@@ -12,9 +12,9 @@ from tests.unit.recovery.queues import faked
 from tests.unit.recovery.replicating import REPLICATED, Replicating
 from warren.cli import failover as command
 from warren.cli.app import app
-from warren.recovery.detection.revisions import is_outdated
-from warren.recovery.promotion.failback import Failback
-from warren.recovery.promotion.switchover import Switchover
+from warren.recover.detection.revisions import is_outdated
+from warren.recover.promotion.failback import Failback
+from warren.recover.promotion.switchover import Switchover
 
 OLD = {"digest": "old", "time": 1, "regions": {"east": "e", "west": "w"}, "applied": "w"}
 NEW = OLD | {"digest": "new", "time": 2}

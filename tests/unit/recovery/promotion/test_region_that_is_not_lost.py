@@ -10,7 +10,7 @@ import pytest
 from tests.unit.recovery.fake_stack import Estate, fake_stack
 from warren.cli import failover as command
 from warren.errors import WarrenError
-from warren.recovery.promotion import failover
+from warren.recover.promotion import failover
 
 __all__ = ["fake_stack"]
 

@@ -7,7 +7,7 @@ import json
 import pytest
 
 from tests.unit.recovery.fake_stack import Estate, FakeRegion, fake_stack
-from warren.recovery.detection.voters import Voter
+from warren.recover.detection.voters import Voter
 
 __all__ = ["fake_stack"]
 
@@ -60,7 +60,7 @@ def test_a_primary_that_lacks_a_majority_of_voters_reopens_at_a_new_epoch(
 ):
     hears = {"east": True, "west": False, "north": hears_north}
     voter = Voter(True, None, 0, hears, None, 15, 60, 0, {})
-    monkeypatch.setattr("warren.recovery.promotion.failover.parse_voter", lambda _: voter)
+    monkeypatch.setattr("warren.recover.promotion.failover.parse_voter", lambda _: voter)
     assert fake_stack.type(f"{COMMAND} --yes").exit_code == 0
     assert (east.state["role"]["open"], east.role) == (True, (epoch, "east"))
     assert json.loads(east.parameters["warren_promotion_request"])["epoch"] == epoch

@@ -11,20 +11,20 @@ from tests.unit.recovery.estate import KNOWN
 from tests.unit.recovery.places import answering, killed, quiet, steps_of
 from tests.unit.recovery.replicating import LINKS, REPLICATED, Replicating
 from warren.errors import WarrenError
-from warren.recovery.detection.replicas import describe_notices
-from warren.recovery.detection.unprotected import UnprotectedQueue
-from warren.recovery.promotion import handover
-from warren.recovery.promotion.design import assess_readiness
-from warren.recovery.promotion.failover import Failover
-from warren.recovery.promotion.switchover import Switchover
-from warren.recovery.promotion.text import (
+from warren.observe.status.links import assess_link
+from warren.observe.status.unprotected import describe_inventories
+from warren.recover.detection.replicas import describe_notices
+from warren.recover.detection.unprotected import UnprotectedQueue
+from warren.recover.promotion import handover
+from warren.recover.promotion.design import assess_readiness
+from warren.recover.promotion.failover import Failover
+from warren.recover.promotion.switchover import Switchover
+from warren.recover.promotion.text import (
     format_failover_plan,
     format_failover_result,
     format_switchover_plan,
     format_switchover_result,
 )
-from warren.status.links import assess_link
-from warren.status.unprotected import describe_inventories
 
 
 @pytest.fixture

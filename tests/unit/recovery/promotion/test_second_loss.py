@@ -13,12 +13,12 @@ import pytest
 from tests.unit.recovery.estate import KNOWN, copied, with_north
 from tests.unit.recovery.places import Place, answering, journal, quiet
 from warren.components.shared.stack_outputs import StackOutputs
-from warren.recovery.journal.entry import PromotionKind
-from warren.recovery.journal.journal import create_entry, format_utc_now
-from warren.recovery.promotion.failover import Failover
-from warren.recovery.promotion.failover_steps import FailoverResult
-from warren.recovery.promotion.preflight import FailoverPreflight
-from warren.recovery.promotion.text import format_failover_plan, format_failover_result
+from warren.recover.journal.entry import PromotionKind
+from warren.recover.journal.journal import create_entry, format_utc_now
+from warren.recover.promotion.failover import Failover
+from warren.recover.promotion.failover_steps import FailoverResult
+from warren.recover.promotion.preflight import FailoverPreflight
+from warren.recover.promotion.text import format_failover_plan, format_failover_result
 
 PAIRS = itertools.permutations(("east", "west", "north"), 2)
 THREE: StackOutputs[str] = replace(

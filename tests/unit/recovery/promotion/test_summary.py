@@ -9,16 +9,16 @@ from dataclasses import replace
 import pytest
 
 from tests.unit.recovery.fake_stack import Estate, fake_stack
-from warren.copies.replay.text import summarize_replay
-from warren.recovery.journal.entry import (
+from warren.legacy.copies.replay.text import summarize_replay
+from warren.recover.journal.entry import (
     Entry,
     PromotionKind,
     StepRecord,
     parse_entries,
     serialize_newest_entries,
 )
-from warren.recovery.journal.journal import create_entry
-from warren.recovery.promotion.summary import describe_temporary_loss, list_incident_entries
+from warren.recover.journal.journal import create_entry
+from warren.recover.promotion.summary import describe_temporary_loss, list_incident_entries
 
 __all__ = ["fake_stack"]
 

@@ -14,13 +14,13 @@ from tests.unit.recovery.estate import KNOWN
 from tests.unit.recovery.places import Place, answering, journal, killed, quiet, steps_of
 from tests.unit.recovery.queues import Queues, faked
 from warren.errors import WarrenError
-from warren.recovery.journal.entry import Entry, StepRecord, step_title
-from warren.recovery.journal.journal import Journal, SilentJournalError, create_entry
-from warren.recovery.promotion import actions
-from warren.recovery.promotion.preflight import SwitchoverPreflight
-from warren.recovery.promotion.switchover import Switchover
-from warren.recovery.promotion.switchover_steps import SwitchoverResult
-from warren.recovery.promotion.text import format_switchover_plan, format_switchover_result
+from warren.recover.journal.entry import Entry, StepRecord, step_title
+from warren.recover.journal.journal import Journal, SilentJournalError, create_entry
+from warren.recover.promotion import actions
+from warren.recover.promotion.preflight import SwitchoverPreflight
+from warren.recover.promotion.switchover import Switchover
+from warren.recover.promotion.switchover_steps import SwitchoverResult
+from warren.recover.promotion.text import format_switchover_plan, format_switchover_result
 
 ALL = [*("epoch", "closed", "open", "serves", "drained", "replay ordered", "replayed", "set aside")]
 
@@ -164,7 +164,7 @@ def test_messages_from_just_before_the_close_are_quarantined_too(
     places: dict[str, Place], queues: Queues, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Brokers count some seconds late, and a change may be made by then."""
-    monkeypatch.setattr("warren.copies.closed_region.SETTLED_SECONDS", 0.5)
+    monkeypatch.setattr("warren.legacy.copies.closed_region.SETTLED_SECONDS", 0.5)
     switchover_check = _switchover()
     before = switchover_check.run_preflight()
     queues.told = time.monotonic() + 0.4
@@ -245,7 +245,7 @@ def test_an_old_primary_that_stays_open_stops_the_switchover(
 def test_stale_watermarks_are_reported_and_do_not_block(
     places: dict[str, Place], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("warren.copies.closed_region.WATERMARK_SECONDS", 0)
+    monkeypatch.setattr("warren.legacy.copies.closed_region.WATERMARK_SECONDS", 0)
     state = Place.state.fget
     assert state is not None
     switchover_check = _switchover()

@@ -9,14 +9,18 @@ import pytest
 
 from tests.unit.recovery.estate import KNOWN
 from warren.components.shared.stack_outputs import StackOutputs
-from warren.copies.replay.request import (
+from warren.legacy.copies.replay.request import (
     encode_request,
     list_replay_queues,
     parse_identity,
     parse_progress,
 )
-from warren.copies.replay.text import format_progress, format_replay_plan, format_replay_result
-from warren.recovery.detection.agent_reports import AgentReport
+from warren.legacy.copies.replay.text import (
+    format_progress,
+    format_replay_plan,
+    format_replay_result,
+)
+from warren.recover.detection.agent_reports import AgentReport
 
 NOW = 1_000_000
 

@@ -10,10 +10,10 @@ import pytest
 
 from tests.unit.recovery.estate import KNOWN
 from tests.unit.recovery.places import Place, answering, quiet
-from warren.copies.replay import target as module
-from warren.copies.replay.target import ReplayTarget
+from warren.clients.stack import region
 from warren.errors import WarrenError
-from warren.running import region
+from warren.legacy.copies.replay import target as module
+from warren.legacy.copies.replay.target import ReplayTarget
 
 
 @pytest.fixture

@@ -10,10 +10,14 @@ import pytest
 from tests.unit.recovery.brokers import East, answering
 from tests.unit.recovery.estate import KNOWN
 from tests.unit.recovery.places import unprotected
-from warren.copies.leftovers.quarantine import Quarantine
-from warren.copies.leftovers.queues import Leftover, expired_queue_name, quarantine_queue_name
-from warren.copies.leftovers.text import format_result
 from warren.errors import WarrenError
+from warren.legacy.copies.leftovers.quarantine import Quarantine
+from warren.legacy.copies.leftovers.queues import (
+    Leftover,
+    expired_queue_name,
+    quarantine_queue_name,
+)
+from warren.legacy.copies.leftovers.text import format_result
 
 ASIDE, EXPIRED = quarantine_queue_name("work"), expired_queue_name("work")
 

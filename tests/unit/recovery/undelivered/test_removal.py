@@ -12,11 +12,11 @@ import pytest
 from tests.support.cloud_regions import values
 from tests.unit.recovery.brokers import East, answering
 from tests.unit.recovery.estate import KNOWN
+from warren.clients.stack import region
 from warren.components.settings import parse
-from warren.deployment import removal
-from warren.deployment.losses import check_losses
+from warren.deploy import removal
+from warren.deploy.losses import check_losses
 from warren.errors import WarrenError
-from warren.running import region
 
 
 @pytest.fixture

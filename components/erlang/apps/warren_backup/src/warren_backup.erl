@@ -2,7 +2,7 @@
 %% standby copies that it keeps.
 %%
 %% Each snapshot in restic's repository has a manifest, from which the next one goes on. docs/backup.md
-%% describes the format; warren/backup reads it.
+%% describes the format; warren/maintain/backup reads it.
 -module(warren_backup).
 
 -export([main/1, run/1]).

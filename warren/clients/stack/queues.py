@@ -1,0 +1,42 @@
+"""Message counts and shovels of a running region."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+
+from warren.clients.rabbitmq import Management
+from warren.clients.stack.region import Item, api_path
+
+NO_LEADER = ("down", "minority", "stopped", "crashed", "unresponsive")
+
+Shovels = frozenset[tuple[str, str]]
+
+
+def index_message_counts(listed: Iterable[Item]) -> dict[tuple[str, str], int | None]:
+    """Returns the message counts by vhost and queue, from a list of queues with totals."""
+    found: dict[tuple[str, str], int | None] = {}
+    for item in listed:
+        number = item.get("messages")
+        known = isinstance(number, int) and item.get("state") not in NO_LEADER
+        found[str(item["vhost"]), str(item["name"])] = number if known else None
+    return found
+
+
+SETTLED_SECONDS = 8.0
+"""Time after which message counts show a change: a quorum queue's leader reports every five seconds."""
+
+
+def list_shovels(management: Management) -> Shovels:
+    """Returns the vhost and name of all shovels. RabbitMQ deletes those that have finished."""
+    found: Sequence[Item] = management.get(api_path("parameters", "shovel")) or []
+    return frozenset((str(item["vhost"]), str(item["name"])) for item in found)
+
+
+def create_shovel(management: Management, vhost: str, name: str, parameter: Item) -> None:
+    """Starts a shovel, or replaces the one with that name."""
+    management.put(api_path("parameters", "shovel", vhost, name), parameter)
+
+
+def delete_shovel(management: Management, vhost: str, name: str) -> None:
+    """Deletes a shovel, if it exists."""
+    management.delete(api_path("parameters", "shovel", vhost, name))

@@ -1,0 +1,69 @@
+"""Renews a deployed stack's certificates, one Kubernetes cluster after another."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from warren.deploy.engines.base import Engine
+from warren.deploy.engines.select import NOT_UP
+from warren.errors import WarrenError
+from warren.plan.lost import KUBERNETES_PROVIDER, LostRegions
+from warren.plan.renewal import Renewal, plan_renewal
+from warren.project.progress import Progress
+from warren.project.project import Project
+from warren.project.stopping import INTERRUPTED
+from warren.values import reveal_secrets
+
+
+@dataclass(frozen=True)
+class StackRenewal:
+    """What there is to renew in a stack.
+
+    Attributes:
+        clusters: the renewals that can be carried out.
+        lost: the renewals in lost regions, which are left for their return.
+    """
+
+    clusters: Sequence[Renewal]
+    lost: Sequence[Renewal]
+
+
+def plan_stack_renewal(engine: Engine, project: Project) -> StackRenewal:
+    """Reads the state, and returns the clusters in which there is something to renew.
+
+    Raises:
+        WarrenError: the stack is not up.
+    """
+    entries = engine.read_resources()
+    if not entries:
+        raise WarrenError(
+            f"Stack '{project.stack}' has no resources in its state.",
+            "Check --stack, and that pulumi is logged in to the backend with the stack's state.",
+            NOT_UP,
+        )
+    regions = LostRegions.from_project(project)
+    clusters, lost = list[Renewal](), list[Renewal]()
+    for provider in (item for item in entries if item.type == KUBERNETES_PROVIDER):
+        renewal = plan_renewal(entries, provider.urn)
+        # A provider that was deployed for a lost region reports updates that it has not made.
+        skips = reveal_secrets(provider.inputs).get("skipUpdateUnreachable") in (True, "true")
+        if renewal.secrets:
+            (lost if skips or regions.region_of(provider) else clusters).append(renewal)
+    return StackRenewal(clusters, lost)
+
+
+def renew_clusters(
+    engine: Engine, clusters: Sequence[Renewal], progress: Progress
+) -> dict[str, WarrenError]:
+    """Carries out each renewal, also after another has failed. Returns the errors, by provider."""
+    errors: dict[str, WarrenError] = {}
+    for renewal in clusters:
+        progress(f"renewing in {renewal.cluster}")
+        try:
+            engine.renew(renewal.provider, progress)
+        except WarrenError as error:
+            if error.exit_code == INTERRUPTED:
+                raise
+            errors[renewal.provider] = error
+    return errors

@@ -1,0 +1,1 @@
+"""Reads a running stack: its status, its health, load tests, and their charts."""

@@ -1,0 +1,73 @@
+"""An application's connection settings, from the stack's outputs."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from warren.clients.stack.outputs import parse_outputs_or_none
+from warren.components.shared.client_settings import build_client_document
+from warren.errors import WarrenError
+from warren.project.suggestions import suggest_command
+from warren.values import MASK, Properties
+
+
+def client_document(
+    outputs: Properties, user: str, region: str | None, vhost: str | None, *, secrets: bool
+) -> dict[str, Any]:
+    """Returns a client's settings (`warren.components.shared.client_settings.build_client_document`).
+
+    Args:
+        outputs: the outputs of the stack, with marked secrets.
+        user: the application's user.
+        region: always connect to this region; None to follow the primary.
+        vhost: one of the user's; its first by default.
+        secrets: include the password.
+
+    Raises:
+        WarrenError: there is no such user, region or vhost, or its password is not known; or the outputs are
+            of another version.
+    """
+    stack_outputs = parse_outputs_or_none(outputs)
+    if stack_outputs is None or (client := stack_outputs.client) is None:
+        raise _old_outputs_error()
+    _refuse_unknown("application user", user, client.vhosts)
+    if region is not None:
+        _refuse_unknown("region", region, client.regions)
+    if vhost is not None:
+        _refuse_unknown(f"vhost of user '{user}'", vhost, client.vhosts[user])
+    has_password = user in stack_outputs.users
+    if secrets and not has_password:
+        raise WarrenError(
+            f"Only the application knows the password of user '{user}'; the stack has its hash.",
+            "Leave out --show-secrets, and add the password yourself.",
+            2,
+        )
+    password = stack_outputs.users[user] if secrets else None
+    found = build_client_document(
+        client, user, password, stack_outputs.ca, region=region, vhost=vhost
+    )
+    return {**found, "password": MASK} if has_password and not secrets else found
+
+
+def warn_of_missing_zone(outputs: Properties) -> str | None:
+    """Returns a hint if the stack has no DNS zone for the name that follows the primary; else None."""
+    stack_outputs = parse_outputs_or_none(outputs)
+    if stack_outputs is None or stack_outputs.names is not None or stack_outputs.client is None:
+        return None
+    return (
+        f"without warren:naming, {stack_outputs.client.global_.host} resolves only if your own DNS "
+        f"has it. For the primary's address, add --region {stack_outputs.primary}"
+    )
+
+
+def _old_outputs_error() -> WarrenError:
+    return WarrenError(
+        "The stack's outputs are from another version of warren, without client settings.",
+        f"Run `{suggest_command('warren up')}` to update them.",
+    )
+
+
+def _refuse_unknown(what: str, name: str, choices: Any) -> None:
+    if name not in choices:
+        there = ", ".join(sorted(choices)) or "none"
+        raise WarrenError(f"There is no {what} '{name}'.", f"Choose one of: {there}.", 2)

@@ -1,0 +1,269 @@
+"""The status of a stack. Queries all regions in parallel, with timeouts, so that lost regions do not
+block it."""
+
+from __future__ import annotations
+
+import concurrent.futures
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from pathlib import Path
+
+from warren.components.shared.stack_outputs import StackOutputs
+from warren.observe.status import region_query, unprotected
+from warren.observe.status.designs import list_status_designs
+from warren.observe.status.links import assess_link, assess_link_of_lost_region, assess_standby_link
+from warren.observe.status.region_query import RegionAnswers
+from warren.observe.status.status_model import RegionStatus, StackStatus
+from warren.observe.status.synchronous import add_synchronous_queues
+from warren.project.declared_roles import DeclaredRoles
+from warren.project.suggestions import suggest_command
+from warren.recover.decision import unfinished
+from warren.recover.decision.readiness import Readiness
+from warren.recover.decision.stack_file import compare_declared_roles
+from warren.recover.detection import roles
+from warren.recover.detection.agent_reports import States
+from warren.recover.detection.replicas import describe_notices
+from warren.recover.detection.revisions import describe_outdated, has_revision, is_outdated
+from warren.recover.detection.trouble import collect_signals, diagnose_regions
+from warren.recover.detection.voters import list_stall_problems, list_voter_problems, parse_voters
+from warren.recover.promotion.design import assess_readiness
+
+
+def fetch_status(
+    stack: str,
+    outputs: StackOutputs[str],
+    directory: Path,
+    declared: DeclaredRoles | None = None,
+    *,
+    returned: bool = True,
+) -> StackStatus:
+    """Returns the status of a stack.
+
+    Args:
+        stack: its name; "" if unknown, as with `--break-glass`.
+        outputs: its outputs, with the roles of the stack file.
+        directory: relative kubeconfigs are below it.
+        declared: the roles in the stack file; None without one.
+        returned: also query regions in `dr.lost` from which another one receives heartbeats.
+    """
+    found = _query_regions(
+        [name for name in outputs.regions if name not in outputs.lost], outputs, directory
+    )
+    back = _list_returned_regions(outputs.lost, found) if returned else []
+    if returned and not any(item.region.reachable for item in found.values()):
+        back = list(outputs.lost)  # if no region answers, try the lost ones too
+    found |= _query_regions(back, outputs, directory)
+    gone = {name for name in outputs.lost if name not in back}
+    found = {
+        name: found.get(name) or region_query.skip_lost_region(name, outputs)
+        for name in outputs.regions
+    }
+    reports = {key: value for item in found.values() for key, value in item.reports.items()}
+    depths = {key: value for item in found.values() for key, value in item.depths.items()}
+    bindings = {key: value for item in found.values() for key, value in item.bindings.items()}
+    consumers = {key: value for item in found.values() for key, value in item.consumers.items()}
+    states = {name: item.measured for name, item in found.items()}
+    regions = {name: item.region for name, item in found.items()}
+    primary, epoch = assign_roles(outputs, regions)
+    links = [
+        assess_link_of_lost_region(spec, depths, states)
+        if {spec.from_, spec.to} & gone
+        else assess_standby_link(spec, reports)
+        if spec.watch.only_while_open and spec.to != primary
+        else assess_link(spec, reports, depths, bindings, consumers, states)
+        for spec in outputs.links
+    ]
+    _add_external_problems(primary, found)
+    voters = parse_voters(states)
+    for name, voter in voters.items():
+        # That a region in dr.lost is silent is no news.
+        hears = {other: is_heard or other in gone for other, is_heard in voter.hears.items()}
+        regions[name].problems += list_voter_problems(
+            voter if voter.obstacle else replace(voter, hears=hears), primary
+        )
+    if primary in voters:
+        regions[primary].problems += list_stall_problems(voters[primary])
+    journals = [item.journal for item in found.values()]
+    left = _flag_unreplicated_regions(outputs, primary, found)
+    for item in found.values():
+        item.region.problems += unfinished.describe_running(item.journal)
+    if declared is not None:
+        # Only if its API answers: otherwise `up` would wait for it.
+        for name in {one for one in back if regions[one].reachable} - left:
+            was_primary = any(entry.lost == name for journal in journals for entry in journal[-1:])
+            failback = f"; or, to fail back: {suggest_command(f'warren failback --to {name}')}"
+            regions[name].add_lasting_problem(
+                f"it is back, but still in dr.lost: remove {name} from it in {declared.file}, then run "
+                f"{suggest_command('warren up')}{failback if was_primary else ''}"
+            )
+    looks = {
+        name: collect_signals(
+            item.reachable, item.nodes_ready, item.nodes_wanted, item.warden, item.fence
+        )
+        for name, item in regions.items()
+        if not item.lost
+    }
+    for name, trouble in diagnose_regions(looks).items():
+        regions[name].trouble = trouble
+    told = {name: region.fence for name, region in regions.items()}
+    taken = roles.find_takeovers(told)
+    standbys = {
+        name: ready
+        for name in outputs.regions
+        if name not in gone
+        and (lost := roles.find_replaced_region(name, primary, taken, list(regions)))
+        and (ready := assess_readiness(name, lost, outputs.links, states)) is not None
+    }
+    _flag_outdated_regions(outputs, regions, standbys, states)
+    serving = [primary] if taken is None else [name for name in regions if name not in taken]
+    differs = None
+    if declared is not None:
+        made = unfinished.find_command_of_epoch(journals, epoch)
+        differs = compare_declared_roles(declared, told, primary, epoch, promotion=made)
+    status = StackStatus(
+        stack,
+        primary,
+        epoch,
+        regions,
+        links,
+        standbys,
+        outputs.domain,
+        unfinished=unfinished.find_unfinished_promotion(journals),
+        general=[differs.text] if differs is not None and differs.wrong else [],
+        notes=[
+            *([differs.text] if differs is not None and not differs.wrong else []),
+            *(text for journal in journals for text in unfinished.describe_gaps(journal, epoch)),
+            *describe_notices(outputs.links, states),
+            *unprotected.describe_unlinked_standbys(
+                (name for name, spec in outputs.regions.items() if spec.role == "standby"),
+                outputs.links,
+            ),
+            *unprotected.describe_uncopied_queues(
+                regions[primary].uncopied if primary in regions else [], primary
+            ),
+            *unprotected.describe_inventories(serving, standbys, outputs.links, states),
+        ],
+        voters=voters,
+    )
+    return add_synchronous_queues(status, states, declared.without_standby if declared else None)
+
+
+def _add_external_problems(primary: str, found: Mapping[str, RegionAnswers]) -> None:
+    """Adds the problems of the vhosts' own shovels and upstreams. `up` does not wait for them: another
+    cluster's outage is not the stack's to repair."""
+    for name, item in found.items():
+        for text in item.stopped:
+            item.region.add_lasting_problem(text)
+        if name == primary and item.fetching not in ("", primary):
+            item.region.add_lasting_problem(
+                f"it gets no messages from external clusters, whose shovels and upstreams are still in "
+                f"{item.fetching}: run {suggest_command('warren up')}"
+            )
+
+
+def _flag_outdated_regions(
+    outputs: StackOutputs[str],
+    regions: Mapping[str, RegionStatus],
+    standbys: dict[str, Readiness],
+    states: States,
+) -> None:
+    """Adds a problem to each region that lacks changes of the stack, which makes a standby not ready."""
+    candidates = [name for name in regions if name in standbys or has_revision(name, states)]
+    for name in candidates:
+        if any(is_outdated(name, other, states) for other in regions if other != name):
+            text = describe_outdated(name, is_lost=name in outputs.lost)
+            regions[name].problems.append(text)
+            if (ready := standbys.get(name)) is not None:
+                reasons = [*ready.reasons, text]
+                standbys[name] = replace(ready, ready=False, copies_ready=False, reasons=reasons)
+
+
+def _query_regions(
+    names: Sequence[str], outputs: StackOutputs[str], directory: Path
+) -> dict[str, RegionAnswers]:
+    """Queries several regions in parallel."""
+    with concurrent.futures.ThreadPoolExecutor(max(1, len(names))) as pool:
+        answers = pool.map(lambda name: region_query.query_region(name, outputs, directory), names)
+        return dict(zip(names, answers, strict=True))
+
+
+def _list_returned_regions(lost: Sequence[str], found: Mapping[str, RegionAnswers]) -> list[str]:
+    """Returns the regions in `dr.lost` from which another one receives heartbeats again."""
+    looks = [
+        collect_signals(True, 0, 0, item.region.warden, item.region.fence)
+        for item in found.values()
+    ]
+    return [
+        name
+        for name in lost
+        if any(look.hears.get(name) and name not in look.doubts for look in looks)
+    ]
+
+
+def assign_roles(
+    outputs: StackOutputs[str], regions: Mapping[str, RegionStatus]
+) -> tuple[str, int]:
+    """Returns the primary and its epoch, and adds problems of the roles to the regions."""
+    told = {name: region.fence for name, region in regions.items()}
+    primary, epoch = roles.find_current_primary(told, outputs.primary, outputs.epoch)
+    taken = roles.find_takeovers(told)
+    fenced = any(told.values())
+    for name, region in regions.items():
+        if region.fenced and region.nodes_ready:
+            wrong = list(roles.list_role_problems(name, told))
+            if region.warden.unfenced:
+                region.problems.append(
+                    "fencing does not work, so do not restart its brokers: the agent "
+                    f"{region.warden.unfenced}"
+                )
+            region.problems += [*wrong, *_suggest_reopening(name, primary, regions)]
+            # It stays closed until a failback returns its traffic.
+            region.lasting += wrong if name in (taken or {}) else []
+        if region.role == "witness":
+            continue
+        if region.fenced:
+            region.role = "primary" if name == primary else "standby"
+            if taken is not None:
+                region.role = "standby" if name in taken else "active"
+        elif fenced and taken is None and (name == primary) is not (region.role == "primary"):
+            # It does not answer, and other regions report another primary.
+            region.was = "" if name == primary else region.role
+            region.role = "primary" if name == primary else "standby"
+    return primary, epoch
+
+
+def _suggest_reopening(name: str, primary: str, regions: Mapping[str, RegionStatus]) -> list[str]:
+    """Returns the command that opens a restarted primary, if that waits for regions which nobody hears."""
+    role = regions[name].fence
+    if name != primary or role is None or role.open or role.settled:
+        return []
+    silent = [
+        other
+        for other, region in regions.items()
+        if other != name
+        and not (region.nodes_ready and region.reachable)
+        and not role.heard.get(other)
+    ]
+    if not silent:
+        return []
+    lost = " --without ".join(sorted(silent, key=lambda other: regions[other].role == "active"))
+    command = suggest_command(f"warren failover --to {name} --lost {lost}")
+    return [f"if no other region serves applications, open it: {command}"]
+
+
+def _flag_unreplicated_regions(
+    outputs: StackOutputs[str], primary: str, found: Mapping[str, RegionAnswers]
+) -> set[str]:
+    """Finds regions that are back with undelivered messages, and adds that to their problems."""
+    if primary not in found:
+        return set()
+    left: set[str] = set()
+    for design in list_status_designs():
+        problems = design.describe_undelivered_regions(
+            primary, outputs.links, found[primary].journal, found[primary].measured
+        )
+        for name, problem in problems.items():
+            if name in found and found[name].region.fence is not None:
+                found[name].region.add_lasting_problem(problem)
+                left.add(name)
+    return left

@@ -1,0 +1,182 @@
+"""The output of `warren status`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from warren.observe.status.designs import list_status_designs
+from warren.observe.status.links import LinkStatus
+from warren.observe.status.status_model import StackStatus
+from warren.observe.status.synchronous import format_synchronous_queues
+from warren.project.suggestions import suggest_command
+from warren.recover.decision.readiness import Readiness
+from warren.recover.detection import roles
+from warren.recover.detection.agent_reports import format_clock_time
+from warren.recover.detection.voters import summarize_voters
+
+
+def _format_lag(link: LinkStatus) -> str:
+    """Returns the lag in seconds. `lag unknown` if no agent reports it, `-` if the link has none."""
+    if link.lag_seconds is None:
+        return "lag unknown" if link.timed else "-"
+    return f"{'at least ' if link.lag_at_least else ''}{link.lag_seconds:.1f} s"
+
+
+def _format_backlog(link: LinkStatus) -> str:
+    if link.lag_messages is None:
+        return "?" if link.waits else "-"
+    return str(link.lag_messages)
+
+
+def _format_links(links: Sequence[LinkStatus]) -> list[str]:
+    """Formats one line for each link, in columns as wide as their longest text."""
+    rows = [
+        ("link", "kind", "state", "lag (messages)", "lag"),
+        *(
+            (link.name, link.kind, link.state, _format_backlog(link), _format_lag(link))
+            for link in links
+        ),
+    ]
+    widths = [
+        max(least, *(len(row[column]) + 2 for row in rows))
+        for column, least in enumerate((24, 12, 22, 16))
+    ]
+    return [
+        "".join(f"{text:<{width}}" for text, width in zip(row, widths, strict=False)) + row[-1]
+        for row in rows
+    ]
+
+
+def _describe_span(seconds: float | None) -> str:
+    return "unknown" if seconds is None else f"last {seconds:.1f} s"
+
+
+def _describe_loss(ready: Readiness) -> str:
+    """Returns a standby's lag, and the unprotected messages."""
+    span = _describe_span(ready.lost_seconds)
+    if ready.unprotected is None:
+        return span if ready.lost_seconds is None else f"{span} + unknown"
+    messages = sum(item.messages for item in ready.unprotected)
+    unknown = any(item.unexamined != 0 for item in ready.unprotected)
+    return (
+        span + (f" + {messages} messages" if messages else "") + (" + unknown" if unknown else "")
+    )
+
+
+def _describe_standbys(status: StackStatus) -> list[str]:
+    """Returns the readiness of each standby, and what a failover would lose or deliver again."""
+    if not status.failover:
+        return []
+    losses = {name: _describe_loss(ready) for name, ready in status.failover.items()}
+    wide = max(18, *(len(text) + 2 for text in losses.values()))
+    lines = [
+        "",
+        f"{'failover to':<13}{'ready':<7}{'would lose':<{wide}}{'would repeat':<18}why not",
+    ]
+    for name, ready in sorted(status.failover.items()):
+        lost, twice = losses[name], _describe_span(ready.twice_seconds)
+        word = "yes" if ready.ready else "no"
+        first, *others = ready.reasons or [""]
+        lines.append(f"{name:<13}{word:<7}{lost:<{wide}}{twice:<18}{first}".rstrip())
+        lines += [f"{'':<{wide + 38}}{text}" for text in others]
+    return [*lines, *_describe_silent_primary(status), *_suggest_failover(status)]
+
+
+def _suggest_failover(status: StackStatus) -> Iterator[str]:
+    """Yields the failover command, if the primary is lost and a standby is ready."""
+    region = status.regions.get(status.primary)
+    if region is None or region.trouble is None or region.trouble.kind != "lost":
+        return
+    for name, ready in sorted(status.failover.items()):
+        if ready.ready or ready.copies_ready:
+            over = suggest_command(f"warren failover --to {name} --lost {status.primary}")
+            which = ", the synchronous standby" if ready.synchronous else ""
+            yield f"To fail over to {name}{which}: {over}"
+
+
+def _describe_silent_primary(status: StackStatus) -> Iterator[str]:
+    """Yields until when each standby has the messages of a silent primary."""
+    for name, ready in sorted(status.failover.items()):
+        if not ready.silent_seconds or ready.copied_until is None:
+            continue
+        if ready.replica is not None:
+            yield (
+                f"The replica in {name} has {ready.replica.messages} messages: all that {status.primary} "
+                f"confirmed until {format_clock_time(ready.copied_until)}, and that were not acknowledged."
+            )
+
+        for design in list_status_designs():
+            yield from design.describe_completeness(name, status.primary, ready)
+
+
+def _describe_unfinished_promotion(status: StackStatus) -> list[str]:
+    """Returns an unfinished promotion, with the command that finishes it."""
+    left = status.unfinished
+    if left is None:
+        return []
+    waits = (
+        f" Unacknowledged messages of {left.lost} may not be delivered yet."
+        if left.has_undelivered_messages
+        else ""
+    )
+    return [
+        f"UNFINISHED: '{left.command}', started by {left.by} at {left.began}.{waits} If it is not "
+        f"running any more, finish it: {suggest_command(left.command)}",
+        "",
+    ]
+
+
+def format_status(status: StackStatus) -> str:
+    """Returns the status as text: verdict, regions, links, problems."""
+    name = status.stack or status.domain
+    parts = {
+        name: f"was {region.was}" if region.was else region.role
+        for name, region in status.regions.items()
+    }
+    wide = max([10, *(len(role) + 2 for role in parts.values())])
+    lines = [
+        *_describe_unfinished_promotion(status),
+        f"{name}: {status.verdict.upper()}   primary {status.primary}, epoch {status.epoch}",
+        "",
+        f"{'region':<12}{'role':<{wide}}{'nodes':<8}{'version':<10}{'AMQPS':<34}certificate",
+    ]
+    for name, region in sorted(status.regions.items()):
+        nodes = f"{region.nodes_ready}/{region.nodes_wanted}" if region.reachable else "?"
+        nodes = "lost" if region.lost else nodes
+        lines.append(
+            f"{name:<12}{parts[name]:<{wide}}{nodes:<8}{region.version or '?':<10}"
+            f"{region.amqps:<34}{region.server_name}"
+        )
+    troubled = {name: item.trouble for name, item in sorted(status.regions.items()) if item.trouble}
+    if troubled:
+        lines += ["", f"{'region':<12}{'trouble':<10}{'seen from':<24}explanation"]
+        for name, trouble in troubled.items():
+            seen = ", ".join(trouble.seen_from)
+            lines.append(f"{name:<12}{trouble.kind:<10}{seen:<24}{trouble.text}")
+    fences = {name: region.fence for name, region in sorted(status.regions.items()) if region.fence}
+    if fences:
+        witnesses = [name for name, region in status.regions.items() if region.role == "witness"]
+        lines += ["", *roles.format_roles(fences, witnesses)]
+    if status.links:
+        lines += ["", *_format_links(status.links)]
+    lines += _describe_standbys(status)
+    lines += format_synchronous_queues(status)
+    if status.voters:
+        lines += ["", f"automatic failover: {summarize_voters(status.voters)}"]
+    if status.problems:
+        lines += ["", "wrong:", *(f"  {text}" for text in status.problems)]
+    if status.all_notes:
+        lines += ["", *(f"NOTE: {text}" for text in status.all_notes)]
+    if any(region.drift for region in status.regions.values()):
+        lines += [
+            "",
+            "Definitions in the brokers differ from the declared ones. To repair them: "
+            + suggest_command("warren up"),
+        ]
+    elif any(link.restarts or link.rivals for link in status.links):
+        lines += [
+            "",
+            "To repair links with missing bindings or orphaned connections: "
+            + suggest_command("warren up"),
+        ]
+    return "\n".join(lines)

@@ -1,0 +1,140 @@
+"""Queues and vhosts that are no longer declared, and that the topology job has kept.
+
+The job lists them in a global parameter (`warren_topology_kept.erl`), and only runs when the topology
+changes. So `status` names them, and `up` runs the job again when one of them can go.
+"""
+
+from __future__ import annotations
+
+import shlex
+import time
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Any
+from urllib.parse import unquote
+
+from warren.clients.rabbitmq import Management
+from warren.clients.stack.region import RESERVED_PREFIXES, api_path
+from warren.project.suggestions import suggest_command
+
+PARAMETER = "warren_kept"
+
+QUEUES = "/api/queues?columns=vhost,name,type,messages,consumers"
+
+_SHOWN = 5
+
+Item = Mapping[str, Any]
+
+
+@dataclass(frozen=True)
+class KeptObjects:
+    """What a region has kept, as text.
+
+    Attributes:
+        problems: vhosts in which messages of applications wait.
+        notes: other vhosts, and queues of declared vhosts.
+        removable: what the job would delete now.
+    """
+
+    problems: list[str] = field(default_factory=list[str])
+    notes: list[str] = field(default_factory=list[str])
+    removable: list[str] = field(default_factory=list[str])
+
+
+def read_kept(administrator: Management, kubectl: str) -> KeptObjects:
+    """Reads what a region has kept.
+
+    Args:
+        administrator: the management API; other users may have no permission in a kept vhost.
+        kubectl: the beginning of a command that runs in one of the region's brokers.
+    """
+    entries = (administrator.get(api_path("global-parameters", PARAMETER)) or {}).get("value")
+    if not entries:
+        return KeptObjects()
+    vhosts = {item["name"] for item in administrator.get("/api/vhosts?columns=name") or ()}
+    return describe_kept(entries, vhosts, administrator.get(QUEUES) or (), time.time(), kubectl)
+
+
+def describe_kept(
+    entries: Mapping[str, Item], vhosts: set[str], queues: Sequence[Item], now: float, kubectl: str
+) -> KeptObjects:
+    """Compares the job's list with the live vhosts and queues."""
+    reasons = {tuple(map(unquote, key.split("/")[3:])): entry for key, entry in entries.items()}
+    live = {(queue["vhost"], queue["name"]): queue for queue in queues}
+    kept = KeptObjects()
+    for names, entry in sorted(reasons.items()):
+        if len(names) == 1:
+            inside = [queue for queue in queues if queue["vhost"] == names[0]]
+            if names[0] not in vhosts or not inside:
+                kept.removable.append(f"vhost {names[0]}")
+            if names[0] in vhosts:
+                waiting = any(_has_waiting_messages(queue) for queue in inside)
+                text = _describe_vhost(names[0], inside, reasons, kubectl)
+                (kept.problems if waiting else kept.notes).append(text)
+            continue
+        queue = live.get((names[0], names[1]))
+        if _can_be_deleted(queue, entry, now):
+            kept.removable.append(f"queue {names[1]} in vhost {names[0]}")
+        if queue is not None and queue.get("messages") != 0 and names[:1] not in reasons:
+            kept.notes.append(_describe_queue(queue, kubectl))
+    return kept
+
+
+def _has_waiting_messages(queue: Item) -> bool:
+    return bool(queue.get("messages")) and not queue["name"].startswith(RESERVED_PREFIXES)
+
+
+def _can_be_deleted(queue: Item | None, entry: Item, now: float) -> bool:
+    if queue is None:
+        return True  # it was deleted by hand, and what it needed is still there
+    if "until" in entry:
+        return now >= entry["until"]
+    return entry["reason"] == "in_use" and queue.get("messages") == 0 and not queue.get("consumers")
+
+
+def _count_messages(queue: Item) -> str:
+    count = queue.get("messages")
+    return f"{count} message(s)" if isinstance(count, int) else "an unknown number of messages"
+
+
+def _describe_queue(queue: Item, kubectl: str) -> str:
+    vhost, name = queue["vhost"], queue["name"]
+    command = f"{kubectl} rabbitmqctl --vhost {shlex.quote(vhost)} delete_queue {shlex.quote(name)}"
+    kind = "stream" if queue.get("type") == "stream" else "queue"
+    head = (
+        f"{kind} {name} in vhost {vhost} is no longer declared, and holds {_count_messages(queue)}"
+    )
+    if kind == "stream" or name.startswith(RESERVED_PREFIXES):
+        return f"{head}. When nobody needs them: {command}"
+    return (
+        f"{head}. Consume them, then run {suggest_command('warren up')}; users with the role consumer can "
+        f"subscribe to it only if it is declared again. To discard them: {command}"
+    )
+
+
+def _describe_vhost(
+    vhost: str, queues: Sequence[Item], reasons: Mapping[tuple[str, ...], Item], kubectl: str
+) -> str:
+    head, up = f"vhost {vhost} is no longer declared", suggest_command("warren up")
+    command = f"{kubectl} rabbitmqctl delete_vhost {shlex.quote(vhost)}"
+    ends = [reasons.get((vhost, queue["name"]), {}).get("until") for queue in queues]
+    others = [queue for queue, end in zip(queues, ends, strict=True) if end is None]
+    if others:
+        return (
+            f"{head}, and is kept for {', '.join(_list_queues(others))}. Nothing is copied to other regions "
+            f"any more. Consume the messages, then run {up}. To discard them: {command}"
+        )
+    if not queues:
+        return f"{head}, and has no queues. To remove it: {up}"
+    end = time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime(max(end or 0 for end in ends)))
+    return (
+        f"{head}, and is kept for its standby copy; after {end}, {up} removes it. If the vhost is empty or "
+        f"gone in the other regions: {command}"
+    )
+
+
+def _list_queues(queues: Sequence[Item]) -> Iterator[str]:
+    fullest = sorted(queues, key=lambda queue: -(queue.get("messages") or 0))
+    yield from (f"{queue['name']} ({_count_messages(queue)})" for queue in fullest[:_SHOWN])
+    if len(queues) > _SHOWN:
+        yield f"{len(queues) - _SHOWN} more queues"

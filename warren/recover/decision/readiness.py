@@ -1,0 +1,79 @@
+"""Whether a standby could take over now, and what would be lost or delivered again. Pure functions."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass, field
+
+from warren.recover.detection import agent_reports, roles
+from warren.recover.detection.replicas import Replica
+from warren.recover.detection.unprotected import (
+    UnprotectedQueue,
+    find_inventory,
+    list_obstacles,
+)
+
+MARGIN_SECONDS = 1.5
+"""A replay starts this long before each watermark by default (`warren replay --margin`)."""
+
+UNFENCED = "fencing is inactive: dr.fence is off, or its agent has just started"
+
+
+@dataclass(frozen=True)
+class Readiness:
+    """The readiness of a standby for a failover.
+
+    Attributes:
+        ready: Whether it could take over now.
+        reasons: Why it could not take over.
+        lost_seconds: A failover would lose at most the messages that the primary confirmed in so many
+            seconds, up to its last heartbeat. None if unknown.
+        twice_seconds: It would deliver again at most the messages that were acknowledged in so many seconds.
+            None if unknown.
+        copied_until: The standby has everything that the primary confirmed until then, in milliseconds since
+            1970. None if unknown.
+        silent_seconds: The time since the primary's last heartbeat; 0 while they arrive.
+        unprotected: The primary's queues that a failover would not carry wholly; None if unknown.
+        copies_ready: Whether nothing but such queues is in the way.
+        replica: The replica that a failover would restore; None with another design.
+        synchronous: Whether it is proven that synchronous queues would lose nothing; None without them.
+    """
+
+    ready: bool
+    reasons: Sequence[str] = field(default_factory=list[str])
+    lost_seconds: float | None = None
+    twice_seconds: float | None = None
+    copied_until: int | None = None
+    silent_seconds: float = 0.0
+    unprotected: Sequence[UnprotectedQueue] | None = None
+    copies_ready: bool = False
+    replica: Replica | None = None
+    synchronous: bool | None = None
+
+
+def assess_replica(
+    replica: Replica,
+    region: str,
+    primary: str,
+    states: agent_reports.States,
+    accepted: Collection[str],
+) -> Readiness:
+    """Assesses whether a standby can replace the primary by its replica."""
+    reasons = list(replica.list_gaps(primary))
+    if not replica.failure and roles.parse_role(states.get(region)) is None:
+        reasons.append(UNFENCED)
+    if "definitions" in replica.errors:
+        reasons.append(f"a definition does not follow: {replica.errors['definitions']}")
+    inventory = find_inventory(primary, region, states)
+    obstacles = list_obstacles(inventory, primary, accepted)
+    return Readiness(
+        ready=not reasons and not obstacles,
+        reasons=[*reasons, *obstacles],
+        lost_seconds=replica.behind_seconds,
+        twice_seconds=replica.repeat_seconds,
+        copied_until=replica.complete_until,
+        silent_seconds=replica.silent_seconds or 0.0,
+        unprotected=None if inventory is None else inventory.queues,
+        copies_ready=not reasons,
+        replica=replica,
+    )

@@ -1,0 +1,59 @@
+"""Whether a region lacks changes of the stack that another region has. Pure functions.
+
+The agents report the record of `warren_topology_revision.erl` under `revision`. Those of releases up to 0.6.0
+report none.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import cast
+
+from warren.components.shared.stack_outputs import StackOutputs
+from warren.project.suggestions import suggest_command
+from warren.recover.detection.agent_reports import Item, States
+from warren.recover.detection.replicas import read_replica
+
+
+def is_outdated(region: str, other: str, states: States) -> bool:
+    """Returns whether a region lacks what the stack has declared in another, which may be silent."""
+    if states.get(region) is None:
+        return False
+    own, theirs = _read_revision(region, states), _read_revision(other, states)
+    return (
+        read_replica(states[region], other).outdated
+        or _lacks_local_objects(region, own)
+        or (
+            theirs.get("digest") != own.get("digest") and theirs.get("time", 0) > own.get("time", 0)
+        )
+    )
+
+
+def has_revision(region: str, states: States) -> bool:
+    """Returns whether a region reports a revision. One that can't become primary has none."""
+    return bool(_read_revision(region, states))
+
+
+def _read_revision(region: str, states: States) -> Item:
+    return cast("Item", (states.get(region) or {}).get("revision") or {})
+
+
+def _lacks_local_objects(region: str, revision: Item) -> bool:
+    return "regions" in revision and revision["regions"].get(region) != revision.get("applied")
+
+
+def describe_outdated(region: str, *, is_lost: bool) -> str:
+    """Says that a region lacks changes of the stack, with the remedy."""
+    remedy = f"take {region} out of dr.lost, and " if is_lost else ""
+    return (
+        f"{region} lacks changes of the stack, so it might not route what the applications publish. "
+        f"To apply them, {remedy}run {suggest_command('warren up')}"
+    )
+
+
+def list_outdated_reasons(
+    region: str, other: str, states: States, outputs: StackOutputs[str]
+) -> Iterator[str]:
+    """Yields why a region must not replace another one, if it lacks changes of the stack."""
+    if is_outdated(region, other, states):
+        yield describe_outdated(region, is_lost=region in outputs.lost)

@@ -1,0 +1,163 @@
+"""What a promotion asks of the design by which a standby has the messages of another region.
+
+`Design` itself answers for the replication of queues. Each design of `components/shared/legacy_hooks.py` overrides it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from dataclasses import replace
+
+from warren.clients.stack.region import Item
+from warren.components.shared.legacy_hooks import import_design_modules
+from warren.components.shared.stack_outputs import LinkOutputs
+from warren.errors import WarrenError
+from warren.project.suggestions import suggest_command
+from warren.recover.decision.readiness import Readiness, assess_replica
+from warren.recover.detection.agent_reports import States
+from warren.recover.detection.replicas import Replica, is_replicated, read_replica
+from warren.recover.detection.unprotected import LEFT_OUT, Inventory
+from warren.recover.journal.entry import Entry
+from warren.recover.promotion.failover_steps import FailoverProcedure
+from warren.recover.promotion.preflight import (
+    FailoverPreflight,
+    PromotionScope,
+    SwitchoverPreflight,
+)
+from warren.recover.promotion.replica_failover import ReplicaFailover
+from warren.recover.promotion.replica_switchover import ReplicaSwitchover
+from warren.recover.promotion.switchover_steps import SwitchoverProcedure
+
+# ruff: noqa: ARG002 - other designs need arguments that the replication does not
+# pyright: reportUnusedParameter=false
+
+
+class Design:
+    """The checks and the steps of a promotion that depend on the design."""
+
+    name = "replication"
+
+    def is_used(
+        self, links: Sequence[LinkOutputs], source: str, target: str, state: Item | None
+    ) -> bool:
+        """Whether it would deliver the messages of `source` in `target`, whose agents report `state`."""
+        return is_replicated(links, source, target)
+
+    def find_replica(
+        self, links: Sequence[LinkOutputs], source: str, target: str, state: Item | None
+    ) -> Replica | None:
+        """Returns the replica that a promotion restores, if it restores one."""
+        return read_replica(state, source) if is_replicated(links, source, target) else None
+
+    def is_route_protected(
+        self, links: Sequence[LinkOutputs], source: str, target: str, route: tuple[str, str, str]
+    ) -> bool:
+        """Whether `target` gets the messages that take a route: a vhost, an exchange and a queue."""
+        return is_replicated(links, source, target)
+
+    def assess_readiness(
+        self,
+        region: str,
+        primary: str,
+        links: Sequence[LinkOutputs],
+        states: States,
+        accepted: Collection[str],
+    ) -> Readiness:
+        """Assesses a standby; `accepted` has the reasons for which messages may be unprotected."""
+        return assess_replica(
+            read_replica(states.get(region), primary), region, primary, states, accepted
+        )
+
+    def read_last_heartbeat(self, scope: PromotionScope, state: Item) -> int:
+        """Returns when the old primary was last heard, in milliseconds since 1970; 0 if never."""
+        return (state.get("told") or {}).get(scope.source, 0)
+
+    def check_failover(
+        self, scope: PromotionScope, preflight: FailoverPreflight, state: Item, *, is_open: bool
+    ) -> FailoverPreflight:
+        """Adds what the standby has and lacks; `is_open` says that it serves traffic of its own."""
+        replica = read_replica(state, scope.source)
+        return replace(
+            preflight,
+            replica=replica,
+            behind_seconds=replica.behind_seconds,
+            lacking=list(replica.list_gaps(scope.source)),
+            copied_until=replica.complete_until,
+            silent_seconds=replica.silent_seconds or 0.0,
+        )
+
+    def plan_failover(
+        self, scope: PromotionScope, preflight: FailoverPreflight, margin_ms: int, *, order: bool
+    ) -> FailoverProcedure:
+        """Returns the steps of a failover, from the result of `check_failover`."""
+        return ReplicaFailover(scope, preflight, order=order)
+
+    def list_switchover_obstacles(
+        self, scope: PromotionScope, entries: Sequence[Entry], own: Inventory | None
+    ) -> list[str]:
+        """Returns what blocks a planned change to a ready standby; `own` counts what only that one has."""
+        return []
+
+    def check_failback(
+        self, scope: PromotionScope, preflight: SwitchoverPreflight
+    ) -> SwitchoverPreflight:
+        """Adds what has to be recovered from the region that is back."""
+        return preflight
+
+    def plan_switchover(
+        self, scope: PromotionScope, preflight: SwitchoverPreflight, margin_ms: int, *, force: bool
+    ) -> SwitchoverProcedure:
+        """Returns the steps of a switchover or a failback."""
+        return ReplicaSwitchover(scope, preflight, margin_ms, force=force)
+
+    def suggest_delivery(self, source: str, target: str) -> str | None:
+        """Returns the command that delivers a region's messages without fencing, if there is one."""
+        return None
+
+    def suggest_cleanup(self, region: str) -> str | None:
+        """Returns the command that empties a former primary's queues; None if it does so by itself."""
+        return None
+
+
+def list_designs() -> list[Design]:
+    """Returns all designs in the order in which they are preferred, with the replication last."""
+    return [*(module.DESIGN for module in import_design_modules("warren.{}.design")), Design()]
+
+
+def find_design(name: str) -> Design:
+    """Returns the design that a preflight names."""
+    return next(design for design in list_designs() if design.name == name)
+
+
+def select_design(
+    links: Sequence[LinkOutputs], source: str, target: str, state: Item | None
+) -> Design:
+    """Returns the design of a promotion of `target`, whose agents report `state`."""
+    return next(
+        (one for one in list_designs() if one.is_used(links, source, target, state)), Design()
+    )
+
+
+def _is_protected(links: Sequence[LinkOutputs], source: str, target: str) -> bool:
+    return any(design.is_used(links, source, target, None) for design in list_designs())
+
+
+def refuse_unprotected_region(links: Sequence[LinkOutputs], source: str, target: str) -> None:
+    """Raises a `WarrenError` if `target` keeps no messages of `source`."""
+    if not _is_protected(links, source, target):
+        raise WarrenError(
+            f"{target} keeps no messages of {source}, so it can't replace it.",
+            f"Choose another region. To make it a standby, list it in dr.standby, write dr.shape, and run "
+            f"{suggest_command('warren up')}.",
+            2,
+        )
+
+
+def assess_readiness(
+    region: str, primary: str, links: Sequence[LinkOutputs], states: States
+) -> Readiness | None:
+    """Assesses whether a standby can replace the primary; None if it keeps none of its messages."""
+    if not _is_protected(links, primary, region):
+        return None
+    design = select_design(links, primary, region, states.get(region))
+    return design.assess_readiness(region, primary, links, states, (LEFT_OUT,))

@@ -1,0 +1,154 @@
+"""What the checks before a promotion have found. The steps and the dry run are built from it."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import asdict, dataclass
+from pathlib import Path
+from typing import Any
+
+from warren.clients.stack.region import LiveRegion
+from warren.components.shared.stack_outputs import StackOutputs
+from warren.recover.detection.replicas import Replica
+from warren.recover.detection.roles import Role
+from warren.recover.detection.synchronous import SynchronousStandby
+from warren.recover.detection.unprotected import UnprotectedQueue
+from warren.recover.journal.entry import Entry, PromotionKind
+from warren.recover.journal.journal import Journal, open_journals
+
+
+@dataclass(frozen=True)
+class PromotionScope:
+    """What a promotion acts on.
+
+    Attributes:
+        kind: The command, as journals name it.
+        directory: The project's directory, against which relative kubeconfigs are resolved.
+        to: The region that is promoted.
+        source: The region that it replaces.
+        regions: The regions that answer.
+        keeps_leftovers: Whether `--keep-leftovers` was given.
+        lost: The regions that a failover declares lost.
+    """
+
+    kind: PromotionKind
+    outputs: StackOutputs[str]
+    directory: Path
+    to: str
+    source: str
+    regions: Mapping[str, LiveRegion]
+    keeps_leftovers: bool = False
+    lost: Sequence[str] = ()
+
+    def open_journals(self) -> list[Journal]:
+        """Opens the journals of the regions that answer."""
+        if self.kind == "failover":
+            # The promoted region's agents have observed all promotions, and no other region may delay this.
+            return open_journals(self.regions, agents_of=self.to)
+        return open_journals(self.regions)
+
+    def has_been_primary(self, entries: Sequence[Entry]) -> bool:
+        """Whether the region to promote was primary before, and so may have unreplicated messages."""
+        declared = (self.outputs.primary, *self.outputs.lost)
+        return self.to in declared or any(one.lost == self.to for one in entries)
+
+
+@dataclass(frozen=True)
+class FailoverPreflight:
+    """The state before a failover.
+
+    Attributes:
+        design: The name of the design that delivers the messages.
+        role: The present role of the region that is promoted.
+        epoch: The new epoch.
+        done: Whether the region is primary already.
+        heard: Whether it still receives heartbeats from the lost region.
+        behind_seconds: Its lag, now or at the last heartbeat; None if unknown.
+        lacking: Why it may lack more messages.
+        silent: Other surviving regions that do not answer, with the reasons.
+        taken: In an active-active stack, who serves each closed region's traffic afterwards.
+        copied_until: It has everything that the lost region confirmed until then, in milliseconds
+            since 1970; None if unknown.
+        silent_seconds: The time since the lost region's last heartbeat; 0 while they arrive.
+        unprotected: The lost region's queues with unprotected messages; None if unknown.
+        counted_at: When it counted them last, in milliseconds since 1970; None if unknown.
+        replica: The replica that is restored; None with another design.
+        synchronous: What it means for synchronous queues; None without them.
+    """
+
+    design: str
+    role: Role
+    epoch: int
+    done: bool
+    heard: bool
+    silent: Sequence[str]
+    behind_seconds: float | None = None
+    lacking: Sequence[str] = ()
+    taken: Mapping[str, str] | None = None
+    copied_until: int | None = None
+    silent_seconds: float = 0.0
+    unprotected: Sequence[UnprotectedQueue] | None = None
+    counted_at: int | None = None
+    replica: Replica | None = None
+    synchronous: SynchronousStandby | None = None
+
+    @property
+    def is_outdated(self) -> bool:
+        """Whether the region is yet to be promoted, and lacks changes of the stack that the lost one had."""
+        return not self.done and self.replica is not None and self.replica.outdated
+
+    def to_json(self) -> dict[str, Any]:
+        # The schema has the fields of every design.
+        document = {"queues": [], "earlier": [], "holds": [], "clock_ahead_seconds": 0.0} | asdict(
+            self
+        )
+        return {
+            key: document[key] for key in document if key not in ("design", "role", "done", "taken")
+        }
+
+
+@dataclass(frozen=True)
+class SwitchoverPreflight:
+    """The state before a switchover or a failback.
+
+    Attributes:
+        design: The name of the design that delivers the messages.
+        source: The current primary.
+        roles: The roles of the regions that answer.
+        epoch: The new epoch.
+        done: Whether the region is primary already.
+        reasons: What blocks the change, unless it is forced.
+        taken: In an active-active stack, who serves each region that stays closed.
+        unprotected: The primary's queues with unprotected messages; None if unknown.
+        unprotected_reasons: The `reasons` that are about unprotected messages.
+        replica: The new primary's replica of the old one; None with another design.
+        recovered_queues: The number of queues whose unreplicated messages a failback delivers first.
+    """
+
+    design: str
+    source: str
+    roles: Mapping[str, Role | None]
+    epoch: int
+    done: bool
+    reasons: Sequence[str]
+    notes: Sequence[str] = ()
+    taken: Mapping[str, str] | None = None
+    unprotected: Sequence[UnprotectedQueue] | None = None
+    unprotected_reasons: Sequence[str] = ()
+    replica: Replica | None = None
+    recovered_queues: int = 0
+
+    def to_json(self) -> dict[str, Any]:
+        return {
+            "from": self.source,
+            "epoch": self.epoch,
+            "reasons": list(self.reasons),
+            "notes": list(self.notes),
+            "unprotected": unprotected_to_json(self.unprotected),
+            "replica": None if self.replica is None else asdict(self.replica),
+        }
+
+
+def unprotected_to_json(queues: Sequence[UnprotectedQueue] | None) -> list[dict[str, Any]] | None:
+    """Converts queues with unprotected messages for `--json`; None means that they were not counted."""
+    return None if queues is None else [asdict(queue) for queue in queues]

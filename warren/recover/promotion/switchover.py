@@ -1,0 +1,215 @@
+"""Checks and plans a switchover: the old primary closes, and the new one receives all its messages."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+
+from warren.clients.stack.region import LiveRegion, ask_regions, refuse_unknown_regions
+from warren.components.shared.stack_outputs import StackOutputs
+from warren.errors import WarrenError
+from warren.project.suggestions import suggest_command
+from warren.recover.decision.unfinished import describe_running
+from warren.recover.detection import roles
+from warren.recover.detection.revisions import list_outdated_reasons
+from warren.recover.detection.roles import Role
+from warren.recover.detection.unprotected import (
+    LEFT_OUT,
+    STREAM,
+    find_inventory,
+    list_obstacles,
+    read_own_inventory,
+)
+from warren.recover.journal.entry import PLANNED_KINDS, Entry, PromotionKind
+from warren.recover.journal.journal import (
+    Journal,
+    create_entry,
+    has_unfinished_entry,
+    open_journals,
+    read_merged_entries,
+)
+from warren.recover.promotion.closed_region import describe_undelivered
+from warren.recover.promotion.design import (
+    find_design,
+    refuse_unprotected_region,
+    select_design,
+)
+from warren.recover.promotion.preflight import PromotionScope, SwitchoverPreflight
+from warren.recover.promotion.switchover_steps import SwitchoverProcedure
+
+NON_BLOCKING_REASONS = (LEFT_OUT, STREAM)
+"""Unprotected messages that are named, and do not block: nobody can empty a stream by consuming it."""
+
+
+class Switchover:
+    """Checks and plans a switchover to the region `to`.
+
+    It does not contact the regions in `without` or in `dr.lost`.
+
+    Raises:
+        WarrenError: There is no such region, or it does not answer.
+    """
+
+    _kind: PromotionKind = "switchover"
+
+    def __init__(
+        self,
+        outputs: StackOutputs[str],
+        to: str,
+        directory: Path,
+        without: Sequence[str] = (),
+        *,
+        keep_leftovers: bool = False,
+    ) -> None:
+        refuse_unknown_regions(outputs, to, *without)
+        self._outputs, self._to, self._directory = outputs, to, directory
+        self._without, self._keeps_leftovers = without, keep_leftovers
+        self._regions: dict[str, LiveRegion] = {}
+        self._silent: dict[str, WarrenError] = {}
+        excluded = {*without, *outputs.lost} - {to}
+        self._connect_regions([name for name in outputs.regions if name not in excluded])
+        if to in self._silent:
+            raise self._silent[to]
+
+    def _connect_regions(self, names: Sequence[str]) -> None:
+        regions, silent = ask_regions(
+            names, lambda name: LiveRegion(self._outputs, name, self._directory)
+        )
+        self._regions |= regions
+        self._silent |= silent
+
+    def run_preflight(self) -> SwitchoverPreflight:
+        """Checks the regions, and what a switchover would do.
+
+        Raises:
+            WarrenError: This switchover is not possible.
+        """
+        states = {name: region.fetch_agent_state() for name, region in self._regions.items()}
+        region_roles = {name: roles.parse_role(state) for name, state in states.items()}
+        if region_roles[self._to] is None:
+            raise WarrenError(
+                f"Fencing is inactive in {self._to}, which a switchover needs.",
+                "If dr.fence is on, its agent has just started: try again in a few seconds. Otherwise change "
+                f"dr.primary, raise dr.epoch, and run {suggest_command('warren up')}.",
+            )
+        primary, epoch = roles.find_current_primary(
+            region_roles, self._outputs.primary, self._outputs.epoch
+        )
+        taken = roles.find_takeovers(region_roles)
+        if taken is not None:
+            return self._check_active_active(region_roles, taken, epoch)
+        if primary == self._to:
+            source = self._find_old_primary(epoch)
+            left = find_inventory(source, self._to, states)
+            design = select_design(self._outputs.links, source, self._to, states[self._to])
+            return SwitchoverPreflight(
+                design.name,
+                source,
+                region_roles,
+                epoch,
+                True,
+                [],
+                unprotected=left and left.nonempty_queues,
+                replica=design.find_replica(
+                    self._outputs.links, source, self._to, states[self._to]
+                ),
+            )
+        if primary not in {*self._regions, *self._silent, *self._without}:
+            # In dr.lost, but primary according to the regions, which are right.
+            self._connect_regions([primary])
+            return self.run_preflight()
+        if primary not in self._regions:
+            why = self._silent.get(primary)
+            raise WarrenError(
+                why.message if why else f"{primary} is primary, and excluded by --without.",
+                f"A switchover needs the old primary. If {primary} is lost: "
+                f"{suggest_command(f'warren failover --to {self._to} --lost {primary}')}.",
+            )
+        refuse_unprotected_region(self._outputs.links, primary, self._to)
+        design = select_design(self._outputs.links, primary, self._to, states[self._to])
+        ready = design.assess_readiness(
+            self._to, primary, self._outputs.links, states, NON_BLOCKING_REASONS
+        )
+        entries, unread = self._read_entries()
+        inventory = find_inventory(primary, self._to, states)
+        own = read_own_inventory(states[self._to], primary)
+        reasons = [
+            *ready.reasons,
+            *list_outdated_reasons(self._to, primary, states, self._outputs),
+            *design.list_switchover_obstacles(self._build_scope(primary), entries, own),
+            *describe_running(entries),
+            *(error.message for error in self._silent.values()),
+            *unread,
+        ]
+        next_epoch = roles.next_epoch(region_roles, self._outputs.epoch)
+        return SwitchoverPreflight(
+            design.name,
+            primary,
+            region_roles,
+            next_epoch,
+            False,
+            reasons,
+            notes=describe_undelivered(own, self._to),
+            unprotected=None if inventory is None else inventory.nonempty_queues,
+            unprotected_reasons=list_obstacles(inventory, primary, NON_BLOCKING_REASONS),
+            replica=ready.replica,
+        )
+
+    def _check_active_active(
+        self, region_roles: Mapping[str, Role | None], taken: Mapping[str, str], epoch: int
+    ) -> SwitchoverPreflight:
+        """Checks the change in an active-active stack, where only a failback is possible.
+
+        Raises:
+            WarrenError: There is no primary to change.
+        """
+        del region_roles, taken, epoch
+        raise WarrenError(
+            "An active-active stack has no primary to change: each region serves its own traffic.",
+            f"To make {self._to} take over another region's traffic: "
+            f"{suggest_command(f'warren failover --to {self._to} --lost REGION')}. To return it: "
+            f"{suggest_command('warren failback --to REGION')}.",
+            2,
+        )
+
+    def has_unfinished_run(self, preflight: SwitchoverPreflight) -> bool:
+        """Whether an earlier run of this switchover is unfinished."""
+        return has_unfinished_entry(
+            self._open_journals(), create_entry(self._to, preflight.source, 0, self._kind)
+        )
+
+    def plan(
+        self, preflight: SwitchoverPreflight, margin_ms: int, *, force: bool = False
+    ) -> SwitchoverProcedure:
+        """Returns the steps; `margin_ms` is the value of `--margin`.
+
+        With `force`, the new primary opens even if it still holds messages that the old one has restored.
+        """
+        scope = self._build_scope(preflight.source)
+        return find_design(preflight.design).plan_switchover(
+            scope, preflight, margin_ms, force=force
+        )
+
+    def _build_scope(self, source: str) -> PromotionScope:
+        return PromotionScope(
+            self._kind,
+            self._outputs,
+            self._directory,
+            self._to,
+            source,
+            self._regions,
+            self._keeps_leftovers,
+        )
+
+    def _open_journals(self) -> list[Journal]:
+        return open_journals(self._regions)
+
+    def _read_entries(self) -> tuple[list[Entry], list[str]]:
+        return read_merged_entries(self._open_journals(), self._to)
+
+    def _find_old_primary(self, epoch: int) -> str:
+        """The old primary of the switchover to this epoch; the declared primary if unknown."""
+        for one in reversed(self._read_entries()[0]):
+            if (one.to, one.epoch) == (self._to, epoch) and one.kind in (*PLANNED_KINDS, "up"):
+                return one.lost
+        return self._outputs.primary

@@ -1,0 +1,131 @@
+"""The output of `warren failover`, `warren switchover` and `warren failback`."""
+
+from __future__ import annotations
+
+from warren.project.procedure import Procedure
+from warren.project.suggestions import suggest_command
+from warren.recover.detection.replicas import is_replicated
+from warren.recover.detection.roles import format_roles
+from warren.recover.detection.unprotected import suggest_protection
+from warren.recover.promotion.failover_steps import FailoverProcedure, FailoverResult
+from warren.recover.promotion.switchover_steps import SwitchoverProcedure, SwitchoverResult
+
+
+def format_failover_plan(procedure: FailoverProcedure) -> str:
+    """Describes the present state, which messages are lost or delivered again, and the steps."""
+    to, lost, preflight = procedure.to, procedure.source, procedure.preflight
+    is_active_active = preflight.taken is not None
+    lines = [
+        f"{to} takes over the traffic of {lost} at epoch {preflight.epoch}. {lost} is not contacted."
+        if is_active_active
+        else f"{to} becomes primary at epoch {preflight.epoch} instead of {lost}, which is not contacted.",
+        "",
+        *format_roles({to: preflight.role}),
+        "",
+        *_introduce_losses(procedure),
+        *(f"  {text}" for text in procedure.list_losses()),
+        *procedure.describe_deliveries(),
+    ]
+    if preflight.heard:
+        lines += [
+            "",
+            f"CAUTION: {to} still receives heartbeats from {lost}, which closes by itself. Messages that its "
+            "consumers acknowledge until then are delivered again."
+            if is_active_active
+            else f"CAUTION: {to} still receives heartbeats from {lost}. A planned switchover loses nothing: "
+            f"{suggest_command(f'warren switchover --to {to}')}. After a failover {to} opens only when "
+            f"{lost} has "
+            "closed.",
+        ]
+    for text in procedure.list_synchronous_cautions():
+        lines += ["", f"CAUTION: {text}"]
+    for text in preflight.silent:
+        lines.append(f"Does not answer, and is not needed: {text}")
+    if procedure.order:
+        lines += ["", procedure.describe_order_delay()]
+    return "\n".join([*lines, "", *_list_steps(procedure)])
+
+
+def _introduce_losses(procedure: FailoverProcedure) -> list[str]:
+    synchronous, until = procedure.preflight.synchronous, f"until {procedure.source} is back:"
+    if synchronous is None:
+        return [f"Lost {until}"]
+    if synchronous.proven:
+        return ["Lost of synchronous queues: nothing.", f"Lost of other queues {until}"]
+    doubt = (
+        f"It is not proven that {procedure.to} has all confirmed messages of synchronous queues."
+    )
+    if not synchronous.trusted:
+        doubt += " That takes a majority of voters, or a stack file with without_standby: refuse."
+    return [doubt, f"Lost {until}"]
+
+
+def _list_steps(procedure: Procedure) -> list[str]:
+    """Numbers the steps. The command writes the stack file after them, when the journals are closed."""
+    descriptions = [*procedure.descriptions, "write the roles into the stack file"]
+    return [f"  {number}. {text}" for number, text in enumerate(descriptions, 1)]
+
+
+def format_failover_result(result: FailoverResult) -> str:
+    """Describes the state afterwards, and what to do when the lost region is back."""
+    lines = [*format_roles(result.roles), "", f"open to applications after {result.seconds:.1f} s"]
+    lines += [*result.delivery.lines, *(f"not written: {text}" for text in result.journal_errors)]
+    return "\n".join([*lines, "", result.delivery.advice])
+
+
+def format_switchover_plan(procedure: SwitchoverProcedure) -> str:
+    """Describes the present state, which messages are delivered again, and the steps."""
+    to, preflight = procedure.to, procedure.preflight
+    is_active_active = preflight.taken is not None
+    lines = [
+        f"{to} gets its own traffic back from {preflight.source} at epoch {preflight.epoch}."
+        if is_active_active
+        else f"{to} becomes primary at epoch {preflight.epoch} instead of {preflight.source}.",
+        "",
+        *format_roles(preflight.roles),
+        "",
+        *(
+            [f"Lost: nothing. {preflight.source} stays open."]
+            if is_active_active
+            else _list_stranded(procedure)
+        ),
+        f"Delivered again: unreplicated messages that consumers in {to} acknowledged before it closed."
+        if is_active_active
+        else f"Delivered again: {procedure.repeated_messages}.",
+    ]
+    if preflight.notes:
+        lines += ["", *preflight.notes]
+    if preflight.reasons:
+        lines += ["", "Blocked by:", *(f"  {text}" for text in preflight.reasons)]
+    return "\n".join([*lines, "", *_list_steps(procedure)])
+
+
+def _list_stranded(procedure: SwitchoverProcedure) -> list[str]:
+    preflight, links = procedure.preflight, procedure.scope.outputs.links
+    pause = f"Nobody can publish from when {preflight.source} closes until {procedure.to} is open."
+    if preflight.unprotected is None:
+        return [f"Not delivered: unknown, since {preflight.source} has not counted. {pause}"]
+    if not preflight.unprotected:
+        return [f"Lost: nothing. {pause}"]
+    return [
+        f"Not delivered, since unprotected. They stay in {preflight.source} until it is primary again:",
+        *(f"  {item.describe()}" for item in preflight.unprotected),
+        f"{suggest_protection(is_replicated=is_replicated(links, preflight.source, procedure.to))}.",
+        pause,
+    ]
+
+
+def format_switchover_result(
+    result: SwitchoverResult, source: str, *, is_active_active: bool = False
+) -> str:
+    """Describes the result of a switchover or a failback. In an active-active stack no region has closed."""
+    took = "it was open after" if is_active_active else "nobody could publish for"
+    lines = [*format_roles(result.roles), ""]
+    lines += [f"{took} {result.seconds:.1f} s", *result.delivery.lines]
+    lines += [
+        f"not delivered, still in {source}: {item.describe()}" for item in result.stranded or ()
+    ]
+    lines += [f"not written: {text}" for text in result.journal_errors]
+    if result.delivery.advice:
+        lines += ["", result.delivery.advice]
+    return "\n".join(lines)

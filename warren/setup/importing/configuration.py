@@ -1,0 +1,277 @@
+"""Converts rabbitmq.conf to the settings under `warren:broker`."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Mapping
+from typing import Any
+
+from warren.components.settings.models.broker.broker import Resources
+from warren.components.settings.rabbitmq.plugins import DEFAULT_PLUGINS, DEFAULT_PLUGINS_SINCE_4_1
+from warren.components.settings.rabbitmq.releases import load_releases
+from warren.components.shared.quantities import parse_quantity_or_zero
+from warren.errors import WarrenError
+from warren.setup.importing import kubernetes_fields, listeners
+from warren.setup.importing.erlang_terms import ERLANG_TERMS_ADVICE
+from warren.setup.importing.known_keys import note_replaced_values
+from warren.setup.importing.logins import convert_authentication
+from warren.setup.importing.notes import Notes
+from warren.setup.importing.placeholders import PLACEHOLDER_REASON, is_placeholder
+from warren.setup.importing.source import ImportSource
+
+_LINE = re.compile(r"\s*+([A-Za-z0-9_.$-]++)\s*+=\s*+('[^']*+'|[^#]*+)\s*+(?:#.*)?$")
+"""A setting, as RabbitMQ's parser reads it (cuttlefish, `conf_parse.peg`): `#` begins a comment anywhere."""
+
+TYPED_SETTINGS = {
+    "vm_memory_high_watermark.relative": "vm_memory_high_watermark",
+    "disk_free_limit.absolute": "disk_free_limit",
+    "heartbeat": "heartbeat",
+    "channel_max": "channel_max",
+    "max_channels_per_connection": "channel_max",
+    "cluster_partition_handling": "partition_handling",
+    "queue_leader_locator": "queue_leader_locator",
+    "log.console.level": "log_level",
+    "log.default.level": "log_level",
+    "log.console.formatter": "log_format",
+    "collect_statistics_interval": "collect_statistics_interval",
+    "consumer_timeout": "consumer_timeout",
+    "max_message_size": "max_message_size",
+}
+"""Keys of rabbitmq.conf that have a setting of their own under `configuration`."""
+
+DEFINITIONS_PATH_KEYS = (
+    "load_definitions",
+    "management.load_definitions",
+    "definitions.local.path",
+)
+"""Keys with the path of definitions, which `files.load_definitions` follows."""
+
+_LEFT_OUT_REASONS: Mapping[str, str] = {
+    "definitions": "import the file that it names too: warren import FILE",
+    **dict.fromkeys(
+        (
+            "default_user",
+            "default_pass",
+            "default_vhost",
+            "default_permissions",
+            "default_user_tags",
+        ),
+        "RabbitMQ creates no default user or vhost where it loads definitions; declare them under topology",
+    ),
+    "loopback_users": "there is no user guest",
+    "listeners": "clients connect by TLS, to port 5671: docs/security.md",
+    "ssl_options": "warren makes the certificates and sets TLS: docs/security.md",
+    "management.listener": "the management UI has TLS: docs/security.md",
+    "management.ssl": "the management UI has TLS: docs/security.md",
+    "management.tcp": "the management UI has TLS: docs/security.md",
+    "prometheus.tcp": "metrics are served by TLS",
+    "prometheus.ssl": "metrics are served by TLS",
+    "cluster_formation": "warren sets how brokers find each other",
+    "cluster_name": "warren names the clusters",
+    "total_memory_available_override_value": "it follows from broker.resources.memory",
+    "vm_memory_high_watermark.absolute": "write broker.configuration.vm_memory_high_watermark, a fraction",
+    "disk_free_limit.relative": "write broker.configuration.disk_free_limit, a size such as 2G",
+    "log.file": "brokers log to the console only",
+    "log.dir": "brokers log to the console only",
+    "log.console": "brokers always log to the console",
+    "log.syslog": "brokers log to the console only",
+    "log.exchange": "brokers log to the console only",
+    "queue_master_locator": "it is deprecated; write broker.configuration.queue_leader_locator",
+    "default_queue_type": "each vhost has its own default_queue_type under topology.vhosts",
+}
+"""Why a key and all keys below it are left out, and what to write instead."""
+
+_MAX_KEYS = 1000
+"""The maximum number of keys in one file."""
+
+_FILE_KEY = re.compile(r"(cacert|cert|key|dh)file$|\.signing_keys\.")
+"""Keys whose value is the path of a file."""
+
+_SIZE = re.compile(r"([0-9]+)\s*([kmgt]?)(i?)b?", re.IGNORECASE)
+
+
+def parse_rabbitmq_conf(text: str, name: str, notes: Notes) -> dict[str, str]:
+    """Parses the text of a rabbitmq.conf; `name` is the file's name in errors.
+
+    Raises:
+        WarrenError: a line is no setting; exit code 2.
+    """
+    keys: dict[str, str] = {}
+    for number, line in enumerate(text.splitlines(), 1):
+        if not line.strip() or line.lstrip().startswith("#"):
+            continue
+        match = _LINE.match(line)
+        if match is None:
+            raise WarrenError(
+                f"{name}, line {number}: not a setting of rabbitmq.conf, which has the form key = value.",
+                f"Correct the line. As for rabbitmq.config and advanced.config: {ERLANG_TERMS_ADVICE}.",
+                2,
+            )
+        setting = {match[1]: match[2].strip().strip("'")}
+        note_replaced_values(keys, setting, "", notes)
+        keys |= setting
+        if len(keys) > _MAX_KEYS:
+            raise WarrenError(f"{name} has more than {_MAX_KEYS} keys.", "Name a rabbitmq.conf.", 2)
+    return keys
+
+
+def convert_rabbitmq_conf(source: ImportSource, notes: Notes) -> dict[str, Any]:
+    """Returns the settings under `warren:broker`, and adds the default user to `source`."""
+    settings: dict[str, Any] = {}
+    additional: dict[str, Any] = {}
+    keys = _usable_keys(source, notes)
+    _move_default_user(keys, source)
+    keys = {key: text for key, text in keys.items() if key not in DEFINITIONS_PATH_KEYS}
+    listeners.convert_listeners(keys, source, notes)
+    broker: dict[str, Any] = dict(source.broker)
+    if keys.get("ssl_options.verify") == "verify_peer" and keys.pop("ssl_options.cacertfile", ""):
+        notes.add_change(("broker", "client_ca"), "in place of ssl_options.cacertfile")
+        if "client_ca" not in broker:
+            kubernetes_fields.convert_client_ca("client-ca", broker, notes)
+    _replace_obsolete_keys(keys, broker, notes)
+    if logins := convert_authentication(keys, notes):
+        broker["authentication"] = logins
+    for key, text in keys.items():
+        if key in TYPED_SETTINGS:
+            name = TYPED_SETTINGS[key]
+            value = _to_quantity(text) if name == "disk_free_limit" else _parse_value(text)
+            note_replaced_values(settings, {name: value}, "broker.configuration.", notes)
+            settings[name] = value
+            continue
+        instead = next(
+            (
+                reason
+                for prefix, reason in _LEFT_OUT_REASONS.items()
+                if key == prefix or key.startswith(f"{prefix}.")
+            ),
+            None,
+        )
+        if instead is None or key.startswith("log.console.formatter"):
+            additional[key] = _parse_value(text)
+        else:
+            notes.add_omission(key, instead)
+    if any(key.startswith("default_limits.vhosts.") for key in additional):
+        notes.add_change(
+            ("broker", "configuration", "additional"),
+            "default_limits.vhosts applies only to vhosts that the stack file does not declare; for its "
+            "own, write topology.limits.vhosts",
+        )
+    if additional:
+        settings["additional"] = additional
+    if settings:
+        broker["configuration"] = {**broker.get("configuration", {}), **settings}
+    # Those that come with RabbitMQ and read one of the keys.
+    needed = {
+        plugin for key in additional if (plugin := load_releases()[-1].find_plugin_of_key(key))
+    }
+    if plugins := sorted(
+        {*filter(None, map(str, source.plugins)), *needed}
+        - DEFAULT_PLUGINS
+        - DEFAULT_PLUGINS_SINCE_4_1
+    ):
+        broker["plugins"] = plugins
+    return broker
+
+
+def _usable_keys(source: ImportSource, notes: Notes) -> dict[str, str]:
+    """Returns the keys without those that refer to something which only the old brokers had."""
+    keys = dict(source.configuration)
+    for key, text in source.configuration.items():
+        if "$(" in text:
+            del keys[key]
+            notes.add_omission(
+                key, "it reads a variable of the old brokers' environment; write its value"
+            )
+        elif is_placeholder(text):
+            del keys[key]
+            notes.add_omission(key, PLACEHOLDER_REASON)
+        elif _FILE_KEY.search(key) and key.startswith("auth_"):
+            del keys[key]
+            notes.add_omission(
+                key, "the brokers don't have this file; for a CA, write broker.authentication.ca"
+            )
+    return keys
+
+
+def _move_default_user(keys: dict[str, str], source: ImportSource) -> None:
+    """Moves the user that RabbitMQ creates at its first start to the definitions, unless they have users."""
+    loads = any("definitions" in key for key in keys) or source.definitions.get("users")
+    if loads or "default_user" not in keys:
+        return
+    name = keys.pop("default_user")
+    tags = {"administrator": "true"} | {
+        key.partition(".")[2]: keys.pop(key)
+        for key in list(keys)
+        if key.startswith("default_user_tags.")
+    }
+    user = {
+        "name": name,
+        "password": keys.pop("default_pass", None),
+        "tags": [tag for tag, given in tags.items() if given == "true"],
+    }
+    rights = {
+        key: keys.pop(f"default_permissions.{key}", ".*") for key in ("configure", "write", "read")
+    }
+    rights |= {"user": name, "vhost": keys.pop("default_vhost", "/")}
+    source.add_definitions({"users": [user], "permissions": [rights]})
+
+
+def _replace_obsolete_keys(keys: dict[str, str], broker: Mapping[str, Any], notes: Notes) -> None:
+    """Replaces keys by others with the same effect, and removes those that say what warren sets anyway."""
+    for key, text in (
+        ("log.console", "true"),
+        ("log.file", "false"),
+        ("definitions.import_backend", "local_filesystem"),
+        ("definitions.skip_if_unchanged", "true"),
+        ("ssl_options.verify", "verify_peer"),
+        ("ssl_options.fail_if_no_peer_cert", "false"),
+        ("ssl_cert_login_from", "common_name"),
+    ):
+        if keys.get(key) == text:
+            del keys[key]
+    memory = parse_quantity_or_zero(
+        broker.get("resources", {}).get("memory")
+    ) or parse_quantity_or_zero(Resources().memory)
+    replacements: Mapping[str, tuple[str, Callable[[float], str]]] = {
+        "disk_free_limit.relative": (
+            "disk_free_limit.absolute",
+            lambda n: f"{n * memory / 2**20:.0f}MiB",
+        ),
+        "vm_memory_high_watermark.absolute": (
+            "vm_memory_high_watermark.relative",
+            lambda n: str(round(n / memory, 2)),
+        ),
+        "mqtt.subscription_ttl": (
+            "mqtt.max_session_expiry_interval_seconds",
+            lambda n: f"{n / 1000:.0f}",
+        ),
+    }
+    for old, (new, converted) in replacements.items():
+        if new not in keys and (number := parse_quantity_or_zero(_to_quantity(keys.get(old, "")))):
+            keys[new] = converted(number)
+            place = (TYPED_SETTINGS[new],) if new in TYPED_SETTINGS else ("additional", new)
+            notes.add_change(
+                ("broker", "configuration", *place), f"in place of {old} = {keys.pop(old)}"
+            )
+
+
+def _parse_value(text: str) -> Any:
+    if text in ("true", "false"):
+        return text == "true"
+    for kind in (int, float):
+        try:
+            value = kind(text)
+        except ValueError:
+            continue
+        if str(value) == text:
+            return value
+    return text
+
+
+def _to_quantity(text: str) -> str:
+    """Converts a size of rabbitmq.conf to a Kubernetes quantity: 1GB is 1G, 512MiB is 512Mi."""
+    match = _SIZE.fullmatch(text.strip())
+    if match is None:
+        return text
+    unit = match[2].upper().replace("K", "k") if not match[3] else match[2].upper()
+    return f"{match[1]}{unit}{'i' if match[3] and unit else ''}"

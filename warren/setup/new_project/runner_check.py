@@ -1,0 +1,45 @@
+"""Checks that a runner can reach a stack: `python -m warren.setup.new_project.runner_check prod LABEL`.
+
+The APIs of clusters that the stack makes answer named ranges alone, and GitHub's own runners have addresses
+that nobody can name. Without this check the first Kubernetes object would time out, half an hour later.
+"""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any, cast
+
+import yaml
+
+REMEDY = (
+    "give the repository a variable RUNNER with the label of a runner whose addresses api.authorized names "
+    "(docs/pipeline.md#runner)"
+)
+
+
+def restricted_regions(config: Mapping[str, Any]) -> list[str]:
+    """Returns the regions whose Kubernetes API accepts only listed address ranges."""
+    regions = cast("dict[str, Any]", config.get("warren:regions") or {})
+    return [name for name, region in regions.items() if "api" in (region or {})]
+
+
+def main(stack: str, runner: str) -> int:
+    """Prints an error in GitHub's format if the runner cannot reach a cluster; returns the exit code.
+
+    Args:
+        stack: the stack's name.
+        runner: label of the repository's own runner; "" for GitHub's.
+    """
+    file = Path(f"Pulumi.{stack}.yaml")
+    config = cast("dict[str, Any]", yaml.safe_load(file.read_text("utf-8")).get("config") or {})
+    regions = restricted_regions(config)
+    if runner or not regions:
+        return 0
+    print(f"::error::The clusters of {', '.join(regions)} do not let this runner in; {REMEDY}")
+    return 1
+
+
+if __name__ == "__main__":
+    sys.exit(main(*sys.argv[1:3]))
