@@ -89,8 +89,8 @@ test-clouds: venv ## the clouds' resources through the real providers, without a
 
 soak: venv ## what takes longer: tests of tests, linters that are compiled, random stack files (SEED=... for the same again); on the lab marks in 50 random runs, every alert fired, more faults
 	@echo "seed $(SEED)"
-	@WARREN_SOAK=$(or $(EXAMPLES),5000) $(PYTEST) -q -s --hypothesis-seed=$(SEED) tests/unit/settings/test_fuzz.py
-	@$(PYTEST) tests --ignore tests/lab --ignore tests/brokers --ignore tests/clouds --ignore tests/unit/settings/test_fuzz.py -m soak --numprocesses auto
+	@WARREN_SOAK=$(or $(EXAMPLES),5000) $(PYTEST) -q -s --hypothesis-seed=$(SEED) tests/unit/components/settings/test_fuzz.py
+	@$(PYTEST) tests --ignore tests/lab --ignore tests/brokers --ignore tests/clouds --ignore tests/unit/components/settings/test_fuzz.py -m soak --numprocesses auto
 	@$(PYTEST) tests/brokers -m soak
 	@WARREN_MARKS=$(or $(MARKS),50) $(PYTEST) -q tests/lab/monitoring/test_marks.py
 	@$(PYTEST) tests/lab -m soak

@@ -4,7 +4,7 @@ Run it, where npm is there, for a newer version of these types:
 
     python -m scripts.grafana_schema
 
-It writes `tests/unit/dashboards/grafana_schema.json`, against which the dashboards are held. Descriptions are
+It writes `tests/unit/components/prometheus/dashboards/grafana_schema.json`, against which the dashboards are held. Descriptions are
 left out; nothing else is changed.
 """
 
@@ -16,7 +16,7 @@ import tempfile
 from pathlib import Path
 from typing import Any, cast
 
-FILE = Path(__file__).parents[1] / "tests" / "unit" / "dashboards" / "grafana_schema.json"
+FILE = Path(__file__).parents[1] / "tests/unit/components/prometheus/dashboards/grafana_schema.json"
 PACKAGE, VERSION = "@grafana/schema", "13.2.3"
 GENERATOR = "ts-json-schema-generator@2.4.0"
 PANELS = ("stat", "timeseries")

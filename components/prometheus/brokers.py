@@ -1,6 +1,6 @@
 """Prometheus rules about brokers.
 
-Metrics: rabbitmq_prometheus of RabbitMQ 4.3, its page /metrics (`tests/unit/monitoring/metrics.py` says
+Metrics: rabbitmq_prometheus of RabbitMQ 4.3, its page /metrics (`tests/unit/components/prometheus/metrics.py` says
 where each one comes from).
 """
 

@@ -7,8 +7,8 @@ import pytest
 from pika.exceptions import AMQPError
 
 from tests.brokers.regions import Region, Regions
-from tests.unit.importing.brought_files import BROUGHT, Import
-from tests.unit.importing.conversion import ONE_REGION, TARGET
+from tests.unit.warren.setup.importing.brought_files import BROUGHT, Import
+from tests.unit.warren.setup.importing.conversion import ONE_REGION, TARGET
 from warren.components.settings import parse
 from warren.components.topology import LinkDefinitions, build_definitions
 

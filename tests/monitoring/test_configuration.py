@@ -15,7 +15,7 @@ import pytest
 from tests.support.loopback import serving_on_loopback
 from tests.support.monitored_estate import scope
 from tests.support.patience import PATIENCE
-from tests.unit.monitoring.stacks import RECEIVERS
+from tests.unit.components.prometheus.stacks import RECEIVERS
 from warren.components.prometheus import alertmanager
 from warren.components.prometheus import configuration as prometheus
 from warren.components.prometheus.rules import render_rule_file

@@ -25,7 +25,7 @@ def pytest_terminal_summary(
 ) -> None:
     if _is_default_run(config):
         terminalreporter.section("left out")
-        terminalreporter.line(f"Without a path, pytest runs only {', '.join(config.args)}.")
+        terminalreporter.line("Without a path, pytest runs only `testpaths` of pyproject.toml.")
         for command, tests in LEFT_OUT.items():
             terminalreporter.line(f"  {command:<18}{tests}")
         terminalreporter.line("These install tools. Brokers, Erlang and alerts need root on Linux.")

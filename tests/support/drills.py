@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from tests.unit.recovery.estate import BOTH
+from tests.unit.warren.recover.estate import BOTH
 from warren.components.shared.client_settings import ClientOutputs, Endpoint
 from warren.recover.drill import drill
 from warren.recover.drill.drill import (

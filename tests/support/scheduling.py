@@ -6,12 +6,15 @@ TOGETHER = {
     "the clouds' SDKs and plans": (
         "tests/golden/test_against.py",
         "tests/releases/",
-        "tests/unit/clouds/",
-        "tests/unit/comparison/test_dangers.py",
+        "tests/unit/components/clouds/",
+        "tests/unit/warren/plan/comparison/test_dangers.py",
         "tests/unit/policies/test_stack.py",
         "tests/unit/rendered/",
     ),
-    "models of custom resources": ("tests/unit/mesh/", "tests/unit/monitoring/test_operator.py"),
+    "models of custom resources": (
+        "tests/unit/components/rabbitmq/mesh/",
+        "tests/unit/components/prometheus/test_operator.py",
+    ),
 }
 """Files that need the same slow imports or look at the same plans, which each process would pay for."""
 

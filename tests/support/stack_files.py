@@ -39,8 +39,8 @@ def values(name):
 
 
 def read_sample(name):
-    """Returns what stands under the `warren:` keys of a stack in tests/unit/settings/stacks."""
-    text = (ROOT / "tests/unit/settings/stacks" / f"{name}.yaml").read_text("utf-8")
+    """Returns what stands under the `warren:` keys of a stack in tests/unit/components/settings/stacks."""
+    text = (ROOT / "tests/unit/components/settings/stacks" / f"{name}.yaml").read_text("utf-8")
     return {key.removeprefix("warren:"): x for key, x in yaml.safe_load(text)["config"].items()}
 
 

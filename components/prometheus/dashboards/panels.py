@@ -1,6 +1,6 @@
 """Panels that several dashboards share.
 
-Metrics: `tests/unit/monitoring/metrics.py` says where each one comes from; names with a colon come from
+Metrics: `tests/unit/components/prometheus/metrics.py` says where each one comes from; names with a colon come from
 recording rules (`components/prometheus/`), whichever agent measured them.
 """
 

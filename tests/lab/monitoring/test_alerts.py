@@ -34,7 +34,7 @@ from tests.lab.watching import (
     query_prometheus,
     query_series,
 )
-from tests.unit.monitoring.metrics import DRAWN, SOURCES
+from tests.unit.components.prometheus.metrics import DRAWN, SOURCES
 from warren.clients.objects import ObjectRef
 from warren.clients.stack.region import LiveRegion
 from warren.clients.streams import exec_in_pod

@@ -24,7 +24,7 @@ pytestmark = pytest.mark.lab
 
 Item = dict[str, Any]
 
-FILE = Path(__file__).parents[2] / "unit" / "importing" / "files" / "definitions-3.13.json"
+FILE = Path(__file__).parents[2] / "unit/warren/setup/importing/files/definitions-3.13.json"
 VHOST, TILL, REPORT = (f"{PREFIX}-{name}" for name in ("shop", "till", "report"))
 
 

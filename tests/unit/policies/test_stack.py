@@ -7,7 +7,7 @@ import pytest
 
 from tests.support import stack_files
 from tests.support.changes import copy_with_value
-from tests.unit.components.made_up_kind import KIND
+from tests.unit.components.links.made_up_kind import KIND
 from tests.unit.policies.cases import workload
 from tests.unit.policies.estate import (
     ESTATE,

@@ -11,7 +11,7 @@ import pytest
 from tests.support.cloud_regions import REGIONS
 from tests.support.loopback import JsonHandler, serving_on_loopback
 from tests.support.programs import kubelogin
-from tests.unit.clouds.plans import built
+from tests.unit.components.clouds.plans import built
 from warren.components.clouds.azure.control_plane import ENTRA_SERVER
 
 CLIENT, TENANT = "00000000-0000-4000-8000-000000000009", REGIONS["azure"]["tenant"]

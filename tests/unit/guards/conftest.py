@@ -1,3 +1,0 @@
-from tests.unit.guards.deployed import deployed_stack
-
-__all__ = ["deployed_stack"]

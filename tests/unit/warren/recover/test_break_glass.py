@@ -1,0 +1,116 @@
+"""The estate out of what one region keeps of it, with nothing but a kubeconfig at hand."""
+
+from __future__ import annotations
+
+import base64
+import json
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from tests.unit.warren.recover.estate import KNOWN
+from warren.clients.kubernetes import ApiError
+from warren.clients.stack.region import NotDeclaredError
+from warren.components.shared.client_settings import ClientOutputs, Endpoint, build_client_document
+from warren.components.shared.stack_outputs import OUTPUTS_KEY, serialize_outputs
+from warren.components.shared.stack_outputs import encode_outputs_copy as kept_of
+from warren.errors import WarrenError
+from warren.recover import break_glass
+
+
+def _kept(**changed: Any) -> dict[str, Any]:
+    text = kept_of({**serialize_outputs(KNOWN), **changed})
+    kept = base64.b64encode(text.encode()).decode()
+    return {"metadata": {"namespace": "rabbitmq"}, "data": {OUTPUTS_KEY: kept}}
+
+
+@pytest.fixture
+def cluster_objects(monkeypatch: pytest.MonkeyPatch) -> list[dict[str, Any]]:
+    items: list[dict[str, Any]] = []
+
+    class Cluster:
+        def __init__(self, kubeconfig: str | None, context: str, _directory: Path) -> None:
+            assert (kubeconfig, context) == ("theirs", "west")
+
+        def check_reachable(self, attempts: int) -> None:
+            del attempts
+
+        def request(self, method: str, path: str) -> dict[str, Any]:
+            assert method == "GET"
+            assert path.startswith("/api/v1/secrets?labelSelector=")
+            if items and "status" in items[0]:
+                raise ApiError(403, "Forbidden", "no")
+            return {"items": items}
+
+    monkeypatch.setattr(break_glass, "Cluster", Cluster)
+    return items
+
+
+def _read(directory: Path = Path()) -> Any:
+    return break_glass.read_outputs_from_region("west", "theirs", directory)
+
+
+def test_stack_is_read_from_the_regions_secret(cluster_objects: list[dict[str, Any]]) -> None:
+    cluster_objects.append(_kept())
+    assert _read() == replace(KNOWN, lost=[])
+
+
+def test_user_credentials_are_read_from_the_region(
+    cluster_objects: list[dict[str, Any]], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """As a drill needs it: its password, where to connect, and how."""
+    cluster_objects.append(_kept())
+    place = Endpoint("amqp.rabbit.lab", 5671, "amqp.rabbit.lab", 20)
+    client = ClientOutputs(place, {"east": place}, {"drill": ["shop"]}, ["192.0.2.53"])
+    text = json.dumps(build_client_document(client, "drill", "pass", "ca"))
+
+    def secret(_cluster: object, namespace: str, name: str, key: str) -> str:
+        assert (namespace, key) == ("rabbitmq", "client.json")
+        if name != "rabbitmq-user-drill":
+            raise NotDeclaredError("is not there")
+        return text
+
+    monkeypatch.setattr(break_glass, "read_secret", secret)
+    known = break_glass.read_outputs_from_region("west", "theirs", Path(), "drill")
+    assert (known.client, known.users) == (client, {"drill": "pass"})
+    text = json.dumps(build_client_document(client, "drill", None, "ca"))
+    assert break_glass.read_outputs_from_region("west", "theirs", Path(), "drill").users == {}
+    with pytest.raises(WarrenError, match="no application user 'other'"):
+        break_glass.read_outputs_from_region("west", "theirs", Path(), "other")
+
+
+def test_missing_kubeconfig_falls_back_to_the_given_one(
+    cluster_objects: list[dict[str, Any]], tmp_path: Path
+) -> None:
+    regions = serialize_outputs(KNOWN.regions)
+    regions["east"]["kubeconfig"] = ".lab/kubeconfig"
+    regions["west"]["kubeconfig"] = "apiVersion: v1\nkind: Config\n"
+    cluster_objects.append(_kept(regions=regions))
+    known = _read(tmp_path)
+    assert known.regions["east"].kubeconfig == "theirs"
+    assert known.regions["west"].kubeconfig.startswith("apiVersion"), "of a cloud: it is all there"
+    (tmp_path / ".lab").mkdir()
+    (tmp_path / ".lab" / "kubeconfig").touch()
+    assert _read(tmp_path).regions["east"].kubeconfig == ".lab/kubeconfig"
+
+
+@pytest.mark.parametrize(
+    ("items", "text"),
+    [
+        ([], "0 estates .* in the namespaces: none"),
+        ([_kept(), _kept()], "2 estates .* in the namespaces: rabbitmq, rabbitmq"),
+        ([_kept(regions=3)], "from another version"),
+        ([{"metadata": {}, "data": {}}], "from another version"),
+        ([{"metadata": {}, "data": {OUTPUTS_KEY: "/w=="}}], "from another version"),
+        ([{"metadata": {}, "data": {OUTPUTS_KEY: "WVE9PQ=="}}], "from another version"),
+        ([{"status": 403}], "Cannot list Secrets"),
+    ],
+)
+def test_missing_or_ambiguous_secret_is_reported(
+    cluster_objects: list[dict[str, Any]], items: list[dict[str, Any]], text: str
+) -> None:
+    cluster_objects += items
+    with pytest.raises(WarrenError, match=text):
+        _read()
