@@ -11,8 +11,7 @@ from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from warren.components.estate import Estate
-    from warren.components.links.federation_link import FederationLink
-    from warren.components.links.shovel_link import ShovelLink
+    from warren.components.link import FederationLink, ShovelLink
     from warren.components.monitoring import Monitoring
     from warren.components.rabbitmq.certificates import CertificateAuthority
     from warren.components.rabbitmq.cluster_reference import ClusterReference
@@ -40,10 +39,10 @@ _MODULES = {
     "CertificateAuthority": "rabbitmq.certificates",
     "ClusterReference": "rabbitmq.cluster_reference",
     "Estate": "estate",
-    "FederationLink": "links.federation_link",
+    "FederationLink": "link",
     "Monitoring": "monitoring",
     "RabbitMQCluster": "rabbitmq_cluster",
-    "ShovelLink": "links.shovel_link",
+    "ShovelLink": "link",
     "VirtualHost": "virtual_host",
 }
 

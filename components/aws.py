@@ -1,12 +1,67 @@
 """The components on AWS: `from warren.components import aws`. They need `warren[aws]`."""
 
+# ruff: noqa: E402 - the cloud's SDK is imported only after the check whose error says what to install
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TYPE_CHECKING, ClassVar, Unpack
+
+import pulumi
+
 from warren.components.clouds.contract import import_cloud_module
 
-# First, since its error says what to install.
 import_cloud_module("aws")
 
-from warren.components.clouds.aws.cluster import Cluster  # noqa: E402
-from warren.components.clouds.aws.cluster_dns import Dns  # noqa: E402
-from warren.components.clouds.aws.storage_class import StorageClass  # noqa: E402
+from pulumi_aws import get_caller_identity_output
+
+from warren.components.clouds.aws.cluster import Cluster
+from warren.components.clouds.aws.provider import PACKAGE
+from warren.components.clouds.aws.storage_class import StorageClass
+from warren.components.dns import DnsBase
+from warren.components.rabbitmq_cluster import RabbitMQCluster
+from warren.components.settings.models.arguments import derive_dns_arguments
+from warren.components.settings.models.clouds.aws import AwsNaming
+from warren.components.settings.validation.model import Model
+
+if TYPE_CHECKING:
+    from warren.components.types import AwsDnsKeywords
 
 __all__ = ["Cluster", "Dns", "StorageClass"]
+
+
+class Dns(DnsBase):
+    """A zone on Route 53 with a record for each cluster. The global name points to the first healthy one.
+
+    Example:
+        names = aws.Dns("names", clusters=[east, west], zone_id="Z0123456789ABC")
+
+    Attributes:
+        name: the global name, `amqp.<domain>`.
+        name_servers: the name servers to delegate the domain to; empty for an existing zone.
+
+    Raises:
+        ArgumentError: the arguments are wrong; nothing is registered.
+    """
+
+    ARGUMENTS: ClassVar[type[Model]] = derive_dns_arguments(AwsNaming)
+    CLOUD: ClassVar[str] = "aws"
+    _PACKAGE: ClassVar[str] = PACKAGE
+
+    def __init__(
+        self,
+        name: str,
+        *,
+        clusters: Sequence[RabbitMQCluster],
+        opts: pulumi.ResourceOptions | None = None,
+        **arguments: Unpack[AwsDnsKeywords],
+    ) -> None:
+        """Creates the records and the health checks.
+
+        Args:
+            clusters: clusters with the same `domain`, the preferred one first.
+        """
+        self._create(name, clusters, arguments, opts, account=_look_up_account)
+
+
+def _look_up_account(opts: pulumi.InvokeOutputOptions) -> pulumi.Output[str]:
+    return get_caller_identity_output(opts=opts).account_id

@@ -1,4 +1,7 @@
-"""The base of each cloud's `Dns`: a name for each cluster, and a global one."""
+"""What `aws.Dns`, `azure.Dns`, `gcp.Dns` and `coredns.Dns` do: a name for each cluster, and a global one.
+
+Each cloud's records are in `components/clouds/<cloud>/dns_zone.py`.
+"""
 
 from __future__ import annotations
 
@@ -9,13 +12,9 @@ from typing import Any, ClassVar, cast
 
 import pulumi
 
+from warren.components.clouds import build_naming
 from warren.components.clouds.clusters.keywords import build_cluster_context, look_up_argument
-from warren.components.clouds.dns import (
-    NamingArgs,
-    build_naming,
-    health_checker_ranges,
-    order_regions,
-)
+from warren.components.clouds.dns import NamingArgs, health_checker_ranges, order_regions
 from warren.components.guards.protection import allow_renewals
 from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.settings.keywords.as_stack_file import (

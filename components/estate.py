@@ -10,13 +10,8 @@ import pulumi
 
 from warren.components import __version__
 from warren.components.backup import create_buckets
-from warren.components.clouds.dns import (
-    Naming,
-    NamingArgs,
-    PrimaryFollowing,
-    build_naming,
-    order_regions,
-)
+from warren.components.clouds import build_naming
+from warren.components.clouds.dns import Naming, NamingArgs, PrimaryFollowing, order_regions
 from warren.components.guards import Owner, Protection, guard_component
 from warren.components.links import LinkCertificates, LinkCertificatesArgs
 from warren.components.rabbitmq.certificates import CertificateAuthority, CertificateAuthorityArgs

@@ -1,16 +1,18 @@
-"""What `FederationLink` and `ShovelLink` have in common."""
+"""`FederationLink` and `ShovelLink`: links between two clusters of a program."""
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import asdict, replace
-from typing import Any, ClassVar
+from typing import TYPE_CHECKING, Any, ClassVar, Unpack
 
 import pulumi
 from pulumi_kubernetes import core, meta
 
-from warren.components.failover.agent import WatchedLink, build_agent_configuration
+from warren.components.failover.agent import build_agent_configuration
 from warren.components.guards.protection import allow_renewals
+from warren.components.links import federation
 from warren.components.links.assemble import build_link_definitions, describe_link_monitoring
 from warren.components.links.contract import LinkContext, Upstream
 from warren.components.rabbitmq.broker.configuration import link_file_path
@@ -18,6 +20,7 @@ from warren.components.rabbitmq.broker.names import BROKER
 from warren.components.rabbitmq.certificates import Certificate, CertificateArgs
 from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.settings.keywords.as_stack_file import StackArguments, describe_clusters
+from warren.components.settings.models.arguments import FederationLinkArguments, ShovelLinkArguments
 from warren.components.settings.models.links import LinkBase
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.rules.disk_budget import default_backlog_bytes
@@ -38,6 +41,7 @@ from warren.components.shared.kubernetes.network_rules import (
     select_ports,
 )
 from warren.components.shared.kubernetes.uid import read_uid
+from warren.components.shared.link_monitoring import WatchedLink
 from warren.components.shared.pending import Pending
 from warren.components.state.claims import get_claims
 from warren.components.state.identity import claim_identity
@@ -48,6 +52,9 @@ from warren.components.topology.owned import (
     build_patch_metadata,
 )
 from warren.components.virtual_host import VirtualHost
+
+if TYPE_CHECKING:
+    from warren.components.types import FederationLinkKeywords, ShovelLinkKeywords
 
 _SECTIONS = ("users", "permissions", "exchanges", "queues", "bindings", "parameters", "policies")
 
@@ -280,6 +287,108 @@ class Link(pulumi.ComponentResource):
         states = self.watched.watch.states
         awaited = [asdict(state) for state in states if state.region == region and not state.ends]
         return {**document, "owner": {"shared": self._select_shared(document), "awaited": awaited}}
+
+
+class FederationLink(Link):
+    """Exchange federation: the target gets a copy of each message that it has a binding for.
+
+        FederationLink("orders", source=east, target=west, vhost=shop, exchanges="^orders$")
+
+    Attributes:
+        user: the user that the link logs in as in the source.
+
+    Raises:
+        ArgumentError: the arguments are wrong, or the vhost's links would loop; nothing is registered.
+    """
+
+    ARGUMENTS: ClassVar[type[Model]] = FederationLinkArguments
+
+    def __init__(
+        self,
+        name: str,
+        *,
+        source: RabbitMQCluster,
+        target: RabbitMQCluster,
+        vhost: VirtualHost,
+        opts: pulumi.ResourceOptions | None = None,
+        **arguments: Unpack[FederationLinkKeywords],
+    ) -> None:
+        """Creates the link, and waits until it is running.
+
+        Args:
+            source: the cluster in which messages are published. Its `allowed_sources` must let the target in.
+            target: the cluster that runs the link. It needs the source's `authority`.
+            vhost: a vhost of both clusters.
+        """
+        self._create(name, (source, target, vhost), arguments, opts)
+
+    def _describe_kind(self, name: str) -> dict[str, Any]:
+        del name
+        return {"kind": "federation"}
+
+    def _identify(self, name: str) -> list[str]:
+        del name
+        return [self._link.vhost, self._link.pair]
+
+    def _describe_upstream_queues(self) -> dict[str, Any]:
+        cluster = re.escape(self._stack.cluster_names[self._link.to])
+        pattern = f"^{federation.upstream_queue_name('.+', cluster)}$"
+        return {"fetched": {"vhost": self._link.vhost, "pattern": pattern}}
+
+    def _select_shared(self, document: Mapping[str, Any]) -> Mapping[str, Any]:
+        return federation.select_shared_objects(document)
+
+
+class ShovelLink(Link):
+    """A shovel: moves or copies the messages of one queue, stream or exchange to the target.
+
+        ShovelLink(
+            "billing", source=west, target=east, vhost=shop,
+            mode="copy", source_exchange="billing", destination_queue="invoices",
+        )
+
+    Attributes:
+        user: the user that the link logs in as in the source.
+
+    Raises:
+        ArgumentError: the arguments are wrong, or the vhost's links would loop; nothing is registered.
+    """
+
+    ARGUMENTS: ClassVar[type[Model]] = ShovelLinkArguments
+
+    def __init__(
+        self,
+        name: str,
+        *,
+        source: RabbitMQCluster,
+        target: RabbitMQCluster,
+        vhost: VirtualHost,
+        opts: pulumi.ResourceOptions | None = None,
+        **arguments: Unpack[ShovelLinkKeywords],
+    ) -> None:
+        """Creates the shovel, and waits until it is running.
+
+        Args:
+            name: also the shovel's name in RabbitMQ.
+            source: the cluster that messages come from. Its `allowed_sources` must let the target in.
+            target: the cluster that runs the shovel. It needs the source's `authority`.
+            vhost: a vhost of both clusters.
+        """
+        self._create(name, (source, target, vhost), arguments, opts)
+
+    def _place(self, root: Loc) -> dict[str, Loc]:
+        return {
+            key: (*root, *key.split("_", 1))
+            if key.startswith(("source_", "destination_"))
+            else place
+            for key, place in super()._place(root).items()
+        }
+
+    def _describe_kind(self, name: str) -> dict[str, Any]:
+        return {"kind": "shovel", "name": name, "source": {}, "destination": {}}
+
+    def _identify(self, name: str) -> list[str]:
+        return [self._link.vhost, self._link.pair, name]
 
 
 def _validate_ends(source: object, target: object, vhost: object) -> Iterator[Finding]:

@@ -4,8 +4,8 @@ Run it, where npm is there, for a newer version of these types:
 
     python -m scripts.grafana_schema
 
-It writes `tests/unit/components/prometheus/dashboards/grafana_schema.json`, against which the dashboards are held. Descriptions are
-left out; nothing else is changed.
+It writes `tests/unit/components/prometheus/dashboards/grafana_schema.json`, against which the dashboards are
+held. Descriptions are left out; nothing else is changed.
 """
 
 from __future__ import annotations

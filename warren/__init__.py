@@ -1,7 +1,9 @@
-"""The `warren` command, with a package for each concern; docs/architecture.md shows the layers."""
+"""The `warren` command, with a folder for each heading of its help; docs/architecture.md shows the layers."""
 
 # ruff: noqa: PTH112, PTH120 - each start of Python loads this file (old_imports.py), and pathlib is slow
 import os
+
+from warren import old_imports as old_imports
 
 _FOLDER = os.path.dirname(os.path.realpath(__file__))
 

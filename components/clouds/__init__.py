@@ -8,10 +8,12 @@ from __future__ import annotations
 import pulumi
 
 from warren.components.clouds.contract import Cloud, import_cloud_module
+from warren.components.clouds.dns import Naming, NamingArgs
+from warren.components.settings.models.naming import NamingBase
 from warren.components.settings.models.region import RegionBase
 from warren.components.shared.context import Context
 
-__all__ = ["Cloud", "build_cloud"]
+__all__ = ["Cloud", "build_cloud", "build_naming"]
 
 
 def build_cloud(
@@ -19,3 +21,13 @@ def build_cloud(
 ) -> Cloud:
     """Creates a region's cloud resources: cluster, StorageClass, network and the like."""
     return import_cloud_module(region.cloud).build_region(name, context, region, opts)
+
+
+def build_naming(
+    name: str,
+    settings: NamingBase,
+    args: NamingArgs,
+    opts: pulumi.ResourceOptions | None = None,
+) -> Naming:
+    """Creates the zone and its records, on the cloud that the settings name."""
+    return import_cloud_module(settings.cloud).build_names(name, settings, args, opts)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pulumi
 
-from warren.components.engine_protocol import SAFEGUARD
+from warren.components.shared.engine_protocol import SAFEGUARD
 from warren.components.state.claims import Claims
 from warren.components.state.deployed import DeployedState
 

@@ -1,7 +1,7 @@
 """Prometheus rules about brokers.
 
-Metrics: rabbitmq_prometheus of RabbitMQ 4.3, its page /metrics (`tests/unit/components/prometheus/metrics.py` says
-where each one comes from).
+Metrics: rabbitmq_prometheus of RabbitMQ 4.3, its page /metrics (`tests/unit/components/prometheus/metrics.py`
+says where each one comes from).
 """
 
 from __future__ import annotations

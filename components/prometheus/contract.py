@@ -8,7 +8,6 @@ from typing import Protocol
 
 import pulumi
 
-from warren.components.failover.agent import WatchedLink
 from warren.components.prometheus.remote_write import WriterIdentity, create_writer_identity
 from warren.components.prometheus.scope import RegionScope, build_region_scope
 from warren.components.rabbitmq.certificates import CertificateAuthority
@@ -18,6 +17,7 @@ from warren.components.settings.models.broker.pods import Pods
 from warren.components.settings.models.monitoring import Monitoring
 from warren.components.settings.models.stack import Tls
 from warren.components.shared.context import Context
+from warren.components.shared.link_monitoring import WatchedLink
 
 
 @dataclass(frozen=True)

@@ -13,7 +13,6 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator, Sequence
 
-from warren.components.failover.agent import WatchedLink
 from warren.components.prometheus.alerts import build_alert
 from warren.components.prometheus.brokers import no_majority_expression
 from warren.components.prometheus.designs import list_monitoring_designs
@@ -22,7 +21,7 @@ from warren.components.prometheus.scope import RegionScope
 from warren.components.settings.models.links import registry
 from warren.components.settings.models.links.base import PRIMARY
 from warren.components.settings.values import duration_seconds
-from warren.components.shared.link_monitoring import REPLICATION
+from warren.components.shared.link_monitoring import REPLICATION, WatchedLink
 from warren.components.shared.names.prometheus import AGENT_JOB, QUEUES_JOB
 
 UNREACHABLE = "RegionUnreachable"

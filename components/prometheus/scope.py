@@ -8,7 +8,6 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from warren.components.failover.agent import WatchedLink
 from warren.components.rabbitmq.broker.names import BrokerNames
 from warren.components.settings import Settings
 from warren.components.settings.models.broker.broker import QUORUM_GROUP_SIZE
@@ -27,7 +26,7 @@ from warren.components.settings.models.topology.topology import (
     vhost_limits,
 )
 from warren.components.shared.context import Context
-from warren.components.shared.link_monitoring import REPLICATION
+from warren.components.shared.link_monitoring import REPLICATION, WatchedLink
 
 _SIZE_ARGUMENT = "x-quorum-initial-group-size"
 

@@ -16,7 +16,6 @@ from warren.components.backup import BackupArgs, ManagedBucket
 from warren.components.clouds.dns import health_checker_ranges
 from warren.components.failover.agent import (
     FenceConfiguration,
-    WatchedLink,
     build_agent_configuration,
     certificate_files,
 )
@@ -53,6 +52,7 @@ from warren.components.settings.models.topology.topology import (
 from warren.components.settings.rules.protection import list_expiring_queues
 from warren.components.shared.client_settings import PUBLIC_CA, ClientOutputs, Endpoint
 from warren.components.shared.context import Context
+from warren.components.shared.link_monitoring import WatchedLink
 from warren.components.shared.stack_outputs import LinkOutputs
 from warren.components.topology import Users
 

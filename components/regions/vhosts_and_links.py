@@ -6,8 +6,8 @@ from dataclasses import dataclass, field
 
 import pulumi
 
-from warren.components.failover.agent import WatchedLink
 from warren.components.settings.models.topology.vhost import Vhost
+from warren.components.shared.link_monitoring import WatchedLink
 
 
 @dataclass

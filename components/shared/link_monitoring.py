@@ -171,3 +171,20 @@ class LinkMonitoring:
 def _convert_to_tuple(item: Mapping[str, Any], key: str) -> dict[str, Any]:
     """Converts the list under `key` to a tuple; an empty one if an earlier release did not write the key."""
     return {**item, key: tuple(item.get(key, ()))}
+
+
+@dataclass(frozen=True)
+class WatchedLink:
+    """A link of the stack, with its monitoring data.
+
+    Attributes:
+        source: upstream region.
+        target: downstream region.
+        watch: its monitoring data.
+    """
+
+    name: str
+    kind: str
+    source: str
+    target: str
+    watch: LinkMonitoring

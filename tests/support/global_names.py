@@ -4,12 +4,8 @@ import pulumi
 
 from tests.support.cloud_regions import CONTEXT, region, values
 from tests.support.recorder import record
-from warren.components.clouds.dns import (
-    NamingArgs,
-    RegionAddress,
-    build_naming,
-    order_regions,
-)
+from warren.components.clouds import build_naming
+from warren.components.clouds.dns import NamingArgs, RegionAddress, order_regions
 from warren.components.settings import parse
 from warren.components.settings.models.naming import record_type_of_host
 

@@ -1,12 +1,10 @@
 """DNS of a stack: a name for each region, and one global name that follows the primary.
 
-The code for each cloud is in `components/clouds/<cloud>/dns.py`, chosen by `naming.cloud`; this is the common
-part. A cloud's SDK is only imported if it is used.
+The code for each cloud is in `components/clouds/<cloud>/dns_zone.py`, chosen by `naming.cloud`; this is the
+common part. A cloud's SDK is only imported if it is used.
 """
 
 from __future__ import annotations
-
-import pulumi
 
 from warren.components.clouds.dns.contract import (
     HttpsAddress,
@@ -18,7 +16,7 @@ from warren.components.clouds.dns.contract import (
     RegionCluster,
 )
 from warren.components.clouds.dns.records import location_on_zone_cloud, order_regions, record_type
-from warren.components.settings.models.naming import NamingBase, health_checker_ranges
+from warren.components.settings.models.naming import health_checker_ranges
 
 __all__ = [
     "HttpsAddress",
@@ -28,21 +26,8 @@ __all__ = [
     "PrimaryFollowing",
     "RegionAddress",
     "RegionCluster",
-    "build_naming",
     "health_checker_ranges",
     "location_on_zone_cloud",
     "order_regions",
     "record_type",
 ]
-
-
-def build_naming(
-    name: str,
-    settings: NamingBase,
-    args: NamingArgs,
-    opts: pulumi.ResourceOptions | None = None,
-) -> Naming:
-    """Creates the zone and its records, on the cloud that the settings name."""
-    from warren.components.clouds.contract import import_cloud_module
-
-    return import_cloud_module(settings.cloud).build_names(name, settings, args, opts)

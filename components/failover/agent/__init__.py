@@ -3,7 +3,6 @@
 from warren.components.failover.agent.agent import Agent, AgentArgs
 from warren.components.failover.agent.configuration import (
     FenceConfiguration,
-    WatchedLink,
     build_agent_configuration,
     certificate_files,
 )
@@ -12,7 +11,6 @@ __all__ = [
     "Agent",
     "AgentArgs",
     "FenceConfiguration",
-    "WatchedLink",
     "build_agent_configuration",
     "certificate_files",
 ]

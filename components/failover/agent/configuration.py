@@ -23,26 +23,9 @@ from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.values import duration_ms
 from warren.components.shared.legacy_hooks import import_design_modules
-from warren.components.shared.link_monitoring import REPLICATION, LinkMonitoring
+from warren.components.shared.link_monitoring import REPLICATION, WatchedLink
 
 VERSION = 1
-
-
-@dataclass(frozen=True)
-class WatchedLink:
-    """A link of the stack, with its monitoring data.
-
-    Attributes:
-        source: upstream region.
-        target: downstream region.
-        watch: its monitoring data.
-    """
-
-    name: str
-    kind: str
-    source: str
-    target: str
-    watch: LinkMonitoring
 
 
 @dataclass(frozen=True)

@@ -64,8 +64,8 @@ _STARTUP_PROBE = core.v1.ProbeArgs(
     http_get=core.v1.HTTPGetActionArgs(path="/gate", port="warden", scheme="HTTPS"),
     period_seconds=2,
     timeout_seconds=5,
-    # The same time as the broker's start-up (`components/rabbitmq/broker/pod.py`); afterwards only this container
-    # restarts.
+    # The same time as the broker's start-up (`components/rabbitmq/broker/pod.py`); afterwards only this
+    # container restarts.
     failure_threshold=450,
 )
 """The startup probe: a rolling restart continues once the broker accepts connections, and stops at the first

@@ -7,12 +7,11 @@ from collections.abc import Sequence
 from dataclasses import asdict
 from typing import Any
 
-from warren.components.failover.agent.configuration import WatchedLink
 from warren.components.legacy.copies.replay_routes import build_replay_routes
 from warren.components.settings.models.dr import Dr, list_application_exchanges
 from warren.components.settings.models.topology.routing import reachable_nodes, reachable_queues
 from warren.components.settings.models.topology.topology import Topology, topology_in_region
-from warren.components.shared.link_monitoring import CopiedExchange
+from warren.components.shared.link_monitoring import CopiedExchange, WatchedLink
 
 
 def serialize_links(

@@ -24,7 +24,8 @@ from warren.components.shared.legacy_hooks import import_design_modules
 def list_dashboards(link_kinds: frozenset[str] | None = None) -> list[Dashboard]:
     """Returns the dashboards in order, for a stack with these kinds of links; by default for any stack.
 
-    A design of `components/shared/legacy_hooks.py` adds its `PANELS` to the first rows, for links of its `LINK_KIND`.
+    A design of `components/shared/legacy_hooks.py` adds its `PANELS` to the first rows, for links of its
+    `LINK_KIND`.
     """
     additions = [
         design.PANELS

@@ -170,7 +170,7 @@ class Comparison:
 def compare_descriptions(
     stack: str, base_name: str, base: Mapping[str, Any], head: Mapping[str, Any]
 ) -> Comparison:
-    """Compares two descriptions (`warren.plan.comparison.description.describe_project`) made with one salt."""
+    """Compares two descriptions (`describe_project`) made with one salt."""
     base = {**base, "links": _rename_links(base["links"], head["links"])}
     before = {item["urn"]: item for item in rename_resources(base["resources"], head["resources"])}
     after = {item["urn"]: item for item in head["resources"]}

@@ -1,7 +1,8 @@
 """The probe of a drill: publishes with confirms and consumes, as an application would.
 
-It connects with the same settings as applications (`warren.components.shared.client_settings`): names, port, CA, user. It
-resolves the global name again before each attempt. Without a DNS zone it tries the regions' names in turn.
+It connects with the same settings as applications (`warren.components.shared.client_settings`): names, port,
+CA, user. It resolves the global name again before each attempt. Without a DNS zone it tries the regions'
+names in turn.
 """
 
 from __future__ import annotations
@@ -43,8 +44,8 @@ class Probe:
 
     Args:
         client_settings: The client's settings with the password
-            (`warren.components.shared.client_settings.build_client_document`); and `places`, to which it connects in turn:
-            each has a host, port, server name and heartbeat, and may have its own CA.
+            (`warren.components.shared.client_settings.build_client_document`); and `places`, to which it
+            connects in turn: each has a host, port, server name and heartbeat, and may have its own CA.
         rate: Messages a second.
         prefix: Begins its messages' names, to tell them from those of other drills.
         began: Start of the drill, by `time.monotonic`.

@@ -1,6 +1,7 @@
 """What a promotion asks of the design by which a standby has the messages of another region.
 
-`Design` itself answers for the replication of queues. Each design of `components/shared/legacy_hooks.py` overrides it.
+`Design` itself answers for the replication of queues. Each design of `components/shared/legacy_hooks.py`
+overrides it.
 """
 
 from __future__ import annotations

@@ -98,8 +98,8 @@ def choose_dr_settings(settings: Settings, notes: Notes, *, replicated: bool) ->
         WarrenError: there are more quorum queues than an agent can watch; exit code 2.
     """
     vhosts = settings.topology.vhosts
-    # Estimates, a little too high, of what components/failover/agent/configuration.py writes. A plan has the exact
-    # check, but takes longer than the whole import.
+    # Estimates, a little too high, of what components/failover/agent/configuration.py writes. A plan has the
+    # exact check, but takes longer than the whole import.
     sizes = [
         30 + len(name) + len(key)
         for name, vhost in vhosts.items()

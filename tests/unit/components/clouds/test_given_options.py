@@ -14,8 +14,8 @@ from tests.unit.components.clouds.existing_networks import within
 from tests.unit.components.clouds.plans import CLUSTERS, PACKAGES, of_cloud
 from tests.unit.components.clouds.programs import NAMINGS, create_provider, fail, read_login, run
 from warren.components.backup.buckets import create_buckets
-from warren.components.clouds import build_cloud
-from warren.components.clouds.dns import NamingArgs, RegionAddress, build_naming
+from warren.components.clouds import build_cloud, build_naming
+from warren.components.clouds.dns import NamingArgs, RegionAddress
 from warren.components.settings import parse
 from warren.testing.mocks import IDENTITIES
 

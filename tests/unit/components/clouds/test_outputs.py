@@ -23,8 +23,8 @@ from tests.unit.components.clouds.programs import (
     run,
 )
 from warren.components import Estate
-from warren.components.clouds import build_cloud
-from warren.components.clouds.dns import NamingArgs, RegionAddress, build_naming
+from warren.components.clouds import build_cloud, build_naming
+from warren.components.clouds.dns import NamingArgs, RegionAddress
 from warren.components.settings.keywords.validation import (
     ArgumentError,
     parse_arguments,

@@ -8,7 +8,7 @@ import pytest
 from tests.support.cloud_regions import region, values
 from tests.support.erlang_programs import read_packed_modules
 from tests.support.recorder import record, secret_content
-from warren.components.failover.agent import WatchedLink, build_agent_configuration
+from warren.components.failover.agent import build_agent_configuration
 from warren.components.failover.agent.configuration import FenceConfiguration
 from warren.components.program import build
 from warren.components.settings import parse
@@ -20,6 +20,7 @@ from warren.components.shared.link_monitoring import (
     HeartbeatRoute,
     LinkMonitoring,
     RequiredBinding,
+    WatchedLink,
 )
 
 SHOP = {"queues": {"work": {}, "old": {"type": "classic"}, "log": {"type": "stream"}}}

@@ -12,7 +12,6 @@ from tests.support.monitored_estate import scope
 from tests.support.prometheus_rules import REGIONS, every, read
 from tests.unit.components.links.made_up_kind import KIND
 from tests.unit.components.prometheus.metrics import DRAWN, SOURCES, WARDEN
-from warren.components.failover.agent import WatchedLink
 from warren.components.prometheus.dashboards import list_dashboards
 from warren.components.prometheus.model import Alert, RecordingRule, Severity
 from warren.components.prometheus.rules import build_rules, render_rule_file, render_rule_groups
@@ -22,7 +21,7 @@ from warren.components.settings.models.links import register_link_kind_temporari
 from warren.components.settings.models.links.transports import SHOVEL
 from warren.components.settings.models.monitoring import ALERTS, AlertChange, Thresholds
 from warren.components.settings.values import duration_seconds
-from warren.components.shared.link_monitoring import LinkMonitoring, LinkStateProbe
+from warren.components.shared.link_monitoring import LinkMonitoring, LinkStateProbe, WatchedLink
 from warren.legacy.copies.preflight import CLOCK_TOLERANCE_SECONDS
 from warren.recover.decision.readiness import MARGIN_SECONDS
 

@@ -18,7 +18,8 @@ _KNOWN = ("direct", "fanout", "headers", "topic")
 
 
 class Route:
-    """The exchanges and bindings from a copied exchange to a queue (`components/legacy/copies/replay_routes.py`).
+    """The exchanges and bindings from a copied exchange to a queue
+    (`components/legacy/copies/replay_routes.py`).
 
     Attributes:
         queues: one; or all behind an exchange that distributes messages among them.
