@@ -1,5 +1,5 @@
 """Writes what is made from the settings' models: the JSON Schema of a stack file and the page of its keys,
-and the components' types, schema and reference.
+and the components' types, schema and reference. It also writes the page of alerts.
 
 `python -m scripts.schema --write` writes them, `--check` fails where one is stale.
 Editors complete `Pulumi.*.yaml` by the schema through the file's first line, `MODELINE`.
@@ -14,6 +14,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, cast
 
+from scripts.alerts_page import render_alerts_page
 from scripts.components.pulumi_schema import render_pulumi_schema
 from scripts.components.python_types import render_python_types
 from scripts.components.reference import render_component_reference
@@ -153,6 +154,7 @@ def render_files() -> dict[str, str]:
         "components/types.py": render_python_types(),
         "provider/schema.json": render_pulumi_schema(),
         "docs/reference.md": render_component_reference(),
+        "docs/alerts.md": render_alerts_page(),
     }
 
 
@@ -180,7 +182,7 @@ def main(arguments: list[str] | None = None) -> int:
     stale_files = find_stale_files()
     if stale_files:
         sys.stderr.write(
-            f"{' and '.join(stale_files)}: not as the models in components/settings say. "
+            f"{' and '.join(stale_files)}: not as the settings' models and the alerts say. "
             "Run: python -m scripts.schema --write\n"
         )
     return 1 if stale_files else 0

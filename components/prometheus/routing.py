@@ -10,7 +10,6 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import Literal
 
-from warren.components.prometheus.links import UNREACHABLE
 from warren.components.settings.models.receivers import Receiver
 from warren.components.settings.values import duration_seconds
 
@@ -91,6 +90,7 @@ def build_route_tree(receivers: Sequence[Receiver]) -> AlertRoute:
     )
 
 
+UNREACHABLE = "RegionUnreachable"
 _UNREACHABLE_WAIT_SECONDS = 10
 """The longest `group_wait` of RegionUnreachable, in seconds, since it delays a failover."""
 

@@ -6,29 +6,41 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any
 
-from warren.components.prometheus.brokers import build_broker_rules
-from warren.components.prometheus.links import build_link_rules
+from warren.components.prometheus.brokers import compute_broker_values
+from warren.components.prometheus.designs import list_monitoring_designs
+from warren.components.prometheus.links import compute_link_values
 from warren.components.prometheus.model import Alert, Rule, RuleGroup, Severity
-from warren.components.prometheus.queues import build_queue_rules
-from warren.components.prometheus.roles import build_role_rules
+from warren.components.prometheus.queues import compute_queue_values
 from warren.components.prometheus.scope import RegionScope
 from warren.components.prometheus.selectors import confine_rule
+from warren.components.prometheus.templates import expand_entries, list_scope_values
 from warren.components.prometheus.yaml_files import render_yaml
+from warren.components.shared.alert_files import GROUPS, read_group
 
 EVALUATION_INTERVAL = "15s"
 """The evaluation interval, the same as the scrape interval."""
 
 
 def build_rules(scope: RegionScope) -> Sequence[RuleGroup]:
-    fenced = (build_role_rules(scope),) if scope.fenced else ()
+    """Returns the rules of `alerts/` that a region has."""
+    designs = list_monitoring_designs()
+    values = {
+        **list_scope_values(scope),
+        **compute_broker_values(scope),
+        **compute_queue_values(scope),
+        **compute_link_values(scope),
+        "legacy_link_rules": [rule for one in designs for rule in one.build_link_alerts(scope)],
+        "legacy_standby_rules": [
+            rule for one in designs for rule in one.build_standby_alerts(scope)
+        ],
+    }
     return [
-        replace(group, rules=[_apply_overrides(rule, scope) for rule in group.rules])
-        for group in (
-            build_broker_rules(scope),
-            build_queue_rules(scope),
-            build_link_rules(scope),
-            *fenced,
+        RuleGroup(
+            f"warren-{group}",
+            [_apply_overrides(rule, scope) for rule in expand_entries(read_group(group), values)],
         )
+        for group in GROUPS
+        if group != "roles" or scope.fenced
     ]
 
 

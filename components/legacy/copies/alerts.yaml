@@ -1,4 +1,8 @@
-# The alerts of standby copies, in the format of components/prometheus/alerts.yaml.
+# The alerts of standby copies, in the format of components/prometheus/templates.py.
+# monitoring.py says which a region has.
+
+- section: Stacks without the replication
+  introduction: These alerts exist only in regions that keep [standby copies](replay.md).
 
 - alert: CopyIncomplete
   expr: warren:copy_complete == 0
@@ -20,14 +24,14 @@
   summary: >-
     {{ $labels.pod }} has {{ $value | humanize1024 }}B left before its disk alarm, and its copies may grow by more
   description: >-
-    Something else uses the space that the copies may take. When they grow to their limits, the disk alarm blocks publishers
-    and copies, and a failover to this region would lose messages.
+    Something else uses the space that the copies may take. When they grow to their limits, the disk alarm blocks
+    publishers and copies, and a failover to this region would lose messages.
   remedy: >-
     Look at what else grows: queues without consumers, streams, the backlog of links. Enlarge the volume, or lower
     `max_bytes` of the copies.
 
 - alert: MarkStale
-  expr: warren:mark_age_seconds > MARK_AGE
+  expr: warren:mark_age_seconds > ${thresholds.mark_age.seconds}
   for: 1m
   severity: warning
   labels:
@@ -40,14 +44,16 @@
 
 - alert: StandbyNotReady
   expr: >-
-    (min(warren:copy_complete{source="PRIMARY"}) == 0) or (max(absent(warren:copy_complete{source="PRIMARY"}))) or
-    (max(warren:link_lag_seconds{from="PRIMARY",kind="copy",by="heartbeat"}) > LINK_LAG) or
-    (max(warren:mark_age_seconds{source="PRIMARY"}) > MARK_AGE)
+    (min(warren:copy_complete{source="${primary}"}) == 0) or (max(absent(warren:copy_complete{source="${primary}"}))) or
+    (max(warren:link_lag_seconds{from="${primary}",kind="copy",by="heartbeat"}) > ${thresholds.link_lag.seconds}) or
+    (max(warren:mark_age_seconds{source="${primary}"}) > ${thresholds.mark_age.seconds})
   for: 5m
   severity: warning
   labels:
-    peer: PRIMARY
-  summary: A failover from PRIMARY to THIS_REGION would lose messages
+    peer: ${primary}
+  summary: A failover from ${primary} to ${region} would lose messages
   description: >-
     It would lose messages now, or deliver very many again. If every standby says so, none is ready.
   remedy: "`warren status` says for each standby what is in the way."
+  runbook: |
+    With a single standby, only this alert says that no failover target is left: consider making it critical.

@@ -1,7 +1,6 @@
 """Panels that several dashboards share.
 
-Metrics: `tests/unit/components/prometheus/metrics.py` says where each one comes from; names with a colon come
-from recording rules (`components/prometheus/`), whichever agent measured them.
+Names with a colon come from recording rules (`components/prometheus/`), whichever agent measured them.
 """
 
 from __future__ import annotations

@@ -23,22 +23,7 @@ from warren.components.settings.values import (
     StringFormat,
     duration_ms,
 )
-
-ALERTS = (
-    *("BrokerDown", "BrokersApart", "BrokersWithoutMajority", "CertificateExpiring"),
-    *("CertificateExpiringSoon", "ClocksDiffer", "ClosedRegionReached", "ConnectionChurn"),
-    *("ConnectionsNearLimit", "CopiesShortOfDisk", "CopyIncomplete", "DeadLetters", "DiskAlarm"),
-    *("DrillOld", "DiskFilling", "EpochsDiffer", "ErlangProcessesNearLimit", "FenceUnattended"),
-    *("FileDescriptorsNearLimit", "LinkDown", "LinkLagging", "LinkSilent", "LinkUnfed"),
-    *("LinkVanished", "LoginsRefused", "MarkStale", "MemoryAlarm", "MemoryHigh", "MetricsMissing"),
-    *("PrimaryClosed", "QueueDeep", "QueueFilling", "QueueMemberMissing", "QueueOld"),
-    *("QueueUnacknowledged", "QueueWithoutMajority", "RegionUnreachable", "StandbyNotReady"),
-    *("BackupGap", "BackupOld", "MessagesUnprotected", "ReplicaFailing", "WardenDown"),
-    *("AutomaticFailoverPaused", "AutomaticFailoverUnarmed", "FailoverNeedsPerson"),
-    *("PrimaryReplaced", "VoterSilent", "RegionRewound", "RestoreDroppedMessages"),
-    *("QueuesNotSynchronous", "SynchronousStandbyMissing", "PrimaryStalled"),
-)
-"""The alerts that a stack may change: all of docs/alerts.md but `Watchdog`, which has no condition."""
+from warren.components.shared.alert_files import list_alerts
 
 
 class AlertChange(Model):
@@ -56,12 +41,13 @@ class AlertChange(Model):
 
 
 def validate_alert_names(names: Iterable[str]) -> Iterator[Finding]:
-    """Reports names of alerts that do not exist."""
+    """Reports names of alerts that do not exist, and `Watchdog`, which has no condition to change."""
     for name in names:
-        if name not in ALERTS:
+        changeable = [alert for alert in list_alerts() if alert != "Watchdog"]
+        if name not in changeable:
             yield (
                 ("alerts", name),
-                f"unknown alert{suggest_similar(name, ALERTS)}; docs/alerts.md lists them",
+                f"unknown alert{suggest_similar(name, changeable)}; docs/alerts.md lists them",
             )
 
 

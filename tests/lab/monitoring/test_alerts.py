@@ -34,7 +34,7 @@ from tests.lab.watching import (
     query_prometheus,
     query_series,
 )
-from tests.unit.components.prometheus.metrics import DRAWN, SOURCES
+from tests.support.prometheus_rules import list_scraped_metrics
 from warren.clients.objects import ObjectRef
 from warren.clients.stack.region import LiveRegion
 from warren.clients.streams import exec_in_pod
@@ -318,7 +318,7 @@ def test_every_series_of_rules_and_dashboards_was_scraped(stack: Watched) -> Non
         silent |= {
             f"{region}: {item}" for item in read if not has_recent_series(stack, region, item)
         }
-    silent |= (SOURCES | DRAWN).keys() - names
+    silent |= list_scraped_metrics() - names
     silent = {item for item in silent if not ABSENT_SERIES.search(item)}
     assert not silent, "\n".join(sorted(silent))
     drawn = {

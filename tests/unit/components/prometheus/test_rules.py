@@ -1,17 +1,15 @@
-"""The rules as data: what they read is exposed, what they say stands in the documents, all are tried."""
+"""The rules as data: what they read is exposed, and each alert has a test case and a section."""
 
 import re
 from dataclasses import replace
-from pathlib import Path
 
-import pytest
 import yaml
 
 from tests.monitoring.cases import CASES
 from tests.support.monitored_estate import scope
-from tests.support.prometheus_rules import REGIONS, every, read
+from tests.support.paths import ROOT
+from tests.support.prometheus_rules import REGIONS, every, list_scraped_metrics, read
 from tests.unit.components.links.made_up_kind import KIND
-from tests.unit.components.prometheus.metrics import DRAWN, SOURCES, WARDEN
 from warren.components.prometheus.dashboards import list_dashboards
 from warren.components.prometheus.model import Alert, RecordingRule, Severity
 from warren.components.prometheus.rules import build_rules, render_rule_file, render_rule_groups
@@ -19,13 +17,18 @@ from warren.components.prometheus.scope import RegionScope
 from warren.components.prometheus.scraping import list_scrape_jobs
 from warren.components.settings.models.links import register_link_kind_temporarily
 from warren.components.settings.models.links.transports import SHOVEL
-from warren.components.settings.models.monitoring import ALERTS, AlertChange, Thresholds
+from warren.components.settings.models.monitoring import (
+    AlertChange,
+    Thresholds,
+    validate_alert_names,
+)
 from warren.components.settings.values import duration_seconds
+from warren.components.shared.alert_files import list_alerts, list_entries
 from warren.components.shared.link_monitoring import LinkMonitoring, LinkStateProbe, WatchedLink
 from warren.legacy.copies.preflight import CLOCK_TOLERANCE_SECONDS
 from warren.recover.decision.readiness import MARGIN_SECONDS
 
-ROOT = Path(__file__).parents[4]
+AGENT_METRICS = ROOT / "components/erlang/apps/warren_agent/src/warren_agent_metrics.erl"
 
 
 def alerts() -> dict[str, Alert]:
@@ -41,10 +44,10 @@ def test_series_are_found_in_an_expression() -> None:
     assert found == {"rabbitmq_a", "up", "warren:c"}
 
 
-def test_rules_query_only_exposed_or_recorded_series() -> None:
+def test_every_series_of_a_recording_rule_is_both_recorded_and_read() -> None:
     recorded = {rule.name for rule in every(RecordingRule)}
     used = set().union(*(read(expr) for expr in exprs()))
-    assert used - recorded == set(SOURCES)
+    assert [name for name in list_scraped_metrics() if ":" in name] == []
     # A constant that some regions have none of is left out with the rule that reads it.
     assert recorded <= used
 
@@ -66,20 +69,26 @@ LATER = {"warren:queue_of_dead_letters", "warren:queue_members_wanted"}
 
 def test_scrapes_drop_no_series_that_is_queried() -> None:
     for page in list_scrape_jobs(scope("west")):
-        dropped = [name for name in {**SOURCES, **DRAWN} if re.fullmatch(page.drop, name)]
+        dropped = [name for name in list_scraped_metrics() if re.fullmatch(page.drop, name)]
         assert dropped == []
     assert re.fullmatch(list_scrape_jobs(scope("west"))[0].drop, "erlang_vm_allocators")
 
 
 def test_agent_exposes_every_metric_that_is_queried() -> None:
-    page = (ROOT / WARDEN).read_text("utf-8")
-    ours = [name for name, source in {**SOURCES, **DRAWN}.items() if source == WARDEN]
+    page = AGENT_METRICS.read_text("utf-8")
+    ours = [name for name in list_scraped_metrics() if name.startswith("warren_")]
     assert len(ours) > 7
     assert [name for name in ours if f'<<"{name}">>' not in page] == []
 
 
 def test_every_alert_has_a_test_case() -> None:
-    assert {case.alert for case in CASES} == set(alerts())
+    assert {case.alert for case in CASES} == set(alerts()) == set(list_alerts())
+
+
+def test_no_entry_has_a_misspelt_key() -> None:
+    known = {"section", "introduction", "insert", "record", "alert", "if", "for_each", "expr"}
+    known |= {"for", "severity", "labels", "summary", "description", "remedy", "runbook"}
+    assert {key for entry in list_entries() for key in entry} == known
 
 
 def test_every_selector_has_a_job_label() -> None:
@@ -90,32 +99,11 @@ def test_every_selector_has_a_job_label() -> None:
             assert "job=" in labels, f"{name} in {expr}"
 
 
-def sections(name: str = "alerts.md") -> dict[str, str]:
-    """Returns the sections of a page, by title."""
-    page = (ROOT / "docs" / name).read_text("utf-8")
-    parts = re.split(r"^### (.+)$", page, flags=re.M)[1:]
-    titles = parts[::2]
-    assert sorted(set(titles)) == sorted(titles), "a section stands there twice"
-    return dict(zip(titles, parts[1::2], strict=True))
-
-
-def test_every_alert_has_a_section_and_every_section_an_alert() -> None:
-    assert sections().keys() == alerts().keys()
-
-
-@pytest.mark.parametrize("name", sorted(alerts()))
-def test_alert_links_to_a_section_with_the_same_text(name: str) -> None:
-    alert, section = alerts()[name], " ".join(sections()[name].split())
-    if section.startswith(f"See [standby copies](replay.md#{name.lower()})."):
-        section = " ".join(sections("replay.md")[name].split())
-    after = "at once" if alert.duration == "0s" else f"after {alert.duration}"
-    assert section.startswith(f"*{alert.severity}*, {after}."), section[:60]
-    assert alert.meaning in section
-    assert alert.remedy in section
-    written = alert.to_data({}, "docs/alerts.md")
-    page, _, anchor = written["annotations"]["runbook_url"].partition("#")
-    assert (ROOT / page).exists()
-    assert anchor in {title.lower() for title in sections()}
+def test_every_alert_links_to_one_section_of_the_page() -> None:
+    titles = re.findall(r"^### (.+)$", (ROOT / "docs/alerts.md").read_text("utf-8"), re.M)
+    rules = [alert.to_data({}, "docs/alerts.md") for alert in alerts().values()]
+    links = [rule["annotations"]["runbook_url"] for rule in rules]
+    assert sorted(links) == sorted(f"docs/alerts.md#{title.lower()}" for title in titles)
 
 
 def test_rule_file_round_trips_and_alerts_have_stack_labels() -> None:
@@ -188,7 +176,7 @@ def test_alert_overrides_change_duration_and_severity() -> None:
 
 
 def test_each_alert_but_the_watchdog_may_be_changed() -> None:
-    assert {*ALERTS, "Watchdog"} == set(alerts())
+    assert [key for key, _ in validate_alert_names(alerts())] == [("alerts", "Watchdog")]
 
 
 def test_clock_threshold_is_within_the_replay_margin() -> None:

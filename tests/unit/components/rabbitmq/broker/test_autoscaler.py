@@ -8,12 +8,12 @@ from tests.support.cloud_regions import region, values
 from tests.support.monitored_estate import scope
 from tests.support.recorder import record
 from warren.components.estate import Estate, EstateArgs, build_context
-from warren.components.prometheus.alerts import load_alert_templates
 from warren.components.prometheus.brokers import EXPECTED
 from warren.components.prometheus.configuration import render_prometheus_files
 from warren.components.prometheus.rules import render_rule_groups
 from warren.components.prometheus.scope import build_region_scope
 from warren.components.settings import parse
+from warren.components.shared.alert_files import list_alerts
 
 
 def stack(**autoscaling):
@@ -79,7 +79,7 @@ def test_autoscaled_brokers_are_scraped() -> None:
     seen = 'max(max_over_time(up{job="warren-broker",pod="rabbitmq-4"}[1d])) == 1'
     assert expected["rabbitmq-4"] == seen
     alerts = {rule.get("alert"): rule for rule in rules}
-    assert alerts["BrokerDown"]["expr"] == load_alert_templates()["BrokerDown"]["expr"]
+    assert alerts["BrokerDown"]["expr"] == list_alerts()["BrokerDown"]["expr"]
     majority = alerts["BrokersWithoutMajority"]
     assert majority["expr"].endswith(f"<= scalar(count({EXPECTED})) / 2)")
     assert "of 3" not in str(majority["annotations"])
