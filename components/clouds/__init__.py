@@ -30,4 +30,4 @@ def build_naming(
     opts: pulumi.ResourceOptions | None = None,
 ) -> Naming:
     """Creates the zone and its records, on the cloud that the settings name."""
-    return import_cloud_module(settings.cloud).build_names(name, settings, args, opts)
+    return import_cloud_module(settings.cloud).build_dns_zone(name, settings, args, opts)

@@ -53,7 +53,7 @@ class CloudModule(Protocol):
         self, name: str, context: Context, settings: Any, opts: pulumi.ResourceOptions | None
     ) -> Cloud: ...
 
-    def build_names(
+    def build_dns_zone(
         self, name: str, settings: Any, args: NamingArgs, opts: pulumi.ResourceOptions | None
     ) -> Naming: ...
 

@@ -14,8 +14,9 @@ from warren.components.links.contract import (
 )
 from warren.components.settings.models.links import LinkBase, kind_of_link
 from warren.components.settings.models.topology.limits import UNLIMITED
+from warren.components.shared.json_types import Definition
 from warren.components.shared.link_monitoring import LinkMonitoring
-from warren.components.topology.definitions import Item, LinkDefinitions
+from warren.components.topology.definitions import LinkDefinitions
 
 
 def build_link_definitions(
@@ -61,7 +62,7 @@ def describe_link_monitoring(link: LinkBase, stack: LinkContext) -> LinkMonitori
     return import_link_module(link).describe_monitoring(link, stack)
 
 
-def merge_permissions(rights: Iterable[LinkPermission]) -> list[Item]:
+def merge_permissions(rights: Iterable[LinkPermission]) -> list[Definition]:
     """Returns one RabbitMQ permission for each user and vhost, with the patterns of all links combined."""
     by_user: dict[tuple[str, str], dict[str, list[str]]] = {}
     for right in rights:
@@ -95,7 +96,7 @@ def _group_by_kind(links: Sequence[LinkBase]) -> dict[str, list[LinkBase]]:
     return groups
 
 
-def _define_link_user(name: str, links: Sequence[LinkBase], stack: LinkContext) -> Item:
+def _define_link_user(name: str, links: Sequence[LinkBase], stack: LinkContext) -> Definition:
     return {
         "name": name,
         # Without a password hash, it can only log in with its certificate.
@@ -126,8 +127,8 @@ def _compute_user_limits(links: Sequence[LinkBase], stack: LinkContext) -> dict[
 
 def _collect_unique(
     parts: Sequence[DefinitionAdditions], section: str, identity: Sequence[str]
-) -> list[Item]:
-    items: list[Item] = [item for part in parts for item in getattr(part, section)]
+) -> list[Definition]:
+    items: list[Definition] = [item for part in parts for item in getattr(part, section)]
     seen: set[tuple[object, ...]] = set()
     for item in items:
         key = tuple(item[name] for name in identity)

@@ -23,9 +23,10 @@ from warren.components.settings.models.links import (
     link_user_name,
 )
 from warren.components.settings.models.topology.topology import Topology
+from warren.components.shared.json_types import Definition
 from warren.components.shared.link_monitoring import LinkMonitoring
 from warren.components.shared.names.link_templates import name_template_component
-from warren.components.topology.definitions import Item, QueuePolicy
+from warren.components.topology.definitions import QueuePolicy
 
 CONNECT_TIMEOUT_MS = 10_000
 """Connection timeout of a link. It is short, so that a link reconnects soon after a network failure."""
@@ -154,14 +155,14 @@ class DefinitionAdditions:
     """
 
     permissions: Sequence[LinkPermission] = ()
-    exchanges: Sequence[Item] = ()
-    queues: Sequence[Item] = ()
-    bindings: Sequence[Item] = ()
-    parameters: Sequence[Item] = ()
-    policies: Sequence[Item] = ()
+    exchanges: Sequence[Definition] = ()
+    queues: Sequence[Definition] = ()
+    bindings: Sequence[Definition] = ()
+    parameters: Sequence[Definition] = ()
+    policies: Sequence[Definition] = ()
     queue_policies: Sequence[QueuePolicy] = ()
     vhosts: Sequence[str] = ()
-    global_parameters: Sequence[Item] = ()
+    global_parameters: Sequence[Definition] = ()
 
 
 class LinkModule(Protocol):

@@ -13,6 +13,7 @@ from warren.components.settings.models.topology.topology import (
     topology_in_region,
 )
 from warren.components.settings.rules.primary_links import can_follow_primary
+from warren.components.shared.json_types import Definition
 from warren.components.shared.names.external import (
     MIGRATION_KEY,
     MIGRATION_UPSTREAM,
@@ -20,7 +21,7 @@ from warren.components.shared.names.external import (
     SHOVEL_USER,
 )
 from warren.components.shared.names.link_templates import name_template_component
-from warren.components.topology.definitions import Item, LinkDefinitions, QueuePolicy
+from warren.components.topology.definitions import LinkDefinitions, QueuePolicy
 from warren.components.topology.passwords import ALGORITHM
 
 
@@ -30,7 +31,7 @@ def add_external_definitions(
     """Adds the definitions for external clusters and a migration to those of a region's links."""
     external = ExternalParameters(settings.external, passwords, settings.regions[region].broker)
     topology, primary = settings.topology, settings.dr.primary
-    parameters: list[Item] = []
+    parameters: list[Definition] = []
     for vhost, name, item in list_parameters_in_region(topology, region, primary):
         parameters.append(parameter := external.define(vhost, name, item))
         if needs_template(item, can_be_primary=region in settings.dr.candidates):
@@ -39,7 +40,7 @@ def add_external_definitions(
         item.has_external_source and item.regions is None
         for _, _, item in list_parameters_in_region(topology, primary, primary)
     )
-    global_values: dict[str, Item] = {}
+    global_values: dict[str, Definition] = {}
     if parameters or moves_with_up:
         names = [{key: item[key] for key in ("vhost", "component", "name")} for item in parameters]
         global_values[OWN_PARAMETERS_KEY] = {

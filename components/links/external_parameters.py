@@ -24,8 +24,8 @@ from warren.components.settings.models.topology.parameters import (
     VhostUpstream,
 )
 from warren.components.settings.values import duration_ms, duration_seconds
+from warren.components.shared.json_types import Definition
 from warren.components.shared.names.external import MIGRATION_UPSTREAM, fenced_local_uri
-from warren.components.topology.definitions import Item
 
 _PUBLIC_CAS = "/etc/ssl/certs/ca-certificates.crt"
 """The public CAs in RabbitMQ's official images."""
@@ -45,13 +45,13 @@ class ExternalParameters:
     passwords: Mapping[str, str]
     broker: Broker
 
-    def define(self, vhost: str, name: str, item: VhostShovel | VhostUpstream) -> Item:
+    def define(self, vhost: str, name: str, item: VhostShovel | VhostUpstream) -> Definition:
         """Returns the parameter of a vhost's shovel or upstream."""
         if isinstance(item, VhostShovel):
             return _define_parameter(vhost, "shovel", name, self._build_shovel(vhost, item))
         return _define_parameter(vhost, UPSTREAM_KEY, name, self._build_upstream(vhost, item))
 
-    def define_migration_upstream(self, vhost: str, cluster: str) -> Item:
+    def define_migration_upstream(self, vhost: str, cluster: str) -> Definition:
         """Returns the upstream through which a vhost's queues fetch from the old cluster."""
         value = {
             "uri": self._build_uris(cluster, vhost),
@@ -61,11 +61,11 @@ class ExternalParameters:
         }
         return _define_parameter(vhost, UPSTREAM_KEY, MIGRATION_UPSTREAM, value)
 
-    def _build_shovel(self, vhost: str, shovel: VhostShovel) -> Item:
+    def _build_shovel(self, vhost: str, shovel: VhostShovel) -> Definition:
         # A closed region must not take messages that the primary's consumers wait for.
         local = fenced_local_uri if shovel.has_external_source else local_uri
 
-        def build_end(side: str, end: ShovelEnd) -> Item:
+        def build_end(side: str, end: ShovelEnd) -> Definition:
             if end.external is not None and end.address is not None:
                 return {
                     f"{side}-protocol": "amqp10",
@@ -101,7 +101,7 @@ class ExternalParameters:
             "reconnect-delay": duration_seconds(shovel.reconnect_delay),
         }
 
-    def _build_upstream(self, vhost: str, upstream: VhostUpstream) -> Item:
+    def _build_upstream(self, vhost: str, upstream: VhostUpstream) -> Definition:
         remote_vhost = upstream.vhost or vhost
         return {
             "uri": local_uri(remote_vhost)
@@ -163,7 +163,7 @@ def _list_tls_options(name: str, cluster: External) -> list[str]:
     return options
 
 
-def _define_parameter(vhost: str, component: str, name: str, value: Item) -> Item:
+def _define_parameter(vhost: str, component: str, name: str, value: Definition) -> Definition:
     given = {key: item for key, item in value.items() if item is not None}
     value = {"ack-mode": "on-confirm", **given}
     return {"vhost": vhost, "component": component, "name": name, "value": value}

@@ -32,6 +32,7 @@ from warren.components.settings.rabbitmq.names import (
     build_name_pattern,
 )
 from warren.components.settings.values import duration_seconds
+from warren.components.shared.json_types import Definition
 from warren.components.shared.link_monitoring import (
     BacklogQueue,
     HeartbeatRoute,
@@ -39,7 +40,7 @@ from warren.components.shared.link_monitoring import (
     LinkStateProbe,
     RequiredBinding,
 )
-from warren.components.topology.definitions import BACKLOG_PRIORITY, Item
+from warren.components.topology.definitions import BACKLOG_PRIORITY
 
 _QUEUE_PREFIX = "federation: "
 _QUEUE_ARROW = " -> "
@@ -232,7 +233,7 @@ def _build_permission(link: FederationLink, stack: LinkContext) -> LinkPermissio
     )
 
 
-def _define_backlog_policy(link: FederationLink, stack: LinkContext) -> Item:
+def _define_backlog_policy(link: FederationLink, stack: LinkContext) -> Definition:
     """Limits the messages that wait for an unreachable region, whatever its link declares."""
     limits = build_backlog_limits(
         link.max_backlog, link.message_ttl, stack.max_backlog_bytes[link.from_]
@@ -261,7 +262,9 @@ def _upstream_set_name(exchange: str, sources: Sequence[str], stack: LinkContext
     return f"{FEDERATION_POLICY_PREFIX}{exchange}" if stack.owner else "+".join(sources)
 
 
-def _define_upstream_sets(incoming: Sequence[FederationLink], stack: LinkContext) -> list[Item]:
+def _define_upstream_sets(
+    incoming: Sequence[FederationLink], stack: LinkContext
+) -> list[Definition]:
     wanted = {
         (vhost, sources, _upstream_set_name(exchange, sources, stack))
         for (vhost, exchange), sources in _sources_by_exchange(incoming, stack.topology).items()
@@ -277,12 +280,14 @@ def _define_upstream_sets(incoming: Sequence[FederationLink], stack: LinkContext
     ]
 
 
-def select_shared_objects(document: Mapping[str, Sequence[Item]]) -> dict[str, list[Item]]:
+def select_shared_objects(
+    document: Mapping[str, Sequence[Definition]],
+) -> dict[str, list[Definition]]:
     """Returns the objects of a link's definitions that other links of the cluster may declare too: those of
     heartbeats, and each exchange's policy and upstream set.
     """
 
-    def is_shared(section: str, item: Item) -> bool:
+    def is_shared(section: str, item: Definition) -> bool:
         if section == "policies":
             return item["name"] == heartbeats.QUEUE or item["name"].startswith(
                 FEDERATION_POLICY_PREFIX

@@ -13,10 +13,10 @@ from collections.abc import Mapping, Sequence
 from warren.components.links.objects import define_federation_policy, define_queue
 from warren.components.links.outbound_queues import define_queue_binding
 from warren.components.settings.models.links.federation import HEARTBEAT_QUEUE
+from warren.components.shared.json_types import Definition
 from warren.components.topology.definitions import (
     BACKLOG_PRIORITY,
     OWN_PRIORITY,
-    Item,
     build_names_pattern,
 )
 
@@ -32,7 +32,7 @@ _MAX_LENGTH = 100
 _TTL_MS = 60_000
 
 
-def define_exchanges(vhosts: Sequence[str]) -> list[Item]:
+def define_exchanges(vhosts: Sequence[str]) -> list[Definition]:
     """Returns the exchange that heartbeats are published to, which is federated to its namesake."""
     return [
         {
@@ -48,19 +48,19 @@ def define_exchanges(vhosts: Sequence[str]) -> list[Item]:
     ]
 
 
-def define_queues(vhosts: Sequence[str]) -> list[Item]:
+def define_queues(vhosts: Sequence[str]) -> list[Definition]:
     """Returns the queue that receives heartbeats. It is replicated, or the loss of its node would look
     like a broken link.
     """
     return [define_queue(vhost, QUEUE, {"x-queue-type": "quorum"}) for vhost in vhosts]
 
 
-def define_bindings(vhosts: Sequence[str]) -> list[Item]:
+def define_bindings(vhosts: Sequence[str]) -> list[Definition]:
     """Returns the binding of the heartbeat queue; the link creates the same binding upstream."""
     return [define_queue_binding(vhost, EXCHANGE, QUEUE, "", {}) for vhost in vhosts]
 
 
-def define_upstream_sets(sources: Mapping[str, Sequence[str]]) -> list[Item]:
+def define_upstream_sets(sources: Mapping[str, Sequence[str]]) -> list[Definition]:
     """Returns the upstream sets of heartbeats, which cross one link only and expire after a minute. The
     settings of a set override those of the upstream (`rabbit_federation_upstream.erl`,
     from_upstream_or_set).
@@ -78,7 +78,7 @@ def define_upstream_sets(sources: Mapping[str, Sequence[str]]) -> list[Item]:
     ]
 
 
-def define_policies(vhosts: Sequence[str]) -> list[Item]:
+def define_policies(vhosts: Sequence[str]) -> list[Definition]:
     """Returns the policies that federate the exchange, and limit the queue."""
     return [
         item
@@ -90,13 +90,13 @@ def define_policies(vhosts: Sequence[str]) -> list[Item]:
     ]
 
 
-def define_backlog_policy(vhost: str, to: str, queue: str) -> Item:
+def define_backlog_policy(vhost: str, to: str, queue: str) -> Definition:
     """Returns the policy that limits waiting heartbeats in the upstream region."""
     policy = _define_limit_policy(vhost, f"{EXCHANGE}.{to}", f"^{re.escape(queue)}$")
     return {**policy, "priority": BACKLOG_PRIORITY}
 
 
-def _define_limit_policy(vhost: str, name: str, pattern: str) -> Item:
+def _define_limit_policy(vhost: str, name: str, pattern: str) -> Definition:
     return {
         "vhost": vhost,
         "name": name,

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from warren.components.settings.values import duration_ms, parse_quantity
-from warren.components.topology.definitions import OWN_PRIORITY, Item, build_names_pattern
+from warren.components.shared.json_types import Definition
+from warren.components.topology.definitions import OWN_PRIORITY, build_names_pattern
 
 FEDERATION_POLICY_PREFIX = "warren.federation."
 """The topology Job finds the policies of federated exchanges by this prefix."""
 
 
-def define_queue(vhost: str, name: str, arguments: Item) -> Item:
+def define_queue(vhost: str, name: str, arguments: Definition) -> Definition:
     return {
         "vhost": vhost,
         "name": name,
@@ -20,8 +21,8 @@ def define_queue(vhost: str, name: str, arguments: Item) -> Item:
 
 
 def define_queue_policy(
-    vhost: str, name: str, pattern: str, definition: Item, priority: int = OWN_PRIORITY
-) -> Item:
+    vhost: str, name: str, pattern: str, definition: Definition, priority: int = OWN_PRIORITY
+) -> Definition:
     """Returns a policy for the queues whose whole name matches `pattern`."""
     return {
         "vhost": vhost,
@@ -33,7 +34,7 @@ def define_queue_policy(
     }
 
 
-def define_federation_policy(vhost: str, exchange: str, upstream_set: str) -> Item:
+def define_federation_policy(vhost: str, exchange: str, upstream_set: str) -> Definition:
     return {
         "vhost": vhost,
         "name": f"{FEDERATION_POLICY_PREFIX}{exchange}",
@@ -44,13 +45,13 @@ def define_federation_policy(vhost: str, exchange: str, upstream_set: str) -> It
     }
 
 
-def build_backlog_limits(size: str | None, ttl: str | None, default_bytes: int) -> Item:
+def build_backlog_limits(size: str | None, ttl: str | None, default_bytes: int) -> Definition:
     """Limits the size and age of waiting messages.
 
     The oldest are dropped. With `reject-publish` the loss of a standby would stop the primary: a message that
     one of its queues rejects is nacked for the publisher (RabbitMQ, "Queue Length Limit").
     """
-    limits: Item = {
+    limits: Definition = {
         "max-length-bytes": default_bytes if size is None else int(parse_quantity(size)),
         "overflow": "drop-head",
     }

@@ -26,7 +26,7 @@ from warren.components.links.shovel_parameters import (
 )
 from warren.components.settings.models.fence import Fence, ObserverRoute
 from warren.components.settings.models.links.replication import VHOST
-from warren.components.topology.definitions import Item
+from warren.components.shared.json_types import Definition
 
 RECONNECT_DELAY = 5
 """Seconds before a shovel reconnects. No lease depends on it, and a lost region fails each attempt."""
@@ -73,7 +73,7 @@ def _define_permission(route: ObserverRoute, stack: LinkContext) -> LinkPermissi
     return LinkPermission(user, VHOST, read=[re.escape(outgoing_role_queue(route.target))])
 
 
-def _define_shovel(route: ObserverRoute, stack: LinkContext) -> Item:
+def _define_shovel(route: ObserverRoute, stack: LinkContext) -> Definition:
     remote = stack.upstream_uri(route.link.model_copy(update={"vhost": VHOST}), HEARTBEAT)
     outgoing, incoming = outgoing_role_queue(route.target), incoming_role_queue(route.source)
     if not route.is_pushed:

@@ -13,7 +13,7 @@ import re
 from warren.components.links.contract import DefinitionAdditions, LinkContext
 from warren.components.links.objects import define_queue_policy
 from warren.components.settings.models.links.federation import UNFETCHED_POLICY
-from warren.components.topology.definitions import Item
+from warren.components.shared.json_types import Definition
 
 _TTL_MS = 24 * 60 * 60 * 1000
 """A day, in which you can restore a link that was removed by mistake without losing messages."""
@@ -26,7 +26,7 @@ def build_additions(region: str, stack: LinkContext) -> DefinitionAdditions:
     """Returns one policy for each vhost, with a lower priority than those of links (`BACKLOG_PRIORITY`)."""
     clusters = re.escape(stack.cluster_names[region].removesuffix(region))
     pattern = f"(federation: .+ -> {clusters}[^ ]+|{_OUTBOUND_QUEUES})"
-    definition: Item = {
+    definition: Definition = {
         "max-length-bytes": stack.max_backlog_bytes[region],
         "overflow": "drop-head",
         "message-ttl": _TTL_MS,

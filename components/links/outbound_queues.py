@@ -7,14 +7,16 @@ from warren.components.settings.models.topology.routing import (
     find_alternate_exchange,
 )
 from warren.components.settings.models.topology.vhost import Vhost, exchange_type
-from warren.components.topology.definitions import Item
+from warren.components.shared.json_types import Definition
 
 _CATCH_ALL = {"topic": "#", "fanout": "", "headers": ""}
 """Routing key that matches all messages, by exchange type. A headers exchange routes all messages to a
 binding without arguments."""
 
 
-def define_outbound_bindings(vhost: str, exchange: str, queue: str, upstream: Vhost) -> list[Item]:
+def define_outbound_bindings(
+    vhost: str, exchange: str, queue: str, upstream: Vhost
+) -> list[Definition]:
     """Returns the bindings of an outbound queue. That is one catch-all binding, so that the application's
     bindings can change. They are copied instead if the exchange type has no catch-all, or if the exchange
     has an alternate exchange, which would get no more messages.
@@ -27,7 +29,7 @@ def define_outbound_bindings(vhost: str, exchange: str, queue: str, upstream: Vh
     key = _CATCH_ALL.get(exchange_type(upstream, exchange) or "")
     if key is not None and find_alternate_exchange(upstream, exchange) is None:
         return [define_queue_binding(vhost, exchange, queue, key, {})]
-    bindings: list[Item] = []
+    bindings: list[Definition] = []
     for item in bindings_from(upstream, exchange):
         binding = define_queue_binding(
             vhost, exchange, queue, item.routing_key, dict(item.arguments)
@@ -37,7 +39,9 @@ def define_outbound_bindings(vhost: str, exchange: str, queue: str, upstream: Vh
     return bindings
 
 
-def define_queue_binding(vhost: str, source: str, queue: str, key: str, arguments: Item) -> Item:
+def define_queue_binding(
+    vhost: str, source: str, queue: str, key: str, arguments: Definition
+) -> Definition:
     """Returns a binding of a queue, in RabbitMQ's format."""
     return {
         "vhost": vhost,

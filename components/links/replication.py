@@ -25,8 +25,8 @@ from warren.components.links.roles import define_latest_only_queue
 from warren.components.settings.models.dr import group_queue_patterns
 from warren.components.settings.models.links.replication import VHOST, ReplicationLink
 from warren.components.settings.values import duration_ms
+from warren.components.shared.json_types import Definition
 from warren.components.shared.link_monitoring import LinkMonitoring
-from warren.components.topology.definitions import Item
 
 PARAMETER = "warren_replication"
 
@@ -117,7 +117,7 @@ def describe_monitoring(link: ReplicationLink, stack: LinkContext) -> LinkMonito
     return LinkMonitoring(things="queues")
 
 
-def define_fanout_exchange(name: str) -> Item:
+def define_fanout_exchange(name: str) -> Definition:
     return {
         "vhost": VHOST,
         "name": name,
@@ -129,7 +129,7 @@ def define_fanout_exchange(name: str) -> Item:
     }
 
 
-def _define_history_policy(name: str, size: int) -> Item:
+def _define_history_policy(name: str, size: int) -> Definition:
     segment = min(SEGMENT_BYTES, max(size // 10, 1))
     limits = {"max-length-bytes": size, "stream-max-segment-size-bytes": segment}
     return define_queue_policy(VHOST, name, re.escape(name), limits)

@@ -22,7 +22,7 @@ from warren.components.links.shovel_parameters import (
     define_shovel,
 )
 from warren.components.settings.models.fence import Fence
-from warren.components.topology.definitions import Item
+from warren.components.shared.json_types import Definition
 
 PROBE_QUEUE = "warren.primary"
 """A region's own queue, by which its agents test whether brokers confirm messages while the region is
@@ -71,7 +71,7 @@ def build_additions(region: str, fence: Fence, stack: LinkContext) -> Definition
     )
 
 
-def _define_queues(region: str, fence: Fence) -> Iterator[Item]:
+def _define_queues(region: str, fence: Fence) -> Iterator[Definition]:
     for to, link in fence.outbound_links(region).items():
         yield define_latest_only_queue(link.vhost, outgoing_role_queue(to))
     for source, link in fence.inbound_links(region).items():
@@ -79,7 +79,7 @@ def _define_queues(region: str, fence: Fence) -> Iterator[Item]:
     yield define_latest_only_queue(fence.probe_vhost(region), PROBE_QUEUE)
 
 
-def define_latest_only_queue(vhost: str, name: str) -> Item:
+def define_latest_only_queue(vhost: str, name: str) -> Definition:
     """Returns a queue that keeps one message. It is replicated, or the loss of its node would look like the
     loss of a region."""
     arguments = {

@@ -30,8 +30,9 @@ from warren.components.links.shovel_parameters import (
 from warren.components.settings.models.links import ShovelLink
 from warren.components.settings.models.topology.topology import topology_in_region
 from warren.components.settings.values import duration_seconds
+from warren.components.shared.json_types import Definition
 from warren.components.shared.link_monitoring import BacklogQueue, LinkMonitoring, RequiredBinding
-from warren.components.topology.definitions import BACKLOG_PRIORITY, Item
+from warren.components.topology.definitions import BACKLOG_PRIORITY
 
 
 def shovel_name(link: ShovelLink) -> str:
@@ -110,7 +111,7 @@ def _source_queue(link: ShovelLink) -> str:
     return link.outbound_queue if link.source.queue is None else link.source.queue
 
 
-def _define_link_shovel(link: ShovelLink, stack: LinkContext) -> Item:
+def _define_link_shovel(link: ShovelLink, stack: LinkContext) -> Definition:
     shovel = define_shovel(
         shovel_name(link),
         SourceEndpoint(
@@ -132,7 +133,7 @@ def _define_link_shovel(link: ShovelLink, stack: LinkContext) -> Item:
     return {**shovel, "component": choose_component(link, shovel["component"])}
 
 
-def _define_backlog_policy(link: ShovelLink, stack: LinkContext) -> Item:
+def _define_backlog_policy(link: ShovelLink, stack: LinkContext) -> Definition:
     queue = link.outbound_queue
     limits = build_backlog_limits(
         link.max_backlog, link.message_ttl, stack.max_backlog_bytes[link.from_]

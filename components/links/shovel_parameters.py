@@ -12,8 +12,8 @@ from typing import Any, Literal
 from urllib.parse import quote
 
 from warren.components.settings.models.links.transports import SHOVEL
+from warren.components.shared.json_types import Definition
 from warren.components.shared.link_monitoring import LinkStateProbe
-from warren.components.topology.definitions import Item
 
 AckMode = Literal["on-confirm", "on-publish", "no-ack"]
 
@@ -73,7 +73,7 @@ def define_shovel(
     *,
     reconnect_delay: int,
     ack_mode: AckMode = "on-confirm",
-) -> Item:
+) -> Definition:
     """Returns the parameter of a shovel, in the vhost of its destination.
 
     Args:

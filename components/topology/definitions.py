@@ -14,6 +14,7 @@ from warren.components.settings.models.topology.users import User, detect_hash_a
 from warren.components.settings.models.topology.vhost import Exchange, Vhost, effective_policy
 from warren.components.settings.values import duration_ms
 from warren.components.shared.converted_queues import CONVERTED, CONVERTED_MAX_PRIORITY
+from warren.components.shared.json_types import Definition
 from warren.components.topology.passwords import ALGORITHM, NO_CONNECTIONS, hash_password
 from warren.components.topology.permissions import (
     build_names_pattern,
@@ -21,7 +22,7 @@ from warren.components.topology.permissions import (
     define_topic_permissions,
 )
 
-Item = dict[str, Any]
+Item = Definition
 
 OWN_PRIORITY = 100
 """Priority of warren's own policies; those of users have up to 99."""
@@ -54,16 +55,16 @@ class LinkDefinitions:
         vhosts: names of warren's own vhosts, in which only operators and links have permissions.
     """
 
-    users: Sequence[Item] = field(default_factory=tuple)
-    permissions: Sequence[Item] = field(default_factory=tuple)
-    exchanges: Sequence[Item] = field(default_factory=tuple)
-    queues: Sequence[Item] = field(default_factory=tuple)
-    bindings: Sequence[Item] = field(default_factory=tuple)
-    parameters: Sequence[Item] = field(default_factory=tuple)
-    policies: Sequence[Item] = field(default_factory=tuple)
+    users: Sequence[Definition] = field(default_factory=tuple)
+    permissions: Sequence[Definition] = field(default_factory=tuple)
+    exchanges: Sequence[Definition] = field(default_factory=tuple)
+    queues: Sequence[Definition] = field(default_factory=tuple)
+    bindings: Sequence[Definition] = field(default_factory=tuple)
+    parameters: Sequence[Definition] = field(default_factory=tuple)
+    policies: Sequence[Definition] = field(default_factory=tuple)
     queue_policies: Sequence[QueuePolicy] = field(default_factory=tuple)
-    global_parameters: Sequence[Item] = field(default_factory=tuple)
-    fenced_users: Sequence[Item] = field(default_factory=tuple)
+    global_parameters: Sequence[Definition] = field(default_factory=tuple)
+    fenced_users: Sequence[Definition] = field(default_factory=tuple)
     vhosts: Sequence[str] = field(default_factory=tuple)
 
 
@@ -93,7 +94,7 @@ def build_definitions(
     links: LinkDefinitions,
     fence: DeclaredFence | None = None,
     hashes: Mapping[str, str] | None = None,
-) -> dict[str, list[Item]]:
+) -> dict[str, list[Definition]]:
     """Returns the complete document of a region.
 
     Args:
@@ -201,7 +202,7 @@ users' limits, so the topology Job does not change them, and creates new users w
 
 def _define_fence_parameter(
     fence: DeclaredFence, topology: Topology, links: LinkDefinitions
-) -> Item:
+) -> Definition:
     limits = {name: _user_limits(user, topology) for name, user in fence.users.items()}
     limits |= {user["name"]: user["limits"] for user in links.fenced_users}
     role = {"primary": fence.primary} if fence.taken is None else {"taken": dict(fence.taken)}
@@ -221,7 +222,9 @@ _TAGS: dict[str, list[str]] = {
 }
 
 
-def _password_fields(name: str, passwords: Mapping[str, str], hashes: Mapping[str, str]) -> Item:
+def _password_fields(
+    name: str, passwords: Mapping[str, str], hashes: Mapping[str, str]
+) -> Definition:
     if name in hashes:
         hashed, hashing_algorithm = hashes[name], detect_hash_algorithm(name, hashes[name])
     else:
@@ -229,7 +232,7 @@ def _password_fields(name: str, passwords: Mapping[str, str], hashes: Mapping[st
     return {"password_hash": hashed, "hashing_algorithm": hashing_algorithm}
 
 
-def _vhost_metadata(vhost: Vhost) -> Item:
+def _vhost_metadata(vhost: Vhost) -> Definition:
     """Returns a vhost's metadata. The broker resets omitted keys to their defaults (`rabbit_definitions`,
     add_vhost).
     """
@@ -240,14 +243,14 @@ def _vhost_metadata(vhost: Vhost) -> Item:
     }
 
 
-def _user_limits(user: User, topology: Topology) -> Item:
+def _user_limits(user: User, topology: Topology) -> Definition:
     if user.is_operator:
         return dict(NO_CONNECTIONS)
     limits = user.limits or topology.limits.users
     return {"max-connections": limits.max_connections, "max-channels": limits.max_channels}
 
 
-def _define_vhost_limits(name: str, limits: VhostLimits) -> Item:
+def _define_vhost_limits(name: str, limits: VhostLimits) -> Definition:
     """Returns a vhost's limits as the parameter in which RabbitMQ stores them (`rabbit_vhost_limit`)."""
     return {
         "vhost": name,
@@ -257,8 +260,8 @@ def _define_vhost_limits(name: str, limits: VhostLimits) -> Item:
     }
 
 
-def _define_exchange(vhost: str, name: str, exchange: Exchange) -> Item:
-    arguments: Item = dict(exchange.arguments)
+def _define_exchange(vhost: str, name: str, exchange: Exchange) -> Definition:
+    arguments: Definition = dict(exchange.arguments)
     if exchange.alternate_exchange is not None:
         arguments["alternate-exchange"] = exchange.alternate_exchange
     return {
@@ -272,8 +275,8 @@ def _define_exchange(vhost: str, name: str, exchange: Exchange) -> Item:
     }
 
 
-def _define_queue(vhost: str, name: str, queue: Queue) -> Item:
-    arguments: Item = {"x-queue-type": queue.type, **queue.arguments}
+def _define_queue(vhost: str, name: str, queue: Queue) -> Definition:
+    arguments: Definition = {"x-queue-type": queue.type, **queue.arguments}
     if queue.single_active_consumer:
         arguments["x-single-active-consumer"] = True
     if queue.converted:
@@ -291,7 +294,7 @@ def _define_queue(vhost: str, name: str, queue: Queue) -> Item:
     }
 
 
-def _define_bindings(vhost: str, content: Vhost) -> list[Item]:
+def _define_bindings(vhost: str, content: Vhost) -> list[Definition]:
     return [
         {
             "vhost": vhost,
@@ -305,8 +308,8 @@ def _define_bindings(vhost: str, content: Vhost) -> list[Item]:
     ]
 
 
-def _queue_policy_keys(queue: Queue) -> Item:
-    keys: Item = {
+def _queue_policy_keys(queue: Queue) -> Definition:
+    keys: Definition = {
         "max-length": queue.max_length,
         "max-length-bytes": queue.max_length_bytes,
         "overflow": queue.overflow,
@@ -318,13 +321,13 @@ def _queue_policy_keys(queue: Queue) -> Item:
     return {key: value for key, value in keys.items() if value is not None}
 
 
-def _collect_link_policy_keys(vhost: str, links: LinkDefinitions) -> dict[str, Item]:
+def _collect_link_policy_keys(vhost: str, links: LinkDefinitions) -> dict[str, Definition]:
     """Returns what links need on the queues of a vhost, by queue.
 
     Raises:
         ValueError: two links need different values. This is a bug, not an error of the stack.
     """
-    by_queue: dict[str, Item] = {}
+    by_queue: dict[str, Definition] = {}
     for policy in links.queue_policies:
         if policy.vhost != vhost:
             continue
@@ -337,13 +340,15 @@ def _collect_link_policy_keys(vhost: str, links: LinkDefinitions) -> dict[str, I
     return by_queue
 
 
-def _define_policies(vhost: str, content: Vhost, link_keys: Mapping[str, Item]) -> list[Item]:
+def _define_policies(
+    vhost: str, content: Vhost, link_keys: Mapping[str, Definition]
+) -> list[Definition]:
     """Returns the user's policies, and one for each queue with settings that need a policy.
 
     Only one policy applies to a queue, so the queue's own includes the keys of the user's policy that would
     otherwise apply. The queue's settings override them, and the keys that links need override both.
     """
-    own: list[Item] = []
+    own: list[Definition] = []
     for name, queue in content.queues.items():
         keys = _queue_policy_keys(queue) | link_keys.get(name, {})
         if not keys:
@@ -372,7 +377,7 @@ def _define_policies(vhost: str, content: Vhost, link_keys: Mapping[str, Item]) 
     return [*users, *own]
 
 
-def _define_operator_policies(vhost: str, content: Vhost) -> list[Item]:
+def _define_operator_policies(vhost: str, content: Vhost) -> list[Definition]:
     """Returns the operator policies as the parameters in which RabbitMQ stores them (`rabbit_policy`,
     set_op).
     """

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import Any, assert_never
+from typing import assert_never
 
 from warren.components.settings.models.topology.exchanges import (
     BUILT_IN_EXCHANGES,
@@ -12,9 +12,7 @@ from warren.components.settings.models.topology.exchanges import (
 from warren.components.settings.models.topology.users import User
 from warren.components.settings.models.topology.vhost import Vhost
 from warren.components.settings.rabbitmq.names import MAX_PATTERN_BYTES, build_name_pattern
-
-Item = dict[str, Any]
-
+from warren.components.shared.json_types import Definition
 
 UNRESERVED_NAMES = r"^(?!(warren[.]|federation: |amq[.])).+$"
 """All names except those that warren or RabbitMQ reserve."""
@@ -35,7 +33,7 @@ def build_names_pattern(names: Sequence[str]) -> str:
     )
 
 
-def define_permissions(name: str, user: User, vhosts: Mapping[str, Vhost]) -> list[Item]:
+def define_permissions(name: str, user: User, vhosts: Mapping[str, Vhost]) -> list[Definition]:
     if user.role == "application":
         return [
             {"user": name, "vhost": vhost, **permission.model_dump()}
@@ -50,7 +48,7 @@ def define_permissions(name: str, user: User, vhosts: Mapping[str, Vhost]) -> li
     ]
 
 
-def _role_permissions(user: User, vhost: Vhost) -> Item:
+def _role_permissions(user: User, vhost: Vhost) -> Definition:
     """Returns the least permissions for a user's role. Only administrators may declare objects, since the
     stack file has the topology.
     """
@@ -72,7 +70,9 @@ def _role_permissions(user: User, vhost: Vhost) -> Item:
     assert_never(user.role)
 
 
-def define_topic_permissions(name: str, user: User, vhosts: Mapping[str, Vhost]) -> list[Item]:
+def define_topic_permissions(
+    name: str, user: User, vhosts: Mapping[str, Vhost]
+) -> list[Definition]:
     """Returns the user's topic permissions, for declared and built-in exchanges."""
     return [
         {"user": name, "vhost": vhost, "exchange": exchange, **permission.model_dump()}

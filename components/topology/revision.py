@@ -13,9 +13,9 @@ import json
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
-from warren.components.topology.definitions import Item
+from warren.components.shared.json_types import Definition
 
-Document = Mapping[str, Sequence[Item]]
+Document = Mapping[str, Sequence[Definition]]
 _Objects = set[tuple[str, str]]
 """Each object's section, and its JSON."""
 
@@ -53,7 +53,7 @@ def build_revision(
         name: _compute_digest([sorted(own - shared), local_settings])
         for name, own in objects.items()
     }
-    local: dict[str, list[Item]] = {}
+    local: dict[str, list[Definition]] = {}
     for section, text in sorted(copyable[region] - shared):
         item = json.loads(text)
         identity = {key: item[key] for key in _IDENTITY if key in item}
@@ -81,7 +81,7 @@ def _select_copyable(document: Document, excluded: Collection[str]) -> Document:
     }
 
 
-def _is_followed(section: str, item: Item, excluded: Collection[str]) -> bool:
+def _is_followed(section: str, item: Definition, excluded: Collection[str]) -> bool:
     """Mirrors `warren_replication_definitions:is_followed/2`."""
     user = item["name"] if section == "users" else item.get("user", "")
     vhost = item["name"] if section == "vhosts" else item.get("vhost", "")

@@ -9,7 +9,7 @@ from warren.components.clouds.dns.contract import Naming, NamingArgs
 from warren.components.settings.models.clouds.aws import AwsNaming, AwsRegion
 from warren.components.shared.context import Context
 
-__all__ = ["AwsCloud", "AwsCloudArgs", "build_names", "build_region"]
+__all__ = ["AwsCloud", "AwsCloudArgs", "build_dns_zone", "build_region"]
 
 
 def build_region(
@@ -18,9 +18,9 @@ def build_region(
     return AwsCloud(name, AwsCloudArgs(context=context, settings=settings), opts)
 
 
-def build_names(
+def build_dns_zone(
     name: str, settings: AwsNaming, args: NamingArgs, opts: pulumi.ResourceOptions | None
 ) -> Naming:
-    from warren.components.clouds.aws.dns_zone import AwsNames
+    from warren.components.clouds.aws.dns_zone import AwsDnsZone
 
-    return AwsNames(name, settings, args, opts)
+    return AwsDnsZone(name, settings, args, opts)

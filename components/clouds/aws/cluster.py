@@ -9,7 +9,7 @@ import pulumi
 import pulumi_kubernetes as kubernetes
 from pulumi_aws import ec2, get_caller_identity_output, get_region_output, iam
 
-from warren.components.clouds.aws.control_plane import AwsCluster, AwsClusterArgs
+from warren.components.clouds.aws.control_plane import AwsControlPlane, AwsControlPlaneArgs
 from warren.components.clouds.aws.existing_network import AwsExistingVpc, AwsExistingVpcArgs
 from warren.components.clouds.aws.identity import AwsIdentity, AwsIdentityArgs
 from warren.components.clouds.aws.keys import AwsKeys, AwsKeysArgs
@@ -202,9 +202,9 @@ class Cluster(ManagedCluster):
             inside,
         )
         addresses = self._reserve_addresses()
-        cluster = AwsCluster(
+        cluster = AwsControlPlane(
             name,
-            AwsClusterArgs(
+            AwsControlPlaneArgs(
                 cluster_name=cluster_name,
                 region=region,
                 partition=partition,

@@ -42,7 +42,7 @@ LOG_TYPES = ("api", "audit", "authenticator", "controllerManager", "scheduler")
 
 
 @dataclass(frozen=True)
-class AwsClusterArgs:
+class AwsControlPlaneArgs:
     """Arguments of the cluster.
 
     Attributes:
@@ -90,7 +90,7 @@ class AwsClusterArgs:
     provider: pulumi.Input[ProviderSettings] = field(default_factory=dict[str, str])
 
 
-class AwsCluster(pulumi.ComponentResource):
+class AwsControlPlane(pulumi.ComponentResource):
     """The control plane.
 
     Attributes:
@@ -104,7 +104,7 @@ class AwsCluster(pulumi.ComponentResource):
     kubeconfig: pulumi.Output[str]
 
     def __init__(
-        self, name: str, args: AwsClusterArgs, opts: pulumi.ResourceOptions | None = None
+        self, name: str, args: AwsControlPlaneArgs, opts: pulumi.ResourceOptions | None = None
     ) -> None:
         super().__init__("warren:clouds:AwsCluster", name, None, opts)
         # Otherwise EKS creates this log group itself, without encryption and retention.
@@ -214,7 +214,7 @@ class AwsCluster(pulumi.ComponentResource):
             environment=environment,
         )
 
-    def _allow_api_access(self, name: str, cidr: str, args: AwsClusterArgs) -> pulumi.Resource:
+    def _allow_api_access(self, name: str, cidr: str, args: AwsControlPlaneArgs) -> pulumi.Resource:
         """Lets a range reach the private API endpoint. By default its security group allows only nodes
         (EKS, "Cluster API server endpoint").
         """
@@ -233,7 +233,7 @@ class AwsCluster(pulumi.ComponentResource):
         )
 
     def _grant_admin_access(
-        self, prefix: str, position: int, label: str, principal: str, args: AwsClusterArgs
+        self, prefix: str, position: int, label: str, principal: str, args: AwsControlPlaneArgs
     ) -> pulumi.Resource:
         name = f"{prefix}-{_shorten_arn(label)}"
         # Earlier releases named it by its position, and took no Outputs.

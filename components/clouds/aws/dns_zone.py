@@ -24,7 +24,7 @@ CONTROL_PLANE_REGION = "us-east-1"
 """The region of Route 53's control plane, since a provider needs a region."""
 
 
-class AwsNames(pulumi.ComponentResource):
+class AwsDnsZone(pulumi.ComponentResource):
     """The zone, a record for each region, and the global name; implements `Naming`."""
 
     global_name: str

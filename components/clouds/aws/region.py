@@ -15,7 +15,10 @@ from warren.components.clouds.aws.cluster import Cluster
 from warren.components.clouds.aws.load_balancer import ALLOCATIONS, service_annotations
 from warren.components.clouds.aws.metrics_writer import AwsMetricsWriter, AwsMetricsWriterArgs
 from warren.components.clouds.aws.provider import choose_provider
-from warren.components.clouds.aws.reserved_addresses import AwsEntry, AwsEntryArgs
+from warren.components.clouds.aws.reserved_addresses import (
+    AwsReservedAddresses,
+    AwsReservedAddressesArgs,
+)
 from warren.components.clouds.aws.storage_class import TAG_PARAMETERS, storage_class_spec
 from warren.components.clouds.region_base import ManagedCloud
 from warren.components.settings.models.backup import PlannedBucket
@@ -47,7 +50,7 @@ class AwsCloud(ManagedCloud, Cluster):
     ) -> None:
         pulumi.ComponentResource.__init__(self, "warren:clouds:AwsCloud", name, None, opts)
         self._settings = settings = args.settings
-        self._entry: AwsEntry | None = None
+        self._reserved: AwsReservedAddresses | None = None
         self._inside, given = choose_provider(self, args.context, settings.account, settings.region)
         self.egress = self._create(args.context, settings, settings.network.existing, given)
         self._finish_region(
@@ -55,10 +58,10 @@ class AwsCloud(ManagedCloud, Cluster):
             storage_class_spec(settings.storage, self.volume_key, self._tags),
             TAG_PARAMETERS if settings.has_tags_key() else (),
         )
-        self.addresses = self._entry.addresses if self._entry else []
+        self.addresses = self._reserved.addresses if self._reserved else []
         self.service_annotations = service_annotations(
             self._tags,
-            self._entry.allocations if self._entry else None,
+            self._reserved.allocations if self._reserved else None,
             _load_balancer_subnets(settings),
         )
         self.fixed_annotations = tuple(
@@ -69,9 +72,11 @@ class AwsCloud(ManagedCloud, Cluster):
     def _reserve_addresses(self) -> Sequence[pulumi.Resource]:
         if not needs_reserved_address(self._settings.broker.service):
             return ()
-        args = AwsEntryArgs(zones=ZONES, protect=self._settings.protect, tags=self._tags)
-        self._entry = AwsEntry(self.pulumi_resource_name, args, self._inside)
-        return self._entry.resources
+        args = AwsReservedAddressesArgs(
+            zones=ZONES, protect=self._settings.protect, tags=self._tags
+        )
+        self._reserved = AwsReservedAddresses(self.pulumi_resource_name, args, self._inside)
+        return self._reserved.resources
 
     def create_bucket(self, bucket: PlannedBucket) -> AwsBackupBucket:
         """Registers the bucket and the identity of the region's backups; implements `BucketHost`."""

@@ -14,7 +14,7 @@ from pulumi_aws import ec2
 
 
 @dataclass(frozen=True)
-class AwsEntryArgs:
+class AwsReservedAddressesArgs:
     """Arguments of the addresses.
 
     Attributes:
@@ -26,7 +26,7 @@ class AwsEntryArgs:
     tags: Mapping[str, str]
 
 
-class AwsEntry(pulumi.ComponentResource):
+class AwsReservedAddresses(pulumi.ComponentResource):
     """The Elastic IPs of a region's load balancer.
 
     Attributes:
@@ -38,7 +38,7 @@ class AwsEntry(pulumi.ComponentResource):
     resources: list[pulumi.Resource]
 
     def __init__(
-        self, name: str, args: AwsEntryArgs, opts: pulumi.ResourceOptions | None = None
+        self, name: str, args: AwsReservedAddressesArgs, opts: pulumi.ResourceOptions | None = None
     ) -> None:
         super().__init__("warren:clouds:AwsEntry", name, None, opts)
         elastic_ips = [

@@ -9,7 +9,7 @@ from warren.components.clouds.dns.contract import Naming, NamingArgs
 from warren.components.settings.models.clouds.azure import AzureNaming, AzureRegion
 from warren.components.shared.context import Context
 
-__all__ = ["AzureCloud", "AzureCloudArgs", "build_names", "build_region"]
+__all__ = ["AzureCloud", "AzureCloudArgs", "build_dns_zone", "build_region"]
 
 
 def build_region(
@@ -18,9 +18,9 @@ def build_region(
     return AzureCloud(name, AzureCloudArgs(context=context, settings=settings), opts)
 
 
-def build_names(
+def build_dns_zone(
     name: str, settings: AzureNaming, args: NamingArgs, opts: pulumi.ResourceOptions | None
 ) -> Naming:
-    from warren.components.clouds.azure.dns_zone import AzureNames
+    from warren.components.clouds.azure.dns_zone import AzureDnsZone
 
-    return AzureNames(name, settings, args, opts)
+    return AzureDnsZone(name, settings, args, opts)

@@ -10,7 +10,7 @@ import pulumi
 import pulumi_kubernetes as kubernetes
 from pulumi_azure_native import authorization, resources
 
-from warren.components.clouds.azure.control_plane import AzureCluster, AzureClusterArgs
+from warren.components.clouds.azure.control_plane import AzureControlPlane, AzureControlPlaneArgs
 from warren.components.clouds.azure.existing_network import AzureExistingVnet, AzureExistingVnetArgs
 from warren.components.clouds.azure.identity import AzureIdentity, AzureIdentityArgs
 from warren.components.clouds.azure.keys import AzureKeys, AzureKeysArgs
@@ -228,9 +228,9 @@ class Cluster(ManagedCluster):
         disks_grant = identity.assign_role(
             f"{name}-disks-group", identity.cluster, VIRTUAL_MACHINE_CONTRIBUTOR, group.id, identity
         )
-        cluster = AzureCluster(
+        cluster = AzureControlPlane(
             name,
-            AzureClusterArgs(
+            AzureControlPlaneArgs(
                 cluster_name=cluster_name,
                 resource_group=group.name,
                 nodes_group=context.physical_name(f"{name}-nodes", 80),

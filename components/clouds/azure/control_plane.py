@@ -64,7 +64,7 @@ DNS_SERVICE_NUMBER = 10
 
 
 @dataclass(frozen=True)
-class AzureClusterArgs:
+class AzureControlPlaneArgs:
     """Arguments of the cluster.
 
     Attributes:
@@ -122,7 +122,7 @@ class AzureClusterArgs:
     provider: pulumi.Input[ProviderSettings] = field(default_factory=dict[str, str])
 
 
-class AzureCluster(pulumi.ComponentResource):
+class AzureControlPlane(pulumi.ComponentResource):
     """The control plane.
 
     Attributes:
@@ -133,7 +133,7 @@ class AzureCluster(pulumi.ComponentResource):
     kubeconfig: pulumi.Output[str]
 
     def __init__(
-        self, name: str, args: AzureClusterArgs, opts: pulumi.ResourceOptions | None = None
+        self, name: str, args: AzureControlPlaneArgs, opts: pulumi.ResourceOptions | None = None
     ) -> None:
         super().__init__("warren:clouds:AzureCluster", name, None, opts)
         self.cluster = self._create_cluster(name, args)
@@ -143,7 +143,7 @@ class AzureCluster(pulumi.ComponentResource):
         self.kubeconfig = self._build_kubeconfig(name, args)
         self.register_outputs({"name": args.cluster_name})
 
-    def _create_cluster(self, name: str, args: AzureClusterArgs) -> aks.ManagedCluster:
+    def _create_cluster(self, name: str, args: AzureControlPlaneArgs) -> aks.ManagedCluster:
         checks = build_validation_hook(
             f"{name}-aks-checks",
             validate_kubernetes_version,
@@ -205,7 +205,7 @@ class AzureCluster(pulumi.ComponentResource):
             ),
         )
 
-    def _create_maintenance_windows(self, name: str, args: AzureClusterArgs) -> None:
+    def _create_maintenance_windows(self, name: str, args: AzureControlPlaneArgs) -> None:
         """Creates the upgrade schedules of the cluster and of node images. AKS requires these two names."""
         for kind in ("aksManagedAutoUpgradeSchedule", "aksManagedNodeOSUpgradeSchedule"):
             aks.MaintenanceConfiguration(
@@ -226,7 +226,7 @@ class AzureCluster(pulumi.ComponentResource):
                 opts=pulumi.ResourceOptions(parent=self),
             )
 
-    def _create_log_workspace(self, name: str, args: AzureClusterArgs) -> None:
+    def _create_log_workspace(self, name: str, args: AzureControlPlaneArgs) -> None:
         child = pulumi.ResourceOptions(parent=self)
         workspace = operationalinsights.Workspace(
             name,
@@ -250,7 +250,7 @@ class AzureCluster(pulumi.ComponentResource):
             opts=child,
         )
 
-    def _admit_readers(self, name: str, args: AzureClusterArgs) -> None:
+    def _admit_readers(self, name: str, args: AzureControlPlaneArgs) -> None:
         """Lets the readers make the lookup of `_look_up_api_ca`, which the role Reader does not allow."""
         for label, group in label_items(args.readers).items():
             authorization.RoleAssignment(
@@ -264,7 +264,7 @@ class AzureCluster(pulumi.ComponentResource):
                 opts=pulumi.ResourceOptions(parent=self),
             )
 
-    def _look_up_api_ca(self, name: str, args: AzureClusterArgs) -> pulumi.Output[str]:
+    def _look_up_api_ca(self, name: str, args: AzureControlPlaneArgs) -> pulumi.Output[str]:
         """Returns the API's CA. The cluster has no such output, so it is read from the user credentials,
         which hold no token while local accounts are off.
         """
@@ -294,7 +294,7 @@ class AzureCluster(pulumi.ComponentResource):
             else api_ca
         )
 
-    def _build_kubeconfig(self, name: str, args: AzureClusterArgs) -> pulumi.Output[str]:
+    def _build_kubeconfig(self, name: str, args: AzureControlPlaneArgs) -> pulumi.Output[str]:
         def render(
             host: str, ca: str, tenant: str, environment: str, provider: ProviderSettings
         ) -> str:
@@ -320,7 +320,7 @@ class AzureCluster(pulumi.ComponentResource):
         )
 
 
-def _list_ignored_properties(args: AzureClusterArgs) -> list[str]:
+def _list_ignored_properties(args: AzureControlPlaneArgs) -> list[str]:
     """Returns the properties whose defaults apply to new clusters only, and those that a refresh spoils."""
     ignored = ["kubernetesVersion"] if args.keeps_version else []
     if "system_machine_type" not in args.nodes.model_fields_set:
@@ -332,7 +332,9 @@ def _list_ignored_properties(args: AzureClusterArgs) -> list[str]:
     return ignored
 
 
-def _api_access_profile(args: AzureClusterArgs) -> aks.ManagedClusterAPIServerAccessProfileArgs:
+def _api_access_profile(
+    args: AzureControlPlaneArgs,
+) -> aks.ManagedClusterAPIServerAccessProfileArgs:
     """Returns a private endpoint or authorized ranges; AKS does not allow both."""
     if not args.public:
         return aks.ManagedClusterAPIServerAccessProfileArgs(
@@ -347,7 +349,7 @@ def _api_access_profile(args: AzureClusterArgs) -> aks.ManagedClusterAPIServerAc
     )
 
 
-def _network_profile(args: AzureClusterArgs) -> aks.ContainerServiceNetworkProfileArgs:
+def _network_profile(args: AzureControlPlaneArgs) -> aks.ContainerServiceNetworkProfileArgs:
     return aks.ContainerServiceNetworkProfileArgs(
         network_plugin=aks.NetworkPlugin.AZURE,
         network_plugin_mode=aks.NetworkPluginMode.OVERLAY,
@@ -361,7 +363,7 @@ def _network_profile(args: AzureClusterArgs) -> aks.ContainerServiceNetworkProfi
     )
 
 
-def _security_profile(args: AzureClusterArgs) -> aks.ManagedClusterSecurityProfileArgs:
+def _security_profile(args: AzureControlPlaneArgs) -> aks.ManagedClusterSecurityProfileArgs:
     return aks.ManagedClusterSecurityProfileArgs(
         workload_identity=aks.ManagedClusterSecurityProfileWorkloadIdentityArgs(enabled=True),
         image_cleaner=aks.ManagedClusterSecurityProfileImageCleanerArgs(

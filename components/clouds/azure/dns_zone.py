@@ -25,7 +25,7 @@ from warren.components.shared.inputs import (
 EXTERNAL = "Microsoft.Network/trafficManagerProfiles/externalEndpoints"
 
 
-class AzureNames(pulumi.ComponentResource):
+class AzureDnsZone(pulumi.ComponentResource):
     """The zone, a record for each region, and the global name; implements `Naming`."""
 
     global_name: str

@@ -16,7 +16,10 @@ from warren.components.clouds.azure.identity import AzureIdentity
 from warren.components.clouds.azure.load_balancer import service_annotations
 from warren.components.clouds.azure.metrics_writer import AzureMetricsWriter, AzureMetricsWriterArgs
 from warren.components.clouds.azure.provider import choose_provider
-from warren.components.clouds.azure.reserved_addresses import AzureEntry, AzureEntryArgs
+from warren.components.clouds.azure.reserved_addresses import (
+    AzureReservedAddresses,
+    AzureReservedAddressesArgs,
+)
 from warren.components.clouds.azure.storage_class import list_ignored_parameters, storage_class_spec
 from warren.components.clouds.region_base import ManagedCloud
 from warren.components.settings.models.backup import PlannedBucket
@@ -44,7 +47,7 @@ class AzureCloud(ManagedCloud, Cluster):
     ) -> None:
         pulumi.ComponentResource.__init__(self, "warren:clouds:AzureCloud", name, None, opts)
         self._settings = settings = args.settings
-        self._entry: AzureEntry | None = None
+        self._reserved: AzureReservedAddresses | None = None
         self._inside, given = choose_provider(self, args.context, settings)
         self.egress = self._create(args.context, settings, settings.network.existing, given)
         disks_group = self.resource_group if settings.storage.resource_group == "region" else None
@@ -53,9 +56,9 @@ class AzureCloud(ManagedCloud, Cluster):
             storage_class_spec(settings.storage, self.volume_key, self._tags, disks_group),
             list_ignored_parameters(settings),
         )
-        self.addresses = [self._entry.ip] if self._entry else []
+        self.addresses = [self._reserved.ip] if self._reserved else []
         self.service_annotations = service_annotations(
-            self._tags, (self._entry.group, self._entry.address) if self._entry else None
+            self._tags, (self._reserved.group, self._reserved.address) if self._reserved else None
         )
         self._namespace = args.context.namespace
 
@@ -63,11 +66,11 @@ class AzureCloud(ManagedCloud, Cluster):
         settings = self._settings
         if not needs_reserved_address(settings.broker.service):
             return ()
-        args = AzureEntryArgs(
+        args = AzureReservedAddressesArgs(
             location=settings.location, identity=identity, protect=settings.protect, tags=self._tags
         )
-        self._entry = AzureEntry(self.pulumi_resource_name, args, self._inside)
-        return [self._entry.ready, self._entry.resource]
+        self._reserved = AzureReservedAddresses(self.pulumi_resource_name, args, self._inside)
+        return [self._reserved.ready, self._reserved.resource]
 
     def create_bucket(self, bucket: PlannedBucket) -> AzureBackupBucket:
         """Registers the bucket and the identity of the region's backups; implements `BucketHost`."""

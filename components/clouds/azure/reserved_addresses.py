@@ -18,7 +18,7 @@ from warren.components.clouds.azure.network import ZONES
 
 
 @dataclass(frozen=True)
-class AzureEntryArgs:
+class AzureReservedAddressesArgs:
     """Arguments of the address.
 
     Attributes:
@@ -31,7 +31,7 @@ class AzureEntryArgs:
     tags: Mapping[str, str]
 
 
-class AzureEntry(pulumi.ComponentResource):
+class AzureReservedAddresses(pulumi.ComponentResource):
     """The public IP address of a region's load balancer.
 
     Attributes:
@@ -47,7 +47,10 @@ class AzureEntry(pulumi.ComponentResource):
     resource: pulumi.Resource
 
     def __init__(
-        self, name: str, args: AzureEntryArgs, opts: pulumi.ResourceOptions | None = None
+        self,
+        name: str,
+        args: AzureReservedAddressesArgs,
+        opts: pulumi.ResourceOptions | None = None,
     ) -> None:
         super().__init__("warren:clouds:AzureEntry", name, None, opts)
         protected = pulumi.ResourceOptions(parent=self, protect=args.protect or None)

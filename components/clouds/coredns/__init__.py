@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import pulumi
 
-from warren.components.clouds.coredns.dns_zone import CorednsNames
+from warren.components.clouds.coredns.dns_zone import CoreDnsZone
 from warren.components.clouds.dns.contract import NamingArgs
 from warren.components.settings.models.clouds.coredns import CorednsNaming
 
-__all__ = ["CorednsNames", "build_names"]
+__all__ = ["CoreDnsZone", "build_dns_zone"]
 
 
-def build_names(
+def build_dns_zone(
     name: str, settings: CorednsNaming, args: NamingArgs, opts: pulumi.ResourceOptions | None
-) -> CorednsNames:
-    return CorednsNames(name, settings, args, opts)
+) -> CoreDnsZone:
+    return CoreDnsZone(name, settings, args, opts)

@@ -43,7 +43,7 @@ from warren.components.shared.kubernetes.network_rules import (
 SERVERS = Workload("coredns", "names")
 
 
-class CorednsNames(pulumi.ComponentResource):
+class CoreDnsZone(pulumi.ComponentResource):
     """The zone, a record for each region, and the global name; implements `Naming`."""
 
     global_name: str

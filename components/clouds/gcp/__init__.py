@@ -9,7 +9,7 @@ from warren.components.clouds.gcp.region import GcpCloud, GcpCloudArgs
 from warren.components.settings.models.clouds.gcp import GcpNaming, GcpRegion
 from warren.components.shared.context import Context
 
-__all__ = ["GcpCloud", "GcpCloudArgs", "build_names", "build_region"]
+__all__ = ["GcpCloud", "GcpCloudArgs", "build_dns_zone", "build_region"]
 
 
 def build_region(
@@ -18,9 +18,9 @@ def build_region(
     return GcpCloud(name, GcpCloudArgs(context=context, settings=settings), opts)
 
 
-def build_names(
+def build_dns_zone(
     name: str, settings: GcpNaming, args: NamingArgs, opts: pulumi.ResourceOptions | None
 ) -> Naming:
-    from warren.components.clouds.gcp.dns_zone import GcpNames
+    from warren.components.clouds.gcp.dns_zone import GcpDnsZone
 
-    return GcpNames(name, settings, args, opts)
+    return GcpDnsZone(name, settings, args, opts)

@@ -20,7 +20,7 @@ from warren.components.clouds.clusters.keywords import (
     parse_cluster_arguments,
 )
 from warren.components.clouds.clusters.readers import Readers
-from warren.components.clouds.gcp.control_plane import GcpCluster, GcpClusterArgs
+from warren.components.clouds.gcp.control_plane import GcpControlPlane, GcpControlPlaneArgs
 from warren.components.clouds.gcp.existing_network import GcpExistingVpc, GcpExistingVpcArgs
 from warren.components.clouds.gcp.identity import ACCOUNT_LIMIT, GcpIdentity, GcpIdentityArgs
 from warren.components.clouds.gcp.keys import GcpKeys, GcpKeysArgs
@@ -201,9 +201,9 @@ class Cluster(ManagedCluster):
             inside,
         )
         addresses = self._reserve_addresses()
-        cluster = GcpCluster(
+        cluster = GcpControlPlane(
             name,
-            GcpClusterArgs(
+            GcpControlPlaneArgs(
                 cluster_name=cluster_name,
                 project=project,
                 region=region,

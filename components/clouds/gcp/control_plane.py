@@ -40,7 +40,7 @@ _DAYS = ("Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Su
 
 
 @dataclass(frozen=True)
-class GcpClusterArgs:
+class GcpControlPlaneArgs:
     """Arguments of the cluster.
 
     Attributes:
@@ -76,7 +76,7 @@ class GcpClusterArgs:
     provider: pulumi.Input[ProviderSettings] = field(default_factory=dict[str, str])
 
 
-class GcpCluster(pulumi.ComponentResource):
+class GcpControlPlane(pulumi.ComponentResource):
     """The control plane.
 
     Attributes:
@@ -87,7 +87,7 @@ class GcpCluster(pulumi.ComponentResource):
     kubeconfig: pulumi.Output[str]
 
     def __init__(
-        self, name: str, args: GcpClusterArgs, opts: pulumi.ResourceOptions | None = None
+        self, name: str, args: GcpControlPlaneArgs, opts: pulumi.ResourceOptions | None = None
     ) -> None:
         super().__init__("warren:clouds:GcpCluster", name, None, opts)
         attachment = args.network.attachment

@@ -20,7 +20,7 @@ from warren.components.shared.inputs import (
 )
 
 
-class GcpNames(pulumi.ComponentResource):
+class GcpDnsZone(pulumi.ComponentResource):
     """The zone, a record for each region, and the global name; implements `Naming`."""
 
     global_name: str

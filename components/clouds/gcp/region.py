@@ -40,7 +40,7 @@ class GcpCloud(ManagedCloud, Cluster):
     ) -> None:
         pulumi.ComponentResource.__init__(self, "warren:clouds:GcpCloud", name, None, opts)
         self._settings = settings = args.settings
-        self._entry: compute.Address | None = None
+        self._reserved: compute.Address | None = None
         self._inside, given = choose_provider(self, args.context, settings.project, settings.region)
         egress, pods = self._create(args.context, settings, settings.network.existing, given)
         self.egress, self.pods = egress, [pods]
@@ -49,15 +49,17 @@ class GcpCloud(ManagedCloud, Cluster):
             storage_class_spec(settings.storage, self.volume_key, self._labels),
             TAG_PARAMETERS if settings.has_tags_key() else (),
         )
-        self.addresses = [self._entry.address] if self._entry else []
-        self.service_annotations = service_annotations(self._entry.name if self._entry else None)
+        self.addresses = [self._reserved.address] if self._reserved else []
+        self.service_annotations = service_annotations(
+            self._reserved.name if self._reserved else None
+        )
         self._namespace = args.context.namespace
 
     def _reserve_addresses(self) -> Sequence[pulumi.Resource]:
         settings = self._settings
         if not needs_reserved_address(settings.broker.service):
             return ()
-        self._entry = compute.Address(
+        self._reserved = compute.Address(
             f"{self.pulumi_resource_name}-entry",
             region=settings.region,
             address_type="EXTERNAL",
@@ -67,7 +69,7 @@ class GcpCloud(ManagedCloud, Cluster):
                 self._inside, pulumi.ResourceOptions(protect=settings.protect or None)
             ),
         )
-        return [self._entry]
+        return [self._reserved]
 
     def create_bucket(self, bucket: PlannedBucket) -> GcpBackupBucket:
         """Registers the bucket and the identity of the region's backups; implements `BucketHost`."""

@@ -37,6 +37,7 @@ from warren.components.settings.models.topology.topology import topology_in_regi
 from warren.components.settings.models.topology.vhost import Vhost
 from warren.components.settings.rabbitmq.names import LINK_NAMES_BYTES, build_bounded_name_pattern
 from warren.components.settings.values import duration_ms, duration_seconds, parse_quantity
+from warren.components.shared.json_types import Definition
 from warren.components.shared.link_monitoring import (
     BacklogQueue,
     CopiedExchange,
@@ -44,7 +45,6 @@ from warren.components.shared.link_monitoring import (
     LinkMonitoring,
     RequiredBinding,
 )
-from warren.components.topology.definitions import Item
 
 
 def outbound_queue_name(to: str, exchange: str) -> str:
@@ -219,7 +219,7 @@ def _name_pattern(prefix: str, link: CopyLink, stack: LinkContext) -> str:
     return f"{re.escape(prefix)}({names})"
 
 
-def _define_upstream_queues(link: CopyLink, exchange: str) -> list[Item]:
+def _define_upstream_queues(link: CopyLink, exchange: str) -> list[Definition]:
     """Returns the outbound queue and the queue of dropped messages. Fixed settings are arguments, so that
     no policy can override them.
 
@@ -249,7 +249,7 @@ def _define_upstream_queues(link: CopyLink, exchange: str) -> list[Item]:
     ]
 
 
-def _define_upstream_policies(link: CopyLink, stack: LinkContext) -> list[Item]:
+def _define_upstream_policies(link: CopyLink, stack: LinkContext) -> list[Definition]:
     """Limits the backlog. A gap is reported until the stream would have deleted the message too."""
     waiting = build_backlog_limits(
         link.max_backlog, link.message_ttl, stack.max_backlog_bytes[link.from_]
@@ -270,7 +270,7 @@ def _define_upstream_policies(link: CopyLink, stack: LinkContext) -> list[Item]:
     ]
 
 
-def _define_stream_policy(link: CopyLink, stack: LinkContext) -> Item:
+def _define_stream_policy(link: CopyLink, stack: LinkContext) -> Definition:
     max_bytes = (
         int(parse_quantity(link.max_bytes))
         if link.max_bytes is not None

@@ -15,7 +15,6 @@ from __future__ import annotations
 import hashlib
 from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence
-from typing import Any
 
 from warren.components.settings.models.links.copy import (
     DISTRIBUTING_EXCHANGE_TYPES,
@@ -28,13 +27,12 @@ from warren.components.settings.models.topology.routing import (
     reachable_queues,
 )
 from warren.components.settings.models.topology.vhost import Binding, Vhost, exchange_type
-
-Item = dict[str, Any]
+from warren.components.shared.json_types import Definition
 
 
 def build_replay_routes(
     source: str, exchange: str, queues: Collection[str], vhost: Vhost, copied: Collection[str]
-) -> list[Item]:
+) -> list[Definition]:
     """Returns a route for each queue, or for all queues of an exchange that distributes messages among
     them.
 
@@ -132,14 +130,14 @@ class _ExchangeGraph:
         return [name for name in self.visited if name in ancestors]
 
 
-def _build_route(source: str, graph: _ExchangeGraph, to: str, *, into: str) -> Item:
+def _build_route(source: str, graph: _ExchangeGraph, to: str, *, into: str) -> Definition:
     exchange = graph.visited[0]
     passed = graph.find_exchanges_leading_to(to, into=into)
     digest = hashlib.sha256("\n".join((source, exchange, into, to)).encode()).hexdigest()[:16]
     twins = {name: f"warren.replay.{digest}.{number}" for number, name in enumerate(passed)}
     sink = f"warren.replay.{digest}.sink"
     others = twins if into == "queue" else {**twins, to: to}
-    bindings: list[Item] = []
+    bindings: list[Definition] = []
     for name in passed:
         for item in _select_bindings(graph, name, to, others, into=into):
             if into == "queue" and item.queue == to:
@@ -189,7 +187,9 @@ def _select_bindings(
     ]
 
 
-def _build_twin_arguments(graph: _ExchangeGraph, name: str, others: Mapping[str, str]) -> Item:
+def _build_twin_arguments(
+    graph: _ExchangeGraph, name: str, others: Mapping[str, str]
+) -> Definition:
     """Returns the arguments of an exchange, without its alternate exchange."""
     declared = find_exchange(graph.vhost, name)
     own = {

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 from pathlib import Path
-from typing import Any
 
 import pytest
 
@@ -13,6 +12,7 @@ from tests.lab.messaging import Estate
 from tests.support.random_settings import PREFIX
 from warren.components.settings import parse
 from warren.components.settings.models.topology.permissions import ALL_BUT_LINK_OBJECTS
+from warren.components.shared.json_types import JsonObject
 from warren.components.topology import LinkDefinitions, build_definitions
 from warren.setup.importing.convert import convert_to_stack
 from warren.setup.importing.notes import Notes
@@ -22,13 +22,12 @@ from warren.setup.new_project.stack import NewStackOptions
 
 pytestmark = pytest.mark.lab
 
-Item = dict[str, Any]
 
 FILE = Path(__file__).parents[2] / "unit/warren/setup/importing/files/definitions-3.13.json"
 VHOST, TILL, REPORT = (f"{PREFIX}-{name}" for name in ("shop", "till", "report"))
 
 
-def import_definitions(original: Item) -> Item:
+def import_definitions(original: JsonObject) -> JsonObject:
     """The definitions that the topology job gives the brokers of the imported stack."""
     source = ImportSource()
     source.add_definitions(original)
@@ -43,9 +42,9 @@ def import_definitions(original: Item) -> Item:
     )
 
 
-def normalised(document: Item) -> dict[tuple[str, str], Item]:
+def normalised(document: JsonObject) -> dict[tuple[str, str], JsonObject]:
     """The test's objects by section and name, with one spelling of what means the same."""
-    found: dict[tuple[str, str], Item] = {}
+    found: dict[tuple[str, str], JsonObject] = {}
     for section, items in json.loads(json.dumps(document)).items():
         for item in items if isinstance(items, list) else ():
             if item.get("vhost", item.get("name")) not in (VHOST, TILL, REPORT):

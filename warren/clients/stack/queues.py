@@ -5,14 +5,15 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from warren.clients.rabbitmq import Management
-from warren.clients.stack.region import Item, api_path
+from warren.clients.stack.region import api_path
+from warren.components.shared.json_types import JsonMapping
 
 NO_LEADER = ("down", "minority", "stopped", "crashed", "unresponsive")
 
 Shovels = frozenset[tuple[str, str]]
 
 
-def index_message_counts(listed: Iterable[Item]) -> dict[tuple[str, str], int | None]:
+def index_message_counts(listed: Iterable[JsonMapping]) -> dict[tuple[str, str], int | None]:
     """Returns the message counts by vhost and queue, from a list of queues with totals."""
     found: dict[tuple[str, str], int | None] = {}
     for item in listed:
@@ -28,11 +29,11 @@ SETTLED_SECONDS = 8.0
 
 def list_shovels(management: Management) -> Shovels:
     """Returns the vhost and name of all shovels. RabbitMQ deletes those that have finished."""
-    found: Sequence[Item] = management.get(api_path("parameters", "shovel")) or []
+    found: Sequence[JsonMapping] = management.get(api_path("parameters", "shovel")) or []
     return frozenset((str(item["vhost"]), str(item["name"])) for item in found)
 
 
-def create_shovel(management: Management, vhost: str, name: str, parameter: Item) -> None:
+def create_shovel(management: Management, vhost: str, name: str, parameter: JsonMapping) -> None:
     """Starts a shovel, or replaces the one with that name."""
     management.put(api_path("parameters", "shovel", vhost, name), parameter)
 

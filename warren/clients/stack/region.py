@@ -9,7 +9,7 @@ import base64
 import concurrent.futures
 import json
 import time
-from collections.abc import Callable, Generator, Mapping, Sequence
+from collections.abc import Callable, Generator, Sequence
 from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
@@ -23,6 +23,7 @@ from warren.clients.pods import list_pods
 from warren.clients.rabbitmq import Login, Management, ManagementError, open_management
 from warren.clients.reasons import explain_error
 from warren.components.shared.document_compression import unpacked
+from warren.components.shared.json_types import JsonMapping
 from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
 from warren.project.polling import poll, skip_repeats
@@ -30,7 +31,6 @@ from warren.project.progress import Progress
 from warren.project.suggestions import suggest_kubectl
 
 Answer = TypeVar("Answer")
-Item = Mapping[str, Any]
 
 ADMIN = "admin"
 POLL_SECONDS = 1.0
@@ -85,11 +85,11 @@ class DeclaredDefinitions:
         password: the password of the region's administrator.
     """
 
-    document: Item
+    document: JsonMapping
     password: str
 
 
-def is_fenced(document: Item) -> bool:
+def is_fenced(document: JsonMapping) -> bool:
     """Returns whether fencing is on, by the declared definitions."""
     return any(item["name"] == FENCE_PARAMETER for item in document.get("global_parameters") or ())
 
@@ -351,7 +351,7 @@ def api_path(kind: str, *names: str) -> str:
     return "/".join(["/api", kind, *(quote(name, safe="") for name in names)])
 
 
-def list_queues(management: Management) -> Sequence[Item]:
+def list_queues(management: Management) -> Sequence[JsonMapping]:
     """Returns all queues with their message counts, from the queue leaders: management's own are about ten
     seconds old."""
     return management.get("/api/queues?disable_stats=true&enable_queue_totals=true") or []

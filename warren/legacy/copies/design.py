@@ -6,7 +6,7 @@ from collections.abc import Collection, Sequence
 from dataclasses import replace
 from typing import cast
 
-from warren.clients.stack.region import Item
+from warren.components.shared.json_types import JsonMapping
 from warren.components.shared.stack_outputs import LinkOutputs
 from warren.legacy.copies.blocking import (
     describe_stale_queues,
@@ -44,7 +44,7 @@ class CopiesDesign(Design):
     name = "copies"
 
     def is_used(
-        self, links: Sequence[LinkOutputs], source: str, target: str, state: Item | None
+        self, links: Sequence[LinkOutputs], source: str, target: str, state: JsonMapping | None
     ) -> bool:
         # Beside a replica, the copies serve until it has been complete, as the agents decide too.
         is_replaced = (
@@ -54,7 +54,7 @@ class CopiesDesign(Design):
         return bool(list_copies(links, source, target)) and not is_replaced
 
     def find_replica(
-        self, links: Sequence[LinkOutputs], source: str, target: str, state: Item | None
+        self, links: Sequence[LinkOutputs], source: str, target: str, state: JsonMapping | None
     ) -> Replica | None:
         return None
 
@@ -77,12 +77,17 @@ class CopiesDesign(Design):
     ) -> Readiness:
         return assess_copies_readiness(region, primary, links, states, accepted)
 
-    def read_last_heartbeat(self, scope: PromotionScope, state: Item) -> int:
+    def read_last_heartbeat(self, scope: PromotionScope, state: JsonMapping) -> int:
         copied = read_copy_progress(scope.outputs.links, scope.source, scope.to, state)
         return 0 if copied is None else copied.until
 
     def check_failover(
-        self, scope: PromotionScope, preflight: FailoverPreflight, state: Item, *, is_open: bool
+        self,
+        scope: PromotionScope,
+        preflight: FailoverPreflight,
+        state: JsonMapping,
+        *,
+        is_open: bool,
     ) -> FailoverPreflight:
         return check_replay(scope, preflight, state, is_open=is_open)
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
-from warren.clients.stack.region import Item
 from warren.components.shared.durations import describe_duration
+from warren.components.shared.json_types import JsonMapping
 from warren.components.shared.link_monitoring import CopiedExchange, LinkMonitoring
 from warren.components.shared.stack_outputs import LinkOutputs
 from warren.legacy.copies.design import DESIGN
@@ -67,7 +67,7 @@ def inspect_link(
 
 
 def describe_undelivered_regions(
-    primary: str, links: Sequence[LinkOutputs], journal: Sequence[Entry], state: Item | None
+    primary: str, links: Sequence[LinkOutputs], journal: Sequence[Entry], state: JsonMapping | None
 ) -> dict[str, str]:
     """Returns the commands that deliver the last messages of each lost region."""
     return {

@@ -14,9 +14,10 @@ from typing import Any
 
 from warren.clients.rabbitmq import Management
 from warren.clients.stack.region import RESERVED_PREFIXES
+from warren.components.shared.json_types import JsonMapping
 from warren.components.shared.names.link_templates import is_template, name_running_component
 from warren.errors import WarrenError
-from warren.observe.status.drift import Document, Item, compare_object, index_objects
+from warren.observe.status.drift import Document, compare_object, index_objects
 from warren.project.suggestions import suggest_command
 
 _OF_THE_CLUSTER = ("warren_", "cluster_name", "cluster_tags", "internal_cluster_id", "imported_")
@@ -54,7 +55,7 @@ class DefinitionChanges:
         left: those that differ from the backup and stay, each with the reason.
     """
 
-    objects: list[tuple[str, Item]]
+    objects: list[tuple[str, JsonMapping]]
     restored: list[str]
     left: list[str]
 
@@ -67,7 +68,7 @@ def export_definitions(management: Management) -> dict[str, Any]:
     return found
 
 
-def index_restorable_objects(document: Document) -> dict[tuple[str, ...], Item]:
+def index_restorable_objects(document: Document) -> dict[tuple[str, ...], JsonMapping]:
     """Returns the objects by identity, without warren's and RabbitMQ's own, and what ends with a
     connection."""
     found = {
@@ -88,7 +89,7 @@ def index_restorable_objects(document: Document) -> dict[tuple[str, ...], Item]:
     return {key: item for key, item in found.items() if _list_dependencies(key[0], item) <= there}
 
 
-def _is_restorable(section: str, item: Item) -> bool:
+def _is_restorable(section: str, item: JsonMapping) -> bool:
     name = str(item.get("name", ""))
     if section == "global_parameters":
         return _is_vhost_record(item) or not name.startswith(_OF_THE_CLUSTER)
@@ -99,17 +100,17 @@ def _is_restorable(section: str, item: Item) -> bool:
     )
 
 
-def _is_vhost_record(item: Item) -> bool:
+def _is_vhost_record(item: JsonMapping) -> bool:
     """Returns whether a global parameter is the record of a vhost's owner. A link is not restored, so neither
     is its record."""
     return item["name"].startswith(_OWNER) and "vhosts" in item["value"]["claimed"]
 
 
-def _collect_names(objects: Mapping[tuple[str, ...], Item]) -> set[tuple[str, str, str]]:
+def _collect_names(objects: Mapping[tuple[str, ...], JsonMapping]) -> set[tuple[str, str, str]]:
     return {(key[0], item.get("vhost", ""), item.get("name", "")) for key, item in objects.items()}
 
 
-def _list_dependencies(section: str, item: Item) -> set[tuple[str, str, str]]:
+def _list_dependencies(section: str, item: JsonMapping) -> set[tuple[str, str, str]]:
     """Returns the objects without which RabbitMQ refuses one."""
     found = {(f"{key}s", "", item[key]) for key in ("vhost", "user") if key in item}
     if section == "bindings":
@@ -172,7 +173,7 @@ def plan_changes(
     return found
 
 
-def import_objects(management: Management, objects: Iterable[tuple[str, Item]]) -> None:
+def import_objects(management: Management, objects: Iterable[tuple[str, JsonMapping]]) -> None:
     """Creates objects, given with their sections, so that what routes exists before what delivers.
 
     The order is that of `warren_topology_import.erl`, which gives the reasons.
@@ -180,13 +181,13 @@ def import_objects(management: Management, objects: Iterable[tuple[str, Item]]) 
     for _, stage in groupby(sorted(objects, key=_rank_for_import), key=_rank_for_import):
         ordered = list(stage)
         for first in range(0, len(ordered), _AT_ONCE):
-            document: dict[str, list[Item]] = {}
+            document: dict[str, list[JsonMapping]] = {}
             for section, item in ordered[first : first + _AT_ONCE]:
                 document.setdefault(section, []).append(item)
             management.post("/api/definitions", document)
 
 
-def _rank_for_import(pair: tuple[str, Item]) -> int:
+def _rank_for_import(pair: tuple[str, JsonMapping]) -> int:
     section, item = pair
     if section == "parameters":
         return _PARAMETER_RANKS.get(name_running_component(item["component"]), _LINKS)

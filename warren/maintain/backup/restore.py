@@ -12,13 +12,13 @@ from warren.clients.rabbitmq import Management
 from warren.clients.stack.region import (
     POLL_SECONDS,
     RESERVED_PREFIXES,
-    Item,
     LiveRegion,
     api_path,
     is_fenced,
     list_queues,
 )
 from warren.components.settings.models.links.replication import VHOST
+from warren.components.shared.json_types import JsonMapping
 from warren.components.shared.quantities import format_size
 from warren.errors import WarrenError
 from warren.maintain.backup import definitions
@@ -237,10 +237,10 @@ def _name_queues(targets: list[tuple[str, str]]) -> str:
     return f"Queue {', '.join(name for _, name in targets)} in vhost {targets[0][0]}"
 
 
-def _read_limit(queue: Item, key: str) -> float:
+def _read_limit(queue: JsonMapping, key: str) -> float:
     """Returns the lower one of a queue's argument and its policy; infinity without both."""
-    arguments: Item = queue.get("arguments") or {}
-    policy: Item = queue.get("effective_policy_definition") or {}
+    arguments: JsonMapping = queue.get("arguments") or {}
+    policy: JsonMapping = queue.get("effective_policy_definition") or {}
     values = (arguments.get(f"x-{key}"), policy.get(key))
     return min((value for value in values if isinstance(value, int)), default=math.inf)
 

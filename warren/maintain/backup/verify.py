@@ -11,6 +11,7 @@ from pika.adapters.blocking_connection import BlockingChannel
 
 from warren.clients.stack.region import LiveRegion, api_path
 from warren.clients.stack.temporary import delete_afterwards
+from warren.components.shared.json_types import JsonMapping
 from warren.errors import WarrenError
 from warren.maintain.backup import definitions
 from warren.maintain.backup.contents import BackupContents
@@ -19,7 +20,7 @@ from warren.maintain.backup.history import SavedQueue
 from warren.maintain.backup.replica_delivery import deliver_queue
 from warren.maintain.backup.replica_records import AMQP_091
 from warren.maintain.backup.restore import list_brokers_without_room
-from warren.observe.status.drift import Item, compare_object, index_objects
+from warren.observe.status.drift import compare_object, index_objects
 from warren.project.progress import Progress
 
 _OF_A_VHOST = ("policies", "exchanges", "queues", "bindings")
@@ -41,7 +42,7 @@ def verify_backup(region: LiveRegion, contents: BackupContents, progress: Progre
             raise WarrenError(reason, "")
         if contents.definitions is not None:
             definitions.refuse_newer_series(contents.definitions, management.get("/api/overview"))
-    objects: dict[str, list[tuple[str, Item]]] = {vhost: [] for vhost, _ in contents.counts}
+    objects: dict[str, list[tuple[str, JsonMapping]]] = {vhost: [] for vhost, _ in contents.counts}
     for (section, *_), item in definitions.index_restorable_objects(
         contents.definitions or {}
     ).items():
@@ -63,7 +64,7 @@ def verify_backup(region: LiveRegion, contents: BackupContents, progress: Progre
 
 
 def _restore_and_compare_definitions(
-    region: LiveRegion, scratch: str, saved: Sequence[tuple[str, Item]]
+    region: LiveRegion, scratch: str, saved: Sequence[tuple[str, JsonMapping]]
 ) -> Iterator[str]:
     moved = [(section, {**item, "vhost": scratch}) for section, item in saved]
     with region.management() as management:

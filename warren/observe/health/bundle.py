@@ -18,7 +18,8 @@ from typing import Any
 from warren.clients import agent
 from warren.clients.objects import pluralize_kind
 from warren.clients.pods import read_log
-from warren.clients.stack.region import ACCESS_ERRORS, Item, explain_failure
+from warren.clients.stack.region import ACCESS_ERRORS, explain_failure
+from warren.components.shared.json_types import JsonMapping
 from warren.components.shared.stack_outputs import StackOutputs
 from warren.observe.health.findings import Health
 from warren.observe.health.redaction import Redactor, extract_secrets
@@ -54,7 +55,7 @@ def build_bundle(
     outputs: StackOutputs[str],
     health: Health,
     surveys: Sequence[HealthSurvey],
-    status: Item,
+    status: JsonMapping,
     progress: Progress,
 ) -> bytes:
     """Returns the archive (tar.gz). It is made in memory, so nothing reaches a disk before it is redacted.
@@ -142,7 +143,7 @@ def _list_kubernetes_sources(survey: HealthSurvey) -> Sources:
     yield "kubernetes/version.json", lambda: survey.cluster.request("GET", "/version")
 
 
-def _trim_metadata(items: Sequence[Item]) -> Sequence[Item]:
+def _trim_metadata(items: Sequence[JsonMapping]) -> Sequence[JsonMapping]:
     """Takes out the metadata that only repeats an object."""
     for metadata in (item["metadata"] for item in items):
         metadata.pop("managedFields", None)

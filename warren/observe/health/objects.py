@@ -4,13 +4,12 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Any
 
+from warren.components.shared.json_types import JsonMapping
 from warren.observe.health.brokers import NOT_READY
 from warren.observe.health.findings import Check, Finding
 from warren.project.suggestions import suggest_command
 
-Item = Mapping[str, Any]
 Failed = Iterator[tuple[Check, str]]
 
 RECENT_SECONDS = 3600
@@ -94,7 +93,7 @@ _NEEDED = {
 
 
 def check_objects(
-    objects: Mapping[str, Sequence[Item]], replicas: int, now: float
+    objects: Mapping[str, Sequence[JsonMapping]], replicas: int, now: float
 ) -> Iterator[Finding]:
     """Yields a finding for each object that is not healthy.
 
@@ -125,7 +124,7 @@ def check_objects(
                 )
 
 
-def _select_conditions(item: Item, status: str) -> dict[str, str]:
+def _select_conditions(item: JsonMapping, status: str) -> dict[str, str]:
     """Returns the messages of the conditions with a status, by type."""
     return {
         found["type"]: found.get("message") or found.get("reason", "")
@@ -134,7 +133,7 @@ def _select_conditions(item: Item, status: str) -> dict[str, str]:
     }
 
 
-def _check_workload(item: Item, brokers: int) -> Failed:
+def _check_workload(item: JsonMapping, brokers: int) -> Failed:
     status, wanted = item["status"], item["spec"]["replicas"]
     if item["metadata"]["name"] == "rabbitmq":
         wanted = max(wanted, brokers)
@@ -144,7 +143,7 @@ def _check_workload(item: Item, brokers: int) -> Failed:
         yield _ROLLOUT, f"{updated} of {wanted} pods have the current settings"
 
 
-def _check_pod(item: Item, now: float) -> Failed:
+def _check_pod(item: JsonMapping, now: float) -> Failed:
     status = item["status"]
     if status["phase"] in ("Succeeded", "Failed"):
         return  # its Job or workload tells whether that matters
@@ -170,7 +169,7 @@ def _check_pod(item: Item, now: float) -> Failed:
             )
 
 
-def _check_service(item: Item, slices: Sequence[Item] | None) -> Failed:
+def _check_service(item: JsonMapping, slices: Sequence[JsonMapping] | None) -> Failed:
     if item["spec"]["type"] == "LoadBalancer" and not item["status"]["loadBalancer"].get("ingress"):
         yield _ADDRESS, "its load balancer has no address"
     ready = (
@@ -184,7 +183,7 @@ def _check_service(item: Item, slices: Sequence[Item] | None) -> Failed:
         yield _ENDPOINTS, "has no ready endpoint"
 
 
-def _check_claim(item: Item) -> Failed:
+def _check_claim(item: JsonMapping) -> Failed:
     if item["status"]["phase"] != "Bound":
         yield _VOLUME, f"is {item['status']['phase']}"
     for name in _select_conditions(item, "True"):
@@ -192,18 +191,18 @@ def _check_claim(item: Item) -> Failed:
             yield _VOLUME, f"its expansion has not finished ({name})"
 
 
-def _check_disruption_budget(item: Item) -> Failed:
+def _check_disruption_budget(item: JsonMapping) -> Failed:
     healthy, wanted = item["status"]["currentHealthy"], item["status"]["desiredHealthy"]
     if healthy < item["status"]["expectedPods"] and healthy <= wanted:
         yield _BUDGET, f"allows no eviction: {healthy} pods are healthy, and {wanted} must stay"
 
 
-def _check_job(item: Item) -> Failed:
+def _check_job(item: JsonMapping) -> Failed:
     if (why := _select_conditions(item, "True").get("Failed")) is not None:
         yield _JOB, f"failed: {why}"
 
 
-def _check_node(item: Item) -> Failed:
+def _check_node(item: JsonMapping) -> Failed:
     holding = _select_conditions(item, "True")
     if "Ready" not in holding:
         yield _NODE, "is not ready"

@@ -13,7 +13,8 @@ from typing import Any
 from warren.clients.kubernetes import ApiError, Cluster
 from warren.clients.objects import ObjectRef
 from warren.clients.rabbitmq import Login, Management, ManagementError
-from warren.clients.stack.region import ACCESS_ERRORS, ADMIN, Item, RegionBrokers, explain_failure
+from warren.clients.stack.region import ACCESS_ERRORS, ADMIN, RegionBrokers, explain_failure
+from warren.components.shared.json_types import JsonMapping
 from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
 from warren.observe.health import brokers, objects
@@ -84,7 +85,7 @@ class HealthSurvey:
     def __init__(self, outputs: StackOutputs[str], name: str) -> None:
         self.name, self.namespace, self._outputs = name, outputs.namespace, outputs
         self.reachable = False
-        self.objects: dict[str, list[Item]] = {}
+        self.objects: dict[str, list[JsonMapping]] = {}
         self.answers: dict[str, dict[str, Any]] = {}
         self._findings: list[Finding] = []
         self._skipped: list[str] = []
@@ -133,7 +134,7 @@ class HealthSurvey:
         """Names of the broker pods, ready or not."""
         return [pod["metadata"]["name"] for pod in self._list_broker_pods()]
 
-    def list_objects(self, api_version: str, kind: str) -> list[Item]:
+    def list_objects(self, api_version: str, kind: str) -> list[JsonMapping]:
         """Returns all objects of a kind in the namespace. Raises `ACCESS_ERRORS`."""
         path = ObjectRef(api_version, kind, self.namespace, "").path(with_name=False)
         return self.cluster.request("GET", path)["items"]
@@ -142,7 +143,7 @@ class HealthSurvey:
         """Opens the management API of a broker. Raises `ManagementError`."""
         return self._access.connect(pod, self.login)
 
-    def _list_broker_pods(self) -> list[Item]:
+    def _list_broker_pods(self) -> list[JsonMapping]:
         return [
             pod
             for pod in self.objects.get("Pod", ())

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Protocol
 
-from warren.clients.stack.region import Item
+from warren.components.shared.json_types import JsonMapping
 from warren.components.shared.legacy_hooks import import_design_modules
 from warren.components.shared.link_monitoring import LinkMonitoring
 from warren.components.shared.stack_outputs import LinkOutputs
@@ -39,7 +39,7 @@ class DesignStatus(Protocol):
         primary: str,
         links: Sequence[LinkOutputs],
         journal: Sequence[Entry],
-        state: Item | None,
+        state: JsonMapping | None,
     ) -> dict[str, str]:
         """Returns what to do about each lost region whose last messages need a command once it is back."""
         ...

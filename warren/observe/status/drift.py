@@ -21,9 +21,9 @@ from typing import Any, Literal, cast
 from warren.clients.rabbitmq import Management, ManagementError
 from warren.clients.stack.region import ADMIN, FENCE_PARAMETER, DeclaredDefinitions, api_path
 from warren.components.shared.converted_queues import drop_conversion_arguments
+from warren.components.shared.json_types import JsonMapping
 from warren.observe.status import transient
 
-Item = Mapping[str, Any]
 Document = Mapping[str, Any]
 
 
@@ -194,7 +194,7 @@ def find_drift(declared: Document, live: Document) -> list[Drift]:
     ]
 
 
-def index_objects(document: Document) -> dict[tuple[str, ...], Item]:
+def index_objects(document: Document) -> dict[tuple[str, ...], JsonMapping]:
     """Returns a document's objects, by their section followed by what identifies them in it."""
     return {
         (kind.section, *_identify_object(kind, item)): item
@@ -203,7 +203,7 @@ def index_objects(document: Document) -> dict[tuple[str, ...], Item]:
     }
 
 
-def compare_object(section: str, item: Item, live: Item | None) -> Drift | None:
+def compare_object(section: str, item: JsonMapping, live: JsonMapping | None) -> Drift | None:
     """Returns how the live object, if there is one, differs from another one."""
     kind = next(kind for kind in _KINDS if kind.section == section)
     return next(iter(_find_object_drift(kind, item, live)), None)
@@ -236,7 +236,7 @@ def _drop_old_message_ttl(live: Document) -> Document:
     """Leaves out the `message-ttl` of upstreams from earlier versions. The topology job keeps it, since
     their queues have it as an argument."""
 
-    def without(item: Item) -> Item:
+    def without(item: JsonMapping) -> JsonMapping:
         value = item.get("value")
         if not isinstance(value, Mapping):
             return item
@@ -246,7 +246,7 @@ def _drop_old_message_ttl(live: Document) -> Document:
     return {**live, "parameters": [without(item) for item in live.get("parameters") or ()]}
 
 
-def _is_self_deleting(kind: _Section, item: Item) -> bool:
+def _is_self_deleting(kind: _Section, item: JsonMapping) -> bool:
     """Returns whether an object is a shovel that deletes itself when it has finished. The topology job
     creates it once."""
     value = item.get("value")
@@ -257,7 +257,7 @@ def _is_self_deleting(kind: _Section, item: Item) -> bool:
     )
 
 
-def list_internal_exchanges(declared: Document) -> list[Item]:
+def list_internal_exchanges(declared: Document) -> list[JsonMapping]:
     """Returns the declared internal exchanges."""
     return [item for item in declared.get("exchanges") or () if item.get("internal")]
 
@@ -268,7 +268,7 @@ def _find_missing_names(kind: _Section, declared: Document, live: Document) -> s
 
 
 def _find_missing_owner(
-    kind: _Section, item: Item, gone_vhosts: set[str], gone_users: set[str]
+    kind: _Section, item: JsonMapping, gone_vhosts: set[str], gone_users: set[str]
 ) -> tuple[str, str] | None:
     """Returns the missing vhost or user to which the object belongs."""
     if item.get("vhost") in gone_vhosts:
@@ -286,11 +286,13 @@ def _add_missing_contents(one: Drift, swallowed: int) -> Drift:
     return Drift(one.kind, one.name, one.state, text)
 
 
-def _identify_object(kind: _Section, item: Item) -> tuple[str, ...]:
+def _identify_object(kind: _Section, item: JsonMapping) -> tuple[str, ...]:
     return tuple(_canonical_json(item.get(key, _LEFT_OUT.get(key, ""))) for key in kind.identity)
 
 
-def _find_object_drift(kind: _Section, item: Item, live: Item | None) -> Iterable[Drift]:
+def _find_object_drift(
+    kind: _Section, item: JsonMapping, live: JsonMapping | None
+) -> Iterable[Drift]:
     name = kind.words.format_map(item)
     if kind.section == "bindings" and item.get("arguments"):
         name = f"{name} with arguments {_format_value(item['arguments'])}"
@@ -306,7 +308,9 @@ def _find_object_drift(kind: _Section, item: Item, live: Item | None) -> Iterabl
         yield Drift(kind.section, name, "changed", ", ".join(dict.fromkeys(said)))
 
 
-def _describe_field_differences(kind: _Section, key: str, wanted: Any, live: Item) -> Iterable[str]:
+def _describe_field_differences(
+    kind: _Section, key: str, wanted: Any, live: JsonMapping
+) -> Iterable[str]:
     has: Any = live.get(key, _LEFT_OUT.get(key))
     if key == "tags":
         wanted, has = _parse_tags(wanted), _parse_tags(has)

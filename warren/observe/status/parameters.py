@@ -6,7 +6,7 @@ import re
 from collections.abc import Sequence
 
 from warren.clients.rabbitmq import Management
-from warren.clients.stack.region import Item
+from warren.components.shared.json_types import JsonMapping
 from warren.components.shared.names.external import MIGRATION_UPSTREAM, OWN_PARAMETERS_KEY
 from warren.components.shared.names.link_templates import is_template, name_running_component
 from warren.observe.status.links import describe_stray_link
@@ -33,18 +33,18 @@ _REASONS = {
 """By a part of the Erlang term that RabbitMQ reports."""
 
 
-def get_declared_parameter(document: Item, name: str) -> Item:
+def get_declared_parameter(document: JsonMapping, name: str) -> JsonMapping:
     """Returns the value of a global parameter in a region's declared definitions; empty without it."""
-    found: Sequence[Item] = document.get("global_parameters") or ()
+    found: Sequence[JsonMapping] = document.get("global_parameters") or ()
     return next((item["value"] for item in found if item["name"] == name), {})
 
 
-def get_fetching_region(document: Item) -> str:
+def get_fetching_region(document: JsonMapping) -> str:
     """Returns the region that is declared to fetch from external clusters; "" if none does."""
     return get_declared_parameter(document, OWN_PARAMETERS_KEY).get("primary", "")
 
 
-def explain_fault(report: Item | None) -> str:
+def explain_fault(report: JsonMapping | None) -> str:
     """Returns why a shovel or federation link does not run, by RabbitMQ's report of it; "" if it runs."""
     if report is None:
         return "not started"
@@ -68,7 +68,7 @@ def _translate_reason(reason: str) -> str:
 
 
 def list_stopped_links(
-    management: Management, document: Item, *, is_open: bool | None
+    management: Management, document: JsonMapping, *, is_open: bool | None
 ) -> list[str]:
     """Describes the shovels and upstreams that do not run, or run in a closed region; also a migration's.
 
@@ -78,7 +78,7 @@ def list_stopped_links(
     Raises:
         ManagementError: the broker does not answer.
     """
-    declared: Sequence[Item] = [
+    declared: Sequence[JsonMapping] = [
         *get_declared_parameter(document, OWN_PARAMETERS_KEY).get("declared", ()),
         *(item for item in document.get("parameters") or () if item["name"] == MIGRATION_UPSTREAM),
     ]
@@ -86,7 +86,7 @@ def list_stopped_links(
     if not declared:
         return []
     shovels = {(x.get("vhost"), x["name"]): x for x in management.get("/api/shovels") or ()}
-    links: Sequence[Item] = management.get("/api/federation-links") or ()
+    links: Sequence[JsonMapping] = management.get("/api/federation-links") or ()
     found: list[str] = []
     for item in declared:
         vhost, name = item["vhost"], item["name"]

@@ -10,8 +10,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from warren.clients.stack.region import RESERVED_PREFIXES
+from warren.components.shared.json_types import JsonMapping
 
-Item = Mapping[str, Any]
 Key = tuple[str, str, str]
 """Section, vhost and name."""
 
@@ -45,7 +45,7 @@ def find_absent_transients(declared: Mapping[str, Any], live: Mapping[str, Any])
     return found - there
 
 
-def is_part_of_absent(section: str, item: Item, absent: set[Key]) -> bool:
+def is_part_of_absent(section: str, item: JsonMapping, absent: set[Key]) -> bool:
     """Returns whether an object is one of the absent ones, or a binding of one."""
     if not absent:
         return False
@@ -56,12 +56,14 @@ def is_part_of_absent(section: str, item: Item, absent: set[Key]) -> bool:
     return to in absent or ("exchanges", vhost, str(item["source"])) in absent
 
 
-def _list_keyed_items(document: Mapping[str, Any], section: str) -> Iterator[tuple[Key, Item]]:
+def _list_keyed_items(
+    document: Mapping[str, Any], section: str
+) -> Iterator[tuple[Key, JsonMapping]]:
     for item in document.get(section) or ():
         yield (section, str(item["vhost"]), str(item["name"])), item
 
 
-def _list_expiring_policies(declared: Mapping[str, Any]) -> Sequence[Sequence[Item]]:
+def _list_expiring_policies(declared: Mapping[str, Any]) -> Sequence[Sequence[JsonMapping]]:
     """Returns the policies and the operator policies as two lists, if any has `expires`. One of each list
     applies to a queue."""
     own = list(declared.get("policies") or ())
@@ -75,7 +77,7 @@ def _list_expiring_policies(declared: Mapping[str, Any]) -> Sequence[Sequence[It
     ]
 
 
-def _can_expire(queue: Item, policies: Sequence[Sequence[Item]]) -> bool:
+def _can_expire(queue: JsonMapping, policies: Sequence[Sequence[JsonMapping]]) -> bool:
     """Returns whether a policy that applies to the queue lets it expire."""
     if not policies:
         return False

@@ -10,11 +10,11 @@ import shlex
 import time
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any
 from urllib.parse import unquote
 
 from warren.clients.rabbitmq import Management
 from warren.clients.stack.region import RESERVED_PREFIXES, api_path
+from warren.components.shared.json_types import JsonMapping
 from warren.project.suggestions import suggest_command
 
 PARAMETER = "warren_kept"
@@ -22,8 +22,6 @@ PARAMETER = "warren_kept"
 QUEUES = "/api/queues?columns=vhost,name,type,messages,consumers"
 
 _SHOWN = 5
-
-Item = Mapping[str, Any]
 
 
 @dataclass(frozen=True)
@@ -56,7 +54,11 @@ def read_kept(administrator: Management, kubectl: str) -> KeptObjects:
 
 
 def describe_kept(
-    entries: Mapping[str, Item], vhosts: set[str], queues: Sequence[Item], now: float, kubectl: str
+    entries: Mapping[str, JsonMapping],
+    vhosts: set[str],
+    queues: Sequence[JsonMapping],
+    now: float,
+    kubectl: str,
 ) -> KeptObjects:
     """Compares the job's list with the live vhosts and queues."""
     reasons = {tuple(map(unquote, key.split("/")[3:])): entry for key, entry in entries.items()}
@@ -80,11 +82,11 @@ def describe_kept(
     return kept
 
 
-def _has_waiting_messages(queue: Item) -> bool:
+def _has_waiting_messages(queue: JsonMapping) -> bool:
     return bool(queue.get("messages")) and not queue["name"].startswith(RESERVED_PREFIXES)
 
 
-def _can_be_deleted(queue: Item | None, entry: Item, now: float) -> bool:
+def _can_be_deleted(queue: JsonMapping | None, entry: JsonMapping, now: float) -> bool:
     if queue is None:
         return True  # it was deleted by hand, and what it needed is still there
     if "until" in entry:
@@ -92,12 +94,12 @@ def _can_be_deleted(queue: Item | None, entry: Item, now: float) -> bool:
     return entry["reason"] == "in_use" and queue.get("messages") == 0 and not queue.get("consumers")
 
 
-def _count_messages(queue: Item) -> str:
+def _count_messages(queue: JsonMapping) -> str:
     count = queue.get("messages")
     return f"{count} message(s)" if isinstance(count, int) else "an unknown number of messages"
 
 
-def _describe_queue(queue: Item, kubectl: str) -> str:
+def _describe_queue(queue: JsonMapping, kubectl: str) -> str:
     vhost, name = queue["vhost"], queue["name"]
     command = f"{kubectl} rabbitmqctl --vhost {shlex.quote(vhost)} delete_queue {shlex.quote(name)}"
     kind = "stream" if queue.get("type") == "stream" else "queue"
@@ -113,7 +115,10 @@ def _describe_queue(queue: Item, kubectl: str) -> str:
 
 
 def _describe_vhost(
-    vhost: str, queues: Sequence[Item], reasons: Mapping[tuple[str, ...], Item], kubectl: str
+    vhost: str,
+    queues: Sequence[JsonMapping],
+    reasons: Mapping[tuple[str, ...], JsonMapping],
+    kubectl: str,
 ) -> str:
     head, up = f"vhost {vhost} is no longer declared", suggest_command("warren up")
     command = f"{kubectl} rabbitmqctl delete_vhost {shlex.quote(vhost)}"
@@ -133,7 +138,7 @@ def _describe_vhost(
     )
 
 
-def _list_queues(queues: Sequence[Item]) -> Iterator[str]:
+def _list_queues(queues: Sequence[JsonMapping]) -> Iterator[str]:
     fullest = sorted(queues, key=lambda queue: -(queue.get("messages") or 0))
     yield from (f"{queue['name']} ({_count_messages(queue)})" for queue in fullest[:_SHOWN])
     if len(queues) > _SHOWN:

@@ -7,10 +7,10 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, cast
 
+from warren.components.shared.json_types import JsonMapping
+
 States = Mapping[str, Mapping[str, Any] | None]
 """By region; None if no agent answered."""
-
-Item = Mapping[str, Any]
 
 
 @dataclass(frozen=True)
@@ -30,10 +30,10 @@ class AgentReport:
     """
 
     answered: bool = False
-    marks: Sequence[Item] = field(default_factory=list[Item])
-    copies: Sequence[Item] = field(default_factory=list[Item])
+    marks: Sequence[JsonMapping] = field(default_factory=list[JsonMapping])
+    copies: Sequence[JsonMapping] = field(default_factory=list[JsonMapping])
     peers: Mapping[str, bool] = field(default_factory=dict[str, bool])
-    oldest: Sequence[Item] = field(default_factory=list[Item])
+    oldest: Sequence[JsonMapping] = field(default_factory=list[JsonMapping])
     late: Mapping[str, float] = field(default_factory=dict[str, float])
     ahead: Mapping[str, float] = field(default_factory=dict[str, float])
     unfenced: str = ""
@@ -106,10 +106,10 @@ def read_link_lag(link: str, source: str, target: str, states: States) -> Lag | 
     return max(found, key=lambda item: item.seconds, default=None)
 
 
-def _list_items(state: Mapping[str, Any], key: str) -> Iterator[Item]:
+def _list_items(state: Mapping[str, Any], key: str) -> Iterator[JsonMapping]:
     """Yields the items of a list in a report; skips formats of other versions."""
     value = state.get(key)
     if isinstance(value, list):
         for item in cast("list[object]", value):
             if isinstance(item, dict):
-                yield cast("Item", item)
+                yield cast("JsonMapping", item)

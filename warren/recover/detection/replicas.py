@@ -6,9 +6,10 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, fields
 from typing import Any, cast
 
+from warren.components.shared.json_types import JsonMapping
 from warren.components.shared.link_monitoring import REPLICATION
 from warren.components.shared.stack_outputs import LinkOutputs
-from warren.recover.detection.agent_reports import Item, format_clock_time
+from warren.recover.detection.agent_reports import format_clock_time
 
 BEHIND_SECONDS = 10.0
 """Lag above which a replica is a problem."""
@@ -54,7 +55,7 @@ class Replica:
     restored: int = 0
     blocked: int = 0
     dropped: int = 0
-    notices: Sequence[Item] = ()
+    notices: Sequence[JsonMapping] = ()
     outdated: bool = False
 
     def list_gaps(self, source: str) -> Iterator[str]:
@@ -98,7 +99,7 @@ class Replica:
 
 
 def describe_notices(
-    links: Iterable[LinkOutputs], states: Mapping[str, Item | None]
+    links: Iterable[LinkOutputs], states: Mapping[str, JsonMapping | None]
 ) -> Iterator[str]:
     """Yields sentences about what has happened to the stack's replicas within a day."""
     for link in links:
@@ -107,7 +108,7 @@ def describe_notices(
                 yield from _describe_notice(notice, link.from_, link.to)
 
 
-def _describe_notice(notice: Item, source: str, region: str) -> Iterator[str]:
+def _describe_notice(notice: JsonMapping, source: str, region: str) -> Iterator[str]:
     """Yields nothing for a kind that a later release has added."""
     count, when = notice.get("count", 0), format_clock_time(notice["time"])
     queue = f" (last queue: {notice['queue']})" if notice.get("queue") else ""
@@ -143,11 +144,11 @@ def is_replicated(links: Iterable[LinkOutputs], source: str, target: str) -> boo
     return any((link.kind, link.from_, link.to) == (REPLICATION, source, target) for link in links)
 
 
-def read_replica(state: Item | None, source: str) -> Replica:
+def read_replica(state: JsonMapping | None, source: str) -> Replica:
     """Returns a region's replica from the report of its agents."""
     if state is None:
         return Replica("the agents do not answer")
-    report = cast("Item", state.get("replication") or {})
+    report = cast("JsonMapping", state.get("replication") or {})
     found = cast("Mapping[str, Mapping[str, Any]]", report.get("replicas") or {}).get(source)
     if found is None:
         return Replica(str(report.get("failure") or "the agents have no report on it yet"))
@@ -156,14 +157,14 @@ def read_replica(state: Item | None, source: str) -> Replica:
     )
 
 
-def read_unreleased(state: Item | None, since: int = 0) -> int | None:
+def read_unreleased(state: JsonMapping | None, since: int = 0) -> int | None:
     """Returns how many messages a closed region still holds that another one has restored.
 
     Args:
         state: the report of that region's agents.
         since: an older count is taken for none; in milliseconds since 1970, by that region's clock.
     """
-    report = cast("Item", (state or {}).get("replication") or {})
-    found = cast("Item", report.get("unreleased") or {})
+    report = cast("JsonMapping", (state or {}).get("replication") or {})
+    found = cast("JsonMapping", report.get("unreleased") or {})
     messages = found.get("messages")
     return messages if isinstance(messages, int) and found.get("counted", 0) >= since else None

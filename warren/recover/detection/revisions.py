@@ -9,9 +9,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import cast
 
+from warren.components.shared.json_types import JsonMapping
 from warren.components.shared.stack_outputs import StackOutputs
 from warren.project.suggestions import suggest_command
-from warren.recover.detection.agent_reports import Item, States
+from warren.recover.detection.agent_reports import States
 from warren.recover.detection.replicas import read_replica
 
 
@@ -34,11 +35,11 @@ def has_revision(region: str, states: States) -> bool:
     return bool(_read_revision(region, states))
 
 
-def _read_revision(region: str, states: States) -> Item:
-    return cast("Item", (states.get(region) or {}).get("revision") or {})
+def _read_revision(region: str, states: States) -> JsonMapping:
+    return cast("JsonMapping", (states.get(region) or {}).get("revision") or {})
 
 
-def _lacks_local_objects(region: str, revision: Item) -> bool:
+def _lacks_local_objects(region: str, revision: JsonMapping) -> bool:
     return "regions" in revision and revision["regions"].get(region) != revision.get("applied")
 
 

@@ -6,8 +6,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass, fields
 from typing import cast
 
+from warren.components.shared.json_types import JsonMapping
 from warren.project.suggestions import suggest_command
-from warren.recover.detection.agent_reports import Item, States
+from warren.recover.detection.agent_reports import States
 from warren.recover.detection.voters import parse_voter
 
 
@@ -52,12 +53,12 @@ class SynchronousStandby:
     without_standby: str | None
 
 
-def parse_synchronous_report(state: Item | None) -> SynchronousReport:
+def parse_synchronous_report(state: JsonMapping | None) -> SynchronousReport:
     """Reads the report of a region's agents."""
-    replication = cast("Item", (state or {}).get("replication") or {})
+    replication = cast("JsonMapping", (state or {}).get("replication") or {})
     if not isinstance(replication.get("synchronous"), dict):
         return SynchronousReport("off" if replication.get("replicas") else "unknown")
-    found: Item = replication["synchronous"]
+    found: JsonMapping = replication["synchronous"]
     return SynchronousReport(
         **{item.name: found[item.name] for item in fields(SynchronousReport) if item.name in found}
     )
@@ -79,7 +80,7 @@ def assess_synchronous_standby(
     )
 
 
-def _has_majority(state: Item | None) -> bool:
+def _has_majority(state: JsonMapping | None) -> bool:
     voter = parse_voter(state)
     return voter is not None and voter.armed and 2 * sum(voter.hears.values()) > len(voter.hears)
 

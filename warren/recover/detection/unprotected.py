@@ -10,7 +10,8 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, cast
 
-from warren.recover.detection.agent_reports import Item, States
+from warren.components.shared.json_types import JsonMapping
+from warren.recover.detection.agent_reports import States
 
 LEFT_OUT, STREAM = "left_out", "stream"
 
@@ -98,14 +99,14 @@ def find_inventory(source: str, standby: str, states: States) -> Inventory | Non
     )
 
 
-def read_own_inventory(state: Item | None, standby: str) -> Inventory | None:
+def read_own_inventory(state: JsonMapping | None, standby: str) -> Inventory | None:
     """Returns what a region's agent has counted for a standby."""
     if state is None:
         return None
     return _parse_inventory(_get_region_entry(state, "inventory", standby), state.get("now"))
 
 
-def read_received_inventory(state: Item | None, source: str) -> Inventory | None:
+def read_received_inventory(state: JsonMapping | None, source: str) -> Inventory | None:
     """Returns what a standby's agent has last received from another region."""
     if state is None:
         return None
@@ -114,16 +115,16 @@ def read_received_inventory(state: Item | None, source: str) -> Inventory | None
     )
 
 
-def list_standbys(state: Item | None) -> list[str]:
+def list_standbys(state: JsonMapping | None) -> list[str]:
     """Returns the standbys for which a region's agent counts."""
     return sorted((state or {}).get("inventory") or ())
 
 
-def _get_region_entry(state: Item, key: str, region: str) -> Any:
+def _get_region_entry(state: JsonMapping, key: str, region: str) -> Any:
     return cast("Mapping[str, Any]", state.get(key) or {}).get(region)
 
 
-def _parse_inventory(summary: Item | None, now: int | None) -> Inventory | None:
+def _parse_inventory(summary: JsonMapping | None, now: int | None) -> Inventory | None:
     if summary is None:
         return None
     rows = [

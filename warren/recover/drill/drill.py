@@ -12,8 +12,9 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path
 
-from warren.clients.stack.region import Item, LiveRegion, api_path, set_parameter
+from warren.clients.stack.region import LiveRegion, api_path, set_parameter
 from warren.components.shared.client_settings import build_client_document
+from warren.components.shared.json_types import JsonMapping
 from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
 from warren.project.polling import poll
@@ -187,7 +188,9 @@ class Drill:
                 )
         for name in (source, to):
             with LiveRegion(self._outputs, name, self._directory).management() as management:
-                queue: Item | None = management.get(api_path("queues", place.vhost, place.queue))
+                queue: JsonMapping | None = management.get(
+                    api_path("queues", place.vhost, place.queue)
+                )
             if queue is None:
                 raise WarrenError(
                     f"{name} has no queue {place.queue} in vhost {place.vhost}.",

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 
-from warren.clients.stack.region import Item
+from warren.components.shared.json_types import JsonMapping
 from warren.components.shared.legacy_hooks import import_design_modules
 from warren.components.shared.stack_outputs import LinkOutputs
 from warren.errors import WarrenError
@@ -39,13 +39,13 @@ class Design:
     name = "replication"
 
     def is_used(
-        self, links: Sequence[LinkOutputs], source: str, target: str, state: Item | None
+        self, links: Sequence[LinkOutputs], source: str, target: str, state: JsonMapping | None
     ) -> bool:
         """Whether it would deliver the messages of `source` in `target`, whose agents report `state`."""
         return is_replicated(links, source, target)
 
     def find_replica(
-        self, links: Sequence[LinkOutputs], source: str, target: str, state: Item | None
+        self, links: Sequence[LinkOutputs], source: str, target: str, state: JsonMapping | None
     ) -> Replica | None:
         """Returns the replica that a promotion restores, if it restores one."""
         return read_replica(state, source) if is_replicated(links, source, target) else None
@@ -69,12 +69,17 @@ class Design:
             read_replica(states.get(region), primary), region, primary, states, accepted
         )
 
-    def read_last_heartbeat(self, scope: PromotionScope, state: Item) -> int:
+    def read_last_heartbeat(self, scope: PromotionScope, state: JsonMapping) -> int:
         """Returns when the old primary was last heard, in milliseconds since 1970; 0 if never."""
         return (state.get("told") or {}).get(scope.source, 0)
 
     def check_failover(
-        self, scope: PromotionScope, preflight: FailoverPreflight, state: Item, *, is_open: bool
+        self,
+        scope: PromotionScope,
+        preflight: FailoverPreflight,
+        state: JsonMapping,
+        *,
+        is_open: bool,
     ) -> FailoverPreflight:
         """Adds what the standby has and lacks; `is_open` says that it serves traffic of its own."""
         replica = read_replica(state, scope.source)
@@ -131,7 +136,7 @@ def find_design(name: str) -> Design:
 
 
 def select_design(
-    links: Sequence[LinkOutputs], source: str, target: str, state: Item | None
+    links: Sequence[LinkOutputs], source: str, target: str, state: JsonMapping | None
 ) -> Design:
     """Returns the design of a promotion of `target`, whose agents report `state`."""
     return next(

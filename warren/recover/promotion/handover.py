@@ -7,7 +7,8 @@ from collections.abc import Hashable, Sequence
 from dataclasses import dataclass
 from typing import Any, cast
 
-from warren.clients.stack.region import Item, LiveRegion
+from warren.clients.stack.region import LiveRegion
+from warren.components.shared.json_types import JsonMapping
 from warren.errors import WarrenError
 from warren.project.progress import Progress
 from warren.project.suggestions import suggest_command
@@ -123,17 +124,17 @@ def _describe_wait(
     return "; ".join(part.removesuffix(".") for part in parts)
 
 
-def _list_promotions(state: Item) -> Sequence[Item]:
+def _list_promotions(state: JsonMapping) -> Sequence[JsonMapping]:
     return cast("Sequence[dict[str, Any]]", state.get("promotions") or ())
 
 
-def find_promotion(state: Item, source: str, epoch: int) -> Item:
+def find_promotion(state: JsonMapping, source: str, epoch: int) -> JsonMapping:
     """Returns what the agents have journaled of a promotion; empty if nothing."""
     records = _list_promotions(state)
     return next((one for one in records if (one["epoch"], one["from"]) == (epoch, source)), {})
 
 
-def count_late_drops(state: Item, source: str) -> int:
+def count_late_drops(state: JsonMapping, source: str) -> int:
     """Returns how many messages of `source` a region has dropped since its last promotion ended.
 
     A returned region's handover begins by itself, so most of them are dropped before any command runs.
@@ -169,7 +170,7 @@ def wait_until_handed_over(closed: LiveRegion, serving: LiveRegion, progress: Pr
     )
 
 
-def _wait_until_taken(serving: LiveRegion, source: str, progress: Progress) -> Item:
+def _wait_until_taken(serving: LiveRegion, source: str, progress: Progress) -> JsonMapping:
     """Returns the first report in which only blocked messages of a closed region are left to restore."""
     since, stopwatch = int(serving.require_agent_state()["now"]), _Stopwatch(progress)
     while True:

@@ -2,12 +2,9 @@
 
 from __future__ import annotations
 
-from typing import Any
-
+from warren.components.shared.json_types import JsonObject
 from warren.setup.importing.notes import Notes
 from warren.setup.importing.policies import NO_DELIVERY_LIMIT_POLICY
-
-Item = dict[str, Any]
 
 _API_TAGS = frozenset(("management", "policymaker", "monitoring"))
 
@@ -17,7 +14,7 @@ _OPEN_API = (
 )
 
 
-def note_application_needs(topology: Item, notes: Notes) -> None:
+def note_application_needs(topology: JsonObject, notes: Notes) -> None:
     """Notes what would stop applications at their start."""
     for name, user in topology.get("users", {}).items():
         if user["role"] == "application" and _API_TAGS & set(user.get("tags", ())):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from warren.components.shared.json_types import JsonObject
 from warren.setup.importing.helm import TEMPLATED, USERNAME, with_bitnami_keys
 from warren.setup.importing.known_keys import (
     mark_as_carried,
@@ -16,8 +17,6 @@ from warren.setup.importing.placeholders import PLACEHOLDER_REASON, drop_placeho
 from warren.setup.importing.releases import Release, is_unknown_chart
 from warren.setup.importing.source import ImportSource
 from warren.values import mapping_at
-
-Item = dict[str, Any]
 
 
 def add_chart_user(
@@ -37,7 +36,7 @@ def add_chart_user(
     if isinstance(auth.get("password"), dict | list):
         notes.add_omission("auth.password", PLACEHOLDER_REASON)
         login = {}
-    users: list[Item] = source.definitions.get("users", [])
+    users: list[JsonObject] = source.definitions.get("users", [])
     if declared := [user for user in users if user["name"] == name]:
         # RabbitMQ creates no default user where it loads definitions, and an export has the present password.
         if not declared[-1].get("password_hash") and not declared[-1].get("password"):

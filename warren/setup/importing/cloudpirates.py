@@ -2,11 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
+from warren.components.shared.json_types import JsonObject
 from warren.values import mapping_at
-
-Item = dict[str, Any]
 
 USERNAME = "admin"
 """The chart's default user."""
@@ -16,7 +13,7 @@ _OWN_KEYS = frozenset(
 )
 
 
-def is_cloudpirates(values: Item, chart: str) -> bool:
+def is_cloudpirates(values: JsonObject, chart: str) -> bool:
     """Returns whether the chart's name, or a key that Bitnami's chart lacks, says that the values are of
     this one."""
     return bool(
@@ -27,7 +24,7 @@ def is_cloudpirates(values: Item, chart: str) -> bool:
     )
 
 
-def to_bitnami_values(values: Item) -> Item:
+def to_bitnami_values(values: JsonObject) -> JsonObject:
     """Returns the values with Bitnami's keys in place of those that mean the same. Others stay."""
     translated = dict(values)
     config = translated["config"] = dict(mapping_at(values, "config"))
@@ -56,7 +53,7 @@ def to_bitnami_values(values: Item) -> Item:
     return translated
 
 
-def _translate_ingress(ingress: Item) -> Item:
+def _translate_ingress(ingress: JsonObject) -> JsonObject:
     _rename_key(ingress, "className", "ingressClassName")
     if hosts := ingress.get("hosts"):
         first = dict(hosts[0])
@@ -70,6 +67,6 @@ def _translate_ingress(ingress: Item) -> Item:
     return ingress
 
 
-def _rename_key(values: Item, old: str, new: str) -> None:
+def _rename_key(values: JsonObject, old: str, new: str) -> None:
     if old in values and not values.get(new):
         values[new] = values.pop(old)

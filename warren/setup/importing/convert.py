@@ -7,7 +7,6 @@ from collections.abc import Generator, Mapping
 from contextlib import contextmanager
 from copy import deepcopy
 from dataclasses import dataclass
-from typing import Any
 
 from warren.components.settings import parse
 from warren.components.settings.models.broker.broker import (
@@ -17,6 +16,7 @@ from warren.components.settings.models.broker.broker import (
 )
 from warren.components.settings.rules.protection import Protection, judge_protection
 from warren.components.settings.rules.topology import PERMIT
+from warren.components.shared.json_types import JsonObject
 from warren.components.shared.quantities import parse_quantity_or_zero
 from warren.project import stack_text, yaml_file
 from warren.setup.importing import (
@@ -41,8 +41,6 @@ from warren.setup.importing.users import Credential
 from warren.setup.importing.validation import has_more_values
 from warren.setup.new_project.stack import NewStackOptions, build_base_settings
 
-Item = dict[str, Any]
-
 
 @dataclass(frozen=True)
 class ImportedStack:
@@ -59,7 +57,7 @@ class ImportedStack:
         cost_report: what converted queues cost; empty without any.
     """
 
-    values: Item
+    values: JsonObject
     text: str
     secrets: Mapping[str, Credential]
     logins: Mapping[str, str]
@@ -131,8 +129,12 @@ def convert_to_stack(
 
 
 def _assemble_values(
-    source: ImportSource, target: NewStackOptions, topology: Item, broker: Item, notes: Notes
-) -> Item:
+    source: ImportSource,
+    target: NewStackOptions,
+    topology: JsonObject,
+    broker: JsonObject,
+    notes: Notes,
+) -> JsonObject:
     """Returns the stack's values, not yet validated."""
     vhosts = topology.get("vhosts", {})
     _add_topology_requirements(vhosts, broker, notes)
@@ -167,7 +169,7 @@ def _assemble_values(
 
 
 def _add_dr_settings(
-    values: Item, source: ImportSource, stack: str, notes: Notes, *, has_plugin: bool
+    values: JsonObject, source: ImportSource, stack: str, notes: Notes, *, has_plugin: bool
 ) -> list[str]:
     """Drops invalid values and chooses what standbys get. Returns why queues can't be replicated."""
     # First without links, whose rules would remove what the standby can't copy or fence.
@@ -188,7 +190,7 @@ def _add_dr_settings(
 
 
 @contextmanager
-def _without_conversion(topology: Item) -> Generator[None]:
+def _without_conversion(topology: JsonObject) -> Generator[None]:
     """Turns off, for a while, the keys that are invalid until `dr.replicate` is chosen."""
     defaults = {"convert_classic_queues": False, "converted": False, "max_priority": None}
     chosen = [
@@ -204,11 +206,11 @@ def _without_conversion(topology: Item) -> Generator[None]:
         item[key] = value
 
 
-def _describe_size(values: Item) -> str:
+def _describe_size(values: JsonObject) -> str:
     return "{queues} queues and {bindings} bindings".format_map(_count_objects(values))
 
 
-def _count_objects(values: Item) -> dict[str, int]:
+def _count_objects(values: JsonObject) -> dict[str, int]:
     topology = values.get("topology", {})
     counts = {key: len(topology.get(key, ())) for key in ("vhosts", "users")}
     for section in ("exchanges", "queues", "bindings", "policies"):
@@ -216,9 +218,11 @@ def _count_objects(values: Item) -> dict[str, int]:
     return counts
 
 
-def _add_topology_requirements(vhosts: Mapping[str, Item], broker: Item, notes: Notes) -> None:
+def _add_topology_requirements(
+    vhosts: Mapping[str, JsonObject], broker: JsonObject, notes: Notes
+) -> None:
     """Adds the plugins and keys of rabbitmq.conf that the topology needs."""
-    keys: Item = {}
+    keys: JsonObject = {}
     if any(note.loc[3:] == ("queues",) for note in notes.entries):
         keys[RELAXED_REDECLARATION_KEY] = True
     if any("durable" in item for v in vhosts.values() for item in v.get("queues", {}).values()):
@@ -238,7 +242,7 @@ def _add_topology_requirements(vhosts: Mapping[str, Item], broker: Item, notes: 
 
 
 def _permit_master_locator(
-    source: ImportSource, vhosts: Mapping[str, Item], broker: Item, notes: Notes
+    source: ImportSource, vhosts: Mapping[str, JsonObject], broker: JsonObject, notes: Notes
 ) -> None:
     """Permits the deprecated argument, unless the plugin drops it from all declarations that have it."""
     if any(
@@ -254,7 +258,7 @@ def _permit_master_locator(
         )
 
 
-def _raise_small_storage(broker: Item, notes: Notes) -> None:
+def _raise_small_storage(broker: JsonObject, notes: Notes) -> None:
     """Enlarges a volume that has no room for two write-ahead logs, one written and one being flushed."""
     default = Broker()
     storage = broker.get("storage", default.storage)
@@ -272,7 +276,7 @@ def _raise_small_storage(broker: Item, notes: Notes) -> None:
         )
 
 
-def _drop_service_type(broker: Item, target: NewStackOptions, notes: Notes) -> None:
+def _drop_service_type(broker: JsonObject, target: NewStackOptions, notes: Notes) -> None:
     """Removes a Service type where the clusters, or the links between them, decide it."""
     if target.clusters or target.service_type or len(target.contexts) > 1:
         kind = broker.get("service", {}).pop("type", "LoadBalancer")

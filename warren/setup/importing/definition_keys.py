@@ -3,12 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from typing import Any
 
+from warren.components.shared.json_types import JsonObject
 from warren.setup.importing.known_keys import KnownKeys, mark_as_carried, note_unconverted_keys
 from warren.setup.importing.notes import Notes
-
-Item = dict[str, Any]
 
 _VHOST_METADATA = mark_as_carried("description", "tags", "default_queue_type")
 _VHOST_LIMITS = mark_as_carried("max-connections", "max-queues")
@@ -52,9 +50,9 @@ _IDENTITIES = {
 """The keys that identify an item; vhost and name in other sections. Bindings replace nothing."""
 
 
-def select_items(section: str, items: Iterable[Item], notes: Notes) -> list[Item]:
+def select_items(section: str, items: Iterable[JsonObject], notes: Notes) -> list[JsonObject]:
     """Returns the last item of each name in a section. Notes the earlier ones, and all unknown keys."""
-    selected: dict[object, Item] = {}
+    selected: dict[object, JsonObject] = {}
     keys = _IDENTITIES.get(section, ("vhost", "name"))
     for number, item in enumerate(items):
         name = item.get("name", item.get("user", item.get("source")))

@@ -7,6 +7,7 @@ from typing import Any, cast
 
 from warren.components.settings.models.topology.parameters import UPSTREAM_KEY
 from warren.components.settings.models.topology.vhost import BUILT_IN_EXCHANGE_TYPES
+from warren.components.shared.json_types import JsonObject
 from warren.errors import WarrenError
 from warren.setup.importing import external
 from warren.setup.importing.definition_keys import select_items
@@ -19,8 +20,6 @@ from warren.setup.importing.references import declare_missing_exchanges
 from warren.setup.importing.upstream_sets import UPSTREAM_SET, UpstreamSets
 from warren.setup.importing.users import Credential, convert_limits, convert_users, parse_tags
 from warren.values import mapping_at
-
-Item = dict[str, Any]
 
 SECTIONS = (
     *("vhosts", "users", "permissions", "topic_permissions", "parameters", "global_parameters"),
@@ -42,7 +41,7 @@ _OWN_PARAMETERS = ("cluster_name", "internal_cluster_id", "cluster_tags", "warre
 """Global parameters that each cluster makes for itself."""
 
 
-def section_items(document: Mapping[str, Any], section: str) -> Iterator[Item]:
+def section_items(document: Mapping[str, Any], section: str) -> Iterator[JsonObject]:
     """Yields the items of a section.
 
     Raises:
@@ -55,7 +54,7 @@ def section_items(document: Mapping[str, Any], section: str) -> Iterator[Item]:
             "Export the definitions again: rabbitmqctl export_definitions FILE.",
             2,
         )
-    yield from cast("list[Item]", entries)
+    yield from cast("list[JsonObject]", entries)
 
 
 def convert_topology(
@@ -65,7 +64,7 @@ def convert_topology(
     default_type: str | None,
     *,
     has_plugin: bool,
-) -> tuple[Item, dict[str, Credential]]:
+) -> tuple[JsonObject, dict[str, Credential]]:
     """Returns the settings under `warren:topology`, and the users' credentials by name.
 
     Args:
@@ -166,7 +165,7 @@ def _note_unexpected_content(document: Mapping[str, Any], notes: Notes) -> None:
         )
 
 
-def _convert_vhosts(document: Mapping[str, Any], notes: Notes) -> dict[str, Item]:
+def _convert_vhosts(document: Mapping[str, Any], notes: Notes) -> dict[str, JsonObject]:
     """Returns the declared vhosts, and those that only their objects name."""
     vhosts = {item["name"]: _convert_vhost_metadata(item, notes) for item in document["vhosts"]}
     # RabbitMQ creates the vhost `/` unless it loads others.
@@ -182,7 +181,7 @@ def _convert_vhosts(document: Mapping[str, Any], notes: Notes) -> dict[str, Item
     return vhosts
 
 
-def _is_built_in(exchange: Item, notes: Notes) -> bool:
+def _is_built_in(exchange: JsonObject, notes: Notes) -> bool:
     """Returns whether each vhost has this exchange anyway, and notes if the file's differs."""
     name = exchange["name"]
     if name and name not in BUILT_IN_EXCHANGE_TYPES:
@@ -197,7 +196,7 @@ def _is_built_in(exchange: Item, notes: Notes) -> bool:
     return True
 
 
-def _is_implicit(binding: Item, notes: Notes) -> bool:
+def _is_implicit(binding: JsonObject, notes: Notes) -> bool:
     """Returns whether a binding is of the default exchange, and notes if RabbitMQ does not make it."""
     queue = binding["destination"]
     if not binding["source"] and _convert_binding(binding) != {
@@ -212,20 +211,20 @@ def _is_implicit(binding: Item, notes: Notes) -> bool:
     return not binding["source"]
 
 
-def _vhost_of(item: Item) -> str:
+def _vhost_of(item: JsonObject) -> str:
     # The definitions of one vhost do not name it.
     return str(item.get("vhost", "/"))
 
 
-def _group_by_vhost(document: Mapping[str, Any], section: str) -> dict[str, list[Item]]:
-    groups: dict[str, list[Item]] = {}
+def _group_by_vhost(document: Mapping[str, Any], section: str) -> dict[str, list[JsonObject]]:
+    groups: dict[str, list[JsonObject]] = {}
     for item in section_items(document, section):
         groups.setdefault(_vhost_of(item), []).append(item)
     return groups
 
 
-def _convert_exchange(item: Item) -> Item:
-    settings: Item = {"type": item.get("type", "direct")}
+def _convert_exchange(item: JsonObject) -> JsonObject:
+    settings: JsonObject = {"type": item.get("type", "direct")}
     if item.get("durable") is False:
         settings["durable"] = False
     for key in ("auto_delete", "internal"):
@@ -237,9 +236,9 @@ def _convert_exchange(item: Item) -> Item:
     return settings | ({"arguments": arguments} if arguments else {})
 
 
-def _convert_binding(item: Item) -> Item:
+def _convert_binding(item: JsonObject) -> JsonObject:
     to = "to_exchange" if item.get("destination_type") == "exchange" else "queue"
-    settings: Item = {
+    settings: JsonObject = {
         "exchange": item["source"],
         to: item.get("destination"),
         "routing_key": item.get("routing_key", ""),
@@ -247,9 +246,9 @@ def _convert_binding(item: Item) -> Item:
     return settings | ({"arguments": dict(item["arguments"])} if item.get("arguments") else {})
 
 
-def _convert_vhost_metadata(item: Item, notes: Notes) -> Item:
+def _convert_vhost_metadata(item: JsonObject, notes: Notes) -> JsonObject:
     """Returns a vhost's own settings. Old exports have them beside `metadata`."""
-    vhost: Item = {}
+    vhost: JsonObject = {}
     path = f"vhosts['{item['name']}']."
     inner = {key: value for key, value in item.get("metadata", {}).items() if not is_empty(value)}
     note_replaced_values(item, inner, path, notes)
@@ -268,7 +267,9 @@ def _convert_vhost_metadata(item: Item, notes: Notes) -> Item:
     return vhost
 
 
-def _add_vhost_limits(name: str, vhost: Item, parameters: list[Item], notes: Notes) -> None:
+def _add_vhost_limits(
+    name: str, vhost: JsonObject, parameters: list[JsonObject], notes: Notes
+) -> None:
     for item in parameters:
         if item.get("component") == "vhost-limits":
             limits = convert_limits(item.get("value"), _VHOST_LIMITS)
@@ -279,7 +280,7 @@ def _add_vhost_limits(name: str, vhost: Item, parameters: list[Item], notes: Not
             vhost["limits"] = limits
 
 
-def _note_unsupported_parameters(parameters: list[Item], vhost: str, notes: Notes) -> None:
+def _note_unsupported_parameters(parameters: list[JsonObject], vhost: str, notes: Notes) -> None:
     for item in parameters:
         component, name = item.get("component"), item.get("name")
         if component not in _COMPONENTS:

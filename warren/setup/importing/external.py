@@ -7,17 +7,16 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
-from typing import Any, cast
+from typing import cast
 from urllib.parse import unquote
 
 from warren.components.settings.models.topology.parameters import UPSTREAM_KEY
 from warren.components.settings.validation.model import Loc
+from warren.components.shared.json_types import JsonObject
 from warren.setup.importing.external_clusters import ExternalClusters
 from warren.setup.importing.known_keys import is_empty
 from warren.setup.importing.notes import Notes
 from warren.setup.importing.uris import Endpoint, LeftOutError, convert_uris
-
-Item = dict[str, Any]
 
 _ADDRESS = re.compile(
     r"(?:/queues?/|/amq/queue/)?(?P<queue>[^/]+)|/exchanges?/(?P<exchange>[^/]+)(?:/(?P<routing_key>.*))?"
@@ -64,22 +63,22 @@ _FIXED_VALUES = {
 
 
 def convert_parameters(
-    vhost_parameters: Sequence[Item], loc: Loc, clusters: ExternalClusters, notes: Notes
-) -> Item:
+    vhost_parameters: Sequence[JsonObject], loc: Loc, clusters: ExternalClusters, notes: Notes
+) -> JsonObject:
     """Converts a vhost's runtime parameters to its settings `shovels` and `upstreams`.
 
     Args:
         loc: the vhost's path in the settings.
         clusters: collects the external clusters.
     """
-    result: Item = {}
+    result: JsonObject = {}
     for component, section, convert in (
         ("shovel", "shovels", _convert_shovel),
         (UPSTREAM_KEY, "upstreams", _convert_upstream),
     ):
         for item in (item for item in vhost_parameters if item.get("component") == component):
             name, given = str(item.get("name")), item.get("value")
-            value = dict(cast("Item", given)) if isinstance(given, dict) else {}
+            value = dict(cast("JsonObject", given)) if isinstance(given, dict) else {}
             parameter_loc = (*loc, section, name)
             description = f"{component} '{name}' in vhost '{loc[2]}'"
             try:
@@ -99,7 +98,7 @@ def convert_parameters(
     return result
 
 
-def _note_remaining_keys(value: Item, description: str, loc: Loc, notes: Notes) -> None:
+def _note_remaining_keys(value: JsonObject, description: str, loc: Loc, notes: Notes) -> None:
     for key, given in value.items():
         if key not in _FIXED_VALUES and not is_empty(given):
             notes.add_omission(
@@ -111,9 +110,9 @@ def _note_remaining_keys(value: Item, description: str, loc: Loc, notes: Notes) 
             notes.add_change(loc, f"with {key} {fixed}, which warren always sets")
 
 
-def _pop_settings(value: Item, keys: Mapping[str, str]) -> Item:
+def _pop_settings(value: JsonObject, keys: Mapping[str, str]) -> JsonObject:
     """Removes `keys` from `value`, and returns those that differ from the default as settings."""
-    settings: Item = {}
+    settings: JsonObject = {}
     for key, setting in keys.items():
         given = value.get(key)
         # A prefetch of 0 is unlimited, which no setting can say.
@@ -123,7 +122,7 @@ def _pop_settings(value: Item, keys: Mapping[str, str]) -> Item:
     return {setting: given for setting, given in settings.items() if given is not False}
 
 
-def _pop_durations(value: Item, *keys: str) -> Item:
+def _pop_durations(value: JsonObject, *keys: str) -> JsonObject:
     settings = {
         key.replace("-", "_"): f"{value.pop(key)}{_DURATIONS[key]}"
         for key in keys
@@ -132,7 +131,9 @@ def _pop_durations(value: Item, *keys: str) -> Item:
     return {key: text for key, text in settings.items() if (key, text) != ("reconnect_delay", "5s")}
 
 
-def _convert_shovel(value: Item, loc: Loc, clusters: ExternalClusters, notes: Notes) -> Item:
+def _convert_shovel(
+    value: JsonObject, loc: Loc, clusters: ExternalClusters, notes: Notes
+) -> JsonObject:
     if [value.pop(key, "never") for key in ("src-delete-after", "delete-after")] != ["never"] * 2:
         raise LeftOutError("it deletes itself when it is done; let it finish in the old cluster")
     source, destination = (
@@ -155,8 +156,8 @@ def _convert_shovel(value: Item, loc: Loc, clusters: ExternalClusters, notes: No
 
 
 def _convert_shovel_end(
-    value: Item, side: str, loc: Loc, clusters: ExternalClusters, notes: Notes
-) -> Item:
+    value: JsonObject, side: str, loc: Loc, clusters: ExternalClusters, notes: Notes
+) -> JsonObject:
     protocol = value.pop(f"{side}-protocol", None) or "amqp091"
     if protocol not in ("amqp091", "amqp10"):
         notes.add_change(loc, f"with {side}-protocol amqp091 instead of {protocol}")
@@ -181,7 +182,7 @@ def _convert_shovel_end(
     return place | ({"routing_key": ""} if match["exchange"] else {}) | named
 
 
-def _pop_queue_or_exchange(value: Item, side: str) -> Item:
+def _pop_queue_or_exchange(value: JsonObject, side: str) -> JsonObject:
     queue, exchange, key = (
         value.pop(f"{side}-{name}", None) for name in ("queue", "exchange", "exchange-key")
     )
@@ -195,7 +196,9 @@ def _pop_queue_or_exchange(value: Item, side: str) -> Item:
     return settings | ({"routing_key": key} if key or (exchange and key == "") else {})
 
 
-def _convert_upstream(value: Item, loc: Loc, clusters: ExternalClusters, notes: Notes) -> Item:
+def _convert_upstream(
+    value: JsonObject, loc: Loc, clusters: ExternalClusters, notes: Notes
+) -> JsonObject:
     endpoint = convert_uris(value.pop("uri", None), loc, clusters, notes)
     return {
         **_endpoint_settings(endpoint, str(loc[2]), loc),
@@ -204,7 +207,7 @@ def _convert_upstream(value: Item, loc: Loc, clusters: ExternalClusters, notes: 
     }
 
 
-def _endpoint_settings(endpoint: Endpoint, default_vhost: str, loc: Loc) -> Item:
+def _endpoint_settings(endpoint: Endpoint, default_vhost: str, loc: Loc) -> JsonObject:
     """Returns the settings `external` and `vhost`, where they differ from their defaults."""
     vhost = endpoint.vhost or default_vhost
     settings = {"external": endpoint.external, "vhost": None if vhost == loc[2] else vhost}

@@ -4,9 +4,8 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass, field
-from typing import Any
 
-Item = dict[str, Any]
+from warren.components.shared.json_types import JsonObject
 
 _LOOPBACK = ("localhost", "127.0.0.1", "::1")
 
@@ -49,12 +48,12 @@ class ExternalClusters:
         passwords: the password for each cluster that has a user, by its name.
     """
 
-    settings: dict[str, Item] = field(default_factory=dict[str, Item])
+    settings: dict[str, JsonObject] = field(default_factory=dict[str, JsonObject])
     passwords: dict[str, str] = field(default_factory=dict[str, str])
     own: OwnAddresses = field(default_factory=OwnAddresses)
     _identities: dict[str, object] = field(default_factory=dict[str, object])
 
-    def add(self, name: str, cluster: Item, password: str | None, files: object = ()) -> str:
+    def add(self, name: str, cluster: JsonObject, password: str | None, files: object = ()) -> str:
         """Adds a cluster unless it is there; returns its name, which has a number if `name` is taken.
 
         Another password, certificate or CA makes another cluster, since each cluster has one of each.

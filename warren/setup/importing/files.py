@@ -8,8 +8,8 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from functools import reduce
 from pathlib import Path, PureWindowsPath
-from typing import Any
 
+from warren.components.shared.json_types import JsonObject
 from warren.errors import WarrenError
 from warren.setup.importing import configuration, helm, operators, placeholders, releases
 from warren.setup.importing.chart_user import add_chart_user
@@ -28,8 +28,6 @@ from warren.setup.importing.parsing import (
 )
 from warren.setup.importing.source import ImportSource
 
-Item = dict[str, Any]
-
 _PLUGINS = re.compile(r"\s*\[([\w\s,]*)\]\s*\.\s*")
 """Matches the content of `enabled_plugins`."""
 
@@ -46,7 +44,7 @@ class _File:
 
     path: Path
     text: str
-    documents: list[Item] | None
+    documents: list[JsonObject] | None
 
 
 def read_file(file: Path, source: ImportSource, notes: Notes) -> str:
@@ -211,13 +209,13 @@ def _add_file_content(
     return ", ".join(kinds)
 
 
-def _parse_values(text: str, file: Path) -> Item:
+def _parse_values(text: str, file: Path) -> JsonObject:
     return reduce(
         releases.merge_values, normalize_documents(parse_yaml_mappings(text, file), file), {}
     )
 
 
-def _read_values_file(path: str, release: Path) -> Item | None:
+def _read_values_file(path: str, release: Path) -> JsonObject | None:
     """Returns the Helm values in a file that a release names; None if there is no such file."""
     file = release.parent / path
     try:

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import json
 import re
-from typing import Any
 
+from warren.components.shared.json_types import JsonObject
 from warren.setup.importing import (
     cloudpirates,
     configuration,
@@ -28,8 +28,6 @@ from warren.setup.importing.releases import Release, is_unknown_chart, merge_val
 from warren.setup.importing.source import ImportSource
 from warren.setup.importing.templates import render_configuration, render_values
 from warren.values import mapping_at, value_at
-
-Item = dict[str, Any]
 
 _PORT_KEYS = mark_as_carried("name", "port", "targetPort", "containerPort")
 
@@ -165,8 +163,8 @@ def convert_release(
     note_unconverted_keys(active, KNOWN_KEYS, "", notes)
 
 
-def _convert_storage(values: Item, source: ImportSource, notes: Notes) -> None:
-    persistence: Item = values.get("persistence") or {}
+def _convert_storage(values: JsonObject, source: ImportSource, notes: Notes) -> None:
+    persistence: JsonObject = values.get("persistence") or {}
     if persistence.get("size"):
         source.broker["storage"] = str(persistence["size"])
     if persistence.get("enabled") is False:
@@ -182,7 +180,7 @@ def _convert_storage(values: Item, source: ImportSource, notes: Notes) -> None:
             notes.add_omission(path, f"the storage class is {source.storage_class}")
 
 
-def _convert_memory_watermark(watermark: Item, source: ImportSource, notes: Notes) -> None:
+def _convert_memory_watermark(watermark: JsonObject, source: ImportSource, notes: Notes) -> None:
     if not watermark.get("enabled", "value" in watermark):
         note_disabled_keys(watermark, "memoryHighWatermark", notes)
         return
@@ -192,7 +190,7 @@ def _convert_memory_watermark(watermark: Item, source: ImportSource, notes: Note
     note_unconverted_keys(watermark, known, "memoryHighWatermark.", notes)
 
 
-def _convert_extra_ports(values: Item, source: ImportSource, notes: Notes) -> None:
+def _convert_extra_ports(values: JsonObject, source: ImportSource, notes: Notes) -> None:
     container_ports = {
         item.get("name"): item.get("containerPort")
         for item in values.get("extraContainerPorts") or ()
@@ -211,7 +209,7 @@ def _convert_extra_ports(values: Item, source: ImportSource, notes: Notes) -> No
             )
 
 
-def with_bitnami_keys(release: Release) -> tuple[Item, str]:
+def with_bitnami_keys(release: Release) -> tuple[JsonObject, str]:
     """Returns the values with Bitnami's keys, and the default user of their chart."""
     given = {key: value for key, value in release.values.items() if key != "sops"}
     if cloudpirates.is_cloudpirates(given, release.chart):
@@ -219,7 +217,7 @@ def with_bitnami_keys(release: Release) -> tuple[Item, str]:
     return given, USERNAME
 
 
-def _apply_chart_defaults(values: Item, broker: Item, notes: Notes) -> None:
+def _apply_chart_defaults(values: JsonObject, broker: JsonObject, notes: Notes) -> None:
     if values.get("replicaCount") is None and "replicas" not in broker:
         broker["replicas"] = _DEFAULTS["replicaCount"]
         notes.add_change(("broker", "replicas"), "the chart's default; write 3 for production")
@@ -228,7 +226,7 @@ def _apply_chart_defaults(values: Item, broker: Item, notes: Notes) -> None:
         notes.add_change(("broker", "storage"), "the chart's default")
 
 
-def _convert_pod_values(values: Item, broker: Item, notes: Notes) -> None:
+def _convert_pod_values(values: JsonObject, broker: JsonObject, notes: Notes) -> None:
     for key in ("annotations", "labels"):
         for values_key in (f"common{key.title()}", f"pod{key.title()}"):
             kubernetes_fields.add_pod_entries(
@@ -255,7 +253,7 @@ def _convert_pod_values(values: Item, broker: Item, notes: Notes) -> None:
     kubernetes_fields.convert_security_context(merged, "securityContext", broker, notes)
 
 
-def _convert_tls(tls: Item, broker: Item, notes: Notes) -> None:
+def _convert_tls(tls: JsonObject, broker: JsonObject, notes: Notes) -> None:
     if not tls.get("enabled"):
         if tls:
             notes.add_omission("auth.tls", "clients always connect by TLS: docs/security.md")
@@ -281,7 +279,11 @@ def _convert_tls(tls: Item, broker: Item, notes: Notes) -> None:
 
 
 def _add_definitions(
-    values: Item, context: Item, manifests: Manifests, source: ImportSource, notes: Notes
+    values: JsonObject,
+    context: JsonObject,
+    manifests: Manifests,
+    source: ImportSource,
+    notes: Notes,
 ) -> None:
     """Adds the definitions in the values, and in the Secrets and ConfigMaps that these create or name."""
     texts = {

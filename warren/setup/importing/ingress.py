@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import copy
-from typing import Any
 
 from warren.components.settings.validation.open_ranges import is_public
+from warren.components.shared.json_types import JsonObject
 from warren.setup.importing import kubernetes_fields
 from warren.setup.importing.known_keys import (
     mark_as_carried,
@@ -14,8 +14,6 @@ from warren.setup.importing.known_keys import (
 )
 from warren.setup.importing.logins import PRIVATE_RANGES
 from warren.setup.importing.notes import Notes
-
-Item = dict[str, Any]
 
 _NGINX = "nginx.ingress.kubernetes.io"
 _CONVERTED_KEYS = (
@@ -29,7 +27,7 @@ _CONVERTED_KEYS = (
 )
 
 
-def convert_ingress(ingress: Item, notes: Notes) -> Item:
+def convert_ingress(ingress: JsonObject, notes: Notes) -> JsonObject:
     """Converts the values under `ingress`; the result is empty if it is not enabled."""
     if not ingress.get("enabled"):
         note_disabled_keys(ingress, "ingress", notes)
@@ -72,7 +70,7 @@ def convert_ingress(ingress: Item, notes: Notes) -> Item:
     return {key: value for key, value in settings.items() if value}
 
 
-def add_ingress_to_regions(management: Item, values: Item, notes: Notes) -> None:
+def add_ingress_to_regions(management: JsonObject, values: JsonObject, notes: Notes) -> None:
     """Gives each region in the stack's `values` the Ingress; the primary keeps its host name."""
     clients = values["broker"]["service"]["allowed_sources"]
     for name, region in values["regions"].items():

@@ -9,9 +9,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, TypeAlias
 
+from warren.components.shared.json_types import JsonObject
 from warren.setup.importing.notes import Notes
-
-Item = dict[str, Any]
 
 KnownKeys: TypeAlias = Mapping[str, "str | KnownKeys"]
 """By key: `CARRIED`, why the key is left out, or the known keys of its mapping or of its list's items."""
@@ -54,13 +53,13 @@ def note_unconverted_keys(values: Any, known: KnownKeys, path: str, notes: Notes
         notes.add_omission(path.removesuffix("."), "it is not a mapping")
 
 
-def note_disabled_keys(section: Item, path: str, notes: Notes) -> None:
+def note_disabled_keys(section: JsonObject, path: str, notes: Notes) -> None:
     """Notes a section of a chart's values that has settings, and is not enabled."""
     if not is_empty({key: value for key, value in section.items() if key != "enabled"}):
         notes.add_omission(path, "the chart ignores it without enabled: true")
 
 
-def note_replaced_values(earlier: Item, later: Item, path: str, notes: Notes) -> None:
+def note_replaced_values(earlier: JsonObject, later: JsonObject, path: str, notes: Notes) -> None:
     """Notes each value of `earlier` for which `later` has another one."""
     for key, value in later.items():
         before = earlier.get(key)

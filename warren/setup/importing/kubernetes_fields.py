@@ -7,6 +7,7 @@ from typing import Any
 
 from warren.components.settings.models.broker.certificates import is_own_secret
 from warren.components.settings.validation.credentials import is_credential
+from warren.components.shared.json_types import JsonObject
 from warren.setup.importing.known_keys import (
     KnownKeys,
     mark_as_carried,
@@ -17,8 +18,6 @@ from warren.setup.importing.notes import Notes
 from warren.setup.importing.placeholders import is_placeholder
 from warren.setup.importing.scraping import drop_unserved_targets
 from warren.values import mapping_at
-
-Item = dict[str, Any]
 
 _IDS = {
     "runAsUser": "run_as_user",
@@ -39,7 +38,7 @@ _IMAGE_USER = 999
 """The user of RabbitMQ's official image."""
 
 
-def convert_resources(requirements: Any, broker: Item, notes: Notes) -> None:
+def convert_resources(requirements: Any, broker: JsonObject, notes: Notes) -> None:
     """Sets the CPU and memory of `broker`."""
     note_unconverted_keys(requirements, _RESOURCE_KEYS, "resources.", notes)
     if not isinstance(requirements, dict):
@@ -59,7 +58,7 @@ def convert_resources(requirements: Any, broker: Item, notes: Notes) -> None:
         )
 
 
-def convert_replicas(count: Any, broker: Item, notes: Notes) -> None:
+def convert_replicas(count: Any, broker: JsonObject, notes: Notes) -> None:
     """Sets the number of brokers, rounded up to an odd one."""
     if count is None:
         return
@@ -78,7 +77,7 @@ def convert_replicas(count: Any, broker: Item, notes: Notes) -> None:
         )
 
 
-def convert_placement(pod: Item, broker: Item) -> None:
+def convert_placement(pod: JsonObject, broker: JsonObject) -> None:
     """Sets the node selector, tolerations and priority class of `broker`."""
     settings = {
         "node_selector": pod.get("nodeSelector"),
@@ -89,7 +88,7 @@ def convert_placement(pod: Item, broker: Item) -> None:
         broker["placement"] = {**broker.get("placement", {}), **settings}
 
 
-def convert_service(spec: Any, broker: Item, notes: Notes, more: KnownKeys) -> None:
+def convert_service(spec: Any, broker: JsonObject, notes: Notes, more: KnownKeys) -> None:
     """Sets the type, annotations and allowed sources of the brokers' Service.
 
     Args:
@@ -113,7 +112,7 @@ def convert_service(spec: Any, broker: Item, notes: Notes, more: KnownKeys) -> N
     note_unconverted_keys(spec, known, "service.", notes)
 
 
-def add_pod_entries(key: str, values: Any, path: str, broker: Item, notes: Notes) -> None:
+def add_pod_entries(key: str, values: Any, path: str, broker: JsonObject, notes: Notes) -> None:
     """Adds entries to `broker.pods`, without secrets and templates.
 
     Args:
@@ -128,12 +127,12 @@ def add_pod_entries(key: str, values: Any, path: str, broker: Item, notes: Notes
         entries.update(usable)
 
 
-def usable_entries(values: Any, path: str, setting: str, notes: Notes) -> Item:
+def usable_entries(values: Any, path: str, setting: str, notes: Notes) -> JsonObject:
     """Returns the entries that are neither secrets nor templates, and notes the others.
 
     `path` is their path in the imported file, and `setting` the one in the stack file.
     """
-    usable: Item = {}
+    usable: JsonObject = {}
     if values and not isinstance(values, dict):
         notes.add_omission(path, f"it is not a mapping; write {setting}")
     for name, given in mapping_at(values).items():
@@ -154,13 +153,13 @@ def usable_entries(values: Any, path: str, setting: str, notes: Notes) -> Item:
     return usable
 
 
-def convert_environment(variables: Any, path: str, broker: Item, notes: Notes) -> None:
+def convert_environment(variables: Any, path: str, broker: JsonObject, notes: Notes) -> None:
     """Converts a container's `env` to `broker.pods.env`."""
     if not isinstance(variables, list):
         if variables:
             notes.add_omission(path, "it is not a list; write broker.pods.env")
         return
-    values: Item = {}
+    values: JsonObject = {}
     for item in map(mapping_at, variables):
         name, source = str(item.get("name", "")), mapping_at(item, "valueFrom")
         note_unconverted_keys(item, _VARIABLE_KEYS, f"{path}: {name}.", notes)
@@ -186,7 +185,9 @@ def convert_environment(variables: Any, path: str, broker: Item, notes: Notes) -
     add_pod_entries("env", values, path, broker, notes)
 
 
-def convert_security_context(context: Item, path: str, broker: Item, notes: Notes) -> None:
+def convert_security_context(
+    context: JsonObject, path: str, broker: JsonObject, notes: Notes
+) -> None:
     """Sets user and groups from the merged security contexts of a pod and its container."""
     ids = {ours: context[key] for key, ours in _IDS.items() if context.get(key) not in (None, [])}
     if ids.get("run_as_user") == 0:
@@ -200,7 +201,7 @@ def convert_security_context(context: Item, path: str, broker: Item, notes: Note
     note_unconverted_keys(context, fixed | dict.fromkeys(("enabled", *_IDS), ""), f"{path}.", notes)
 
 
-def use_platform_ids(broker: Item, notes: Notes) -> None:
+def use_platform_ids(broker: JsonObject, notes: Notes) -> None:
     """Leaves user and groups to the cluster."""
     broker.setdefault("pods", {})["security_context"] = "platform"
     notes.add_change(
@@ -209,7 +210,7 @@ def use_platform_ids(broker: Item, notes: Notes) -> None:
     )
 
 
-def convert_certificate(secret: Any, broker: Item, notes: Notes) -> None:
+def convert_certificate(secret: Any, broker: JsonObject, notes: Notes) -> None:
     """Sets the Secret with the server certificate, if one is named."""
     if not secret:
         return
@@ -222,7 +223,7 @@ def convert_certificate(secret: Any, broker: Item, notes: Notes) -> None:
     )
 
 
-def convert_client_ca(secret: Any, broker: Item, notes: Notes) -> None:
+def convert_client_ca(secret: Any, broker: JsonObject, notes: Notes) -> None:
     """Sets the Secret with the CA of client certificates, if one is named."""
     if not secret:
         return

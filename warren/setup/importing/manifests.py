@@ -6,17 +6,16 @@ import base64
 from collections.abc import Collection, Iterable
 from typing import Any
 
+from warren.components.shared.json_types import JsonObject
 from warren.errors import WarrenError
 from warren.setup.importing.notes import Notes
 from warren.setup.importing.placeholders import is_placeholder
 from warren.values import mapping_at
 
-Item = dict[str, Any]
-
 _CLUSTER = "RabbitmqCluster"
 
 
-def is_manifest(document: Item) -> bool:
+def is_manifest(document: JsonObject) -> bool:
     """Returns whether a YAML document is an object of Kubernetes."""
     return "apiVersion" in document and "kind" in document
 
@@ -24,8 +23,8 @@ def is_manifest(document: Item) -> bool:
 class Manifests:
     """Finds objects by kind, name and namespace, and remembers which ones were used."""
 
-    def __init__(self, documents: Iterable[Item]) -> None:
-        self._objects: dict[tuple[str, str], list[Item]] = {}
+    def __init__(self, documents: Iterable[JsonObject]) -> None:
+        self._objects: dict[tuple[str, str], list[JsonObject]] = {}
         for item in filter(is_manifest, documents):
             namesakes = self._objects.setdefault(_identity(item), [])
             if item not in namesakes:
@@ -36,11 +35,11 @@ class Manifests:
             (items[0] for (kind, _), items in self._objects.items() if kind == _CLUSTER), None
         )
 
-    def mark_used(self, item: Item) -> None:
+    def mark_used(self, item: JsonObject) -> None:
         """Marks an object as imported, or as reported."""
         self._used |= {id(one) for one in self._objects.get(_identity(item), ()) if one == item}
 
-    def find(self, kind: str, name: Any, referrer: Item | None = None) -> Item:
+    def find(self, kind: str, name: Any, referrer: JsonObject | None = None) -> JsonObject:
         """Returns an object in the namespace of the one that refers to it; empty if no file has it.
 
         An object without a namespace is in any. Of several in one namespace, the last counts.
@@ -64,7 +63,7 @@ class Manifests:
         self,
         kind: str,
         name: Any,
-        referrer: Item | None = None,
+        referrer: JsonObject | None = None,
         keys: Collection[str] | None = None,
     ) -> dict[str, Any]:
         """Returns the entries of a Secret or ConfigMap, found as by `find`; none if no file has it.
@@ -86,7 +85,7 @@ class Manifests:
             }
         return data | mapping_at(manifest, "stringData")
 
-    def find_other_cluster(self, item: Item) -> str:
+    def find_other_cluster(self, item: JsonObject) -> str:
         """Returns the RabbitmqCluster that an object is or belongs to, if the files have it besides the
         first one; otherwise ""."""
         reference = mapping_at(item, "spec", "rabbitmqClusterReference")
@@ -121,13 +120,13 @@ class Manifests:
                 )
 
 
-def _identity(item: Item) -> tuple[str, str]:
+def _identity(item: JsonObject) -> tuple[str, str]:
     return str(item.get("kind")), str(mapping_at(item, "metadata").get("name") or "")
 
 
-def _namespace(item: Item | None) -> str:
+def _namespace(item: JsonObject | None) -> str:
     return str(mapping_at(item, "metadata").get("namespace") or "")
 
 
-def _is_in_namespace(item: Item, namespace: str) -> bool:
+def _is_in_namespace(item: JsonObject, namespace: str) -> bool:
     return not namespace or _namespace(item) in ("", namespace)

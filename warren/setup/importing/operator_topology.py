@@ -6,12 +6,11 @@ import re
 from collections.abc import Callable, Mapping
 from typing import Any
 
+from warren.components.shared.json_types import JsonObject
 from warren.setup.importing.known_keys import KnownKeys, mark_as_carried, note_unconverted_keys
 from warren.setup.importing.notes import Notes
 from warren.setup.importing.operator_users import read_username
 from warren.values import mapping_at
-
-Item = dict[str, Any]
 
 _DECLARATION = mark_as_carried("name", "vhost", "type", "durable", "autoDelete", "arguments")
 _POLICY = mark_as_carried("name", "vhost", "pattern", "definition", "applyTo", "priority")
@@ -45,16 +44,16 @@ _COMMON_KEYS: KnownKeys = {
 }
 
 
-def note_unconverted_spec_keys(kind: str, spec: Item, path: str, notes: Notes) -> None:
+def note_unconverted_spec_keys(kind: str, spec: JsonObject, path: str, notes: Notes) -> None:
     """Notes the keys of an object's `spec` that its converter does not carry over."""
     known = {**_SPEC_KEYS.get(kind, mark_as_carried(*spec)), **_COMMON_KEYS}
     note_unconverted_keys(spec, known, path, notes)
 
 
-def _vhost_definitions(spec: Item) -> Item:
+def _vhost_definitions(spec: JsonObject) -> JsonObject:
     limits = spec.get("limits") or {}
     value = {f"max-{key}": count for key, count in limits.items()}
-    document: Item = {
+    document: JsonObject = {
         "vhosts": [
             {
                 "name": spec["name"],
@@ -72,7 +71,7 @@ def _vhost_definitions(spec: Item) -> Item:
     return document
 
 
-def _queue_definitions(spec: Item) -> Item:
+def _queue_definitions(spec: JsonObject) -> JsonObject:
     arguments = {**(spec.get("arguments") or {})}
     if spec.get("type"):
         arguments["x-queue-type"] = spec["type"]
@@ -82,7 +81,7 @@ def _queue_definitions(spec: Item) -> Item:
     }
 
 
-def _exchange_definitions(spec: Item) -> Item:
+def _exchange_definitions(spec: JsonObject) -> JsonObject:
     exchange = _common_fields(
         spec,
         type=spec.get("type", "direct"),
@@ -92,7 +91,7 @@ def _exchange_definitions(spec: Item) -> Item:
     return {"exchanges": [exchange]}
 
 
-def _common_fields(spec: Item, **more: Any) -> Item:
+def _common_fields(spec: JsonObject, **more: Any) -> JsonObject:
     return {
         "name": spec["name"],
         "vhost": spec.get("vhost", "/"),
@@ -101,7 +100,7 @@ def _common_fields(spec: Item, **more: Any) -> Item:
     }
 
 
-def _binding_definitions(spec: Item) -> Item:
+def _binding_definitions(spec: JsonObject) -> JsonObject:
     return {
         "bindings": [
             {
@@ -116,7 +115,7 @@ def _binding_definitions(spec: Item) -> Item:
     }
 
 
-def _policy_definitions(spec: Item) -> Item:
+def _policy_definitions(spec: JsonObject) -> JsonObject:
     return {
         "policies": [
             {
@@ -129,7 +128,7 @@ def _policy_definitions(spec: Item) -> Item:
     }
 
 
-def _operator_policy_definitions(spec: Item) -> Item:
+def _operator_policy_definitions(spec: JsonObject) -> JsonObject:
     value = {
         "pattern": spec.get("pattern"),
         "definition": spec.get("definition"),
@@ -148,7 +147,7 @@ def _operator_policy_definitions(spec: Item) -> Item:
     }
 
 
-def _user_definitions(spec: Item) -> Item:
+def _user_definitions(spec: JsonObject) -> JsonObject:
     limits = {f"max-{key}": count for key, count in mapping_at(spec, "userLimits").items()}
     secret = spec["secret"]
     login = {"password": secret.get("password"), "password_hash": secret.get("passwordHash")}
@@ -160,8 +159,8 @@ def _user_definitions(spec: Item) -> Item:
     return {"users": [user | {key: value for key, value in login.items() if value}]}
 
 
-def _permission_converter(section: str) -> Callable[[Item], Item]:
-    def to_definitions(spec: Item) -> Item:
+def _permission_converter(section: str) -> Callable[[JsonObject], JsonObject]:
+    def to_definitions(spec: JsonObject) -> JsonObject:
         # The operator sends a missing pattern as an empty one, which allows nothing.
         given = {"write": "", "read": "", **mapping_at(spec, "permissions")}
         return {section: [{"user": spec["user"], "vhost": spec.get("vhost", "/"), **given}]}
@@ -169,8 +168,8 @@ def _permission_converter(section: str) -> Callable[[Item], Item]:
     return to_definitions
 
 
-def _parameter_converter(component: str) -> Callable[[Item], Item]:
-    def to_definitions(spec: Item) -> Item:
+def _parameter_converter(component: str) -> Callable[[JsonObject], JsonObject]:
+    def to_definitions(spec: JsonObject) -> JsonObject:
         # RabbitMQ's keys, in camel case.
         uris = {key: spec["secret"][key].split(",") for key in _URIS if key in spec["secret"]}
         value = {
@@ -187,7 +186,7 @@ def _parameter_converter(component: str) -> Callable[[Item], Item]:
 _URIS = ("uri", "srcUri", "destUri")
 _NO_VALUE = ("name", "vhost", "secret", "uriSecret", "deletionPolicy", "rabbitmqClusterReference")
 
-CONVERTERS: Mapping[str, Callable[[Item], Item]] = {
+CONVERTERS: Mapping[str, Callable[[JsonObject], JsonObject]] = {
     "Vhost": _vhost_definitions,
     "Queue": _queue_definitions,
     "Exchange": _exchange_definitions,

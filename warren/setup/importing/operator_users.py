@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 import shlex
 from collections.abc import Sequence
-from typing import Any
 
+from warren.components.shared.json_types import JsonObject
 from warren.setup.importing.configuration import DEFINITIONS_PATH_KEYS
 from warren.setup.importing.manifests import Manifests
 from warren.setup.importing.notes import Notes
@@ -15,20 +15,18 @@ from warren.setup.importing.source import ImportSource
 from warren.setup.importing.users import parse_tags
 from warren.values import mapping_at
 
-Item = dict[str, Any]
-
 _DEFAULT_USER = "default-user"
 """Stands for the random name that the cluster operator gives its default user."""
 
 
-def read_username(secret: Item) -> str:
+def read_username(secret: JsonObject) -> str:
     """Returns the user name in a Secret's entries; empty if it is missing or encrypted."""
     name = secret.get("username") or ""
     return "" if is_placeholder(name) else str(name)
 
 
 def complete_users(
-    objects: Sequence[Item], manifests: Manifests, source: ImportSource, notes: Notes
+    objects: Sequence[JsonObject], manifests: Manifests, source: ImportSource, notes: Notes
 ) -> None:
     """Names the users whose Secrets no file has, and adds a cluster's default user.
 
@@ -58,9 +56,11 @@ def complete_users(
             _add_default_user(item, manifests, source, notes)
 
 
-def _name_users_by_permissions(secrets: dict[str, str], definitions: Item, notes: Notes) -> None:
+def _name_users_by_permissions(
+    secrets: dict[str, str], definitions: JsonObject, notes: Notes
+) -> None:
     """Gives the permissions that have no user to the Users in `secrets`, which maps them to their Secrets."""
-    users: list[Item] = definitions.get("users", [])
+    users: list[JsonObject] = definitions.get("users", [])
     permitted = {item["user"] for item in definitions.get("permissions", ())}
     orphans = permitted - {user["name"] for user in users}
     unread = {str(user["name"]): user for user in users if user["name"] in secrets}
@@ -85,7 +85,7 @@ def _name_users_by_permissions(secrets: dict[str, str], definitions: Item, notes
             )
 
 
-def _match_names(users: Sequence[Item], names: set[str]) -> dict[str, str]:
+def _match_names(users: Sequence[JsonObject], names: set[str]) -> dict[str, str]:
     """Maps objects' names to user names, where one contains the other's words or only one pair is left."""
     pairs = [
         (user["name"], name)
@@ -109,13 +109,13 @@ def _split_words(name: str) -> set[str]:
     return set(re.split(r"[-_.]", name.lower()))
 
 
-def _is_operator(user: Item) -> bool:
+def _is_operator(user: JsonObject) -> bool:
     """Returns whether a user has a tag that is of use without any permission."""
     return bool({"administrator", "monitoring"} & {*parse_tags(user.get("tags") or [])})
 
 
 def _add_default_user(
-    cluster: Item, manifests: Manifests, source: ImportSource, notes: Notes
+    cluster: JsonObject, manifests: Manifests, source: ImportSource, notes: Notes
 ) -> None:
     """Adds the operator's default user, if its Secret was imported or applications have no other user."""
     if source.has_export or source.configuration.keys() & {"default_user", *DEFINITIONS_PATH_KEYS}:

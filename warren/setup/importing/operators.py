@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from typing import Any
 
+from warren.components.shared.json_types import JsonObject
 from warren.setup.importing import configuration, kubernetes_fields, scheduling
 from warren.setup.importing.erlang_terms import ERLANG_TERMS_ADVICE
 from warren.setup.importing.known_keys import (
@@ -20,8 +21,6 @@ from warren.setup.importing.operator_users import read_username
 from warren.setup.importing.placeholders import drop_placeholders
 from warren.setup.importing.source import ImportSource
 from warren.values import mapping_at
-
-Item = dict[str, Any]
 
 GROUP = "rabbitmq.com/"
 
@@ -72,11 +71,11 @@ def separate_documents(text: str) -> str:
 
 
 def convert_object(
-    item: Item, name: str, manifests: Manifests, source: ImportSource, notes: Notes
+    item: JsonObject, name: str, manifests: Manifests, source: ImportSource, notes: Notes
 ) -> None:
     """Adds an object, with the Secret that it refers to, to `source`; `name` is its file's."""
 
-    def read_secret(of: Item) -> Item:
+    def read_secret(of: JsonObject) -> JsonObject:
         return manifests.use_data("Secret", _secret_name(of), of, _SECRET_KEYS)
 
     manifests.mark_used(item)
@@ -116,7 +115,7 @@ def convert_object(
         )
 
 
-def _secret_name(item: Item) -> str | None:
+def _secret_name(item: JsonObject) -> str | None:
     """Returns the name of the Secret with an object's URIs, or with a user's name and password."""
     reference = mapping_at(item, "spec", "uriSecret") or mapping_at(
         item, "spec", "importCredentialsSecret"
@@ -124,7 +123,7 @@ def _secret_name(item: Item) -> str | None:
     return reference.get("name")
 
 
-def _convert_cluster(spec: Item, name: str, source: ImportSource, notes: Notes) -> None:
+def _convert_cluster(spec: JsonObject, name: str, source: ImportSource, notes: Notes) -> None:
     broker = source.broker
     source.add_image_tag(str(spec.get("image", "")).partition("@")[0].rpartition(":")[2])
     # The operator's own default is one broker.
@@ -164,7 +163,7 @@ def _convert_cluster(spec: Item, name: str, source: ImportSource, notes: Notes) 
     note_unconverted_keys(spec, _CLUSTER_KEYS, "", notes)
 
 
-def _convert_claim_templates(stateful_set: Item, source: ImportSource, notes: Notes) -> None:
+def _convert_claim_templates(stateful_set: JsonObject, source: ImportSource, notes: Notes) -> None:
     """Takes size and class from the claim `persistence`, which replaces the operator's own."""
     for claim in stateful_set.get(_CLAIMS) or ():
         name = mapping_at(claim, "metadata").get("name")
@@ -191,7 +190,7 @@ def _convert_claim_templates(stateful_set: Item, source: ImportSource, notes: No
         note_unconverted_keys(claim, known, f"{path}.", notes)
 
 
-def _convert_override(override: Item, broker: Item, notes: Notes) -> None:
+def _convert_override(override: JsonObject, broker: JsonObject, notes: Notes) -> None:
     """Converts the pod template in `override`, and notes the keys that are not imported."""
     path = "override."
     for key in ("statefulSet", "spec", "template"):

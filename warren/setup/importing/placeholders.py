@@ -6,9 +6,8 @@ import re
 from collections.abc import Collection, Iterator
 from typing import Any
 
+from warren.components.shared.json_types import JsonObject
 from warren.setup.importing.notes import Notes
-
-Item = dict[str, Any]
 
 _ANYWHERE = re.compile(
     r"\{\{[^{}]*\w[^{}]*\}\}|\{%.{1,200}%\}|<%=?.{1,200}%>"  # Helm, Jinja, ERB
@@ -38,7 +37,9 @@ def is_placeholder(value: Any) -> bool:
     )
 
 
-def items_without_placeholders(section: str, items: list[Item], notes: Notes) -> Iterator[Item]:
+def items_without_placeholders(
+    section: str, items: list[JsonObject], notes: Notes
+) -> Iterator[JsonObject]:
     """Yields the items of a section of definitions that have no placeholder. A user only loses its
     password."""
     for item in items:
@@ -56,9 +57,11 @@ def items_without_placeholders(section: str, items: list[Item], notes: Notes) ->
             yield item
 
 
-def drop_placeholders(values: Item, skipped: Collection[str], notes: Notes, path: str = "") -> Item:
+def drop_placeholders(
+    values: JsonObject, skipped: Collection[str], notes: Notes, path: str = ""
+) -> JsonObject:
     """Returns a chart's values without those that have placeholders, except under the `skipped` keys."""
-    resolved: Item = {}
+    resolved: JsonObject = {}
     for key, value in values.items():
         if key not in skipped and isinstance(value, dict):
             resolved[key] = drop_placeholders(value, skipped, notes, f"{path}{key}.")

@@ -7,7 +7,6 @@ their applications would notice. With the replication's plugin, which converts q
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import Any
 
 from warren.components.settings.rabbitmq.arguments import (
     QUEUE_ARGUMENTS,
@@ -18,11 +17,10 @@ from warren.components.shared.converted_queues import (
     CONVERTED_MAX_PRIORITY,
     drop_conversion_arguments,
 )
+from warren.components.shared.json_types import JsonObject
 from warren.setup.importing.notes import Notes
 from warren.setup.importing.policies import find_classic_policy_keys
 from warren.setup.new_project.stack import CLASSIC_DEFAULT, CONVERSION
-
-Item = dict[str, Any]
 
 RELAXED_REDECLARATION_KEY = "quorum_queue.property_equivalence.relaxed_checks_on_redeclaration"
 """Key of rabbitmq.conf: applications may go on to declare a quorum queue as a classic one."""
@@ -34,8 +32,8 @@ _MIRRORING = ("x-ha-policy", "x-ha-nodes")
 
 
 def convert_queues(
-    sections: Mapping[str, Sequence[Item]], loc: Loc, notes: Notes, *, has_plugin: bool
-) -> tuple[dict[str, Item], list[str]]:
+    sections: Mapping[str, Sequence[JsonObject]], loc: Loc, notes: Notes, *, has_plugin: bool
+) -> tuple[dict[str, JsonObject], list[str]]:
     """Returns the settings of a vhost's queues, and the names of those that are no longer classic.
 
     Args:
@@ -79,12 +77,12 @@ def convert_queues(
 
 
 def choose_queue_defaults(
-    default_type: object, queues: Sequence[Item], loc: Loc, notes: Notes, *, has_plugin: bool
-) -> Item:
+    default_type: object, queues: Sequence[JsonObject], loc: Loc, notes: Notes, *, has_plugin: bool
+) -> JsonObject:
     """Returns a vhost's settings for the queues that applications declare, given its exported ones."""
     was_converting = any(CONVERTED in item.get("arguments", ()) for item in queues)
     is_kept = default_type == "stream" or (default_type == "quorum" and not was_converting)
-    settings: Item = {"default_queue_type": default_type} if is_kept else {}
+    settings: JsonObject = {"default_queue_type": default_type} if is_kept else {}
     if has_plugin or not is_kept:
         key, value, remark = CONVERSION if has_plugin else CLASSIC_DEFAULT
         settings[key] = value
@@ -92,7 +90,7 @@ def choose_queue_defaults(
     return settings
 
 
-def _read_queue(item: Item, loc: Loc, notes: Notes) -> Item:
+def _read_queue(item: JsonObject, loc: Loc, notes: Notes) -> JsonObject:
     """Returns the settings of an exported queue, as its applications declare it."""
     exported = item.get("arguments") or {}
     arguments = drop_conversion_arguments(exported, {})
@@ -109,7 +107,7 @@ def _read_queue(item: Item, loc: Loc, notes: Notes) -> Item:
     for name in _MIRRORING:
         if arguments.pop(name, None) is not None:
             notes.add_change(loc, f"without {name}, which RabbitMQ 4 does not have")
-    settings: Item = {"type": kind, "arguments": arguments}
+    settings: JsonObject = {"type": kind, "arguments": arguments}
     if item.get("durable") is False:
         settings["durable"] = False
     if item.get("auto_delete"):
@@ -117,7 +115,7 @@ def _read_queue(item: Item, loc: Loc, notes: Notes) -> Item:
     return settings
 
 
-def _find_obstacle(arguments: Item, policy: Item, *, has_plugin: bool) -> str | None:
+def _find_obstacle(arguments: JsonObject, policy: JsonObject, *, has_plugin: bool) -> str | None:
     """Returns why a durable classic queue can't be a quorum queue, or None."""
     if arguments.get("x-overflow", policy.get("overflow")) == "reject-publish-dlx":
         return "quorum queues have no overflow reject-publish-dlx"
@@ -132,7 +130,7 @@ def _find_obstacle(arguments: Item, policy: Item, *, has_plugin: bool) -> str | 
     return None
 
 
-def _make_quorum_queue(queue: Item, arguments: Item, *, has_plugin: bool) -> None:
+def _make_quorum_queue(queue: JsonObject, arguments: JsonObject, *, has_plugin: bool) -> None:
     queue["type"] = "quorum"
     if has_plugin:
         queue["converted"] = True
@@ -141,7 +139,7 @@ def _make_quorum_queue(queue: Item, arguments: Item, *, has_plugin: bool) -> Non
             queue["max_priority"] = max(arguments.pop("x-max-priority"), 1)
 
 
-def _list_unused_arguments(queue: Item) -> tuple[str, ...]:
+def _list_unused_arguments(queue: JsonObject) -> tuple[str, ...]:
     if "converted" in queue:
         return MASTER_LOCATOR, "x-queue-mode", "x-queue-version"
     return () if queue["type"] == "classic" else (MASTER_LOCATOR,)

@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from warren.components.settings.models.topology.vhost import BUILT_IN_EXCHANGE_TYPES
+from warren.components.shared.json_types import JsonObject
 from warren.setup.importing.notes import Notes
 
-Item = dict[str, Any]
 
-
-def declare_missing_exchanges(name: str, vhost: Item, notes: Notes) -> None:
+def declare_missing_exchanges(name: str, vhost: JsonObject, notes: Notes) -> None:
     """Declares missing dead-letter and alternate exchanges.
 
     RabbitMQ accepts such a reference, and a stack does not. It has to stay, since RabbitMQ refuses an
@@ -31,9 +28,9 @@ def declare_missing_exchanges(name: str, vhost: Item, notes: Notes) -> None:
             )
 
 
-def drop_dangling_bindings(name: str, vhost: Item, notes: Notes) -> None:
+def drop_dangling_bindings(name: str, vhost: JsonObject, notes: Notes) -> None:
     """Leaves out bindings whose source or destination is missing."""
-    valid: list[Item] = []
+    valid: list[JsonObject] = []
     for item in vhost.get("bindings", ()):
         has_destination = item.get("queue") in vhost.get("queues", ()) or _has_exchange(
             vhost, item.get("to_exchange")
@@ -49,11 +46,11 @@ def drop_dangling_bindings(name: str, vhost: Item, notes: Notes) -> None:
         vhost["bindings"] = valid
 
 
-def binding_name(vhost: str, binding: Item) -> str:
+def binding_name(vhost: str, binding: JsonObject) -> str:
     """Returns how a report names a binding."""
     destination = binding.get("queue", binding.get("to_exchange"))
     return f"binding from '{binding['exchange']}' to '{destination}' in vhost '{vhost}'"
 
 
-def _has_exchange(vhost: Item, exchange: str | None) -> bool:
+def _has_exchange(vhost: JsonObject, exchange: str | None) -> bool:
     return exchange in BUILT_IN_EXCHANGE_TYPES or exchange in vhost.get("exchanges", ())

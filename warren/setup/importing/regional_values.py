@@ -3,12 +3,10 @@
 from __future__ import annotations
 
 import re
-from typing import Any
 
+from warren.components.shared.json_types import JsonObject
 from warren.setup.importing.notes import Notes
 from warren.values import mapping_at
-
-Item = dict[str, Any]
 
 _TAKEN = re.compile(
     r"external-dns\..*/(internal-)?hostname|external-dns\..*/(target|set-identifier)"
@@ -25,7 +23,7 @@ _FILE_SHARE = re.compile(r"azurefile|\b(efs|nfs|smb|cephfs|filestore|rwx)\b")
 """Matches the usual names of storage classes for network file systems."""
 
 
-def separate_service_annotations(values: Item, notes: Notes) -> None:
+def separate_service_annotations(values: JsonObject, notes: Notes) -> None:
     """Leaves out the Service's own names and addresses, and gives its subnets to the primary alone."""
     service = values["broker"]["service"]
     annotations, primary = dict(mapping_at(service, "annotations")), values["dr"]["primary"]
@@ -52,7 +50,7 @@ def separate_service_annotations(values: Item, notes: Notes) -> None:
         del service["annotations"]
 
 
-def note_storage_class(name: str, values: Item, unasked: list[str], notes: Notes) -> None:
+def note_storage_class(name: str, values: JsonObject, unasked: list[str], notes: Notes) -> None:
     """Notes what the old cluster's storage class means for the regions that got it.
 
     Args:

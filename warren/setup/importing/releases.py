@@ -11,6 +11,7 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
+from warren.components.shared.json_types import JsonObject
 from warren.setup.importing.known_keys import (
     KnownKeys,
     mark_as_carried,
@@ -20,8 +21,6 @@ from warren.setup.importing.known_keys import (
 from warren.setup.importing.manifests import Manifests, is_manifest
 from warren.setup.importing.notes import Notes
 from warren.values import mapping_at
-
-Item = dict[str, Any]
 
 _RABBITMQ_CHART_KEYS = frozenset(
     (
@@ -89,7 +88,7 @@ class Release:
         path: the keys above the values of a subchart, joined by dots.
     """
 
-    values: Item
+    values: JsonObject
     name: str = ""
     chart: str = ""
     path: str = ""
@@ -105,14 +104,14 @@ class ValuesReader:
         referrer: the object that installs the release.
     """
 
-    parse: Callable[[str], Item]
-    read_file: Callable[[str], Item | None]
+    parse: Callable[[str], JsonObject]
+    read_file: Callable[[str], JsonObject | None]
     manifests: Manifests
     notes: Notes
-    referrer: Item | None = None
+    referrer: JsonObject | None = None
 
 
-def find_releases(document: Item, reader: ValuesReader) -> Iterator[Release]:
+def find_releases(document: JsonObject, reader: ValuesReader) -> Iterator[Release]:
     """Yields each RabbitMQ that a YAML document installs."""
     has_releases = any(isinstance(document.get(key), list) for key in ("releases", "helmCharts"))
     if not (is_manifest(document) or has_releases):
@@ -136,7 +135,7 @@ def find_releases(document: Item, reader: ValuesReader) -> Iterator[Release]:
 
 
 def find_overlay(
-    document: Item, base: Release, chart_keys: Collection[str], notes: Notes
+    document: JsonObject, base: Release, chart_keys: Collection[str], notes: Notes
 ) -> Iterator[Release]:
     """Yields the values that a further values file has for the release `base`, if it has any."""
     if base.path:
@@ -149,7 +148,7 @@ def find_overlay(
         yield Release(values)
 
 
-def _select_subchart(values: Item, path: str, notes: Notes) -> Item:
+def _select_subchart(values: JsonObject, path: str, notes: Notes) -> JsonObject:
     """Returns the values of the subchart at `path` with the global ones, and notes all others."""
     level, prefix, others = values, "", list[str]()
     for part in path.split("."):
@@ -163,8 +162,8 @@ def _select_subchart(values: Item, path: str, notes: Notes) -> Item:
     return merge_values({key: value for key, value in level.items() if key != "enabled"}, inherited)
 
 
-def _merge_layers(layers: Sequence[Item], notes: Notes) -> Item:
-    values: Item = {}
+def _merge_layers(layers: Sequence[JsonObject], notes: Notes) -> JsonObject:
+    values: JsonObject = {}
     for layer in layers:
         note_replaced_values(values, layer, "", notes)
         values = merge_values(values, layer)
@@ -183,7 +182,7 @@ def combine_releases(releases: Sequence[Release], notes: Notes) -> Release:
     return Release(values, name, " ".join(item.chart for item in selected))
 
 
-def merge_values(lower: Item, upper: Item) -> Item:
+def merge_values(lower: JsonObject, upper: JsonObject) -> JsonObject:
     """Returns the values of both, with those of `upper` where both have one."""
     merged = dict(lower)
     for key, value in upper.items():
@@ -236,13 +235,13 @@ def _rabbitmq_releases_in(release: Release, notes: Notes) -> Iterator[Release]:
         yield release
 
 
-def _has_cloudpirates_keys(values: Item) -> bool:
+def _has_cloudpirates_keys(values: JsonObject) -> bool:
     return "extraConfiguration" in mapping_at(values, "config") or "enabled" in mapping_at(
         values, "definitions"
     )
 
 
-def _find_subcharts(values: Item, path: str, depth: int) -> Iterator[tuple[str, Item]]:
+def _find_subcharts(values: JsonObject, path: str, depth: int) -> Iterator[tuple[str, JsonObject]]:
     """Yields path and values of each mapping with the keys of a RabbitMQ chart. An alias can have any
     name."""
     for key, value in values.items():
@@ -264,7 +263,7 @@ _Layer = tuple[str, Any]
 """One source of a release's values: "values", "file", "set" or "object", and what the tool's key has."""
 
 
-def _find_charts(document: Item) -> Iterator[tuple[str, str, list[_Layer]]]:
+def _find_charts(document: JsonObject) -> Iterator[tuple[str, str, list[_Layer]]]:
     """Yields name, chart and sources of values of each release of a GitOps tool, the strongest source
     last."""
     kind, spec = document.get("kind"), mapping_at(document, "spec")
@@ -315,7 +314,7 @@ def _chart_name(name: Any, repository: Any) -> str:
     return f"{'cloudpirates/' if is_cloudpirates else ''}{name or ''}"
 
 
-def _load_layer(layer: _Layer, reader: ValuesReader) -> Item:
+def _load_layer(layer: _Layer, reader: ValuesReader) -> JsonObject:
     kind, given = layer
     if kind == "set":
         return _nest_value(given["name"], given.get("value", given.get("values")), reader.notes)
@@ -338,7 +337,7 @@ def _load_layer(layer: _Layer, reader: ValuesReader) -> Item:
     return values or {}
 
 
-def _nest_value(path: str, value: Any, notes: Notes) -> Item:
+def _nest_value(path: str, value: Any, notes: Notes) -> JsonObject:
     """Returns the values that `helm --set PATH=VALUE` gives."""
     if "[" in path:
         notes.add_omission(

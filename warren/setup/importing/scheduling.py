@@ -6,11 +6,10 @@ from collections.abc import Collection
 from typing import Any
 
 from warren.components.settings.models.broker.placement import HOST, PREFERRED, REQUIRED
+from warren.components.shared.json_types import JsonObject
 from warren.setup.importing.known_keys import is_empty
 from warren.setup.importing.notes import Notes
 from warren.values import mapping_at
-
-Item = dict[str, Any]
 
 _NAME_LABELS = (
     "app",
@@ -19,7 +18,9 @@ _NAME_LABELS = (
 """Labels by which charts and the operator name their pods."""
 
 
-def convert_scheduling(pod: Item, names: Collection[Any], broker: Item, notes: Notes) -> None:
+def convert_scheduling(
+    pod: JsonObject, names: Collection[Any], broker: JsonObject, notes: Notes
+) -> None:
     """Adds a pod's affinity and spread constraints to `broker`.
 
     Rules that selected the old brokers by their labels are made to select the new ones.
@@ -33,7 +34,7 @@ def convert_scheduling(pod: Item, names: Collection[Any], broker: Item, notes: N
                 key, "it is a template of Helm; write what it makes under broker.placement"
             )
     affinity, spread = mapping_at(pod, "affinity"), pod.get("topologySpreadConstraints")
-    placement: Item = {"spread": spread} if spread and isinstance(spread, list) else {}
+    placement: JsonObject = {"spread": spread} if spread and isinstance(spread, list) else {}
     terms = [
         item.get("podAffinityTerm", item)
         for kind in ("podAffinity", "podAntiAffinity")
@@ -66,7 +67,7 @@ def convert_scheduling(pod: Item, names: Collection[Any], broker: Item, notes: N
         broker.setdefault("placement", {}).update(placement)
 
 
-def choose_chart_affinity(values: Item, notes: Notes) -> Any:
+def choose_chart_affinity(values: JsonObject, notes: Notes) -> Any:
     """Returns a chart's affinity, or else the one that the chart makes of its presets."""
     affinity = values.get("affinity") or _affinity_from_presets(values)
     for kind in ("podAffinity", "podAntiAffinity", "nodeAffinity"):
@@ -79,8 +80,8 @@ def choose_chart_affinity(values: Item, notes: Notes) -> Any:
     return affinity
 
 
-def _affinity_from_presets(values: Item) -> Item:
-    affinity: Item = {}
+def _affinity_from_presets(values: JsonObject) -> JsonObject:
+    affinity: JsonObject = {}
     for kind in ("podAffinity", "podAntiAffinity"):
         term = {"topologyKey": HOST, "labelSelector": {"matchLabels": {"app": "rabbitmq"}}}
         rules = {
@@ -101,7 +102,7 @@ def _affinity_from_presets(values: Item) -> Item:
     return affinity
 
 
-def _is_broker_selector(selector: Item, names: Collection[Any]) -> bool:
+def _is_broker_selector(selector: JsonObject, names: Collection[Any]) -> bool:
     labels = list(mapping_at(selector, "matchLabels").items())
     labels += [
         (item.get("key"), item["values"][0])

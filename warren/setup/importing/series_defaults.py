@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass
-from typing import Any
 
 from warren.components.settings.models.broker.broker import (
     GLOBAL_QOS_HAZARD,
@@ -15,9 +14,8 @@ from warren.components.settings.models.broker.broker import (
     Broker,
 )
 from warren.components.settings.values import parse_major_minor
+from warren.components.shared.json_types import JsonObject
 from warren.setup.importing.notes import Notes
-
-Item = dict[str, Any]
 
 
 @dataclass(frozen=True)
@@ -103,7 +101,7 @@ _CHANGES = (
 )
 
 
-def keep_old_defaults(version: str, broker: Item, notes: Notes) -> None:
+def keep_old_defaults(version: str, broker: JsonObject, notes: Notes) -> None:
     """Sets the old defaults that applications depend on, and notes the other changed defaults.
 
     Args:
@@ -140,7 +138,7 @@ def keep_old_defaults(version: str, broker: Item, notes: Notes) -> None:
             )
 
 
-def drop_global_qos_permit(broker: Item, notes: Notes) -> None:
+def drop_global_qos_permit(broker: JsonObject, notes: Notes) -> None:
     """Leaves out a permit for global QoS, and warns of a series that needs none."""
     additional = broker.get("configuration", {}).get("additional", {})
     if additional.get(PERMIT_GLOBAL_QOS) is True:

@@ -7,6 +7,7 @@ from typing import Any
 
 from warren.components.settings import Settings
 from warren.components.settings.models.topology.routing import reachable_nodes
+from warren.components.shared.json_types import JsonObject
 from warren.setup.importing.definitions import section_items
 from warren.setup.importing.external_clusters import ExternalClusters
 from warren.setup.importing.notes import Notes
@@ -14,12 +15,10 @@ from warren.setup.importing.policies import find_matching_names
 from warren.setup.importing.uris import LeftOutError, convert_uris
 from warren.values import mapping_at
 
-Item = dict[str, Any]
-
 _LIMITING_KEYS = ("delivery-limit", "dead-letter-exchange")
 
 
-def lift_delivery_limits(vhosts: Mapping[str, Item], notes: Notes) -> None:
+def lift_delivery_limits(vhosts: Mapping[str, JsonObject], notes: Notes) -> None:
     """Lifts the default delivery limit of the quorum queues that shovels consume, as the settings require."""
     for own, vhost in vhosts.items():
         for shovel in vhost.get("shovels", {}).values():
@@ -34,7 +33,7 @@ def lift_delivery_limits(vhosts: Mapping[str, Item], notes: Notes) -> None:
                 )
 
 
-def _has_default_limit(vhost: Item, name: str) -> bool:
+def _has_default_limit(vhost: JsonObject, name: str) -> bool:
     queue = mapping_at(vhost, "queues", name)
     return (
         queue.get("type") == "quorum"
@@ -49,7 +48,11 @@ def _has_default_limit(vhost: Item, name: str) -> bool:
 
 
 def drop_shovels_without_reader(
-    values: Item, settings: Settings, definitions: Item, clusters: ExternalClusters, notes: Notes
+    values: JsonObject,
+    settings: Settings,
+    definitions: JsonObject,
+    clusters: ExternalClusters,
+    notes: Notes,
 ) -> bool:
     """Leaves out each shovel into an exchange whose reader was left out. Returns whether there was one.
 
@@ -115,7 +118,7 @@ def _list_fed_exchanges(settings: Settings) -> Iterator[tuple[str, str, set[tupl
 
 
 def _list_exchange_readers(
-    definitions: Item, clusters: ExternalClusters
+    definitions: JsonObject, clusters: ExternalClusters
 ) -> Iterator[tuple[str, str, tuple[str, str]]]:
     """Yields vhost and name of each exported shovel, with the vhost and exchange that it may have read."""
     for item in section_items(definitions, "parameters"):
@@ -133,7 +136,7 @@ def _list_exchange_readers(
             yield own, item["name"], (source.vhost or "/", str(value["src-exchange"]))
 
 
-def drop_unused_clusters(values: Item, clusters: ExternalClusters, notes: Notes) -> None:
+def drop_unused_clusters(values: JsonObject, clusters: ExternalClusters, notes: Notes) -> None:
     """Removes the external clusters, and the notes on changes, of shovels and upstreams that are left out."""
     vhosts = mapping_at(values, "topology", "vhosts")
     used = {mapping_at(values, "migration").get("from")}

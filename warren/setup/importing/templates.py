@@ -9,17 +9,16 @@ import json
 import re
 from typing import Any
 
+from warren.components.shared.json_types import JsonObject
 from warren.setup.importing.notes import Notes
 from warren.setup.importing.placeholders import PLACEHOLDER_REASON
-
-Item = dict[str, Any]
 
 _VALUE = re.compile(r"\{\{-?\s*\$?\.Values\.([\w.]+)\s*(\|\s*(?:quote|toJson)\s*)?-?\}\}")
 _BLOCK = re.compile(r"\{\{-?\s*(if|range|with|else|end)\b([^{}]*?)-?\}\}")
 _CONDITION = re.compile(r"\s*(not\s+)?\.Values\.([\w.]+)\s*")
 
 
-def render_values(text: str, values: Item) -> str:
+def render_values(text: str, values: JsonObject) -> str:
     """Returns the text with the values that it refers to, as far as they are known."""
 
     def substitute(match: re.Match[str]) -> str:
@@ -31,7 +30,7 @@ def render_values(text: str, values: Item) -> str:
     return _VALUE.sub(substitute, text)
 
 
-def render_configuration(text: str, values: Item, values_key: str, notes: Notes) -> str:
+def render_configuration(text: str, values: JsonObject, values_key: str, notes: Notes) -> str:
     """Renders a template of rabbitmq.conf. Lines that are switched off or can't be rendered become empty.
 
     Args:
@@ -58,7 +57,7 @@ def render_configuration(text: str, values: Item, values_key: str, notes: Notes)
 
 
 def _apply_block_action(
-    blocks: list[bool | None], action: str, condition: str, values: Item
+    blocks: list[bool | None], action: str, condition: str, values: JsonObject
 ) -> None:
     if action == "end":
         del blocks[-1:]

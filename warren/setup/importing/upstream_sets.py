@@ -4,16 +4,14 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Sequence
-from typing import Any
 
 from warren.components.settings.models.topology.parameters import UPSTREAM_KEY, UPSTREAM_PATTERN_KEY
 from warren.components.settings.validation.model import Loc
+from warren.components.shared.json_types import JsonObject
 from warren.setup.importing.notes import Notes
 from warren.setup.importing.policies import find_matching_names
 from warren.setup.importing.users import exclude_link_queues
 from warren.values import mapping_at
-
-Item = dict[str, Any]
 
 UPSTREAM_SET = "federation-upstream-set"
 """The key of a policy that names a set, and the component of a set's parameter."""
@@ -30,12 +28,16 @@ class UpstreamSets:
     """
 
     def __init__(
-        self, parameters: Sequence[Item], policies: Sequence[Item], loc: Loc, notes: Notes
+        self,
+        parameters: Sequence[JsonObject],
+        policies: Sequence[JsonObject],
+        loc: Loc,
+        notes: Notes,
     ) -> None:
         self._loc, self._notes = loc, notes
         self._upstreams = {x["name"]: x for x in parameters if x["component"] == UPSTREAM_KEY}
         self._members = {"all": list(self._upstreams)}
-        self.added: list[Item] = []
+        self.added: list[JsonObject] = []
         used = [policy["definition"].get(UPSTREAM_SET) for policy in policies]
         for item in (item for item in parameters if item["component"] == UPSTREAM_SET):
             name, members = item["name"], item.get("value")
@@ -47,7 +49,7 @@ class UpstreamSets:
                     f"upstream set '{name}' in vhost '{loc[2]}'", "no policy federates with it"
                 )
 
-    def _add_member(self, group: str, member: Item) -> str | None:
+    def _add_member(self, group: str, member: JsonObject) -> str | None:
         """Returns the name of the upstream that stands for a member; None if it names no upstream."""
         base = str(member.get("upstream"))
         if base not in self._upstreams:
@@ -72,7 +74,7 @@ class UpstreamSets:
         )
         return name
 
-    def rewrite_policy(self, policy: Item, converted: Collection[str]) -> Item:
+    def rewrite_policy(self, policy: JsonObject, converted: Collection[str]) -> JsonObject:
         """Returns a policy that names its upstreams one by one, since `all` would include those of links.
 
         Args:

@@ -12,11 +12,10 @@ from pydantic import ValidationError
 
 from warren.components.settings.models.external import External
 from warren.components.settings.validation.model import Loc
+from warren.components.shared.json_types import JsonObject
 from warren.project.passwords import certificate_variable
 from warren.setup.importing.external_clusters import ExternalClusters, OwnAddresses, is_loopback
 from warren.setup.importing.notes import Notes
-
-Item = dict[str, Any]
 
 _FILES = ("cacertfile", "certfile", "keyfile")
 
@@ -168,7 +167,7 @@ def _add_cluster(
 ) -> str:
     """Adds the URI's cluster and returns its name. The converted parameters are removed from the URI."""
     unique = list(dict.fromkeys(addresses))
-    cluster: Item = {"uris": unique} if unique[1:] else {"uri": unique[0]}
+    cluster: JsonObject = {"uris": unique} if unique[1:] else {"uri": unique[0]}
     is_encrypted, query = uri.scheme == "amqps", uri.query
     files = {key: query.pop(key) for key in _FILES if is_encrypted and key in query}
     cluster |= _convert_login(uri, has_certificate="certfile" in files, is_amqp_1_0=is_amqp_1_0)
@@ -194,8 +193,8 @@ def _add_cluster(
     return name
 
 
-def _convert_login(uri: _Uri, *, has_certificate: bool, is_amqp_1_0: bool) -> Item:
-    login: Item = {"client_certificate": True} if has_certificate else {}
+def _convert_login(uri: _Uri, *, has_certificate: bool, is_amqp_1_0: bool) -> JsonObject:
+    login: JsonObject = {"client_certificate": True} if has_certificate else {}
     key = "sasl" if is_amqp_1_0 else "auth_mechanism"
     mechanism = uri.query.get(key, "").lower()
     if has_certificate and mechanism == "external":
@@ -213,7 +212,9 @@ def _convert_login(uri: _Uri, *, has_certificate: bool, is_amqp_1_0: bool) -> It
     )
 
 
-def _describe_manual_steps(name: str, uri: _Uri, cluster: Item, files: Item) -> Iterator[str]:
+def _describe_manual_steps(
+    name: str, uri: _Uri, cluster: JsonObject, files: JsonObject
+) -> Iterator[str]:
     if "cacertfile" in files:
         yield f"its certificate is verified; write ca, with the content of {files['cacertfile']}"
     elif uri.scheme == "amqps":

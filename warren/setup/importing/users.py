@@ -16,10 +16,9 @@ from warren.components.settings.models.topology.users import (
     detect_hash_algorithm,
 )
 from warren.components.settings.rabbitmq.patterns import find_pattern_error
+from warren.components.shared.json_types import JsonObject
 from warren.project.passwords import HASH, password_variable
 from warren.setup.importing.notes import Notes
-
-Item = dict[str, Any]
 
 
 @dataclass(frozen=True)
@@ -34,10 +33,13 @@ _PATTERNS = ("configure", "write", "read")
 
 
 def convert_users(
-    definitions: Sequence[Item], permissions: Sequence[Item], topics: Sequence[Item], notes: Notes
-) -> tuple[dict[str, Item], dict[str, Credential]]:
+    definitions: Sequence[JsonObject],
+    permissions: Sequence[JsonObject],
+    topics: Sequence[JsonObject],
+    notes: Notes,
+) -> tuple[dict[str, JsonObject], dict[str, Credential]]:
     """Converts exported users with their permissions; returns their settings and credentials by name."""
-    declared: dict[str, Item] = {}
+    declared: dict[str, JsonObject] = {}
     secrets: dict[str, Credential] = {}
     owners: dict[str, str] = {}
     rights, topic_rights = _group_by_user(permissions), _group_by_user(topics)
@@ -88,7 +90,9 @@ def convert_users(
     return declared, secrets
 
 
-def _note_unused_operator_keys(item: Item, role: str, topics: Sequence[Item], notes: Notes) -> None:
+def _note_unused_operator_keys(
+    item: JsonObject, role: str, topics: Sequence[JsonObject], notes: Notes
+) -> None:
     unused = {
         "tags": set(parse_tags(item.get("tags") or [])) - {role},
         **{
@@ -104,8 +108,8 @@ def _note_unused_operator_keys(item: Item, role: str, topics: Sequence[Item], no
         )
 
 
-def _group_by_user(entries: Sequence[Item]) -> dict[str, list[Item]]:
-    groups: dict[str, list[Item]] = {}
+def _group_by_user(entries: Sequence[JsonObject]) -> dict[str, list[JsonObject]]:
+    groups: dict[str, list[JsonObject]] = {}
     for entry in entries:
         groups.setdefault(entry["user"], []).append(entry)
     return groups
@@ -132,7 +136,9 @@ def parse_tags(given: Any) -> list[str]:
     return [text for tag in tags if (text := str(tag).strip())]
 
 
-def _convert_user(item: Item, name: str, permissions: Sequence[Item], notes: Notes) -> Item | None:
+def _convert_user(
+    item: JsonObject, name: str, permissions: Sequence[JsonObject], notes: Notes
+) -> JsonObject | None:
     loc = ("topology", "users", name)
     tags = parse_tags(item.get("tags") or [])
     if not permissions:
@@ -145,7 +151,7 @@ def _convert_user(item: Item, name: str, permissions: Sequence[Item], notes: Not
             "it has no permissions in any vhost, so RabbitMQ refuses its connections",
         )
         return None
-    user: Item = {"role": "application", "permissions": {}}
+    user: JsonObject = {"role": "application", "permissions": {}}
     for entry in permissions:
         vhost = str(entry.get("vhost", "/"))
         # An empty pattern allows nothing, as the default does.
@@ -173,7 +179,7 @@ def _convert_user(item: Item, name: str, permissions: Sequence[Item], notes: Not
     return user
 
 
-def convert_limits(value: Any, keys: Sequence[str]) -> Item:
+def convert_limits(value: Any, keys: Sequence[str]) -> JsonObject:
     """Converts the limits with these keys of RabbitMQ to settings; an absent limit becomes -1."""
     given = cast("dict[str, Any]", value) if isinstance(value, dict) else {}
     return {key.replace("-", "_"): given.get(key, -1) for key in keys}
@@ -186,7 +192,7 @@ def exclude_link_queues(pattern: str) -> str:
     return f"{ALL_BUT_LINK_OBJECTS.removesuffix('.*')}(?=.*(?:{pattern}))"
 
 
-def _read_credential(item: Item, name: str, notes: Notes) -> Credential | None:
+def _read_credential(item: JsonObject, name: str, notes: Notes) -> Credential | None:
     """Returns the user's password or hash; None if it needs a new password."""
     if item.get("password"):
         if item.get("password_hash"):

@@ -10,7 +10,8 @@ from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
 from warren.clients.rabbitmq import Login, Management, ManagementError, open_management_url
-from warren.clients.stack.region import Item, LiveRegion, ask_regions
+from warren.clients.stack.region import LiveRegion, ask_regions
+from warren.components.shared.json_types import JsonMapping
 from warren.components.shared.names.external import MIGRATION_KEY, MIGRATION_UPSTREAM
 from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
@@ -38,7 +39,7 @@ class OldCluster:
         WarrenError: No migration is declared; exit code 2.
     """
 
-    def __init__(self, document: Item, url: str | None = None) -> None:
+    def __init__(self, document: JsonMapping, url: str | None = None) -> None:
         declared = get_declared_parameter(document, MIGRATION_KEY)
         self.uris: Mapping[str, str | list[str]] = {
             item["vhost"]: item["value"]["uri"]

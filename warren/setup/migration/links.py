@@ -11,7 +11,8 @@ from typing import Literal
 
 from warren.clients.rabbitmq import Management
 from warren.clients.stack.queues import Shovels, delete_shovel, list_shovels
-from warren.clients.stack.region import Item, api_path
+from warren.clients.stack.region import api_path
+from warren.components.shared.json_types import JsonMapping
 from warren.components.shared.names.external import MIGRATION_UPSTREAM, fenced_local_uri
 from warren.components.shared.names.link_templates import name_template_component
 from warren.setup.migration.clusters import MigrationClusters
@@ -31,7 +32,7 @@ def shovel_name(direction: Direction, queue: str) -> str:
 
 
 def list_federated_vhosts(management: Management) -> set[str]:
-    parameters: Sequence[Item] = management.get(api_path("parameters", UPSTREAM_SET)) or ()
+    parameters: Sequence[JsonMapping] = management.get(api_path("parameters", UPSTREAM_SET)) or ()
     return {item["vhost"] for item in parameters if item["name"] == MIGRATION_UPSTREAM}
 
 
@@ -85,7 +86,9 @@ def _add_exchange(management: Management, vhost: str, name: str, queue: str) -> 
     management.post(api_path("bindings", vhost, "e", name, "q", queue), {"routing_key": ""})
 
 
-def _define_shovel(direction: Direction, old: str | list[str], vhost: str, queue: str) -> Item:
+def _define_shovel(
+    direction: Direction, old: str | list[str], vhost: str, queue: str
+) -> JsonMapping:
     new = fenced_local_uri(vhost)
     return {
         "src-uri": old if direction == "in" else new,
@@ -106,7 +109,7 @@ def list_migration_shovels(management: Management) -> Shovels:
 
 
 def _list_templates(management: Management) -> Shovels:
-    found: Sequence[Item] = management.get(api_path("parameters", _TEMPLATES)) or ()
+    found: Sequence[JsonMapping] = management.get(api_path("parameters", _TEMPLATES)) or ()
     return frozenset((str(item["vhost"]), str(item["name"])) for item in found)
 
 
@@ -122,7 +125,7 @@ def remove_shovels_and_exchanges(clusters: MigrationClusters, direction: Directi
             remove_exchanges(management, direction)
 
 
-def connection_name(connection: Item) -> str:
+def connection_name(connection: JsonMapping) -> str:
     """The name that a client gave its connection. Those of links and shovels have their own in it."""
     return str((connection.get("client_properties") or {}).get("connection_name"))
 

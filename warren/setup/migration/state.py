@@ -8,7 +8,8 @@ from dataclasses import dataclass, field
 from typing import Literal
 
 from warren.clients.rabbitmq import Management, ManagementError
-from warren.clients.stack.region import Item, read_parameter
+from warren.clients.stack.region import read_parameter
+from warren.components.shared.json_types import JsonMapping
 from warren.components.shared.names.external import MIGRATION_UPSTREAM
 from warren.observe.status.parameters import explain_fault
 from warren.setup.migration.clusters import MigrationClusters
@@ -184,28 +185,28 @@ def fetch_migration_state(sides: MigrationClusters) -> MigrationState:
     )
 
 
-def _fetch_list(management: Management, kind: str) -> Sequence[Item]:
+def _fetch_list(management: Management, kind: str) -> Sequence[JsonMapping]:
     items = management.get(f"/api/{kind}")
     if not isinstance(items, list):
         raise ManagementError(f"RabbitMQ has no list of {kind}", 404)
     return items
 
 
-def _fetch_queues(management: Management) -> dict[_Key, tuple[Item, QueueCounts]]:
+def _fetch_queues(management: Management) -> dict[_Key, tuple[JsonMapping, QueueCounts]]:
     consumers = Counter(
         (item["queue"]["vhost"], item["queue"]["name"])
         for item in _fetch_list(management, "consumers")
         if item["consumer_tag"] != MIGRATION_UPSTREAM
         and CONSUMER_ARGUMENT not in (item.get("arguments") or ())
     )
-    by_key: dict[_Key, tuple[Item, QueueCounts]] = {}
+    by_key: dict[_Key, tuple[JsonMapping, QueueCounts]] = {}
     for item in _fetch_list(management, "queues"):
         key, runs = (item["vhost"], item["name"]), item.get("state") in ("running", "idle", "flow")
         by_key[key] = item, QueueCounts(item.get("messages") if runs else None, consumers[key])
     return by_key
 
 
-def _fetch_federation_links(management: Management) -> dict[_Key, Item]:
+def _fetch_federation_links(management: Management) -> dict[_Key, JsonMapping]:
     """Returns each link's newest report: a broker keeps the old one when a link moves with its leader."""
     ours = [
         item
@@ -216,7 +217,7 @@ def _fetch_federation_links(management: Management) -> dict[_Key, Item]:
     return {(item["vhost"], item["queue"]): item for item in ours}
 
 
-def _classify_queue(item: Item, *, present: bool, federated: bool) -> QueueKind:
+def _classify_queue(item: JsonMapping, *, present: bool, federated: bool) -> QueueKind:
     if item.get("type") == "stream":
         return "stream"
     if item.get("exclusive") or item.get("auto_delete"):
@@ -226,7 +227,7 @@ def _classify_queue(item: Item, *, present: bool, federated: bool) -> QueueKind:
     return "federated" if federated else "drained"
 
 
-def _count_clients(connections: Sequence[Item]) -> dict[str, int]:
+def _count_clients(connections: Sequence[JsonMapping]) -> dict[str, int]:
     counts = Counter(
         f"{item.get('user')} from {item.get('peer_host') or 'a shovel or link of its own'}"
         for item in connections

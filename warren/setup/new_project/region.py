@@ -11,10 +11,9 @@ from typing import Any
 from warren.components.settings.models.broker.broker import Resources
 from warren.components.settings.models.clouds import registry
 from warren.components.settings.values import parse_major_minor
+from warren.components.shared.json_types import JsonObject
 from warren.components.shared.quantities import parse_quantity_or_zero
 from warren.setup.new_project.survey import ClusterSurvey
-
-Item = dict[str, Any]
 
 _NODE_PORT = 30671
 """The first node port that is tried."""
@@ -29,7 +28,7 @@ _HEADROOM = 1.5
 
 
 def fit_region_to_cluster(
-    region: Item, cluster: ClusterSurvey, common: Mapping[str, Any], service_type: str
+    region: JsonObject, cluster: ClusterSurvey, common: Mapping[str, Any], service_type: str
 ) -> list[str]:
     """Adds to a region's settings what its cluster needs.
 
@@ -40,7 +39,7 @@ def fit_region_to_cluster(
     Returns:
         The choices and doubts that the user should know of.
     """
-    broker: Item = {}
+    broker: JsonObject = {}
     remarks = [
         *_warn_of_old_version(cluster),
         *_choose_storage_class(region, cluster),
@@ -91,7 +90,7 @@ def _warn_of_old_version(cluster: ClusterSurvey) -> Iterator[str]:
         )
 
 
-def _choose_storage_class(region: Item, cluster: ClusterSurvey) -> Iterator[str]:
+def _choose_storage_class(region: JsonObject, cluster: ClusterSurvey) -> Iterator[str]:
     classes, wanted = cluster.storage_classes, region.get("storage_class", {}).get("name")
     if wanted in classes:
         return
@@ -107,7 +106,7 @@ def _choose_storage_class(region: Item, cluster: ClusterSurvey) -> Iterator[str]
 
 
 def _choose_broker_size(
-    broker: Item, cluster: ClusterSurvey, common: Mapping[str, Any]
+    broker: JsonObject, cluster: ClusterSurvey, common: Mapping[str, Any]
 ) -> Iterator[str]:
     nodes = cluster.workers
     if not nodes[0].schedulable and not common.get("placement", {}).get("tolerations"):
@@ -134,11 +133,11 @@ def _choose_broker_size(
 
 
 def _configure_node_port(
-    region: Item, broker: Item, cluster: ClusterSurvey, common: Mapping[str, Any]
+    region: JsonObject, broker: JsonObject, cluster: ClusterSurvey, common: Mapping[str, Any]
 ) -> Iterator[str]:
     free = (port for port in itertools.count(_NODE_PORT) if port not in cluster.node_ports)
     port, primary, node = next(free), next(free), cluster.workers[0]
-    service: Item = {"type": "NodePort", "node_port": port, "primary_node_port": primary}
+    service: JsonObject = {"type": "NodePort", "node_port": port, "primary_node_port": primary}
     broker["service"] = service
     host = node.external_ip or node.internal_ip
     region["advertise"] = {"host": host, "port": port, "primary_port": primary}
@@ -156,7 +155,7 @@ def _configure_node_port(
         yield "the node hides clients' addresses from allowed_sources; restrict the port by a firewall"
 
 
-def _configure_egress(region: Item, cluster: ClusterSurvey) -> Iterator[str]:
+def _configure_egress(region: JsonObject, cluster: ClusterSurvey) -> Iterator[str]:
     addresses = [node.external_ip for node in cluster.nodes]
     if cluster.is_in_cloud:
         yield (

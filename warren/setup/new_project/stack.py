@@ -14,13 +14,13 @@ from warren.components.settings.rabbitmq.images import parse_image_series
 from warren.components.settings.rules.fence import MIN_FENCING_SERIES
 from warren.components.settings.validation.model import Loc
 from warren.components.settings.values import parse_major_minor
+from warren.components.shared.json_types import JsonObject
 from warren.errors import WarrenError
 from warren.project.progress import Progress
 from warren.setup.new_project.contexts import KubeContext
 from warren.setup.new_project.region import fit_region_to_cluster, local_networks
 from warren.setup.new_project.survey import ClusterSurvey, survey_cluster
 
-Item = dict[str, Any]
 Remarks = dict[Loc, list[str]]
 """Comments, by the path of the key that they are about."""
 
@@ -87,7 +87,7 @@ def survey_clusters(
     return surveys
 
 
-def build_starter_settings(target: NewStackOptions, stack: str) -> tuple[Item, Remarks]:
+def build_starter_settings(target: NewStackOptions, stack: str) -> tuple[JsonObject, Remarks]:
     """Returns valid settings with an example topology, by their keys without `warren:`, and comments.
 
     Raises:
@@ -110,7 +110,7 @@ def build_base_settings(
     broker: Mapping[str, Any],
     storage_class: str = "",
     fallback: Sequence[str] = (),
-) -> tuple[Item, Remarks]:
+) -> tuple[JsonObject, Remarks]:
     """Returns the settings of domain, brokers, regions and roles, not yet validated, and comments.
 
     Args:
@@ -134,7 +134,7 @@ def build_base_settings(
         common["image"] = target.image
         if series := parse_image_series(target.image):
             common["version"] = series
-    regions: dict[str, Item] = {}
+    regions: dict[str, JsonObject] = {}
     for name, context in target.contexts.items():
         regions[name] = {"cloud": "existing", "context": context.name}
         if context.kubeconfig:
@@ -143,7 +143,7 @@ def build_base_settings(
             regions[name]["storage_class"] = {"name": storage_class}
         remarks["regions", name] = _fit_region(name, regions[name], target, common)
     primary, *standby = regions
-    roles: Item = {"primary": primary}
+    roles: JsonObject = {"primary": primary}
     if standby:
         roles |= {"standby": standby, "shape": "active-passive"}
         if (
@@ -154,7 +154,9 @@ def build_base_settings(
     return {"domain": target.domain, "broker": common, "regions": regions, "dr": roles}, remarks
 
 
-def _fit_region(name: str, region: Item, target: NewStackOptions, common: Item) -> list[str]:
+def _fit_region(
+    name: str, region: JsonObject, target: NewStackOptions, common: JsonObject
+) -> list[str]:
     if target.service_type not in ("", "LoadBalancer", "NodePort"):
         raise WarrenError(
             f"There is no --service-type {target.service_type}.",

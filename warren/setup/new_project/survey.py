@@ -6,16 +6,14 @@ import ipaddress
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
 from urllib.parse import urlencode
 
 from warren.clients.kubernetes import LIST_LIMIT, ApiError, Cluster
 from warren.clients.reasons import UnansweredError
+from warren.components.shared.json_types import JsonObject
 from warren.components.shared.quantities import parse_quantity_or_zero
 from warren.errors import WarrenError
 from warren.setup.new_project.contexts import KubeContext
-
-Item = dict[str, Any]
 
 _CLOUDS = ("aws", "azure", "gce", "digitalocean", "linode", "ibm", "scaleway")
 """Schemes of nodes' `providerID` whose cloud controller creates load balancers."""
@@ -125,9 +123,9 @@ def survey_cluster(context: KubeContext, directory: Path) -> ClusterSurvey:
     )
 
 
-def _list_all(cluster: Cluster, path: str) -> list[Item]:
-    items: list[Item] = []
-    query: Item = {"limit": LIST_LIMIT}
+def _list_all(cluster: Cluster, path: str) -> list[JsonObject]:
+    items: list[JsonObject] = []
+    query: JsonObject = {"limit": LIST_LIMIT}
     while True:
         page = cluster.request("GET", f"{path}?{urlencode(query)}")
         items += page.get("items") or []
@@ -136,7 +134,7 @@ def _list_all(cluster: Cluster, path: str) -> list[Item]:
             return items
 
 
-def _has_usable_load_balancer(service: Item) -> bool:
+def _has_usable_load_balancer(service: JsonObject) -> bool:
     """Returns whether a Service got an address that other clusters can use from the default load balancer
     class."""
     ingress = service.get("status", {}).get("loadBalancer", {}).get("ingress", ())
@@ -145,7 +143,7 @@ def _has_usable_load_balancer(service: Item) -> bool:
     )
 
 
-def _parse_node(item: Item) -> Node:
+def _parse_node(item: JsonObject) -> Node:
     spec, status = item.get("spec", {}), item.get("status", {})
 
     def address(kind: str) -> str:

@@ -71,7 +71,7 @@ class CloudFacts:
         key: value of a region's `cloud`.
         title: its name in messages.
         region: model of a region on it; None if it only serves DNS zones.
-        component: module with `build_region` and, if there is `naming`, `build_names`
+        component: module with `build_region` and, if there is `naming`, `build_dns_zone`
             (`warren.components.clouds.contract.CloudModule`).
         naming: model of a DNS zone on it; None if it serves none.
         has_location: whether a region or location is this cloud's.

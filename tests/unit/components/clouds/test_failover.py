@@ -54,7 +54,9 @@ def build_zone(cloud, *, given):
     args = NamingArgs(context, regions={"there": address}, order=("there",), protect=False)
     module = import_cloud_module(cloud)
     return run(
-        lambda: module.build_names("names", naming, args, create_provider(cloud) if given else None)
+        lambda: module.build_dns_zone(
+            "names", naming, args, create_provider(cloud) if given else None
+        )
     )
 
 

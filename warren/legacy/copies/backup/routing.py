@@ -7,12 +7,10 @@ from __future__ import annotations
 
 import functools
 from collections import defaultdict
-from collections.abc import Mapping, Sequence
-from typing import Any
+from collections.abc import Sequence
 
+from warren.components.shared.json_types import JsonMapping
 from warren.legacy.copies.backup.records import CopyRecord
-
-Item = Mapping[str, Any]
 
 _KNOWN = ("direct", "fanout", "headers", "topic")
 
@@ -25,11 +23,11 @@ class Route:
         queues: one; or all behind an exchange that distributes messages among them.
     """
 
-    def __init__(self, data: Item) -> None:
+    def __init__(self, data: JsonMapping) -> None:
         self.queues: tuple[str, ...] = tuple(data["queues"])
         self._entry: str = data["entry"]
-        self._exchanges: dict[str, Item] = {item["name"]: item for item in data["exchanges"]}
-        self._bindings: defaultdict[str, list[Item]] = defaultdict(list)
+        self._exchanges: dict[str, JsonMapping] = {item["name"]: item for item in data["exchanges"]}
+        self._bindings: defaultdict[str, list[JsonMapping]] = defaultdict(list)
         for binding in data["bindings"]:
             self._bindings[binding["source"]].append(binding)
 
@@ -55,7 +53,9 @@ class Route:
             passed += onward.difference(passed)
         return False
 
-    def build_definitions(self, entry: str, vhost: str, into: str | None) -> dict[str, list[Item]]:
+    def build_definitions(
+        self, entry: str, vhost: str, into: str | None
+    ) -> dict[str, list[JsonMapping]]:
         """Returns the route as a definitions document.
 
         Args:
@@ -97,7 +97,9 @@ class Route:
         )
 
 
-def _is_binding_match(kind: str, binding: Item, keys: Sequence[str], message: CopyRecord) -> bool:
+def _is_binding_match(
+    kind: str, binding: JsonMapping, keys: Sequence[str], message: CopyRecord
+) -> bool:
     if kind == "direct":
         return binding["routing_key"] in keys
     if kind == "topic":
@@ -117,7 +119,7 @@ def _is_topic_match(pattern: str, key: str) -> bool:
     return len(words) in matched
 
 
-def _is_headers_match(arguments: Item, headers: Item) -> bool:
+def _is_headers_match(arguments: JsonMapping, headers: JsonMapping) -> bool:
     """Matches headers as `rabbit_exchange_type_headers` does."""
     mode = str(arguments.get("x-match", "all"))
     found = (

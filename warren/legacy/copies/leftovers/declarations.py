@@ -6,7 +6,8 @@ from collections.abc import Sequence
 
 from warren.clients.rabbitmq import Management
 from warren.clients.stack.queues import list_shovels
-from warren.clients.stack.region import Item, LiveRegion, api_path, make_silent_error
+from warren.clients.stack.region import LiveRegion, api_path, make_silent_error
+from warren.components.shared.json_types import JsonMapping
 from warren.errors import WarrenError
 from warren.legacy.copies.leftovers.queues import (
     LONGEST,
@@ -56,7 +57,7 @@ def refuse_overflow(region: LiveRegion, management: Management, item: Leftover) 
             f"Queue {item.name} no longer exists in {region.name}.",
             f"Declare it and run {suggest_command('warren up')}, or select other queues with --queue.",
         )
-    waiting: list[Item] = [
+    waiting: list[JsonMapping] = [
         management.get(api_path("queues", item.vhost, name)) or {}
         for name in (quarantine_queue_name(item.queue), expired_queue_name(item.queue))
     ]

@@ -19,7 +19,8 @@ from dataclasses import dataclass
 from urllib.parse import quote
 
 from warren.clients.stack.queues import Shovels, index_message_counts
-from warren.clients.stack.region import RESERVED_PREFIXES, Item, is_fenced
+from warren.clients.stack.region import RESERVED_PREFIXES, is_fenced
+from warren.components.shared.json_types import JsonMapping
 from warren.recover.detection.roles import parse_role
 from warren.recover.detection.unprotected import (
     UnprotectedQueue,
@@ -37,14 +38,18 @@ _OUT_EXPIRED = "warren.leftovers-out-expired."
 POLICY = "warren.leftovers"
 """Keeps applications' policies off the quarantine queues: only the policy with the highest priority
 applies to a queue, and theirs is lower (`warren.components.topology.definitions`, OWN_PRIORITY)."""
-POLICY_VALUE: Item = {
+POLICY_VALUE: JsonMapping = {
     "pattern": r"^warren\.leftovers(-expired)?\.",
     "apply-to": "queues",
     "priority": 100,
     "definition": {"overflow": "reject-publish"},
 }
 
-QUEUE: Item = {"x-queue-type": "quorum", "x-delivery-limit": -1, "x-overflow": "reject-publish"}
+QUEUE: JsonMapping = {
+    "x-queue-type": "quorum",
+    "x-delivery-limit": -1,
+    "x-overflow": "reject-publish",
+}
 """Arguments of both queues: they never drop a message, however often it was delivered."""
 
 LONGEST = 255 - len(_OUT_EXPIRED)
@@ -126,8 +131,8 @@ Counts = Mapping[tuple[str, str], int | None]
 
 
 def find_undelivered(
-    document: Item,
-    listed: Sequence[Item],
+    document: JsonMapping,
+    listed: Sequence[JsonMapping],
     shovels: Shovels = frozenset(),
     closed: tuple[bool | None, str] = (None, ""),
 ) -> UndeliveredMessages:
@@ -192,7 +197,9 @@ def _build_leftover(vhost: str, queue: str, kind: str, there: Counts, shovels: S
     )
 
 
-def check_closed(region: str, document: Item, state: Item | None) -> tuple[bool | None, str]:
+def check_closed(
+    region: str, document: JsonMapping, state: JsonMapping | None
+) -> tuple[bool | None, str]:
     """Returns whether a region is closed to applications, and why it is not; None without fencing.
 
     Args:
@@ -211,7 +218,7 @@ def check_closed(region: str, document: Item, state: Item | None) -> tuple[bool 
     return True, ""
 
 
-def build_shovel(vhost: str, source: str, exchange: str) -> Item:
+def build_shovel(vhost: str, source: str, exchange: str) -> JsonMapping:
     """Returns the parameter of a shovel from a queue to an exchange of the same vhost.
 
     Both ends are direct connections inside the broker. The shovel finishes after as many messages as the
@@ -237,14 +244,14 @@ def build_shovel(vhost: str, source: str, exchange: str) -> Item:
     }
 
 
-def explain_policy_limits(region: str, queue: Item) -> str | None:
+def explain_policy_limits(region: str, queue: JsonMapping) -> str | None:
     """Returns the limits of an operator policy by which a quarantine queue would drop messages, as an error;
     None if there are none.
 
     Args:
         queue: the queue as the management API returns it.
     """
-    effective: Item = queue.get("effective_policy_definition") or {}
+    effective: JsonMapping = queue.get("effective_policy_definition") or {}
     eats = [
         f"{key} {effective[key]}"
         for key in ("message-ttl", "expires", "max-length", "max-length-bytes", "delivery-limit")
@@ -258,7 +265,7 @@ def explain_policy_limits(region: str, queue: Item) -> str | None:
     )
 
 
-def list_readers(document: Item, vhost: str, name: str) -> Iterator[str]:
+def list_readers(document: JsonMapping, vhost: str, name: str) -> Iterator[str]:
     """Yields the users, except administrators, with declared permissions on a quarantine queue."""
     administrators = {
         item["name"]
@@ -283,7 +290,7 @@ def _is_permitted(pattern: str, name: str) -> bool:
         return False
 
 
-def explain_overflow(name: str, queue: Item, coming: int, coming_bytes: int) -> str | None:
+def explain_overflow(name: str, queue: JsonMapping, coming: int, coming_bytes: int) -> str | None:
     """Returns why a queue would drop restored messages, as an error; None if it would not.
 
     A queue with `reject-publish` drops nothing: the shovel tries again.
@@ -294,8 +301,8 @@ def explain_overflow(name: str, queue: Item, coming: int, coming_bytes: int) -> 
         coming: number of restored messages.
         coming_bytes: size of their bodies.
     """
-    effective: Item = queue.get("effective_policy_definition") or {}
-    arguments: Item = queue.get("arguments") or {}
+    effective: JsonMapping = queue.get("effective_policy_definition") or {}
+    arguments: JsonMapping = queue.get("arguments") or {}
     overflow = str(arguments.get("x-overflow", effective.get("overflow", "drop-head")))
     if overflow.startswith("reject-publish"):
         return None
@@ -317,7 +324,7 @@ def explain_overflow(name: str, queue: Item, coming: int, coming_bytes: int) -> 
 
 
 def select_undelivered(
-    state: Item | None, *, unexamined: bool
+    state: JsonMapping | None, *, unexamined: bool
 ) -> dict[str, UnprotectedQueue] | None:
     """Returns the queues of a region with messages that none of its standbys has; None if that was not
     counted.

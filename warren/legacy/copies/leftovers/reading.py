@@ -11,8 +11,9 @@ from contextlib import contextmanager
 from typing import Any
 
 from warren.clients.rabbitmq import Management, ManagementError
-from warren.clients.stack.region import Item, LiveRegion, api_path
+from warren.clients.stack.region import LiveRegion, api_path
 from warren.clients.stack.temporary import create_user
+from warren.components.shared.json_types import JsonMapping
 
 READER = "warren.leftovers"
 _READS = r"^warren[.]leftovers(-expired)?[.]"
@@ -30,7 +31,7 @@ def open_reader(region: LiveRegion, vhosts: Set[str]) -> Generator[Management]:
             management.delete(api_path("users", READER))
 
 
-def peek_messages(reader: Management, vhost: str, name: str, count: int) -> Sequence[Item]:
+def peek_messages(reader: Management, vhost: str, name: str, count: int) -> Sequence[JsonMapping]:
     """Returns the first messages of a queue, without their bodies."""
     wanted = {
         "count": count,

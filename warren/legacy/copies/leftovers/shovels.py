@@ -19,12 +19,12 @@ from warren.clients.stack.queues import (
     list_shovels,
 )
 from warren.clients.stack.region import (
-    Item,
     LiveRegion,
     SilentRegionError,
     list_queues,
     refuse_long_silence,
 )
+from warren.components.shared.json_types import JsonMapping
 from warren.errors import WarrenError
 from warren.legacy.copies.leftovers.queues import build_shovel
 from warren.project.polling import poll, skip_repeats
@@ -162,7 +162,7 @@ def _refuse_stalled(region: LiveRegion, courses: Sequence[_MoveState]) -> None:
     if not stuck:
         return
     with region.management() as management:
-        found: Sequence[Item] = management.get("/api/shovels") or []
+        found: Sequence[JsonMapping] = management.get("/api/shovels") or []
     states = {(item.get("vhost"), item.get("name")): item.get("state") for item in found}
     told = "; ".join(
         f"{course.move.vhost}/{course.move.source}: "

@@ -105,7 +105,7 @@ def build_region(
     return MadeUpCloud(name, context, settings, opts)
 
 
-def build_names(
+def build_dns_zone(
     name: str, settings: MadeUpNaming, args: NamingArgs, opts: pulumi.ResourceOptions | None
 ) -> MadeUpNames:
     """The zone."""
