@@ -55,7 +55,7 @@ def test_a_checkout_without_the_room_imports_and_plans_the_same(tmp_path: Path) 
     for folder in ROOM:
         shutil.rmtree(tmp_path / folder)
     registration = tmp_path / "components/shared/legacy_hooks.py"
-    registration.write_text(re.sub(r' *"copies",.*\n', "", registration.read_text()))
+    registration.write_text(re.sub(r' *"legacy.copies",.*\n', "", registration.read_text()))
 
     assert all(
         Path(file).is_relative_to(tmp_path) for file in run_python(tmp_path, "-c", IMPORT_ALL)
