@@ -64,6 +64,8 @@ def record_all(files, pattern):
             cases[file] = partial(run_stack, file)
     for folder in (files / "examples/components", *files.glob("tests/releases/kept/*/components")):
         cases |= {file: partial(run_example, file) for file in list_examples(folder)}
+    own_program = files / "examples/own-program/__main__.py"
+    cases[own_program] = partial(run_example, own_program)
     recorded = {}
     for file, run in cases.items():
         for kind in ("preview", "update"):
