@@ -10,13 +10,14 @@ import pulumi
 
 from warren.components import __version__
 from warren.components.backup import create_buckets
-from warren.components.clouds import build_naming
+from warren.components.clouds import Cloud, build_naming
 from warren.components.clouds.dns import Naming, NamingArgs, PrimaryFollowing, order_regions
 from warren.components.guards import Owner, Protection, guard_component
 from warren.components.links import LinkCertificates, LinkCertificatesArgs
+from warren.components.links.stack import build_link_outputs
 from warren.components.rabbitmq.certificates import CertificateAuthority, CertificateAuthorityArgs
 from warren.components.rabbitmq_cluster import RabbitMQCluster
-from warren.components.regions.cross_region import CrossRegion
+from warren.components.regions.deferred import DeferredOutputs
 from warren.components.regions.document_size import refuse_large
 from warren.components.regions.estate_settings import (
     NAMING,
@@ -25,8 +26,10 @@ from warren.components.regions.estate_settings import (
     Secrets,
     parse_estate_arguments,
 )
+from warren.components.regions.peer import describe_peer
+from warren.components.regions.region import Member, build_region_cloud
 from warren.components.regions.running_context import build_context
-from warren.components.regions.steps import RegionArgs, build_region_cloud
+from warren.components.regions.stack import Stack
 from warren.components.settings.keywords.validation import refuse_arguments
 from warren.components.settings.load import complete_settings
 from warren.components.settings.models.arguments import EstateArguments
@@ -152,7 +155,6 @@ class Estate(pulumi.ComponentResource):
         self._publish_outputs()
 
     def _create_regions(self) -> None:
-        """Runs each of a region's steps for all regions before the next."""
         args, child = self._args, pulumi.ResourceOptions(parent=self)
         context, settings = args.context, args.settings
         self.authority = args.authority or self._create_authority()
@@ -177,42 +179,56 @@ class Estate(pulumi.ComponentResource):
             region: build_region_cloud(region, context, spec, args.providers.get(region), self)
             for region, spec in settings.regions.items()
         }
-        self.regions = {
-            region: RabbitMQCluster.begin_region(
-                region, RegionArgs(context, spec, settings.mesh), clouds[region], child
+        with DeferredOutputs() as later:
+            has_name_servers = settings.naming and settings.naming.can_be_queried_directly()
+            self._stack = stack = Stack(
+                context,
+                settings,
+                self.authority,
+                self.users,
+                certificates,
+                args.receivers,
+                args.logins,
+                args.external_passwords,
+                args.backup_password,
+                create_buckets(context, settings, clouds),
+                args.external_certificates,
+                name_servers=later.create() if has_name_servers else [],
+                outputs_copy=later.create(),
             )
-            for region, spec in settings.regions.items()
-        }
-        self._joined = joined = CrossRegion(
-            context,
-            settings,
-            self.regions,
-            self.authority,
-            self.users,
-            certificates,
-            args.receivers,
-            args.logins,
-            args.external_passwords,
-            args.backup_password,
-            create_buckets(context, settings, clouds),
-            args.external_certificates,
-        )
-        for name, region in self.regions.items():
-            region.start_brokers(joined.brokers(name))
-        self.naming = self._create_naming()
-        for name, region in self.regions.items():
-            region.add_services(joined.services(name, self._name_servers()))
-        # It has no passwords, but may have a kubeconfig.
-        public_outputs = serialize_outputs(
-            replace(self.outputs(), users={}, operators={}, client=None, version=None)
-        )
-        outputs_copy = pulumi.Output.secret(
-            pulumi.Output.from_input(public_outputs).apply(encode_outputs_copy)
-        )
-        for region in self.regions.values():
-            region.store_outputs_copy(outputs_copy)
-            region.publish_outputs(joined, joined.client_outputs(self._name_servers()))
+            self.regions = self._create_clusters(clouds, later)
+            self.naming = self._create_naming()
+            if self.naming and has_name_servers:
+                later.resolve(stack.name_servers, self.naming.name_servers)
+            later.resolve(stack.outputs_copy, self._encode_outputs_copy())
         self._add_protection(certificates)
+
+    def _create_clusters(
+        self, clouds: Mapping[str, Cloud], later: DeferredOutputs
+    ) -> dict[str, RabbitMQCluster]:
+        """Creates each region whole. The addresses of the regions after it are deferred Outputs."""
+        context, clusters = self._stack.context, dict[str, RabbitMQCluster]()
+        peers = {
+            name: describe_peer(
+                context.host(name), spec, clouds[name], later.create(), later.create()
+            )
+            for name, spec in self._stack.settings.regions.items()
+        }
+        for name, peer in peers.items():
+            clusters[name] = cluster = RabbitMQCluster(
+                context.resource_name(name),
+                opts=pulumi.ResourceOptions(parent=self),
+                _member=Member(name, self._stack, clouds[name], peers),
+            )
+            later.resolve(peer.endpoint.host, cluster.broker.host)
+            later.resolve(peer.hosts, cluster.broker.hosts)
+        return clusters
+
+    def _encode_outputs_copy(self) -> pulumi.Output[str]:
+        # It has no passwords, but may have a kubeconfig.
+        public = replace(self.outputs(), users={}, operators={}, client=None, version=None)
+        encoded = pulumi.Output.from_input(serialize_outputs(public)).apply(encode_outputs_copy)
+        return pulumi.Output.secret(encoded)
 
     def _create_authority(self) -> CertificateAuthority:
         context = self._args.context
@@ -304,21 +320,21 @@ class Estate(pulumi.ComponentResource):
                 name: region.outputs(settings.dr.role(name))
                 for name, region in self.regions.items()
             },
-            links=[self._joined.link_outputs(link) for link in settings.message_links],
+            links=[
+                build_link_outputs(watched, link.vhost)
+                for watched, link in zip(
+                    self._stack.watched_links, settings.message_links, strict=True
+                )
+            ],
             names=NamesOutputs(self.naming.global_name, self.naming.name_servers)
             if self.naming
             else None,
             ca=self.authority.certificate,
             users=self.users.shared,
             operators=self.users.operators,
-            client=self._joined.client_outputs(self._name_servers()),
+            client=self._stack.build_client_outputs(
+                {name: one.peer for name, one in self.regions.items()}
+            ),
             lost=settings.dr.lost,
             version=__version__,
         )
-
-    def _name_servers(self) -> Any:
-        """Returns the addresses of the stack's own name servers, if the domain is not delegated to them."""
-        naming = self._args.settings.naming
-        if self.naming is None or naming is None or not naming.can_be_queried_directly():
-            return []
-        return self.naming.name_servers

@@ -226,7 +226,7 @@ class Link(pulumi.ComponentResource):
         target = self._target
         if not target.facts.broker.network_policies:
             return []
-        ranges, port = self._source.load_balancer_ranges
+        ranges, port = self._source.peer.load_balancer_ranges, self._source.endpoint.port
         policy = NetworkPolicyArgs(
             self._owner.object_name,
             target.context.namespace,

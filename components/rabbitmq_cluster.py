@@ -4,13 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, ClassVar, Self, Unpack
+from typing import TYPE_CHECKING, Any, ClassVar, Unpack
 from weakref import WeakKeyDictionary
 
 import pulumi
 from pulumi.runtime.settings import get_monitor
 
-from warren.components.clouds import Cloud
 from warren.components.clouds.existing.given import GivenCluster, name_missing_context
 from warren.components.guards import Owner, guard_component
 from warren.components.rabbitmq.certificates import CertificateAuthority
@@ -19,9 +18,9 @@ from warren.components.rabbitmq.certificates.authority import (
     validate_authority,
 )
 from warren.components.rabbitmq.cluster_reference import ClusterFacts, ClusterReference, Failover
-from warren.components.regions.cross_region import CrossRegion
+from warren.components.regions.region import Member, RegionComponent
 from warren.components.regions.running_context import build_context
-from warren.components.regions.steps import RegionArgs, RegionSteps
+from warren.components.regions.stack import Stack
 from warren.components.regions.vhosts_and_links import Additions
 from warren.components.settings import Settings
 from warren.components.settings.keywords.as_stack_file import DEFAULT_DOMAIN, StackArguments
@@ -48,7 +47,7 @@ _namespaces: WeakKeyDictionary[object, dict[str, str]] = WeakKeyDictionary()
 """The name of the cluster in each namespace, by provider; for the default one, by the run's monitor."""
 
 
-class RabbitMQCluster(RegionSteps):
+class RabbitMQCluster(RegionComponent):
     """A RabbitMQ cluster in a namespace of its own, with TLS, network policies and an administrator.
 
     It uses the Kubernetes provider of its options. It refuses an update that would lose its messages.
@@ -88,6 +87,7 @@ class RabbitMQCluster(RegionSteps):
         authority: CertificateAuthority | None = None,
         logins: Mapping[str, pulumi.Input[str]] | None = None,
         opts: pulumi.ResourceOptions | None = None,
+        _member: Member | None = None,
         **arguments: Unpack[RabbitMQClusterKeywords],
     ) -> None:
         """Creates the cluster.
@@ -98,6 +98,11 @@ class RabbitMQCluster(RegionSteps):
             authority: the CA of its certificates; one of its own by default. Linked clusters need the same.
             logins: the secrets of `authentication`, by their keys in rabbitmq.conf.
         """
+        if _member is not None:
+            # An estate has validated and guards its regions. They keep the type that their URNs have.
+            super().__init__(REGION, name, None, opts)
+            self._create_region(_member)
+            return
         self._identity = identity = claim_identity(CLUSTER, name, opts, (NAMESPACE, ""))
         region = identity.name
         parser = replace(_describe_arguments(region), name=name)
@@ -115,51 +120,47 @@ class RabbitMQCluster(RegionSteps):
         owner, opts = Owner("RabbitMQCluster", name, authority), identity.extend_options(opts)
         with guard_component(owner, context, settings, opts) as guarded:
             super().__init__(CLUSTER, name, None, guarded)
-            self._create_namespace(
-                region, RegionArgs(context, spec, settings.mesh), GivenCluster(spec, provider)
-            )
-            self._run_steps(context, settings, authority, logins or {})
+            stack = self._create_own_stack(region, context, settings, authority, logins or {})
+            self._create_region(Member(region, stack, GivenCluster(spec, provider), peers={}))
         for text in list_warnings(settings):
             pulumi.log.warn(text.removeprefix(f"regions.{region}.").removeprefix("broker."), self)
 
-    @classmethod
-    def begin_region(
-        cls, region: str, args: RegionArgs, cloud: Cloud, opts: pulumi.ResourceOptions
-    ) -> Self:
-        """Begins a region of an estate, which runs the further steps, and then `publish_outputs`."""
-        cluster = cls.__new__(cls)
-        # The type that estates' states have, so that their regions keep their URNs.
-        RegionSteps.__init__(cluster, REGION, args.context.resource_name(region), None, opts)
-        cluster._create_namespace(region, args, cloud)
-        return cluster
-
-    def _run_steps(
+    def _create_own_stack(
         self,
+        region: str,
         context: Context,
         settings: Settings,
         authority: CertificateAuthority | None,
         logins: Mapping[str, pulumi.Input[str]],
-    ) -> None:
-        name, child = self._region, pulumi.ResourceOptions(parent=self)
+    ) -> Stack:
+        """Creates what the regions of an estate share: the CA and the users."""
+        child = pulumi.ResourceOptions(parent=self)
         if authority is None:
-            own = AuthorityArguments(validity=settings.tls.ca_validity)
-            authority = CertificateAuthority(f"{name}-ca", build_authority_args(name, own), child)
+            own = build_authority_args(
+                region, AuthorityArguments(validity=settings.tls.ca_validity)
+            )
+            authority = CertificateAuthority(f"{region}-ca", own, child)
         generations = settings.topology.password_generations
-        users = Users(f"{name}-users", UsersArgs({}, [name], generations=generations), child)
+        users = Users(f"{region}-users", UsersArgs({}, [region], generations=generations), child)
         secrets = {key: pulumi.Output.secret(value) for key, value in logins.items()}
-        alone = CrossRegion(context, settings, {name: self}, authority, users, None, logins=secrets)
-        self.start_brokers(alone.brokers(name))
-        self.add_services(alone.services(name))
-        client = alone.client_outputs()
-        if settings.domain == DEFAULT_DOMAIN and client.global_ca is None:
-            client = replace(client, global_=self.endpoint)
-        self.publish_outputs(alone, client)
+        return Stack(context, settings, authority, users, logins=secrets)
 
-    def publish_outputs(self, stack: CrossRegion, client: ClientOutputs[pulumi.Input[str]]) -> None:
-        """Sets the attributes, after the last step."""
+    def _create_region(self, member: Member) -> None:
+        region, stack, settings = member.region, member.stack, member.stack.settings
+        spec = settings.regions[region]
+        self._create_namespace(region, stack.context, spec, settings.mesh, member.cloud)
+        self._create_brokers(stack, member.peers)
+        peers = {**member.peers, region: self.peer}
+        self._create_services(stack, peers)
+        client = stack.build_client_outputs(peers)
+        has_no_name = settings.domain == DEFAULT_DOMAIN and client.global_ca is None
+        if has_no_name and not self.is_in_estate:
+            client = replace(client, global_=self.endpoint)
+        self._publish_outputs(stack, client)
+
+    def _publish_outputs(self, stack: Stack, client: ClientOutputs[pulumi.Input[str]]) -> None:
         context, settings, broker = stack.context, stack.settings, self.broker
-        self.context, self.settings, self.authority = context, settings, stack.authority
-        self.region = self._region
+        self.settings, self.authority = settings, stack.authority
         self.host, self.ca = broker.host, stack.authority.certificate
         self.port = pulumi.Output.from_input(broker.port)
         self.server_name = pulumi.Output.from_input(broker.server_name)
@@ -167,7 +168,7 @@ class RabbitMQCluster(RegionSteps):
         self.namespace = pulumi.Output.from_input(context.namespace)
         self.passwords = pulumi.Output.secret(stack.users.operators[self.region])
         self.facts = ClusterFacts(
-            context, self.region, _name_failover(settings, self.region), self._args.settings.broker
+            context, self.region, _name_failover(settings, self.region), self._spec.broker
         )
         entries: dict[str, pulumi.Input[str]] = {
             "cluster": self.facts.encode(),

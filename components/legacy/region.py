@@ -1,31 +1,78 @@
-"""`warren:region:Region`, for programs of releases up to 0.5.0, which ran a region's steps themselves."""
+"""`Region` and `Joined`, for programs of releases up to 0.5.0, which ran a region's steps themselves."""
 
 from __future__ import annotations
 
-from dataclasses import replace
+from collections.abc import Mapping
+from dataclasses import dataclass, field, replace
+from typing import Any
 
 import pulumi
 
 from warren.components.clouds import build_cloud
 from warren.components.guards.protection import allow_renewals
-from warren.components.regions.steps import BrokersArgs, RegionArgs, RegionSteps
+from warren.components.regions.peer import Peer, describe_peer
+from warren.components.regions.region import RegionComponent
+from warren.components.regions.stack import Stack
+from warren.components.settings import Settings
+from warren.components.settings.load import complete_settings
+from warren.components.settings.models.mesh import Mesh
+from warren.components.settings.models.region import RegionBase
+from warren.components.shared.context import Context
 from warren.components.state.deployed import keep_deployed_providers
 from warren.components.state.resources import REGION
 
-__all__ = ["BrokersArgs", "Region", "RegionArgs"]
+_Step = tuple[Stack, Mapping[str, Peer]]
 
 
-class Region(RegionSteps):
+@dataclass(frozen=True)
+class RegionArgs:
+    context: Context
+    settings: RegionBase
+    mesh: Mesh = field(default_factory=Mesh)
+
+
+class Region(RegionComponent):
     """A region's cluster and namespace. New programs use `RabbitMQCluster`, which needs no further step."""
 
     def __init__(
         self, name: str, args: RegionArgs, opts: pulumi.ResourceOptions | None = None
     ) -> None:
         super().__init__(REGION, name, None, allow_renewals(opts))
-        args = replace(args, context=keep_deployed_providers(args.context, opts))
+        context = keep_deployed_providers(args.context, opts)
         # Not a child of the region: another parent would change the URNs of all its resources.
-        self._create_namespace(name, args, build_cloud(name, args.context, args.settings, opts))
+        cloud = build_cloud(name, context, args.settings, opts)
+        self._create_namespace(name, context, args.settings, args.mesh, cloud)
+        # Other regions' brokers need only the ranges. The address follows with this region's brokers.
+        self.peer = describe_peer(context.host(name), args.settings, cloud, "", ())
 
-    def start_brokers(self, args: BrokersArgs) -> None:
-        super().start_brokers(args)
+    def start_brokers(self, args: _Step) -> None:
+        self._create_brokers(*args)
         self.register_outputs({"host": self.broker.host, "server_name": self.broker.server_name})
+
+    def add_services(self, args: _Step) -> None:
+        self._create_services(*args)
+
+
+class Joined:
+    """Gives the arguments of its regions' steps. The further arguments are those of `Stack`."""
+
+    def __init__(
+        self,
+        context: Context,
+        settings: Settings,
+        regions: Mapping[str, Region],
+        *parts: Any,
+        **named_parts: Any,
+    ) -> None:
+        complete = complete_settings(settings, context.stack, context.project)
+        self._stack, self._regions = Stack(context, complete, *parts, **named_parts), regions
+
+    def brokers(self, name: str) -> _Step:
+        """Returns the arguments of `start_brokers`. All regions must exist."""
+        del name
+        return self._stack, {key: region.peer for key, region in self._regions.items()}
+
+    def services(self, name: str, name_servers: Any = ()) -> _Step:
+        """Returns the arguments of `add_services`. All regions' brokers must have been started."""
+        stack, peers = self.brokers(name)
+        return replace(stack, name_servers=name_servers), peers

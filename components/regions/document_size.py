@@ -10,14 +10,11 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from warren.components.failover.agent import build_agent_configuration
+from warren.components.failover.fence import build_declared_fence
+from warren.components.failover.revision import build_region_revision
 from warren.components.links import Upstream, build_link_definitions, list_upstream_regions
 from warren.components.links.external import add_external_definitions
-from warren.components.regions.cross_region import list_watched_links
-from warren.components.regions.services import (
-    build_declared_fence,
-    build_link_context,
-    build_region_revision,
-)
+from warren.components.links.stack import build_link_context, list_watched_links
 from warren.components.settings import Settings
 from warren.components.settings.errors import PREFIX, build_settings_error
 from warren.components.settings.models.topology.topology import topology_in_region

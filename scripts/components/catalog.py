@@ -88,7 +88,7 @@ def read_text(owner: object) -> str:
 def _list_objects(component: type) -> Iterator[tuple[str, Member]]:
     descriptions = read_section(component.__init__, "Args")
     for name, parameter in inspect.signature(component).parameters.items():
-        if parameter.kind is parameter.KEYWORD_ONLY and name != "opts":
+        if parameter.kind is parameter.KEYWORD_ONLY and name not in ("opts", "_member"):
             annotation = str(parameter.annotation).removesuffix(" | None")
             yield name, Member(annotation, descriptions[name], parameter.default is parameter.empty)
 

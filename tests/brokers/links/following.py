@@ -23,8 +23,8 @@ from tests.brokers.links.linked import CONTEXT, configure_brokers
 from tests.brokers.regions import Region, Regions
 from warren.components.links import Upstream, build_link_definitions
 from warren.components.links.external import add_external_definitions
+from warren.components.links.stack import build_link_context
 from warren.components.rabbitmq.broker.names import LINKS_DIRECTORY
-from warren.components.regions.services import build_link_context
 from warren.components.settings import parse
 from warren.components.topology import build_definitions
 

@@ -19,8 +19,8 @@ from tests.brokers.cluster import Cluster
 from tests.brokers.link import Link
 from tests.brokers.links.certificates import Authority
 from warren.components.links import Upstream, build_link_definitions
+from warren.components.links.stack import build_link_context
 from warren.components.rabbitmq.broker.names import LINKS_DIRECTORY
-from warren.components.regions.services import build_link_context
 from warren.components.settings import parse
 from warren.components.settings.models.broker.broker import enabled_plugins
 from warren.components.settings.models.links import certificate_file_stem, link_user_name

@@ -5,11 +5,9 @@ import pytest
 
 from tests.support.cloud_regions import CONTEXT, region, values
 from tests.support.recorder import record
-from warren.components.legacy.region import BrokersArgs, Region, RegionArgs
+from warren.components.legacy.region import Joined, Region, RegionArgs
 from warren.components.rabbitmq.certificates import CertificateAuthority, CertificateAuthorityArgs
-from warren.components.regions.services import RegionServicesArgs
 from warren.components.settings import parse
-from warren.components.shared.client_settings import ClientOutputs
 from warren.components.topology import Users, UsersArgs
 
 
@@ -20,9 +18,9 @@ def alone(cloud):
     authority = CertificateAuthority("ca", CertificateAuthorityArgs("CA", validity_hours=24_000))
     users = Users("users", UsersArgs({}, ["here"]))
     here = Region("here", RegionArgs(CONTEXT, stack.regions["here"]))
-    here.start_brokers(BrokersArgs(authority, stack.tls, users.boot_definitions["here"]))
-    client = ClientOutputs(here.endpoint, {"here": here.endpoint}, {})
-    here.add_services(RegionServicesArgs(stack, {}, users, authority.certificate, client))
+    joined = Joined(CONTEXT, stack, {"here": here}, authority, users, None)
+    here.start_brokers(joined.brokers("here"))
+    here.add_services(joined.services("here"))
     return here.address(stack.naming), here.outputs("active")
 
 

@@ -12,9 +12,9 @@ from tests.support.cloud_regions import region
 from tests.support.dev_values import dev
 from warren.cli.app import app
 from warren.components.links import Upstream, build_link_definitions
+from warren.components.links.stack import build_link_context
 from warren.components.regions import document_size
 from warren.components.regions.document_size import measure_size_by_setting, refuse_large
-from warren.components.regions.services import build_link_context
 from warren.components.settings import SettingsError, parse
 from warren.components.shared import document_compression as packing
 from warren.components.shared.context import Context

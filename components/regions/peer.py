@@ -1,0 +1,49 @@
+"""What a region needs to know of each other region."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+import pulumi
+
+from warren.components.clouds import Cloud
+from warren.components.settings.models.broker.broker import enabled_protocol_ports as protocol_ports
+from warren.components.settings.models.region import RegionBase
+from warren.components.shared.client_settings import Endpoint
+
+
+@dataclass(frozen=True)
+class Peer:
+    """A region as the others see it.
+
+    Attributes:
+        egress: the address ranges of its outgoing connections.
+        load_balancer_ranges: the address ranges of its load balancer, which are known before it exists.
+        endpoint: where clients connect.
+        hosts: where links connect, at the endpoint's port. Any of them works.
+    """
+
+    egress: Sequence[pulumi.Input[str]]
+    load_balancer_ranges: Sequence[pulumi.Input[str]]
+    endpoint: Endpoint[pulumi.Input[str]]
+    hosts: pulumi.Input[Sequence[str]]
+
+
+def describe_peer(
+    server_name: str,
+    settings: RegionBase,
+    cloud: Cloud,
+    host: pulumi.Input[str],
+    hosts: pulumi.Input[Sequence[str]],
+) -> Peer:
+    """Returns a region's record. Only `host` and `hosts` need its brokers, and may be deferred Outputs."""
+    range_, port = settings.ingress_range_and_port
+    reserved = cloud.addresses if settings.advertise is None else ()
+    heartbeat, protocols = settings.broker.configuration.heartbeat, protocol_ports(settings.broker)
+    return Peer(
+        cloud.egress,
+        [pulumi.Output.concat(address, "/32") for address in reserved] or [range_],
+        Endpoint(host, port, server_name, heartbeat, protocols or None),
+        hosts,
+    )

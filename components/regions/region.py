@@ -1,0 +1,268 @@
+"""The steps that create a region: its namespace, its brokers, and its services."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+import pulumi
+from pulumi_kubernetes import core, meta
+
+from warren.components.clouds import Cloud, build_cloud
+from warren.components.clouds.dns import (
+    HttpsAddress,
+    PrimaryEndpoint,
+    RegionAddress,
+    RegionCluster,
+    health_checker_ranges,
+    location_on_zone_cloud,
+    record_type,
+)
+from warren.components.clouds.existing.given import GivenCluster
+from warren.components.failover.agent import (
+    Agent,
+    AgentArgs,
+)
+from warren.components.failover.replication_plugin import replication_plugin
+from warren.components.links import (
+    list_linked_regions,
+)
+from warren.components.rabbitmq.broker import Broker, BrokerArgs
+from warren.components.rabbitmq.broker.names import PRIMARY_PORT, BrokerNames
+from warren.components.rabbitmq.mesh import mesh_namespace_labels
+from warren.components.regions.peer import Peer, describe_peer
+from warren.components.regions.services import RegionServices, create_services
+from warren.components.regions.stack import Stack
+from warren.components.settings.models.clouds.existing import ExistingRegion
+from warren.components.settings.models.fence import (
+    fenced_regions,
+    has_watchdog,
+)
+from warren.components.settings.models.mesh import Mesh
+from warren.components.settings.models.naming import NamingBase
+from warren.components.settings.models.region import RegionBase
+from warren.components.settings.models.topology.topology import (
+    has_classic_queues,
+)
+from warren.components.shared.client_settings import Endpoint
+from warren.components.shared.context import Context
+from warren.components.shared.kubernetes import Workload
+from warren.components.shared.stack_outputs import (
+    RegionOutputs,
+)
+
+
+@dataclass(frozen=True)
+class Member:
+    """A region of a stack, with all that it is made from.
+
+    Attributes:
+        cloud: its Kubernetes cluster.
+        peers: the other regions, by name.
+    """
+
+    region: str
+    stack: Stack
+    cloud: Cloud
+    peers: Mapping[str, Peer]
+
+
+def build_region_cloud(
+    region: str,
+    context: Context,
+    settings: RegionBase,
+    provider: pulumi.ProviderResource | None,
+    parent: pulumi.Resource,
+) -> Cloud:
+    """Returns the cluster of an estate's region, which is created unless it exists.
+
+    Args:
+        provider: the caller's provider for this region, of Kubernetes or of its cloud.
+        parent: the estate. The region as the parent would change the URNs of deployed resources.
+    """
+    if isinstance(settings, ExistingRegion) and provider is not None:
+        return GivenCluster(settings, provider)
+    opts = pulumi.ResourceOptions(parent=parent, providers=[provider] if provider else None)
+    return build_cloud(context.resource_name(region), context.for_clouds(), settings, opts)
+
+
+class RegionComponent(pulumi.ComponentResource):
+    """The base of a component with one region's brokers.
+
+    Attributes:
+        region: its name in the stack.
+        cloud: its Kubernetes cluster.
+        inside: options for further resources of this region: parent and provider.
+        agent: its agents.
+        broker: its RabbitMQ cluster.
+        peer: what other regions need to know of it.
+        services: its other services.
+    """
+
+    region: str
+    context: Context
+    cloud: Cloud
+    inside: pulumi.ResourceOptions
+    agent: Agent
+    broker: Broker
+    peer: Peer
+    services: RegionServices
+
+    def _create_namespace(
+        self, region: str, context: Context, spec: RegionBase, mesh: Mesh, cloud: Cloud
+    ) -> None:
+        self.region, self.context, self._spec, self.cloud = region, context, spec, cloud
+        # A mapping, since it also applies to children of components.
+        providers = {} if cloud.provider is None else {"kubernetes": cloud.provider}
+        self.inside = pulumi.ResourceOptions(parent=self, providers=providers)
+        self._namespace = core.v1.Namespace(
+            context.resource_name(region),
+            metadata=meta.v1.ObjectMetaArgs(
+                name=context.namespace,
+                labels={
+                    **Workload("rabbitmq", "namespace").labels(context, region),
+                    **mesh_namespace_labels(mesh),
+                    **{
+                        f"pod-security.kubernetes.io/{mode}": "restricted"
+                        for mode in ("enforce", "audit", "warn")
+                    },
+                },
+            ),
+            opts=pulumi.ResourceOptions(parent=self, provider=cloud.provider),
+        )
+        # Children of a component wait for its dependencies too.
+        self._in_namespace = pulumi.ResourceOptions.merge(
+            self.inside, pulumi.ResourceOptions(depends_on=[self._namespace])
+        )
+
+    def _create_brokers(self, stack: Stack, peers: Mapping[str, Peer]) -> None:
+        """Creates the brokers and their agents, whose firewalls admit the linked ones of `peers`."""
+        region, context, spec, cloud = self.region, self.context, self._spec, self.cloud
+        settings, name = stack.settings.narrow_to_region(region), context.resource_name(region)
+        linked = [peers[other] for other in list_linked_regions(region, settings.links)]
+        fenced, plugin = region in fenced_regions(settings.dr), None
+        if settings.dr.replicates_queues and region in settings.dr.candidates:
+            plugin = replication_plugin(watchdog=has_watchdog(settings.dr, region, spec.broker))
+        self.agent = Agent(
+            name,
+            AgentArgs(
+                context=context,
+                region=region,
+                settings=spec.broker,
+                names=BrokerNames(context.namespace),
+                orders=stack.build_agent_configuration(region),
+                fenced=fenced,
+                plugin=plugin,
+            ),
+            self._in_namespace,
+        )
+        self.broker = broker = Broker(
+            name,
+            BrokerArgs(
+                context=context,
+                region=region,
+                settings=spec.broker,
+                authority=stack.authority,
+                tls=settings.tls,
+                boot_definitions=stack.users.boot_definitions[region],
+                links=stack.select_certificates(region),
+                storage_class=cloud.storage_class,
+                volumes_after=cloud.volumes_after,
+                addresses=cloud.addresses,
+                service_annotations=cloud.service_annotations,
+                fixed_annotations=cloud.fixed_annotations,
+                allowed_sources=[
+                    *spec.broker.service.allowed_sources,
+                    *(range_ for peer in linked for range_ in peer.egress),
+                    *health_checker_ranges(settings.naming),
+                ],
+                pods=[*spec.cluster_internal_ranges().values(), *cloud.pods],
+                upstreams=list(
+                    dict.fromkeys(range_ for peer in linked for range_ in peer.load_balancer_ranges)
+                ),
+                upstream_ports=sorted({peer.endpoint.port for peer in linked}),
+                advertise=spec.advertise,
+                management=spec.management,
+                protect=spec.protect,
+                companions=[self.agent.sidecar],
+                logins={key: stack.logins[key] for key in spec.broker.login_secrets},
+                external=settings.external,
+                external_certificates={
+                    key: stack.external_certificates[key]
+                    for key, cluster in settings.external.items()
+                    if cluster.client_certificate
+                },
+                fenced=fenced,
+                classic_queues=has_classic_queues(settings.topology, region),
+                plugin=plugin,
+            ),
+            self._in_namespace,
+        )
+        self.peer = describe_peer(broker.server_name, spec, cloud, broker.host, broker.hosts)
+
+    def _create_services(self, stack: Stack, peers: Mapping[str, Peer]) -> None:
+        self.services = create_services(
+            self.region, stack, peers, self.cloud, self.broker, self._in_namespace
+        )
+
+    @property
+    def endpoint(self) -> Endpoint[pulumi.Input[str]]:
+        """Returns the endpoint for clients."""
+        return self.peer.endpoint
+
+    def address(self, naming: NamingBase) -> RegionAddress:
+        """Returns the region's address, for the DNS zone."""
+        settings, host = self._spec, self.broker.host
+        return RegionAddress(
+            host=host,
+            type=record_type(settings, host),
+            addresses=self.cloud.addresses if settings.advertise is None else (),
+            location=location_on_zone_cloud(naming, settings),
+        )
+
+    def cluster(self) -> RegionCluster:
+        """Returns the region's cluster, for a DNS zone with name servers there."""
+        broker = self._spec.broker
+        return RegionCluster(
+            inside=pulumi.ResourceOptions(
+                provider=self.cloud.provider, depends_on=[self._namespace]
+            ),
+            allowed_sources=broker.service.allowed_sources,
+            network_policies=broker.network_policies,
+            image=broker.image,
+            image_pull_policy=broker.image_pull_policy,
+            image_pull_secrets=broker.image_pull_secrets,
+            tolerations=broker.placement.tolerations,
+            pods=broker.pods,
+            namespace=self.context.namespace,
+        )
+
+    @property
+    def primary_endpoint(self) -> PrimaryEndpoint:
+        """Returns the addresses of the endpoint `/primary`."""
+        broker = self.broker
+        inside = f"{broker.names.client_service}.{self.context.namespace}.svc"
+        return PrimaryEndpoint(
+            external=HttpsAddress(
+                broker.host, broker.primary_port or PRIMARY_PORT, broker.server_name
+            ),
+            internal=HttpsAddress(inside, PRIMARY_PORT, inside),
+            ranges=self.peer.load_balancer_ranges,
+        )
+
+    def outputs(self, role: str) -> RegionOutputs[pulumi.Input[str]]:
+        """Returns the region's outputs; `role` is primary, standby or active."""
+        context, settings, broker = self.context, self._spec, self.broker
+        return RegionOutputs(
+            cloud=settings.cloud,
+            role=role,
+            context=self.cloud.kube_context,
+            kubeconfig=self.cloud.kubeconfig,
+            cluster_name=context.cluster_name(self.region),
+            replicas=settings.broker.replicas,
+            host=broker.host,
+            port=broker.port,
+            server_name=broker.server_name,
+            amqps=pulumi.Output.concat("amqps://", broker.host, ":", str(broker.port)),
+            management=f"https://{broker.names.client_service}.{context.namespace}.svc:15671",
+        )
