@@ -19,7 +19,7 @@ from pulumi_policy import (
 )
 from pulumi_policy.proxy import UnknownValueError
 
-from warren.policies import secrets
+from warren.policies import secrets_provider
 from warren.policies.inputs import UNKNOWN, is_postponed
 from warren.policies.model import Level, RegisteredResource, Rule, StackRule
 from warren.policies.rules import RULES, STACK_RULES
@@ -65,10 +65,10 @@ def _build_secrets_policy(project: Path | None) -> Policy:
     def validate(args: StackValidationArgs, report: Callable[..., None]) -> None:
         del args
         stack = pulumi.get_stack()
-        provider = secrets.read_secrets_provider(project or PROJECT, stack)
+        provider = secrets_provider.read_secrets_provider(project or PROJECT, stack)
         if provider is None:
             return
-        for violation in secrets.check_secrets_provider(
+        for violation in secrets_provider.check_secrets_provider(
             provider, stack, production=_is_production()
         ):
             report(f"{violation.urn}: {violation.message} {violation.remedy}")
@@ -85,9 +85,9 @@ def _build_key_location_policy(project: Path | None) -> Policy:
     def validate(args: StackValidationArgs, report: Callable[..., None]) -> None:
         del args
         stack, config = pulumi.get_stack(), pulumi.Config("warren")
-        provider = secrets.read_secrets_provider(project or PROJECT, stack) or ""
+        provider = secrets_provider.read_secrets_provider(project or PROJECT, stack) or ""
         regions, dr = config.get_object("regions"), config.get_object("dr")
-        for violation in secrets.check_key_location(provider, stack, regions, dr):
+        for violation in secrets_provider.check_key_location(provider, stack, regions, dr):
             report(f"{violation.urn}: {violation.message} {violation.remedy}")
 
     return StackValidationPolicy(

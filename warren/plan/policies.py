@@ -9,7 +9,7 @@ from typing import Any, Literal
 from warren import policies
 from warren.plan import arguments
 from warren.plan.model import Plan, Step
-from warren.policies import find_violations, resource_from_registration, secrets
+from warren.policies import find_violations, resource_from_registration, secrets_provider
 from warren.project.listing import join_first
 from warren.project.project import Project
 
@@ -75,10 +75,10 @@ def check_plan(plan: Plan, project: Project) -> PolicyReport:
     """Checks a plan, except for resources that would be deleted."""
     steps = [step for step in plan.steps if step.op != "delete"]
     report = check_steps(steps, production=project.is_production)
-    secrets_violations = secrets.check_secrets_provider(
+    secrets_violations = secrets_provider.check_secrets_provider(
         project.secrets_provider, project.stack, production=project.is_production
     )
-    secrets_violations += secrets.check_key_location(
+    secrets_violations += secrets_provider.check_key_location(
         project.secrets_provider, project.stack, project.section("regions"), project.section("dr")
     )
     return PolicyReport(

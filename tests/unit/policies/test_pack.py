@@ -1,6 +1,7 @@
 """The policy pack, asked as Pulumi's engine asks it, finds what the offline check finds."""
 
 import json
+import sys
 from pathlib import Path
 
 import pulumi
@@ -10,7 +11,7 @@ from pulumi_policy.policy import EnforcementLevel, _PolicyAnalyzerServicer
 from pulumi_policy.proxy import UNKNOWN_OBJECT_VALUE
 
 from tests.unit.policies.cases import CASES, SET, struct, workload
-from warren.policies import pack, secrets
+from warren.policies import pack, secrets_provider
 from warren.policies.pack import build_policies
 from warren.policies.rules import RULES, STACK_RULES
 
@@ -70,7 +71,8 @@ def test_pack_runs_the_stack_rules(analyzer, monkeypatch):
 def test_the_pack_holds_every_rule() -> None:
     names = [item.name for item in build_policies()]
     assert sorted(names) == sorted(
-        {rule.name for rule in (*RULES, *STACK_RULES)} | {secrets.NAME, secrets.LOCATION_NAME}
+        {rule.name for rule in (*RULES, *STACK_RULES)}
+        | {secrets_provider.NAME, secrets_provider.LOCATION_NAME}
     )
     assert len(names) >= 20
 
@@ -95,7 +97,7 @@ def test_secrets_provider_is_read_from_the_stack_file(
     if text is not None:
         (tmp_path / "Pulumi.t.yaml").write_text(text, "utf-8")
     pulumi.runtime.set_all_config({"warren:production": json.dumps(production)})
-    assert (secrets.NAME in whole(analyzer, [])) is broken_by
+    assert (secrets_provider.NAME in whole(analyzer, [])) is broken_by
 
 
 def test_a_teams_pack_reads_the_teams_stack_file(monkeypatch, tmp_path):
@@ -104,7 +106,7 @@ def test_a_teams_pack_reads_the_teams_stack_file(monkeypatch, tmp_path):
     pulumi.runtime.set_all_config({"warren:production": "true"})
     policies = build_policies(tmp_path)
     own = _PolicyAnalyzerServicer("warren", "1.0.0", policies, EnforcementLevel.MANDATORY, None)
-    assert secrets.NAME in whole(own, [])
+    assert secrets_provider.NAME in whole(own, [])
 
 
 def test_the_pack_warns_of_a_key_in_the_primarys_region(analyzer, monkeypatch, tmp_path):
@@ -117,6 +119,13 @@ def test_the_pack_warns_of_a_key_in_the_primarys_region(analyzer, monkeypatch, t
     }
     pulumi.runtime.set_all_config(config)
     try:
-        assert secrets.LOCATION_NAME in whole(analyzer, [])
+        assert secrets_provider.LOCATION_NAME in whole(analyzer, [])
     finally:
         pulumi.runtime.set_all_config({})
+
+
+@pytest.mark.parametrize("folder", ["policies", "provider"])
+def test_no_module_of_a_plugin_hides_one_of_python(folder):
+    """Pulumi starts a plugin with its folder first on the path, where `import secrets` would find ours."""
+    names = {file.stem for file in (pack.PROJECT / folder).iterdir()}
+    assert names & sys.stdlib_module_names == set()

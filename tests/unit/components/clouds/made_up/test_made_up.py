@@ -19,7 +19,7 @@ from warren.plan.comparison.consequences.clouds import describe_cloud_change
 from warren.plan.comparison.consequences.model import ResourceChange
 from warren.plan.comparison.description import describe_project
 from warren.plan.differences import PropertyChange
-from warren.policies import secrets
+from warren.policies import secrets_provider
 from warren.policies.model import RegisteredResource
 from warren.policies.rules.stack import RULES
 from warren.project.project import Project
@@ -131,9 +131,9 @@ def test_retained_disks_of_a_registered_cloud_outlive_their_region() -> None:
 
 def test_policies_accept_and_locate_a_key_of_a_registered_clouds_kms() -> None:
     key, dr = "chest://utopia/key", {"primary": "here", "standby": ["there"]}
-    assert secrets.check_secrets_provider(key, "prod", production=True) == []
-    assert secrets.check_key_location(key, "prod", {"here": {"region": "utopia"}}, dr)
-    assert not secrets.check_key_location(key, "prod", {"here": {"region": "laputa"}}, dr)
+    assert secrets_provider.check_secrets_provider(key, "prod", production=True) == []
+    assert secrets_provider.check_key_location(key, "prod", {"here": {"region": "utopia"}}, dr)
+    assert not secrets_provider.check_key_location(key, "prod", {"here": {"region": "laputa"}}, dr)
 
 
 def test_duplicate_cloud_key_is_refused() -> None:

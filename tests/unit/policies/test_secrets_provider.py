@@ -13,21 +13,21 @@ from warren.components.settings import SettingsError
 from warren.components.settings.running import load
 from warren.plan.model import Plan
 from warren.plan.policies import check_plan
-from warren.policies import secrets
+from warren.policies import secrets_provider
 from warren.project.project import read_project
 
 
 @pytest.mark.parametrize("provider", ["", "passphrase", "default"])
 def test_passphrase_provider_is_refused_in_production(provider: str) -> None:
-    (found,) = secrets.check_secrets_provider(provider, "prod", production=True)
+    (found,) = secrets_provider.check_secrets_provider(provider, "prod", production=True)
     assert (found.rule, found.level) == ("secrets-provider", "mandatory")
     assert "change-secrets-provider" in found.remedy
-    assert secrets.check_secrets_provider(provider, "dev", production=False) == []
+    assert secrets_provider.check_secrets_provider(provider, "dev", production=False) == []
 
 
 @pytest.mark.parametrize("provider", ["awskms://alias/x", "gcpkms://x", "azurekeyvault://x"])
 def test_cloud_kms_provider_is_accepted(provider: str) -> None:
-    assert secrets.check_secrets_provider(provider, "prod", production=True) == []
+    assert secrets_provider.check_secrets_provider(provider, "prod", production=True) == []
 
 
 @pytest.mark.parametrize("name", FILES)
@@ -37,9 +37,9 @@ def test_repository_stacks_have_a_valid_secrets_provider(name: str) -> None:
     if VARIANTS[name].parent == PROJECT:
         assert read_project(PROJECT, name).secrets_provider == provider
     production = bool(written["config"].get("warren:production"))
-    assert secrets.check_secrets_provider(provider, name, production=production) == []
+    assert secrets_provider.check_secrets_provider(provider, name, production=production) == []
     regions, dr = (written["config"].get(f"warren:{key}") for key in ("regions", "dr"))
-    assert secrets.check_key_location(provider, name, regions, dr) == []
+    assert secrets_provider.check_key_location(provider, name, regions, dr) == []
 
 
 @pytest.mark.parametrize(
@@ -59,7 +59,7 @@ def test_a_key_in_the_primarys_region_gets_a_warning(provider, primary, is_warne
     project.section("dr")["primary"] = primary
     report = check_plan(Plan("prod", [], {}), replace(project, secrets_provider=provider))
     found = [(item.rule, item.level) for item in report.violations]
-    assert found == ([(secrets.LOCATION_NAME, "advisory")] if is_warned else [])
+    assert found == ([(secrets_provider.LOCATION_NAME, "advisory")] if is_warned else [])
 
 
 def test_an_empty_passphrase_stops_the_program(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -90,4 +90,4 @@ def test_comparison_checks_the_secrets_provider(tmp_path: Path) -> None:
     found = description.describe_project(
         read_project(tmp_path, "t"), "salt", {}, check_policies=True
     )["violations"]
-    assert secrets.NAME in {item["rule"] for item in found}
+    assert secrets_provider.NAME in {item["rule"] for item in found}
