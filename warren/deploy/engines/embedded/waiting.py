@@ -93,7 +93,9 @@ def wait_until_ready(
             stages.add(what)
             moved = now
             start = now if seconds == DEFAULT_SECONDS else start
-        hopeless = (hopeless or now) if is_hopeless(trouble) else 0.0
+        # With a majority of ready brokers, the Job decides: it ends without the others, or says why not.
+        is_left_to_job = shown is not body and _has_ready_majority(shown)
+        hopeless = (hopeless or now) if is_hopeless(trouble) and not is_left_to_job else 0.0
         if hopeless and now - hopeless > HOPELESS_SECONDS:
             raise WarrenError(
                 f"{ref} in context {cluster.context} does not become ready: {what}; {trouble}."
@@ -124,6 +126,11 @@ def _fetch_restarted_brokers(
         return None
     brokers = ObjectRef("apps/v1", "StatefulSet", ref.namespace, ref.name.removesuffix("-rollout"))
     return _reread_object(cluster, brokers, {}) or None
+
+
+def _has_ready_majority(brokers: dict[str, Any]) -> bool:
+    ready = (brokers.get("status") or {}).get("readyReplicas", 0)
+    return 2 * ready > brokers["spec"].get("replicas", 1)
 
 
 def _reread_object(cluster: Cluster, ref: ObjectRef, body: dict[str, Any]) -> dict[str, Any]:

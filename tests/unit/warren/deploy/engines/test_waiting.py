@@ -99,3 +99,36 @@ def test_rollout_timeout_restarts_with_each_step(monkeypatch: pytest.MonkeyPatch
     steps.clear()
     with pytest.raises(WarrenError, match="was not ready within 1000 s"):
         rolled(3000)  # a broker has a third of it
+
+
+@pytest.mark.parametrize("ready", [2, 1])
+def test_a_broker_that_is_away_ends_the_wait_for_the_rollout_only_without_a_majority(
+    ready, monkeypatch
+):
+    clock = [1.0]
+    job = {"kind": "Job", "metadata": {}, "spec": {}}
+    done = {**job, "status": {"conditions": [{"type": "Complete", "status": "True"}]}}
+    brokers = {**job, "kind": "StatefulSet", "spec": {"replicas": 3}}
+    brokers["status"] = {"readyReplicas": ready}
+    unscheduled = {"type": "PodScheduled", "status": "False", "reason": "Unschedulable"}
+    away = {"metadata": {"name": "rabbitmq-0"}, "status": {"conditions": [unscheduled]}}
+
+    def sleep(_seconds):
+        clock[0] += waiting.HOPELESS_SECONDS
+
+    def get(ref):
+        has_ended = clock[0] > 4 * waiting.HOPELESS_SECONDS
+        return brokers if ref.kind == "StatefulSet" else done if has_ended else job
+
+    live = SimpleNamespace(context="test", stop=SimpleNamespace(sleep=sleep), get=get)
+    monkeypatch.setattr(waiting, "time", SimpleNamespace(monotonic=lambda: clock[0]))
+    monkeypatch.setattr(waiting, "quote_newest_log", lambda *_: "")
+    monkeypatch.setattr(
+        waiting, "list_workload_pods", lambda _, __, body: [away] if body is brokers else []
+    )
+    ref = ObjectRef("batch/v1", "Job", "space", "rabbitmq-rollout")
+    if ready == 2:
+        assert wait_until_ready(live, ref, job, 3000, lambda _text: None) is done
+    else:
+        with pytest.raises(WarrenError, match="rabbitmq-0: Unschedulable"):
+            wait_until_ready(live, ref, job, 3000, lambda _text: None)
