@@ -74,7 +74,7 @@ def _build_secrets_policy(project: Path | None) -> Policy:
             report(f"{violation.urn}: {violation.message} {violation.remedy}")
 
     return StackValidationPolicy(
-        name=secrets.NAME,
+        name=secrets_provider.NAME,
         description="In production a cloud KMS encrypts the stack's secrets.",
         enforcement_level=EnforcementLevel.MANDATORY,
         validate=validate,
@@ -91,7 +91,7 @@ def _build_key_location_policy(project: Path | None) -> Policy:
             report(f"{violation.urn}: {violation.message} {violation.remedy}")
 
     return StackValidationPolicy(
-        name=secrets.LOCATION_NAME,
+        name=secrets_provider.LOCATION_NAME,
         description="The key of the stack's secrets is not in the primary's region.",
         enforcement_level=EnforcementLevel.ADVISORY,
         validate=validate,
