@@ -141,6 +141,7 @@ def _guard(
 
     claims.check_at_end(end_program)
     guard = _Guard(context, settings, state, owner, accepted)
+    claims.checks.append(guard.passed)
     try:
         yield pulumi.ResourceOptions(transformations=[guard.record_and_hold_resource])
         guard.check(live_role)

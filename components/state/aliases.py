@@ -9,6 +9,7 @@ import pulumi
 from pulumi.resource import DependencyResource
 from pulumi.runtime.sync_await import _sync_await  # pyright: ignore[reportPrivateUsage]
 
+from warren.components.state.claims import get_claims
 from warren.components.state.resources import Urn
 
 _STACK = "pulumi:pulumi:Stack"
@@ -42,11 +43,15 @@ def read_parent_type(opts: pulumi.ResourceOptions) -> str:
 
 def _read_names(aliases: Sequence[object], default: str) -> Iterator[str]:
     for given in aliases:
-        alias = given if isinstance(given, str | pulumi.Alias) else _wait_for_value(given)
-        if isinstance(alias, str):
+        # An Output may wait for a resource that a guard holds back until this component is complete.
+        is_read = isinstance(given, str | pulumi.Alias) or get_claims().is_holding
+        alias = given if is_read else _wait_for_value(given)
+        if isinstance(alias, str) and alias.startswith("urn:pulumi:"):
             yield Urn.parse(alias).name
-        elif isinstance(alias, pulumi.Alias):
-            yield alias.name if isinstance(alias.name, str) else default
+        elif isinstance(alias, pulumi.Alias) and isinstance(alias.name, str):
+            yield alias.name
+        else:
+            yield default
 
 
 def _wait_for_value(value: object) -> Any:

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import sys
+from asyncio import Future
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 from weakref import WeakKeyDictionary
 
 import pulumi
@@ -33,6 +34,7 @@ class Claims:
         refusal: why the update was refused. Components that have not been registered yet then never are.
         checked: the components that were there when the program's end was checked.
         additions: the program's vhosts and links.
+        checks: the guards' checks so far. A guard holds its resources back until its check is done.
         protects_brokers: whether a cluster or an estate has a protected safeguard.
     """
 
@@ -43,8 +45,14 @@ class Claims:
     refusal: Exception | None = None
     checked: Sequence[Identity] = ()
     additions: list[pulumi.Resource] = field(default_factory=list[pulumi.Resource])
+    checks: list[Future[Any]] = field(default_factory=list[Future[Any]])
     protects_brokers: bool = False
     _is_watching: bool = False
+
+    @property
+    def is_holding(self) -> bool:
+        """Whether the program is inside a guard's block."""
+        return not all(check.done() for check in self.checks)
 
     def build_gate(self) -> pulumi.Output[Sequence[pulumi.Resource]]:
         """Returns a `depends_on` that fails after a refusal.

@@ -4,6 +4,7 @@ import functools
 import gc
 import sys
 
+import pulumi
 import pytest
 from hypothesis import is_hypothesis_test
 from hypothesis.internal.conjecture import providers
@@ -34,7 +35,7 @@ def pytest_configure(config: pytest.Config) -> None:
 
 async def _prepare_former_names(_resource, options, _supports_specs):
     """Keeps only aliases by name, as bare names, and those that are URNs."""
-    names = [getattr(alias, "name", alias) for alias in options.aliases or ()]
+    names = [one.name if isinstance(one, pulumi.Alias) else one for one in options.aliases or ()]
     return [alias_pb2.Alias(urn=name) for name in names if isinstance(name, str)]
 
 

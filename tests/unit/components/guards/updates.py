@@ -47,7 +47,7 @@ class Update:
         custom = (item for item in self.registered.values() if item.custom)
         return {self.aliases.get(item.urn, item.urn): item.inputs for item in custom}
 
-    def run(self, text: str) -> Update:
+    def run(self, text: str, *, dry_run: bool = False) -> Update:
         update = self
 
         class Recorder(Monitor):
@@ -67,7 +67,7 @@ class Update:
             (directory / "Pulumi.yaml").write_text("name: warren\nruntime: python\n")
             (directory / "Pulumi.dev.yaml").write_text("config: {}\n")
             (directory / "__main__.py").write_text(PRELUDE + text)
-            ran = runner.run_program(read_project(directory, "dev"), self, dry_run=False)
+            ran = runner.run_program(read_project(directory, "dev"), self, dry_run=dry_run)
         self.warnings = list(ran.warnings)
         return self
 
