@@ -38,11 +38,13 @@ from warren.components.shared.stack_outputs import (
     parse_client_outputs,
     serialize_outputs,
 )
+from warren.components.state.deployed import read_deployed_revisions
 from warren.components.topology import (
     Topology,
     TopologyArgs,
     build_definitions,
 )
+from warren.components.topology.revision import add_serial
 
 _Value = TypeVar("_Value")
 
@@ -128,6 +130,9 @@ def _render_definitions(name: str, stack: Stack, peers: Mapping[str, Peer]) -> p
     sources = {one: peers[one] for one in list_upstream_regions(name, stack.settings.links)}
     known = stack.users.passwords_in(name)
     users, hashed = sorted(known), sorted(stack.users.hashes)
+    deployed = read_deployed_revisions(
+        {context.cluster_name(one) for one in stack.settings.regions}
+    )
 
     def render(values: list[Any]) -> str:
         hosts, passwords, hashes, external = values
@@ -148,7 +153,7 @@ def _render_definitions(name: str, stack: Stack, peers: Mapping[str, Peer]) -> p
             hashes,
         )
         if revision := build_region_revision(name, context, settings, passwords, hashes):
-            document["revision"] = revision
+            document["revision"] = add_serial(revision, deployed)
         return json.dumps(document, sort_keys=True)
 
     hosts = pulumi.Output.all(*(peer.hosts for peer in sources.values()))

@@ -11,6 +11,10 @@ UNCHANGED = "unchangedResources"
 """A further key of that answer: the URNs of the resources that this update does not change, if the engine
 knows them."""
 
+DOCUMENTS = "definitionsDocuments"
+"""The only key of that answer in a plan without guards: as `outputs`, but only with the Secrets that have the
+regions' definitions."""
+
 LIVE_ROLE = "command:live_role"
 """The config key with the `epoch` and the `primary` that `warren up` has found in the running stack."""
 

@@ -18,10 +18,11 @@ import pulumi
 from pulumi.runtime.proto.resource_pb2_grpc import ResourceMonitorStub
 from pulumi.runtime.settings import get_monitor
 
+from warren.components.kubernetes.workload import INSTANCE
 from warren.components.shared.context import Context
 from warren.components.shared.document_compression import unpacked
-from warren.components.shared.engine_protocol import READ_STATE, SKIPS_LOST, UNCHANGED
-from warren.components.state.resources import ESTATE, DeployedResources, ResourceKey, read_property
+from warren.components.shared.engine_protocol import DOCUMENTS, READ_STATE, SKIPS_LOST, UNCHANGED
+from warren.components.state.resources import ESTATE, REGION, DeployedResources, ResourceKey, read_property
 
 _DEFINITIONS = "definitions.json"
 _PROVIDERS = "pulumi:providers:"
@@ -71,6 +72,9 @@ class DeployedState:
 _states: WeakKeyDictionary[object, DeployedState | None] = WeakKeyDictionary()
 """By the connection to the engine, of which each run of a program has its own."""
 
+_documents: WeakKeyDictionary[object, DeployedState] = WeakKeyDictionary()
+"""Likewise, the part of the state that a plan without guards is told."""
+
 
 def read_state_once() -> DeployedState | None:
     """Returns `read_state` as it was before the program's first component, which all later ones get too."""
@@ -105,13 +109,20 @@ def read_state() -> DeployedState | None:
             raise
         return export_state(stack)
     resources = cast("dict[str, dict[str, Any]] | None", read_property(answer, "outputs"))
+    if documents := read_property(answer, DOCUMENTS):
+        _documents[get_monitor()] = DeployedState(_select_outputs(documents))
     if resources is None:
         # Only Pulumi's engine is reached by gRPC; mocks and warren's own monitor run in this process.
         return export_state(stack) if isinstance(get_monitor(), ResourceMonitorStub) else None
-    outputs = {urn: item.get("outputs") or {} for urn, item in resources.items()}
     return DeployedState(
-        outputs, bool(read_property(answer, SKIPS_LOST)), read_property(answer, UNCHANGED) or ()
+        _select_outputs(resources),
+        bool(read_property(answer, SKIPS_LOST)),
+        read_property(answer, UNCHANGED) or (),
     )
+
+
+def _select_outputs(resources: Mapping[str, Mapping[str, Any]]) -> dict[str, Mapping[str, Any]]:
+    return {urn: item.get("outputs") or {} for urn, item in resources.items()}
 
 
 def export_state(stack: str) -> DeployedState:
@@ -163,3 +174,15 @@ def read_deployed_definitions(deployed: DeployedResources) -> Iterator[Mapping[s
             text = base64.b64decode(encoded).decode()
         if text:
             yield json.loads(unpacked(text))
+
+
+def read_deployed_revisions(instances: Collection[str]) -> list[Mapping[str, Any]]:
+    """Returns the key `revision` of the documents that these regions were given last."""
+    monitor = get_monitor()
+    state = None if monitor is None else _states.get(monitor) or _documents.get(monitor)
+    own = {
+        key: outputs
+        for key, outputs in (state.select_below({REGION}) if state else {}).items()
+        if read_property(outputs, "metadata", "labels", INSTANCE) in instances
+    }
+    return [one["revision"] for one in read_deployed_definitions(own) if "revision" in one]

@@ -62,6 +62,18 @@ def build_revision(
     return {"digest": digest, "regions": regions, "region": region, "local": local}
 
 
+def add_serial(revision: dict[str, Any], deployed: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
+    """Returns the revision with `serial`, which counts the stack's revisions without a clock. 0 is left out.
+
+    Args:
+        deployed: the revisions in the stack's state. A lost region has an earlier one than the others.
+    """
+    last = max((one.get("serial", 0) for one in deployed), default=0)
+    digests = {one["digest"] for one in deployed if one.get("serial", 0) == last}
+    serial = last if digests <= {revision["digest"]} else last + 1
+    return {**revision, "serial": serial} if serial else revision
+
+
 def _index_objects(document: Document) -> _Objects:
     return {
         (section, json.dumps(item, sort_keys=True))

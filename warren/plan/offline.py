@@ -8,7 +8,7 @@ import gc
 from collections.abc import Mapping
 
 from warren.components.settings.models.clouds import registry
-from warren.components.shared.engine_protocol import READ_STATE, SKIPS_LOST
+from warren.components.shared.engine_protocol import DOCUMENTS, READ_STATE, SKIPS_LOST
 from warren.plan import renewal
 from warren.plan.differences import PropertyChange, diff
 from warren.plan.lost import LostRegions
@@ -65,7 +65,12 @@ class PlanHandler:
     def invoke(self, token: str, arguments: Properties) -> Properties:
         """Provider functions are not called: their results are unknown."""
         del arguments
-        return describe_state(self._entries) if token == READ_STATE and self._guarded else {}
+        if token != READ_STATE:
+            return {}
+        if self._guarded:
+            return describe_state(self._entries)
+        documents = {urn: one for urn, one in self._entries.items() if urn.endswith("-definitions")}
+        return {DOCUMENTS: describe_state(documents)["outputs"]}
 
 
 def _predict_outputs(registration: Registration) -> Properties:

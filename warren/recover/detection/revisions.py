@@ -25,7 +25,7 @@ def is_outdated(region: str, other: str, states: States) -> bool:
         read_replica(states[region], other).outdated
         or _lacks_local_objects(region, own)
         or (
-            theirs.get("digest") != own.get("digest") and theirs.get("time", 0) > own.get("time", 0)
+            theirs.get("digest") != own.get("digest") and _get_position(theirs) > _get_position(own)
         )
     )
 
@@ -37,6 +37,11 @@ def has_revision(region: str, states: States) -> bool:
 
 def _read_revision(region: str, states: States) -> JsonMapping:
     return cast("JsonMapping", (states.get(region) or {}).get("revision") or {})
+
+
+def _get_position(revision: JsonMapping) -> tuple[int, int]:
+    """The times are from the clocks of different regions, so they decide only between equal serials."""
+    return revision.get("serial", 0), revision.get("time", 0)
 
 
 def _lacks_local_objects(region: str, revision: JsonMapping) -> bool:

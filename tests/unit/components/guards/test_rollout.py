@@ -22,6 +22,8 @@ from warren.components.guards import RefusedError, rollout
 from warren.deploy.engines.embedded import objects
 from warren.deploy.engines.embedded.engine import EmbeddedEngine
 from warren.errors import WarrenError
+from warren.plan.offline import make_plan
+from warren.plan.state import StackState
 
 RESTART = {"broker.configuration.heartbeat": 20}
 NEW_USER = {"topology.users": {"late": {"role": "consumer"}}}
@@ -173,6 +175,13 @@ def test_restarts_that_are_refused_do_not_hold_up_the_roles_of_a_new_primary(vot
     voters.wait = refuse_after_the_roles
     with pytest.raises(WarrenError, match="west is not ready"):
         voters.up(RESTART | PROMOTION | {"dr.lost": ["east"]})
+
+
+def test_a_plan_without_guards_knows_the_serial_of_the_deployed_topology(voters):
+    voters.up(NEW_USER)
+    engine = voters.engine(NEW_USER)
+    plan = make_plan(engine.project, StackState(engine.directory))
+    assert [step.urn for step in plan.steps if step.op != "same"] == []
 
 
 def read_template(voters: Voters) -> dict[str, Any]:

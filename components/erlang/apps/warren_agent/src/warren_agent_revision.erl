@@ -11,7 +11,7 @@ measure(#{broker := Broker}) ->
     maybe
         {ok, Text} ?= warren_agent_parameter:read(Broker, warren_revision),
         #{<<"v">> := 1} = Record ?= warren_agent_parameter:decode_json(Text),
-        maps:with([<<"digest">>, <<"time">>, <<"regions">>, <<"applied">>], Record)
+        maps:with([<<"digest">>, <<"serial">>, <<"time">>, <<"regions">>, <<"applied">>], Record)
     else
         {error, _} -> warren_agent_worker:last_measurement(?MODULE, null);
         _ -> null

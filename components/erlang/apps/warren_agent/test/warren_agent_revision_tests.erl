@@ -8,5 +8,6 @@ measure(Value) ->
     warren_agent_revision:measure(warren_agent_fake:context(Broker)).
 
 the_record_is_reported_without_its_items_test() ->
-    ?assertEqual(#{<<"digest">> => <<"d">>}, measure(<<"{\"v\": 1, \"digest\": \"d\", \"local\": {}}">>)),
+    ?assertEqual(#{<<"digest">> => <<"d">>, <<"serial">> => 2},
+                 measure(<<"{\"v\": 1, \"digest\": \"d\", \"serial\": 2, \"local\": {}}">>)),
     ?assertEqual(null, measure(not_found)).

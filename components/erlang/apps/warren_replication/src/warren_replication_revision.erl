@@ -9,7 +9,7 @@
 %% Empty in a region whose topology job has recorded none.
 -type stored() :: #{binary() => term()}.
 
--define(TOLD, [<<"digest">>, <<"regions">>, <<"time">>]).
+-define(TOLD, [<<"digest">>, <<"regions">>, <<"serial">>, <<"time">>]).
 
 -spec read() -> stored().
 read() ->
@@ -30,11 +30,16 @@ export(Record) -> #{key() => maps:with(?TOLD, Record) || #{<<"digest">> := _} <-
 is_outdated(Own, Told) -> is_newer(Told, Own) orelse not has_local_objects(Own, Own).
 
 -spec is_newer(Told :: term(), stored()) -> boolean().
-is_newer(#{<<"digest">> := Digest, <<"time">> := Time, <<"regions">> := #{} = Regions}, Own)
+is_newer(#{<<"digest">> := Digest, <<"time">> := Time, <<"regions">> := #{} = Regions} = Told, Own)
   when is_integer(Time) ->
     lists:all(fun is_binary/1, [Digest | maps:keys(Regions) ++ maps:values(Regions)])
-        andalso Digest =/= maps:get(<<"digest">>, Own, none) andalso Time > maps:get(<<"time">>, Own, 0);
+        andalso is_integer(maps:get(<<"serial">>, Told, 0))
+        andalso Digest =/= maps:get(<<"digest">>, Own, none) andalso get_position(Told) > get_position(Own);
 is_newer(_, _) -> false.
+
+%% The times are from the clocks of different regions, so they decide only between equal serials.
+-spec get_position(stored()) -> {Serial :: term(), Time :: term()}.
+get_position(Revision) -> {maps:get(<<"serial">>, Revision, 0), maps:get(<<"time">>, Revision, 0)}.
 
 %% Says whether this region has those of a revision's objects that only its own job can apply. Pure.
 -spec has_local_objects(stored(), Revision :: stored()) -> boolean().
@@ -45,9 +50,10 @@ has_local_objects(_, _) -> true.
 %% Says whether another region's revision is newer, and this region's job is at neither it nor a later one.
 %% Pure.
 -spec can_copy(stored(), Told :: term()) -> boolean().
-can_copy(#{<<"job">> := #{<<"digest">> := Applying, <<"time">> := Began, <<"done">> := IsDone}} = Own,
-         #{<<"digest">> := Digest, <<"time">> := Time} = Told) ->
-    is_newer(Told, Own) andalso (IsDone orelse Applying =/= Digest andalso Began < Time);
+can_copy(#{<<"job">> := #{<<"digest">> := Applying, <<"done">> := IsDone} = Job} = Own,
+         #{<<"digest">> := Digest} = Told) ->
+    is_newer(Told, Own)
+        andalso (IsDone orelse Applying =/= Digest andalso get_position(Job) < get_position(Told));
 can_copy(_, _) -> false.
 
 %% Records that this region has the shared objects of another region's revision.

@@ -18,6 +18,13 @@ only_a_later_and_different_revision_is_copied_test_() ->
      || {Expected, Told} <- [{true, told(<<"b">>, 11)}, {false, told(<<"b">>, 9)}, {false, told(<<"a">>, 11)},
                              {false, none}, {false, undecodable}, {false, told(b, 11)}]].
 
+a_clock_that_is_ahead_does_not_hide_a_missed_update_test() ->
+    Told = warren_replication_revision:export((told(<<"b">>, 9))#{<<"serial">> => 1}),
+    [Missed] = maps:values(Told),
+    ?assert(is_outdated(own(<<"a">>, 10, true), Missed)),
+    ?assert(can_copy(own(<<"a">>, 10, false), Missed)),
+    ?assertNot(is_outdated((own(<<"a">>, 10, true))#{<<"serial">> => 1}, told(<<"b">>, 11))).
+
 a_running_job_is_not_set_back_test_() ->
     [?_assertEqual(Expected, can_copy(Own, told(<<"b">>, 20)))
      || {Expected, Own} <- [{false, own(<<"c">>, 21, false)}, {false, own(<<"b">>, 19, false)},

@@ -30,6 +30,14 @@ a_job_that_runs_again_keeps_its_time_test() ->
 a_slow_clock_does_not_make_a_new_revision_the_older_one_test() ->
     ?assertMatch([_, #{<<"time">> := 11}], run(first(), revision(<<"b">>, <<"ann">>), 5, [])).
 
+the_stacks_serial_is_recorded_and_never_falls_test() ->
+    Apply = fun(Before, Digest, Serial) ->
+                    lists:last(run(Before, (revision(Digest, <<"ann">>))#{<<"serial">> => Serial}, 20, []))
+            end,
+    Fifth = Apply(first(), <<"b">>, 5),
+    ?assertMatch([#{<<"serial">> := 5}, #{<<"serial">> := 5}, #{<<"serial">> := 6}],
+                 [Fifth, Apply(Fifth, <<"b">>, 5), Apply(Fifth, <<"c">>, 2)]).
+
 an_item_stays_local_until_it_is_deleted_test() ->
     Local = fun(Kept) -> [length(Users) || #{<<"local">> := #{<<"users">> := Users}}
                                                <- run(first(), revision(<<"b">>, <<"bob">>), 20, Kept)]

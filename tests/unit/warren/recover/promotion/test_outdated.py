@@ -37,8 +37,20 @@ def report_revisions(monkeypatch, **revisions) -> None:
         (None, NEW, True),
         (NEW, None, False),
         (None, None, False),
+        (OLD | {"time": 3}, NEW | {"serial": 1}, True),
+        (NEW | {"serial": 1}, OLD | {"time": 3}, False),
     ],
-    ids=["behind", "ahead", "alike", "a link", "not upgraded", "upgraded first", "0.6.0"],
+    ids=[
+        "behind",
+        "ahead",
+        "alike",
+        "a link",
+        "not upgraded",
+        "upgraded first",
+        "0.6.0",
+        "behind, with a fast clock",
+        "ahead, with a slow clock",
+    ],
 )
 def test_a_region_is_outdated_only_if_it_lacks_a_later_change(west, east, expected):
     states = {"west": {"revision": west}, "east": {"revision": east}}
