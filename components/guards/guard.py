@@ -91,6 +91,9 @@ def guard_component(
         outer.authority = owner.authority
         yield opts
         return
+    if _mark_block in (opts.transformations or ()):
+        yield opts
+        return
     with _guard(context, settings, owner) as options:
         yield opts.merge(options)
     is_estate = owner.kind == "Estate"
@@ -128,11 +131,12 @@ def _guard(
     accepted: Collection[str] = (),
     live_role: tuple[int, str] | None = None,
 ) -> Generator[pulumi.ResourceOptions]:
-    state = read_state_once()
+    state, claims = read_state_once(), get_claims()
     if state is None:
-        yield pulumi.ResourceOptions()
+        # An offline plan has to show the same safeguards as the update.
+        claims.check_at_end(lambda: safeguard_additions(DeployedState({}), claims))
+        yield pulumi.ResourceOptions(transformations=None if owner else [_mark_block])
         return
-    claims = get_claims()
     claims.accepted.update(accepted, settings.accept_loss)
 
     def end_program() -> None:
@@ -154,6 +158,10 @@ def _guard(
             claims.refusal = error
         raise
     guard.passed.set_result([])
+
+
+def _mark_block(_: pulumi.ResourceTransformationArgs) -> None:
+    """Tells a component that it is in a block of `guard_update` that has no state to check."""
 
 
 def _describe_acceptance(context: Context, owner: Owner | None) -> Acceptance:
