@@ -18,11 +18,17 @@ import pulumi
 from pulumi.runtime.proto.resource_pb2_grpc import ResourceMonitorStub
 from pulumi.runtime.settings import get_monitor
 
-from warren.components.kubernetes.workload import INSTANCE
 from warren.components.shared.context import Context
 from warren.components.shared.document_compression import unpacked
 from warren.components.shared.engine_protocol import DOCUMENTS, READ_STATE, SKIPS_LOST, UNCHANGED
-from warren.components.state.resources import ESTATE, REGION, DeployedResources, ResourceKey, read_property
+from warren.components.shared.kubernetes.workload import INSTANCE
+from warren.components.state.resources import (
+    ESTATE,
+    REGION,
+    DeployedResources,
+    ResourceKey,
+    read_property,
+)
 
 _DEFINITIONS = "definitions.json"
 _PROVIDERS = "pulumi:providers:"

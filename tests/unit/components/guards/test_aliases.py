@@ -3,14 +3,14 @@
 import pytest
 
 from tests.support.refactorings import EAST
-from tests.unit.guards.updates import Update, deploy
+from tests.unit.components.guards.updates import Update, deploy
 from warren.components.guards import RefusedError
 
 UNKNOWN = "pulumi.Output.from_input(pulumi.output.UNKNOWN).apply(str)"
 IN_A_BLOCK = """
 from warren.components.estate import EstateArgs
 from warren.components.guards import guard_update
-from warren.components.running_context import build_context
+from warren.components.regions.running_context import build_context
 from warren.components.settings import parse
 
 settings = parse({{

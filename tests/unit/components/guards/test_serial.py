@@ -1,7 +1,7 @@
 """Updates number the revisions of a stack, so that no clock decides which region has missed one."""
 
 from tests.support.refactorings import ESTATE
-from tests.unit.guards.updates import Update, deploy
+from tests.unit.components.guards.updates import Update, deploy
 from warren.components.state.deployed import DeployedState, read_deployed_definitions
 from warren.components.state.resources import REGION
 from warren.values import reveal_secrets
