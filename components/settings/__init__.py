@@ -1,6 +1,6 @@
 """The stack's settings: typed, checked whole and once, before anything is built.
 
-Only `running.load` uses Pulumi: it reads the running program's config. Import it from its own module, so that
+Only `running` and `keywords` use Pulumi. Import them from their own modules, so that
 checking settings alone loads no SDK.
 """
 

@@ -14,7 +14,7 @@ from warren.project.shipped import locate_shipped_folder
 from warren.project.suggestions import suggest_command
 
 MOVED_PAGES = {
-    "agent": "architecture",
+    "agent": "internals",
     "autoscaling": "maintenance",
     "aws": "clouds",
     "azure": "clouds",
@@ -39,7 +39,7 @@ MOVED_PAGES = {
     "own-network": "clouds",
     "pods": "rabbitmq",
     "roles": "fencing",
-    "warden": "architecture",
+    "warden": "internals",
 }
 """Maps the pages of earlier releases to the pages that have their content now."""
 

@@ -1,1 +1,1 @@
-"""Changes to running brokers, one at a time: scale, upgrade, restart, rotate, forget."""
+"""Changes to running brokers, one at a time: scale, upgrade, restart, rotate, forget; and backups."""

@@ -1,1 +1,1 @@
-"""The offline plan: what `up` would change."""
+"""The offline plan: what `up` would change, and how two versions of a project differ."""

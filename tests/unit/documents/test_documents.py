@@ -18,6 +18,7 @@ DOCUMENTS = (
     "README.md",
     "CONTRIBUTING.md",
     "docs/architecture.md",
+    "docs/internals.md",
     "docs/configuration.md",
     "docs/changes.md",
     "docs/clouds.md",
@@ -71,7 +72,7 @@ def test_files_named_in_documents_exist(document: str) -> None:
 def test_erlang_names_in_the_architecture_exist() -> None:
     sources = (ROOT / "components" / "erlang" / "apps").glob("*/*/*.[eh]rl")
     code = " ".join(f"{file.parts[-3]} {file.read_text('utf-8')}" for file in sources)
-    names = re.findall(r"`(warren_\w+)`", read("docs/architecture.md"))
+    names = re.findall(r"`(warren_\w+)`", read("docs/architecture.md") + read("docs/internals.md"))
     assert set(names) <= set(re.findall(r"warren_\w+", code))
 
 
