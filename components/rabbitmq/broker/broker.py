@@ -6,24 +6,22 @@ It needs no operator, so in a disaster the region's Kubernetes API is enough.
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
 
 import pulumi
 from pulumi_kubernetes import apps, batch, core, meta, policy
 
-from warren.components.rabbitmq.broker import configuration, updates
+from warren.components.rabbitmq.broker import configuration
+from warren.components.rabbitmq.broker.arguments import BrokerArgs
 from warren.components.rabbitmq.broker.autoscaler import create_autoscaler
 from warren.components.rabbitmq.broker.distribution import Distribution, DistributionArgs
 from warren.components.rabbitmq.broker.ingress import ManagementIngress, ManagementIngressArgs
 from warren.components.rabbitmq.broker.names import AMQPS_PORT, BROKER, PRIMARY_PORT, BrokerNames
 from warren.components.rabbitmq.broker.network_policy import NetworkPolicies, NetworkPoliciesArgs
 from warren.components.rabbitmq.broker.own_certificate import create_own_certificate
-from warren.components.rabbitmq.broker.pod import build_broker_pod
 from warren.components.rabbitmq.broker.pod_settings import allow_openshift_dns
 from warren.components.rabbitmq.broker.rollout import create_rollout_job
 from warren.components.rabbitmq.broker.secrets import (
     SecretsArgs,
-    build_secret_conf,
     create_broker_secrets,
 )
 from warren.components.rabbitmq.broker.server_certificate import build_server_certificate_args
@@ -35,81 +33,12 @@ from warren.components.rabbitmq.broker.services import (
     load_balancer_host,
 )
 from warren.components.rabbitmq.broker.source_plugin import lasting_copy_name
-from warren.components.rabbitmq.certificates import Certificate, CertificateAuthority
-from warren.components.settings.models.broker.broker import Broker as BrokerSettings
+from warren.components.rabbitmq.broker.stateful_set import create_stateful_set
+from warren.components.rabbitmq.certificates import Certificate
 from warren.components.settings.models.broker.broker import client_ports
-from warren.components.settings.models.external import External
-from warren.components.settings.models.region import Advertise
-from warren.components.settings.models.region import ManagementIngress as ManagementSettings
-from warren.components.settings.models.stack import NODES_CA, Tls
-from warren.components.shared.context import Context
+from warren.components.settings.models.stack import NODES_CA
 from warren.components.shared.inputs import as_input
-from warren.components.shared.kubernetes import Sidecar, SourcePlugin
 from warren.components.shared.kubernetes.network_rules import EVERYWHERE
-
-
-@dataclass(frozen=True)
-class BrokerArgs:
-    """Arguments of a region's broker.
-
-    Attributes:
-        authority: the CA that signs the server certificate; inter-node TLS has a separate one.
-        boot_definitions: RabbitMQ definitions (JSON, secret) that a new cluster imports: the administrator
-            with a password hash.
-        links: certificates of the links that this region runs, by link name.
-        storage_class: the volumes' StorageClass; None for the cluster's default.
-        addresses: reserved addresses of the AMQPS load balancer, if any.
-        service_annotations: the annotations that the cloud's load balancer needs.
-        fixed_annotations: annotations whose change replaces the Service.
-        allowed_sources: address ranges that may connect by AMQPS.
-        pods: ranges that are used inside the cluster only, if its cloud knows them.
-        upstreams: address ranges of the regions that this one's links connect to.
-        upstream_ports: AMQPS ports of the regions that this one's links connect to.
-        advertise: address to use instead of the load balancer's.
-        management: the Ingress of the management UI, or None.
-        protect: whether to protect the resources that hold messages from deletion.
-        companions: sidecars of each broker.
-        logins: secrets of `broker.authentication`, by their keys in rabbitmq.conf.
-        external: clusters outside the stack that the brokers connect to, by name.
-        external_certificates: client certificates with their keys (PEM), by external cluster.
-        fenced: whether brokers refuse connections when they start (`configuration.render_rabbitmq_conf`),
-            and the load balancer also serves the page /primary.
-        classic_queues: whether the region's topology may have any; they are then spread over the brokers.
-        volumes_after: resources that must exist before a volume is claimed, such as the storage class.
-        plugin: a plugin that each pod compiles and enables; a change of its source restarts the brokers.
-            Its ConfigMap (`create_plugin_config_map`) must be among the dependencies of a companion.
-    """
-
-    context: Context
-    region: str
-    settings: BrokerSettings
-    authority: CertificateAuthority
-    tls: Tls
-    boot_definitions: pulumi.Input[str]
-    links: Mapping[str, Certificate] = field(default_factory=dict)
-    storage_class: pulumi.Input[str] | None = None
-    service_annotations: Mapping[str, pulumi.Input[str]] = field(
-        default_factory=dict[str, pulumi.Input[str]]
-    )
-    fixed_annotations: Sequence[str] = ()
-    addresses: Sequence[pulumi.Input[str]] = ()
-    allowed_sources: Sequence[pulumi.Input[str]] = field(default_factory=tuple)
-    pods: Sequence[str] = ()
-    upstreams: Sequence[pulumi.Input[str]] = ()
-    upstream_ports: Sequence[int] = ()
-    advertise: Advertise | None = None
-    management: ManagementSettings | None = None
-    protect: bool = False
-    companions: Sequence[Sidecar] = ()
-    fenced: bool = False
-    logins: Mapping[str, pulumi.Input[str]] = field(default_factory=dict[str, pulumi.Input[str]])
-    external: Mapping[str, External] = field(default_factory=dict[str, External])
-    classic_queues: bool = True
-    volumes_after: Sequence[pulumi.Resource] = ()
-    plugin: SourcePlugin | None = None
-    external_certificates: Mapping[str, pulumi.Input[str]] = field(
-        default_factory=dict[str, pulumi.Input[str]]
-    )
 
 
 class Broker(pulumi.ComponentResource):
@@ -180,22 +109,16 @@ class Broker(pulumi.ComponentResource):
             ),
             opts=child,
         )
-        self.cluster = self._create_stateful_set(
-            name,
-            labels,
-            config,
-            pulumi.ResourceOptions(
-                depends_on=[
-                    *access,
-                    headless,
-                    *mounted,
-                    *certificate_checks,
-                    *self._create_plugin_config_map(name),
-                    *args.volumes_after,
-                    *(item for companion in args.companions for item in companion.dependencies),
-                ]
-            ),
-        )
+        needed = [
+            *access,
+            headless,
+            *mounted,
+            *certificate_checks,
+            *self._create_plugin_config_map(name),
+            *args.volumes_after,
+            *(item for companion in args.companions for item in companion.dependencies),
+        ]
+        self.cluster = create_stateful_set(name, args, config, needed, self)
         if args.settings.update_strategy == "RollingUpdate":
             self.rollout = create_rollout_job(
                 name, args.context, args.region, args.settings, self.cluster, child
@@ -390,62 +313,4 @@ class Broker(pulumi.ComponentResource):
                 cookie_generation=args.settings.cookie_generation,
             ),
             self,
-        )
-
-    def _create_stateful_set(
-        self,
-        name: str,
-        labels: dict[str, str],
-        files: Mapping[str, str],
-        after: pulumi.ResourceOptions,
-    ) -> apps.v1.StatefulSet:
-        args, names = self._args, self.names
-        secret = pulumi.Output.from_input(args.boot_definitions)
-        if args.logins:
-            secret = pulumi.Output.concat(secret, build_secret_conf(args.logins))
-        plugin = args.plugin.files if args.plugin else {}
-        checksum = updates.compute_config_checksum(args.settings, {**files, **plugin}, secret)
-        return apps.v1.StatefulSet(
-            name,
-            metadata=self._build_metadata(
-                names.name,
-                updates.build_stateful_set_annotations(args.settings, args.storage_class),
-            ),
-            spec=apps.v1.StatefulSetSpecArgs(
-                service_name=names.nodes_service,
-                replicas=args.settings.replicas,
-                # Parallel: after a full stop, nodes wait for one another and must start together.
-                pod_management_policy="Parallel",
-                # The Job of `rollout.py` restarts the brokers, or else their owner does.
-                update_strategy=apps.v1.StatefulSetUpdateStrategyArgs(type="OnDelete"),
-                selector=meta.v1.LabelSelectorArgs(match_labels=labels),
-                template=build_broker_pod(
-                    args.settings, names, labels, checksum, args.companions, plugin=args.plugin
-                ),
-                persistent_volume_claim_retention_policy=(
-                    apps.v1.StatefulSetPersistentVolumeClaimRetentionPolicyArgs(
-                        when_deleted="Retain", when_scaled="Retain"
-                    )
-                ),
-                volume_claim_templates=[
-                    core.v1.PersistentVolumeClaimArgs(
-                        metadata=meta.v1.ObjectMetaArgs(name="data", labels=labels),
-                        spec=core.v1.PersistentVolumeClaimSpecArgs(
-                            access_modes=["ReadWriteOnce"],
-                            storage_class_name=args.storage_class,
-                            resources=core.v1.VolumeResourceRequirementsArgs(
-                                requests={"storage": args.settings.storage}
-                            ),
-                        ),
-                    )
-                ],
-            ),
-            opts=pulumi.ResourceOptions.merge(
-                pulumi.ResourceOptions(
-                    parent=self,
-                    protect=args.protect or None,  # False would override the caller's
-                    ignore_changes=updates.list_ignored_properties(args.settings),
-                ),
-                after,
-            ),
         )

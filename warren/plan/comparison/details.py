@@ -25,7 +25,7 @@ REGION, DIGEST = "{region}", "{digest}"
 _DIGESTS = (
     # components/topology/topology.py: the Job's name ends with the digest of its definitions.
     (re.compile(r"metadata\.name$"), re.compile(r"(?<=^rabbitmq-topology-)[0-9a-f]{10}$")),
-    # components/rabbitmq/broker/broker.py: a new checksum restarts the brokers.
+    # components/rabbitmq/broker/stateful_set.py: a new checksum restarts the brokers.
     (re.compile(r".*\.warren\.dev/config-checksum$"), re.compile(r"^[0-9a-f]{16}$")),
     # components/rabbitmq/broker/rollout.py: a new digest runs the Job that restarts them.
     (re.compile(r".*\.warren\.dev/brokers-digest$"), re.compile(r"^[0-9a-f]{16}$")),
