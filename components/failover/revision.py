@@ -19,10 +19,10 @@ from warren.components.settings.models.topology.topology import (
     topology_in_region,
 )
 from warren.components.shared.context import Context
+from warren.components.shared.json_types import Definition
 from warren.components.topology import (
     build_definitions,
 )
-from warren.components.topology.definitions import Item
 from warren.components.topology.revision import build_revision
 from warren.components.topology.users import add_builtin_users
 
@@ -59,7 +59,7 @@ def _build_comparable_document(
     settings: Settings,
     passwords: Mapping[str, str],
     hashes: Mapping[str, str],
-) -> dict[str, list[Item]]:
+) -> dict[str, list[Definition]]:
     """Returns a region's document as the primary, without what does not route messages: addresses,
     sizes of links' queues, operators' passwords, and the limit for the queues of removed links.
     """

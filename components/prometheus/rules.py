@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import Any
 
 from warren.components.prometheus.brokers import compute_broker_values
-from warren.components.prometheus.designs import list_monitoring_designs
+from warren.components.prometheus.copies_hooks import import_copies_monitoring
 from warren.components.prometheus.links import compute_link_values
 from warren.components.prometheus.model import Alert, Rule, RuleGroup, Severity
 from warren.components.prometheus.queues import compute_queue_values
@@ -23,16 +23,14 @@ EVALUATION_INTERVAL = "15s"
 
 def build_rules(scope: RegionScope) -> Sequence[RuleGroup]:
     """Returns the rules of `alerts/` that a region has."""
-    designs = list_monitoring_designs()
+    copies = import_copies_monitoring()
     values = {
         **list_scope_values(scope),
         **compute_broker_values(scope),
         **compute_queue_values(scope),
         **compute_link_values(scope),
-        "legacy_link_rules": [rule for one in designs for rule in one.build_link_alerts(scope)],
-        "legacy_standby_rules": [
-            rule for one in designs for rule in one.build_standby_alerts(scope)
-        ],
+        "legacy_link_rules": list(copies.build_link_alerts(scope)) if copies else [],
+        "legacy_standby_rules": list(copies.build_standby_alerts(scope)) if copies else [],
     }
     return [
         RuleGroup(

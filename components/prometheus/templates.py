@@ -53,7 +53,7 @@ def expand_entries(entries: Iterable[Entry], values: Values) -> Iterator[Rule]:
 
 
 def expand_alert(name: str, scope: RegionScope) -> Iterator[Rule]:
-    """Yields one alert of a design, which is in no group's file."""
+    """Yields one alert of the standby copies, which is in no group's file."""
     return _expand_entry(list_alerts()[name], list_scope_values(scope))
 
 

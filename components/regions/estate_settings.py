@@ -16,6 +16,7 @@ from warren.components.settings import Settings
 from warren.components.settings.keywords.as_stack_file import StackArguments
 from warren.components.settings.keywords.validation import find_missing_secrets
 from warren.components.settings.models.arguments import EstateArguments
+from warren.components.settings.rules.copies_hooks import list_copies_warnings
 from warren.components.settings.rules.warnings import list_warnings
 from warren.components.settings.validation.model import Finding
 from warren.components.settings.validation.suggestions import describe_undeclared
@@ -124,7 +125,8 @@ def parse_estate_arguments(
         providers=providers,
     )
     parser.refuse([*_validate_providers(settings, providers), *_validate_objects(args)])
-    for text in (*list_warnings(settings), *_list_unused_secrets(args)):
+    warnings = [*list_warnings(settings), *list_copies_warnings(settings, arguments)]
+    for text in (*warnings, *_list_unused_secrets(args)):
         pulumi.log.warn(f"Estate({name!r}): {text}")
     return args
 

@@ -10,11 +10,12 @@ from typing import Any
 import pulumi
 
 from warren.components.backup import BackupArgs, ManagedBucket
+from warren.components.backup.copies_hooks import import_copies_backup
 from warren.components.failover.agent import (
     build_agent_configuration,
     certificate_files,
 )
-from warren.components.failover.agent.configuration import list_agent_designs
+from warren.components.failover.agent.configuration import import_copies_agent
 from warren.components.failover.fence import build_fence_configuration, list_observed_queues
 from warren.components.links import (
     LinkCertificates,
@@ -83,6 +84,7 @@ class Stack:
     def build_agent_configuration(self, region: str) -> Mapping[str, Any]:
         settings, links = self.settings, self.watched_links
         topology = settings.narrow_to_region(region).topology
+        copies = import_copies_agent()
         return build_agent_configuration(
             region,
             topology_in_region(topology, region),
@@ -94,11 +96,7 @@ class Stack:
             ),
             build_fence_configuration(region, settings, self.users.roles),
             backup=settings.backup is not None,
-            left_out=[
-                item
-                for design in list_agent_designs()
-                for item in design.list_left_out(region, topology, settings.dr, links)
-            ],
+            left_out=copies.list_left_out(region, topology, settings.dr, links) if copies else [],
             expiring=list_expiring_queues(region, topology),
             exclusions=list_exclusions(settings.dr, settings.topology),
             observed=list_observed_queues(region, settings),
@@ -111,30 +109,25 @@ class Stack:
             return None
         if self.backup_password is None:
             raise SettingsError("backup: needs a password; pass backup_password")
-        copied = {
-            (copy.target, copy.source)
-            for link in self.watched_links
-            for copy in link.watch.copies
-            if backup.includes_exchange(copy.exchange)
-        }
         replicas = {
             (link.to, link.from_)
             for link in settings.links
             if isinstance(link, ReplicationLink) and link.backed_up is not None
         }
+        copies = import_copies_backup()
+        pairs = (
+            replicas | copies.list_region_pairs(backup, self.watched_links) if copies else replicas
+        )
+        agent = self.build_agent_configuration(region)
         return BackupArgs(
             context=self.context,
             region=region,
             settings=backup,
             broker=settings.regions[region].broker,
             password=self.backup_password,
-            copies=[
-                copy
-                for copy in self.build_agent_configuration(region)["copies"]
-                if copy["target"] == region and backup.includes_exchange(copy["exchange"])
-            ],
+            copies=copies.select_copies(region, backup, agent) if copies else [],
             sources={
-                name: sorted(source for target, source in copied | replicas if target == name)
+                name: sorted(source for target, source in pairs if target == name)
                 for name in settings.regions
             },
             places={name: spec.cloud_location() for name, spec in settings.regions.items()},

@@ -26,7 +26,7 @@ from warren.components.settings.models.topology.users import (
     config_name,
     detect_hash_algorithm,
 )
-from warren.components.settings.rules.designs import list_settings_designs
+from warren.components.settings.rules.copies_hooks import list_copies_warnings
 from warren.components.settings.rules.warnings import list_warnings
 from warren.components.settings.validation.credentials import suggest_secret_command
 from warren.components.settings.validation.model import Finding
@@ -69,7 +69,8 @@ def load() -> Settings:
         values[key] = _read_structured_value(config, key) if is_structured else config.get(key)
     settings = parse(values, pulumi.get_stack(), pulumi.get_project())
     refuse_empty_passphrase(settings)
-    log_warnings(settings)
+    for text in (*list_warnings(settings), *list_copies_warnings(settings, values)):
+        pulumi.log.warn(f"{PREFIX}:{text}")
     return settings
 
 
@@ -85,17 +86,6 @@ def read_live_role() -> tuple[int, str] | None:
     namespace, _, key = LIVE_ROLE.partition(":")
     role = pulumi.Config(namespace).get_object(key)
     return (int(role["epoch"]), str(role["primary"])) if role else None
-
-
-def log_warnings(settings: Settings) -> None:
-    """Logs warnings about valid settings that should be changed, and about a deprecated design."""
-    caveats = [
-        text
-        for design in list_settings_designs()
-        for text in design.list_caveats(settings.dr, settings.links)
-    ]
-    for text in (*list_warnings(settings), *caveats):
-        pulumi.log.warn(f"{PREFIX}:{text}")
 
 
 def refuse_empty_passphrase(settings: Settings) -> None:

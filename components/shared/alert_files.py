@@ -12,7 +12,7 @@ from typing import Any
 
 import yaml
 
-from warren.components.shared.legacy_hooks import DESIGNS
+from warren.components.shared.standby_copies import has_copies_code
 
 Entry = Mapping[str, Any]
 
@@ -28,11 +28,11 @@ def read_group(group: str) -> Sequence[Entry]:
 
 
 def list_entries() -> Iterator[Entry]:
-    """Yields the entries of all groups and designs, also those in blocks."""
+    """Yields the entries of all groups and of the standby copies, also those in blocks."""
     for group in GROUPS:
         yield from _flatten_blocks(read_group(group))
-    for design in DESIGNS:
-        yield from _read_file(f"{design.replace('.', '/')}/alerts.yaml")
+    if has_copies_code():
+        yield from _read_file("legacy/copies/alerts.yaml")
 
 
 def list_alerts() -> dict[str, Entry]:

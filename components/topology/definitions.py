@@ -22,8 +22,6 @@ from warren.components.topology.permissions import (
     define_topic_permissions,
 )
 
-Item = Definition
-
 OWN_PRIORITY = 100
 """Priority of warren's own policies; those of users have up to 99."""
 

@@ -47,7 +47,7 @@ from warren.cli.template import template
 from warren.cli.up import up
 from warren.cli.upgrade import upgrade
 from warren.components import __version__
-from warren.components.shared.legacy_hooks import import_design_modules
+from warren.components.shared.standby_copies import COPIES_COMMANDS, import_copies_hooks
 from warren.errors import WarrenError, read_program_fault
 from warren.project.stopping import INTERRUPTED
 
@@ -106,8 +106,8 @@ for _heading, _commands in GROUPS.items():
     for _command in _commands:
         _add_command(_command, _heading)
 # `--help` knows no stack, so it lists only what applies to all.
-for _design in import_design_modules("warren.{}.commands"):
-    for _command in _design.COMMANDS:
+if _copies := import_copies_hooks(COPIES_COMMANDS, "commands"):
+    for _command in _copies.COMMANDS:
         _add_command(_command, None)
 
 

@@ -22,8 +22,8 @@ from warren.components.settings.models.automatic import AutomaticFailover
 from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.values import duration_ms
-from warren.components.shared.legacy_hooks import import_design_modules
 from warren.components.shared.link_monitoring import REPLICATION, WatchedLink
+from warren.components.shared.standby_copies import COPIES_COMPONENTS, import_copies_hooks
 
 VERSION = 1
 
@@ -79,11 +79,13 @@ class FenceConfiguration:
         }
 
 
-class DesignAgents(Protocol):
+class CopiesAgentHooks(Protocol):
+    """The module `agent` of the standby copies."""
+
     def serialize_links(
         self, region: str, topology: Topology, links: Sequence[WatchedLink]
     ) -> list[dict[str, Any]]:
-        """Returns what a region's agents need to deliver the messages of the design's links."""
+        """Returns what a region's agents need to deliver the messages of the copies."""
         ...
 
     def list_left_out(
@@ -93,8 +95,8 @@ class DesignAgents(Protocol):
         ...
 
 
-def list_agent_designs() -> list[DesignAgents]:
-    return import_design_modules("warren.components.{}.agent")
+def import_copies_agent() -> CopiesAgentHooks | None:
+    return import_copies_hooks(COPIES_COMPONENTS, "agent")
 
 
 def build_agent_configuration(
@@ -136,6 +138,7 @@ def build_agent_configuration(
         direction: [_queue_reference(*item) for item in queues]
         for direction, queues in (observed or {}).items()
     }
+    copies = import_copies_agent()
     return {
         **({"observed": role_queues} if any(role_queues.values()) else {}),
         **({"replication": {"sources": sources, "excluded": exclusions or {}}} if sources else {}),
@@ -171,11 +174,7 @@ def build_agent_configuration(
             for beat in link.watch.beats
             if region in (beat.source, beat.target)
         ],
-        "copies": [
-            item
-            for design in list_agent_designs()
-            for item in design.serialize_links(region, topology, region_links)
-        ],
+        "copies": copies.serialize_links(region, topology, region_links) if copies else [],
         "certificates": [
             {"name": name, "file": file} for name, file in sorted((certificates or {}).items())
         ],

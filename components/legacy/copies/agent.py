@@ -1,4 +1,4 @@
-"""The part of the agents' configuration that is about standby copies (`DesignAgents`)."""
+"""The part of the agents' configuration that is about standby copies (`CopiesAgentHooks`)."""
 
 from __future__ import annotations
 

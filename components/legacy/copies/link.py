@@ -16,6 +16,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
+from warren.components.legacy.copies.link_kind import CopyLink, copy_stream_name
 from warren.components.links.contract import (
     SEGMENT_BYTES,
     DefinitionAdditions,
@@ -30,8 +31,6 @@ from warren.components.links.shovel_parameters import (
     define_shovel,
     shovel_state_probe,
 )
-from warren.components.settings.models.links import CopyLink
-from warren.components.settings.models.links.copy import copy_stream_name
 from warren.components.settings.models.topology.routing import reachable_queues
 from warren.components.settings.models.topology.topology import topology_in_region
 from warren.components.settings.models.topology.vhost import Vhost

@@ -1,4 +1,4 @@
-"""The Prometheus rules about standby copies (`DesignRules`)."""
+"""The Prometheus rules about standby copies (`CopiesMonitoringHooks`)."""
 
 from __future__ import annotations
 

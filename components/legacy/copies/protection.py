@@ -1,12 +1,12 @@
-"""Judges which declared queues standby copies miss, and why (`DesignProtection`)."""
+"""Judges which declared queues standby copies miss, and why (`CopiesProtectionHooks`)."""
 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
+from warren.components.legacy.copies.link_kind import CopyLink, find_copy_obstacle
 from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.links.base import LinkBase
-from warren.components.settings.models.links.copy import CopyLink, find_copy_obstacle
 from warren.components.settings.models.topology.exchanges import exchanges_in_use
 from warren.components.settings.models.topology.routing import (
     dead_letter_targets,

@@ -16,11 +16,11 @@ import hashlib
 from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence
 
-from warren.components.settings.models.links.copy import (
+from warren.components.legacy.copies.link_kind import STORING_EXCHANGE_TYPES
+from warren.components.settings.models.topology.exchanges import (
     DISTRIBUTING_EXCHANGE_TYPES,
-    STORING_EXCHANGE_TYPES,
+    find_exchange,
 )
-from warren.components.settings.models.topology.exchanges import find_exchange
 from warren.components.settings.models.topology.routing import (
     bindings_from,
     find_alternate_exchange,

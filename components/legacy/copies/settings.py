@@ -1,4 +1,4 @@
-"""The rules of `dr.copies`, and the links of kind `copy` that `dr.shape` makes (`DesignSettings`)."""
+"""The rules of `dr.copies`, and the links of kind `copy` that `dr.shape` makes (`CopiesSettingsHooks`)."""
 
 from __future__ import annotations
 
@@ -6,11 +6,12 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from itertools import permutations
 
+from warren.components.legacy.copies.link_kind import CopyLink, find_copy_obstacle
 from warren.components.legacy.copies.protection import list_sources
 from warren.components.settings.models.backup import Backup
-from warren.components.settings.models.dr import Dr, DrCopies, list_application_exchanges
+from warren.components.settings.models.copies import CopyTerms, DrCopies
+from warren.components.settings.models.dr import Dr, list_application_exchanges
 from warren.components.settings.models.links.base import LinkBase
-from warren.components.settings.models.links.copy import CopyLink, CopyTerms, find_copy_obstacle
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.models.topology.exchanges import (
     BUILT_IN_EXCHANGES,
@@ -28,11 +29,13 @@ from warren.components.settings.validation.suggestions import describe_undeclare
 
 _DEPRECATED = "Standby copies are deprecated for RabbitMQ 4.3 and later"
 
+_HOW_TO_MOVE = "docs/replay.md#move-to-the-replication"
+
 _BOTH = (
     "other regions get the messages of all quorum queues and streams, and the definitions that applications "
     "make, except what dr.exclude names. They also get standby copies, which slow publishers down: write "
     "dr.replicate: queues in a new stack, or once `warren status` shows the links of kind replication "
-    "running (docs/replay.md)"
+    f"running ({_HOW_TO_MOVE})"
 )
 
 
@@ -143,12 +146,23 @@ def _select_exchanges(copies: DrCopies, vhost: Vhost) -> list[str]:
     return match_exchanges(vhost, copies.exchanges)
 
 
-def list_caveats(dr: Dr, links: Sequence[LinkBase]) -> Iterator[str]:
-    """Yields the warning that holds for every stack with standby copies, whatever it declares."""
+def list_caveats(dr: Dr, links: Sequence[LinkBase], *, is_default: bool = False) -> Iterator[str]:
+    """Yields the one warning of a stack with copies; `is_default` says that it lacks `dr.replicate`."""
     if not dr.replicates_queues and (dr.shape != "none" or list_sources(links)):
-        yield f"dr: {UNDECLARED}. {_DEPRECATED}; in a running stack, write both first (docs/replay.md)"
-    elif dr.replicate == "both" and list_sources(links):
-        yield f"dr.replicate: {_BOTH}. {_DEPRECATED}"
+        key = "dr"
+        text = f"{UNDECLARED}. {_DEPRECATED}; in a running stack, write both first ({_HOW_TO_MOVE})"
+    elif dr.replicate == "both" and (is_default or list_sources(links)):
+        key, text = "dr.replicate", f"{_BOTH}. {_DEPRECATED}"
+    else:
+        return
+    if is_default and dr.shape != "none":
+        value = dr.replicate or "exchanges"
+        yield (
+            f"dr.replicate: is not set, which means '{value}': {text}. To keep the copies, write "
+            f"dr.replicate: {value}"
+        )
+    else:
+        yield f"{key}: {text}"
 
 
 def has_backed_up_messages(settings: Settings, backup: Backup) -> bool:

@@ -18,24 +18,20 @@ from warren.components.prometheus.dashboards.model import Dashboard
 from warren.components.prometheus.dashboards.overview import OVERVIEW
 from warren.components.prometheus.dashboards.queues import QUEUES_
 from warren.components.prometheus.dashboards.recovery import RECOVERY
-from warren.components.shared.legacy_hooks import import_design_modules
+from warren.components.shared.standby_copies import COPIES_COMPONENTS, import_copies_hooks
 
 
 def list_dashboards(link_kinds: frozenset[str] | None = None) -> list[Dashboard]:
     """Returns the dashboards in order, for a stack with these kinds of links; by default for any stack.
 
-    A design of `components/shared/legacy_hooks.py` adds its `PANELS` to the first rows, for links of its
-    `LINK_KIND`.
+    Standby copies add their `PANELS` to the first rows.
     """
-    additions = [
-        design.PANELS
-        for design in import_design_modules("warren.components.{}.dashboards")
-        if link_kinds is None or design.LINK_KIND in link_kinds
-    ]
+    copies = import_copies_hooks(COPIES_COMPONENTS, "dashboards")
+    has_copies = copies and (link_kinds is None or copies.LINK_KIND in link_kinds)
     dashboards: list[Dashboard] = []
     for item in (OVERVIEW, CLUSTER, QUEUES_, LINKS, RECOVERY):
         first, *others = item.rows
-        added = [panel for by_name in additions for panel in by_name.get(item.name, ())]
+        added = copies.PANELS.get(item.name, ()) if has_copies else ()
         dashboards.append(
             replace(item, rows=[replace(first, panels=[*first.panels, *added]), *others])
         )

@@ -8,7 +8,7 @@ from typing import Annotated, Literal
 from pydantic import Field
 
 from warren.components.settings.models.automatic import AutomaticFailover
-from warren.components.settings.models.links.copy import CopyTerms
+from warren.components.settings.models.copies import DrCopies
 from warren.components.settings.models.topology.exchanges import (
     build_exact_pattern,
     exchanges_in_use,
@@ -21,18 +21,6 @@ from warren.components.settings.validation.model import Finding, Model
 from warren.components.settings.values import Duration, Label, Regex, duration_ms
 
 Shape = Literal["active-passive", "active-active", "none"]
-
-
-class DrCopies(CopyTerms):
-    """Standby copies of one vhost."""
-
-    vhost: VhostName = Field(default="/", description="The vhost.")
-    exchanges: Regex | None = Field(
-        default=None,
-        description="Regular expression on exchange names. By default all exchanges that applications "
-        "publish to: not internal, not only for dead letters, and routed to a queue. It covers an "
-        "exchange of RabbitMQ's own only if it has the full name, such as ^amq[.]topic$.",
-    )
 
 
 class Exclusion(Model):

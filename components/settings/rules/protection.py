@@ -19,7 +19,7 @@ from warren.components.settings.models.topology.topology import (
 from warren.components.settings.models.topology.vhost import Vhost, effective_policy
 from warren.components.settings.rabbitmq.arguments import QUEUE_TYPES_BY_APPLY_TO
 from warren.components.settings.rabbitmq.patterns import matches_pattern
-from warren.components.shared.legacy_hooks import import_design_modules
+from warren.components.shared.standby_copies import COPIES_COMPONENTS, import_copies_hooks
 
 Cause = Literal[
     "classic",
@@ -127,13 +127,13 @@ class Protection:
         return {"protected": dict(self.protected), "gaps": gaps}
 
 
-class DesignProtection(Protocol):
-    """The module `protection` of a design in `components/shared/legacy_hooks.py`."""
+class CopiesProtectionHooks(Protocol):
+    """The module `protection` of the copies."""
 
     TEXTS: Mapping[Cause, tuple[str, str]]
 
     def list_sources(self, links: Sequence[LinkBase]) -> set[str]:
-        """Returns the regions whose messages it takes to others."""
+        """Returns the regions whose messages are copied to others."""
         ...
 
     def find_gaps(
@@ -143,40 +143,39 @@ class DesignProtection(Protocol):
         ...
 
 
-def _list_designs() -> list[DesignProtection]:
-    return import_design_modules("warren.components.{}.protection")
+def _import_copies_protection() -> CopiesProtectionHooks | None:
+    return import_copies_hooks(COPIES_COMPONENTS, "protection")
 
 
-def _list_design_sources(links: Sequence[LinkBase]) -> set[str]:
-    return {source for design in _list_designs() for source in design.list_sources(links)}
+def _list_copied_regions(links: Sequence[LinkBase]) -> set[str]:
+    copies = _import_copies_protection()
+    return copies.list_sources(links) if copies else set()
 
 
 def _find_texts(cause: Cause) -> tuple[str, str]:
-    tables = (_TEXTS, *(design.TEXTS for design in _list_designs()))
-    return next(texts[cause] for texts in tables if cause in texts)
+    copies = _import_copies_protection()
+    return _TEXTS[cause] if cause in _TEXTS or copies is None else copies.TEXTS[cause]
+
+
+def _find_gaps(dr: Dr, name: str, vhost: Vhost, links: Sequence[LinkBase]) -> Iterator[Gap]:
+    if dr.replicates_queues:
+        yield from _find_unreplicated(dr, name, vhost)
+    elif copies := _import_copies_protection():
+        yield from copies.find_gaps(dr, name, vhost, links)
 
 
 def judge_protection(dr: Dr, links: Sequence[LinkBase], topology: Topology) -> Protection:
     """Judges each queue of the regions that applications publish in. `links` includes those of the shape."""
     sources = {dr.primary}
     if dr.shape == "active-active":
-        sources |= {*dr.candidates, *_list_design_sources(links)}
+        sources |= {*dr.candidates, *_list_copied_regions(links)}
     judged: dict[str, set[str]] = {name: set() for name in topology.vhosts}
     groups: dict[tuple[str, Cause, bool], tuple[set[str], set[str]]] = {}
     for source in sorted(sources):
         for name, vhost in topology_in_region(topology, source).vhosts.items():
             judged[name].update(vhost.queues)
             outbound = [link for link in links if (link.from_, link.vhost) == (source, name)]
-            source_gaps = (
-                _find_unreplicated(dr, name, vhost)
-                if dr.replicates_queues
-                else (
-                    gap
-                    for design in _list_designs()
-                    for gap in design.find_gaps(dr, name, vhost, outbound)
-                )
-            )
-            for gap in source_gaps:
+            for gap in _find_gaps(dr, name, vhost, outbound):
                 queues, exchanges = groups.setdefault(
                     (name, gap.cause, gap.partial), (set(), set())
                 )
@@ -200,7 +199,7 @@ def list_protection_warnings(
     A stack that asks for no protection gets no warning about its queues, nor does any about temporary queues
     or those in `dr.exclude`.
     """
-    if dr.shape != "none" or _list_design_sources(links):
+    if dr.shape != "none" or _list_copied_regions(links):
         key = "links" if dr.shape == "none" else "dr.copies" if dr.copies else "dr.shape"
         key = "dr.replicate" if dr.replicates_queues else key
         for gap in judge_protection(dr, links, topology).gaps:

@@ -9,7 +9,6 @@ from typing import Any, cast
 from warren.components.settings.models.backup import Backup
 from warren.components.settings.models.dr import Dr, OrderedQueues
 from warren.components.settings.models.links.base import LinkBase, enumerate_links
-from warren.components.settings.models.links.copy import CopyLink
 from warren.components.settings.models.links.replication import ReplicationLink
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.models.topology.parameters import (
@@ -111,7 +110,7 @@ def _find_fed_standbys(settings: Settings) -> Iterator[Finding]:
     whole = {item.vhost for item in dr.exclude if item.queues is None}
     for number, link in enumerate_links(settings.links):
         follows = link.primary_end == "to" or has_primary_end(settings, link)
-        fills_queues = not isinstance(link, CopyLink) and not follows
+        fills_queues = link.kind != "copy" and not follows
         if fills_queues and link.to in dr.candidates and link.vhost not in whole:
             yield (
                 ("links", number),

@@ -37,7 +37,7 @@ from warren.components.settings.rules.certificates import (
     validate_standby_client_ca,
 )
 from warren.components.settings.rules.converted_queues import validate_conversion
-from warren.components.settings.rules.designs import Rule, list_settings_designs
+from warren.components.settings.rules.copies_hooks import Rule, import_copies_settings
 from warren.components.settings.rules.disk_budget import validate_disk_budget
 from warren.components.settings.rules.fence import is_fenced_by_default, validate_fence
 from warren.components.settings.rules.load_balancers import find_unusable_load_balancers
@@ -122,9 +122,10 @@ def _add_derived_settings(settings: Settings) -> Settings:
     for number, link in enumerate_links(settings.links):
         if has_primary_end(settings, link) or any(links.validate_link(settings, number, link)):
             raise InvalidValueError("links")
+    copies = import_copies_settings()
     all_links = [
         *settings.links,
-        *(link for design in list_settings_designs() for link in design.make_links(settings)),
+        *(copies.make_links(settings) if copies else ()),
         *make_replication_links(settings.dr, settings.backup),
         *make_witness_links(settings.dr),
     ]
@@ -139,10 +140,9 @@ def _add_derived_settings(settings: Settings) -> Settings:
     return settings.model_copy(update={"links": all_links, "dr": dr, "naming": naming})
 
 
-def _validate_designs(settings: Settings) -> Iterator[Finding]:
-    yield from chain_findings(
-        *(rule(settings) for design in list_settings_designs() for rule in design.RULES)
-    )
+def _validate_copies(settings: Settings) -> Iterator[Finding]:
+    if copies := import_copies_settings():
+        yield from chain_findings(*(rule(settings) for rule in copies.RULES))
 
 
 def _validate_lab_monitoring_image(settings: Settings) -> Iterator[Finding]:
@@ -167,7 +167,7 @@ _RULES: tuple[Rule, ...] = (
     validate_automatic_failover,
     regions.find_shared_clusters,
     regions.validate_shape,
-    _validate_designs,
+    _validate_copies,
     validate_replication,
     validate_conversion,
     validate_primary_links,

@@ -12,7 +12,7 @@ from warren.components.settings.rabbitmq.arguments import QUEUE_ARGUMENTS
 from warren.components.settings.rules.automatic import list_automatic_failover_warnings
 from warren.components.settings.rules.backup import list_identity_warnings
 from warren.components.settings.rules.converted_queues import list_quorum_default_warnings
-from warren.components.settings.rules.designs import list_settings_designs
+from warren.components.settings.rules.copies_hooks import import_copies_settings
 from warren.components.settings.rules.external_warnings import list_external_warnings
 from warren.components.settings.rules.maintenance_windows import list_window_warnings
 from warren.components.settings.rules.monitoring import list_monitoring_warnings
@@ -67,9 +67,8 @@ def _list_backup_warnings(settings: Settings) -> Iterator[str]:
     if backup.exchanges is None or (settings.dr.replicates_queues and backup.queue_pattern):
         return
 
-    if not any(
-        design.has_backed_up_messages(settings, backup) for design in list_settings_designs()
-    ):
+    copies = import_copies_settings()
+    if copies is None or not copies.has_backed_up_messages(settings, backup):
         remedy = "backup.queues" if settings.dr.replicates_queues else "dr.shape"
         yield (
             "backup.exchanges: matches no exchange that a standby keeps, so backups have no messages; "

@@ -1,4 +1,4 @@
-"""What `warren status` says of standby copies (`warren.observe.status.designs`). Pure functions."""
+"""What `warren status` says of standby copies (`warren.observe.status.copies_hooks`). Pure functions."""
 
 from __future__ import annotations
 
@@ -9,10 +9,10 @@ from warren.components.shared.durations import describe_duration
 from warren.components.shared.json_types import JsonMapping
 from warren.components.shared.link_monitoring import CopiedExchange, LinkMonitoring
 from warren.components.shared.stack_outputs import LinkOutputs
-from warren.legacy.copies.design import DESIGN
+from warren.legacy.copies.delivery_method import REPLAY
 from warren.legacy.copies.reports import describe_incomplete_copies, read_gap_codes
 from warren.legacy.copies.unreplicated import describe_returned_region, find_undelivered_regions
-from warren.observe.status.designs import Depths
+from warren.observe.status.copies_hooks import Depths
 from warren.recover.decision.readiness import Readiness
 from warren.recover.detection.agent_reports import AgentReport, States, format_clock_time
 from warren.recover.detection.replicas import is_replicated
@@ -74,7 +74,7 @@ def describe_undelivered_regions(
         name: describe_returned_region(name, primary, links)
         for name in find_undelivered_regions(journal) - {primary}
         # A replica's are restored without a command.
-        if DESIGN.is_used(links, name, primary, state) or not is_replicated(links, name, primary)
+        if REPLAY.is_used(links, name, primary, state) or not is_replicated(links, name, primary)
     }
 
 

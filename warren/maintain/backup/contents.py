@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from typing import Protocol
 
 from warren.clients.stack.region import LiveRegion
-from warren.components.shared.legacy_hooks import import_design_modules
+from warren.components.shared.standby_copies import COPIES_COMMANDS, import_copies_hooks
 from warren.errors import WarrenError
 from warren.maintain.backup.history import SavedQueue, SavedRegion, download_region
 from warren.maintain.backup.repository import Repository
@@ -71,7 +71,7 @@ class QueueCount:
 
 
 class SavedMessages(Protocol):
-    """Messages of a vhost that a design of `components/shared/legacy_hooks.py` has backed up."""
+    """Messages of a vhost that were backed up from standby copies."""
 
     vhost: str
 
@@ -95,7 +95,7 @@ class BackupContents:
     Attributes:
         definitions: the region's, if they are wanted.
         declared: what its stack declared then.
-        selections: the messages that another design has backed up.
+        selections: the messages that were backed up from standby copies.
         queues: those from a replica.
         counts: by vhost and queues.
         gaps: why messages may be missing.
@@ -171,9 +171,9 @@ def _add_saved_messages(
         _choose_queues(found, saved, wanted)
         return
     snapshot = next(item for item in repository.snapshots if item.time >= time)
-    for design in import_design_modules("warren.{}.backup.messages"):
-        if design.add_saved_messages(found, repository, snapshot, wanted):
-            return
+    copies = import_copies_hooks(COPIES_COMMANDS, "backup.messages")
+    if copies and copies.add_saved_messages(found, repository, snapshot, wanted):
+        return
     if repository.read_manifest(snapshot).get("replicas"):
         raise WarrenError(
             f"No backup with the queues of {wanted.source} had ended by {format_time(time)}.",

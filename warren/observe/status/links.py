@@ -19,7 +19,7 @@ from warren.components.shared.link_monitoring import (
     RequiredBinding,
 )
 from warren.components.shared.stack_outputs import LinkOutputs
-from warren.observe.status.designs import Depths, list_status_designs
+from warren.observe.status.copies_hooks import Depths, import_copies_status
 from warren.recover.detection import agent_reports
 from warren.recover.detection.replicas import read_replica
 
@@ -146,11 +146,9 @@ def assess_link(
     lag = agent_reports.read_link_lag(spec.name, spec.from_, spec.to, states or {})
     if lag is not None:
         status.lag_seconds, status.lag_at_least = lag.seconds, lag.at_least
-    lacking: dict[str, bool] = {}
-    for design in list_status_designs():
-        details, problems = design.inspect_link(spec, depths, states or {})
-        status.copies += details
-        lacking |= problems
+    copies = import_copies_status()
+    details, lacking = copies.inspect_link(spec, depths, states or {}) if copies else ((), {})
+    status.copies += details
     if lacking and status.state == "running":
         status.state = "incomplete"
     status.problems += lacking

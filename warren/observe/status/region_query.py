@@ -26,7 +26,7 @@ from warren.errors import WarrenError
 from warren.observe.status import drift, parameters, separation
 from warren.observe.status import undeclared as kept
 from warren.observe.status.certificates import fetch_certificates
-from warren.observe.status.designs import list_status_designs
+from warren.observe.status.copies_hooks import import_copies_status
 from warren.observe.status.links import Report
 from warren.observe.status.status_model import RegionStatus
 from warren.observe.status.unprotected import list_uncopied_queues
@@ -331,13 +331,9 @@ def _add_link_answers(
         for item in watch.backlog
         if item.region == name
     }
-    for vhost, queue in asked.union(
-        *(
-            design.list_counted_queues(watch, name)
-            for design in list_status_designs()
-            for watch in watched
-        )
-    ):
+    if copies := import_copies_status():
+        asked.update(*(copies.list_counted_queues(watch, name) for watch in watched))
+    for vhost, queue in asked:
         if counts:
             answer = management.get(api_path("queues", vhost, queue))
             answers.depths[(name, vhost, queue)] = get_message_count(answer)

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from warren.components.shared.stack_outputs import StackOutputs
 from warren.observe.status import region_query, unprotected
-from warren.observe.status.designs import list_status_designs
+from warren.observe.status.copies_hooks import import_copies_status
 from warren.observe.status.links import assess_link, assess_link_of_lost_region, assess_standby_link
 from warren.observe.status.region_query import RegionAnswers
 from warren.observe.status.status_model import RegionStatus, StackStatus
@@ -26,7 +26,7 @@ from warren.recover.detection.replicas import describe_notices
 from warren.recover.detection.revisions import describe_outdated, has_revision, is_outdated
 from warren.recover.detection.trouble import collect_signals, diagnose_regions
 from warren.recover.detection.voters import list_stall_problems, list_voter_problems, parse_voters
-from warren.recover.promotion.design import assess_readiness
+from warren.recover.promotion.delivery_method import assess_readiness
 
 
 def fetch_status(
@@ -255,15 +255,15 @@ def _flag_unreplicated_regions(
     outputs: StackOutputs[str], primary: str, found: Mapping[str, RegionAnswers]
 ) -> set[str]:
     """Finds regions that are back with undelivered messages, and adds that to their problems."""
-    if primary not in found:
+    copies = import_copies_status()
+    if copies is None or primary not in found:
         return set()
     left: set[str] = set()
-    for design in list_status_designs():
-        problems = design.describe_undelivered_regions(
-            primary, outputs.links, found[primary].journal, found[primary].measured
-        )
-        for name, problem in problems.items():
-            if name in found and found[name].region.fence is not None:
-                found[name].region.add_lasting_problem(problem)
-                left.add(name)
+    problems = copies.describe_undelivered_regions(
+        primary, outputs.links, found[primary].journal, found[primary].measured
+    )
+    for name, problem in problems.items():
+        if name in found and found[name].region.fence is not None:
+            found[name].region.add_lasting_problem(problem)
+            left.add(name)
     return left

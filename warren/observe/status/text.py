@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from warren.observe.status.designs import list_status_designs
+from warren.observe.status.copies_hooks import import_copies_status
 from warren.observe.status.links import LinkStatus
 from warren.observe.status.status_model import StackStatus
 from warren.observe.status.synchronous import format_synchronous_queues
@@ -105,8 +105,8 @@ def _describe_silent_primary(status: StackStatus) -> Iterator[str]:
                 f"confirmed until {format_clock_time(ready.copied_until)}, and that were not acknowledged."
             )
 
-        for design in list_status_designs():
-            yield from design.describe_completeness(name, status.primary, ready)
+        if copies := import_copies_status():
+            yield from copies.describe_completeness(name, status.primary, ready)
 
 
 def _describe_unfinished_promotion(status: StackStatus) -> list[str]:

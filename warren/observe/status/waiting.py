@@ -7,7 +7,7 @@ from collections.abc import Callable
 
 from warren.clients.stack.outputs import parse_outputs
 from warren.observe.status import link_repairs, reconcile
-from warren.observe.status.designs import list_status_designs
+from warren.observe.status.copies_hooks import import_copies_status
 from warren.observe.status.link_repairs import OrphanCloser
 from warren.observe.status.status import fetch_status
 from warren.observe.status.status_model import StackStatus
@@ -106,10 +106,11 @@ def wait_until_healthy(
 
 def _list_starting_links(status: StackStatus) -> list[str]:
     """Returns the links whose copies may be too new to be judged. Those of lost regions get no heartbeats."""
+    if (copies := import_copies_status()) is None:
+        return []
     found = {
         name
         for region in status.regions.values()
-        for design in list_status_designs()
-        for name in design.list_starting_links(region.warden)
+        for name in copies.list_starting_links(region.warden)
     }
     return [link.name for link in status.links if link.name in found and link.state != "unknown"]

@@ -35,7 +35,7 @@ class Readiness:
         silent_seconds: The time since the primary's last heartbeat; 0 while they arrive.
         unprotected: The primary's queues that a failover would not carry wholly; None if unknown.
         copies_ready: Whether nothing but such queues is in the way.
-        replica: The replica that a failover would restore; None with another design.
+        replica: The replica that a failover would restore; None with another delivery method.
         synchronous: Whether it is proven that synchronous queues would lose nothing; None without them.
     """
 

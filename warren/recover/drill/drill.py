@@ -24,7 +24,7 @@ from warren.recover.drill.measurements import DrillFigures, ProbeLog, TimelineSt
 from warren.recover.drill.probe import Probe, ProbeRoute
 from warren.recover.journal.journal import create_entry, format_utc_now, open_journals
 from warren.recover.journal.run import acquire_promotion
-from warren.recover.promotion.design import list_designs
+from warren.recover.promotion.delivery_method import list_delivery_methods
 from warren.recover.promotion.preflight import SwitchoverPreflight
 from warren.recover.promotion.switchover import Switchover
 from warren.recover.promotion.switchover_steps import SwitchoverProcedure
@@ -177,7 +177,8 @@ class Drill:
         links, route = self._outputs.links, (place.vhost, place.exchange, place.queue)
         for one, other in ((source, to), (to, source)):
             if not any(
-                design.is_route_protected(links, one, other, route) for design in list_designs()
+                method.is_route_protected(links, one, other, route)
+                for method in list_delivery_methods()
             ):
                 raise WarrenError(
                     f"Exchange {place.exchange} in vhost {place.vhost} of {one} does not reach {other} for "

@@ -12,7 +12,11 @@ from warren.recover.detection.roles import Role
 from warren.recover.detection.unprotected import read_own_inventory
 from warren.recover.journal.entry import PromotionKind
 from warren.recover.promotion.closed_region import describe_undelivered
-from warren.recover.promotion.design import find_design, refuse_unprotected_region, select_design
+from warren.recover.promotion.delivery_method import (
+    find_delivery_method,
+    refuse_unprotected_region,
+    select_delivery_method,
+)
 from warren.recover.promotion.preflight import SwitchoverPreflight
 from warren.recover.promotion.switchover import Switchover
 
@@ -47,7 +51,7 @@ class Failback(Switchover):
                 f"It closes by itself when it receives heartbeats from {preflight.source}. Check "
                 f"{suggest_command('warren status')}.",
             )
-        return find_design(preflight.design).check_failback(scope, preflight)
+        return find_delivery_method(preflight.method).check_failback(scope, preflight)
 
     def _check_active_active(
         self, region_roles: Mapping[str, Role | None], taken: Mapping[str, str], epoch: int
@@ -55,10 +59,10 @@ class Failback(Switchover):
         by = taken.get(self._to)
         links, source = self._outputs.links, by or self._find_old_primary(epoch)
         state = self._regions[source].fetch_agent_state() if source in self._regions else None
-        design = select_design(links, self._to, source, state)
+        method = select_delivery_method(links, self._to, source, state)
         if by is None:
             return SwitchoverPreflight(
-                design.name, source, region_roles, epoch, True, [], taken=taken
+                method.name, source, region_roles, epoch, True, [], taken=taken
             )
         if by not in self._regions:
             raise WarrenError(
@@ -74,8 +78,8 @@ class Failback(Switchover):
         ]
         notes = describe_undelivered(read_own_inventory(states[self._to], by), self._to)
         refuse_unprotected_region(links, self._to, by)
-        replica = design.find_replica(links, self._to, by, state)
+        replica = method.find_replica(links, self._to, by, state)
         epoch = roles.next_epoch(region_roles, self._outputs.epoch)
         return SwitchoverPreflight(
-            design.name, by, region_roles, epoch, False, reasons, notes, taken=rest, replica=replica
+            method.name, by, region_roles, epoch, False, reasons, notes, taken=rest, replica=replica
         )

@@ -20,11 +20,11 @@ from warren.recover.journal.journal import (
     has_unfinished_entry,
 )
 from warren.recover.promotion import actions
-from warren.recover.promotion.design import (
-    find_design,
-    list_designs,
+from warren.recover.promotion.delivery_method import (
+    find_delivery_method,
+    list_delivery_methods,
     refuse_unprotected_region,
-    select_design,
+    select_delivery_method,
 )
 from warren.recover.promotion.failover_steps import FailoverProcedure
 from warren.recover.promotion.preflight import FailoverPreflight, PromotionScope
@@ -85,11 +85,11 @@ class Failover:
         """
         region = self._region
         state = region.require_agent_state()
-        design = select_design(self._outputs.links, self._lost, self._to, state)
+        method = select_delivery_method(self._outputs.links, self._lost, self._to, state)
         own_role = roles.parse_role(state)
         if own_role is None:
             remedy = "If dr.fence is on, its agent has just started: try again in a few seconds."
-            if command := design.suggest_delivery(self._lost, self._to):
+            if command := method.suggest_delivery(self._lost, self._to):
                 remedy += (
                     f" Otherwise deliver the messages with {command}, and point the applications "
                     f"at {self._to}."
@@ -122,7 +122,7 @@ class Failover:
             inventory.nonempty_queues or not inventory.is_stale
         )
         preflight = FailoverPreflight(
-            design=design.name,
+            method=method.name,
             role=own_role,
             epoch=epoch
             if primary == self._to
@@ -138,7 +138,7 @@ class Failover:
             ),
         )
         is_open = taken is not None and self._to not in taken
-        return design.check_failover(self._scope, preflight, state, is_open=is_open)
+        return method.check_failover(self._scope, preflight, state, is_open=is_open)
 
     def _refuse_conflicting_takeover(self, taken: Mapping[str, str]) -> None:
         """Refuses a region that is closed itself, and traffic that another region has taken over."""
@@ -176,7 +176,7 @@ class Failover:
             if role is not None and not role.heard.get(self._lost, False):
                 return False
             sign_of_life = max(
-                design.read_last_heartbeat(self._scope, state) for design in list_designs()
+                method.read_last_heartbeat(self._scope, state) for method in list_delivery_methods()
             )
             if sign_of_life > last:
                 quiet, first, last = time.monotonic(), first or sign_of_life, sign_of_life
@@ -207,6 +207,6 @@ class Failover:
             margin_ms: The value of `--margin`.
             order: Deliver old messages before the region opens to new ones.
         """
-        return find_design(preflight.design).plan_failover(
+        return find_delivery_method(preflight.method).plan_failover(
             self._scope, preflight, margin_ms, order=order
         )

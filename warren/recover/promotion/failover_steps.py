@@ -1,4 +1,4 @@
-"""The steps that a failover has with every design.
+"""The steps that a failover has with every delivery method.
 
 The promoted region's brokers store the request and the new epoch, and its agents open the region and deliver
 the lost one's messages. So the work goes on if the command stops.

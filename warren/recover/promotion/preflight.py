@@ -58,7 +58,7 @@ class FailoverPreflight:
     """The state before a failover.
 
     Attributes:
-        design: The name of the design that delivers the messages.
+        method: The name of the `DeliveryMethod`.
         role: The present role of the region that is promoted.
         epoch: The new epoch.
         done: Whether the region is primary already.
@@ -72,11 +72,11 @@ class FailoverPreflight:
         silent_seconds: The time since the lost region's last heartbeat; 0 while they arrive.
         unprotected: The lost region's queues with unprotected messages; None if unknown.
         counted_at: When it counted them last, in milliseconds since 1970; None if unknown.
-        replica: The replica that is restored; None with another design.
+        replica: The replica that is restored; None with another delivery method.
         synchronous: What it means for synchronous queues; None without them.
     """
 
-    design: str
+    method: str
     role: Role
     epoch: int
     done: bool
@@ -98,12 +98,12 @@ class FailoverPreflight:
         return not self.done and self.replica is not None and self.replica.outdated
 
     def to_json(self) -> dict[str, Any]:
-        # The schema has the fields of every design.
+        # The schema has the fields of every delivery method.
         document = {"queues": [], "earlier": [], "holds": [], "clock_ahead_seconds": 0.0} | asdict(
             self
         )
         return {
-            key: document[key] for key in document if key not in ("design", "role", "done", "taken")
+            key: document[key] for key in document if key not in ("method", "role", "done", "taken")
         }
 
 
@@ -112,7 +112,7 @@ class SwitchoverPreflight:
     """The state before a switchover or a failback.
 
     Attributes:
-        design: The name of the design that delivers the messages.
+        method: The name of the `DeliveryMethod`.
         source: The current primary.
         roles: The roles of the regions that answer.
         epoch: The new epoch.
@@ -121,11 +121,11 @@ class SwitchoverPreflight:
         taken: In an active-active stack, who serves each region that stays closed.
         unprotected: The primary's queues with unprotected messages; None if unknown.
         unprotected_reasons: The `reasons` that are about unprotected messages.
-        replica: The new primary's replica of the old one; None with another design.
+        replica: The new primary's replica of the old one; None with another delivery method.
         recovered_queues: The number of queues whose unreplicated messages a failback delivers first.
     """
 
-    design: str
+    method: str
     source: str
     roles: Mapping[str, Role | None]
     epoch: int

@@ -22,7 +22,7 @@ from warren.recover.promotion.preflight import PromotionScope
 
 @dataclass(frozen=True)
 class Delivery:
-    """What a design has delivered in the new primary.
+    """What a delivery method has delivered in the new primary.
 
     Attributes:
         lines: The details, as the command prints them.

@@ -29,10 +29,10 @@ from warren.recover.journal.journal import (
     read_merged_entries,
 )
 from warren.recover.promotion.closed_region import describe_undelivered
-from warren.recover.promotion.design import (
-    find_design,
+from warren.recover.promotion.delivery_method import (
+    find_delivery_method,
     refuse_unprotected_region,
-    select_design,
+    select_delivery_method,
 )
 from warren.recover.promotion.preflight import PromotionScope, SwitchoverPreflight
 from warren.recover.promotion.switchover_steps import SwitchoverProcedure
@@ -101,16 +101,16 @@ class Switchover:
         if primary == self._to:
             source = self._find_old_primary(epoch)
             left = find_inventory(source, self._to, states)
-            design = select_design(self._outputs.links, source, self._to, states[self._to])
+            method = select_delivery_method(self._outputs.links, source, self._to, states[self._to])
             return SwitchoverPreflight(
-                design.name,
+                method.name,
                 source,
                 region_roles,
                 epoch,
                 True,
                 [],
                 unprotected=left and left.nonempty_queues,
-                replica=design.find_replica(
+                replica=method.find_replica(
                     self._outputs.links, source, self._to, states[self._to]
                 ),
             )
@@ -126,8 +126,8 @@ class Switchover:
                 f"{suggest_command(f'warren failover --to {self._to} --lost {primary}')}.",
             )
         refuse_unprotected_region(self._outputs.links, primary, self._to)
-        design = select_design(self._outputs.links, primary, self._to, states[self._to])
-        ready = design.assess_readiness(
+        method = select_delivery_method(self._outputs.links, primary, self._to, states[self._to])
+        ready = method.assess_readiness(
             self._to, primary, self._outputs.links, states, NON_BLOCKING_REASONS
         )
         entries, unread = self._read_entries()
@@ -136,14 +136,14 @@ class Switchover:
         reasons = [
             *ready.reasons,
             *list_outdated_reasons(self._to, primary, states, self._outputs),
-            *design.list_switchover_obstacles(self._build_scope(primary), entries, own),
+            *method.list_switchover_obstacles(self._build_scope(primary), entries, own),
             *describe_running(entries),
             *(error.message for error in self._silent.values()),
             *unread,
         ]
         next_epoch = roles.next_epoch(region_roles, self._outputs.epoch)
         return SwitchoverPreflight(
-            design.name,
+            method.name,
             primary,
             region_roles,
             next_epoch,
@@ -186,7 +186,7 @@ class Switchover:
         With `force`, the new primary opens even if it still holds messages that the old one has restored.
         """
         scope = self._build_scope(preflight.source)
-        return find_design(preflight.design).plan_switchover(
+        return find_delivery_method(preflight.method).plan_switchover(
             scope, preflight, margin_ms, force=force
         )
 

@@ -1,4 +1,4 @@
-"""The steps that a switchover and a failback have with every design.
+"""The steps that a switchover and a failback have with every delivery method.
 
 Nothing is changed before the epoch is raised, so there is nothing to undo. After that, a command that is run
 again continues.

@@ -3,19 +3,14 @@
 from __future__ import annotations
 
 import zlib
-from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from warren.components.settings import Settings
 from warren.components.settings.errors import escape_control_characters
 from warren.components.settings.load import find_settings_errors
 from warren.components.settings.models.broker.broker import enabled_protocols
-from warren.components.settings.models.dr import list_application_exchanges
 from warren.components.settings.models.links.base import PRIMARY
-from warren.components.settings.models.links.copy import find_copy_obstacle
-from warren.components.settings.models.topology.exchanges import build_exact_pattern
-from warren.components.settings.models.topology.vhost import Binding, Vhost
 from warren.components.settings.rules.fence import MIN_FENCING_SERIES
 from warren.components.settings.rules.protection import (
     UNDECLARED,
@@ -32,6 +27,7 @@ from warren.components.shared.document_compression import (
     MAX_AGENT_CONFIGURATION_BYTES,
     MAX_OBJECT_BYTES,
 )
+from warren.components.shared.standby_copies import COPIES_COMMANDS, import_copies_hooks
 from warren.errors import WarrenError
 from warren.setup.importing.notes import Notes
 
@@ -116,18 +112,12 @@ def choose_dr_settings(settings: Settings, notes: Notes, *, replicated: bool) ->
     if replicated:
         return dict(_REPLICATED)
     largest = _max_agent_configuration_bytes(settings, 3 * len(settings.dr.standby))
-    for part in (part for name, vhost in vhosts.items() for part in _copy_sizes(name, vhost)):
-        size += part * len(settings.dr.standby)
-        if size > largest:
-            notes.add_change(
-                ("dr",),
-                "the standby gets no copy of any message: the replay routes of so many bindings exceed a "
-                "ConfigMap. Write shape: active-passive, and list the exchanges that matter in dr.copies",
-            )
-            return {"shape": "none"}
+    copies = import_copies_hooks(COPIES_COMMANDS, "importing")
+    if copies is None or not copies.check_size(settings, largest - size, notes):
+        return {"shape": "none"}
     return {
         "shape": "active-passive",
-        **_choose_copies(settings, notes),
+        **copies.choose_copies(settings, notes),
         **_choose_fencing(settings, notes),
     }
 
@@ -190,44 +180,6 @@ def too_large_error(cause: str) -> WarrenError:
         "own. Nothing was written.",
         2,
     )
-
-
-def _copy_sizes(name: str, vhost: Vhost) -> Iterator[int]:
-    """Yields the bytes that each copied exchange, and each route to a queue, adds to the agent
-    configuration."""
-    bindings: defaultdict[str, list[Binding]] = defaultdict(list)
-    for item in vhost.bindings:
-        bindings[item.exchange].append(item)
-    for start in bindings:
-        yield 1200 + 16 * len(start) + 12 * len(name)
-        seen, todo = {start}, [(start, 1)]
-        for exchange, depth in todo:
-            for item in bindings.get(exchange, ()):
-                yield len(item.routing_key) + len(str(item.arguments))
-                if item.queue is not None:
-                    yield 70 + 260 * depth + 4 * len(item.queue)
-                elif item.to_exchange and item.to_exchange not in seen:
-                    seen.add(item.to_exchange)
-                    todo.append((item.to_exchange, depth + 1))
-
-
-def _choose_copies(settings: Settings, notes: Notes) -> dict[str, Any]:
-    """Returns `dr.copies` without the exchanges that can't be copied; nothing if all can."""
-    copies: list[dict[str, str]] = []
-    all_copied = True
-    for name, vhost in settings.topology.vhosts.items():
-        reasons = {
-            exchange: find_copy_obstacle(vhost, exchange)
-            for exchange in list_application_exchanges(vhost)
-        }
-        for reason in filter(None, reasons.values()):
-            all_copied = False
-            notes.add_change(("dr",), f"in vhost '{name}', {reason}")
-        if copied := [exchange for exchange, reason in reasons.items() if reason is None]:
-            copies.append({"vhost": name, "exchanges": build_exact_pattern(copied)})
-    if all_copied:
-        return {}
-    return {"copies": copies} if copies else {"shape": "none"}
 
 
 def _choose_fencing(settings: Settings, notes: Notes) -> dict[str, Any]:

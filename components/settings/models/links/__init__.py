@@ -1,7 +1,6 @@
 """Settings of links between regions: a model for each kind."""
 
 from warren.components.settings.models.links.base import LinkBase
-from warren.components.settings.models.links.copy import CopyLink
 from warren.components.settings.models.links.federation import FederationLink
 from warren.components.settings.models.links.queue_federation import QueueFederationLink
 from warren.components.settings.models.links.registry import (
@@ -15,7 +14,6 @@ from warren.components.settings.models.links.shovel import ShovelLink
 from warren.components.settings.models.links.users import certificate_file_stem, link_user_name
 
 __all__ = [
-    "CopyLink",
     "FederationLink",
     "Link",
     "LinkBase",

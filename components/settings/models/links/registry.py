@@ -9,10 +9,10 @@ from __future__ import annotations
 from collections.abc import Generator
 from contextlib import contextmanager
 from dataclasses import dataclass
+from functools import cache
 from typing import Annotated
 
 from warren.components.settings.models.links.base import LinkBase
-from warren.components.settings.models.links.copy import CopyLink
 from warren.components.settings.models.links.federation import FederationLink
 from warren.components.settings.models.links.queue_federation import QueueFederationLink
 from warren.components.settings.models.links.replication import ReplicationLink
@@ -20,6 +20,7 @@ from warren.components.settings.models.links.shovel import ShovelLink
 from warren.components.settings.models.links.transports import SHOVEL, UPSTREAM, LinkTransport
 from warren.components.settings.models.links.witness import WitnessLink
 from warren.components.settings.validation.one_of import OneOf
+from warren.components.shared.standby_copies import COPIES_COMPONENTS, import_copies_hooks
 
 
 @dataclass(frozen=True)
@@ -64,8 +65,8 @@ _FEDERATION = (
     "federation-upstream-set",
 )
 
-_kinds: dict[str, LinkKind] = {
-    "federation": LinkKind(
+_KINDS = (
+    LinkKind(
         "federation",
         FederationLink,
         "warren.components.links.federation",
@@ -73,21 +74,7 @@ _kinds: dict[str, LinkKind] = {
         policy_keys=_FEDERATION,
         backlog_prefixes=("federation: ",),
     ),
-    "copy": LinkKind(
-        "copy",
-        CopyLink,
-        "warren.components.legacy.copies.link",
-        transports=(SHOVEL,),
-        declared_prefixes=("warren.tee.", "warren.copy."),
-        readable_prefixes=("warren.tee.",),
-        removal_consequence=(
-            "{to} gets no copies of new messages from {source}, so a failover can't recover them. "
-            "The existing copy stays; messages that were not copied yet are deleted from the "
-            "outbound queue."
-        ),
-        removal_summary="the outbound queue is deleted, the copy stays",
-    ),
-    "queue-federation": LinkKind(
+    LinkKind(
         "queue-federation",
         QueueFederationLink,
         "warren.components.links.queue_federation",
@@ -96,7 +83,7 @@ _kinds: dict[str, LinkKind] = {
         removal_consequence="consumers in {to} get no more messages from {source}; they stay there.",
         removal_summary="no messages are lost",
     ),
-    "shovel": LinkKind(
+    LinkKind(
         "shovel",
         ShovelLink,
         "warren.components.links.shovel",
@@ -110,7 +97,7 @@ _kinds: dict[str, LinkKind] = {
         ),
         removal_summary="undelivered messages stay upstream; of a copied exchange, for a day",
     ),
-}
+)
 
 
 _REPLICATION = LinkKind(
@@ -129,15 +116,24 @@ _WITNESS = LinkKind("witness", WitnessLink, "warren.components.links.witness")
 """Likewise."""
 
 
+@cache
+def _load_kinds() -> dict[str, LinkKind]:
+    """Returns the registry. It is made on first use, since the standby copies import this module."""
+    kinds = list(_KINDS)
+    if copies := import_copies_hooks(COPIES_COMPONENTS, "link_kind"):
+        kinds.insert(1, copies.KIND)  # its place in the schema and in errors
+    return {kind.key: kind for kind in kinds}
+
+
 def register_link_kind(kind: LinkKind) -> None:
     """Adds a kind.
 
     Raises:
         ValueError: the key is already registered.
     """
-    if kind.key in _kinds:
+    if kind.key in _load_kinds():
         raise ValueError(f"kind of link '{kind.key}' is already registered")
-    _kinds[kind.key] = kind
+    _load_kinds()[kind.key] = kind
 
 
 @contextmanager
@@ -146,12 +142,12 @@ def register_link_kind_temporarily(kind: LinkKind) -> Generator[None]:
     try:
         yield
     finally:
-        del _kinds[kind.key]
+        del _load_kinds()[kind.key]
 
 
 def list_link_kinds() -> tuple[LinkKind, ...]:
     """Returns all kinds, in the order of their documentation."""
-    return tuple(_kinds.values())
+    return tuple(_load_kinds().values())
 
 
 def transports_by_component() -> dict[str, LinkTransport]:
@@ -185,13 +181,15 @@ def readable_queue_prefixes(region: str) -> tuple[str, ...]:
 
 def find_link_kind(key: str) -> LinkKind:
     """Returns the kind of a key; for one that no longer exists, the default kind."""
-    return _REPLICATION if key == _REPLICATION.key else _kinds.get(key, _kinds[DEFAULT])
+    return (
+        _REPLICATION if key == _REPLICATION.key else _load_kinds().get(key, _load_kinds()[DEFAULT])
+    )
 
 
 def kind_of_link(link: LinkBase) -> LinkKind:
     if isinstance(link, WitnessLink):
         return _WITNESS
-    return _REPLICATION if isinstance(link, ReplicationLink) else _kinds[link.kind]
+    return _REPLICATION if isinstance(link, ReplicationLink) else _load_kinds()[link.kind]
 
 
 Link = Annotated[

@@ -15,8 +15,10 @@ from warren.components.settings.models.links.base import (
     Ttl,
     find_consumer_hazard,
 )
-from warren.components.settings.models.links.copy import DISTRIBUTING_EXCHANGE_TYPES
-from warren.components.settings.models.topology.exchanges import find_exchange
+from warren.components.settings.models.topology.exchanges import (
+    DISTRIBUTING_EXCHANGE_TYPES,
+    find_exchange,
+)
 from warren.components.settings.models.topology.routing import bindings_from
 from warren.components.settings.models.topology.vhost import Vhost
 from warren.components.settings.validation.model import Finding, Model

@@ -21,6 +21,9 @@ from warren.components.settings.models.topology.vhost import (
 from warren.components.settings.rabbitmq.names import build_name_pattern
 from warren.components.settings.rabbitmq.patterns import matches_pattern
 
+DISTRIBUTING_EXCHANGE_TYPES = ("x-consistent-hash", "x-local-random", "x-modulus-hash", "x-random")
+"""Exchange types that route each message to one of their queues only."""
+
 BUILT_IN_EXCHANGES: Mapping[str, Exchange] = {
     name: Exchange.model_validate({"type": kind})
     for name, kind in BUILT_IN_EXCHANGE_TYPES.items()

@@ -1,12 +1,8 @@
 """Links of a vhost `shop`, and the estate that they run in."""
 
+from warren.components.legacy.copies.link_kind import CopyLink
 from warren.components.links import LinkContext, Upstream
-from warren.components.settings.models.links import (
-    CopyLink,
-    FederationLink,
-    QueueFederationLink,
-    ShovelLink,
-)
+from warren.components.settings.models.links import FederationLink, QueueFederationLink, ShovelLink
 from warren.components.settings.models.topology.topology import Topology
 
 REGIONS = ("east", "west", "north")

@@ -8,9 +8,9 @@ from typing import Any
 import pytest
 
 from tests.support.dev_values import collect_errors, stack_with_shape
+from warren.components.legacy.copies.link_kind import CopyLink
 from warren.components.settings import parse
 from warren.components.settings.models.dr import list_application_exchanges
-from warren.components.settings.models.links import CopyLink
 from warren.components.settings.models.topology.vhost import Vhost
 
 REGIONS = ("east", "west", "north")

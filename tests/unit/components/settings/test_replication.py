@@ -35,13 +35,13 @@ def without_the_key(**dr):
     return values
 
 
-def test_default_replicate_keeps_copies_and_warns_of_replicated_queues():
-    values = without_the_key()
-    assert [kind for kind, *_ in kinds(values)] == ["copy", "copy", "replication", "replication"]
-    settings = parse(values, "dev")
-    [caveat] = list_caveats(settings.dr, settings.links)
-    assert "all quorum queues and streams" in caveat
-    assert "write dr.replicate: queues" in caveat
+def test_default_replicate_keeps_copies_beside_the_replication():
+    assert [kind for kind, *_ in kinds(without_the_key())] == [
+        "copy",
+        "copy",
+        "replication",
+        "replication",
+    ]
 
 
 @pytest.mark.parametrize(

@@ -1,6 +1,5 @@
 """A replicated stack needs no code of the standby copies, and hears nothing of them."""
 
-import re
 import shutil
 import subprocess
 import sys
@@ -13,7 +12,7 @@ from tests.support.words import COPY_WORDS
 from warren.components.prometheus.dashboards import list_dashboards
 
 ROOT = Path(__file__).parents[4]
-ROOM = ("warren/legacy/copies", "components/legacy/copies")
+COPIES_FOLDERS = ("warren/legacy/copies", "components/legacy/copies")
 
 IMPORT_ALL = """
 import importlib, pathlib, sys
@@ -44,7 +43,7 @@ def run_python(checkout: Path, *arguments: str) -> list[str]:
     return done.stdout.splitlines()
 
 
-def test_a_checkout_without_the_room_imports_and_plans_the_same(tmp_path: Path) -> None:
+def test_a_checkout_without_the_copies_imports_and_plans_the_same(tmp_path: Path) -> None:
     for folder in ("warren", "components", "lab", "policies"):
         shutil.copytree(ROOT / folder, tmp_path / folder, symlinks=True)
     for name in ("__main__.py", "Pulumi.yaml", "Pulumi.dev.yaml"):
@@ -52,10 +51,8 @@ def test_a_checkout_without_the_room_imports_and_plans_the_same(tmp_path: Path) 
     planned = sorted(run_python(tmp_path, "-c", PLAN))
     assert any("StatefulSet" in line for line in planned)
 
-    for folder in ROOM:
+    for folder in COPIES_FOLDERS:
         shutil.rmtree(tmp_path / folder)
-    registration = tmp_path / "components/shared/legacy_hooks.py"
-    registration.write_text(re.sub(r' *"legacy.copies",.*\n', "", registration.read_text()))
 
     assert all(
         Path(file).is_relative_to(tmp_path) for file in run_python(tmp_path, "-c", IMPORT_ALL)

@@ -12,7 +12,7 @@ from tests.unit.warren.recover.estate import KNOWN
 from warren.observe.status.status_model import StackStatus
 from warren.observe.status.text import format_status
 from warren.recover.decision.readiness import Readiness
-from warren.recover.promotion.design import assess_readiness
+from warren.recover.promotion.delivery_method import assess_readiness
 
 NOW = 100_000
 ROLE = {**CLOSED, "epoch": 1, "primary": "east"}

@@ -161,7 +161,9 @@ def test_the_drill_switches_back_once_nothing_blocks(
     def reasons(*_: object) -> list[str]:
         return left.pop(0) if left else []
 
-    monkeypatch.setattr("warren.legacy.copies.design.describe_unacknowledged_replays", reasons)
+    monkeypatch.setattr(
+        "warren.legacy.copies.delivery_method.describe_unacknowledged_replays", reasons
+    )
     found, said = _run_drill()
     assert (found.verdict, found.primary) == (verdict, primary)
     told = [

@@ -16,7 +16,7 @@ from warren.observe.status.unprotected import describe_inventories
 from warren.recover.detection.replicas import describe_notices
 from warren.recover.detection.unprotected import UnprotectedQueue
 from warren.recover.promotion import handover
-from warren.recover.promotion.design import assess_readiness
+from warren.recover.promotion.delivery_method import assess_readiness
 from warren.recover.promotion.failover import Failover
 from warren.recover.promotion.switchover import Switchover
 from warren.recover.promotion.text import (

@@ -1,7 +1,6 @@
-"""What a promotion asks of the design by which a standby has the messages of another region.
+"""How a promotion delivers the messages of another region in the new primary.
 
-`Design` itself answers for the replication of queues. Each design of `components/shared/legacy_hooks.py`
-overrides it.
+`DeliveryMethod` restores the replica. The deprecated standby copies have a subclass, which replays them.
 """
 
 from __future__ import annotations
@@ -10,8 +9,8 @@ from collections.abc import Collection, Sequence
 from dataclasses import replace
 
 from warren.components.shared.json_types import JsonMapping
-from warren.components.shared.legacy_hooks import import_design_modules
 from warren.components.shared.stack_outputs import LinkOutputs
+from warren.components.shared.standby_copies import COPIES_COMMANDS, import_copies_hooks
 from warren.errors import WarrenError
 from warren.project.suggestions import suggest_command
 from warren.recover.decision.readiness import Readiness, assess_replica
@@ -29,12 +28,12 @@ from warren.recover.promotion.replica_failover import ReplicaFailover
 from warren.recover.promotion.replica_switchover import ReplicaSwitchover
 from warren.recover.promotion.switchover_steps import SwitchoverProcedure
 
-# ruff: noqa: ARG002 - other designs need arguments that the replication does not
+# ruff: noqa: ARG002 - the copies need arguments that the replication does not
 # pyright: reportUnusedParameter=false
 
 
-class Design:
-    """The checks and the steps of a promotion that depend on the design."""
+class DeliveryMethod:
+    """The checks and the steps of a promotion that depend on how the messages are delivered."""
 
     name = "replication"
 
@@ -125,27 +124,29 @@ class Design:
         return None
 
 
-def list_designs() -> list[Design]:
-    """Returns all designs in the order in which they are preferred, with the replication last."""
-    return [*(module.DESIGN for module in import_design_modules("warren.{}.design")), Design()]
+def list_delivery_methods() -> list[DeliveryMethod]:
+    """Returns all methods in the order in which they are preferred, with the replication last."""
+    copies = import_copies_hooks(COPIES_COMMANDS, "delivery_method")
+    return [copies.REPLAY, DeliveryMethod()] if copies else [DeliveryMethod()]
 
 
-def find_design(name: str) -> Design:
-    """Returns the design that a preflight names."""
-    return next(design for design in list_designs() if design.name == name)
+def find_delivery_method(name: str) -> DeliveryMethod:
+    """Returns the delivery method that a preflight names."""
+    return next(method for method in list_delivery_methods() if method.name == name)
 
 
-def select_design(
+def select_delivery_method(
     links: Sequence[LinkOutputs], source: str, target: str, state: JsonMapping | None
-) -> Design:
-    """Returns the design of a promotion of `target`, whose agents report `state`."""
+) -> DeliveryMethod:
+    """Returns the delivery method of a promotion of `target`, whose agents report `state`."""
     return next(
-        (one for one in list_designs() if one.is_used(links, source, target, state)), Design()
+        (one for one in list_delivery_methods() if one.is_used(links, source, target, state)),
+        DeliveryMethod(),
     )
 
 
 def _is_protected(links: Sequence[LinkOutputs], source: str, target: str) -> bool:
-    return any(design.is_used(links, source, target, None) for design in list_designs())
+    return any(method.is_used(links, source, target, None) for method in list_delivery_methods())
 
 
 def refuse_unprotected_region(links: Sequence[LinkOutputs], source: str, target: str) -> None:
@@ -165,5 +166,5 @@ def assess_readiness(
     """Assesses whether a standby can replace the primary; None if it keeps none of its messages."""
     if not _is_protected(links, primary, region):
         return None
-    design = select_design(links, primary, region, states.get(region))
-    return design.assess_readiness(region, primary, links, states, (LEFT_OUT,))
+    method = select_delivery_method(links, primary, region, states.get(region))
+    return method.assess_readiness(region, primary, links, states, (LEFT_OUT,))

@@ -26,7 +26,7 @@ from warren.recover.detection.agent_reports import States
 from warren.recover.detection.replicas import Replica, is_replicated, read_replica
 from warren.recover.detection.unprotected import Inventory
 from warren.recover.journal.entry import Entry
-from warren.recover.promotion.design import Design
+from warren.recover.promotion.delivery_method import DeliveryMethod
 from warren.recover.promotion.failover_steps import FailoverProcedure
 from warren.recover.promotion.preflight import (
     FailoverPreflight,
@@ -35,10 +35,10 @@ from warren.recover.promotion.preflight import (
 )
 from warren.recover.promotion.switchover_steps import SwitchoverProcedure
 
-# ruff: noqa: ARG002 - the arguments are those of `Design`
+# ruff: noqa: ARG002 - the arguments are those of `DeliveryMethod`
 
 
-class CopiesDesign(Design):
+class ReplayDelivery(DeliveryMethod):
     """A promotion replays the copies, and quarantines what the old primary still holds."""
 
     name = "copies"
@@ -146,4 +146,4 @@ class CopiesDesign(Design):
         return suggest_command(f"warren leftovers --region {region} --set-aside")
 
 
-DESIGN = CopiesDesign()
+REPLAY = ReplayDelivery()

@@ -1,4 +1,4 @@
-"""What `status` asks of the designs in `components/shared/legacy_hooks.py`."""
+"""What `status` asks of the deprecated standby copies."""
 
 from __future__ import annotations
 
@@ -6,9 +6,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Protocol
 
 from warren.components.shared.json_types import JsonMapping
-from warren.components.shared.legacy_hooks import import_design_modules
 from warren.components.shared.link_monitoring import LinkMonitoring
 from warren.components.shared.stack_outputs import LinkOutputs
+from warren.components.shared.standby_copies import COPIES_COMMANDS, import_copies_hooks
 from warren.recover.decision.readiness import Readiness
 from warren.recover.detection.agent_reports import AgentReport, States
 from warren.recover.journal.entry import Entry
@@ -17,11 +17,11 @@ Depths = Mapping[tuple[str, str, str], int | None]
 """Message counts by region, vhost and queue; None if unknown."""
 
 
-class DesignStatus(Protocol):
-    """The module `status` of a design."""
+class CopiesStatusHooks(Protocol):
+    """The module `status` of the copies."""
 
     def list_counted_queues(self, watch: LinkMonitoring, region: str) -> Iterator[tuple[str, str]]:
-        """Yields the vhost and name of a region's queues whose message counts it needs."""
+        """Yields the vhost and name of a region's queues whose message counts the copies need."""
         ...
 
     def inspect_link(
@@ -49,6 +49,5 @@ class DesignStatus(Protocol):
         ...
 
 
-def list_status_designs() -> list[DesignStatus]:
-    """Returns the module `status` of each design."""
-    return import_design_modules("warren.{}.status")
+def import_copies_status() -> CopiesStatusHooks | None:
+    return import_copies_hooks(COPIES_COMMANDS, "status")

@@ -1,58 +1,41 @@
-"""Settings of standby copies."""
+"""The links of kind `copy`: their model, and their entry in the registry of kinds."""
 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from typing import Annotated, Literal
+from typing import Literal
 
-from pydantic import AfterValidator, Field
+from pydantic import Field
 
-from warren.components.settings.models.links.base import LinkBase, ReconnectDelay, Ttl, validate_ttl
+from warren.components.settings.models.copies import CopyTerms
+from warren.components.settings.models.links.base import LinkBase
+from warren.components.settings.models.links.registry import LinkKind
+from warren.components.settings.models.links.transports import SHOVEL
 from warren.components.settings.models.topology.exchanges import (
     BUILT_IN_EXCHANGES,
+    DISTRIBUTING_EXCHANGE_TYPES,
     find_exchange,
     match_exchanges,
 )
 from warren.components.settings.models.topology.routing import bindings_from
 from warren.components.settings.models.topology.vhost import Vhost
 from warren.components.settings.rabbitmq.names import stream_name_excess
-from warren.components.settings.validation.model import Finding, Model
+from warren.components.settings.validation.model import Finding
 from warren.components.settings.values import (
     MAX_NAME_BYTES,
-    Bytes,
     Regex,
-    Seconds,
-    duration_ms,
     parse_quantity,
 )
-
-DISTRIBUTING_EXCHANGE_TYPES = ("x-consistent-hash", "x-local-random", "x-modulus-hash", "x-random")
-"""Exchange types that route each message to one of their queues only."""
 
 STORING_EXCHANGE_TYPES = ("x-delayed-message", "x-recent-history")
 """Exchange types that keep messages themselves: until their delay is over, or for queues that are bound
 later."""
-
-MIN_STREAM_BYTES = 10_000_000
-"""Minimum size of a stream, so that its segment files are not too small."""
 
 
 def copy_stream_name(source: str, exchange: str) -> str:
     """Returns the name of the stream in the downstream region, of the exchange bound to it, and of the shovel
     that fills it. A region's name has no dot, so names are unique."""
     return f"warren.copy.{source}.{exchange}"
-
-
-def _validate_max_age(value: str) -> str:
-    if duration_ms(value) < 60_000:
-        raise ValueError(f"'{value}' is too short to be useful after a failover; write 1m or more")
-    return value
-
-
-def _validate_stream_size(value: str) -> str:
-    if parse_quantity(value) < MIN_STREAM_BYTES:
-        raise ValueError(f"'{value}' is too small for a stream; write 10M or more")
-    return value
 
 
 def find_copy_obstacle(vhost: Vhost, name: str) -> str | None:
@@ -87,52 +70,6 @@ def find_copy_obstacle(vhost: Vhost, name: str) -> str | None:
             "binding, or exclude it from the pattern"
         )
     return None
-
-
-class CopyTerms(Model):
-    """Settings of a standby copy, declared by a link or by `dr.copies`."""
-
-    max_age: Annotated[Seconds, AfterValidator(validate_ttl), AfterValidator(_validate_max_age)] = (
-        Field(
-            default="24h",
-            description="Minimum time that the stream keeps messages (`max-age`). Write more than "
-            "any message waits in a queue, or a failover can't recover it.",
-        )
-    )
-    max_bytes: Annotated[Bytes, AfterValidator(_validate_stream_size)] | None = Field(
-        default=None,
-        description="Maximum size of each exchange's stream on each broker of the standby. Beyond it the "
-        "oldest messages are deleted. By default an eighth of the free disk space, less with "
-        "more than two streams.",
-    )
-    # AMQP has 16 bits for it. RabbitMQ also takes 0, with which a link could fill its broker's memory.
-    prefetch: Annotated[int, Field(ge=1, le=65535)] = Field(
-        default=1000,
-        description="Unacknowledged messages in transit. It limits the rate to prefetch / round trip time.",
-    )
-    reconnect_delay: ReconnectDelay = Field(
-        default="5s", description="Delay before a failed copy reconnects."
-    )
-    message_ttl: Ttl | None = Field(
-        default="24h",
-        description="Age at which messages expire in the upstream region while the standby is unreachable. "
-        "The copy then has a gap, which `warren status` reports. null keeps them up to "
-        "max_backlog.",
-    )
-    max_backlog: Bytes | None = Field(
-        default=None,
-        description="Maximum size of the messages that wait for an unreachable standby, for each exchange. "
-        "Beyond it the oldest are dropped, and the copy has a gap. By default an eighth of the "
-        "free disk space of the upstream region's brokers, less with more than four such "
-        "queues.",
-    )
-    # RabbitMQ takes up to 65535. Below 5 a slow network ends links; above 600 a lost one goes unnoticed for
-    # over 20 minutes.
-    heartbeat: Annotated[int, Field(ge=5, le=600)] = Field(
-        default=10,
-        description="AMQP heartbeat timeout in seconds. A broken connection is detected after up to twice "
-        "this time.",
-    )
 
 
 class CopyLink(CopyTerms, LinkBase):
@@ -213,3 +150,19 @@ class CopyLink(CopyTerms, LinkBase):
             return super().max_disk_bytes(vhost, region, backlog, stream)
         own = int(parse_quantity(self.max_bytes)) if self.max_bytes is not None else stream
         return (own + own // 10) * self.count_streams(vhost)
+
+
+KIND = LinkKind(
+    "copy",
+    CopyLink,
+    "warren.components.legacy.copies.link",
+    transports=(SHOVEL,),
+    declared_prefixes=("warren.tee.", "warren.copy."),
+    readable_prefixes=("warren.tee.",),
+    removal_consequence=(
+        "{to} gets no copies of new messages from {source}, so a failover can't recover them. "
+        "The existing copy stays; messages that were not copied yet are deleted from the "
+        "outbound queue."
+    ),
+    removal_summary="the outbound queue is deleted, the copy stays",
+)

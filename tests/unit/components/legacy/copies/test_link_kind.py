@@ -7,8 +7,8 @@ from typing import Any
 import pytest
 
 from tests.support.dev_values import collect_errors, dev
+from warren.components.legacy.copies.link_kind import CopyLink
 from warren.components.settings import parse
-from warren.components.settings.models.links import CopyLink
 from warren.components.settings.rules.disk_budget import (
     default_backlog_bytes,
     default_stream_bytes,

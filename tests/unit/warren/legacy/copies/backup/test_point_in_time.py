@@ -2,10 +2,10 @@
 
 import json
 from dataclasses import replace
-from pathlib import Path
 
 import pytest
 
+from tests.support.paths import ROOT
 from tests.unit.warren.maintain.backup.backups import beat
 from warren.clients.streams import ExecResult
 from warren.errors import WarrenError
@@ -170,9 +170,7 @@ def test_a_damaged_snapshot_is_passed_over_only_on_request(backups):
 
 
 def test_records_are_read_as_erlang_writes_them(tmp_path):
-    shared = json.loads(
-        (Path(__file__).parents[4] / "golden/erlang/backup-record.json").read_text()
-    )
+    shared = json.loads((ROOT / "tests/golden/erlang/backup-record.json").read_text())
     (tmp_path / "file").write_bytes(bytes.fromhex(shared["hex"]))
     key, body = shared["key"].encode(), shared["body"].encode()
     assert list(read_records(tmp_path / "file")) == [

@@ -1,0 +1,3 @@
+from tests.unit.warren.maintain.backup.conftest import backups
+
+__all__ = ["backups"]
