@@ -87,12 +87,12 @@ test-pulumi: venv
 test-clouds: venv ## the clouds' resources through the real providers, without an account
 	@$(VENV)/bin/python -m tests.clouds
 
-soak: venv ## what takes longer: tests of tests, linters that are compiled, random stack files (SEED=... for the same again); on the lab marks in 50 random runs, every alert fired, more faults
+soak: venv ## what takes longer: tests of tests, linters that are compiled, random stack files (SEED=... for the same again); on the lab watermarks in 50 random runs, every alert fired, more faults
 	@echo "seed $(SEED)"
 	@WARREN_SOAK=$(or $(EXAMPLES),5000) $(PYTEST) -q -s --hypothesis-seed=$(SEED) tests/unit/components/settings/test_fuzz.py
 	@$(PYTEST) tests --ignore tests/lab --ignore tests/brokers --ignore tests/clouds --ignore tests/unit/components/settings/test_fuzz.py -m soak --numprocesses auto
 	@$(PYTEST) tests/brokers -m soak
-	@WARREN_MARKS=$(or $(MARKS),50) $(PYTEST) -q tests/lab/monitoring/test_marks.py
+	@WARREN_WATERMARK_RUNS=$(or $(RUNS),50) $(PYTEST) -q tests/lab/monitoring/test_watermarks.py
 	@$(PYTEST) tests/lab -m soak
 
 bench: venv ## figures, printed, in a lab of its own (about 10 minutes); see docs/benchmarks.md

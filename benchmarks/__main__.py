@@ -57,12 +57,12 @@ def evaluate_aims(
             for kind in (FEDERATED, COPIED)
         ),
         Aim(
-            f"warden under {MAX_CORES:.0%} of a core",
+            f"agent under {MAX_CORES:.0%} of a core",
             cost.cores < MAX_CORES,
             f"{cost.cores:.1%}",
         ),
         Aim(
-            f"warden under {MAX_MEMORY >> 20} MiB",
+            f"agent under {MAX_MEMORY >> 20} MiB",
             cost.memory < MAX_MEMORY,
             f"{cost.memory / 2**20:.0f} MiB",
         ),

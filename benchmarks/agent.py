@@ -93,7 +93,7 @@ def measure_agent_cost(bed: Testbed) -> AgentCost:
     end = time.monotonic() + 180
     while (seen := _count_watched_queues(bed)) < QUEUES:
         if time.monotonic() > end:
-            sys.exit(f"the warden sees {seen} of {QUEUES} queues")
+            sys.exit(f"the agent sees {seen} of {QUEUES} queues")
         time.sleep(2)
     pids = agent_pids(bed, "east")
     before, began = [_read_process_usage(pid) for pid in pids], time.monotonic()
@@ -106,7 +106,7 @@ def measure_agent_cost(bed: Testbed) -> AgentCost:
     )
     measured = AgentCost(shares[0], shares[1], max(memory for _, memory in after))
     print(
-        f"warden, {QUEUES} quorum queues: {measured.cores:.1%} of a core (one that waits "
+        f"agent, {QUEUES} quorum queues: {measured.cores:.1%} of a core (one that waits "
         f"{measured.waiting:.1%}), {measured.memory / 2**20:.0f} MiB"
     )
     return measured
@@ -114,7 +114,7 @@ def measure_agent_cost(bed: Testbed) -> AgentCost:
 
 def compare_with_agents_paused(bed: Testbed) -> None:
     """Publishes with running and with suspended agents in turns, at full and at half rate."""
-    print(f"publish to east with its wardens and while they are stopped, {QUEUES} queues more:")
+    print(f"publish to east with its agents and while they are stopped, {QUEUES} queues more:")
     bed.client.publish(UNLINKED, 3)
     full: dict[bool, list[float]] = {True: [], False: []}
     half: dict[bool, list[float]] = {True: [], False: []}
@@ -128,7 +128,7 @@ def compare_with_agents_paused(bed: Testbed) -> None:
             half[running].append(_measure_publishing(bed, running, rate).p99_ms)
     for running, text in ((True, "with"), (False, "without")):
         print(
-            f"  {text} wardens: {statistics.mean(full[running]):.0f}/s; p99 at {rate:.0f}/s "
+            f"  {text} agents: {statistics.mean(full[running]):.0f}/s; p99 at {rate:.0f}/s "
             f"{statistics.mean(half[running]):.1f} ms"
         )
 

@@ -2,9 +2,9 @@
 
     mode move:  queue ============ shovel, mutual TLS ===> queue or exchange
     mode copy:  stream =========== shovel, mutual TLS ===> queue or exchange
-                exchange -> tee == shovel, mutual TLS ===> queue or exchange
+     exchange -> outbound queue == shovel, mutual TLS ===> queue or exchange
 
-The downstream region runs the shovel. The tee is the outbound queue, a quorum queue that is bound to the
+The downstream region runs the shovel. The outbound queue is a quorum queue that is bound to the
 exchange: it keeps messages while the shovel is down, and takes none away from other queues.
 """
 

@@ -150,7 +150,7 @@ class RegionComponent(pulumi.ComponentResource):
                 region=region,
                 settings=spec.broker,
                 names=BrokerNames(context.namespace),
-                orders=stack.build_agent_configuration(region),
+                configuration=stack.build_agent_configuration(region),
                 fenced=fenced,
                 plugin=plugin,
             ),

@@ -1,4 +1,4 @@
-"""What the tests ask of a region's wardens."""
+"""What the tests ask of a region's agents."""
 
 from __future__ import annotations
 

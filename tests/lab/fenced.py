@@ -114,7 +114,7 @@ class Roles(Estate):
         return dict(json.loads(found) or {})
 
     def hears(self, region: str, other: str) -> bool:
-        """Whether the region hears of another one's role. A warden that just began knows of nobody yet."""
+        """Whether the region hears of another one's role. An agent that just began knows of nobody yet."""
         peers = self.fence(region).get("peers", {})
         return bool(peers.get(other, {}).get("heard"))
 
@@ -137,7 +137,7 @@ class Roles(Estate):
                 return answer.status, answer.read().decode()
 
     def open_ports(self, region: str, ports: Iterable[int]) -> set[int]:
-        """Those that answer at the region's entry."""
+        """Those that answer at the region's load balancer."""
         found: set[int] = set()
         for port in ports:
             with contextlib.suppress(OSError):
@@ -148,7 +148,7 @@ class Roles(Estate):
         return found
 
     def asked(self, region: str, path: str = "/primary") -> tuple[int, str]:
-        """What the region's entry answers to who asks whether it is primary, as health checks do."""
+        """What the region's load balancer answers to who asks whether it is primary, as health checks do."""
         context = ssl.create_default_context(cadata=self.outputs.ca)
         host = self.outputs.regions[region].host
         connection = http.client.HTTPSConnection(host, PRIMARY_PORT, timeout=10, context=context)

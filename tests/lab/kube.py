@@ -87,7 +87,7 @@ def _uid(pod: dict[str, Any] | None) -> str:
 
 
 def kill_agent_in_pod(estate: Estate, region: str, pod: str) -> None:
-    """Kills the warden beside a broker; its container begins it again."""
+    """Kills the agent beside a broker; its container begins it again."""
     kill = (
         'for p in /proc/[0-9]*; do [ "$(cat $p/comm)" = beam.smp ] && kill -KILL ${p#/proc/}; done'
     )

@@ -152,7 +152,7 @@ class Links(Estate):
         return seen
 
     def reached(self, region: str) -> pika.BlockingConnection:
-        """A connection, also to an entry that learns only now that its broker is back."""
+        """A connection, also to a load balancer that learns only now that its broker is back."""
         end = time.monotonic() + PATIENCE
         while True:
             try:

@@ -69,7 +69,7 @@ class External(credentials.ExternalCredentials):
 
 
 def connect(estate: Estate, identity: Identity, vhost: str = VHOST) -> pika.BlockingConnection:
-    """A connection to east's public entry."""
+    """A connection to east's public load balancer."""
     spec = estate.outputs.regions["east"]
     context = ssl.create_default_context(cadata=estate.outputs.ca)
     if identity.certificate:

@@ -184,7 +184,7 @@ alerts:
 
   QueueDeep:
     - fires: { rabbitmq_detailed_queue_messages_ready queue=work: 100001 }
-      # Dead letters wait for a person, a tee for its link, a stream for nobody.
+      # Dead letters wait for a person, an outbound queue for its link, a stream for nobody.
       quiet:
         rabbitmq_detailed_queue_messages_ready queue=work: 100000
         rabbitmq_detailed_queue_messages_ready queue=dead: 200000
@@ -358,7 +358,7 @@ alerts:
       when: [45s]
   FenceUnattended:
     - fires: { warren_region_open: null }
-      quiet: { warren_region_open: 0x20 _x4 0x400 } # another warden takes over
+      quiet: { warren_region_open: 0x20 _x4 0x400 } # another agent takes over
       says: Fencing is out of order in this region
       when: [1m]
   ClosedRegionReached:

@@ -35,7 +35,7 @@ class AgentArgs:
 
     Attributes:
         settings: the region's broker settings; the agent runs in the broker's image.
-        orders: the agents' configuration (`agent_configuration`).
+        configuration: the result of `build_agent_configuration`.
         fenced: whether brokers refuse connections until their agent allows them.
         plugin: the brokers' plugin. Its ConfigMap is created here, since the check of their image reads it
             before the brokers do.
@@ -45,7 +45,7 @@ class AgentArgs:
     region: str
     settings: BrokerSettings
     names: BrokerNames
-    orders: Mapping[str, Any]
+    configuration: Mapping[str, Any]
     fenced: bool = False
     plugin: SourcePlugin | None = None
 
@@ -60,9 +60,9 @@ class Agent(pulumi.ComponentResource):
         self, name: str, args: AgentArgs, opts: pulumi.ResourceOptions | None = None
     ) -> None:
         super().__init__("warren:warden:Warden", name, None, opts)
-        code, orders = f"{args.names.name}-warden", f"{args.names.name}-warden-orders"
-        copies = read_copies_modules("warren_agent") if args.orders.get("copies") else {}
-        document = json.dumps(args.orders, sort_keys=True)
+        code, configuration_name = f"{args.names.name}-warden", f"{args.names.name}-warden-orders"
+        copies = read_copies_modules("warren_agent") if args.configuration.get("copies") else {}
+        document = json.dumps(args.configuration, sort_keys=True)
         child = pulumi.ResourceOptions(parent=self)
 
         def build_metadata(object_name: str) -> meta.v1.ObjectMetaArgs:
@@ -80,7 +80,7 @@ class Agent(pulumi.ComponentResource):
         )
         self.configuration = core.v1.ConfigMap(
             f"{name}-warden-orders",
-            metadata=build_metadata(orders),
+            metadata=build_metadata(configuration_name),
             data={
                 "orders.json": pack_document(document),
                 # If every change is hidden, Pulumi prints the whole resource instead.
@@ -112,7 +112,7 @@ class Agent(pulumi.ComponentResource):
             args.settings,
             args.names,
             code,
-            orders,
+            configuration_name,
             fenced=args.fenced,
             large=len(document) > MAX_OBJECT_BYTES,
             has_plugin=args.plugin is not None,

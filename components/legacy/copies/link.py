@@ -1,12 +1,12 @@
 """RabbitMQ definitions of standby copies.
 
     upstream                                             downstream
-    exchange -> tee (quorum) ==== shovel, mutual TLS ====> exchange (fanout) -> stream
+    exchange -> outbound queue == shovel, mutual TLS ====> exchange (fanout) -> stream
                  | dropped or expired messages             run by the downstream
                  v
                 holes (quorum, the latest only)
 
-The tee is the outbound queue: it gets what the exchange routes, like the application's queues. The shovel
+The outbound queue gets what the exchange routes, like the application's queues. The shovel
 acknowledges messages there once the stream has confirmed them. Dropped messages go to the queue `holes`:
 while it has one, the copy has a gap. It expires when the stream would have deleted it too.
 """

@@ -42,7 +42,7 @@ class Copied(Roles):
         before = self.copied(to, lost)
         self.publish_to(lost, count)
         poll_until(lambda: self.copied(to, lost) >= before + count)
-        time.sleep(2)  # a mark of after that is told
+        time.sleep(2)  # a watermark of after that is told
         return int(self.fence(to)["epoch"])
 
 

@@ -38,7 +38,11 @@ from warren.lab.api import Lab
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
 
-STREAM, TEE, HOLES = "warren.copy.east.orders", "warren.tee.west.orders", "warren.holes.west.orders"
+STREAM, OUTBOUND_QUEUE, HOLES = (
+    "warren.copy.east.orders",
+    "warren.tee.west.orders",
+    "warren.holes.west.orders",
+)
 KEPT = {"west": STREAM, "east": "warren.copy.west.orders"}
 READER = "copies-reader"
 
@@ -123,7 +127,7 @@ def _disk_alarm(estate: Estate, _lab: Lab) -> None:
     assert not told, told
     try:
         poll_until(lambda: "blocked" in _ctl(estate, "west", "shovel_status"))
-        poll_until(lambda: _depth(estate, "east", TEE) > 100)
+        poll_until(lambda: _depth(estate, "east", OUTBOUND_QUEUE) > 100)
     finally:
         _ctl(estate, "west", "set_disk_free_limit", "100MB")
 
@@ -184,8 +188,8 @@ def test_copy_stays_complete_and_ordered_through_faults(
         ledgers.append(unfenced_stack.publish(f"{prefix}.{PUBLISHERS}", missing))
     confirmed = sum(len(ledger.confirmed) for ledger in ledgers)
     assert confirmed >= messages
-    # A tee without a message is not there yet: its region may just be back.
-    poll_until(lambda: _depth(unfenced_stack, "east", TEE) == 0)
+    # An outbound queue without a message is not there yet: its region may just be back.
+    poll_until(lambda: _depth(unfenced_stack, "east", OUTBOUND_QUEUE) == 0)
     repeats = _assert_complete(unfenced_stack, prefix, ledgers)
     reconnects = sum(ledger.reconnects for ledger in ledgers)
     print(f"{confirmed} confirmed, all there in order; {repeats} repeats, {reconnects} reconnects")
@@ -193,14 +197,16 @@ def test_copy_stays_complete_and_ordered_through_faults(
 
 
 THEFTS: dict[str, Callable[[BlockingChannel], Any]] = {
-    # The tee has one consumer at a time, which is the link, and nobody may get a message beside it.
-    "wait for it behind the link": lambda channel: channel.basic_consume(TEE, lambda *_: None),
+    # The outbound queue has one consumer at a time, the link, and nobody may get a message beside it.
+    "wait for it behind the link": lambda channel: channel.basic_consume(
+        OUTBOUND_QUEUE, lambda *_: None
+    ),
     "get what waits for another region": get_operation("warren.tee.north.orders"),
     "get the newest hole": get_operation(HOLES),
     "get from the copy of its own region": get_operation(KEPT["east"]),
-    "forge what waits for it": publish_operation("", TEE),
-    "delete what waits for it": lambda channel: channel.queue_delete(TEE),
-    "bind it to more": lambda channel: channel.queue_bind(TEE, "amq.topic", "#"),
+    "forge what waits for it": publish_operation("", OUTBOUND_QUEUE),
+    "delete what waits for it": lambda channel: channel.queue_delete(OUTBOUND_QUEUE),
+    "bind it to more": lambda channel: channel.queue_bind(OUTBOUND_QUEUE, "amq.topic", "#"),
 }
 
 
@@ -239,7 +245,7 @@ def test_copy_gap_keeps_status_degraded_after_the_cause_is_gone(unfenced_stack: 
         _ctl(
             unfenced_stack,
             "east",
-            *("set_policy", "-p", VHOST, "test", f"^{TEE}$", bound),
+            *("set_policy", "-p", VHOST, "test", f"^{OUTBOUND_QUEUE}$", bound),
             "--priority",
             "200",
         )
@@ -251,7 +257,7 @@ def test_copy_gap_keeps_status_degraded_after_the_cause_is_gone(unfenced_stack: 
         _ctl(unfenced_stack, "east", "clear_policy", "-p", VHOST, "test")
         unfenced_stack.lab.heal("west")
     try:
-        poll_until(lambda: _depth(unfenced_stack, "east", TEE) == 0)
+        poll_until(lambda: _depth(unfenced_stack, "east", OUTBOUND_QUEUE) == 0)
         poll_until(lambda: _copy_status(unfenced_stack)["state"] == "incomplete")
         healed = _copy_status(unfenced_stack)
         assert healed["copies"][0]["complete"] is False
@@ -262,7 +268,7 @@ def test_copy_gap_keeps_status_degraded_after_the_cause_is_gone(unfenced_stack: 
 
 
 def test_applications_cannot_access_a_copy_or_its_outbound_queue(unfenced_stack: Unfenced) -> None:
-    for region, names in (("east", (TEE, HOLES)), ("west", (STREAM,))):
+    for region, names in (("east", (OUTBOUND_QUEUE, HOLES)), ("west", (STREAM,))):
         for user in ("consumer", "producer"):
             for name in names:
                 with (

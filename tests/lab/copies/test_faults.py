@@ -36,7 +36,7 @@ AHEAD = 5
 
 
 def _clock(stack: Copied, region: str, ahead: int) -> None:
-    """Puts the clock of a region's broker and its warden some seconds ahead; 0 gives the machine's back."""
+    """Puts the clock of a region's broker and its agent some seconds ahead; 0 gives the machine's back."""
     values = {
         "LD_PRELOAD": "/usr/$LIB/faketime/libfaketime.so.1",
         "FAKETIME": f"+{ahead}s",
@@ -89,7 +89,7 @@ def test_replay_starts_earlier_when_the_lost_regions_clock_is_ahead(stack: Copie
 
 
 def _beats(stack: Copied, region: str, source: str) -> bool:
-    """Whether heartbeats come out of the region's copy of another one, and marks with them."""
+    """Whether heartbeats come out of the region's copy of another one, and watermarks with them."""
     links = json.loads(stack.page(region, "/state")[1])["links"]
     return all(link["lag_seconds"] < 5 for link in links if link["from"] == source)
 
@@ -112,7 +112,7 @@ def test_failover_reports_a_copy_that_starts_after_the_watermark(stack: Copied) 
     poll_until(lambda: _beats(stack, to, lost))
     stack.publish_to(lost, LARGE, "large" * 200_000)
     poll_until(lambda: stack.copy_backlog(lost, to) == 0)
-    time.sleep(2)  # a mark of after that is told
+    time.sleep(2)  # a watermark of after that is told
     stack.lab.cut(lost)
     try:
         wanted = [item for item in _arguments(to, lost) if item != "--json"]

@@ -1,4 +1,4 @@
-"""What a region holds that was primary: looked at, set aside, brought back, thrown away."""
+"""What a region holds that was primary: looked at, quarantined, brought back, thrown away."""
 
 from __future__ import annotations
 
@@ -51,9 +51,13 @@ def test_leftovers_are_quarantined_brought_back_and_discarded(stack: Copied) -> 
     poll_until(lambda: held() == (LEFT, 0), held)
 
     began = time.monotonic()
-    (aside,) = leftovers("--set-aside", "--yes")["results"]
-    print(f"{LEFT} set aside in {time.monotonic() - began:.1f} s")
-    assert (aside["left"], aside["arrived"], aside["remaining"]) == (LEFT, LEFT, 0)
+    (quarantined,) = leftovers("--set-aside", "--yes")["results"]
+    print(f"{LEFT} quarantined in {time.monotonic() - began:.1f} s")
+    assert (quarantined["left"], quarantined["arrived"], quarantined["remaining"]) == (
+        LEFT,
+        LEFT,
+        0,
+    )
     assert held() == (0, LEFT)
     shown = leftovers("--show", "3")["messages"][f"{VHOST}/{QUEUE}"]
     assert [(item["message_id"], item["routing_key"]) for item in shown] == [

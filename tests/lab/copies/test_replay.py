@@ -83,7 +83,7 @@ def test_replay_loses_nothing_when_its_agent_is_killed(unfenced_stack: Unfenced)
     load = Stream(unfenced_stack, f"killed{int(time.time())}", 2000)
     thread = threading.Thread(target=load.run)
     thread.start()
-    # Three seconds of a replay: a warden tells how far it is once a second, and what came since comes twice.
+    # Three seconds of a replay: an agent tells how far it is once a second, and what came since comes twice.
     poll_until(lambda: len(load.confirmed) > 15_000)
     load.stop()
     thread.join(60)
@@ -107,7 +107,7 @@ def test_replay_loses_nothing_when_its_agent_is_killed(unfenced_stack: Unfenced)
     )
     assert not load.confirmed - set(found), f"{len(load.confirmed - set(found))} lost"
     repeats = sum(count - 1 for count in found.values())
-    print(f"{len(load.confirmed)} replayed with one warden killed: {repeats} came twice")
+    print(f"{len(load.confirmed)} replayed with one agent killed: {repeats} came twice")
     assert repeats < len(load.confirmed) / 2
     unfenced_stack.drain()
 

@@ -118,8 +118,8 @@ STEPS = ("epoch", "open", "serves", "restored")
 
 
 @contextlib.contextmanager
-def wardens_die(stack: Roles, region: str) -> Generator[list[float]]:
-    """Kills the region's warden again and again; when it was done."""
+def kill_agents_repeatedly(stack: Roles, region: str) -> Generator[list[float]]:
+    """Kills the region's agent again and again; when it was done."""
     over, deaths = threading.Event(), list[float]()
 
     def kill() -> None:
@@ -145,7 +145,7 @@ def test_failover_survives_being_killed_after_each_step_while_agents_die(stack: 
     epoch = stack.ready_to_lose(lost, to, UNSETTLED)
     stack.lab.cut(lost)
     try:
-        with wardens_die(stack, to) as deaths:
+        with kill_agents_repeatedly(stack, to) as deaths:
             for step in STEPS:
                 with _started(_arguments(to, lost), stack.directory) as run:
                     for line in run.stderr or ():
@@ -154,7 +154,7 @@ def test_failover_survives_being_killed_after_each_step_while_agents_die(stack: 
                             run.kill()
                             break
                 print(f"killed after '{step}'")
-        print(f"{len(deaths)} times the warden was killed")
+        print(f"{len(deaths)} times the agent was killed")
         assert deaths
         done = warren(*_arguments(to, lost), cwd=stack.directory)
         assert done.returncode == 0, done.stderr

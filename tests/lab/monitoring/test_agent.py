@@ -1,4 +1,4 @@
-"""The warden on real brokers: a link that carries nothing is seen, another warden takes over, and other code
+"""The agent on real brokers: a link that carries nothing is seen, another agent takes over, and other code
 reaches it without a restart of a broker.
 """
 

@@ -43,7 +43,7 @@ from warren.lab.monitoring import MONITORING
 
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab, pytest.mark.soak]
 
-TEE, HOLES = "warren.tee.west.orders", "warren.holes.west.orders"
+OUTBOUND_QUEUE, HOLES = "warren.tee.west.orders", "warren.holes.west.orders"
 COPY = "warren.copy.east.orders"
 INTRUDER = "reader"
 MESSAGES = 150
@@ -189,7 +189,12 @@ def _is_not_copied(stack: Watched) -> None:
     """The copy's shovel is taken away by hand, and what waits for it is dropped, for a moment."""
     stack.deletes("west", f"parameters/shovel/{VHOST}/{COPY}")
     bound = {"max-length-bytes": 500, "overflow": "drop-head"}
-    policy = {"pattern": f"^{TEE}$", "definition": bound, "apply-to": "queues", "priority": 200}
+    policy = {
+        "pattern": f"^{OUTBOUND_QUEUE}$",
+        "definition": bound,
+        "apply-to": "queues",
+        "priority": 200,
+    }
     stack.writes("east", f"policies/{VHOST}/test", policy)
     stack.publish_to("east", MESSAGES)
     stack.deletes("east", f"policies/{VHOST}/test")

@@ -119,8 +119,8 @@ def test_primary_opens_without_quorum_when_configured(stack: Roles) -> None:
     assert (east.confirmed, west.refused) == ([], [])
     assert east.refused
     assert west.confirmed
-    orders = ObjectRef("v1", "ConfigMap", stack.outputs.namespace, "rabbitmq-warden-orders")
-    live = region_cluster(stack, "west").get(orders)
+    configuration = ObjectRef("v1", "ConfigMap", stack.outputs.namespace, "rabbitmq-warden-orders")
+    live = region_cluster(stack, "west").get(configuration)
     assert live is not None
     assert '"alone": "open"' in live["data"]["orders.json"]
     stack.lab.cut("east")

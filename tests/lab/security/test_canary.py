@@ -141,7 +141,7 @@ def test_an_up_that_changes_something_prints_nothing_generated(
 def test_no_process_is_given_a_generated_value(
     generated_secrets: dict[str, str], change: Change
 ) -> None:
-    """Neither brokers and wardens nor the command and the job, which come and go."""
+    """Neither brokers and agents nor the command and the job, which come and go."""
     for program in ("-s rabbit boot", "-m warren up", "reconcile.escript"):
         assert program in change.processes
     assert leaked(generated_secrets, change.processes) == set()

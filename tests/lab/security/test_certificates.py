@@ -24,7 +24,7 @@ pytestmark = pytest.mark.lab
 
 
 def _presented(estate: Estate, region: str) -> str:
-    """Fingerprint of the certificate that the region's entry presents, verified against the CA."""
+    """Fingerprint of the certificate that the region's load balancer presents, verified against the CA."""
     spec = estate.outputs.regions[region]
     context = ssl.create_default_context(cadata=estate.outputs.ca)
     with (

@@ -76,8 +76,8 @@ def test_stack_rules_apply_by_production_flag(rule, resources, production, elsew
     assert (rule in broken(*resources, production=False)) is elsewhere
 
 
-TEE = {**LINKED, "queues": [{"vhost": "v", "name": "warren.tee.weu.orders"}]}
-TEES = r"^(warren\.tee\.weu\.(orders))$"
+OUTBOUND_QUEUE = {**LINKED, "queues": [{"vhost": "v", "name": "warren.tee.weu.orders"}]}
+OUTBOUND_PATTERN = r"^(warren\.tee\.weu\.(orders))$"
 BOUND = {"vhost": "v", "pattern": "", "definition": {"max-length-bytes": 1000}}
 WAITING = "^federation: x -> w( [AB])?$"
 NINE = {"max-connections": 9, "max-channels": 9, "max-queues": 9}
@@ -95,14 +95,14 @@ KEPT = {
         "queues": [{"vhost": "v", "name": "warren.copy.use1.orders"}],
         "policies": [{**BOUND, "pattern": r"^warren\.copy\.use1\.orders$"}],
     },
-    "tees": {**TEE, "policies": [{**BOUND, "pattern": TEES}]},
+    "outbound queues": {**OUTBOUND_QUEUE, "policies": [{**BOUND, "pattern": OUTBOUND_PATTERN}]},
     "backlogs": {
         "users": [LINK],
         "permissions": [{**RIGHTS, "configure": WAITING}],
         "policies": [{**BOUND, "pattern": "^federation: x -> w$"}],
     },
 }
-OF = dict.fromkeys(("copies", "tees", "backlogs"), "backlog-bounded")
+OF = dict.fromkeys(("copies", "outbound queues", "backlogs"), "backlog-bounded")
 
 
 @pytest.mark.parametrize(
@@ -149,13 +149,17 @@ def test_unsafe_definitions_violate_their_rule(kept, path, values):
         (ORDERS, {"users.0.password_hash": "kI3GCqW5"}, True),  # an application's own user
         (ORDERS, {"queues.0.vhost": "other"}, True),
         # A link's user reads what is kept for its own region.
-        (TEE, {"permissions.0.read": TEES}, True),
-        (TEE, {"permissions.0.write": TEES}, False),
-        (TEE, {"permissions.0.configure": TEES}, False),
+        (OUTBOUND_QUEUE, {"permissions.0.read": OUTBOUND_PATTERN}, True),
+        (OUTBOUND_QUEUE, {"permissions.0.write": OUTBOUND_PATTERN}, False),
+        (OUTBOUND_QUEUE, {"permissions.0.configure": OUTBOUND_PATTERN}, False),
         *(
             (
-                TEE,
-                {"users.0.name": name, "permissions.0.user": name, "permissions.0.read": TEES},
+                OUTBOUND_QUEUE,
+                {
+                    "users.0.name": name,
+                    "permissions.0.user": name,
+                    "permissions.0.read": OUTBOUND_PATTERN,
+                },
                 False,
             )
             for name in ("link:use1.ane1:1", "link")

@@ -18,7 +18,7 @@
   check: CKV_K8S_9 # a readiness probe
   kinds: [StatefulSet]
   reason: >-
-    The broker has one. The warden beside it has none on purpose: a warden that fails must not take its
+    The broker has one. The agent beside it has none on purpose: an agent that fails must not take its
     broker out of service.
 
 - tool: checkov

@@ -152,7 +152,7 @@ def list_queues_to_replay_again(
         left = [one for one in given if settled is None or one.until is None or settled < one.until]
         if left:
             earlier_watermarks = [
-                mark for one in left if (mark := one.watermarks.get(item.name)) is not None
+                earlier for one in left if (earlier := one.watermarks.get(item.name)) is not None
             ]
             to_replay.append(_rewind_to_watermark(item, min(earlier_watermarks, default=None)))
     return to_replay

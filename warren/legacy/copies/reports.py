@@ -120,9 +120,9 @@ def select_watermarks(report: AgentReport, source: str) -> dict[tuple[str, str],
     have one, the earliest is the safe one."""
     found: dict[tuple[str, str], tuple[int, float]] = {}
     for item in report.marks:
-        mark, age = item.get("mark"), item.get("age_seconds")
-        if item.get("source") == source and isinstance(mark, int):
+        watermark, age = item.get("mark"), item.get("age_seconds")
+        if item.get("source") == source and isinstance(watermark, int):
             key = (str(item.get("vhost")), str(item.get("queue")))
-            told = (mark, float(age) if isinstance(age, int | float) else 0.0)
+            told = (watermark, float(age) if isinstance(age, int | float) else 0.0)
             found[key] = min(found.get(key, told), told)
     return found

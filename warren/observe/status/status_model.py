@@ -37,7 +37,7 @@ class RegionStatus:
         management: the management API's address inside the cluster.
         problems: all problems as text.
         drift: differences from the declared definitions; the first ones are also in `problems`.
-        warden: the report of its agents.
+        warden: the report of its agents, under the key that `--json` has for it.
         fenced: whether fencing is on.
         fence: its role, if it is fenced; None if unknown.
         lost: whether it is in `dr.lost`, and was skipped.

@@ -330,7 +330,7 @@ class Drill:
         try:
             switchover.plan(preflight, MARGIN_MS).run(record_step, lambda _progress: None)
         finally:
-            if any(mark.change == to for mark in outcome.finished_steps):
+            if any(step.change == to for step in outcome.finished_steps):
                 outcome.switchovers.append((to, start, time.monotonic() - began))
         outcome.primary, outcome.epoch, outcome.unfinished_target = to, preflight.epoch, ""
 

@@ -73,7 +73,7 @@ def estate():
     return record(lambda: build(parse(stack)), lookup=partial(answer, FOUND))
 
 
-def entry(name):
+def find_load_balancer(name):
     services = [item for item in estate().of("Service") if item.provider_name == name]
     return next(item for item in services if item.inputs["spec"].get("type") == "LoadBalancer")
 

@@ -67,8 +67,8 @@ def test_adding_an_unlinked_region_changes_no_existing_resource(preview: bool) -
 def test_links_of_a_new_region_change_only_the_other_ends_source_ranges() -> None:
     before, after = registered(False, added=False), registered(False, added=True, linked=True)
     found = grown(before, after)
-    entry = "kubernetes:core/v1:Service::use1-amqps"
-    assert found[entry] == {"spec"}
+    load_balancer = "kubernetes:core/v1:Service::use1-amqps"
+    assert found[load_balancer] == {"spec"}
     # The inputs of warren's own components only show in a preview.
     differing = [x.split("::") for x in found if x not in TOLD and not x.startswith("warren:")]
     others = {name for _, name in differing if not name.startswith("use1")}
@@ -77,8 +77,8 @@ def test_links_of_a_new_region_change_only_the_other_ends_source_ranges() -> Non
     kinds = {kind for kind, _ in differing}
     assert all(kind.startswith("kubernetes:") for kind in kinds), "no cloud resource changes"
     assert "kubernetes:apps/v1:StatefulSet" not in kinds, "the primary's brokers would restart"
-    # The entry lets in the new region's addresses besides.
-    (urn,) = (urn for urn in before if urn.endswith(entry))
+    # The load balancer lets in the new region's addresses besides.
+    (urn,) = (urn for urn in before if urn.endswith(load_balancer))
     old, new, key = (
         before[urn].inputs["spec"],
         after[urn].inputs["spec"],

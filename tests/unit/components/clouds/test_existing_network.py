@@ -20,8 +20,8 @@ from tests.unit.components.clouds.existing_networks import (
     PUBLIC,
     answer,
     compare_switch_to_existing_networks,
-    entry,
     estate,
+    find_load_balancer,
     within,
 )
 from tests.unit.components.clouds.plans import ADDRESSES, CLUSTERS, POOLS
@@ -192,14 +192,19 @@ def test_clusters_and_nodes_are_in_the_subnets():
 
 
 def test_linked_regions_allow_the_egress_ranges():
-    allowed = {name: set(entry(name).inputs["spec"]["loadBalancerSourceRanges"]) for name in CLOUDS}
+    allowed = {
+        name: set(find_load_balancer(name).inputs["spec"]["loadBalancerSourceRanges"])
+        for name in CLOUDS
+    }
     assert allowed["aws"] == {"198.51.100.0/24", *AZURE["egress"], *GCP["egress"]}
     assert allowed["gcp"] > set(AWS["egress"])
 
 
 def test_the_load_balancer_on_aws_names_its_subnets():
-    assert entry("aws").inputs["metadata"]["annotations"][AWS_SUBNETS] == ",".join(PUBLIC)
-    assert f'metadata.annotations["{AWS_SUBNETS}"]' in entry("aws").replace_on
+    assert find_load_balancer("aws").inputs["metadata"]["annotations"][AWS_SUBNETS] == ",".join(
+        PUBLIC
+    )
+    assert f'metadata.annotations["{AWS_SUBNETS}"]' in find_load_balancer("aws").replace_on
     changes = {"~public_subnets": None, "broker": {"service": {"annotations": INTERNAL}}}
     assert built("aws", changes)[1].service_annotations[AWS_SUBNETS] == ",".join(PRIVATE)
 

@@ -68,8 +68,8 @@ def test_the_management_api_opens_to_client_namespaces_but_not_to_the_load_balan
     brokers = built.one("NetworkPolicy", "east-brokers").inputs["spec"]
     allowed = [peers for peers, numbers in rules(brokers, "ingress") if 15671 in numbers]
     assert allowed == [[OURS], [namespace("warren/client")]]
-    entry = built.one("Service", "east-amqps").inputs["spec"]
-    assert 15671 not in [item["port"] for item in entry["ports"]]
+    load_balancer = built.one("Service", "east-amqps").inputs["spec"]
+    assert 15671 not in [item["port"] for item in load_balancer["ports"]]
 
 
 def test_default_deny_allows_only_the_listed_traffic() -> None:
@@ -237,15 +237,17 @@ def test_link_egress_is_limited_to_known_load_balancer_addresses() -> None:
         )
         return {item["ipBlock"]["cidr"] for item in peers}
 
-    def entry(name, *parts):
+    def load_balancer_addresses(name, *parts):
         known = [
             compute_own_outputs(ADDRESSES[clouds[name]], f"{name}-entry{part}") for part in parts
         ]
         keys = ("publicIp", "ipAddress", "address")
         return {f"{address[key]}/32" for address in known for key in keys if key in address}
 
-    assert let_out("weu") == entry("use1", "-1", "-2", "-3")
-    assert let_out("use1") == entry("ane1", "") | entry("weu", "")
+    assert let_out("weu") == load_balancer_addresses("use1", "-1", "-2", "-3")
+    assert let_out("use1") == load_balancer_addresses("ane1", "") | load_balancer_addresses(
+        "weu", ""
+    )
     assert let_out("weu", "home") == {"0.0.0.0/0"}, "nobody knows it beforehand"
 
 

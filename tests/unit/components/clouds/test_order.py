@@ -53,13 +53,13 @@ WAITS = {
     "Azure's keys are used after their grants": "azure: ManagedCluster: RoleAssignment",
     "Google's keys are used after their grants": "gcp: Cluster: CryptoKeyIAMMember",
     # Load balancers hold them for minutes after their service is gone.
-    "the entry's addresses go after the cluster on AWS": (
+    "the load balancer's addresses go after the cluster on AWS": (
         "aws: Cluster: Eip here-entry-1, Eip here-entry-2, Eip here-entry-3"
     ),
-    "the entry's address goes after the cluster on Azure": (
+    "the load balancer's address goes after the cluster on Azure": (
         "azure: ManagedCluster: PublicIPAddress here-entry"
     ),
-    "the entry's address goes after the cluster on Google Cloud": "gcp: Cluster: Address here-entry",
+    "the load balancer's address goes after the cluster on Google Cloud": "gcp: Cluster: Address here-entry",
 }
 
 

@@ -58,8 +58,11 @@ def test_load_balancers_allow_only_clients_and_linked_regions(name: str, preview
     checkers = 7 if spec.naming and spec.naming.cloud == "aws" else 0
     ends = {(link.from_, link.to) for link in spec.links}
     for region, own in spec.regions.items():
-        entry = recording.one("Service", f"{region}-amqps").inputs["spec"]
-        sources, clients = entry["loadBalancerSourceRanges"], own.broker.service.allowed_sources
+        load_balancer = recording.one("Service", f"{region}-amqps").inputs["spec"]
+        sources, clients = (
+            load_balancer["loadBalancerSourceRanges"],
+            own.broker.service.allowed_sources,
+        )
         peers = {x for pair in ends if region in pair for x in pair} - {region}
         others = [spec.regions[peer] for peer in peers]
         assert len(sources) == len(clients) + checkers + sum(

@@ -8,8 +8,8 @@ from tests.support.recorder import record
 from tests.unit.components.clouds.existing_networks import (
     compare_region_changes,
     compare_switch_to_existing_networks,
-    entry,
     estate,
+    find_load_balancer,
 )
 from tests.unit.components.clouds.plans import POOLS, of_cloud, tags_of
 from warren.components.clouds import build_cloud
@@ -71,7 +71,7 @@ def test_tags_reach_instances_and_the_load_balancer():
     specifications = estate().one("LaunchTemplate").inputs["tagSpecifications"]
     assert {item["tags"]["team"] for item in specifications} == {"mq"}
     assert estate().of(POOLS["gcp"])[0].inputs["nodeConfig"]["resourceLabels"]["team"] == "mq"
-    assert "team=mq" in str(entry("aws").inputs["metadata"]["annotations"])
+    assert "team=mq" in str(find_load_balancer("aws").inputs["metadata"]["annotations"])
 
 
 def test_new_tags_replace_no_resource_but_roll_nodes():

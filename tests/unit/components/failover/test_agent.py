@@ -1,4 +1,4 @@
-"""What the wardens are told, and how they stand beside the brokers."""
+"""What the agents are told, and how they stand beside the brokers."""
 
 import json
 import re
@@ -92,7 +92,7 @@ def test_an_agent_that_can_vote_requests_more_cpu_than_one_that_measures(recordi
     assert [agent["resources"]["requests"]["cpu"] for agent in agents] == ["20m", "100m"]
 
 
-def orders(recording, region):
+def read_configuration(recording, region):
     told = recording.one("ConfigMap", f"{region}-warden-orders").inputs["data"]["orders.json"]
     return json.loads(told)
 
@@ -108,7 +108,7 @@ def box(recording, name="warden"):
 def test_agent_monitors_the_certificates_mounted_in_its_pod(recording):
     always = {"server", "authority", "nodes"}
     for name, more in (("east", set()), ("west", {"link east.west.1"})):
-        told = {x["name"]: x["file"] for x in orders(recording, name)["certificates"]}
+        told = {x["name"]: x["file"] for x in read_configuration(recording, name)["certificates"]}
         assert set(told) == always | more
     mounts = box(recording, "rabbitmq")["volumeMounts"]
     mounted = {item["mountPath"]: item["name"] for item in mounts}
@@ -147,7 +147,7 @@ def test_agent_config_maps_are_created_before_the_brokers(region, recording):
     program = pack_erlang_program("warren_agent")
     assert recording.one("ConfigMap", f"{region}-warden").inputs["data"] == program
     assert sum(map(len, program.values())) < 500_000, "a ConfigMap holds a MiB"
-    told = orders(recording, region)
+    told = read_configuration(recording, region)
     assert (told["region"], told["queues"]) == (region, [{"vhost": "shop", "queue": "work"}])
 
 

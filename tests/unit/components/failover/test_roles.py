@@ -1,4 +1,4 @@
-"""Roles in what is registered: the way by which regions hear of them, what wardens are told, the gate."""
+"""Roles in what is registered: the way by which regions hear of them, what agents are told, the gate."""
 
 import functools
 import json

@@ -42,7 +42,7 @@ federation with a bound of its own:
   west: *federating # a link that says another age than its queue was made with would be refused
 
 copy:
-  east: &tee
+  east: &outbound
     connections of link:east.west:1: 4
     rights of link:east.west:1: [^$, ^$, '^(warren\.tee\.west\.(orders))$']
     queue warren.tee.west.orders:
@@ -64,7 +64,7 @@ copy:
 
 copy with bounds of its own:
   east:
-    <<: *tee
+    <<: *outbound
     warren.tee.west of queues ^warren\.tee\.west\.(orders)$:
       { max-length-bytes: 5000000, overflow: drop-head }
     warren.holes.west of queues ^warren\.holes\.west\.(orders)$: { message-ttl: 3600000 }

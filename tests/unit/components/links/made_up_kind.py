@@ -1,4 +1,4 @@
-"""A kind of link that nobody has: pigeons fly what a tee queue holds. Somebody else's module, as far
+"""A kind of link that nobody has: pigeons fly what an outbound queue holds. Somebody else's module, as far
 as the program knows."""
 
 from __future__ import annotations
@@ -27,13 +27,13 @@ def build_additions(
     incoming = [link for link in links if link.to == region]
     return DefinitionAdditions(
         permissions=[
-            LinkPermission(estate.link_user(link), link.vhost, read=["tee: pigeon"])
+            LinkPermission(estate.link_user(link), link.vhost, read=["outbound: pigeon"])
             for link in outgoing
         ],
         queues=[
             {
                 "vhost": link.vhost,
-                "name": "tee: pigeon",
+                "name": "outbound: pigeon",
                 "durable": True,
                 "auto_delete": False,
                 "arguments": {"x-queue-type": "quorum"},
@@ -59,7 +59,7 @@ def describe_monitoring(link: PigeonLink, estate: LinkContext) -> LinkMonitoring
     del estate
     return LinkMonitoring(
         things="pigeons",
-        backlog=(BacklogQueue(link.from_, link.vhost, "tee: pigeon"),),
+        backlog=(BacklogQueue(link.from_, link.vhost, "outbound: pigeon"),),
         states=(
             LinkStateProbe(
                 region=link.to,

@@ -55,7 +55,7 @@ def test_new_kind_is_validated_and_in_the_schema() -> None:
 
 def test_new_kind_adds_definitions_to_both_regions() -> None:
     east, west = documents()
-    assert [item["name"] for item in east["queues"]] == ["orders.work", "tee: pigeon"]
+    assert [item["name"] for item in east["queues"]] == ["orders.work", "outbound: pigeon"]
     assert [item["name"] for item in west["queues"]] == ["orders.work", "warren.heartbeats"]
     (shovel,) = [item for item in west["parameters"] if item["component"] == "shovel"]
     assert shovel["name"] == "pigeon of east"
@@ -68,10 +68,10 @@ def test_rights_of_two_kinds_merge_into_one_permission() -> None:
     assert user == "link:east.west:1"
     # RabbitMQ keeps one for a user and vhost: the last would win.
     (rights,) = [item for item in east["permissions"] if item["user"] == user]
-    allowed = ["tee: pigeon", "orders", "federation: orders -> warren-test-west"]
-    names = [*allowed, "orders.work", "tee: pigeons", "xorders"]
+    allowed = ["outbound: pigeon", "orders", "federation: orders -> warren-test-west"]
+    names = [*allowed, "orders.work", "outbound: pigeons", "xorders"]
     assert [name for name in names if re.search(rights["read"], name)] == allowed
-    assert not re.search(rights["configure"], "tee: pigeon")
+    assert not re.search(rights["configure"], "outbound: pigeon")
 
 
 def test_new_kind_extends_the_queues_single_policy() -> None:
@@ -86,7 +86,7 @@ def test_status_judges_a_new_kind_from_its_watch() -> None:
     record(lambda: built.extend(build(parse(both())).exports()["links"]))
     assert [link["name"] for link in built] == ["east.west:shop", "east.west:shop:pigeon"]
     spec = parse_link_outputs(json.loads(json.dumps(built[1])), "links[1]")
-    waiting = {("east", "shop", "tee: pigeon"): 3}
+    waiting = {("east", "shop", "outbound: pigeon"): 3}
 
     def assess_reports(reports):
         found = assess_link(spec, {("west", "/api/shovels"): reports}, waiting)

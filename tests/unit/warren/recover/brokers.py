@@ -30,7 +30,7 @@ class East(places.Place):
         policies: by name.
         operator: what an operator's policy lays over queues that its pattern matches.
         users: that were made here.
-        role: as its warden tells it; None where none does.
+        role: as its agent tells it; None where none does.
         fenced: whether the region is.
     """
 

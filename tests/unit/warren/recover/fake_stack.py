@@ -29,7 +29,7 @@ OTHER = {"east": "west", "west": "east"}
 
 
 class FakeRegion(Place):
-    """A region whose wardens tell each other their roles.
+    """A region whose agents tell each other their roles.
 
     Attributes:
         lost: nobody reaches it.
@@ -43,7 +43,7 @@ class FakeRegion(Place):
         self.lost = self.echo = False
         self.told: tuple[int, str] = (1, "east")
         self.source = OTHER[name]
-        self.marked, self.mark = ["work", "audit"], 100_000
+        self.marked, self.watermark = ["work", "audit"], 100_000
         self.copies = [{"source": self.source, "exchange": "orders", "complete": True, "why": []}]
         self.clocks = {}
         self.beats = 0

@@ -1,4 +1,4 @@
-"""Surviving regions for the tests of promotions: what their brokers keep and their wardens tell."""
+"""Surviving regions for the tests of promotions: what their brokers keep and their agents tell."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from warren.recover.promotion import actions, closed_region
 
 
 class Place:
-    """A surviving region: parameters, what its wardens tell, and what they do about a raised epoch.
+    """A surviving region: parameters, what its agents tell, and what they do about a raised epoch.
 
     Attributes:
         queue: what its brokers say of any single queue.
@@ -50,12 +50,12 @@ class Place:
         self.silent = 0
         self.puts: list[str] = []
         self.marked = ["work"]
-        self.mark = 90_000
+        self.watermark = 90_000
         self.source = "east"
-        self.marks: dict[tuple[str, str], int] = {}
+        self.watermarks: dict[tuple[str, str], int] = {}
         self.queues: dict[str, int] = {}
         self.copies: list[dict[str, Any]] = []
-        self.tees = [0]
+        self.outbound_depths = [0]
         self.clocks = {"east": 0.9}
         self.short_ms: int | None = None
         self.promotions: list[dict[str, Any]] = []
@@ -64,9 +64,13 @@ class Place:
 
     def get(self, path: str) -> Any:
         if path.startswith("/api/queues?"):
-            waiting = self.tees.pop(0) if len(self.tees) > 1 else self.tees[0]
-            tees = (("tee.orders", waiting), ("tee.returns", 0), *self.queues.items())
-            return [{"vhost": "shop", "name": name, "messages": count} for name, count in tees]
+            waiting = (
+                self.outbound_depths.pop(0)
+                if len(self.outbound_depths) > 1
+                else self.outbound_depths[0]
+            )
+            depths = (("tee.orders", waiting), ("tee.returns", 0), *self.queues.items())
+            return [{"vhost": "shop", "name": name, "messages": count} for name, count in depths]
         if path.startswith("/api/queues/"):
             return self.queue
         name = path.rpartition("/")[2]
@@ -108,12 +112,12 @@ class Place:
             "active": True,
             "now": 100_000,
             "marks": [
-                {"source": self.source, "vhost": "shop", "queue": queue, "mark": self.mark}
+                {"source": self.source, "vhost": "shop", "queue": queue, "mark": self.watermark}
                 for queue in self.marked
             ]
             + [
-                {"source": source, "vhost": "shop", "queue": queue, "mark": mark}
-                for (source, queue), mark in self.marks.items()
+                {"source": source, "vhost": "shop", "queue": queue, "mark": watermark}
+                for (source, queue), watermark in self.watermarks.items()
             ],
             "copies": self.copies,
             "links": [{"link": f"{self.source}.{self.name}:shop:copy", "lag_seconds": 4.0}],

@@ -18,7 +18,7 @@ class Queues:
 
     def __init__(self) -> None:
         self.held = {"east": 3, "west": 0}
-        self.aside = {"east": 0, "west": 0}
+        self.quarantined = {"east": 0, "west": 0}
         self.told = 0.0
         """Since when the numbers are those of now, by `time.monotonic`."""
 
@@ -27,18 +27,18 @@ class Queues:
             held = self.held[region] if time.monotonic() >= self.told else 0
             queue = {"name": "shop/work", "type": "quorum", "messages": held}
             return SimpleNamespace(
-                queues=[SimpleNamespace(**queue, aside=self.aside[region] or None)]
+                queues=[SimpleNamespace(**queue, aside=self.quarantined[region] or None)]
             )
 
-        def set_aside(chosen: Sequence[Any], _say: object, *, unfenced: bool) -> None:
+        def quarantine_messages(chosen: Sequence[Any], _say: object, *, unfenced: bool) -> None:
             assert not unfenced
             assert [item.name for item in chosen] in (["shop/work"], [])
             if not chosen or not chosen[0].messages:
                 return
-            self.aside[region] += self.held[region]
+            self.quarantined[region] += self.held[region]
             self.held[region] = 0
 
-        return SimpleNamespace(count_messages=look, quarantine_messages=set_aside)
+        return SimpleNamespace(count_messages=look, quarantine_messages=quarantine_messages)
 
 
 def faked(monkeypatch: pytest.MonkeyPatch, **held: int) -> Queues:

@@ -84,11 +84,11 @@ def test_failback_keeps_unprotected_messages_in_their_queues(fake_stack):
     fake_stack.regions["east"].lost = True
     run(fake_stack, "failover --to west --lost east --yes")
     fake_stack.regions["east"].lost = False
-    fake_stack.regions["east"].mark = fake_stack.regions["west"].mark = 10**14
+    fake_stack.regions["east"].watermark = fake_stack.regions["west"].watermark = 10**14
     assert "east holds 120 messages of shop/tasks" in fake_stack.type("status").stdout
     text = run(fake_stack, "failback --to east --yes")
     assert "kept for the consumers in east: shop/work: 20 messages" in text
-    assert (fake_stack.queues.held["east"], fake_stack.queues.aside["east"]) == (25, 0)
+    assert (fake_stack.queues.held["east"], fake_stack.queues.quarantined["east"]) == (25, 0)
 
 
 @pytest.mark.parametrize(
@@ -105,7 +105,7 @@ def test_switchover_does_not_quarantine_unprotected_messages(fake_stack, monkeyp
     fake_stack.queues.held["east"] = 25
     assert fake_stack.type("switchover --to west --yes").exit_code == 1
     assert said in run(fake_stack, "switchover --to west --yes --force").splitlines()[-1]
-    assert fake_stack.queues.aside["east"] == 0
+    assert fake_stack.queues.quarantined["east"] == 0
 
 
 def test_a_stream_is_named_and_does_not_block_a_switchover(fake_stack):

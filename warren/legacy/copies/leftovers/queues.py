@@ -1,10 +1,10 @@
 """Undelivered and quarantined messages of a region, as data. Pure functions.
 
-    quarantine:  queue --- shovel ---> exchange (fanout) ---> aside (quorum)
+    quarantine:  queue --- shovel ---> exchange (fanout) ---> quarantine queue (quorum)
                                                                | messages whose own expiration has passed
                                                                v
                                                               expired (quorum)
-    restore:     aside, expired --- shovels ---> exchange (fanout) ---> queue
+    restore:     quarantine queue, expired --- shovels ---> exchange (fanout) ---> queue
 
 A shovel that publishes to a queue loses the messages' routing keys; one that publishes to an exchange keeps
 them (`rabbit_amqp091_shovel`, fields_fun). A fanout exchange ignores the key and a CC header, and has only
@@ -31,7 +31,7 @@ from warren.recover.detection.unprotected import (
 MOVED = ("quorum", "classic")
 """Types of queues whose messages are quarantined."""
 
-_ASIDE, _EXPIRED = "warren.leftovers.", "warren.leftovers-expired."
+_QUARANTINE, _EXPIRED = "warren.leftovers.", "warren.leftovers-expired."
 _IN, _OUT = "warren.leftovers-in.", "warren.leftovers-out."
 _OUT_EXPIRED = "warren.leftovers-out-expired."
 
@@ -60,7 +60,7 @@ NO_AGENT = "no agent "
 
 
 def quarantine_queue_name(queue: str) -> str:
-    return f"{_ASIDE}{queue}"
+    return f"{_QUARANTINE}{queue}"
 
 
 def expired_queue_name(queue: str) -> str:
@@ -157,7 +157,7 @@ def find_undelivered(
     kept = [
         (vhost, name.removeprefix(start))
         for vhost, name in there
-        for start in (_ASIDE, _EXPIRED)
+        for start in (_QUARANTINE, _EXPIRED)
         if name.startswith(start)
     ]
     names = {key for key, kind in types.items() if kind != "stream"} | set(kept)

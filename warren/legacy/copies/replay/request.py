@@ -65,12 +65,12 @@ def list_replay_queues(
     for _, copy in list_copies(outputs.links, source, target):
         for queue in copy.queues:
             exchanges.setdefault((copy.vhost, queue), []).append(copy.exchange)
-    marks = select_watermarks(agent_report, source)
+    watermarks = select_watermarks(agent_report, source)
     found: list[ReplayQueue] = []
     for queue, names in sorted(exchanges.items()):
-        mark = marks[queue][0] if queue in marks else None
-        since = None if mark is None else (now - mark) / 1000
-        found.append(ReplayQueue(*queue, sorted(names), mark, since))
+        watermark = watermarks[queue][0] if queue in watermarks else None
+        since = None if watermark is None else (now - watermark) / 1000
+        found.append(ReplayQueue(*queue, sorted(names), watermark, since))
     return found
 
 

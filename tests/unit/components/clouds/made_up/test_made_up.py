@@ -51,8 +51,8 @@ def test_program_builds_a_region_on_a_registered_cloud() -> None:
     assert brokers["here"].provider_name == "here"
     claim = brokers["here"].inputs["spec"]["volumeClaimTemplates"][0]["spec"]
     assert claim["storageClassName"] == "barrels"
-    entry = recording.one("Service", "here-amqps").inputs
-    assert entry["metadata"]["annotations"]["made-up/flag"] == "red"
+    load_balancer = recording.one("Service", "here-amqps").inputs
+    assert load_balancer["metadata"]["annotations"]["made-up/flag"] == "red"
     there = recording.one("Service", "there-amqps").inputs["spec"]
     assert "192.0.2.77/32" in there["loadBalancerSourceRanges"]
     assert recording.one("gcp:container/cluster:Cluster").name == "there"

@@ -88,7 +88,7 @@ a region:
       - { addressPrefix: 10.20.64.0/18, natGateway: { id: !later here-2-id } }
       - { addressPrefix: 10.20.128.0/18, natGateway: { id: !later here-3-id } }
 
-  only the entry's ports are open to the internet:
+  only the load balancer's ports are open to the internet:
     NetworkSecurityGroup:
       - securityRules.0.access: Allow
         securityRules.0.protocol: Tcp

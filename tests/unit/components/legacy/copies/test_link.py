@@ -1,4 +1,4 @@
-"""Standby copies: how a tee is bound, who reaches it, and what is watched.
+"""Standby copies: how an outbound queue is bound, who reaches it, and what is watched.
 
 What they add to each side stands in `links.yaml`.
 """
@@ -15,7 +15,11 @@ from warren.components.settings.rabbitmq.names import MAX_PATTERN_BYTES
 from warren.components.shared.link_monitoring import BacklogQueue, HeartbeatRoute, RequiredBinding
 from warren.components.topology.definitions import build_definitions
 
-TEE, HOLES, COPY = "warren.tee.west.orders", "warren.holes.west.orders", "warren.copy.east.orders"
+OUTBOUND_QUEUE, HOLES, COPY = (
+    "warren.tee.west.orders",
+    "warren.holes.west.orders",
+    "warren.copy.east.orders",
+)
 BOTH = [{"exchange": "orders", "queue": f"orders.{name}"} for name in ("work", "log")]
 
 
@@ -33,7 +37,7 @@ def test_applications_have_no_rights_on_a_copys_queues(role: str) -> None:
     user = User.model_validate({"role": role})
     document = build_definitions(shop().topology, {"u": user}, {"u": "p"}, side("east", shop()))
     (rights,) = [item for item in document["permissions"] if item["user"] == "u"]
-    for name in (TEE, HOLES, COPY):
+    for name in (OUTBOUND_QUEUE, HOLES, COPY):
         assert not any(re.search(rights[key], name) for key in ("configure", "write", "read"))
 
 
@@ -70,15 +74,22 @@ def test_outbound_queue_bindings_follow_the_exchange_type(exchange, bindings, vh
 
 def test_watch_lists_a_copys_backlog_heartbeats_and_state() -> None:
     found = describe_link_monitoring(link(kind="copy"), shop())
-    assert found.backlog == (BacklogQueue("east", "shop", TEE),)
-    assert found.feeds == (RequiredBinding("east", "shop", "orders", TEE),)
-    assert found.beats == (HeartbeatRoute("east", "shop", "", TEE, "west", COPY, stream=True),)
+    assert found.backlog == (BacklogQueue("east", "shop", OUTBOUND_QUEUE),)
+    assert found.feeds == (RequiredBinding("east", "shop", "orders", OUTBOUND_QUEUE),)
+    assert found.beats == (
+        HeartbeatRoute("east", "shop", "", OUTBOUND_QUEUE, "west", COPY, stream=True),
+    )
     (state,) = found.states
     named = {"vhost": "shop", "name": COPY}
     assert (state.region, state.path, state.match) == ("west", "/api/shovels", named)
     (copy,) = found.copies
-    assert (copy.tee, copy.stream, copy.holes, copy.max_age) == (TEE, COPY, HOLES, 86_400)
-    assert copy.queues == ("orders.work",), "no stream: it has no mark"
+    assert (copy.tee, copy.stream, copy.holes, copy.max_age) == (
+        OUTBOUND_QUEUE,
+        COPY,
+        HOLES,
+        86_400,
+    )
+    assert copy.queues == ("orders.work",), "no stream: it has no watermark"
 
 
 def test_each_queue_belongs_to_one_copy() -> None:
@@ -113,7 +124,7 @@ def test_no_pattern_is_longer_than_rabbitmq_takes() -> None:
         assert patterns
         for pattern in patterns:
             assert len(pattern) <= MAX_PATTERN_BYTES
-            # A copying shovel's tee has a policy of its own.
+            # A copying shovel's outbound queue has a policy of its own.
             for other in ("work", names[0], "warren.tee.west.shovel:lab"):
                 assert not re.search(pattern, other)
     assert any(re.search(pattern, f"warren.copy.east.{names[7]}") for pattern in patterns)

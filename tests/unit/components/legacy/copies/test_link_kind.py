@@ -115,11 +115,11 @@ def test_default_copy_limits_fit_the_volume() -> None:
         settings = parse(values)
         arguments = settings.regions, settings.links, settings.topology
         place = usable_disk_bytes(settings.regions["west"])
-        tees, streams = (
+        outbound_queues, streams = (
             default_backlog_bytes(*arguments)["west"],
             default_stream_bytes(*arguments)["west"],
         )
-        assert (tees + streams * 1.1) * (count + 1) <= 0.8 * place
+        assert (outbound_queues + streams * 1.1) * (count + 1) <= 0.8 * place
 
 
 def test_copy_queues_of_both_ends_count_against_the_vhost_limit() -> None:

@@ -1,4 +1,4 @@
-"""Whether a standby could take over now, from what its wardens tell."""
+"""Whether a standby could take over now, from what its agents tell."""
 
 from __future__ import annotations
 
@@ -18,8 +18,14 @@ NOW = 100_000
 ROLE = {**CLOSED, "epoch": 1, "primary": "east"}
 
 
-def _watermark(queue: str, mark: int = 99_000, age: float = 0.5) -> dict[str, Any]:
-    return {"source": "east", "vhost": "shop", "queue": queue, "mark": mark, "age_seconds": age}
+def _watermark(queue: str, watermark: int = 99_000, age: float = 0.5) -> dict[str, Any]:
+    return {
+        "source": "east",
+        "vhost": "shop",
+        "queue": queue,
+        "mark": watermark,
+        "age_seconds": age,
+    }
 
 
 def _copy(exchange: str, complete: bool | None = True, *why: str) -> dict[str, Any]:
@@ -47,7 +53,7 @@ def _readiness(**more: Any) -> Readiness:
 
 
 def test_ready_standby_reports_loss_and_repeat_seconds() -> None:
-    # From the mark of the queue that is furthest behind, and the margin before it.
+    # From the watermark of the queue that is furthest behind, and the margin before it.
     assert _readiness() == Readiness(True, [], 0.4, 4.5, 98_600, 0.0, [], True)
 
 
@@ -107,8 +113,8 @@ def test_an_agent_started_after_the_loss_knows_only_where_the_copies_end() -> No
 
 
 def test_the_earliest_watermark_of_a_queue_counts() -> None:
-    marks = [_watermark("work", 99_000), _watermark("work", 90_000), _watermark("audit")]
-    assert _readiness(marks=marks).twice_seconds == 11.5
+    watermarks = [_watermark("work", 99_000), _watermark("work", 90_000), _watermark("audit")]
+    assert _readiness(marks=watermarks).twice_seconds == 11.5
 
 
 def test_duplicates_are_unknown_without_a_watermark() -> None:

@@ -1,4 +1,4 @@
-"""What wardens tell, in the status: lag in seconds, marks, copies; and nothing where none answers."""
+"""What agents tell, in the status: lag in seconds, watermarks, copies; and nothing where none answers."""
 
 from __future__ import annotations
 

@@ -64,20 +64,20 @@ def places(monkeypatch: pytest.MonkeyPatch) -> dict[str, Region]:
     monkeypatch.setattr(drill, "POLL_SECONDS", 0)
     monkeypatch.setattr(drill, "START_SECONDS", 0)
     monkeypatch.setattr(drill, "Probe", Probe)
-    # Marks that are newer than any replay.
+    # Watermarks that are newer than any replay.
     state = Region.state.fget
     assert state is not None
 
     def report_marks(place: Region) -> dict[str, Any]:
         now = 4_000_000_000_000
         source = {"east": "west", "west": "east"}[place.name]
-        marks = [
+        watermarks = [
             {"source": source, "vhost": "shop", "queue": queue, "mark": now}
             for queue in ("work", "audit")
         ]
         found = state(place)
         inventory = {name: {**one, "at": now} for name, one in found["inventory"].items()}
-        return {**found, "now": now, "marks": marks, "inventory": inventory}
+        return {**found, "now": now, "marks": watermarks, "inventory": inventory}
 
     monkeypatch.setattr(Region, "state", property(report_marks))
     found["east"].source = "west"
@@ -101,7 +101,7 @@ def test_a_drill_switches_over_and_back(places: dict[str, Region]) -> None:
         # What an alert on drills that are too long ago goes by.
         assert time.time() - 60 < place.parameters[DRILLED_PARAMETER]["time"] <= time.time()
     assert "rto_s=" in summarize_drill(found)
-    assert [mark.change for mark in found.finished_steps] == ["west"] * 8 + ["east"] * 8
+    assert [step.change for step in found.finished_steps] == ["west"] * 8 + ["east"] * 8
     assert any(line.startswith("to east: 1. epoch: ") for line in said)
 
 
@@ -130,7 +130,7 @@ def test_a_stopped_drill_names_the_primary_and_can_be_resumed(
     places: dict[str, Region], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("warren.legacy.copies.closed_region.DRAIN_SECONDS", 0)
-    places["east"].tees = [9]
+    places["east"].outbound_depths = [9]
     found, _ = _run_drill()
     assert (found.verdict, found.unfinished_target, found.primary, found.epoch) == (
         *("stopped", "west", "west"),

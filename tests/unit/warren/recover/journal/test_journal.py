@@ -236,13 +236,14 @@ def test_only_the_promoted_regions_journal_is_needed(api: ConfigMaps, *, reads: 
 
 
 def test_a_large_journal_drops_old_watermarks(api: ConfigMaps) -> None:
-    marks = {f"shop/queue-{number}": 1_790_000_000_000 for number in range(4000)}
+    watermarks = {f"shop/queue-{number}": 1_790_000_000_000 for number in range(4000)}
     entries = [
-        replace(create_entry("west", "east", n), ended="x", given={"east": marks}) for n in range(9)
+        replace(create_entry("west", "east", n), ended="x", given={"east": watermarks})
+        for n in range(9)
     ]
     text = serialize_newest_entries(entries)
     assert len(text) <= MAX_CHARACTERS
     kept = parse_entries(text)
     assert len(kept) == 9
-    assert kept[-1].given == {"east": marks}, "the newest ones are needed"
+    assert kept[-1].given == {"east": watermarks}, "the newest ones are needed"
     assert kept[0].given == {}

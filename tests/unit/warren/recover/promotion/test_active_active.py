@@ -91,7 +91,7 @@ def test_failover_inherits_the_traffic_that_the_lost_region_took_over(
 
 def test_failback_returns_the_regions_traffic(places: dict[str, Place]) -> None:
     _set_roles(places, 2, east="west", north="west")
-    places["east"].tees = [4, 0]
+    places["east"].outbound_depths = [4, 0]
     operation = Failback(BOTH, "east", Path())
     before = operation.run_preflight()
     assert (before.source, before.epoch, before.done, before.reasons) == ("west", 3, False, [])

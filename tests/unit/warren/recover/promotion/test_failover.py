@@ -61,7 +61,7 @@ def test_the_preflight_reports_the_plan_and_changes_nothing(places: dict[str, Pl
 def test_the_estimated_loss_does_not_grow_after_the_last_heartbeat(
     places: dict[str, Place], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Copies end at 95 s, the last role was told at 96 s, and the mark is of 90 s."""
+    """Copies end at 95 s, the last role was told at 96 s, and the watermark is of 90 s."""
     state = places["west"].state
     told = state | {"told": {"east": 96_000}, "now": 160_000}
     told["links"] = [{"link": "east.west:shop:copy", "lag_seconds": 64.0}]
@@ -114,10 +114,10 @@ def test_a_clock_that_is_ahead_widens_the_replay_margin(
 
 
 def test_with_order_the_replay_ends_before_the_region_opens(places: dict[str, Place]) -> None:
-    """The copies end 4 s ago, and the oldest mark is of 10 s ago; 2 s are the margin."""
+    """The copies end 4 s ago, and the oldest watermark is of 10 s ago; 2 s are the margin."""
     price = "With --order nobody can publish until the replay has finished: "
     text = _format_plan(_failover().run_preflight(), order=True)
-    assert f"{price}how long that takes is unknown" in text, "no mark of audit is known"
+    assert f"{price}how long that takes is unknown" in text, "no watermark of audit is known"
     places["west"].marked = ["work", "audit"]
     failover = _failover()
     before = failover.run_preflight()
@@ -222,7 +222,7 @@ def test_a_failover_tells_the_agents_all_regions_that_it_declares_lost(places):
 def test_briefly_silent_region_is_retried(
     places: dict[str, Place], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """At first, as its warden may just be starting; and in the middle, as packets may be lost."""
+    """At first, as its agent may just be starting; and in the middle, as packets may be lost."""
     retries = "Cannot access west: no answer; retrying for 60 s"
     places["west"].silent = 3
     said: list[str] = []

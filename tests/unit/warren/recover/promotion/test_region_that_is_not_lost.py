@@ -52,7 +52,7 @@ def test_a_region_that_was_just_lost_needs_no_force(
 def test_a_reported_lag_of_zero_is_no_sign_of_life(
     fake_stack: Estate, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Older wardens tell no role's time, and of the last heartbeat's for a second only that it was late."""
+    """Older agents tell no role's time, and of the last heartbeat's for a second only that it was late."""
     monkeypatch.setattr(failover, "HEARTBEAT_SILENCE_SECONDS", 0.1)
     fake_stack.regions["east"].lost = fake_stack.regions["west"].echo = True
     west, now = fake_stack.regions["west"], [100_000]

@@ -32,7 +32,7 @@ def north(monkeypatch: pytest.MonkeyPatch) -> Place:
     found = answering(monkeypatch, "north")["north"]
     found.parameters["warren_role"] = {"epoch": 2, "primary": "west"}
     found.marked = []
-    found.marks = {("east", queue): 40_000 for queue in ("work", "audit")} | {
+    found.watermarks = {("east", queue): 40_000 for queue in ("work", "audit")} | {
         ("west", "work"): 79_000,
         ("west", "audit"): 90_000,
     }
@@ -76,7 +76,7 @@ def test_messages_from_an_earlier_failover_are_replayed_too(north: Place) -> Non
     where, before = _run_preflight()
     text = format_failover_plan(where.plan(before, 2000, order=False))
     assert "messages of east that west received by an earlier failover" in text
-    assert "shop/work: the last 72.0 s" in text, "from the mark of that time, not of now"
+    assert "shop/work: the last 72.0 s" in text, "from the watermark of that time, not of now"
     assert "2. start the replay of the copies of east and west in north" in text
     result = _run(where, before)
     assert _read_requested_watermarks(north, "east") == {"work": 30_000}

@@ -84,16 +84,16 @@ def test_the_preflight_reports_the_plan_and_changes_nothing(places: dict[str, Pl
 def test_the_old_primary_closes_first_and_all_its_messages_are_delivered(
     places: dict[str, Place], queues: Queues
 ) -> None:
-    places["east"].tees = [5, 2, 0]
+    places["east"].outbound_depths = [5, 2, 0]
     places["west"].short_ms = 2_000
-    queues.aside["east"] = 4  # what lay aside before is not counted again
+    queues.quarantined["east"] = 4  # what was quarantined before is not counted again
     result, said = _run(_switchover())
     assert places["east"].puts == ["warren_role"]
     assert places["west"].puts == ["warren_promotion_request", "warren_role", "warren_replay_east"]
     for place in places.values():
         assert place.parameters["warren_role"] == {"epoch": 2, "primary": "west"}
         assert steps_of(place) == ALL
-    assert places["east"].tees == [0], "the copies were waited for"
+    assert places["east"].outbound_depths == [0], "the copies were waited for"
     assert [text.split(":")[0] for text in said if text[0].isdigit()] == [
         f"{number}. {step_title(name)}" for number, name in enumerate(ALL, 1)
     ]
@@ -132,7 +132,7 @@ def test_a_briefly_silent_region_is_retried(places: dict[str, Place], name: str)
 def test_a_former_primary_with_messages_is_referred_to_failback(
     places: dict[str, Place], queues: Queues
 ) -> None:
-    """Setting aside what it holds would move its marks past what it has not told yet."""
+    """Quarantining what it holds would move its watermarks past what it has not told yet."""
     queues.held["west"] = 4
     epoch = (StepRecord("epoch", 1.0, ""),)
     lost = replace(create_entry("east", "west", 1), steps=epoch, ended="1970-01-01T00:00:01Z")
@@ -253,12 +253,15 @@ def test_stale_watermarks_are_reported_and_do_not_block(
 
     def old(place: Place) -> dict[str, Any]:
         told = state(place)
-        return {**told, "marks": [{**mark, "age_seconds": 99.0} for mark in told["marks"]]}
+        return {
+            **told,
+            "marks": [{**watermark, "age_seconds": 99.0} for watermark in told["marks"]],
+        }
 
     monkeypatch.setattr(Place, "state", property(old))
-    places["east"].tees = [0, 5, 0]
+    places["east"].outbound_depths = [0, 5, 0]
     _, said = _run(switchover_check, before)
-    assert places["east"].tees == [0], "the copies were looked at once more"
+    assert places["east"].outbound_depths == [0], "the copies were looked at once more"
     assert any("no new watermarks of 2 queues" in text for text in said)
     assert places["west"].puts == ["warren_promotion_request", "warren_role", "warren_replay_east"]
 
@@ -288,13 +291,13 @@ def test_a_switchover_to_the_primary_has_nothing_to_do(places: dict[str, Place])
             2,
         ),  # whole seconds, rounded down: it may have been up to one later
         ("1970-01-01T00:01:31Z", 90_000, 0),  # the clock of the region itself, where it was told
-        ("1970-01-01T00:01:29Z", 0, 0),  # the marks are told to be newer than that
+        ("1970-01-01T00:01:29Z", 0, 0),  # the watermarks are told to be newer than that
     ],
 )
 def test_unacknowledged_replayed_messages_block(
     places: dict[str, Place], ended: str, clock: int, left: int
 ) -> None:
-    """No copy has it: it would be set aside in the old primary, and delivered in no region."""
+    """No copy has it: it would be quarantined in the old primary, and delivered in no region."""
     opened = (StepRecord("open", 1.0, ""),)
     before = replace(create_entry("east", "west", 1), steps=opened, ended=ended, clock=clock)
     journal(places["east"]).update_entries(lambda _: [before])

@@ -35,7 +35,7 @@ def places(monkeypatch: pytest.MonkeyPatch, queues: Queues) -> dict[str, Place]:
     del queues
     found = answering(monkeypatch, "east", "west")
     found["east"].source = "west"
-    found["east"].mark = 100_000
+    found["east"].watermark = 100_000
     for place in found.values():
         place.parameters["warren_role"] = {"epoch": 2, "primary": "west"}
     return found
@@ -63,11 +63,11 @@ def test_the_preflight_reports_the_plan_and_changes_nothing(
 def test_messages_are_recovered_and_quarantined_before_the_epoch_is_raised(
     places: dict[str, Place], queues: Queues
 ) -> None:
-    places["east"].tees = [4, 0]
+    places["east"].outbound_depths = [4, 0]
     result, said = _run(Failback(BOTH, "east", Path()))
     assert places["west"].puts == ["warren_replay_east", "warren_role"]
     assert places["east"].puts == ["warren_promotion_request", "warren_role", "warren_replay_west"]
-    assert places["east"].tees == [0], "its tail was waited for"
+    assert places["east"].outbound_depths == [0], "its tail was waited for"
     assert steps_of(places["east"]) == [*FIRST, *THEN]
     assert "2. recovered: 7 messages replayed in west" in said
     assert "3. acknowledged: by the consumers in west" in said
@@ -108,7 +108,7 @@ def test_unacknowledged_recovered_messages_keep_the_epoch_from_being_raised(
 ) -> None:
     """No copy has it. Whichever planned change is tried next finds it in its way."""
     monkeypatch.setattr("warren.legacy.copies.failback.ACKNOWLEDGE_SECONDS", 0)
-    places["east"].mark = 99_999
+    places["east"].watermark = 99_999
     with pytest.raises(
         WarrenError, match=r"in west have not acknowledged the messages of east .*shop/work"
     ):
@@ -119,7 +119,7 @@ def test_unacknowledged_recovered_messages_keep_the_epoch_from_being_raised(
     for again in (Failback(BOTH, "east", Path()), Switchover(BOTH, "east", Path())):
         found = " ".join(again.run_preflight().reasons)
         assert "shop/work of west may have unacknowledged messages that were replayed" in found
-    places["east"].mark = 100_000
+    places["east"].watermark = 100_000
     assert Failback(BOTH, "east", Path()).run_preflight().reasons == []
     result, _ = _run(Failback(BOTH, "east", Path()))
     assert result.resumed

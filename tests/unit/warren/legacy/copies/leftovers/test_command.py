@@ -43,7 +43,7 @@ def read_json_answer(*arguments):
 
 
 def test_quarantine_is_refused_until_the_lost_regions_tail_is_replayed(east, monkeypatch):
-    """Emptied queues tell later marks, so that no replay would deliver it."""
+    """Emptied queues tell later watermarks, so that no replay would deliver it."""
     lost = replace(create_entry("west", "east", 2), steps=(StepRecord("epoch", 1.0, ""),))
     asked_of: list[str] = []
 

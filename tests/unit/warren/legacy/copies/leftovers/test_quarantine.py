@@ -1,4 +1,4 @@
-"""What a region still holds: set aside, shown, brought back, discarded, and never lost."""
+"""What a region still holds: quarantined, shown, brought back, discarded, and never lost."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from warren.legacy.copies.leftovers.queues import (
 )
 from warren.legacy.copies.leftovers.text import format_result
 
-ASIDE, EXPIRED = quarantine_queue_name("work"), expired_queue_name("work")
+QUARANTINE, EXPIRED = quarantine_queue_name("work"), expired_queue_name("work")
 
 
 @pytest.fixture
@@ -39,7 +39,7 @@ def chosen(*names: str) -> list[Leftover]:
     ]
 
 
-def set_aside(*names: str, unfenced: bool = False) -> list[dict[str, Any]]:
+def quarantine_messages(*names: str, unfenced: bool = False) -> list[dict[str, Any]]:
     return make_quarantine().quarantine_messages(chosen(*names), lambda _: None, unfenced=unfenced)
 
 
@@ -51,7 +51,7 @@ def test_inventory_lists_queues_quarantine_and_streams(east: East) -> None:
     east.fill("work", 3)
     east.queues["by hand"] = [{}]
     east.queues["warren.tee.x"] = [{}]
-    east.queues[ASIDE], east.queues[EXPIRED] = [{}, {}], [{}]
+    east.queues[QUARANTINE], east.queues[EXPIRED] = [{}, {}], [{}]
     east.queues[quarantine_queue_name("gone")] = [{}]
     found = make_quarantine().count_messages()
     assert [(item.name, item.type, item.messages, item.aside) for item in found.queues] == [
@@ -87,14 +87,14 @@ def test_messages_are_quarantined_and_brought_back(east: East) -> None:
     east.fill("work", 250)
     east.fill("audit", 7)
     before = list(east.queues["work"])
-    found = set_aside()
+    found = quarantine_messages()
     assert [(item["name"], item["left"], item["arrived"], item["remaining"]) for item in found] == [
         ("shop/audit", 7, 7, 0),
         ("shop/work", 250, 250, 0),
     ]
-    assert (east.queues["work"], east.queues[ASIDE], east.lost) == ([], before, [])
+    assert (east.queues["work"], east.queues[QUARANTINE], east.lost) == ([], before, [])
     # Nothing in it is dropped, and what expires is kept.
-    assert east.arguments[ASIDE] == {
+    assert east.arguments[QUARANTINE] == {
         "x-queue-type": "quorum",
         "x-delivery-limit": -1,
         "x-overflow": "reject-publish",
@@ -106,7 +106,7 @@ def test_messages_are_quarantined_and_brought_back(east: East) -> None:
         expired_queue_name("audit"): [expired_queue_name("audit")],
     }
     assert east.policies["warren.leftovers"]["priority"] == 100
-    east.queues[EXPIRED].append(east.queues[ASIDE].pop(0))
+    east.queues[EXPIRED].append(east.queues[QUARANTINE].pop(0))
     (back,) = bring_back("work")
     assert (back["left"], back["arrived"], back["remaining"]) == (250, 250, 0)
     assert sorted(item["message_id"] for item in east.queues["work"]) == sorted(
@@ -129,7 +129,7 @@ def test_messages_are_quarantined_and_brought_back(east: East) -> None:
 def test_exchange_is_deleted_before_its_queue(east: East, monkeypatch: pytest.MonkeyPatch) -> None:
     """What is published to an exchange without a queue is confirmed, and gone."""
     east.fill("work", 2)
-    set_aside()
+    quarantine_messages()
     gone: list[str] = []
     delete = east.delete
 
@@ -140,7 +140,9 @@ def test_exchange_is_deleted_before_its_queue(east: East, monkeypatch: pytest.Mo
     monkeypatch.setattr(east, "delete", watched)
     make_quarantine().discard_messages(chosen("work"))
     into = gone.index(f"exchanges/{EXPIRED}")
-    assert gone.index("exchanges/warren.leftovers-in.work") < gone.index(f"queues/{ASIDE}") < into
+    assert (
+        gone.index("exchanges/warren.leftovers-in.work") < gone.index(f"queues/{QUARANTINE}") < into
+    )
     assert into < gone.index(f"queues/{EXPIRED}")
 
 
@@ -166,24 +168,24 @@ def test_unfenced_region_requires_the_unfenced_flag(east: East) -> None:
         make_quarantine().refuse_open(make_quarantine().count_messages(), unfenced=False)
     assert told.value.exit_code == 2
     make_quarantine().refuse_open(make_quarantine().count_messages(), unfenced=True)
-    set_aside(unfenced=True)
-    assert len(east.queues[ASIDE]) == 1
+    quarantine_messages(unfenced=True)
+    assert len(east.queues[QUARANTINE]) == 1
 
 
 def test_move_stops_when_the_region_opens(east: East) -> None:
     east.fill("work", 1000)
 
     def opens() -> None:
-        if len(east.queues.get(ASIDE, [])) > 0:
+        if len(east.queues.get(QUARANTINE, [])) > 0:
             assert east.role is not None
             east.role["open"] = True
 
     east.on_look.append(opens)
     with pytest.raises(WarrenError, match=r"open to applications.*so the move was stopped"):
-        set_aside()
+        quarantine_messages()
     assert not east.shovels
     assert east.queues["work"]
-    assert len(east.queues["work"]) + len(east.queues[ASIDE]) == 1000
+    assert len(east.queues["work"]) + len(east.queues[QUARANTINE]) == 1000
 
 
 def test_rerun_joins_the_running_move(east: East) -> None:
@@ -193,7 +195,7 @@ def test_rerun_joins_the_running_move(east: East) -> None:
         pass
 
     def killed(_: str) -> None:
-        if east.queues[ASIDE]:
+        if east.queues[QUARANTINE]:
             raise Killed
 
     with pytest.raises(Killed):
@@ -201,7 +203,7 @@ def test_rerun_joins_the_running_move(east: East) -> None:
     assert east.shovels
     (item,) = chosen("work")
     assert item.moving == "aside"
-    (found,) = set_aside("work")
+    (found,) = quarantine_messages("work")
     assert (found["remaining"], found["there"], found["arrived"]) == (0, 1000, None)
     assert east.made == ["warren.leftovers-in.work"]
 
@@ -216,7 +218,7 @@ def test_shovel_that_ended_early_is_recreated(east: East) -> None:
                 east.shovels[name] = (min(left, 3), given)
 
     east.on_look.append(early)
-    (found,) = set_aside("work")
+    (found,) = quarantine_messages("work")
     assert (found["left"], found["remaining"]) == (10, 0)
     assert len(east.made) == 3
     assert len(east.queues["audit"]) == 5, "it was not chosen"
@@ -231,7 +233,7 @@ def test_shovel_waiting_for_expired_messages_is_deleted(east: East) -> None:
             del east.queues["work"][0]
 
     east.on_look.append(expire)
-    (found,) = set_aside("work")
+    (found,) = quarantine_messages("work")
     assert not east.shovels
     assert (found["left"], found["arrived"], found["remaining"]) == (10, 9, 0)
 
@@ -242,19 +244,19 @@ def test_stalled_move_is_reported_and_can_be_stopped(east: East) -> None:
     with pytest.raises(
         WarrenError, match=r"shop/work: 10 messages left, the shovel is blocked.*--stop"
     ):
-        set_aside("work")
+        quarantine_messages("work")
     with pytest.raises(WarrenError, match="are being moved"):
         make_quarantine().discard_messages(chosen("work"))
     assert make_quarantine().stop_moves(chosen()) == [{"name": "shop/work", "stopped": "aside"}]
     assert not east.shovels
-    assert ASIDE in east.queues
+    assert QUARANTINE in east.queues
 
 
 def test_operator_policy_limit_is_refused_before_any_move(east: East) -> None:
     east.fill("work", 1)
     east.operator = ("work", {"message-ttl": 1000})
     with pytest.raises(WarrenError, match=r"operator policy.*message-ttl 1000"):
-        set_aside()
+        quarantine_messages()
     assert not east.made
 
 
@@ -264,10 +266,10 @@ def test_quarantine_is_refused_if_an_application_could_reach_it(east: East, righ
     nothing = {"configure": "^$", "write": "^$", "read": "^$"}
     east.rights = [{"vhost": "shop", "user": "app", **nothing, right: "work"}]
     with pytest.raises(WarrenError, match=rf"app \({right} 'work'\)"):
-        set_aside()
+        quarantine_messages()
     assert not east.made
     east.rights = [{"vhost": "shop", "user": "app", **nothing, right: "^work$"}]
-    assert set_aside()
+    assert quarantine_messages()
 
 
 def test_overlong_queue_name_is_refused(east: East) -> None:
@@ -290,13 +292,13 @@ def test_bring_back_is_refused_if_the_queue_would_overflow(
     east: East, bounds: dict[str, Any], refused: bool
 ) -> None:
     east.fill("work", 3)
-    set_aside()
+    quarantine_messages()
     east.fill("work", 2)
     east.operator = ("^work$", bounds)
     if refused:
         with pytest.raises(WarrenError, match="would drop its oldest messages"):
             bring_back()
-        assert len(east.queues[ASIDE]) == 3
+        assert len(east.queues[QUARANTINE]) == 3
     else:
         bring_back()
         assert len(east.queues["work"]) == 5
@@ -304,7 +306,7 @@ def test_bring_back_is_refused_if_the_queue_would_overflow(
 
 def test_bring_back_to_a_deleted_queue_is_refused(east: East) -> None:
     east.fill("work", 3)
-    set_aside()
+    quarantine_messages()
     del east.queues["work"]
     with pytest.raises(WarrenError, match="Queue shop/work no longer exists"):
         bring_back()
@@ -312,7 +314,7 @@ def test_bring_back_to_a_deleted_queue_is_refused(east: East) -> None:
 
 def test_the_first_messages_are_shown_and_stay(east: East) -> None:
     east.fill("work", 5)
-    set_aside()
+    quarantine_messages()
     east.queues[EXPIRED] = [{"message_id": "old", "key": "k"}]
     found = make_quarantine().peek_messages(chosen("work", "audit"), 6)
     assert found["shop/audit"] == []
@@ -324,18 +326,18 @@ def test_the_first_messages_are_shown_and_stay(east: East) -> None:
     assert len(make_quarantine().peek_messages(chosen("work"), 2)["shop/work"]) == 2
     del east.queues[EXPIRED]
     assert len(make_quarantine().peek_messages(chosen("work"), 9)["shop/work"]) == 5
-    assert len(east.queues[ASIDE]) == 5
+    assert len(east.queues[QUARANTINE]) == 5
     assert east.users == {}
 
 
 def test_discard_is_refused_when_the_count_has_changed(east: East) -> None:
     east.fill("work", 5)
-    set_aside()
+    quarantine_messages()
     seen = chosen("work")
-    east.queues[ASIDE].append({"message_id": "more", "key": "k"})
+    east.queues[QUARANTINE].append({"message_id": "more", "key": "k"})
     with pytest.raises(WarrenError, match="now has 6 quarantined messages, not 5"):
         make_quarantine().discard_messages(seen)
-    assert len(east.queues[ASIDE]) == 6
+    assert len(east.queues[QUARANTINE]) == 6
     assert make_quarantine().discard_messages(chosen("work")) == [
         {"name": "shop/work", "discarded": 6}
     ]

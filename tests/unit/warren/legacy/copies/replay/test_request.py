@@ -25,21 +25,29 @@ from warren.recover.detection.agent_reports import AgentReport
 NOW = 1_000_000
 
 
-def _mark(queue: str, mark: int, source: str = "east") -> dict[str, Any]:
-    return {"source": source, "vhost": "shop", "queue": queue, "mark": mark, "age_seconds": 1.0}
+def _make_watermark(queue: str, watermark: int, source: str = "east") -> dict[str, Any]:
+    return {
+        "source": source,
+        "vhost": "shop",
+        "queue": queue,
+        "mark": watermark,
+        "age_seconds": 1.0,
+    }
 
 
-def _wanted(*marks: dict[str, Any], known: StackOutputs[str] = KNOWN) -> dict[str, Any]:
-    found = list_replay_queues(known, "east", "west", AgentReport(answered=True, marks=marks), NOW)
+def _wanted(*watermarks: dict[str, Any], known: StackOutputs[str] = KNOWN) -> dict[str, Any]:
+    found = list_replay_queues(
+        known, "east", "west", AgentReport(answered=True, marks=watermarks), NOW
+    )
     return {item.name: (list(item.exchanges), item.mark, item.since) for item in found}
 
 
 def test_request_has_each_copied_queue_with_its_earliest_watermark() -> None:
-    marks = [
-        *(_mark("work", mark) for mark in (990_000, 980_000)),
-        _mark("audit", 5, source="north"),
+    watermarks = [
+        *(_make_watermark("work", watermark) for watermark in (990_000, 980_000)),
+        _make_watermark("audit", 5, source="north"),
     ]
-    assert _wanted(*marks) == {
+    assert _wanted(*watermarks) == {
         "shop/work": (["orders", "returns"], 980_000, 20.0),
         "shop/audit": (["orders"], None, None),
     }
@@ -51,7 +59,7 @@ def test_reverse_direction_has_no_queues_to_replay() -> None:
 
 def test_replay_request_serialises_to_the_agents_format() -> None:
     (audit, work) = list_replay_queues(
-        KNOWN, "east", "west", AgentReport(answered=True, marks=[_mark("work", 7)]), NOW
+        KNOWN, "east", "west", AgentReport(answered=True, marks=[_make_watermark("work", 7)]), NOW
     )
     text = encode_request("one", [audit, work], 2000, again=False)
     assert json.loads(text) == {
@@ -109,7 +117,11 @@ def test_malformed_progress_is_read_as_empty(text: object) -> None:
 
 def test_dry_run_table_shows_start_times_and_gaps() -> None:
     found = list_replay_queues(
-        KNOWN, "east", "west", AgentReport(answered=True, marks=[_mark("work", 990_000)]), NOW
+        KNOWN,
+        "east",
+        "west",
+        AgentReport(answered=True, marks=[_make_watermark("work", 990_000)]),
+        NOW,
     )
     table = format_replay_plan("east", "west", found, 2000, ["the copy of orders: a hole"])
     assert "12.0 s ago" in table

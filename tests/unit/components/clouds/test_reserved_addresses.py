@@ -1,4 +1,4 @@
-"""The AMQPS entry's address is the program's, so that it outlives the Service."""
+"""The AMQPS load balancer's address is the program's, so that it outlives the Service."""
 
 import json
 from functools import cache
@@ -32,13 +32,13 @@ def service_annotations(recording):
     return recording.one("Service", "here-amqps").inputs["metadata"]["annotations"]
 
 
-def entries(recording, cloud):
-    """The addresses of the entry, beside those that pods leave by."""
+def list_reserved_addresses(recording, cloud):
+    """The addresses of the load balancer, beside those that pods leave by."""
     return [item for item in recording.of(ADDRESSES[cloud]) if item.name.startswith("here-entry")]
 
 
 def test_azure_service_is_annotated_with_its_address_and_group() -> None:
-    (address,) = entries(plain("azure"), "azure")
+    (address,) = list_reserved_addresses(plain("azure"), "azure")
     assert (address.protect, address.inputs["publicIPAllocationMethod"]) == (True, "Static")
     found = service_annotations(plain("azure"))
     assert found[f"{AZURE}pip-name"] == "here-entry"
@@ -48,7 +48,7 @@ def test_azure_service_is_annotated_with_its_address_and_group() -> None:
 
 
 def test_gcp_service_is_annotated_with_its_address() -> None:
-    (address,) = entries(plain("gcp"), "gcp")
+    (address,) = list_reserved_addresses(plain("gcp"), "gcp")
     assert address.protect
     assert (address.inputs["addressType"], address.inputs["networkTier"]) == ("EXTERNAL", "PREMIUM")
     assert service_annotations(plain("gcp"))[f"{GOOGLE}ip-addresses"] == "here-entry-name"
@@ -57,7 +57,7 @@ def test_gcp_service_is_annotated_with_its_address() -> None:
 def test_aws_service_is_annotated_with_an_address_per_zone() -> None:
     """As many as subnets, which are one a zone (cloud-provider-aws, `ensureLoadBalancerv2`)."""
     recording = plain("aws")
-    addresses = entries(recording, "aws")
+    addresses = list_reserved_addresses(recording, "aws")
     assert [item.name for item in addresses] == [f"here-entry-{number}" for number in (1, 2, 3)]
     assert all(item.protect and item.inputs["domain"] == "vpc" for item in addresses)
     told = service_annotations(recording)[EIPS]
@@ -87,7 +87,7 @@ def test_aws_service_is_replaced_when_its_addresses_change() -> None:
 )
 def test_internal_load_balancer_gets_no_public_address(cloud, key, value):
     recording = stack(cloud, **({"annotations": {key: value}} if key else {"type": value}))
-    assert entries(recording, cloud) == []
+    assert list_reserved_addresses(recording, cloud) == []
     told = ("pip-name", "ip-addresses", "eip-allocations")
     assert not [key for key in service_annotations(recording) if key.endswith(told)]
 
@@ -100,7 +100,7 @@ def test_internal_load_balancer_gets_no_public_address(cloud, key, value):
         ("aws", f"{AWS}subnets", "subnet-1", False),
         ("azure", f"{AZURE}pip-name", "mine", False),
         ("gcp", f"{GOOGLE}ip-addresses", "mine", False),
-        # An entry that is said to be public has its own.
+        # A load balancer that is said to be public has its own.
         ("aws", f"{AWS}internal", "false", True),
         ("azure", f"{AZURE}load-balancer-internal", "false", True),
         ("gcp", f"{GOOGLE}type", "External", True),
@@ -108,7 +108,7 @@ def test_internal_load_balancer_gets_no_public_address(cloud, key, value):
 )
 def test_users_annotation_overrides_the_generated_one(cloud, annotation, value, own):
     recording = stack(cloud, annotations={annotation: value})
-    assert bool(entries(recording, cloud)) is own
+    assert bool(list_reserved_addresses(recording, cloud)) is own
     assert service_annotations(recording)[annotation] == value
 
 

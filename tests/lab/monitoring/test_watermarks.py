@@ -1,6 +1,6 @@
-"""Marks on real brokers: they are right whatever consumers do.
+"""Watermarks on real brokers: they are right whatever consumers do.
 
-`make soak` makes fifty random runs (`WARREN_MARKS`).
+`make soak` makes fifty random runs (`WARREN_WATERMARK_RUNS`).
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ from tests.support.patience import PATIENCE
 
 pytestmark = pytest.mark.lab
 
-SEEDS = range(1, 1 + int(os.environ.get("WARREN_MARKS", "2")))
+SEEDS = range(1, 1 + int(os.environ.get("WARREN_WATERMARK_RUNS", "2")))
 AT_ONCE = 4
 """Runs beside each other, each with an exchange and a queue of its own."""
 BATCHES = [SEEDS[first : first + AT_ONCE] for first in range(0, len(SEEDS), AT_ONCE)]
@@ -150,19 +150,21 @@ class Run:
         return bool(seen) and seen[-1][1] > max(item.confirmed for item in self.messages.values())
 
     def wrong(self, seen: list[tuple[int, int, int]]) -> list[str]:
-        """What was told and is not so. Seen: when a mark was measured, the mark, when it was told.
+        """What was told and is not so. Seen: when a watermark was measured, the watermark, when it was told.
 
         What is settled between the two may be in the answer or not.
         """
         found: list[str] = []
-        for measured, mark, at in seen:
+        for measured, watermark, at in seen:
             older = [
                 item
                 for item in self.messages.values()
-                if item.confirmed < mark and (item.settled is None or item.settled > at)
+                if item.confirmed < watermark and (item.settled is None or item.settled > at)
             ]
             if older:
-                found.append(f"mark {mark} at {measured}: {len(older)} older are unsettled")
+                found.append(
+                    f"watermark {watermark} at {measured}: {len(older)} older are unsettled"
+                )
         return found
 
 
@@ -272,13 +274,13 @@ def test_watermarks_never_pass_an_unacknowledged_message(
             thread.join(60)
     assert not any(thread.is_alive() for thread in threads)
     for run in runs:
-        marks = seen[run.place]
+        watermarks = seen[run.place]
         print(
-            f"seed {run.seed}: {len(run.messages)} messages, {len(marks)} marks seen"
+            f"seed {run.seed}: {len(run.messages)} messages, {len(watermarks)} watermarks seen"
             f"{', leader moved' if run.place in moved else ''}"
         )
-        assert len({mark for _, mark, _ in marks}) > 1, "it moves"
-        assert run.wrong(marks) == []
+        assert len({watermark for _, watermark, _ in watermarks}) > 1, "it moves"
+        assert run.wrong(watermarks) == []
 
 
 def test_watermark_checker_detects_a_wrong_watermark(drained_stack: Estate) -> None:
