@@ -1,8 +1,8 @@
 """RabbitMQ definitions of shovels between regions.
 
-    mode move:  queue ============ shovel, mutual TLS ===> queue or exchange
-    mode copy:  stream =========== shovel, mutual TLS ===> queue or exchange
-     exchange -> outbound queue == shovel, mutual TLS ===> queue or exchange
+    mode move:  queue ======================= shovel, mutual TLS ===> queue or exchange
+    mode copy:  stream ====================== shovel, mutual TLS ===> queue or exchange
+                exchange -> outbound queue == shovel, mutual TLS ===> queue or exchange
 
 The downstream region runs the shovel. The outbound queue is a quorum queue that is bound to the
 exchange: it keeps messages while the shovel is down, and takes none away from other queues.

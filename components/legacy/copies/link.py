@@ -1,6 +1,6 @@
 """RabbitMQ definitions of standby copies.
 
-    upstream                                             downstream
+    upstream                                               downstream
     exchange -> outbound queue == shovel, mutual TLS ====> exchange (fanout) -> stream
                  | dropped or expired messages             run by the downstream
                  v

@@ -52,20 +52,16 @@ def loaded(script: str, argument: str) -> list[str]:
 def heavy(modules: list[str]) -> list[str]:
     """Modules that have no business in a command that only looks."""
     small = (
-        "converted_arguments",
-        "designs",
-        "engine_protocol",
-        "client",
-        "outputs",
-        "link_monitoring",
-        "packing",
-        "external_names",
-        "backup_names",
-        "primary_templates",
-        "durations",
-        "quantities",
+        *("client_settings", "converted_queues", "document_compression", "durations", "quantities"),
+        *("engine_protocol", "json_types", "link_monitoring", "stack_outputs", "standby_copies"),
+        *("names", "names.backup", "names.external", "names.link_templates"),
     )
-    allowed = {"warren.components", *(f"warren.components.{name}" for name in small)}
+    allowed = {
+        "warren.components",
+        "warren.components.shared",
+        "warren.components.legacy",  # its __init__, to find the copies
+        *(f"warren.components.shared.{name}" for name in small),
+    }
     # pydantic is not among them: the command line's own library loads it to read arguments.
     roots = ["pulumi", "kubernetes", "google", "grpc", "cryptography", "grafana"]
     found = [name for name in modules if name.split(".")[0].partition("_")[0] in roots]
