@@ -36,8 +36,8 @@ def east(backups, monkeypatch):
     for name, value in {
         "cli.restore.load_outputs": known,
         "cli.restore.LiveRegion": found,
-        "backup.storage.open_storage": contextlib.nullcontext(backups),
-        "copies.backup.delivery.open_channel": contextlib.nullcontext(found.channel),
+        "maintain.backup.storage.open_storage": contextlib.nullcontext(backups),
+        "legacy.copies.backup.delivery.open_channel": contextlib.nullcontext(found.channel),
     }.items():
         monkeypatch.setattr(f"warren.{name}", lambda *_, value=value: value)
     return found
