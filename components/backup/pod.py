@@ -7,16 +7,15 @@ from collections.abc import Mapping
 from pulumi_kubernetes import core, meta
 
 from warren.components.backup.storage import REPOSITORY_MOUNT_PATH, StorageAccess
-from warren.components.rabbitmq.broker.names import USER_ID, BrokerNames
+from warren.components.rabbitmq.broker.job_pod import build_job_pod
+from warren.components.rabbitmq.broker.names import BrokerNames
 from warren.components.rabbitmq.broker.pod_settings import apply_pod_settings
-from warren.components.rabbitmq.broker.tolerations import build_tolerations
 from warren.components.settings.models.backup import Backup, BackupStorage
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.topology.users import user_secret_name
 from warren.components.shared.kubernetes import (
     LOW_CPU_FLAGS,
     container_security,
-    pod_security,
     project_config_map,
 )
 from warren.components.shared.names.backup import BACKUP_OBJECT_NAME, RESTIC_PATH
@@ -64,47 +63,33 @@ def build_backup_pod(
     resources = core.v1.ResourceRequirementsArgs(
         requests={"cpu": "50m", "memory": "256Mi"}, limits={"memory": "1Gi"}
     )
+    container = core.v1.ContainerArgs(
+        name="backup",
+        image=broker.image,
+        image_pull_policy=broker.image_pull_policy,
+        command=["sh", "-ec", _BACKUP_SCRIPT],
+        env=_build_environment(access),
+        resources=resources,
+        security_context=container_security(),
+        volume_mounts=mounts,
+    )
+    # The pod needs no token of Kubernetes, since the clouds project their own.
+    pod = build_job_pod(broker, container, volumes, service_account=BACKUP_OBJECT_NAME)
+    # An interrupted backup has stored nothing, and the next one covers its messages.
+    pod.termination_grace_period_seconds = 1
+    pod.init_containers = [
+        core.v1.ContainerArgs(
+            name="restic",
+            image=backup.image,
+            image_pull_policy=backup.image_pull_policy,
+            command=["sh", "-ec", _COPY_RESTIC_SCRIPT],
+            resources=resources,
+            security_context=container_security(),
+            volume_mounts=[binaries],
+        )
+    ]
     template = core.v1.PodTemplateSpecArgs(
-        metadata=meta.v1.ObjectMetaArgs(labels={**labels, **access.labels}),
-        spec=core.v1.PodSpecArgs(
-            restart_policy="Never",
-            # An interrupted backup has stored nothing, and the next one covers its messages.
-            termination_grace_period_seconds=1,
-            service_account_name=BACKUP_OBJECT_NAME,
-            # The clouds project a token of their own.
-            automount_service_account_token=False,
-            enable_service_links=False,
-            security_context=pod_security(USER_ID),
-            image_pull_secrets=[
-                core.v1.LocalObjectReferenceArgs(name=name) for name in broker.image_pull_secrets
-            ]
-            or None,
-            tolerations=build_tolerations(broker.placement.tolerations),
-            init_containers=[
-                core.v1.ContainerArgs(
-                    name="restic",
-                    image=backup.image,
-                    image_pull_policy=backup.image_pull_policy,
-                    command=["sh", "-ec", _COPY_RESTIC_SCRIPT],
-                    resources=resources,
-                    security_context=container_security(),
-                    volume_mounts=[binaries],
-                )
-            ],
-            containers=[
-                core.v1.ContainerArgs(
-                    name="backup",
-                    image=broker.image,
-                    image_pull_policy=broker.image_pull_policy,
-                    command=["sh", "-ec", _BACKUP_SCRIPT],
-                    env=_build_environment(access),
-                    resources=resources,
-                    security_context=container_security(),
-                    volume_mounts=mounts,
-                )
-            ],
-            volumes=volumes,
-        ),
+        metadata=meta.v1.ObjectMetaArgs(labels={**labels, **access.labels}), spec=pod
     )
     return apply_pod_settings(broker.pods, template, erlang_image=broker.image)
 

@@ -6,12 +6,12 @@ from collections.abc import Mapping
 
 from pulumi_kubernetes import batch, core, meta
 
-from warren.components.rabbitmq.broker.names import MANAGEMENT_PORT, USER_ID, BrokerNames
+from warren.components.rabbitmq.broker.job_pod import JOB_ENV, build_job_container, build_job_pod
+from warren.components.rabbitmq.broker.names import MANAGEMENT_PORT, BrokerNames
 from warren.components.rabbitmq.broker.pod_settings import apply_pod_settings
-from warren.components.rabbitmq.broker.tolerations import build_tolerations
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.topology.users import user_secret_name
-from warren.components.shared.kubernetes import Workload, container_security, pod_security
+from warren.components.shared.kubernetes import Workload
 from warren.components.topology.users import ADMIN
 
 JOB = Workload("rabbitmq", "topology")
@@ -47,31 +47,18 @@ def build_job_spec(
         document: the volume `document`, with the file `DOCUMENT_FILE`.
         annotations: the pod's annotations.
     """
+    volumes = [
+        document,
+        core.v1.VolumeArgs(
+            name="script", config_map=core.v1.ConfigMapVolumeSourceArgs(name=PROGRAM_CONFIG_MAP)
+        ),
+        _mount_secret("admin", user_secret_name(ADMIN), "password"),
+        _mount_secret("tls", f"{names.name}-tls", "ca.crt"),
+        core.v1.VolumeArgs(name="tmp", empty_dir=core.v1.EmptyDirVolumeSourceArgs()),
+    ]
     template = core.v1.PodTemplateSpecArgs(
         metadata=meta.v1.ObjectMetaArgs(labels=dict(labels), annotations=annotations),
-        spec=core.v1.PodSpecArgs(
-            restart_policy="Never",
-            service_account_name=names.name,
-            automount_service_account_token=False,
-            enable_service_links=False,
-            security_context=pod_security(USER_ID),
-            image_pull_secrets=[
-                core.v1.LocalObjectReferenceArgs(name=name) for name in settings.image_pull_secrets
-            ]
-            or None,
-            tolerations=build_tolerations(settings.placement.tolerations),
-            containers=[_build_container(settings, names)],
-            volumes=[
-                document,
-                core.v1.VolumeArgs(
-                    name="script",
-                    config_map=core.v1.ConfigMapVolumeSourceArgs(name=PROGRAM_CONFIG_MAP),
-                ),
-                _mount_secret("admin", user_secret_name(ADMIN), "password"),
-                _mount_secret("tls", f"{names.name}-tls", "ca.crt"),
-                core.v1.VolumeArgs(name="tmp", empty_dir=core.v1.EmptyDirVolumeSourceArgs()),
-            ],
-        ),
+        spec=build_job_pod(settings, _build_container(settings, names), volumes, names.name),
     )
     return batch.v1.JobSpecArgs(
         backoff_limit=4,
@@ -81,10 +68,9 @@ def build_job_spec(
 
 
 def _build_container(settings: Broker, names: BrokerNames) -> core.v1.ContainerArgs:
-    return core.v1.ContainerArgs(
-        name="reconcile",
-        image=settings.image,
-        image_pull_policy=settings.image_pull_policy,
+    return build_job_container(
+        "reconcile",
+        settings,
         command=[
             "escript",
             "/warren/script/reconcile.escript",
@@ -94,17 +80,8 @@ def _build_container(settings: Broker, names: BrokerNames) -> core.v1.ContainerA
             "/warren/tls/ca.crt",
             ADMIN,
         ],
-        env=[
-            core.v1.EnvVarArgs(name="HOME", value="/tmp"),  # noqa: S108
-            core.v1.EnvVarArgs(name="LANG", value="C.UTF-8"),
-        ],
-        resources=core.v1.ResourceRequirementsArgs(
-            requests={"cpu": "20m", "memory": "64Mi"}, limits={"memory": "256Mi"}
-        ),
-        security_context=container_security(),
-        # Pulumi prints this message when the Job fails.
-        termination_message_policy="FallbackToLogsOnError",
-        volume_mounts=[
+        env=JOB_ENV,
+        mounts=[
             *(
                 core.v1.VolumeMountArgs(name=volume, mount_path=path, read_only=True)
                 for volume, path in _MOUNTS.items()

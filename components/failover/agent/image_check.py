@@ -13,10 +13,10 @@ from collections.abc import Sequence
 import pulumi
 from pulumi_kubernetes import batch, core, meta
 
-from warren.components.rabbitmq.broker.names import DATA_DIRECTORY, USER_ID, BrokerNames
+from warren.components.rabbitmq.broker.job_pod import JOB_ENV, build_job_container, build_job_pod
+from warren.components.rabbitmq.broker.names import DATA_DIRECTORY, BrokerNames
 from warren.components.rabbitmq.broker.pod_settings import apply_pod_settings
 from warren.components.rabbitmq.broker.source_plugin import config_map_name
-from warren.components.rabbitmq.broker.tolerations import build_tolerations
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.rabbitmq.tested_series import TESTED_SERIES
 from warren.components.shared.context import Context
@@ -24,8 +24,6 @@ from warren.components.shared.erlang_archive import compute_digest, strip_commen
 from warren.components.shared.kubernetes import (
     SourcePlugin,
     Workload,
-    container_security,
-    pod_security,
     project_config_map,
     read_erlang_modules,
 )
@@ -85,25 +83,12 @@ def create_image_check_job(
     )
     mounted = [object_name, *([config_map_name(names, plugin)] if plugin else [])]
     writable = {"tmp": "/tmp", "data": DATA_DIRECTORY, "log": "/var/log/rabbitmq"}  # noqa: S108
-    container = core.v1.ContainerArgs(
-        name="check",
-        image=settings.image,
-        image_pull_policy=settings.image_pull_policy,
+    container = build_job_container(
+        "check",
+        settings,
         command=["sh", "-c", script],
-        env=[
-            core.v1.EnvVarArgs(name=key, value=value)
-            for key, value in {
-                "HOME": "/tmp",  # noqa: S108
-                "LANG": "C.UTF-8",
-                "RABBITMQ_NODENAME": "check@localhost",
-                "RABBITMQ_LOGS": "-",
-            }.items()
-        ],
-        resources=core.v1.ResourceRequirementsArgs(
-            requests={"cpu": "20m", "memory": "64Mi"}, limits={"memory": "256Mi"}
-        ),
-        security_context=container_security(),
-        volume_mounts=[
+        env={**JOB_ENV, "RABBITMQ_NODENAME": "check@localhost", "RABBITMQ_LOGS": "-"},
+        mounts=[
             core.v1.VolumeMountArgs(name="code", mount_path=_DIRECTORY, read_only=True),
             *(
                 core.v1.VolumeMountArgs(name=volume, mount_path=path)
@@ -111,33 +96,21 @@ def create_image_check_job(
             ),
         ],
     )
+    # With a policy the template would differ from the deployed one, which replaces the Job.
+    container.termination_message_policy = None
+    sources = core.v1.ProjectedVolumeSourceArgs(
+        sources=[project_config_map(one) for one in mounted]
+    )
+    volumes = [
+        core.v1.VolumeArgs(name="code", projected=sources),
+        *(
+            core.v1.VolumeArgs(name=volume, empty_dir=core.v1.EmptyDirVolumeSourceArgs())
+            for volume in writable
+        ),
+    ]
     template = core.v1.PodTemplateSpecArgs(
         metadata=meta.v1.ObjectMetaArgs(labels=labels),
-        spec=core.v1.PodSpecArgs(
-            restart_policy="Never",
-            automount_service_account_token=False,
-            enable_service_links=False,
-            security_context=pod_security(USER_ID),
-            image_pull_secrets=[
-                core.v1.LocalObjectReferenceArgs(name=secret)
-                for secret in settings.image_pull_secrets
-            ]
-            or None,
-            tolerations=build_tolerations(settings.placement.tolerations),
-            containers=[container],
-            volumes=[
-                core.v1.VolumeArgs(
-                    name="code",
-                    projected=core.v1.ProjectedVolumeSourceArgs(
-                        sources=[project_config_map(one) for one in mounted]
-                    ),
-                ),
-                *(
-                    core.v1.VolumeArgs(name=volume, empty_dir=core.v1.EmptyDirVolumeSourceArgs())
-                    for volume in writable
-                ),
-            ],
-        ),
+        spec=build_job_pod(settings, container, volumes),
     )
     return batch.v1.Job(
         f"{name}-image-check",

@@ -9,10 +9,10 @@ from __future__ import annotations
 import pulumi
 from pulumi_kubernetes import apiextensions, batch, core, meta
 
-from warren.components.rabbitmq.broker.names import OWN_TLS_DIRECTORY, USER_ID
+from warren.components.rabbitmq.broker.job_pod import build_job_container, build_job_pod
+from warren.components.rabbitmq.broker.names import OWN_TLS_DIRECTORY
 from warren.components.rabbitmq.broker.pod import own_certificate_volume
 from warren.components.rabbitmq.broker.pod_settings import apply_pod_settings
-from warren.components.rabbitmq.broker.tolerations import build_tolerations
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.broker.certificates import OwnCertificate
 from warren.components.shared.context import Context
@@ -20,8 +20,6 @@ from warren.components.shared.kubernetes import (
     ERLANG,
     LOW_CPU_FLAGS,
     Workload,
-    container_security,
-    pod_security,
 )
 
 CHECK = Workload("rabbitmq", "certificate-check")
@@ -97,38 +95,16 @@ def _build_check_pod(
 ) -> core.v1.PodSpecArgs:
     # Optional, so that the Job reports a missing Secret instead of waiting for it.
     volume = own_certificate_volume(certificate, optional=True)
-    container = core.v1.ContainerArgs(
-        name="check",
-        image=settings.image,
-        image_pull_policy=settings.image_pull_policy,
+    container = build_job_container(
+        "check",
+        settings,
         command=["escript", f"{_DIRECTORY}/{SCRIPT.name}"],
         args=[certificate.effective_secret_name, OWN_TLS_DIRECTORY, certificate.ca or "", *hosts],
-        env=[core.v1.EnvVarArgs(name="ERL_FLAGS", value=LOW_CPU_FLAGS)],
-        resources=core.v1.ResourceRequirementsArgs(
-            requests={"cpu": "20m", "memory": "64Mi"}, limits={"memory": "256Mi"}
-        ),
-        security_context=container_security(),
-        termination_message_policy="FallbackToLogsOnError",
-        volume_mounts=[
+        env={"ERL_FLAGS": LOW_CPU_FLAGS},
+        mounts=[
             core.v1.VolumeMountArgs(name="code", mount_path=_DIRECTORY, read_only=True),
             core.v1.VolumeMountArgs(name=volume.name, mount_path=OWN_TLS_DIRECTORY, read_only=True),
         ],
     )
-    return core.v1.PodSpecArgs(
-        restart_policy="Never",
-        automount_service_account_token=False,
-        enable_service_links=False,
-        security_context=pod_security(USER_ID),
-        image_pull_secrets=[
-            core.v1.LocalObjectReferenceArgs(name=name) for name in settings.image_pull_secrets
-        ]
-        or None,
-        tolerations=build_tolerations(settings.placement.tolerations),
-        containers=[container],
-        volumes=[
-            core.v1.VolumeArgs(
-                name="code", config_map=core.v1.ConfigMapVolumeSourceArgs(name=_NAME)
-            ),
-            volume,
-        ],
-    )
+    code = core.v1.VolumeArgs(name="code", config_map=core.v1.ConfigMapVolumeSourceArgs(name=_NAME))
+    return build_job_pod(settings, container, [code, volume])

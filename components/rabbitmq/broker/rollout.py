@@ -15,9 +15,9 @@ from typing import Any, cast
 import pulumi
 from pulumi_kubernetes import apps, batch, core, meta, rbac
 
-from warren.components.rabbitmq.broker.names import MAX_NODES, METRICS_PORT, USER_ID, BrokerNames
+from warren.components.rabbitmq.broker.job_pod import JOB_ENV, build_job_container, build_job_pod
+from warren.components.rabbitmq.broker.names import MAX_NODES, METRICS_PORT, BrokerNames
 from warren.components.rabbitmq.broker.pod_settings import apply_pod_settings
-from warren.components.rabbitmq.broker.tolerations import build_tolerations
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.values import duration_seconds
 from warren.components.shared.context import Context
@@ -25,10 +25,8 @@ from warren.components.shared.kubernetes import (
     LOW_CPU_FLAGS,
     NetworkPolicyArgs,
     Workload,
-    container_security,
     create_network_policy,
     pack_erlang_program,
-    pod_security,
 )
 from warren.components.shared.kubernetes.network_rules import API_PORTS, Egress, select_ports
 
@@ -204,44 +202,22 @@ def _build_network_policy(
 
 
 def _build_pod(name: str, region: str, settings: Broker, names: BrokerNames) -> core.v1.PodSpecArgs:
-    container = core.v1.ContainerArgs(
-        name="rollout",
-        image=settings.image,
-        image_pull_policy=settings.image_pull_policy,
+    container = build_job_container(
+        "rollout",
+        settings,
         command=["sh", "-c", _SCRIPT, "sh"],
         args=[region, names.namespace, names.name, str(METRICS_PORT)],
-        env=[
-            core.v1.EnvVarArgs(name="HOME", value="/tmp"),  # noqa: S108
-            core.v1.EnvVarArgs(name="LANG", value="C.UTF-8"),
-        ],
-        resources=core.v1.ResourceRequirementsArgs(
-            requests={"cpu": "20m", "memory": "64Mi"}, limits={"memory": "256Mi"}
-        ),
-        security_context=container_security(),
-        # Pulumi prints this message when the Job fails.
-        termination_message_policy="FallbackToLogsOnError",
-        volume_mounts=[
+        env=JOB_ENV,
+        mounts=[
             core.v1.VolumeMountArgs(name="code", mount_path=_DIRECTORY, read_only=True),
             core.v1.VolumeMountArgs(name="tmp", mount_path="/tmp"),  # noqa: S108
         ],
     )
-    return core.v1.PodSpecArgs(
-        restart_policy="Never",
-        termination_grace_period_seconds=1,
-        service_account_name=name,
-        automount_service_account_token=True,
-        enable_service_links=False,
-        security_context=pod_security(USER_ID),
-        image_pull_secrets=[
-            core.v1.LocalObjectReferenceArgs(name=secret) for secret in settings.image_pull_secrets
-        ]
-        or None,
-        tolerations=build_tolerations(settings.placement.tolerations),
-        containers=[container],
-        volumes=[
-            core.v1.VolumeArgs(
-                name="code", config_map=core.v1.ConfigMapVolumeSourceArgs(name=name)
-            ),
-            core.v1.VolumeArgs(name="tmp", empty_dir=core.v1.EmptyDirVolumeSourceArgs()),
-        ],
-    )
+    volumes = [
+        core.v1.VolumeArgs(name="code", config_map=core.v1.ConfigMapVolumeSourceArgs(name=name)),
+        core.v1.VolumeArgs(name="tmp", empty_dir=core.v1.EmptyDirVolumeSourceArgs()),
+    ]
+    pod = build_job_pod(settings, container, volumes, service_account=name)
+    pod.automount_service_account_token = True
+    pod.termination_grace_period_seconds = 1
+    return pod
