@@ -165,6 +165,14 @@ def _normalize_cidr(value: str) -> str:
         ) from None
 
 
+def is_ip_address(host: str) -> bool:
+    try:
+        ipaddress.ip_address(host)
+    except ValueError:
+        return False
+    return True
+
+
 def _require_ipv4(value: str) -> str:
     if ipaddress.ip_network(value).version != 4:
         raise ValueError(f"'{value}' is not an IPv4 range")

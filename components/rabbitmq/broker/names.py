@@ -39,10 +39,6 @@ PRIMARY_PORT = region.PRIMARY_PORT
 """Port of the agent's page /primary, for connections by the load balancer of a fenced region."""
 EPMD_PORT = 4369
 DISTRIBUTION_PORT = 25672
-CLI_PORTS = (35672, 35682)
-"""The first and last port on which CLI tools such as rabbitmqctl listen while they talk to a node."""
-STREAM_PORTS = (6000, 6500)
-"""The first and last port on which members of streams listen. This is RabbitMQ's default range."""
 
 USER_ID = 999
 """The rabbitmq user of the official image and of the lab's."""

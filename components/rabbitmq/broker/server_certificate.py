@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-import ipaddress
 from collections.abc import Sequence
 
 import pulumi
 
 from warren.components.rabbitmq.certificates import CertificateArgs, CertificateAuthority
 from warren.components.settings.models.stack import Tls
-from warren.components.settings.values import duration_seconds
+from warren.components.settings.values import duration_seconds, is_ip_address
 
 
 def build_server_certificate_args(
@@ -39,18 +38,10 @@ def build_server_certificate_args(
         dns_names=external_hosts.apply(
             lambda hosts: [
                 *stable_names,
-                *(host for host in hosts if not _is_ip_address(host) and host not in stable_names),
+                *(host for host in hosts if not is_ip_address(host) and host not in stable_names),
             ]
         ),
         ip_addresses=external_hosts.apply(
-            lambda hosts: [host for host in hosts if _is_ip_address(host)]
+            lambda hosts: [host for host in hosts if is_ip_address(host)]
         ),
     )
-
-
-def _is_ip_address(host: str) -> bool:
-    try:
-        ipaddress.ip_address(host)
-    except ValueError:
-        return False
-    return True

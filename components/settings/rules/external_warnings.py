@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import ipaddress
 from collections.abc import Iterator
 from urllib.parse import urlsplit
 
@@ -11,7 +10,7 @@ from warren.components.settings.models.external import External
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.models.topology.parameters import AMQP_1_0_SECTIONS, VhostShovel
 from warren.components.settings.rabbitmq.images import parse_image_release
-from warren.components.settings.values import parse_major_minor
+from warren.components.settings.values import is_ip_address, parse_major_minor
 
 _WILDCARDS_SINCE = (4, 3, 6)
 """The first release whose URIs have `customize_hostname_check`."""
@@ -72,15 +71,7 @@ def _list_amqp_1_0_warnings(settings: Settings, shovel: VhostShovel) -> Iterator
 def _may_have_wildcard(cluster: External) -> bool:
     """Returns whether a public CA vouches for a DNS name, as for hosted brokers."""
     hosts = [cluster.server_name or urlsplit(uri).hostname or "" for uri in cluster.all_uris]
-    return cluster.ca is None and not all(map(_is_ip_address, hosts))
-
-
-def _is_ip_address(host: str) -> bool:
-    try:
-        ipaddress.ip_address(host)
-    except ValueError:
-        return False
-    return True
+    return cluster.ca is None and not all(map(is_ip_address, hosts))
 
 
 def _find_older_image(settings: Settings, release: tuple[int, int, int]) -> str | None:

@@ -7,6 +7,7 @@ import pytest
 
 from tests.support import stack_files
 from tests.support.changes import copy_with_value
+from tests.support.registries import register_link_kind_temporarily
 from tests.unit.components.links.made_up_kind import KIND
 from tests.unit.policies.cases import workload
 from tests.unit.policies.estate import (
@@ -23,7 +24,6 @@ from tests.unit.policies.estate import (
     budget,
 )
 from warren import policies
-from warren.components.settings.models.links import register_link_kind_temporarily
 from warren.components.settings.models.links.transports import SHOVEL
 from warren.plan.comparison.consequences.limits import DefinitionsPair, describe_policy_change
 from warren.policies import RegisteredResource

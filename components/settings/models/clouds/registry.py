@@ -6,8 +6,7 @@ import Pulumi, and a provider's SDK is only imported if a region uses its cloud.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Generator, Mapping, Sequence
-from contextlib import contextmanager
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Annotated, Literal
 
@@ -131,15 +130,6 @@ def register_cloud(facts: CloudFacts) -> None:
     if facts.key in _clouds:
         raise ValueError(f"cloud '{facts.key}' is already registered")
     _clouds[facts.key] = facts
-
-
-@contextmanager
-def register_cloud_temporarily(facts: CloudFacts) -> Generator[None]:
-    register_cloud(facts)
-    try:
-        yield
-    finally:
-        del _clouds[facts.key]
 
 
 def list_clouds() -> tuple[CloudFacts, ...]:

@@ -8,7 +8,6 @@ from warren.components.settings.models.links.registry import (
     LinkKind,
     kind_of_link,
     register_link_kind,
-    register_link_kind_temporarily,
 )
 from warren.components.settings.models.links.shovel import ShovelLink
 from warren.components.settings.models.links.users import certificate_file_stem, link_user_name
@@ -24,5 +23,4 @@ __all__ = [
     "kind_of_link",
     "link_user_name",
     "register_link_kind",
-    "register_link_kind_temporarily",
 ]

@@ -6,8 +6,6 @@ import Pulumi.
 
 from __future__ import annotations
 
-from collections.abc import Generator
-from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import cache
 from typing import Annotated
@@ -134,15 +132,6 @@ def register_link_kind(kind: LinkKind) -> None:
     if kind.key in _load_kinds():
         raise ValueError(f"kind of link '{kind.key}' is already registered")
     _load_kinds()[kind.key] = kind
-
-
-@contextmanager
-def register_link_kind_temporarily(kind: LinkKind) -> Generator[None]:
-    register_link_kind(kind)
-    try:
-        yield
-    finally:
-        del _load_kinds()[kind.key]
 
 
 def list_link_kinds() -> tuple[LinkKind, ...]:

@@ -9,13 +9,13 @@ import pytest
 from scripts.schema import build_schema
 from tests.support.dev_values import dev
 from tests.support.recorder import record
+from tests.support.registries import register_link_kind_temporarily
 from tests.unit.components.links.estate import estate
 from tests.unit.components.links.made_up_kind import KIND
 from warren.components.links import assemble, build_link_definitions
 from warren.components.links.contract import LinkPermission
 from warren.components.program import build
 from warren.components.settings import SettingsError, parse
-from warren.components.settings.models.links import register_link_kind_temporarily
 from warren.components.shared.stack_outputs import parse_link_outputs
 from warren.observe.status.links import assess_link
 

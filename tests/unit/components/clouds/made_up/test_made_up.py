@@ -10,6 +10,7 @@ import pytest
 from scripts import schema
 from tests.support.cloud_regions import OPERATORS, region, values
 from tests.support.recorder import record
+from tests.support.registries import register_cloud_temporarily
 from tests.unit.components.clouds.made_up.facts import FACTS
 from warren.components.program import build
 from warren.components.settings import SettingsError, parse
@@ -30,7 +31,7 @@ HERE = {"cloud": "made-up", "island": "utopia", "api": {"authorized": [OPERATORS
 
 @pytest.fixture(autouse=True)
 def example_cloud():
-    with registry.register_cloud_temporarily(FACTS):
+    with register_cloud_temporarily(FACTS):
         yield
 
 

@@ -10,6 +10,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from tests.golden.cases import compare_named_case
+from tests.support.registries import register_cloud_temporarily
 from tests.unit.components.clouds.made_up.facts import FACTS
 from warren.components.settings.models.clouds import registry
 from warren.plan.comparison import text as comparison
@@ -133,7 +134,7 @@ RULES = {
 def test_registered_cloud_contributes_its_replacement_rules() -> None:
     paths = ["island", "berths"]
     assert cloud_replacement_paths("made-up:sea:Harbour", paths) == []
-    with registry.register_cloud_temporarily(FACTS):
+    with register_cloud_temporarily(FACTS):
         assert cloud_replacement_paths("made-up:sea:Harbour", paths) == ["island"]
 
 
