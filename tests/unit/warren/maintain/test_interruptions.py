@@ -66,7 +66,7 @@ def simulate(tmp_path, monkeypatch):
     def find_cluster(known, name, _directory):
         return known.simulation.regions[name]
 
-    for module in ("maintenance.stack", "operations.volumes"):
+    for module in ("maintain.stack", "brokers.volumes"):
         monkeypatch.setattr(f"warren.{module}.open_cluster", find_cluster)
     for name in ("run_command", "evaluate_script"):
         monkeypatch.setattr(

@@ -55,7 +55,7 @@ def stack_outputs(monkeypatch):
     found = SimpleNamespace(regions=regions, lost=[], primary="west", namespace="rabbitmq")
     monkeypatch.setattr("warren.cli.backup.load_outputs", lambda *_: found)
     monkeypatch.setattr("warren.maintain.backup.jobs.POLL_SECONDS", 0)
-    for module in ("cli.backup", "backup.storage"):
+    for module in ("cli.backup", "maintain.backup.storage"):
         monkeypatch.setattr(f"warren.{module}.open_cluster", lambda _, name, __: regions[name])
     yield found
     assert [job for cluster in regions.values() for job in cluster.jobs] == []
