@@ -1,7 +1,7 @@
 """Loads the components of another release, and finds a module of the settings in whichever is loaded.
 
 `warren plan --against` runs an earlier release's components with this release's engine. So whatever is read
-from these modules has to keep its name.
+from these modules has to keep its name, and all other modules of the components are imported before.
 """
 
 from __future__ import annotations

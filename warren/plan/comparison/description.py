@@ -14,6 +14,7 @@ import re
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, cast
 
+from warren.components.shared.document_compression import unpacked
 from warren.errors import WarrenError
 from warren.plan.comparison.erlang_programs import unpack_config_map
 from warren.plan.sdk.monitor import Registration, RegistrationResult
@@ -246,9 +247,6 @@ def _secret_content(content: Mapping[str, Any], salt: str) -> dict[str, Any]:
 
 def _comparable_definitions(text: str, salt: str) -> dict[str, Any]:
     if not text.startswith("{"):
-        # Here, since an earlier release's components, which this runs too, have no such module.
-        from warren.components.shared.document_compression import unpacked
-
         text = unpacked(text)
     document = cast("dict[str, list[dict[str, Any]]]", json.loads(text))
     document.pop("revision", None)  # digests of the rest

@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 from typing import Any
 
+from warren.components.shared.erlang_archive import unpack_modules
+
 _PLUGIN_DIGEST = re.compile(r"(?<=-plugin-)[0-9a-f]{10}$")
 _ARCHIVE_KEY = re.compile(r"warren_\w+-[0-9a-f]{10}\.json\.bz2\.b64")
 
@@ -20,9 +22,6 @@ def unpack_config_map(resource: dict[str, Any]) -> dict[str, Any]:
     archive = next(filter(_ARCHIVE_KEY.fullmatch, data), None)
     if archive is None:
         return resource
-    # Here, since an earlier release's components, which this runs too, have no such module.
-    from warren.components.shared.erlang_archive import unpack_modules
-
     files = {key: text for key, text in data.items() if key != archive}
     return {
         **resource,
