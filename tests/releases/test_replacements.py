@@ -90,3 +90,12 @@ def test_upgrade_of_an_example_destroys_only_jobs_and_programs(
 ) -> None:
     files = [KEPT / release / "stacks" / f"Pulumi.{stack}.yaml"]
     assert list_destroyed(release, compare_with_release(release, stack, files, tmp_path)) == []
+
+
+def test_todays_policies_judge_the_components_of_the_last_release() -> None:
+    release = list(COMMITS)[-1]
+    with checkout(ROOT, COMMITS[release]) as earlier:
+        described = describe_in_subprocess(
+            earlier, "dev", release, SALT, registry.address_types(), check_policies=True
+        )
+    assert described["violations"] is not None

@@ -15,6 +15,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any, cast
 
+from warren.components.settings.models.links.registry import list_link_kinds
 from warren.errors import WarrenError
 from warren.plan.comparison.description import describe_project
 from warren.project.project import read_project
@@ -154,6 +155,7 @@ def describe_here(
     if check_policies:
         # The policies are this version's, and need this version's components.
         importlib.import_module("warren.plan.policies")
+        list_link_kinds()  # which imports each kind once
     load_release_components(Path(directory))
     # The process ends after this, so skip the last garbage collection.
     atexit.register(gc.freeze)
