@@ -89,7 +89,8 @@ def _silence_abandoned_program() -> None:
     report = sys.unraisablehook
 
     def report_others(error: sys.UnraisableHookArgs) -> None:
-        if getattr(error.object, "__qualname__", "") != "run_in_stack":
+        # The garbage collector chooses which of the nested coroutines it closes first.
+        if getattr(error.object, "__qualname__", "") not in ("run_in_stack", "run_pulumi_func"):
             report(error)
 
     sys.unraisablehook = report_others
