@@ -16,7 +16,7 @@ from tests.support.patience import PATIENCE
 from tests.support.projects import ignore_progress
 from tests.unit.components.guards.deployed import ReadyServer, Stack
 from warren.clients.objects import ObjectRef
-from warren.components import failover as replication
+from warren.components.failover import replication_plugin
 from warren.components.failover.agent import agent
 from warren.components.guards import RefusedError, rollout
 from warren.deploy.engines.embedded import objects
@@ -206,7 +206,7 @@ def read_mounted_plugin(voters: Voters, template: dict[str, Any]) -> dict[str, s
 def release_plugin(monkeypatch: pytest.MonkeyPatch) -> dict[str, str]:
     """Changes the plugin's source, and returns its files."""
     files = agent.pack_erlang_program("warren_replication", {"warren_replication_new.erl": ""})
-    monkeypatch.setattr(replication.plugin, "pack_erlang_program", lambda *_: files)
+    monkeypatch.setattr(replication_plugin, "pack_erlang_program", lambda *_: files)
     return files
 
 

@@ -27,18 +27,35 @@ COMMAND = re.compile(
 
 
 MENTIONING = (
-    *("cli/app.py", "cli/backup.py", "comparison/consequences/images.py"),
-    *("comparison/consequences/kubernetes.py", "comparison/text.py", "importing/files.py"),
-    *("importing/operator_users.py", "load/scratch.py", "recovery/decision/unfinished.py"),
-    "scaffold/contexts.py",
+    *("cli/app.py", "cli/backup.py", "plan/comparison/consequences/images.py"),
+    *(
+        "plan/comparison/consequences/kubernetes.py",
+        "plan/comparison/text.py",
+        "setup/importing/files.py",
+    ),
+    *(
+        "setup/importing/operator_users.py",
+        "observe/load/scratch.py",
+        "recover/decision/unfinished.py",
+    ),
+    "setup/new_project/contexts.py",
 )
 """Their texts name a command without suggesting it for an estate."""
 
 WRITTEN = (
-    *("importing/configuration.py", "importing/definitions.py", "importing/external.py"),
-    *("importing/helm.py", "importing/queues.py", "importing/secrets_file.py"),
-    *("importing/standby.py", "importing/users.py", "scaffold/project.py", "scaffold/region.py"),
-    "scaffold/requirements.py",
+    *(
+        "setup/importing/configuration.py",
+        "setup/importing/definitions.py",
+        "setup/importing/external.py",
+    ),
+    *("setup/importing/helm.py", "setup/importing/queues.py", "setup/importing/secrets_file.py"),
+    *(
+        "setup/importing/standby.py",
+        "setup/importing/users.py",
+        "setup/new_project/project.py",
+        "setup/new_project/region.py",
+    ),
+    "setup/new_project/requirements.py",
 )
 """Their texts go into the project's files, where this machine's paths would be wrong."""
 
