@@ -139,6 +139,26 @@ def test_project_with_shadowing_folder_names_is_planned(wanted, tmp_path, reques
     assert json.loads((tmp_path / schema[1]).read_text("utf-8"))["title"]
 
 
+@pytest.mark.soak
+@pytest.mark.parametrize("wanted", ["wheel", "git"])
+def test_a_new_project_and_one_of_a_release_pass_their_own_tests(wanted, source, wheel, tmp_path):
+    url = wheel if wanted == "wheel" else f"git+file://{source}"
+    python, new = environment(tmp_path / "environment", url), tmp_path / "new"
+    new.mkdir()
+    options = ("--region", "east=kind-east", "--allow", "203.0.113.0/24", "--kubeconfig", "none")
+    ran(python, "-m", "warren", "init", *options, cwd=new)
+    for project in (new, shutil.copytree(KEPT / "0.6.0" / "project", tmp_path / "released")):
+        assert " passed" in ran(python, "-m", "pytest", "-p", "no:cloudcoil", cwd=project)
+
+
+def test_a_releases_workflow_runs_the_runner_check_by_its_old_path(python, tmp_path):
+    stack = "config: {'warren:regions': {east: {api: {}}}}"
+    (tmp_path / "Pulumi.prod.yaml").write_text(stack, "utf-8")
+    done = run(python, "-m", "warren.scaffold.runner_check", "prod", "", cwd=tmp_path)
+    assert (done.returncode, done.stderr) == (1, "")
+    assert "east" in done.stdout
+
+
 def test_the_wheel_has_the_template_and_puts_itself_into_it(python, wheel, tmp_path):
     ran(python, "-m", "warren", "template", "--to", tmp_path, cwd=tmp_path)
     assert (tmp_path / "wheels" / wheel.name).read_bytes() == wheel.read_bytes()
