@@ -6,7 +6,9 @@ outputs have to be equal. The commit gets this checkout's Erlang, whose digests 
 A regular expression after the commit chooses files by their paths.
 """
 
+import contextlib
 import difflib
+import io
 import json
 import re
 import runpy
@@ -47,9 +49,12 @@ def compare_with(commit, pattern=""):
         texts = (json.dumps(one[case], indent=1, sort_keys=True).splitlines() for one in results)
         lines = list(difflib.unified_diff(*texts, commit, case, lineterm=""))
         print(*(line[:200] for line in lines[:30]), sep="\n")
+    failed = {case: after[case]["error"] for case in after if "error" in after[case]}
+    for case, error in failed.items():
+        print(f"{case} does not run: {error}")
     count = sum(len(resources) for resources in before.values())
     print(f"{len(before)} runs with {count} resources; {len(different)} runs differ from {commit}")
-    return bool(different)
+    return bool(different or failed or not before)
 
 
 def record_all(files, pattern):
@@ -71,7 +76,7 @@ def record_all(files, pattern):
         for kind in ("preview", "update"):
             case = f"{file.relative_to(files)}, {kind}"
             if re.search(pattern, case):
-                print(case, file=sys.stderr)
+                print(case, flush=True)
                 recorded[case] = record_run(partial(run, preview=kind == "preview"))
     return recorded
 
@@ -84,6 +89,8 @@ def run_stack(file, *, preview):
     from warren.components.settings import SettingsError
 
     config = yaml.safe_load(file.read_text("utf-8"))["config"]
+    own = file.with_name("Pulumi.yaml")
+    project = yaml.safe_load(own.read_text("utf-8"))["name"] if own.exists() else "warren"
     secrets = {}
 
     def run():
@@ -100,7 +107,7 @@ def run_stack(file, *, preview):
         try:
             stack = file.name.split(".")[1]
             return testing.run_program(
-                run, preview=preview, config=config, project="warren", stack=stack
+                run, preview=preview, config=config, project=project, stack=stack
             )
         except SettingsError as error:
             missing = set(_MISSING_SECRET.findall(str(error))) - secrets.keys()
@@ -130,6 +137,8 @@ def record_run(run):
     MockMonitor.RegisterResourceOutputs = record_outputs
     try:
         exports = json.dumps(run().outputs, sort_keys=True, default=str)
+    except Exception as error:
+        return {"error": repr(error)}
     finally:
         MockMonitor.RegisterResource, MockMonitor.RegisterResourceOutputs = register, finish
     recorded[min(recorded)]["exports"] = exports
@@ -156,4 +165,5 @@ if __name__ == "__main__":
     for name in [name for name in sys.modules if name.partition(".")[0] == "warren"]:
         del sys.modules[name]
     sys.path.insert(0, code)
-    Path(output).write_text(json.dumps(record_all(Path(files), pattern)), "utf-8")
+    with contextlib.redirect_stderr(io.StringIO()):  # the programs' warnings
+        Path(output).write_text(json.dumps(record_all(Path(files), pattern)), "utf-8")
