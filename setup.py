@@ -1,6 +1,6 @@
 """Lists the wheel's packages: `warren`, and in it the folders that stand beside it in a checkout.
 
-Files are copied as they are. docs/architecture.md has the reason for the layout.
+Files are copied as they are. docs/internals.md has the reason for the layout.
 """
 
 from __future__ import annotations
