@@ -13,6 +13,7 @@ import pytest
 from tests.releases import COMMITS
 from tests.releases.keeping import KEPT, PLANNED, ROOT, SALT, reduce_description
 from tests.releases.upgrades import STACKS, plan_upgrade
+from tests.support.samples import mark_others_as_soak
 from warren.components.settings.models.clouds import registry
 from warren.plan.comparison.compare import Comparison, compare_descriptions
 from warren.plan.comparison.versions import checkout, describe_in_subprocess
@@ -75,7 +76,8 @@ def test_upgrade_of_a_stack_destroys_only_jobs_and_programs(release: str, stack:
     assert list_destroyed(release, plan_upgrade(release, stack)) == []
 
 
-@pytest.mark.parametrize("release", PROGRAMS)
+# The programs of 0.3.0 and 0.4.0 take the same steps as that of 0.2.0.
+@pytest.mark.parametrize("release", mark_others_as_soak(PROGRAMS, "0.2.0", "0.5.0", "0.6.0"))
 def test_upgrade_of_an_own_program_destroys_only_jobs_and_programs(
     release: str, tmp_path: Path
 ) -> None:

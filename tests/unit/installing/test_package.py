@@ -106,7 +106,7 @@ def test_the_wheel_has_the_code_as_it_is_written(wheel):
     assert [name for name in packed if packed[name] != written[name]] == []
 
 
-@pytest.mark.parametrize("symlinks", ["true", "false"])
+@pytest.mark.parametrize("symlinks", mark_others_as_soak(["true", "false"], "false"))
 def test_a_checkout_runs_without_being_installed(symlinks, source, tmp_path):
     python, clone = environment(tmp_path / "environment"), tmp_path / "clone"
     ran("git", "clone", "--quiet", "-c", f"core.symlinks={symlinks}", source, clone, cwd=tmp_path)
