@@ -14,7 +14,6 @@ from warren.components.clouds import Cloud, build_naming
 from warren.components.clouds.dns import Naming, NamingArgs, PrimaryFollowing, order_regions
 from warren.components.guards import Owner, Protection, guard_component
 from warren.components.links import LinkCertificates, LinkCertificatesArgs
-from warren.components.links.stack import build_link_outputs
 from warren.components.rabbitmq.certificates import CertificateAuthority, CertificateAuthorityArgs
 from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.regions.deferred import DeferredOutputs
@@ -29,7 +28,7 @@ from warren.components.regions.estate_settings import (
 from warren.components.regions.peer import describe_peer
 from warren.components.regions.region import Member, build_region_cloud
 from warren.components.regions.running_context import build_context
-from warren.components.regions.stack import Stack
+from warren.components.regions.stack import Stack, encode_public_outputs
 from warren.components.settings.keywords.validation import refuse_arguments
 from warren.components.settings.load import complete_settings
 from warren.components.settings.models.arguments import EstateArguments
@@ -39,7 +38,6 @@ from warren.components.shared.context import MAX_COMMON_NAME_LENGTH, shorten_nam
 from warren.components.shared.stack_outputs import (
     NamesOutputs,
     StackOutputs,
-    encode_outputs_copy,
     serialize_outputs,
 )
 from warren.components.state.deployed import keep_deployed_providers
@@ -136,6 +134,7 @@ class Estate(pulumi.ComponentResource):
         }
         given = {**arguments, **{key: value for key, value in objects.items() if value is not None}}
         self._identity = identity = claim_identity(ESTATE, name, opts, (DECLARED, ""))
+        self._declared_by = "Estate" if args is None else None
         if args is None:
             args = parse_estate_arguments(name, given, opts, identity.name)
         else:
@@ -200,7 +199,7 @@ class Estate(pulumi.ComponentResource):
             self.naming = self._create_naming()
             if self.naming and has_name_servers:
                 later.resolve(stack.name_servers, self.naming.name_servers)
-            later.resolve(stack.outputs_copy, self._encode_outputs_copy())
+            later.resolve(stack.outputs_copy, encode_public_outputs(self._build_public_outputs()))
         self._add_protection(certificates)
 
     def _create_clusters(
@@ -223,12 +222,6 @@ class Estate(pulumi.ComponentResource):
             later.resolve(peer.endpoint.host, cluster.broker.host)
             later.resolve(peer.hosts, cluster.broker.hosts)
         return clusters
-
-    def _encode_outputs_copy(self) -> pulumi.Output[str]:
-        # It has no passwords, but may have a kubeconfig.
-        public = replace(self.outputs(), users={}, operators={}, client=None, version=None)
-        encoded = pulumi.Output.from_input(serialize_outputs(public)).apply(encode_outputs_copy)
-        return pulumi.Output.secret(encoded)
 
     def _create_authority(self) -> CertificateAuthority:
         context = self._args.context
@@ -310,31 +303,19 @@ class Estate(pulumi.ComponentResource):
 
     def outputs(self) -> StackOutputs[pulumi.Input[str]]:
         """Returns the stack's outputs, which `warren status` and clients use."""
-        settings = self._args.settings
-        return StackOutputs[pulumi.Input[str]](
-            domain=settings.domain,
-            namespace=settings.namespace,
-            primary=settings.dr.primary,
-            epoch=settings.dr.epoch,
-            regions={
-                name: region.outputs(settings.dr.role(name))
-                for name, region in self.regions.items()
-            },
-            links=[
-                build_link_outputs(watched, link.vhost)
-                for watched, link in zip(
-                    self._stack.watched_links, settings.message_links, strict=True
-                )
-            ],
-            names=NamesOutputs(self.naming.global_name, self.naming.name_servers)
-            if self.naming
-            else None,
-            ca=self.authority.certificate,
+        peers = {name: region.peer for name, region in self.regions.items()}
+        return replace(
+            self._build_public_outputs(),
             users=self.users.shared,
             operators=self.users.operators,
-            client=self._stack.build_client_outputs(
-                {name: one.peer for name, one in self.regions.items()}
-            ),
-            lost=settings.dr.lost,
+            client=self._stack.build_client_outputs(peers),
             version=__version__,
+        )
+
+    def _build_public_outputs(self) -> StackOutputs[pulumi.Input[str]]:
+        dr, naming = self._args.settings.dr, self.naming
+        return self._stack.build_public_outputs(
+            {name: region.outputs(dr.role(name)) for name, region in self.regions.items()},
+            self._declared_by,
+            NamesOutputs(naming.global_name, naming.name_servers) if naming else None,
         )

@@ -20,7 +20,7 @@ from warren.components.rabbitmq.certificates.authority import (
 from warren.components.rabbitmq.cluster_reference import ClusterFacts, ClusterReference, Failover
 from warren.components.regions.region import Member, RegionComponent
 from warren.components.regions.running_context import build_context
-from warren.components.regions.stack import Stack
+from warren.components.regions.stack import Stack, encode_public_outputs
 from warren.components.regions.vhosts_and_links import Additions
 from warren.components.settings import Settings
 from warren.components.settings.keywords.as_stack_file import DEFAULT_DOMAIN, StackArguments
@@ -151,6 +151,11 @@ class RabbitMQCluster(RegionComponent):
         self._create_namespace(region, stack.context, spec, settings.mesh, member.cloud)
         self._create_brokers(stack, member.peers)
         peers = {**member.peers, region: self.peer}
+        if stack.outputs_copy is None:
+            outputs = stack.build_public_outputs(
+                {region: self.outputs("primary")}, "RabbitMQCluster"
+            )
+            stack = replace(stack, outputs_copy=encode_public_outputs(outputs))
         self._create_services(stack, peers)
         client = stack.build_client_outputs(peers)
         has_no_name = settings.domain == DEFAULT_DOMAIN and client.global_ca is None

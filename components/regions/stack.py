@@ -20,7 +20,7 @@ from warren.components.failover.fence import build_fence_configuration, list_obs
 from warren.components.links import (
     LinkCertificates,
 )
-from warren.components.links.stack import list_watched_links
+from warren.components.links.stack import build_link_outputs, list_watched_links
 from warren.components.rabbitmq.certificates import Certificate, CertificateAuthority
 from warren.components.regions.peer import Peer
 from warren.components.settings import Settings, SettingsError
@@ -33,6 +33,13 @@ from warren.components.settings.rules.protection import list_expiring_queues
 from warren.components.shared.client_settings import PUBLIC_CA, ClientOutputs, Endpoint
 from warren.components.shared.context import Context
 from warren.components.shared.link_monitoring import WatchedLink
+from warren.components.shared.stack_outputs import (
+    NamesOutputs,
+    RegionOutputs,
+    StackOutputs,
+    encode_outputs_copy,
+    serialize_outputs,
+)
 from warren.components.topology import (
     Users,
 )
@@ -135,6 +142,30 @@ class Stack:
             replicas=sorted(source for target, source in replicas if target == region),
         )
 
+    def build_public_outputs(
+        self,
+        regions: Mapping[str, RegionOutputs[pulumi.Input[str]]],
+        declared_by: str | None,
+        names: NamesOutputs[pulumi.Input[str]] | None = None,
+    ) -> StackOutputs[pulumi.Input[str]]:
+        """Returns what commands need to know of the stack, without passwords."""
+        settings = self.settings
+        links = zip(self.watched_links, settings.message_links, strict=True)
+        return StackOutputs[pulumi.Input[str]](
+            domain=settings.domain,
+            namespace=settings.namespace,
+            primary=settings.dr.primary,
+            epoch=settings.dr.epoch,
+            regions=regions,
+            links=[build_link_outputs(watched, link.vhost) for watched, link in links],
+            names=names,
+            ca=self.authority.certificate,
+            users={},
+            operators={},
+            lost=settings.dr.lost,
+            declared_by=declared_by,
+        )
+
     def build_client_outputs(self, peers: Mapping[str, Peer]) -> ClientOutputs[pulumi.Input[str]]:
         """Returns what clients need to connect, except for credentials. `peers` has all regions."""
         settings, name = self.settings, self.context.global_name
@@ -154,3 +185,9 @@ class Stack:
             name_servers=self.name_servers if name == self.context.global_name else [],
             global_ca=None if own_certificate is None else own_certificate.ca or PUBLIC_CA,
         )
+
+
+def encode_public_outputs(outputs: StackOutputs[pulumi.Input[str]]) -> pulumi.Output[str]:
+    """Returns the copy that a region keeps. It is secret, since it may have a kubeconfig."""
+    encoded = pulumi.Output.from_input(serialize_outputs(outputs)).apply(encode_outputs_copy)
+    return pulumi.Output.secret(encoded)

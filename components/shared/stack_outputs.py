@@ -114,6 +114,8 @@ class StackOutputs(Generic[Text]):
         lost: unavailable regions (`dr.lost`).
         version: the version of warren that last deployed the stack. None in the outputs of older releases,
             and in the regions' copies, so that a new version alone changes no resource.
+        declared_by: the class that has the roles in a program of the user's own: Estate, RabbitMQCluster or
+            Failover. None for a stack file, and in the outputs of older releases.
     """
 
     domain: str
@@ -129,6 +131,7 @@ class StackOutputs(Generic[Text]):
     client: ClientOutputs[Text] | None = None
     lost: Sequence[str] = ()
     version: str | None = None
+    declared_by: str | None = None
 
     def password(self: StackOutputs[str], region: str, user: str) -> str:
         """Returns the password of one of warren's own users in a region."""
@@ -141,7 +144,7 @@ _OUTPUT_CLASSES = (
 )
 
 
-_OMITTED_IF_NONE = {"protocols", "global_ca", "version"}
+_OMITTED_IF_NONE = {"protocols", "global_ca", "version", "declared_by"}
 """Fields that are not exported without a value."""
 
 
