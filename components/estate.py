@@ -42,6 +42,7 @@ from warren.components.shared.stack_outputs import (
 )
 from warren.components.state.deployed import keep_deployed_providers
 from warren.components.state.identity import claim_identity
+from warren.components.state.namespaces import claim_estate_namespaces
 from warren.components.state.resources import ESTATE
 from warren.components.topology import Users, UsersArgs
 from warren.components.topology.declared import DECLARED, Declared
@@ -145,6 +146,8 @@ class Estate(pulumi.ComponentResource):
                 context = replace(context, prefix=f"{identity.name}-")
             settings = complete_settings(args.settings, context.stack, context.project)
             args = replace(args, context=context, settings=settings)
+        taken = claim_estate_namespaces(name, args.settings, args.providers)
+        refuse_arguments("Estate", name, taken)
         refuse_large(args.context, args.settings)
         self._args = args
         owner, opts = Owner("Estate", name, args.authority), identity.extend_options(opts)

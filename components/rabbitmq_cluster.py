@@ -5,10 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, ClassVar, Unpack
-from weakref import WeakKeyDictionary
 
 import pulumi
-from pulumi.runtime.settings import get_monitor
 
 from warren.components.clouds.existing.given import GivenCluster, name_missing_context
 from warren.components.guards import Owner, guard_component
@@ -37,14 +35,12 @@ from warren.components.shared.kubernetes.uid import read_uid
 from warren.components.shared.providers import find_provider_in_options
 from warren.components.shared.stack_outputs import serialize_outputs
 from warren.components.state.identity import claim_identity
+from warren.components.state.namespaces import claim_namespace
 from warren.components.state.resources import CLUSTER, NAMESPACE, REGION
 from warren.components.topology import Users, UsersArgs
 
 if TYPE_CHECKING:
     from warren.components.types import RabbitMQClusterKeywords
-
-_namespaces: WeakKeyDictionary[object, dict[str, str]] = WeakKeyDictionary()
-"""The name of the cluster in each namespace, by provider; for the default one, by the run's monitor."""
 
 
 class RabbitMQCluster(RegionComponent):
@@ -115,7 +111,7 @@ class RabbitMQCluster(RegionComponent):
         needed = dict.fromkeys(settings.login_secrets, "authentication.secrets lists it")
         parser.refuse(validate_secret_names("logins", logins or {}, needed))
         provider = find_provider_in_options(opts, "kubernetes")
-        parser.refuse(_claim_namespace(name, settings.namespace, provider))
+        parser.refuse(claim_namespace(name, settings.namespace, provider))
         context = build_context(settings)
         owner, opts = Owner("RabbitMQCluster", name, authority), identity.extend_options(opts)
         with guard_component(owner, context, settings, opts) as guarded:
@@ -239,22 +235,6 @@ def _validate_shape(arguments: Mapping[str, Any], authority: object) -> Iterator
             "is also an argument of its own; write the ranges once",
         )
     yield from validate_authority(authority)
-
-
-def _claim_namespace(
-    name: str, namespace: str, provider: pulumi.ProviderResource | None
-) -> Iterator[Finding]:
-    """Reports a namespace that another cluster of the program has, whose brokers would be overwritten."""
-    owner = provider or get_monitor()
-    other = name if owner is None else _namespaces.setdefault(owner, {}).setdefault(namespace, name)
-    if other != name:
-        yield (
-            "namespace",
-            (
-                f"the cluster '{other}' has '{namespace}' with the same Kubernetes provider; give the new "
-                "one of the two another provider in opts, or another namespace"
-            ),
-        )
 
 
 def _name_failover(settings: Settings, region: str) -> Failover:

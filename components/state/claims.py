@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import sys
 from asyncio import Future
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Hashable, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 from weakref import WeakKeyDictionary
@@ -36,6 +36,7 @@ class Claims:
         additions: the program's vhosts and links.
         checks: the guards' checks so far. A guard holds its resources back until its check is done.
         protects_brokers: whether a cluster or an estate has a protected safeguard.
+        namespaces: the cluster or estate that has a namespace, by Kubernetes cluster and name.
     """
 
     identities: dict[tuple[str, str], Identity] = field(default_factory=dict)
@@ -47,6 +48,7 @@ class Claims:
     additions: list[pulumi.Resource] = field(default_factory=list[pulumi.Resource])
     checks: list[Future[Any]] = field(default_factory=list[Future[Any]])
     protects_brokers: bool = False
+    namespaces: dict[tuple[Hashable, str], str] = field(default_factory=dict)
     _is_watching: bool = False
 
     @property
