@@ -203,7 +203,10 @@ def _describe_arguments(name: str) -> StackArguments:
     region: Loc = ("regions", name)
     places: dict[str, Loc] = {
         **{key: (*region, "broker", key) for key in Broker.model_fields},
-        **{key: (*region, key) for key in ("egress", "advertise", "management")},
+        **{
+            key: (*region, key)
+            for key in ("egress", "advertise", "management", "existing_namespace")
+        },
         **{
             key: (key,)
             for key in ("domain", "namespace", "shared_namespace", "tls", "mesh", "accept_loss")

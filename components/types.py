@@ -33,6 +33,7 @@ class RabbitMQClusterKeywords(TypedDict, total=False):
     accept_loss: Sequence[str]
     advertise: AdvertiseArgs | None
     management: ManagementIngressArgs | None
+    existing_namespace: bool
     password_generations: Mapping[str, int]
     image: str
     version: str
@@ -51,6 +52,8 @@ class RabbitMQClusterKeywords(TypedDict, total=False):
     client_ca: ClientCaArgs | None
     service: ServiceArgs
     network_policies: bool
+    resolvers: Sequence[str]
+    cluster_domain: str
     drain_timeout: str
     update_strategy: Literal["RollingUpdate", "OnDelete"]
     cookie_generation: int
@@ -629,6 +632,8 @@ class BrokerArgs(TypedDict, total=False):
     client_ca: ClientCaArgs | None
     service: ServiceArgs
     network_policies: bool
+    resolvers: Sequence[str]
+    cluster_domain: str
     drain_timeout: str
     update_strategy: Literal["RollingUpdate", "OnDelete"]
     cookie_generation: int
@@ -767,6 +772,7 @@ class ExistingRegionArgs(TypedDict, total=False):
     management: ManagementIngressArgs | None
     context: Input[str]
     kubeconfig: Input[str] | None
+    existing_namespace: bool
     storage_class: StorageClassArgs
     egress: Input[Sequence[Input[str]]]
 
@@ -1128,6 +1134,7 @@ class PodsArgs(TypedDict, total=False):
     annotations: Mapping[str, str]
     labels: Mapping[str, str]
     env: Mapping[str, str | VariableSourceArgs]
+    cpu_limit: str | None
     security_context: Literal["image", "platform"] | SecurityContextArgs
 
 
@@ -1256,6 +1263,8 @@ class ServiceArgs(TypedDict, total=False):
 
     type: Literal["LoadBalancer", "NodePort", "ClusterIP"]
     annotations: Mapping[str, Input[str]]
+    load_balancer_class: str | None
+    ip_family_policy: Literal["SingleStack", "PreferDualStack", "RequireDualStack"] | None
     allowed_sources: Input[Sequence[Input[str]]]
     pods: Input[Sequence[Input[str]]]
     management_api: bool

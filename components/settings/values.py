@@ -272,6 +272,17 @@ DnsName = Annotated[
 ]
 """A fully qualified DNS name without the trailing dot."""
 
+ClusterDomain = Annotated[
+    str,
+    StringFormat(
+        r"^([a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?\.)*[a-z]([-a-z0-9]{0,61}[a-z0-9])?$",
+        "a DNS domain in lower case, without a trailing dot; write for example cluster.local",
+        # A broker's host name has up to 71 characters more, and Erlang allows a node name 255.
+        128,
+    ),
+]
+"""The DNS domain of a Kubernetes cluster, which may have a single part."""
+
 ObjectName = Annotated[
     str,
     RabbitMQName(

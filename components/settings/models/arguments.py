@@ -98,7 +98,7 @@ ClusterArguments = create_model(
         "checks beforehand that its source lets them in.",
     ),
     **take_fields(Settings, "namespace", "shared_namespace", "tls", "mesh", "accept_loss"),
-    **take_fields(ExistingRegion, "advertise", "management"),
+    **take_fields(ExistingRegion, "advertise", "management", "existing_namespace"),
     **take_fields(Topology, "password_generations"),
     **take_fields_except(Broker),
 )

@@ -41,6 +41,8 @@ from warren.components.settings.validation.model import Finding, Model
 from warren.components.settings.validation.suggestions import suggest_similar
 from warren.components.settings.values import (
     Bytes,
+    Cidr,
+    ClusterDomain,
     Cores,
     ObjectRef,
     Seconds,
@@ -77,6 +79,8 @@ GLOBAL_QOS_HAZARD = (
 
 DEFAULT_WAL_BYTES = 512 * 2**20
 """RabbitMQ's default size of the write-ahead log of quorum queues."""
+
+DEFAULT_CLUSTER_DOMAIN = "cluster.local"
 
 _LOG_FORMATTER = "log.console.formatter"
 
@@ -156,6 +160,17 @@ class Broker(Model):
         description="NetworkPolicies that deny all traffic in the namespace except what the brokers need. "
         "Turn them off only if another tool writes them. They have no effect if the cluster's "
         "network plugin does not enforce them.",
+    )
+    resolvers: list[Cidr] = Field(
+        default_factory=list[str],
+        description="Address ranges (CIDR) of DNS servers that the network policies let pods query, in "
+        "addition to pods in kube-system and 169.254.0.0/16. EKS Auto Mode needs the cluster's DNS address "
+        "here, such as 172.20.0.10/32.",
+    )
+    cluster_domain: ClusterDomain = Field(
+        default=DEFAULT_CLUSTER_DOMAIN,
+        description="DNS domain of the Kubernetes cluster. It is part of the brokers' node names, so brokers "
+        "that have run under one domain can't read their data under another.",
     )
     drain_timeout: Seconds = Field(
         default="10m",

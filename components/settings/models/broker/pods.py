@@ -1,4 +1,4 @@
-"""Settings of all pods of a region: annotations, labels, environment, user and groups."""
+"""Settings of all pods of a region: annotations, labels, environment, CPU limit, user and groups."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from typing import Annotated, Any, Literal
 from pydantic import Field, ValidationInfo, WrapValidator
 
 from warren.components.settings.validation.model import Finding, Model
-from warren.components.settings.values import LabelKey, LabelValue, ObjectRef, StringFormat
+from warren.components.settings.values import Cores, LabelKey, LabelValue, ObjectRef, StringFormat
 
 _OWN_PREFIXES = ("warren/", "warren.dev/")
 
@@ -132,6 +132,11 @@ class Pods(Model):
     env: dict[_Name, Annotated[str | VariableSource, WrapValidator(_parse_variable)]] = Field(
         default_factory=dict,
         description="Environment variables of every container: a value, or where to read it.",
+    )
+    cpu_limit: Cores | None = Field(
+        default=None,
+        description="CPU limit of every container except RabbitMQ's, which has resources.cpu_limit. A quota "
+        "on limits.cpu needs both. A container that requests more gets its request as its limit.",
     )
     security_context: Annotated[
         Literal["image", "platform"] | SecurityContext, WrapValidator(_parse_security_context)

@@ -47,6 +47,16 @@ class Service(Model):
         default_factory=dict,
         description="Annotations of the Service, in addition to those that the region's cloud needs.",
     )
+    load_balancer_class: LabelKey | None = Field(
+        default=None,
+        description="`loadBalancerClass` of the Service, and of the name servers' Service; the cluster's "
+        "default load balancer if left out. A change replaces the load balancer and its address.",
+    )
+    ip_family_policy: Literal["SingleStack", "PreferDualStack", "RequireDualStack"] | None = Field(
+        default=None,
+        description="`ipFamilyPolicy` of the Service, and of the name servers' Service; SingleStack if left "
+        "out.",
+    )
     allowed_sources: CidrInputs = Field(
         default_factory=list,
         description="Address ranges (CIDR) that clients connect from. If empty, only the other regions may "

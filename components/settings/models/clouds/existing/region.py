@@ -34,6 +34,11 @@ class ExistingRegion(RegionBase):
         description="Path of the kubeconfig, relative to the project; $KUBECONFIG or ~/.kube/config by "
         "default.",
     )
+    existing_namespace: bool = Field(
+        default=False,
+        description="Whether the namespace exists already. warren then neither creates, labels nor deletes "
+        "the namespace, and needs no right outside it.",
+    )
     storage_class: StorageClass = Field(default_factory=StorageClass, description="Broker volumes.")
     egress: CidrInputs = Field(
         default_factory=list,
