@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from warren.lab.identity import RegionAddresses
+from warren.lab.identity import RegionAddresses, read_cluster_domain
 
 MAX_SOCKET_PATH_LENGTH = 107
 """The path of a Unix socket may have this many characters."""
@@ -141,7 +141,7 @@ def kubelet_config(place: RegionAddresses, paths: RegionPaths) -> str:
         "port": 10250,
         "readOnlyPort": 0,
         "clusterDNS": [place.dns_ip],
-        "clusterDomain": "cluster.local",
+        "clusterDomain": read_cluster_domain(),
         "resolvConf": f"{paths.run}/resolv.conf",
         "authentication": {
             "anonymous": {"enabled": False},

@@ -8,12 +8,20 @@ from __future__ import annotations
 
 import hashlib
 import ipaddress
+import os
 from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
 MAX_REGIONS = 8
 """The address plan has room for this many regions."""
+
+DOMAIN_VARIABLE = "WARREN_LAB_CLUSTER_DOMAIN"
+
+
+def read_cluster_domain() -> str:
+    """Returns the DNS domain of the regions' clusters."""
+    return os.environ.get(DOMAIN_VARIABLE) or "cluster.local"
 
 
 @dataclass(frozen=True)

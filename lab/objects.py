@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from typing import Any
 
-from warren.lab.identity import RegionAddresses
+from warren.lab.identity import RegionAddresses, read_cluster_domain
 
 COREFILE = """.:53 {
   errors
   health :8080
   ready :8181
-  kubernetes cluster.local in-addr.arpa {
+  kubernetes DOMAIN in-addr.arpa {
     pods insecure
     ttl 5
   }
@@ -113,7 +113,8 @@ def _dns_objects(place: RegionAddresses) -> list[dict[str, Any]]:
             "roleRef": {"apiGroup": rbac, "kind": "ClusterRole", "name": "lab:coredns"},
             "subjects": [{"kind": "ServiceAccount", "name": "coredns", "namespace": "kube-system"}],
         },
-        coredns_object("ConfigMap") | {"data": {"Corefile": COREFILE}},
+        coredns_object("ConfigMap")
+        | {"data": {"Corefile": COREFILE.replace("DOMAIN", read_cluster_domain())}},
         coredns_object("Deployment", "apps/v1")
         | {
             "spec": {

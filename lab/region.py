@@ -26,7 +26,7 @@ from warren.lab import (
 from warren.lab.apiserver import ApiServer
 from warren.lab.configuration import RegionPaths
 from warren.lab.errors import LabError, wait_for
-from warren.lab.identity import RegionAddresses
+from warren.lab.identity import RegionAddresses, read_cluster_domain
 from warren.lab.objects import base_objects
 from warren.lab.parts import Parts, Progress
 from warren.lab.prerequisites import cni_directory
@@ -143,7 +143,7 @@ class LabRegion:
                 "kubernetes",
                 "kubernetes.default",
                 "kubernetes.default.svc",
-                "kubernetes.default.svc.cluster.local",
+                f"kubernetes.default.svc.{read_cluster_domain()}",
             ],
             addresses=["127.0.0.1", place.node_ip, place.api_service_ip],
         )
@@ -285,7 +285,9 @@ class LabRegion:
 
         def is_dns_ready() -> bool:
             return network.can_resolve(
-                self.place.namespace_name, self.place.dns_ip, "kubernetes.default.svc.cluster.local"
+                self.place.namespace_name,
+                self.place.dns_ip,
+                f"kubernetes.default.svc.{read_cluster_domain()}",
             )
 
         self._wait_for_part("kubelet", is_node_ready, 90, description="the node to be Ready")
