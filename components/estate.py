@@ -202,7 +202,11 @@ class Estate(pulumi.ComponentResource):
             self.naming = self._create_naming()
             if self.naming and has_name_servers:
                 later.resolve(stack.name_servers, self.naming.name_servers)
-            later.resolve(stack.outputs_copy, encode_public_outputs(self._build_public_outputs()))
+            copy = self._build_public_outputs()
+            if self._declared_by:
+                peers = {name: region.peer for name, region in self.regions.items()}
+                copy = replace(copy, client=stack.build_client_outputs(peers))
+            later.resolve(stack.outputs_copy, encode_public_outputs(copy))
         self._add_protection(certificates)
 
     def _create_clusters(

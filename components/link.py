@@ -15,6 +15,7 @@ from warren.components.guards.protection import allow_renewals
 from warren.components.links import federation
 from warren.components.links.assemble import build_link_definitions, describe_link_monitoring
 from warren.components.links.contract import LinkContext, Upstream
+from warren.components.links.stack import build_link_outputs
 from warren.components.rabbitmq.broker.configuration import link_file_path
 from warren.components.rabbitmq.broker.names import BROKER
 from warren.components.rabbitmq.certificates import Certificate, CertificateArgs
@@ -43,6 +44,7 @@ from warren.components.shared.kubernetes.network_rules import (
 from warren.components.shared.kubernetes.uid import read_uid
 from warren.components.shared.link_monitoring import WatchedLink
 from warren.components.shared.pending import Pending
+from warren.components.shared.stack_outputs import serialize_outputs
 from warren.components.state.claims import get_claims
 from warren.components.state.identity import claim_identity
 from warren.components.topology.owned import (
@@ -286,7 +288,9 @@ class Link(pulumi.ComponentResource):
         document = {key: list(items) for key in _SECTIONS if (items := getattr(definitions, key))}
         states = self.watched.watch.states
         awaited = [asdict(state) for state in states if state.region == region and not state.ends]
-        return {**document, "owner": {"shared": self._select_shared(document), "awaited": awaited}}
+        links = [serialize_outputs(build_link_outputs(self.watched, link.vhost))]
+        owner = {"shared": self._select_shared(document), "awaited": awaited, "links": links}
+        return {**document, "owner": owner}
 
 
 class FederationLink(Link):

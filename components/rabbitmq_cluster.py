@@ -151,6 +151,7 @@ class RabbitMQCluster(RegionComponent):
             outputs = stack.build_public_outputs(
                 {region: self.outputs("primary")}, "RabbitMQCluster"
             )
+            outputs = replace(outputs, client=stack.build_client_outputs(peers))
             stack = replace(stack, outputs_copy=encode_public_outputs(outputs))
         self._create_services(stack, peers)
         client = stack.build_client_outputs(peers)

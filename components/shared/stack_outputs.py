@@ -170,12 +170,13 @@ def serialize_outputs(value: Any) -> Any:
 
 def encode_outputs_copy(exported: Mapping[str, Any]) -> str:
     """Encodes the copy of the outputs that each region stores, as base64 of gzip of JSON. Passwords are
-    left out.
+    left out, and so are the client settings of a stack file, which its users' Secrets have.
 
     Args:
         exported: the result of `serialize_outputs`, with all values resolved.
     """
-    without_passwords = {**exported, "users": {}, "operators": {}, "client": None}
+    client = exported.get("client") if exported.get("declared_by") else None
+    without_passwords = {**exported, "users": {}, "operators": {}, "client": client}
     text = json.dumps(without_passwords, sort_keys=True).encode()
     return base64.b64encode(gzip.compress(text, mtime=0)).decode()
 

@@ -70,6 +70,7 @@ class OwnedDefinitionsArgs:
 
     - `shared`: the objects that other owners may declare too, as a document.
     - `awaited`: the `LinkStateProbe`s that must be healthy before the Job ends.
+    - `links`: the `LinkOutputs` that `warren status` watches. The Job ignores them.
     - `operators`: the cluster's own users, who keep their permissions while a vhost stays.
     - `fetched`: `vhost` and `pattern` of the federation queues that go when no policy of the document
       matches them.
