@@ -989,6 +989,7 @@ class ManagementIngressArgs(TypedDict, total=False):
     tls_secret: Required[str]
     allowed_sources: Required[Input[Sequence[Input[str]]]]
     annotations: Mapping[str, str]
+    sources_enforced_by: Literal["ingress-nginx", "own"] | None
 
 
 class MeshArgs(TypedDict, total=False):
@@ -1404,7 +1405,7 @@ class TolerationArgs(TypedDict, total=False):
 
 class TopicPermissionArgs(TypedDict, total=False):
     """Regular expressions on the routing keys that a user may use with a topic exchange, in addition to
-    its permissions."""
+    its permissions. RabbitMQ replaces `{username}`, `{vhost}` and, for MQTT, `{client_id}` in them."""
 
     write: str
     read: str

@@ -179,11 +179,15 @@ def _require_ipv4(value: str) -> str:
     return value
 
 
-def _validate_regex(value: str) -> str:
-    reason = find_pattern_error(value)
+def _validate_regex(value: str, *, has_variables: bool = False) -> str:
+    reason = find_pattern_error(value, has_variables=has_variables)
     if reason is not None:
         raise ValueError(reason)
     return value
+
+
+def _validate_topic_regex(value: str) -> str:
+    return _validate_regex(value, has_variables=True)
 
 
 Scalar = Annotated[str | int | float | bool, BeforeValidator(_require_scalar)]
@@ -248,6 +252,9 @@ Ipv4Cidr = Annotated[Cidr, AfterValidator(_require_ipv4)]
 
 Regex = Annotated[str, StringConstraints(min_length=1), AfterValidator(_validate_regex)]
 """A regular expression that RabbitMQ (PCRE) and Python read alike (`rabbitmq/patterns.py`)."""
+
+TopicRegex = Annotated[str, StringConstraints(min_length=1), AfterValidator(_validate_topic_regex)]
+"""A `Regex` that may have RabbitMQ's variables, such as `{username}`."""
 
 Label = Annotated[
     str,

@@ -1,4 +1,4 @@
-"""Access from outside: Kubernetes Services, and the clouds' firewalls."""
+"""Access from outside: Kubernetes Services and Ingresses, and the clouds' firewalls."""
 
 from __future__ import annotations
 
@@ -31,6 +31,8 @@ PRIVATE_PORTS = {
 PUBLIC_PORTS = (5671, 15682)
 """AMQPS, and the page /primary of a fenced region."""
 
+_NGINX = "nginx.ingress.kubernetes.io"
+
 
 def _check_exposed_ports(resource: RegisteredResource, _: bool) -> Iterator[str]:
     if value_at(resource.inputs, "spec.type") not in {"LoadBalancer", "NodePort"}:
@@ -53,6 +55,31 @@ def _check_source_ranges(resource: RegisteredResource, _: bool) -> Iterator[str]
         yield "the load balancer has no source ranges, so it is open to the public internet"
     if public := find_public_ranges(as_strings(ranges)):
         yield f"the load balancer is open to {', '.join(public)}"
+
+
+def _check_ingress_sources(resource: RegisteredResource, _: bool) -> Iterator[str]:
+    labels = as_mappings(value_at(resource.inputs, "metadata.labels"))
+    if not any(item.get("app.kubernetes.io/component") == "broker" for item in labels):
+        return  # A program's other Ingresses have no `allowed_sources`.
+    given = value_at(resource.inputs, "metadata.annotations")
+    ingress_class = value_at(resource.inputs, "spec.ingressClassName")
+    if is_unknown(given) or is_unknown(ingress_class):
+        return
+    annotations = next(iter(as_mappings(given)), {})
+    enforcer = annotations.get("warren.dev/sources-enforced-by")
+    if enforcer == "own":
+        return
+    if enforcer is None and "nginx" not in str(ingress_class):
+        yield f"the ingress class {ingress_class} is not known to enforce the source ranges"
+        return
+    keys = (f"{_NGINX}/{name}-source-range" for name in ("whitelist", "allowlist"))
+    lists = [str(annotations[key]).replace(",", " ").split() for key in keys if key in annotations]
+    if not lists or not all(lists):
+        yield "the Ingress has no source ranges"
+    for public in filter(None, map(find_public_ranges, lists)):
+        yield f"the Ingress is open to {', '.join(public)}"
+    if annotations.get(f"{_NGINX}/satisfy") == "any":
+        yield "with satisfy: any, the Ingress admits clients from outside its source ranges"
 
 
 def _is_single_public_port(first: int | None, last: int | None) -> bool:
@@ -136,6 +163,15 @@ RULES = (
         "Set broker.service.allowed_sources to the clients' ranges.",
         ("kubernetes:core/v1:Service",),
         _check_source_ranges,
+    ),
+    Rule(
+        "sources-enforced",
+        "mandatory",
+        "Something enforces the source ranges of the management UI's Ingress.",
+        "Use ingress-nginx without annotations that widen allowed_sources, or give the ranges to your "
+        "controller and set management.sources_enforced_by: own.",
+        ("kubernetes:networking.k8s.io/v1:Ingress",),
+        _check_ingress_sources,
     ),
     Rule(
         "aws-security-group-closed",

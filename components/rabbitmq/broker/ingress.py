@@ -51,7 +51,11 @@ class ManagementIngress(pulumi.ComponentResource):
                 name=f"{names.name}-management",
                 namespace=names.namespace,
                 labels=dict(args.labels),
-                annotations={**build_nginx_annotations(args), **settings.annotations},
+                annotations={
+                    **build_nginx_annotations(args),
+                    **_name_enforcer(settings),
+                    **settings.annotations,
+                },
             ),
             spec=networking.v1.IngressSpecArgs(
                 ingress_class_name=settings.ingress_class,
@@ -108,3 +112,11 @@ def build_nginx_annotations(args: ManagementIngressArgs) -> dict[str, pulumi.Inp
         result[f"{_NGINX}/proxy-ssl-secret"] = args.certificate_authority
         result[f"{_NGINX}/proxy-ssl-verify"] = "on"
     return result
+
+
+def _name_enforcer(settings: Settings) -> dict[str, str]:
+    """Returns the annotation that tells the policies what enforces the ranges, unless the class does."""
+    is_evident = settings.enforcer == "ingress-nginx" and "nginx" in settings.ingress_class
+    if settings.enforcer is None or is_evident:
+        return {}
+    return {"warren.dev/sources-enforced-by": settings.enforcer}

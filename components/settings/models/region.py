@@ -23,6 +23,11 @@ from warren.components.settings.values import (
 )
 from warren.components.shared.pending import AcceptsOutput
 
+_OTHER_CONTROLLERS = re.compile(
+    r"traefik|haproxy|contour|kong|istio|cilium|openshift|apisix|gateway|tailscale|\b(alb|gce)\b"
+)
+"""Matches the usual class names of ingress controllers that ignore ingress-nginx's annotations."""
+
 
 class ManagementIngress(Model):
     """An Ingress for RabbitMQ's management UI, with TLS and from the given address ranges only."""
@@ -42,6 +47,21 @@ class ManagementIngress(Model):
     annotations: dict[LabelKey, str] = Field(
         default_factory=dict, description="Additional annotations; they override warren's."
     )
+    sources_enforced_by: Literal["ingress-nginx", "own"] | None = Field(
+        default=None,
+        description="What enforces allowed_sources. ingress-nginx: warren's annotations, which only that "
+        "controller reads; the default if `nginx` is in the name of the class or of the controller's "
+        "namespace. own: you have given the ranges to another controller, or to a firewall in front of it.",
+    )
+
+    @property
+    def enforcer(self) -> str | None:
+        """What enforces `allowed_sources`; None if nothing is known to."""
+        is_nginx = "nginx" in self.ingress_class or (
+            "nginx" in self.controller_namespace
+            and not _OTHER_CONTROLLERS.search(self.ingress_class)
+        )
+        return self.sources_enforced_by or ("ingress-nginx" if is_nginx else None)
 
     def find_errors(self) -> Iterator[Finding]:
         """Reports ranges that are open to everybody."""

@@ -36,21 +36,32 @@ MAX_EXPANDED_LENGTH = 30_000
 _SET = 16
 """Characters that a set in brackets counts for: PCRE stores 32 bytes for each."""
 
+TOPIC_VARIABLES = ("{username}", "{vhost}", "{client_id}")
+"""RabbitMQ replaces these texts in a topic permission before each match (`expand_topic_permission/2` of
+`rabbit_auth_backend_internal`). Only MQTT connections have a client ID."""
+
+_VARIABLE = "|".join(map(re.escape, TOPIC_VARIABLES))
+
 _PART = re.compile(
     r"(?P<escape>\\.)"
     r"|(?P<set>\[\^?\]?(?:\\.|[^\]\\])*\])"
     r"|(?P<open>\((?:\?(?:[:=!>]|<[=!]|[ims]+[:)])?)?)"
     r"|(?P<close>\))"
     r"|(?P<count>\{(?P<least>\d+)(?:,(?P<most>\d*))?\})"
+    rf"|(?P<variable>{_VARIABLE})"
     r"|.",
     re.DOTALL,
 )
 
 
-def find_pattern_error(pattern: str) -> str | None:
-    """Returns why a pattern is refused, and what to write; None if it is valid."""
+def find_pattern_error(pattern: str, *, has_variables: bool = False) -> str | None:
+    """Returns why a pattern is refused, and what to write; None if it is valid.
+
+    Args:
+        has_variables: whether it is a topic permission, which may have `TOPIC_VARIABLES`.
+    """
     shown = f"'{pattern}'" if len(pattern) <= 60 else f"'{pattern[:60]}...'"
-    reason = next(_find_unportable_syntax(pattern), None)
+    reason = next(_find_unportable_syntax(pattern, has_variables=has_variables), None)
     if reason is not None:
         return f"{shown} {reason}"
     size = len(pattern.encode())
@@ -76,7 +87,7 @@ def find_pattern_error(pattern: str) -> str | None:
     return None
 
 
-def _find_unportable_syntax(pattern: str) -> Iterator[str]:
+def _find_unportable_syntax(pattern: str, *, has_variables: bool) -> Iterator[str]:
     """Yields syntax that the engines read differently, and patterns that exceed their limits."""
     for part in _PART.finditer(pattern):
         text = part[0]
@@ -89,6 +100,16 @@ def _find_unportable_syntax(pattern: str) -> Iterator[str]:
             yield (
                 f"has the escape {text}, which RabbitMQ reads differently; write the character "
                 "itself"
+            )
+        elif part["variable"] and not has_variables:
+            yield (
+                f"has {text}, which RabbitMQ replaces only in topic permissions; write the name "
+                "itself"
+            )
+        elif text == "{" and has_variables:
+            yield (
+                "has a brace that is neither a variable nor a quantifier; write one of "
+                f"{', '.join(TOPIC_VARIABLES)}, or {{2,5}} for a quantifier, or [{{] for a brace"
             )
         elif text == "{":
             yield (
@@ -103,6 +124,13 @@ def _find_unportable_syntax(pattern: str) -> Iterator[str]:
         elif part["count"] and _repetition_count(part) > MAX_REPETITIONS:
             yield f"repeats more than {MAX_REPETITIONS} times, the maximum length of a name; write * or +"
     yield from _find_size_errors(pattern)
+
+
+def find_escaped_variable(pattern: str) -> str | None:
+    """Returns a variable that a topic permission has behind a backslash, where it does not work."""
+    escaped = (part for part in _PART.finditer(pattern) if part[0] == "\\{")
+    rests = (pattern[part.start() + 1 :].replace("\\}", "}") for part in escaped)
+    return next((name for rest in rests for name in TOPIC_VARIABLES if rest.startswith(name)), None)
 
 
 def _repetition_count(part: re.Match[str]) -> int:

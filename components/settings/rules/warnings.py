@@ -18,6 +18,10 @@ from warren.components.settings.rules.maintenance_windows import list_window_war
 from warren.components.settings.rules.monitoring import list_monitoring_warnings
 from warren.components.settings.rules.primary_links import list_failover_warnings
 from warren.components.settings.rules.protection import list_protection_warnings
+from warren.components.settings.rules.restrictions import (
+    list_restriction_warnings,
+    list_user_warnings,
+)
 from warren.components.settings.rules.synchronous import list_synchronous_warnings
 from warren.components.settings.rules.tested_series import list_series_warnings
 from warren.components.settings.validation.model import format_key_path, prefix_findings
@@ -40,6 +44,8 @@ def list_warnings(settings: Settings) -> list[str]:
         *list_window_warnings(settings),
         *list_monitoring_warnings(settings),
         *list_external_warnings(settings),
+        *list_restriction_warnings(settings),
+        *list_user_warnings(settings.topology.users),
     ]
     for name, region in settings.regions.items():
         own = prefix_findings(("regions", name), region.find_warnings())
@@ -54,8 +60,8 @@ def list_warnings(settings: Settings) -> list[str]:
 
 
 def list_topology_warnings(topology: Topology) -> list[str]:
-    """Returns those of the warnings that concern the vhosts alone."""
-    return list(list_unknown_argument_warnings(topology.vhosts))
+    """Returns those of the warnings that concern the topology alone."""
+    return [*list_unknown_argument_warnings(topology.vhosts), *list_user_warnings(topology.users)]
 
 
 def _list_backup_warnings(settings: Settings) -> Iterator[str]:

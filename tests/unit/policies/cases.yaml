@@ -105,6 +105,17 @@ sources-named:
     spec.ports: [[{ port: 5671.0, targetPort: amqps }]]
     spec.loadBalancerSourceRanges:
       [[198.51.100.0/24], null, [0.0.0.0/0], [0.0.0.0/1, 128.0.0.0/1], ["2000::/3"]]
+sources-enforced:
+  kubernetes:networking.k8s.io/v1:Ingress:
+    metadata.labels: [*labels]
+    spec.ingressClassName: [nginx, traefik, null]
+    metadata.annotations:
+      - &ranges { nginx.ingress.kubernetes.io/whitelist-source-range: "192.0.2.0/24,198.51.100.0/24" }
+      - null
+      - { nginx.ingress.kubernetes.io/whitelist-source-range: "" }
+      - { nginx.ingress.kubernetes.io/whitelist-source-range: "0.0.0.0/1, 128.0.0.0/1" }
+      - { <<: *ranges, nginx.ingress.kubernetes.io/allowlist-source-range: 0.0.0.0/0 }
+      - { <<: *ranges, nginx.ingress.kubernetes.io/satisfy: any }
 storage-class-encrypted:
   kubernetes:storage.k8s.io/v1:StorageClass:
     provisioner: [ebs.csi.aws.com, disk.csi.azure.com, pd.csi.storage.gke.io]

@@ -93,6 +93,6 @@ def add_ingress_to_regions(management: JsonObject, values: JsonObject, notes: No
         if "nginx" not in str(settings.get("ingress_class", "nginx")):
             notes.add_change(
                 (*loc, "ingress_class"),
-                "only ingress-nginx enforces allowed_sources; add your controller's annotations for them, "
-                "and for HTTPS to the brokers",
+                "only ingress-nginx enforces allowed_sources; give the ranges to your controller, configure "
+                "its HTTPS to the brokers, and write sources_enforced_by: own: docs/security.md",
             )

@@ -12,7 +12,7 @@ from pydantic import Field
 
 from warren.components.settings.rabbitmq.patterns import matches_pattern
 from warren.components.settings.validation.model import Finding, Model
-from warren.components.settings.values import Regex
+from warren.components.settings.values import Regex, TopicRegex
 
 NOTHING = "^$"
 
@@ -51,12 +51,12 @@ class Permission(Model):
 
 class TopicPermission(Model):
     """Regular expressions on the routing keys that a user may use with a topic exchange, in addition to its
-    permissions."""
+    permissions. RabbitMQ replaces `{username}`, `{vhost}` and, for MQTT, `{client_id}` in them."""
 
-    write: Regex = Field(
+    write: TopicRegex = Field(
         default=".*", description="Routing keys that it may publish with; all by default."
     )
-    read: Regex = Field(
+    read: TopicRegex = Field(
         default=".*", description="Routing keys that it may bind with; all by default."
     )
 

@@ -1,0 +1,102 @@
+"""Warnings about restrictions that are written, and that nothing enforces.
+
+They are no errors, since stacks that run have them. The policies refuse an Ingress that is open.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from warren.components.settings.models.broker.broker import Broker
+from warren.components.settings.models.region import ManagementIngress
+from warren.components.settings.models.stack import Settings
+from warren.components.settings.models.topology.users import User
+from warren.components.settings.rabbitmq.patterns import find_escaped_variable
+from warren.components.settings.validation.model import Finding, format_key_path, prefix_findings
+from warren.components.settings.validation.open_ranges import is_public
+
+_NGINX = "nginx.ingress.kubernetes.io"
+
+_SECURITY_GROUPS = "service.beta.kubernetes.io/aws-load-balancer-security-groups"
+"""Replaces the security group that the AWS Load Balancer Controller makes of the source ranges."""
+
+
+def list_restriction_warnings(settings: Settings) -> Iterator[str]:
+    """Yields the warnings about the regions' address ranges."""
+    for name, region in settings.regions.items():
+        findings = [*prefix_findings(("broker", "service"), _find_open_service(region.broker))]
+        if region.management is not None:
+            findings += prefix_findings(("management",), _find_open_ingress(region.management))
+        for loc, text in findings:
+            yield f"{format_key_path(('regions', name, *loc))}: {text}"
+
+
+def list_user_warnings(users: Mapping[str, User]) -> Iterator[str]:
+    """Yields the warnings about users' rights."""
+    for name, user in users.items():
+        for loc, text in prefix_findings(("topology", "users", name), _find_void_rights(user)):
+            yield f"{format_key_path(loc)}: {text}"
+
+
+def _find_open_service(broker: Broker) -> Iterator[Finding]:
+    service = broker.service
+    is_balanced = service.type == "LoadBalancer"
+    if (
+        not service.allowed_sources
+        or is_public(service.allowed_sources)
+        or (is_balanced and _SECURITY_GROUPS not in service.annotations)
+        or (broker.network_policies and service.external_traffic_policy == "Local")
+    ):
+        return
+    why = (
+        f"the load balancer ignores the ranges beside the annotation {_SECURITY_GROUPS}"
+        if is_balanced
+        else f"a Service of type {service.type} has no source ranges"
+    )
+    yield (
+        "allowed_sources",
+        f"nothing enforces these ranges: {why}, and network policies check them only with "
+        "network_policies: true and external_traffic_policy: Local. Write both, or give the ranges to "
+        "your firewall",
+    )
+
+
+def _find_open_ingress(ingress: ManagementIngress) -> Iterator[Finding]:
+    if ingress.enforcer is None:
+        yield (
+            "allowed_sources",
+            "nothing enforces these ranges: only ingress-nginx reads warren's annotations, and the class "
+            f"is {ingress.ingress_class}. Give the ranges to your controller, and write "
+            "sources_enforced_by: own. If the controller is ingress-nginx, write sources_enforced_by: "
+            "ingress-nginx",
+        )
+    elif ingress.enforcer == "ingress-nginx":
+        for key in (f"{_NGINX}/whitelist-source-range", f"{_NGINX}/allowlist-source-range"):
+            if key in ingress.annotations:
+                yield (
+                    ("annotations", key),
+                    "competes with allowed_sources; remove it, and write its ranges there",
+                )
+        if ingress.annotations.get(f"{_NGINX}/satisfy") == "any":
+            yield (
+                ("annotations", f"{_NGINX}/satisfy"),
+                "lets clients from outside allowed_sources in if they pass another check; write all",
+            )
+
+
+def _find_void_rights(user: User) -> Iterator[Finding]:
+    if user.role == "administrator" and user.vhosts is not None:
+        yield (
+            "vhosts",
+            "does not restrict an administrator, who can give itself permissions in every vhost; remove "
+            "it, or write role: application with tags: [policymaker]",
+        )
+    for vhost, topics in user.topics.items():
+        for exchange, permission in topics.items():
+            for key, pattern in (("write", permission.write), ("read", permission.read)):
+                if variable := find_escaped_variable(pattern):
+                    yield (
+                        ("topics", vhost, exchange, key),
+                        f"with a backslash, {variable} does not match the connection's value; write "
+                        f"{variable} without backslashes",
+                    )
