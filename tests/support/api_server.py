@@ -25,6 +25,7 @@ class ApiServer:
         self.logs: dict[str, str] = {}
         self._version = 0
         self._lock = threading.Lock()
+        self.asked = threading.local()  # `query` of the request that a thread handles
         owner = self
 
         class Handler(JsonHandler):
@@ -32,6 +33,7 @@ class ApiServer:
                 asked = urlsplit(self.path)
                 if asked.path.endswith("/log"):
                     return 200, owner.log(asked.path, asked.query).encode()
+                owner.asked.query = asked.query
                 status, value = owner.handle(self.command, asked.path, body)
                 return status, json.dumps(value).encode()
 

@@ -18,7 +18,7 @@ from warren.cli.common import (
     print_progress,
     print_result,
 )
-from warren.cli.recovery import BreakGlass, Kubeconfig
+from warren.cli.recovery import BreakGlass, Contexts, Kubeconfig, Namespace, parse_access
 from warren.clients.stack.region import LiveRegion, open_cluster, refuse_unknown_regions
 from warren.components.shared.stack_outputs import StackOutputs
 from warren.deploy.outputs import load_outputs
@@ -59,6 +59,8 @@ def backup(
     ] = None,
     stack: StackName = "dev",
     as_json: Json = False,
+    contexts: Contexts = None,
+    namespace: Namespace = None,
     break_glass: BreakGlass = None,
     kubeconfig: Kubeconfig = None,
     engine: EngineName = "auto",
@@ -73,7 +75,8 @@ def backup(
     if action is not Action.VERIFY and (at or scratch_region):
         exit_with_error("--at and --scratch-region belong to `warren backup verify`.", 2)
     directory = cwd.resolve()
-    outputs = load_outputs(directory, stack, engine, break_glass, kubeconfig)
+    access = parse_access(break_glass, kubeconfig, contexts, namespace)
+    outputs = load_outputs(directory, stack, engine, access, [region])
     refuse_unknown_regions(outputs, *filter(None, (region, scratch_region)))
     available = [name for name in outputs.regions if name not in outputs.lost]
     if action is Action.VERIFY:

@@ -20,7 +20,7 @@ from warren.cli.common import (
     print_progress,
     print_result,
 )
-from warren.cli.recovery import BreakGlass, Kubeconfig
+from warren.cli.recovery import BreakGlass, Contexts, Kubeconfig, Namespace, parse_access
 from warren.deploy.outputs import load_outputs
 
 if TYPE_CHECKING:
@@ -41,6 +41,8 @@ def disconnect(
     dry_run: DryRun = False,
     as_json: Json = False,
     engine: EngineName = "auto",
+    contexts: Contexts = None,
+    namespace: Namespace = None,
     break_glass: BreakGlass = None,
     kubeconfig: Kubeconfig = None,
     cwd: Cwd = Path(),
@@ -54,7 +56,8 @@ def disconnect(
     from warren.observe.status.connections import disconnect_user as end_all
 
     directory = cwd.resolve()
-    outputs = load_outputs(directory, stack, engine, break_glass, kubeconfig)
+    access = parse_access(break_glass, kubeconfig, contexts, namespace)
+    outputs = load_outputs(directory, stack, engine, access, regions or ())
     chosen = regions or sorted(outputs.regions.keys() - {*outputs.lost})
     for name in chosen:
         if name not in outputs.regions:

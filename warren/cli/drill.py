@@ -24,10 +24,10 @@ from warren.cli.common import (
 from warren.cli.durations import duration_option
 from warren.cli.procedure import Proposal, confirm_and_run
 from warren.cli.promotion import Force, refuse_blocked
-from warren.cli.recovery import BreakGlass, Kubeconfig
-from warren.cli.roles_file import NO_CHANGE, write_roles
+from warren.cli.recovery import BreakGlass, Contexts, Kubeconfig, Namespace, parse_access
+from warren.cli.roles_file import NO_CHANGE, locate_roles, write_roles
 from warren.components.shared.stack_outputs import StackOutputs
-from warren.deploy.outputs import load_outputs
+from warren.deploy.outputs import load_outputs, load_user
 from warren.errors import WarrenError
 from warren.project.labs import cut_off_region, refuse_regions_outside_lab
 from warren.project.suggestions import suggest_command
@@ -94,6 +94,8 @@ def drill(
     yes: Yes = False,
     as_json: Json = False,
     engine: EngineName = "auto",
+    contexts: Contexts = None,
+    namespace: Namespace = None,
     break_glass: BreakGlass = None,
     kubeconfig: Kubeconfig = None,
     cwd: Cwd = Path(),
@@ -106,7 +108,9 @@ def drill(
     confirmed; 4 failed. Example: warren drill --to west --report drill.html
     """
     directory = cwd.resolve()
-    outputs = load_outputs(directory, stack, engine, break_glass, kubeconfig, user)
+    access = parse_access(break_glass, kubeconfig, contexts, namespace)
+    outputs = load_outputs(directory, stack, engine, access, [to])
+    outputs = load_user(outputs, user, directory, stack, engine)
     vhosts = outputs.client.vhosts.get(user, ()) if outputs.client else ()
     place = ProbeRoute(vhost or next(iter(vhosts), ""), exchange, queue, routing_key, user)
     if lose == (to is not None):
@@ -153,7 +157,7 @@ def drill(
     changed = NO_CHANGE
     if outcome.epoch:
         changed = write_roles(
-            None if break_glass else directory / f"Pulumi.{stack}.yaml",
+            locate_roles(directory, stack, access, outputs),
             *(outcome.primary, "", outcome.epoch),
             keep=keep_file,
             there=preflight.source,

@@ -15,7 +15,8 @@ from warren.cli.promotion import (
     Without,
     run_planned_promotion,
 )
-from warren.cli.recovery import BreakGlass, Kubeconfig
+from warren.cli.recovery import BreakGlass, Contexts, Kubeconfig, Namespace, parse_access
+from warren.cli.roles_file import locate_roles
 from warren.deploy.outputs import load_outputs
 from warren.recover.promotion.failback import Failback
 
@@ -34,6 +35,8 @@ def failback(
     yes: Yes = False,
     as_json: Json = False,
     engine: EngineName = "auto",
+    contexts: Contexts = None,
+    namespace: Namespace = None,
     break_glass: BreakGlass = None,
     kubeconfig: Kubeconfig = None,
     cwd: Cwd = Path(),
@@ -46,8 +49,9 @@ def failback(
     blocked; 2 invalid arguments, or not confirmed. Example: warren failback --to east
     """
     directory = cwd.resolve()
-    outputs = load_outputs(directory, stack, engine, break_glass, kubeconfig)
-    file = None if break_glass else directory / f"Pulumi.{stack}.yaml"
+    access = parse_access(break_glass, kubeconfig, contexts, namespace)
+    outputs = load_outputs(directory, stack, engine, access, [to], without or ())
+    file = locate_roles(directory, stack, access, outputs)
     run_planned_promotion(
         Failback(outputs, to, directory, without or (), keep_leftovers=keep_leftovers),
         PromotionOptions(to, file, margin, force, keep_file, dry_run, yes, as_json),

@@ -25,8 +25,8 @@ from warren.cli.common import (
 )
 from warren.cli.procedure import Proposal, confirm_and_run
 from warren.cli.promotion import PromotionOptions, report_done_and_write_roles, run_promotion
-from warren.cli.recovery import BreakGlass, Kubeconfig
-from warren.cli.roles_file import declare_roles, write_roles
+from warren.cli.recovery import BreakGlass, Contexts, Kubeconfig, Namespace, parse_access
+from warren.cli.roles_file import declare_roles, locate_roles, write_roles
 from warren.clients.stack.region import retry_while_silent
 from warren.deploy.outputs import load_declared_roles, load_outputs
 from warren.errors import WarrenError
@@ -75,13 +75,15 @@ def failover(
         typer.Option(
             "--file-only",
             help="Only write the new roles into the stack file, with an epoch above the surviving regions'. "
-            "The next `pulumi up` fails over.",
+            "The next `pulumi up` fails over. For a program of your own, print them.",
         ),
     ] = False,
     dry_run: DryRun = False,
     yes: Yes = False,
     as_json: Json = False,
     engine: EngineName = "auto",
+    contexts: Contexts = None,
+    namespace: Namespace = None,
     break_glass: BreakGlass = None,
     kubeconfig: Kubeconfig = None,
     cwd: Cwd = Path(),
@@ -101,21 +103,21 @@ def failover(
             2,
         )
     directory = cwd.resolve()
-    outputs = load_outputs(directory, stack, engine, break_glass, kubeconfig)
+    access = parse_access(break_glass, kubeconfig, contexts, namespace)
+    outputs = load_outputs(directory, stack, engine, access, [to], [lost, *(without or ())])
     print_progress(f"checking {to}; {lost} is not contacted")
     promotion = retry_while_silent(
         lambda: Failover(outputs, to, lost, directory, without or ()), print_progress
     )
-    declared = load_declared_roles(directory, stack, break_glass)
+    file = locate_roles(directory, stack, access, outputs)
+    declared = load_declared_roles(file if isinstance(file, Path) else None)
     choice = declared.without_standby if declared else None
     preflight = retry_while_silent(partial(promotion.run_preflight, choice), print_progress)
     if file_only:
-        stack_file = directory / f"Pulumi.{stack}.yaml"
-        print_result(declare_roles(stack_file, to, lost, preflight.epoch, dry_run=dry_run))
+        print_result(declare_roles(file, to, lost, preflight.epoch, dry_run=dry_run))
         return
     procedure = promotion.plan(preflight, round(margin * 1000), order=order)
     document = {"schema": SCHEMA, "to": to, "lost": lost, **preflight.to_json()}
-    file = None if break_glass else directory / f"Pulumi.{stack}.yaml"
     options = PromotionOptions(to, file, margin, force, keep_file, dry_run, yes, as_json)
     unfinished = promotion.has_unfinished_run()
     # Where each region serves traffic of its own, this is how one is taken out of service too.

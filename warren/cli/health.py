@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from pathlib import Path
 from typing import Annotated
 
@@ -17,8 +18,12 @@ from warren.cli.common import (
     print_result,
 )
 from warren.cli.files import refuse_unwritable, write_result_file
-from warren.cli.recovery import BreakGlass, Kubeconfig
-from warren.deploy.outputs import load_declared_roles, load_outputs
+from warren.cli.recovery import BreakGlass, Contexts, Kubeconfig, Namespace, parse_access
+from warren.cli.status import fetch_deployed_status
+from warren.components.shared.stack_outputs import StackOutputs
+from warren.deploy.discovery import Program
+from warren.deploy.outputs import load_program
+from warren.errors import WarrenError
 
 
 def health(
@@ -33,28 +38,34 @@ def health(
     stack: StackName = "dev",
     as_json: Json = False,
     engine: EngineName = "auto",
+    contexts: Contexts = None,
+    namespace: Namespace = None,
     break_glass: BreakGlass = None,
     kubeconfig: Kubeconfig = None,
     cwd: Cwd = Path(),
 ) -> None:
     """Check every broker and the Kubernetes objects around them, and show the remedy for each finding.
 
-    Exit codes: 0 no findings; 1 findings; 2 invalid arguments; 3 no broker answers, or not up.
-    Example: warren health --stack prod --support support.tar.gz
+    Exit codes: 0 no findings; 1 findings; 2 invalid arguments, or no access; 3 no broker answers, or not
+    up. Example: warren health --stack prod --support support.tar.gz
     """
-    from warren.clients.stack.region import ask_regions, refuse_unknown_regions
+    from warren.clients.stack.region import ask_regions
     from warren.observe.health.bundle import build_bundle
     from warren.observe.health.findings import Health
     from warren.observe.health.survey import HealthSurvey, skip_lost_region
-    from warren.observe.status.status import fetch_status
 
     refuse_unwritable(support, "--support")
     directory = cwd.resolve()
-    outputs = load_outputs(directory, stack, engine, break_glass, kubeconfig)
-    names = [region] if region else sorted(outputs.regions)
-    refuse_unknown_regions(outputs, *names)
+    access = parse_access(break_glass, kubeconfig, contexts, namespace)
+    program = load_program(directory, stack, engine, access)
+    if program.unread:
+        raise next(iter(program.unread.values()))
+    regions = _index_regions(program, region)
+    names = sorted(regions)
     surveys = {
-        name: HealthSurvey(outputs, name) for name in names if region or name not in outputs.lost
+        label: HealthSurvey(outputs, name, label)
+        for label, (outputs, name) in sorted(regions.items())
+        if region or name not in outputs.lost
     }
     print_progress(f"checking {', '.join(surveys)}")
     checked, errors = ask_regions(list(surveys), lambda name: surveys[name].run_checks(directory))
@@ -67,11 +78,26 @@ def health(
         print_result(str(result))
     if support is not None:
         print_progress("collecting the support bundle")
-        roles = load_declared_roles(directory, stack, break_glass)
-        status = fetch_status("" if break_glass else stack, outputs, directory, roles).to_json()
+        status = fetch_deployed_status(program, directory, stack, access).to_json()
         write_result_file(
             support,
-            build_bundle(outputs, result, list(surveys.values()), status, print_progress),
+            build_bundle(program.stacks[0], result, list(surveys.values()), status, print_progress),
             "--support",
         )
-    raise typer.Exit({"healthy": 0, "degraded": 1, "down": 3}[result.verdict])
+    raise typer.Exit({"healthy": 0, "degraded": 1, "unknown": 2, "down": 3}[result.verdict])
+
+
+def _index_regions(
+    program: Program, region: str | None
+) -> dict[str, tuple[StackOutputs[str], str]]:
+    """Returns the regions to check with their stacks; by their clusters' names where several share one."""
+    regions = [(stack, name) for stack in program.stacks for name in stack.regions]
+    counts = Counter(name for _, name in regions)
+    if region is not None and region not in counts:
+        names = ", ".join(sorted(counts))
+        raise WarrenError(f"There is no region '{region}'.", f"Regions: {names}.", 2)
+    return {
+        stack.regions[name].cluster_name if counts[name] > 1 else name: (stack, name)
+        for stack, name in regions
+        if region in (None, name)
+    }

@@ -17,8 +17,9 @@ from warren.cli.common import (
     print_progress,
     print_result,
 )
-from warren.cli.recovery import BreakGlass, Kubeconfig
-from warren.deploy.outputs import load_outputs
+from warren.cli.recovery import BreakGlass, Contexts, Kubeconfig, Namespace, parse_access
+from warren.deploy.discovery import select_stack
+from warren.deploy.outputs import load_program
 from warren.recover.journal.history import format_history, read_history
 
 SCHEMA = "warren.history/1"
@@ -32,6 +33,8 @@ def history(
     ] = None,
     as_json: Json = False,
     engine: EngineName = "auto",
+    contexts: Contexts = None,
+    namespace: Namespace = None,
     break_glass: BreakGlass = None,
     kubeconfig: Kubeconfig = None,
     cwd: Cwd = Path(),
@@ -41,7 +44,11 @@ def history(
     Exit codes: 0 success; 1 no region answers; 2 invalid arguments. Example: warren history --stack prod
     """
     directory = cwd.resolve()
-    outputs = load_outputs(directory, stack, engine, break_glass, kubeconfig)
+    access = parse_access(break_glass, kubeconfig, contexts, namespace)
+    program = load_program(directory, stack, engine, access, without or (), is_whole=False)
+    # A cluster without a standby has no promotions, so any one of them answers for all.
+    has_standby = any(len(one.regions) > 1 for one in program.stacks)
+    outputs = select_stack(program) if has_standby else program.stacks[0]
     journals = read_history(outputs, without or [], directory)
     for text in journals.silent:
         print_progress(text)

@@ -22,6 +22,7 @@ from warren.cli.common import (
 )
 from warren.cli.durations import duration_option
 from warren.cli.files import refuse_unwritable, write_result_file
+from warren.clients.stack.records import Access
 from warren.deploy.outputs import load_outputs
 from warren.observe.load.profiles import PROFILES
 from warren.project.stopping import INTERRUPTED, Stop, stop_on_signals
@@ -88,7 +89,7 @@ def load(
         consumers=consumers,
     )
     refuse_unwritable(report_file, "--report")
-    outputs = load_outputs(cwd.resolve(), stack, engine)
+    outputs = load_outputs(cwd.resolve(), stack, engine, Access(), [region])
     name = region or outputs.primary
     if not wanted.rate:
         does = f"--rate 0 saturates the brokers of {name}, which slows their applications"

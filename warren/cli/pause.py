@@ -14,7 +14,7 @@ from warren.cli.common import (
     print_progress,
     print_result,
 )
-from warren.cli.recovery import BreakGlass, Kubeconfig
+from warren.cli.recovery import BreakGlass, Contexts, Kubeconfig, Namespace, parse_access
 from warren.deploy.outputs import load_outputs
 from warren.recover.pause import PauseResult, set_pause
 
@@ -25,6 +25,8 @@ def pause(
     stack: StackName = "dev",
     as_json: Json = False,
     engine: EngineName = "auto",
+    contexts: Contexts = None,
+    namespace: Namespace = None,
     break_glass: BreakGlass = None,
     kubeconfig: Kubeconfig = None,
     cwd: Cwd = Path(),
@@ -35,7 +37,8 @@ def pause(
     paused; 1 no majority of the voters reports it; 2 the stack has no dr.automatic. Example: warren pause
     --stack prod
     """
-    outputs = load_outputs(cwd.resolve(), stack, engine, break_glass, kubeconfig)
+    access = parse_access(break_glass, kubeconfig, contexts, namespace)
+    outputs = load_outputs(cwd.resolve(), stack, engine, access)
     _print_pause(set_pause(outputs, cwd.resolve(), print_progress, paused=True), as_json=as_json)
 
 
@@ -43,6 +46,8 @@ def resume(
     stack: StackName = "dev",
     as_json: Json = False,
     engine: EngineName = "auto",
+    contexts: Contexts = None,
+    namespace: Namespace = None,
     break_glass: BreakGlass = None,
     kubeconfig: Kubeconfig = None,
     cwd: Cwd = Path(),
@@ -52,7 +57,8 @@ def resume(
     Exit codes: 0 resumed; 1 no majority of the voters reports it; 2 the stack has no dr.automatic. Example:
     warren resume --stack prod
     """
-    outputs = load_outputs(cwd.resolve(), stack, engine, break_glass, kubeconfig)
+    access = parse_access(break_glass, kubeconfig, contexts, namespace)
+    outputs = load_outputs(cwd.resolve(), stack, engine, access)
     _print_pause(set_pause(outputs, cwd.resolve(), print_progress, paused=False), as_json=as_json)
 
 

@@ -5,14 +5,13 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
-from pathlib import Path
 from typing import Annotated, Any
 
 import typer
 
 from warren.cli.common import print_json, print_progress, print_result
 from warren.cli.procedure import Proposal, confirm_and_run
-from warren.cli.roles_file import StackFileChange, write_roles
+from warren.cli.roles_file import RolesPlace, StackFileChange, write_roles
 from warren.clients.stack.region import retry_while_silent
 from warren.errors import WarrenError
 from warren.recover.promotion.procedure import Promotion, Result
@@ -45,7 +44,7 @@ class PromotionOptions:
 
     Attributes:
         to: the new primary.
-        file: the stack file; None without a project.
+        file: where the roles are declared.
         margin: the value of `--margin`, in seconds.
         force: ignore what blocks the change.
         keep_file: do not write the stack file.
@@ -54,7 +53,7 @@ class PromotionOptions:
     """
 
     to: str
-    file: Path | None
+    file: RolesPlace
     margin: float
     force: bool
     keep_file: bool
@@ -133,7 +132,8 @@ def run_promotion(
             print_json({**document, "done": False})
         return
     changed = write_file(keep=options.keep_file)
-    print_progress(f"{len(procedure.steps) + 1}. stack file: {changed.step}")
+    place = "program" if procedure.scope.outputs.declared_by else "stack file"
+    print_progress(f"{len(procedure.steps) + 1}. {place}: {changed.step}")
     if options.as_json:
         print_json({**document, **result.to_json(), **changed.to_json(), "done": True})
     else:

@@ -9,7 +9,10 @@ from typer.core import TyperCommand, TyperGroup, TyperOption
 
 from warren.cli.durations import METAVAR
 from warren.cli.old_names import COMMAND_FLAGS, convert_region_arguments
+from warren.cli.own_programs import refuse_stack_file_command
 from warren.components.shared.durations import format_duration
+from warren.project.own_program import read_own_project
+from warren.project.project import list_stacks
 from warren.project.suggestions import CARRIED, CommandRun, record_run
 
 
@@ -38,8 +41,24 @@ class RecordingCommand(TyperCommand):
             name: {flag for param in command.params for flag in param.opts}
             for name, command in commands.items()
         }
-        with record_run(CommandRun(self._read_options(ctx), accepted)):
+        has_own_program = self._detect_own_program(ctx)
+        contexts = ctx.params.get("contexts") or ()
+        with record_run(CommandRun(self._read_options(ctx), accepted, contexts, has_own_program)):
+            if has_own_program:
+                refuse_stack_file_command(self.name or "")
             return super().invoke(ctx)
+
+    def _detect_own_program(self, ctx: Any) -> bool:
+        """Returns whether the project has a program of its own. Its only stack becomes the default."""
+        if not {"cwd", "stack", "engine"} <= ctx.params.keys() and self.name != "aws-policy":
+            return False
+        directory = Path(ctx.params["cwd"]).resolve()
+        if ctx.params.get("break_glass") or not read_own_project(directory, ctx.params["stack"]):
+            return False
+        stacks = list_stacks(directory)
+        if len(stacks) == 1 and ctx.get_parameter_source("stack").name == "DEFAULT":
+            ctx.params["stack"] = stacks[0]
+        return True
 
     def _read_options(self, ctx: Any) -> dict[str, str]:
         """Reads the options that were given, and the default stack if the run uses it."""
@@ -49,7 +68,8 @@ class RecordingCommand(TyperCommand):
             for flag in param.opts
             if flag in CARRIED and ctx.get_parameter_source(param.name).name != "DEFAULT"
         }
-        if "stack" in ctx.params and "--break-glass" not in options:
+        needs_no_stack = "--break-glass" in options or ctx.params.get("contexts")
+        if "stack" in ctx.params and not needs_no_stack:
             options["--stack"] = ctx.params["stack"]
         if "--cwd" in options and Path(options["--cwd"]).resolve() == Path.cwd():
             del options["--cwd"]

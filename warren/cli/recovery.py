@@ -1,10 +1,14 @@
-"""The options of `--break-glass`, which the recovery commands share."""
+"""The options that say how regions are reached, which the commands for running regions share."""
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Annotated
 
 import typer
+
+from warren.clients.stack.records import Access
+from warren.errors import WarrenError
 
 BreakGlass = Annotated[
     str | None,
@@ -16,5 +20,47 @@ BreakGlass = Annotated[
 ]
 Kubeconfig = Annotated[
     str | None,
-    typer.Option("--kubeconfig", help="With --break-glass: the kubeconfig; by default yours."),
+    typer.Option(
+        "--kubeconfig", help="The kubeconfig for --context and --break-glass; by default yours."
+    ),
 ]
+Contexts = Annotated[
+    list[str] | None,
+    typer.Option(
+        "--context",
+        metavar="REGION=CONTEXT",
+        help="A region's Kubernetes context; can be repeated. With it, no project or state is needed.",
+    ),
+]
+Namespace = Annotated[
+    str | None,
+    typer.Option(
+        "--namespace",
+        help="The brokers' namespace, if there are several or your rights are for that one alone.",
+    ),
+]
+
+
+def parse_access(
+    break_glass: str | None,
+    kubeconfig: str | None,
+    contexts: Sequence[str] | None,
+    namespace: str | None,
+) -> Access:
+    """Reads the four options.
+
+    Raises:
+        WarrenError: a value of `--context` is malformed, or contradicts another.
+    """
+    by_region: dict[str, str] = {}
+    for text in contexts or ():
+        region, _, context = text.partition("=")
+        if not region or not context:
+            raise WarrenError(
+                f"--context: '{text}' is not REGION=CONTEXT.",
+                "Write both, as in --context east=prod-us-east-2.",
+                2,
+            )
+        if by_region.setdefault(region, context) != context:
+            raise WarrenError(f"--context: {region} has two contexts.", "Remove one.", 2)
+    return Access(break_glass, kubeconfig, by_region, namespace)

@@ -20,6 +20,7 @@ from warren.cli.common import (
     print_result,
 )
 from warren.cli.procedure import Proposal, confirm_and_run
+from warren.cli.recovery import Contexts, Namespace, parse_access
 
 if TYPE_CHECKING:
     from warren.deploy.renewal import StackRenewal
@@ -34,6 +35,8 @@ def renew(
     yes: Yes = False,
     as_json: Json = False,
     engine: EngineName = "auto",
+    contexts: Contexts = None,
+    namespace: Namespace = None,
     cwd: Cwd = Path(),
 ) -> None:
     """Renew the certificates that are due, and change nothing else.
@@ -45,11 +48,14 @@ def renew(
     """
     from warren.deploy.engines.select import select_engine
     from warren.deploy.renewal import plan_stack_renewal, renew_clusters
+    from warren.project.own_program import read_own_project
     from warren.project.project import read_project
 
-    project = read_project(cwd.resolve(), stack)
+    if parse_access(None, None, contexts, namespace).contexts:
+        print_progress("--context has no effect: a renewal uses the state and its providers")
+    project = read_own_project(cwd.resolve(), stack) or read_project(cwd.resolve(), stack)
     chosen = select_engine(project, engine)
-    plan = plan_stack_renewal(chosen, project)
+    plan = plan_stack_renewal(chosen, project, namespace)
     proposal = Proposal(
         _format_plan(plan),
         stack,

@@ -21,7 +21,7 @@ from warren.cli.common import (
     print_progress,
     print_result,
 )
-from warren.cli.recovery import BreakGlass, Kubeconfig
+from warren.cli.recovery import BreakGlass, Contexts, Kubeconfig, Namespace, parse_access
 from warren.clients.stack.region import LiveRegion, refuse_unknown_regions
 from warren.deploy.outputs import load_outputs
 from warren.errors import WarrenError
@@ -75,6 +75,8 @@ def restore(
     dry_run: DryRun = False,
     yes: Yes = False,
     as_json: Json = False,
+    contexts: Contexts = None,
+    namespace: Namespace = None,
     break_glass: BreakGlass = None,
     kubeconfig: Kubeconfig = None,
     engine: EngineName = "auto",
@@ -95,7 +97,8 @@ def restore(
     if not definitions and not messages:
         exit_with_error("These options leave nothing to restore. Remove --no-messages.", 2)
     directory = cwd.resolve()
-    outputs = load_outputs(directory, stack, engine, break_glass, kubeconfig)
+    access = parse_access(break_glass, kubeconfig, contexts, namespace)
+    outputs = load_outputs(directory, stack, engine, access, [in_ or of])
     refuse_unknown_regions(outputs, *filter(None, (of, in_, from_)))
     source = of or outputs.primary
     wanted = contents.RestoreRequest(

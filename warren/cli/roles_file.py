@@ -1,4 +1,4 @@
-"""Writes the new roles into the stack file, after a promotion or for one."""
+"""Writes the new roles into the stack file, or says what to write, after a promotion or for one."""
 
 from __future__ import annotations
 
@@ -7,8 +7,15 @@ from pathlib import Path
 from typing import Any
 
 from warren.cli.common import print_progress
+from warren.clients.stack.records import Access
+from warren.components.shared.stack_outputs import StackOutputs
+from warren.deploy.outputs import find_stack_file
 from warren.errors import WarrenError
 from warren.project import stack_file
+from warren.recover.decision.program_roles import describe_program_change
+
+RolesPlace = Path | StackOutputs[str] | None
+"""A stack file; the outputs of a program of the user's own; or None for a stack file that is not here."""
 
 
 @dataclass(frozen=True)
@@ -35,19 +42,29 @@ class StackFileChange:
 NO_CHANGE = StackFileChange("", False, "The stack file is already up to date.")
 
 
+def locate_roles(
+    directory: Path, stack: str, access: Access, outputs: StackOutputs[str]
+) -> RolesPlace:
+    """Returns where a stack's roles are declared."""
+    return outputs if outputs.declared_by else find_stack_file(directory, stack, access, outputs)
+
+
 def write_roles(
-    file: Path | None, to: str, lost: str, epoch: int, *, keep: bool, there: str = ""
+    file: RolesPlace, to: str, lost: str, epoch: int, *, keep: bool, there: str = ""
 ) -> StackFileChange:
     """Writes the roles. A failure is only reported, since the promotion is done.
 
     Args:
-        file: the stack file; None without a project.
         to: the new primary.
         lost: the old primary, if it is lost.
         epoch: the new primary's epoch.
         keep: print the change instead of writing it.
         there: the old primary after a planned change; it is removed from `dr.lost`.
     """
+    if isinstance(file, StackOutputs):
+        gone = {*file.lost, lost} - {to, there, ""}
+        text = describe_program_change(file, to, epoch, gone)
+        return StackFileChange(text, False, text or "The program is already up to date.")
     if file is None:
         return _manual_change(
             f"In the stack file, under {stack_file.SECTION}, set primary: {to}, epoch: {epoch}, and replace "
@@ -76,12 +93,15 @@ def write_roles(
     return StackFileChange(change, not keep, f"{heading}\n{change}")
 
 
-def declare_roles(file: Path, to: str, lost: str, epoch: int, *, dry_run: bool) -> str:
+def declare_roles(file: RolesPlace, to: str, lost: str, epoch: int, *, dry_run: bool) -> str:
     """Writes the roles of a failover that the next update makes, and returns what has changed.
 
     Raises:
         WarrenError: the file can't be changed.
     """
+    if not isinstance(file, Path):
+        change = write_roles(file, to, lost, epoch, keep=True)
+        return f"No region was changed; the next update fails over. {change.text}"
     text = file.read_text("utf-8")
     after = stack_file.edit_roles(text, to, lost, epoch)
     if after == text:

@@ -22,10 +22,13 @@ from warren.cli.common import (
     print_result,
 )
 from warren.cli.durations import duration_option
-from warren.cli.recovery import BreakGlass, Kubeconfig
+from warren.cli.recovery import BreakGlass, Contexts, Kubeconfig, Namespace, parse_access
 from warren.cli.terminal import format_for_stream
 from warren.clients.stack.outputs import apply_declared_roles
-from warren.deploy.outputs import load_declared_roles, load_outputs
+from warren.clients.stack.records import Access
+from warren.deploy.discovery import Program
+from warren.deploy.outputs import find_stack_file, load_declared_roles, load_program
+from warren.observe.status.program import fetch_program_status
 from warren.observe.status.status import fetch_status
 from warren.observe.status.status_model import StackStatus
 from warren.observe.status.text import format_status
@@ -62,27 +65,27 @@ def status(
         ),
     ] = False,
     engine: EngineName = "auto",
+    contexts: Contexts = None,
+    namespace: Namespace = None,
     break_glass: BreakGlass = None,
     kubeconfig: Kubeconfig = None,
     cwd: Cwd = Path(),
 ) -> None:
     """Show the health of the stack: regions, roles, links, and whether a standby can take over.
 
-    Exit codes: 0 healthy; 1 degraded; 2 invalid settings; 3 down, or not up; 130 --watch was stopped by
-    Ctrl-C. Example: warren status --stack prod --json
+    Exit codes: 0 healthy; 1 degraded; 2 invalid settings, or unknown for lack of access; 3 down, or not up;
+    130 --watch was stopped by Ctrl-C. Example: warren status --stack prod --json
     """
     if watching and as_json:
         exit_with_error("--watch does not work with --json. Remove one of them.", 2)
     if watching and wait:
         exit_with_error("--watch does not work with --wait. Remove one of them.", 2)
     directory = cwd.resolve()
-    outputs = load_outputs(directory, stack, engine, break_glass, kubeconfig)
-    name = "" if break_glass else stack
+    access = parse_access(break_glass, kubeconfig, contexts, namespace)
+    program = load_program(directory, stack, engine, access)
 
     def read_status() -> StackStatus:
-        # Each time: a command may write the stack file while somebody watches.
-        declared = load_declared_roles(directory, stack, break_glass)
-        return fetch_status(name, apply_declared_roles(outputs, declared), directory, declared)
+        return fetch_deployed_status(program, directory, stack, access)
 
     if watching:
         watch_text(
@@ -107,7 +110,21 @@ def status(
     else:
         print_result(format_status(result))
     degraded = 0 if wait and not result.transient_problems else 1
-    raise typer.Exit({"healthy": 0, "degraded": degraded, "down": 3}[result.verdict])
+    raise typer.Exit({"healthy": 0, "degraded": degraded, "unknown": 2, "down": 3}[result.verdict])
+
+
+def fetch_deployed_status(
+    program: Program, directory: Path, stack: str, access: Access
+) -> StackStatus:
+    """Returns the status of all that was found."""
+    outputs = program.stacks[0]
+    file = find_stack_file(directory, stack, access, outputs)
+    name = "" if file is None and (access.break_glass or access.contexts) else stack
+    if len(program.stacks) > 1 or program.unread:
+        return fetch_program_status(name, program.stacks, program.unread, directory)
+    # Each time: a command may write the stack file while somebody watches.
+    declared = load_declared_roles(file)
+    return fetch_status(name, apply_declared_roles(outputs, declared), directory, declared)
 
 
 def watch_text(

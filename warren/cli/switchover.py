@@ -15,7 +15,8 @@ from warren.cli.promotion import (
     Without,
     run_planned_promotion,
 )
-from warren.cli.recovery import BreakGlass, Kubeconfig
+from warren.cli.recovery import BreakGlass, Contexts, Kubeconfig, Namespace, parse_access
+from warren.cli.roles_file import locate_roles
 from warren.deploy.outputs import load_outputs
 from warren.recover.promotion.switchover import Switchover
 
@@ -32,6 +33,8 @@ def switchover(
     yes: Yes = False,
     as_json: Json = False,
     engine: EngineName = "auto",
+    contexts: Contexts = None,
+    namespace: Namespace = None,
     break_glass: BreakGlass = None,
     kubeconfig: Kubeconfig = None,
     cwd: Cwd = Path(),
@@ -44,8 +47,9 @@ def switchover(
     arguments, or not confirmed. Example: warren switchover --to west
     """
     directory = cwd.resolve()
-    outputs = load_outputs(directory, stack, engine, break_glass, kubeconfig)
-    file = None if break_glass else directory / f"Pulumi.{stack}.yaml"
+    access = parse_access(break_glass, kubeconfig, contexts, namespace)
+    outputs = load_outputs(directory, stack, engine, access, [to], without or ())
+    file = locate_roles(directory, stack, access, outputs)
     run_planned_promotion(
         Switchover(outputs, to, directory, without or (), keep_leftovers=keep_leftovers),
         PromotionOptions(to, file, margin, force, keep_file, dry_run, yes, as_json),

@@ -71,11 +71,12 @@ def load_access(kubeconfig: str | None, context: str, directory: Path) -> ApiAcc
     Raises:
         WarrenError: the file can't be read, or has no such context.
     """
-    content, base = _load_kubeconfig(kubeconfig, directory)
+    content, base = _load_kubeconfig(kubeconfig or _find_file_of(context, directory), directory)
     contexts = _index_by_name(content, "contexts", "context")
     if context not in contexts:
+        shown = "in the settings" if kubeconfig and "\n" in kubeconfig else kubeconfig
         raise WarrenError(
-            f"The kubeconfig {kubeconfig or 'of the user'} has no context '{context}' "
+            f"The kubeconfig {shown or 'of the user'} has no context '{context}' "
             f"(it has: {', '.join(contexts) or 'none'}).",
             "Correct warren:regions.<region>.context, or the kubeconfig that it names.",
             exit_code=2,
@@ -99,6 +100,21 @@ def load_access(kubeconfig: str | None, context: str, directory: Path) -> ApiAcc
             f"Fix the kubeconfig, and test it with {suggest_kubectl(where, '', 'version')}.",
             exit_code=2,
         ) from None
+
+
+def _find_file_of(context: str, directory: Path) -> str | None:
+    """Returns the file with a context, if KUBECONFIG lists several."""
+    files = [file for file in os.environ.get("KUBECONFIG", "").split(os.pathsep) if file]
+    for file in files if len(files) > 1 else ():
+        with contextlib.suppress(WarrenError):
+            if context in list_contexts(file, directory):
+                return file
+    return None
+
+
+def read_current_context(kubeconfig: str | None, directory: Path) -> str:
+    """Returns a kubeconfig's current context; "" if it has none. Arguments as for `load_access`."""
+    return str(_load_kubeconfig(kubeconfig, directory)[0].get("current-context") or "")
 
 
 def list_contexts(kubeconfig: str | None, directory: Path) -> list[str]:

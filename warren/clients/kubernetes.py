@@ -11,7 +11,7 @@ from urllib.parse import unquote, urlsplit
 
 from warren.clients import kubeconfig as kubeconfigs
 from warren.clients.objects import ObjectRef
-from warren.clients.reasons import UnansweredError, explain_error, explain_status
+from warren.clients.reasons import NoAccessError, UnansweredError, explain_error, explain_status
 from warren.errors import WarrenError
 from warren.project.progress import Progress
 from warren.project.stopping import Stop
@@ -94,12 +94,14 @@ class Cluster:
 
     Args:
         kubeconfig: path (relative to `directory`) or content; None for the user's.
+        context: "" for the kubeconfig's current one.
         stop: ends the waits on this cluster.
     """
 
     def __init__(
         self, kubeconfig: str | None, context: str, directory: Path, stop: Stop | None = None
     ) -> None:
+        context = context or kubeconfigs.read_current_context(kubeconfig, directory)
         access = kubeconfigs.load_access(kubeconfig, context, directory)
         self.context = context
         self.kubeconfig_file = kubeconfigs.locate_file(kubeconfig, directory)
@@ -130,7 +132,8 @@ class Cluster:
                 return json.loads(answer)["gitVersion"]
             except ApiError as error:
                 why = explain_status(error.status)
-                raise WarrenError(f"{self.description} {why.text}.", why.remedy) from None
+                failure = NoAccessError if error.status in (401, 403) else WarrenError
+                raise failure(f"{self.description} {why.text}.", why.remedy) from None
             except UnansweredError as error:
                 if attempt + 1 == attempts:
                     times = {1: "", 2: ", twice", 3: ", three times"}[min(attempts, 3)]

@@ -14,6 +14,8 @@ import ssl
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
+from warren.errors import WarrenError
+
 
 @dataclass(frozen=True)
 class Reason:
@@ -47,6 +49,10 @@ class UnansweredError(OSError):
     def summary(self) -> str:
         """The server and the reason, without the remedy and a full stop."""
         return f"{self.who} {self.reason.text}"
+
+
+class NoAccessError(WarrenError):
+    """This machine lacks a cluster's context, credentials or a permission. The cluster may be healthy."""
 
 
 _NETWORK = (

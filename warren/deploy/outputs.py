@@ -1,19 +1,26 @@
-"""Finds the outputs of a deployed stack, in its state or in one of its regions."""
+"""Finds the outputs of a deployed stack, in its state or in its regions."""
 
 from __future__ import annotations
 
 import shlex
 import sys
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
+from contextlib import suppress
+from dataclasses import replace
 from pathlib import Path
 
 from warren.clients.stack.outputs import apply_declared_roles, parse_outputs
+from warren.clients.stack.records import Access, assign_contexts
 from warren.components.shared.stack_outputs import StackOutputs
-from warren.deploy.engines.select import NOT_UP, read_stack_outputs
+from warren.deploy.discovery import WITHOUT_STATE, Program, discover_program, select_stack
+from warren.deploy.engines.select import NOT_UP, read_stack_outputs, select_engine
+from warren.deploy.state_records import list_generated_passwords
+from warren.deploy.users import add_user, has_user
 from warren.errors import WarrenError
 from warren.project.declared_roles import DeclaredRoles, read_declared_roles
+from warren.project.own_program import read_own_project
 from warren.project.project import Project, read_project
-from warren.project.suggestions import suggest_command
+from warren.project.suggestions import mark_own_program, suggest_command
 from warren.recover.break_glass import read_outputs_from_region
 from warren.values import mapping_at, value_at
 
@@ -22,25 +29,65 @@ def load_outputs(
     directory: Path,
     stack: str,
     engine: str,
-    break_glass: str | None = None,
-    kubeconfig: str | None = None,
-    user: str | None = None,
+    access: Access = Access(),  # noqa: B008
+    regions: Collection[str | None] = (),
+    skipped: Collection[str] = (),
 ) -> StackOutputs[str]:
-    """Returns the stack's outputs, with the current roles from its file; with `break_glass`, those that a
-    region stores.
+    """Returns the outputs of the one stack that a command acts on. Arguments as for `load_program`.
 
     Args:
-        stack: its name; ignored with `break_glass`.
+        regions: those that the command names, which choose among a program's stacks.
+    """
+    program = load_program(directory, stack, engine, access, skipped, is_whole=False)
+    return select_stack(program, [name for name in regions if name])
+
+
+def load_program(
+    directory: Path,
+    stack: str,
+    engine: str,
+    access: Access,
+    skipped: Collection[str] = (),
+    *,
+    is_whole: bool = True,
+) -> Program:
+    """Returns what is deployed. A stack file's outputs have the current roles from that file.
+
+    Args:
+        stack: its name; ignored with `--break-glass`.
         engine: the `--engine` option.
-        break_glass: Kubernetes context of a region, to be read instead of the stack's state.
-        kubeconfig: the kubeconfig with that context.
-        user: with `break_glass`: an application's user whose password is needed.
+        skipped: regions that must not be contacted.
+        is_whole: also return the program's stacks that no `--context` names.
 
     Raises:
-        WarrenError: the stack is not up or of another version, or the region does not answer.
+        WarrenError: the stack is not up or of another version, or no region answers.
     """
-    if break_glass is not None:
-        return read_outputs_from_region(break_glass, kubeconfig, directory, user)
+    own = None if access.break_glass else read_own_project(directory, stack)
+    if access.break_glass is not None:
+        stored = read_outputs_from_region(
+            access.break_glass, access.kubeconfig, directory, access.namespace
+        )
+        program = Program([assign_contexts(stored, access)])
+    elif own or access.contexts:
+        project = own or _read_project_or_none(directory, stack)
+        program = discover_program(directory, project, engine, access, skipped, is_whole=is_whole)
+    else:
+        program = _load_stack_file_program(directory, stack, engine, access)
+    # Up to 0.6.0 only an Estate had a record, which does not say who declares it.
+    stacks = [
+        replace(one, declared_by=one.declared_by or "Estate")
+        if own
+        else apply_declared_roles(
+            one, load_declared_roles(find_stack_file(directory, stack, access, one))
+        )
+        for one in program.stacks
+    ]
+    if any(one.declared_by for one in stacks):
+        mark_own_program()
+    return replace(program, stacks=stacks)
+
+
+def _load_stack_file_program(directory: Path, stack: str, engine: str, access: Access) -> Program:
     contexts: list[str] = []
     try:
         project = read_project(directory, stack)
@@ -48,19 +95,63 @@ def load_outputs(
         exported = read_stack_outputs(project, engine)
     except WarrenError as error:
         raise _suggest_break_glass(error, stack, contexts) from None
-    return apply_declared_roles(parse_outputs(stack, exported), read_declared_roles(project))
+    outputs = parse_outputs(stack, exported)
+    if access.namespace not in (None, outputs.namespace):
+        raise WarrenError(
+            f"Stack '{stack}' is in namespace '{outputs.namespace}', not '{access.namespace}'.",
+            f"Correct --stack or --namespace. For the clusters of another stack, {WITHOUT_STATE}.",
+            2,
+        )
+    return Program([assign_contexts(outputs, access)])
 
 
-def load_declared_roles(
-    directory: Path, stack: str, break_glass: str | None
-) -> DeclaredRoles | None:
-    """Returns the roles in the stack file; None without one, or if it cannot be read."""
-    if break_glass is not None:
+def _read_project_or_none(directory: Path, stack: str) -> Project | None:
+    with suppress(WarrenError):
+        return read_project(directory, stack)
+    return None
+
+
+def load_user(
+    outputs: StackOutputs[str], user: str, directory: Path, stack: str, engine: str
+) -> StackOutputs[str]:
+    """Returns the outputs with a user that only the regions know; unchanged if they have the user.
+
+    Raises:
+        WarrenError: no region answers.
+    """
+
+    def list_passwords() -> list[str]:
+        with suppress(WarrenError):
+            project = read_own_project(directory, stack) or read_project(directory, stack)
+            return list_generated_passwords(select_engine(project, engine).read_resources())
+        return []
+
+    if has_user(outputs, user) and outputs.users:
+        return outputs
+    return add_user(outputs, user, directory, list_passwords)
+
+
+def find_stack_file(
+    directory: Path, stack: str, access: Access, outputs: StackOutputs[str]
+) -> Path | None:
+    """Returns the file that declares a stack's roles; None if a program does, or the file is not here."""
+    if access.break_glass is not None or outputs.declared_by:
         return None
-    try:
-        return read_declared_roles(read_project(directory, stack))
-    except WarrenError:
+    if access.contexts:
+        # The contexts may lead to production, while --stack has its default.
+        project = _read_project_or_none(directory, stack)
+        primary = outputs.regions[outputs.primary].cluster_name
+        if project is None or primary != f"{project.name}-{stack}-{outputs.primary}":
+            return None
+    return directory / f"Pulumi.{stack}.yaml"
+
+
+def load_declared_roles(file: Path | None) -> DeclaredRoles | None:
+    """Returns the roles in a stack file; None without one, or if it cannot be read."""
+    if file is None:
         return None
+    project = _read_project_or_none(file.parent, file.stem.removeprefix("Pulumi."))
+    return None if project is None else read_declared_roles(project)
 
 
 def _list_contexts(project: Project) -> list[str]:
@@ -78,7 +169,8 @@ def _suggest_break_glass(error: WarrenError, stack: str, contexts: Sequence[str]
     which = f" ({'; '.join(contexts)})" if contexts else ""
     glass = (
         "If the stack is running and only its state is missing here, read it from a region that answers: "
-        f"{again} --break-glass CONTEXT, with the region's Kubernetes context{which}."
+        f"{again} --break-glass CONTEXT, with the region's Kubernetes context{which}. Or "
+        f"{WITHOUT_STATE}."
     )
     if error.exit_code != NOT_UP:
         return WarrenError(error.message, f"{error.remedy} {glass}", error.exit_code)

@@ -6,39 +6,45 @@ import contextlib
 import shlex
 import shutil
 import sys
-from collections.abc import Collection, Generator, Mapping
+from collections.abc import Collection, Generator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Protocol
 
 from warren.lab import COMMAND as LAB_COMMAND
 
-CARRIED = ("--stack", "--cwd", "--engine", "--break-glass", "--kubeconfig")
+CARRIED = ("--stack", "--cwd", "--engine", "--break-glass", "--kubeconfig", "--namespace")
 """The options that say which stack is meant, and how it is reached."""
 
 UNKNOWN_STACK = "STACK"
-"""Stands for the stack of a run with --break-glass alone, so that a pasted command is refused rather than
-run on the default stack."""
+"""Stands for the stack of a run with --break-glass or --context alone, so that a pasted command is
+refused rather than run on the default stack."""
 
 _LAB = "python -m lab"
 
 _PULUMI: Mapping[str, Collection[str]] = {
-    **dict.fromkeys(("cancel", "config", "preview", "refresh"), ("--stack", "--cwd")),
+    **dict.fromkeys(
+        ("cancel", "config", "destroy", "preview", "refresh", "up"), ("--stack", "--cwd")
+    ),
     "install": ("--cwd",),
 }
 
 
-@dataclass(frozen=True)
+@dataclass
 class CommandRun:
     """A run of the command line.
 
     Attributes:
         options: its values of those in `CARRIED`.
         accepted: the options of each of warren's commands.
+        contexts: its values of `--context`.
+        has_own_program: whether the stack is of a program of the user's own, which only pulumi deploys.
     """
 
     options: Mapping[str, str]
     accepted: Mapping[str, Collection[str]]
+    contexts: Sequence[str] = ()
+    has_own_program: bool = False
 
 
 class KubernetesContext(Protocol):
@@ -62,6 +68,12 @@ def record_run(run: CommandRun) -> Generator[None]:
         _runs.remove(run)
 
 
+def mark_own_program() -> None:
+    """Has the run suggest pulumi for deployments from now on."""
+    for run in _runs:
+        run.has_own_program = True
+
+
 def suggest_command(command: str) -> str:
     """Adds the run's options that the command takes and lacks, and its program's path if a shell needs it.
 
@@ -74,12 +86,12 @@ def suggest_command(command: str) -> str:
     run = next(reversed(_runs), None)
     if run is None:
         return command
+    if run.has_own_program and command == "warren up":
+        command = "pulumi up"
     words = shlex.split(command)
     present = {"--stack" if word == "-s" else word.partition("=")[0] for word in words}
     added = [
-        shlex.join(option)
-        for option in _select_options(run, words).items()
-        if option[0] not in present
+        shlex.join(option) for option in _select_options(run, words) if option[0] not in present
     ]
     if command.startswith(_LAB):
         command = LAB_COMMAND + command.removeprefix(_LAB)
@@ -97,16 +109,19 @@ def suggest_kubectl(cluster: KubernetesContext, namespace: str, arguments: str =
     return f"{shlex.join(['kubectl', *options])} {arguments}".rstrip()
 
 
-def _select_options(run: CommandRun, words: list[str]) -> dict[str, str]:
+def _select_options(run: CommandRun, words: list[str]) -> list[tuple[str, str]]:
     """Selects the run's options that a command takes."""
     options = dict(run.options)
     if words[:3] == _LAB.split():
-        return {"--state-dir": str(Path(options["--cwd"], ".lab"))} if "--cwd" in options else {}
+        return [("--state-dir", str(Path(options["--cwd"], ".lab")))] if "--cwd" in options else []
     commands = _PULUMI if words[0] == "pulumi" else run.accepted
     accepted = commands.get(words[1], ()) if len(words) > 1 else ()
-    if "--break-glass" in options and "--break-glass" not in accepted:
+    needs_no_stack = "--break-glass" in options or run.contexts
+    if needs_no_stack and "--break-glass" not in accepted:
         options.setdefault("--stack", UNKNOWN_STACK)
-    return {name: options[name] for name in CARRIED if name in options and name in accepted}
+    given = [(name, options[name]) for name in CARRIED if name in options]
+    given += [("--context", context) for context in run.contexts]
+    return [option for option in given if option[0] in accepted]
 
 
 def _locate_program(command: str) -> str:

@@ -21,7 +21,7 @@ from warren.clients.kubernetes import CONNECT_SECONDS, READ_SECONDS, ApiError, C
 from warren.clients.objects import ObjectRef
 from warren.clients.pods import list_pods
 from warren.clients.rabbitmq import Login, Management, ManagementError, open_management
-from warren.clients.reasons import explain_error
+from warren.clients.reasons import NoAccessError, explain_error
 from warren.components.shared.document_compression import unpacked
 from warren.components.shared.json_types import JsonMapping
 from warren.components.shared.stack_outputs import StackOutputs
@@ -121,9 +121,19 @@ def read_secret(cluster: Cluster, namespace: str, name: str, key: str) -> str:
 
 
 def open_cluster(outputs: StackOutputs[str], name: str, directory: Path) -> Cluster:
-    """Returns a region's Kubernetes API; relative kubeconfigs are below the project's directory."""
+    """Returns a region's Kubernetes API; relative kubeconfigs are below the project's directory.
+
+    Raises:
+        NoAccessError: the region's context cannot be used.
+    """
     spec = outputs.regions[name]
-    return Cluster(spec.kubeconfig, spec.context, directory)
+    try:
+        return Cluster(spec.kubeconfig, spec.context, directory)
+    except WarrenError as error:
+        option = f"Name the region's Kubernetes context with --context {name}=CONTEXT."
+        is_about_stack_file = "warren:regions" in error.remedy
+        remedy = option if outputs.declared_by and is_about_stack_file else error.remedy
+        raise NoAccessError(error.message, remedy, error.exit_code) from None
 
 
 def list_broker_pods(cluster: Cluster, namespace: str) -> list[dict[str, Any]]:

@@ -88,10 +88,12 @@ class Health:
     regions: Sequence[RegionHealth]
 
     @property
-    def verdict(self) -> Literal["healthy", "degraded", "down"]:
-        """It is "down" if no broker answered, and "degraded" with any finding."""
+    def verdict(self) -> Literal["healthy", "degraded", "unknown", "down"]:
+        """It is "down" if no broker answered, "unknown" if that may be for lack of access, and "degraded"
+        with any other finding."""
         if not any(region.brokers for region in self.regions):
-            return "down"
+            checks = {item.check.name for region in self.regions for item in region.findings}
+            return "unknown" if "access" in checks else "down"
         return "degraded" if any(region.findings for region in self.regions) else "healthy"
 
     def to_json(self) -> dict[str, Any]:

@@ -13,6 +13,7 @@ from typing import Any
 from warren.clients.kubernetes import ApiError, Cluster
 from warren.clients.objects import ObjectRef
 from warren.clients.rabbitmq import Login, Management, ManagementError
+from warren.clients.reasons import NoAccessError
 from warren.clients.stack.region import ACCESS_ERRORS, ADMIN, RegionBrokers, explain_failure
 from warren.components.shared.json_types import JsonMapping
 from warren.components.shared.stack_outputs import StackOutputs
@@ -73,6 +74,7 @@ class HealthSurvey:
     """Runs the health checks of one region, and keeps what it has read for the support bundle.
 
     Attributes:
+        name: the region's name, or the `label` that tells it from another of that name.
         reachable: whether its Kubernetes API answered; only then there are `cluster` and `login`.
         objects: those that could be read, by kind.
         answers: the answers to RabbitMQ's checks, by broker.
@@ -82,8 +84,9 @@ class HealthSurvey:
     login: Login
     _access: RegionBrokers
 
-    def __init__(self, outputs: StackOutputs[str], name: str) -> None:
-        self.name, self.namespace, self._outputs = name, outputs.namespace, outputs
+    def __init__(self, outputs: StackOutputs[str], name: str, label: str = "") -> None:
+        self.name, self.namespace, self._outputs = label or name, outputs.namespace, outputs
+        self._region = name
         self.reachable = False
         self.objects: dict[str, list[JsonMapping]] = {}
         self.answers: dict[str, dict[str, Any]] = {}
@@ -93,10 +96,12 @@ class HealthSurvey:
     def run_checks(self, directory: Path) -> RegionHealth:
         """Runs all checks; relative kubeconfigs are below the project's `directory`."""
         try:
-            self._access = RegionBrokers(self._outputs, self.name, directory)
+            self._access = RegionBrokers(self._outputs, self._region, directory)
             self.cluster = self._access.cluster
             self.cluster.check_reachable(attempts=1)
             self._collect_objects()
+        except NoAccessError as error:
+            return RegionHealth(self.name, [Finding(_UNREADABLE, "Kubernetes API", str(error))])
         except WarrenError as error:
             return RegionHealth(self.name, [Finding(_UNREACHABLE, "Kubernetes API", str(error))])
         except OSError as error:
@@ -112,7 +117,7 @@ class HealthSurvey:
         self._findings += [item for item in compared if isinstance(item, Finding)]
         if reasons := [item for item in compared if isinstance(item, str)]:
             self._skipped.append(f"Erlang cookies, which cannot be read ({reasons[0]})")
-        replicas = self._outputs.regions[self.name].replicas
+        replicas = self._outputs.regions[self._region].replicas
         self._findings += objects.check_objects(self.objects, replicas, time.time())
         answers = [item for found in self.answers.values() for item in found.items()]
         if lacking := sorted(
@@ -170,7 +175,7 @@ class HealthSurvey:
 
     def _make_admin_login(self) -> Login:
         outputs = self._outputs
-        password = outputs.operators.get(self.name, outputs.users).get(ADMIN, "")
+        password = outputs.operators.get(self._region, outputs.users).get(ADMIN, "")
         with suppress(*ACCESS_ERRORS):  # the outputs' password remains
             password = self._access.read_password(ADMIN)
         return self._access.make_login(ADMIN, password)

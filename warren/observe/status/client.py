@@ -4,20 +4,19 @@ from __future__ import annotations
 
 from typing import Any
 
-from warren.clients.stack.outputs import parse_outputs_or_none
 from warren.components.shared.client_settings import build_client_document
+from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
 from warren.project.suggestions import suggest_command
-from warren.values import MASK, Properties
+from warren.values import MASK
 
 
 def client_document(
-    outputs: Properties, user: str, region: str | None, vhost: str | None, *, secrets: bool
+    outputs: StackOutputs[str], user: str, region: str | None, vhost: str | None, *, secrets: bool
 ) -> dict[str, Any]:
     """Returns a client's settings (`warren.components.shared.client_settings.build_client_document`).
 
     Args:
-        outputs: the outputs of the stack, with marked secrets.
         user: the application's user.
         region: always connect to this region; None to follow the primary.
         vhost: one of the user's; its first by default.
@@ -27,36 +26,35 @@ def client_document(
         WarrenError: there is no such user, region or vhost, or its password is not known; or the outputs are
             of another version.
     """
-    stack_outputs = parse_outputs_or_none(outputs)
-    if stack_outputs is None or (client := stack_outputs.client) is None:
+    if (client := outputs.client) is None:
         raise _old_outputs_error()
     _refuse_unknown("application user", user, client.vhosts)
     if region is not None:
         _refuse_unknown("region", region, client.regions)
     if vhost is not None:
         _refuse_unknown(f"vhost of user '{user}'", vhost, client.vhosts[user])
-    has_password = user in stack_outputs.users
+    has_password = user in outputs.users
     if secrets and not has_password:
         raise WarrenError(
             f"Only the application knows the password of user '{user}'; the stack has its hash.",
-            "Leave out --show-secrets, and add the password yourself.",
+            "Leave out --show-secrets, and add the password yourself. A password that a VirtualHost has "
+            "generated is shown where its program's state is at hand.",
             2,
         )
-    password = stack_outputs.users[user] if secrets else None
-    found = build_client_document(
-        client, user, password, stack_outputs.ca, region=region, vhost=vhost
-    )
+    password = outputs.users[user] if secrets else None
+    found = build_client_document(client, user, password, outputs.ca, region=region, vhost=vhost)
     return {**found, "password": MASK} if has_password and not secrets else found
 
 
-def warn_of_missing_zone(outputs: Properties) -> str | None:
+def warn_of_missing_zone(outputs: StackOutputs[str]) -> str | None:
     """Returns a hint if the stack has no DNS zone for the name that follows the primary; else None."""
-    stack_outputs = parse_outputs_or_none(outputs)
-    if stack_outputs is None or stack_outputs.names is not None or stack_outputs.client is None:
+    client = outputs.client
+    if outputs.names is not None or client is None or client.global_ in client.regions.values():
         return None
+    zone = "a Dns" if outputs.declared_by else "warren:naming"
     return (
-        f"without warren:naming, {stack_outputs.client.global_.host} resolves only if your own DNS "
-        f"has it. For the primary's address, add --region {stack_outputs.primary}"
+        f"without {zone}, {client.global_.host} resolves only if your own DNS "
+        f"has it. For the primary's address, add --region {outputs.primary}"
     )
 
 

@@ -19,7 +19,7 @@ from dataclasses import dataclass
 from typing import Any, Literal, cast
 
 from warren.clients.rabbitmq import Management, ManagementError
-from warren.clients.stack.region import ADMIN, FENCE_PARAMETER, DeclaredDefinitions, api_path
+from warren.clients.stack.region import ADMIN, FENCE_PARAMETER, api_path
 from warren.components.shared.converted_queues import drop_conversion_arguments
 from warren.components.shared.json_types import JsonMapping
 from warren.observe.status import transient
@@ -124,26 +124,29 @@ _TOLD = 10
 """Drifted objects of a region that are listed in text output; `--json` has all."""
 
 
-def fetch_drift(management: Management, wanted: DeclaredDefinitions) -> list[Drift]:
-    """Reads a region's live definitions, and returns all differences.
+def fetch_definitions(
+    management: Management, password: str, declared: Sequence[Document]
+) -> Document | None:
+    """Reads a region's live definitions; None if the administrator is refused.
 
     Raises:
         ManagementError: they cannot be read, though the administrator exists.
     """
     try:
-        administrator = management.as_user(ADMIN, wanted.password)
+        administrator = management.as_user(ADMIN, password)
         live: dict[str, Any] = administrator.get("/api/definitions") or {}
         # An export omits internal exchanges (`rabbit_definitions:list_exchanges`).
         hidden = [
             administrator.get(api_path("exchanges", item["vhost"], item["name"]))
-            for item in list_internal_exchanges(wanted.document)
+            for document in declared
+            for item in list_internal_exchanges(document)
         ]
     except ManagementError as error:
         if error.status == 401:
-            return [LOCKED_OUT]
+            return None
         raise
     exchanges = [*live.get("exchanges", ()), *(item for item in hidden if item)]
-    return find_drift(wanted.document, {**live, "exchanges": exchanges})
+    return {**live, "exchanges": exchanges}
 
 
 def describe_drift(differences: Sequence[Drift]) -> list[str]:

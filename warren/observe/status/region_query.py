@@ -13,7 +13,8 @@ from warren.clients import agent
 from warren.clients.kubernetes import ApiError, Cluster
 from warren.clients.objects import ObjectRef
 from warren.clients.rabbitmq import Login, Management, ManagementError
-from warren.clients.reasons import UnansweredError, explain_status
+from warren.clients.reasons import NoAccessError, UnansweredError, explain_status
+from warren.clients.stack.owners import Owner, read_owners
 from warren.clients.stack.region import (
     ADMIN,
     NotDeclaredError,
@@ -28,6 +29,7 @@ from warren.observe.status import undeclared as kept
 from warren.observe.status.certificates import fetch_certificates
 from warren.observe.status.copies_hooks import import_copies_status
 from warren.observe.status.links import Report
+from warren.observe.status.owned_drift import describe_owned_drift
 from warren.observe.status.status_model import RegionStatus
 from warren.observe.status.unprotected import list_uncopied_queues
 from warren.project.suggestions import suggest_command, suggest_kubectl
@@ -55,9 +57,11 @@ class RegionAnswers:
         measured: report of the active agent; None if none answers.
         journal: the journal of promotions, oldest first; empty if it cannot be read.
         fetching: the region that is declared to fetch from external clusters; "" if none does.
-        stopped: the vhosts' own shovels and upstreams that do not run, as text.
+        stopped: the vhosts' own shovels and upstreams that do not run, and its owners' drift, as text.
         administrator_password: "" if it cannot be read, or the brokers refuse it.
         undeclared: the queues and vhosts that the topology job has kept.
+        owners: its `VirtualHost`s and link objects.
+        lacks_access: whether this machine has no context, credentials or permission for it.
     """
 
     region: RegionStatus
@@ -79,6 +83,8 @@ class RegionAnswers:
     stopped: Sequence[str] = ()
     administrator_password: str = field(default="", repr=False)
     undeclared: kept.KeptObjects = field(default_factory=kept.KeptObjects)
+    owners: Sequence[Owner] = ()
+    lacks_access: bool = False
 
 
 def _make_initial_status(name: str, outputs: StackOutputs[str]) -> RegionStatus:
@@ -113,6 +119,7 @@ def query_region(name: str, outputs: StackOutputs[str], directory: Path) -> Regi
         cluster.check_reachable(attempts=1)
     except WarrenError as error:
         region.problems.append(str(error))
+        answers.lacks_access = isinstance(error, NoAccessError)
         return answers
     region.reachable = True
     try:
@@ -123,6 +130,7 @@ def query_region(name: str, outputs: StackOutputs[str], directory: Path) -> Regi
         region.problems.append(
             f"{cluster.description} {explain_status(error.status)}. {explain_status(error.status).remedy}"
         )
+        answers.lacks_access = error.status in (401, 403)
         return answers
     except UnansweredError as error:
         region.problems.append(str(error))
@@ -137,8 +145,10 @@ def query_region(name: str, outputs: StackOutputs[str], directory: Path) -> Regi
     if region.nodes_ready < region.nodes_wanted:
         region.problems.append(f"{region.nodes_ready} of {region.nodes_wanted} brokers ready")
     region.problems += unscaled
+    unread = _add_owners(brokers, answers)
     if pods:
         _query_pods(brokers, answers)
+    region.notes = [*region.notes, *unread]
     _add_certificates(brokers, live, region)
     if region.fenced:
         with contextlib.suppress(SilentJournalError):
@@ -146,6 +156,17 @@ def query_region(name: str, outputs: StackOutputs[str], directory: Path) -> Regi
                 name, cluster, namespace, lambda: answers.measured
             ).read_entries()
     return answers
+
+
+def _add_owners(brokers: RegionBrokers, answers: RegionAnswers) -> list[str]:
+    """Reads the region's owners, and returns a note if that is not possible."""
+    try:
+        answers.owners = read_owners(brokers.cluster, brokers.namespace)
+    except (ApiError, UnansweredError) as error:
+        # Few stack files have owners, and their operators have needed no right to list Secrets.
+        if brokers.outputs.declared_by:
+            return [f"VirtualHosts and link objects not checked: cannot list Secrets: {error}"]
+    return []
 
 
 def _add_certificates(
@@ -283,7 +304,11 @@ def _compare_definitions(
         region.fenced = is_fenced(wanted.document)
         if any(spec.role == "standby" for spec in outputs.regions.values()):
             region.uncopied = list_uncopied_queues(wanted.document, name, outputs.links)
-        region.drift = drift.fetch_drift(management, wanted)
+        documents = [wanted.document, *(owner.document for owner in answers.owners)]
+        live = drift.fetch_definitions(management, wanted.password, documents)
+        region.drift = (
+            [drift.LOCKED_OUT] if live is None else drift.find_drift(wanted.document, live)
+        )
         answers.administrator_password = "" if drift.LOCKED_OUT in region.drift else wanted.password
     except NotDeclaredError as error:
         return [f"{error}; `{suggest_command('warren up')}` creates it again"]
@@ -300,6 +325,9 @@ def _compare_definitions(
         answers.stopped = parameters.list_stopped_links(
             management, wanted.document, is_open=None if role is None else role.open
         )
+    if live is not None:
+        owned = describe_owned_drift(answers.owners, live, is_fenced=region.fenced)
+        answers.stopped = [*answers.stopped, *owned]
     return drift.describe_drift(region.drift)
 
 
@@ -322,7 +350,8 @@ def _add_link_answers(
 ) -> None:
     """Reads what the status of links needs. Without `counts`, management has no message counts and consumers
     (RabbitMQ's `management_metrics_collection` is off)."""
-    watched = [link.watch for link in outputs.links]
+    owned = [link for owner in answers.owners for link in owner.links]
+    watched = [link.watch for link in (*outputs.links, *owned)]
     for list_ in {item.path for watch in watched for item in watch.states if item.region == name}:
         answers.reports[(name, list_)] = management.get(list_) or []
     asked = {

@@ -12,12 +12,14 @@ from warren.components.shared.stack_outputs import StackOutputs
 from warren.observe.status import region_query, unprotected
 from warren.observe.status.copies_hooks import import_copies_status
 from warren.observe.status.links import assess_link, assess_link_of_lost_region, assess_standby_link
+from warren.observe.status.owners import QueriedStack, assess_owned_links
 from warren.observe.status.region_query import RegionAnswers
 from warren.observe.status.status_model import RegionStatus, StackStatus
 from warren.observe.status.synchronous import add_synchronous_queues
 from warren.project.declared_roles import DeclaredRoles
 from warren.project.suggestions import suggest_command
 from warren.recover.decision import unfinished
+from warren.recover.decision.program_roles import describe_program_change
 from warren.recover.decision.readiness import Readiness
 from warren.recover.decision.stack_file import compare_declared_roles
 from warren.recover.detection import roles
@@ -46,6 +48,14 @@ def fetch_status(
         declared: the roles in the stack file; None without one.
         returned: also query regions in `dr.lost` from which another one receives heartbeats.
     """
+    found = query_stack(outputs, directory, returned=returned)
+    return add_owned_links([assess_stack(stack, outputs, found, declared)], [found])[0]
+
+
+def query_stack(
+    outputs: StackOutputs[str], directory: Path, *, returned: bool = True
+) -> dict[str, RegionAnswers]:
+    """Returns each region's answers. Arguments as for `fetch_status`."""
     found = _query_regions(
         [name for name in outputs.regions if name not in outputs.lost], outputs, directory
     )
@@ -53,11 +63,40 @@ def fetch_status(
     if returned and not any(item.region.reachable for item in found.values()):
         back = list(outputs.lost)  # if no region answers, try the lost ones too
     found |= _query_regions(back, outputs, directory)
-    gone = {name for name in outputs.lost if name not in back}
-    found = {
+    return {
         name: found.get(name) or region_query.skip_lost_region(name, outputs)
         for name in outputs.regions
     }
+
+
+def add_owned_links(
+    statuses: Sequence[StackStatus], answers: Sequence[Mapping[str, RegionAnswers]]
+) -> list[StackStatus]:
+    """Returns the statuses of several stacks with the links of link objects."""
+    result = list(statuses)
+    stacks = [
+        QueriedStack(found, one.primary) for found, one in zip(answers, statuses, strict=True)
+    ]
+    for index, link in assess_owned_links(stacks):
+        notes = [
+            f"{link.name} is checked at one end only; add --context {name}=CONTEXT"
+            for name in (link.from_, link.to)
+            if not any(name in found for found in answers)
+        ]
+        old = result[index]
+        result[index] = replace(old, links=[*old.links, link], notes=[*old.notes, *notes])
+    return result
+
+
+def assess_stack(
+    stack: str,
+    outputs: StackOutputs[str],
+    found: Mapping[str, RegionAnswers],
+    declared: DeclaredRoles | None,
+) -> StackStatus:
+    """Returns a stack's status from its regions' answers, without the links of link objects."""
+    gone = {name for name, item in found.items() if item.region.lost}
+    back = [name for name in outputs.lost if name in found and name not in gone]
     reports = {key: value for item in found.values() for key, value in item.reports.items()}
     depths = {key: value for item in found.values() for key, value in item.depths.items()}
     bindings = {key: value for item in found.values() for key, value in item.bindings.items()}
@@ -103,7 +142,8 @@ def fetch_status(
         for name, item in regions.items()
         if not item.lost
     }
-    for name, trouble in diagnose_regions(looks).items():
+    denied = [name for name, item in found.items() if item.lacks_access]
+    for name, trouble in diagnose_regions(looks, denied).items():
         regions[name].trouble = trouble
     told = {name: region.fence for name, region in regions.items()}
     taken = roles.find_takeovers(told)
@@ -133,6 +173,7 @@ def fetch_status(
         notes=[
             *([differs.text] if differs is not None and not differs.wrong else []),
             *(text for journal in journals for text in unfinished.describe_gaps(journal, epoch)),
+            *_describe_program_roles(outputs, regions, primary, epoch),
             *describe_notices(outputs.links, states),
             *unprotected.describe_unlinked_standbys(
                 (name for name, spec in outputs.regions.items() if spec.role == "standby"),
@@ -144,8 +185,27 @@ def fetch_status(
             *unprotected.describe_inventories(serving, standbys, outputs.links, states),
         ],
         voters=voters,
+        has_own_program=bool(outputs.declared_by),
     )
     return add_synchronous_queues(status, states, declared.without_standby if declared else None)
+
+
+def _describe_program_roles(
+    outputs: StackOutputs[str], regions: Mapping[str, RegionStatus], primary: str, epoch: int
+) -> list[str]:
+    """Says what a program of the user's own has to declare, if its last update had other roles."""
+    if not outputs.declared_by or epoch < outputs.epoch:
+        return []
+    lost = {name for name in outputs.lost if name in regions and not regions[name].reachable}
+    replaced = regions[outputs.primary].trouble
+    if primary != outputs.primary and replaced and replaced.kind == "lost":
+        lost.add(outputs.primary)
+    change = describe_program_change(outputs, primary, epoch, lost)
+    return (
+        [f"the regions' roles differ from those of the program's last update. {change}"]
+        if change
+        else []
+    )
 
 
 def _add_external_problems(primary: str, found: Mapping[str, RegionAnswers]) -> None:

@@ -19,7 +19,7 @@ from warren.recover.detection.voters import Voter
 
 SCHEMA = "warren.status/1"
 
-Verdict = Literal["healthy", "degraded", "down"]
+Verdict = Literal["healthy", "degraded", "unknown", "down"]
 
 
 @dataclass
@@ -97,6 +97,9 @@ class StackStatus:
         notes: information that is no problem.
         voters: the regions that report as voters of the automatic failover.
         synchronous: the open primary's report on synchronous queues; None without the setting.
+        has_own_program: whether a program of the user's own declares it.
+        parts: for a program with several estates or clusters, the status of each. The other fields then
+            have the regions and links of all, and the primary of the first.
     """
 
     stack: str
@@ -111,6 +114,8 @@ class StackStatus:
     notes: Sequence[str] = field(default_factory=list[str])
     voters: Mapping[str, Voter] = field(default_factory=dict[str, Voter])
     synchronous: SynchronousReport | None = None
+    has_own_program: bool = False
+    parts: Sequence[StackStatus] = ()
 
     @property
     def problems(self) -> list[str]:
@@ -145,9 +150,14 @@ class StackStatus:
     @property
     def verdict(self) -> Verdict:
         """It is "down" if applications cannot publish to the primary, and "degraded" with any other
-        problem."""
-        if not self._is_serving():
-            return "down"
+        problem. It is "unknown" without access to the primary, unless another region sees it open."""
+        if self.parts:
+            verdicts = {part.verdict for part in self.parts}
+            if verdicts & {"down", "unknown"}:
+                return "down" if "down" in verdicts else "unknown"
+        elif not self._is_serving():
+            trouble = self.regions[self.primary].trouble if self.primary in self.regions else None
+            return "unknown" if trouble and trouble.kind == "access" else "down"
         return "degraded" if self.problems else "healthy"
 
     def _is_serving(self) -> bool:
@@ -162,14 +172,14 @@ class StackStatus:
         primary = self.regions.get(self.primary)
         if primary is None:
             return False
-        if primary.trouble is not None and primary.trouble.kind == "api":
+        if primary.trouble is not None and primary.trouble.kind in ("api", "access"):
             # Its brokers work without the API, and other regions know whether they are open.
             told = [
                 region.fence.serving.get(self.primary)
                 for region in self.regions.values()
                 if region.fence is not None
             ]
-            return not told or any(told)
+            return any(told) if told else primary.trouble.kind == "api"
         open_ = primary.fence is None or primary.fence.open
         return primary.reachable and primary.nodes_ready > 0 and open_
 
@@ -187,6 +197,7 @@ class StackStatus:
             "failover": {name: asdict(ready) for name, ready in self.failover.items()},
             "voters": {name: asdict(voter) for name, voter in self.voters.items()},
             **({"synchronous": asdict(self.synchronous)} if self.synchronous else {}),
+            **({"parts": [part.to_json() for part in self.parts]} if self.parts else {}),
             "links": [
                 {
                     "from" if key == "from_" else key: value

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from warren.observe.status.copies_hooks import import_copies_status
 from warren.observe.status.links import LinkStatus
+from warren.observe.status.owned_drift import suggest_job_rerun
 from warren.observe.status.status_model import StackStatus
 from warren.observe.status.synchronous import format_synchronous_queues
 from warren.project.suggestions import suggest_command
@@ -129,6 +130,23 @@ def _describe_unfinished_promotion(status: StackStatus) -> list[str]:
 def format_status(status: StackStatus) -> str:
     """Returns the status as text: verdict, regions, links, problems."""
     name = status.stack or status.domain
+    if not status.parts:
+        return _format_stack(status, name)
+    own = [text for text in status.general if not any(text in one.general for one in status.parts)]
+    head = "\n".join([f"{name}: {status.verdict.upper()}", *(f"  {text}" for text in own)])
+    return "\n\n".join(
+        [head, *(_format_stack(one, ", ".join(one.regions)) for one in status.parts)]
+    )
+
+
+def _suggest_own_repair(status: StackStatus) -> list[str]:
+    """An update by pulumi compares nothing in the brokers, so a Job has to run again."""
+    if not any(region.drift for region in status.regions.values()):
+        return []
+    return ["", f"Definitions in the brokers differ from the declared ones. {suggest_job_rerun()}"]
+
+
+def _format_stack(status: StackStatus, title: str) -> str:
     parts = {
         name: f"was {region.was}" if region.was else region.role
         for name, region in status.regions.items()
@@ -136,12 +154,13 @@ def format_status(status: StackStatus) -> str:
     wide = max([10, *(len(role) + 2 for role in parts.values())])
     lines = [
         *_describe_unfinished_promotion(status),
-        f"{name}: {status.verdict.upper()}   primary {status.primary}, epoch {status.epoch}",
+        f"{title}: {status.verdict.upper()}   primary {status.primary}, epoch {status.epoch}",
         "",
         f"{'region':<12}{'role':<{wide}}{'nodes':<8}{'version':<10}{'AMQPS':<34}certificate",
     ]
     for name, region in sorted(status.regions.items()):
-        nodes = f"{region.nodes_ready}/{region.nodes_wanted}" if region.reachable else "?"
+        is_known = region.reachable and not (region.trouble and region.trouble.kind == "access")
+        nodes = f"{region.nodes_ready}/{region.nodes_wanted}" if is_known else "?"
         nodes = "lost" if region.lost else nodes
         lines.append(
             f"{name:<12}{parts[name]:<{wide}}{nodes:<8}{region.version or '?':<10}"
@@ -167,7 +186,9 @@ def format_status(status: StackStatus) -> str:
         lines += ["", "wrong:", *(f"  {text}" for text in status.problems)]
     if status.all_notes:
         lines += ["", *(f"NOTE: {text}" for text in status.all_notes)]
-    if any(region.drift for region in status.regions.values()):
+    if status.has_own_program:
+        lines += _suggest_own_repair(status)
+    elif any(region.drift for region in status.regions.values()):
         lines += [
             "",
             "Definitions in the brokers differ from the declared ones. To repair them: "

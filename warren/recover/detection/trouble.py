@@ -7,17 +7,18 @@ its brokers or the network between regions.
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Literal
 
 from warren.recover.detection.agent_reports import AgentReport
 from warren.recover.detection.roles import Role
 
-Kind = Literal["lost", "api", "brokers", "links", "unknown"]
+Kind = Literal["lost", "api", "brokers", "links", "access", "unknown"]
 """lost: neither this machine nor another region reaches it. api: other regions receive heartbeats, but its
 Kubernetes API does not answer. brokers: its API answers, but not all brokers are ready. links: it answers,
-but another region receives no heartbeats. unknown: it does not answer, and no other region can tell."""
+but another region receives no heartbeats. unknown: it does not answer, and no other region can tell.
+access: this machine has no context, credentials or permission for it, which says nothing of the region."""
 
 FRESH_SECONDS, SILENCE_SECONDS = 3.0, 10.0
 """A region sends a heartbeat each second, and counts as reachable for ten seconds after the last. In
@@ -83,14 +84,28 @@ def collect_signals(
     return RegionSignals(reachable, ready, wanted, hears, frozenset(doubts))
 
 
-def diagnose_regions(regions: Mapping[str, RegionSignals]) -> dict[str, Trouble]:
+def diagnose_regions(
+    regions: Mapping[str, RegionSignals], denied: Collection[str] = ()
+) -> dict[str, Trouble]:
     """Returns the problems by region.
 
     Args:
         regions: all except those in `dr.lost`.
+        denied: those to which this machine has no access.
     """
-    found = {name: _diagnose_region(name, regions) for name in sorted(regions)}
+    found = {
+        name: _diagnose_denial(name, regions) if name in denied else _diagnose_region(name, regions)
+        for name in sorted(regions)
+    }
     return {name: trouble for name, trouble in found.items() if trouble is not None}
+
+
+def _diagnose_denial(name: str, regions: Mapping[str, RegionSignals]) -> Trouble:
+    deaf = [other for other, seen in sorted(regions.items()) if seen.hears.get(name) is False]
+    text = "this machine has no access to it, which says nothing of its brokers"
+    if deaf:
+        text += f"; but {_phrase_receivers(deaf)} no heartbeats from it"
+    return Trouble("access", [US, *deaf], text)
 
 
 def _diagnose_region(name: str, regions: Mapping[str, RegionSignals]) -> Trouble | None:

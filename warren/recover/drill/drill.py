@@ -17,6 +17,7 @@ from warren.components.shared.client_settings import build_client_document
 from warren.components.shared.json_types import JsonMapping
 from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
+from warren.project.passwords import password_variable
 from warren.project.polling import poll
 from warren.project.progress import Progress
 from warren.project.suggestions import suggest_command
@@ -135,7 +136,8 @@ class Drill:
         if client is not None and user in client.vhosts and user not in outputs.users:
             raise WarrenError(
                 f"The probe can't log in as '{user}': the stack only has the hash of its password.",
-                "Declare a user for the drill only, with the role application (docs/disaster-recovery.md).",
+                "Declare a user for the drill only, with the role application (docs/disaster-recovery.md). "
+                f"For a user of a VirtualHost, set {password_variable(user)}.",
                 2,
             )
         if client is None or user not in client.vhosts:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
+from warren.clients.reasons import NoAccessError
 from warren.clients.stack.region import LiveRegion, ask_regions, refuse_unknown_regions
 from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
@@ -120,6 +121,8 @@ class Switchover:
             return self.run_preflight()
         if primary not in self._regions:
             why = self._silent.get(primary)
+            if isinstance(why, NoAccessError):
+                raise why
             raise WarrenError(
                 why.message if why else f"{primary} is primary, and excluded by --without.",
                 f"A switchover needs the old primary. If {primary} is lost: "

@@ -203,8 +203,7 @@ def test_slow_status_prints_a_waiting_notice(monkeypatch: pytest.MonkeyPatch) ->
         raise WarrenError("asked", "enough")
 
     monkeypatch.setattr(module, "PATIENCE_SECONDS", 0.1)
-    monkeypatch.setattr(module, "load_outputs", lambda *_: None)
-    monkeypatch.setattr(module, "apply_declared_roles", lambda known, _: known)
-    monkeypatch.setattr(module, "fetch_status", slow)
+    monkeypatch.setattr(module, "load_program", lambda *_: None)
+    monkeypatch.setattr(module, "fetch_deployed_status", slow)
     said = CliRunner().invoke(cli.app, ["status", "--cwd", str(PROJECT)]).stderr
     assert "for up to 15 s" in said

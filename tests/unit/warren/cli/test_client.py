@@ -1,6 +1,5 @@
 """`warren client`: what an application needs, and no secret unless it is asked for."""
 
-import importlib
 import json
 
 import pytest
@@ -22,9 +21,13 @@ KNOWN = {
 }
 
 
+def refuse_access(*_):
+    raise WarrenError("No region answers.", "")
+
+
 def asked(monkeypatch, *arguments, outputs=KNOWN):
-    module = importlib.import_module("warren.cli.client")
-    monkeypatch.setattr(module, "read_stack_outputs", lambda *_: outputs)
+    monkeypatch.setattr("warren.deploy.outputs.read_stack_outputs", lambda *_: outputs)
+    monkeypatch.setattr("warren.deploy.users.open_cluster", refuse_access)
     done = CliRunner().invoke(app, ["client", *arguments, "--cwd", str(PROJECT)])
     if isinstance(done.exception, WarrenError):
         raise done.exception

@@ -11,6 +11,7 @@ from tests.unit.warren.observe.status.regions import estate
 from tests.unit.warren.recover.estate import KNOWN
 from warren.cli.app import app
 from warren.clients.stack.outputs import parse_outputs
+from warren.clients.stack.records import Access
 from warren.components.shared.stack_outputs import serialize_outputs
 from warren.deploy.outputs import load_outputs
 from warren.errors import WarrenError
@@ -52,15 +53,18 @@ def test_break_glass_works_without_a_project(clone, monkeypatch, tmp_path_factor
     with pytest.raises(WarrenError, match="--break-glass CONTEXT"):
         load_outputs(tmp_path_factory.mktemp("empty"), "prod", "embedded")
     monkeypatch.setattr(
-        "warren.deploy.outputs.read_outputs_from_region", lambda context, *_: (context, KNOWN)
+        "warren.deploy.outputs.read_outputs_from_region",
+        lambda context, *_: {"kind-west": KNOWN}[context],
     )
-    assert load_outputs(Path("/nowhere"), "prod", "auto", "kind-west") == ("kind-west", KNOWN)
+    assert load_outputs(Path("/nowhere"), "prod", "auto", Access("kind-west")) == KNOWN
 
 
 @pytest.mark.parametrize(
     "command",
     [
         "status",
+        "health",
+        "client",
         "failover",
         "switchover",
         "failback",
@@ -73,7 +77,7 @@ def test_break_glass_works_without_a_project(clone, monkeypatch, tmp_path_factor
 )
 def test_recovery_commands_accept_break_glass(command: str) -> None:
     options = {name for item in GROUP.commands[command].params for name in item.opts}
-    assert {"--break-glass", "--kubeconfig"} <= options
+    assert {"--break-glass", "--kubeconfig", "--context", "--namespace"} <= options
 
 
 def test_status_reads_the_monitoring_password_from_the_region(estate):

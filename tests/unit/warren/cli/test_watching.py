@@ -67,7 +67,7 @@ def test_watch_survives_a_failing_region_and_ends_on_ctrl_c(tmp_path: Path) -> N
     )
     try:
         assert process.stdout is not None
-        assert process.stdout.readline().startswith("test: DOWN")
+        assert process.stdout.readline().startswith("test: UNKNOWN")
         time.sleep(1.5)
         assert process.poll() is None
         process.send_signal(signal.SIGINT)
@@ -86,8 +86,7 @@ def test_a_pipeline_waits_for_links_and_does_not_fail_for_lasting_problems(
     monkeypatch: pytest.MonkeyPatch, lasting: list[str], flags: list[str], code: int
 ) -> None:
     answers = [estate("it is starting"), estate(lasting=lasting)]
-    monkeypatch.setattr("warren.cli.status.load_outputs", lambda *_: None)
-    monkeypatch.setattr("warren.cli.status.load_declared_roles", lambda *_: None)
-    monkeypatch.setattr("warren.cli.status.fetch_status", lambda *_: answers.pop(0))
+    monkeypatch.setattr("warren.cli.status.load_program", lambda *_: None)
+    monkeypatch.setattr("warren.cli.status.fetch_deployed_status", lambda *_: answers.pop(0))
     assert CliRunner().invoke(app, ["status", *flags]).exit_code == code
     assert len(answers) == (0 if flags else 1)

@@ -149,6 +149,7 @@ def fake_stack(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Esta
         "warren.deploy.outputs.read_stack_outputs", lambda *_: serialize_outputs(found.outputs)
     )
     monkeypatch.setattr("warren.clients.stack.region.list_ready_pods", lambda *_: ["rabbitmq-0"])
+    monkeypatch.setattr(region_query, "read_owners", lambda *_: [])
     monkeypatch.setattr(estate_status, "assess_link", _running)
 
     def asked(*given: Any) -> None:

@@ -16,6 +16,7 @@ from warren.clients.stack.region import NotDeclaredError
 from warren.components.shared.client_settings import ClientOutputs, Endpoint, build_client_document
 from warren.components.shared.stack_outputs import OUTPUTS_KEY, serialize_outputs
 from warren.components.shared.stack_outputs import encode_outputs_copy as kept_of
+from warren.deploy import users
 from warren.errors import WarrenError
 from warren.recover import break_glass
 
@@ -33,13 +34,14 @@ def cluster_objects(monkeypatch: pytest.MonkeyPatch) -> list[dict[str, Any]]:
     class Cluster:
         def __init__(self, kubeconfig: str | None, context: str, _directory: Path) -> None:
             assert (kubeconfig, context) == ("theirs", "west")
+            self.context = context
 
         def check_reachable(self, attempts: int) -> None:
             del attempts
 
         def request(self, method: str, path: str) -> dict[str, Any]:
             assert method == "GET"
-            assert path.startswith("/api/v1/secrets?labelSelector=")
+            assert "/secrets?labelSelector=" in path
             if items and "status" in items[0]:
                 raise ApiError(403, "Forbidden", "no")
             return {"items": items}
@@ -72,13 +74,14 @@ def test_user_credentials_are_read_from_the_region(
             raise NotDeclaredError("is not there")
         return text
 
-    monkeypatch.setattr(break_glass, "read_secret", secret)
-    known = break_glass.read_outputs_from_region("west", "theirs", Path(), "drill")
+    monkeypatch.setattr(users, "read_secret", secret)
+    monkeypatch.setattr(users, "open_cluster", lambda *_: None)
+    monkeypatch.setattr(users, "read_owners", lambda *_: [])
+    known = users.add_user(_read(), "drill", Path(), list)
     assert (known.client, known.users) == (client, {"drill": "pass"})
     text = json.dumps(build_client_document(client, "drill", None, "ca"))
-    assert break_glass.read_outputs_from_region("west", "theirs", Path(), "drill").users == {}
-    with pytest.raises(WarrenError, match="no application user 'other'"):
-        break_glass.read_outputs_from_region("west", "theirs", Path(), "other")
+    assert users.add_user(_read(), "drill", Path(), list).users == {}
+    assert not users.has_user(users.add_user(_read(), "other", Path(), list), "other")
 
 
 def test_missing_kubeconfig_falls_back_to_the_given_one(

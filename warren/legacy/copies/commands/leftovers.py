@@ -22,7 +22,7 @@ from warren.cli.common import (
     print_progress,
     print_result,
 )
-from warren.cli.recovery import BreakGlass, Kubeconfig
+from warren.cli.recovery import BreakGlass, Contexts, Kubeconfig, Namespace, parse_access
 from warren.deploy.outputs import load_outputs
 from warren.legacy.copies.leftovers.quarantine import Quarantine
 from warren.legacy.copies.leftovers.queues import MOVED, Leftover, UndeliveredMessages
@@ -86,6 +86,8 @@ def leftovers(
     yes: Yes = False,
     as_json: Json = False,
     engine: EngineName = "auto",
+    contexts: Contexts = None,
+    namespace: Namespace = None,
     break_glass: BreakGlass = None,
     kubeconfig: Kubeconfig = None,
     cwd: Cwd = Path(),
@@ -102,7 +104,8 @@ def leftovers(
         set_aside=set_aside, bring_back=bring_back, discard=discard, show=show, stop=stop
     )
     directory = cwd.resolve()
-    outputs = load_outputs(directory, stack, engine, break_glass, kubeconfig)
+    access = parse_access(break_glass, kubeconfig, contexts, namespace)
+    outputs = load_outputs(directory, stack, engine, access)
     quarantine = Quarantine(outputs, region, directory)
     before = quarantine.count_messages()
     chosen = _select_queues(before, queues)

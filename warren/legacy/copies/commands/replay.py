@@ -23,7 +23,7 @@ from warren.cli.common import (
     print_result,
 )
 from warren.cli.durations import duration_option
-from warren.cli.recovery import BreakGlass, Kubeconfig
+from warren.cli.recovery import BreakGlass, Contexts, Kubeconfig, Namespace, parse_access
 from warren.deploy.outputs import load_outputs
 from warren.errors import WarrenError
 from warren.legacy.copies.replay.request import ReplayQueue
@@ -69,6 +69,8 @@ def replay(
     yes: Yes = False,
     as_json: Json = False,
     engine: EngineName = "auto",
+    contexts: Contexts = None,
+    namespace: Namespace = None,
     break_glass: BreakGlass = None,
     kubeconfig: Kubeconfig = None,
     cwd: Cwd = Path(),
@@ -80,7 +82,8 @@ def replay(
     success; 1 failed; 2 invalid arguments, or not confirmed. Example: warren replay --of east --region west
     """
     directory = cwd.resolve()
-    outputs = load_outputs(directory, stack, engine, break_glass, kubeconfig)
+    access = parse_access(break_glass, kubeconfig, contexts, namespace)
+    outputs = load_outputs(directory, stack, engine, access)
     destination = ReplayTarget(outputs, source, target, directory)
     before = destination.run_preflight()
     chosen = _select_queues(before.queues, queues)

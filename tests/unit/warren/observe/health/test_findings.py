@@ -91,11 +91,13 @@ def test_a_cookie_that_a_rotation_has_not_reached_is_a_finding(monkeypatch):
 
 def test_a_region_without_access_is_a_finding(tmp_path):
     known = SimpleNamespace(
-        namespace="n", regions={"east": SimpleNamespace(kubeconfig="gone", context="c")}
+        namespace="n",
+        regions={"east": SimpleNamespace(kubeconfig="gone", context="c")},
+        declared_by=None,
     )
     east = survey.HealthSurvey(known, "east").run_checks(tmp_path)
-    assert [item.check.name for item in east.findings] == ["kubernetes-api"]
-    assert Health([east]).verdict == "down"
+    assert [item.check.name for item in east.findings] == ["access"]
+    assert Health([east]).verdict == "unknown"
     assert Health([east, RegionHealth("west", [], brokers=3)]).verdict == "degraded"
 
 

@@ -19,7 +19,7 @@ from tests.unit.warren.observe.status import documents
 from tests.unit.warren.recover.estate import KNOWN
 from warren.clients.rabbitmq import Login, Management, ManagementError
 from warren.clients.stack.outputs import parse_outputs
-from warren.components.shared.stack_outputs import serialize_outputs
+from warren.components.shared.stack_outputs import OUTPUTS_COMPONENT, OUTPUTS_KEY, serialize_outputs
 from warren.observe.status.status import fetch_status
 from warren.observe.status.status_model import RegionStatus, StackStatus
 
@@ -73,6 +73,11 @@ class Region(ApiServer):
             return self.refused[path], {"reason": "X", "message": "refused"}
         if path == PODS:
             return 200, {"items": [self._pod(pod) for pod in self.brokers]}
+        if path in (SECRETS, "/api/v1/secrets"):
+            found = [item for key, item in self.objects.items() if "/secrets/" in key]
+            is_record = [OUTPUTS_KEY in item["data"] for item in found]
+            wanted = OUTPUTS_COMPONENT in self.asked.query
+            return 200, {"items": [x for x, y in zip(found, is_record, strict=True) if y == wanted]}
         return super().handle(method, path, body)
 
     def _pod(self, name: str) -> dict[str, Any]:

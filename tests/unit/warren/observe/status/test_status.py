@@ -121,7 +121,7 @@ def test_rejected_credentials_make_a_region_unreachable(estate: Estate) -> None:
     found = estate.status()
     assert not found.regions["east"].reachable
     assert "rejected the credentials (401)" in found.regions["east"].problems[0]
-    assert found.verdict == "down"
+    assert found.verdict == "unknown"
 
 
 def test_outputs_of_another_version_suggest_up(estate: Estate) -> None:
