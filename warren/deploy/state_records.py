@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
@@ -25,8 +26,11 @@ def list_state_records(entries: Sequence[StateEntry]) -> list[Record]:
     records: list[Record] = []
     for entry in entries:
         inputs = reveal_secrets(entry.inputs) if entry.type == "kubernetes:core/v1:Secret" else {}
-        encoded = value_at(inputs, "stringData", OUTPUTS_KEY)
-        if value_at(inputs, "metadata", "name") != OUTPUTS_SECRET or not encoded:
+        if value_at(inputs, "metadata", "name") != OUTPUTS_SECRET:
+            continue
+        # Pulumi's Kubernetes provider may store `stringData` as `data`.
+        stored = base64.b64decode(value_at(inputs, "data", OUTPUTS_KEY) or "").decode()
+        if not (encoded := value_at(inputs, "stringData", OUTPUTS_KEY) or stored):
             continue
         try:
             record = parse_record(mapping_at(inputs, "metadata"), encoded)

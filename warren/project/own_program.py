@@ -11,7 +11,6 @@ from warren.project import yaml_file
 from warren.project.project import OWN, Project, check_stack_name, list_stacks, read_project
 from warren.values import value_at
 
-_SETTINGS = frozenset(f"{OWN}:{key}" for key in ("regions", "domain", "dr"))
 _OUR_PROGRAM = re.compile(r"\bcomponents(\.| import .*\b)program\b")
 
 
@@ -44,4 +43,4 @@ def _select_files(directory: Path, stack: str) -> list[str]:
 
 
 def _has_settings(project: Project) -> bool:
-    return not _SETTINGS.isdisjoint([*project.config, *project.encrypted])
+    return f"{OWN}:regions" in [*project.config, *project.encrypted]
