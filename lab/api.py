@@ -12,12 +12,22 @@ from collections.abc import Generator, Sequence
 from pathlib import Path
 from typing import Any
 
-from warren.lab import COMMAND, cgroups, image_store, network, parts, pods, prerequisites
+from warren.lab import (
+    COMMAND,
+    cgroups,
+    image_store,
+    network,
+    node_network,
+    parts,
+    pods,
+    prerequisites,
+)
 from warren.lab.configuration import VOLUMES_SUFFIX, RegionPaths, merge_kubeconfigs
 from warren.lab.errors import LabError
-from warren.lab.identity import MAX_REGIONS, RegionAddresses, bridge_name, lab_identity
+from warren.lab.identity import MAX_REGIONS, bridge_name, lab_identity
 from warren.lab.images import DEFAULT_RABBITMQ, RABBITMQ
 from warren.lab.kubernetes_release import check_series
+from warren.lab.limits import check_limits
 from warren.lab.monitoring import MONITORING
 from warren.lab.parts import Progress
 from warren.lab.previous_series import PREVIOUS_SERIES
@@ -27,8 +37,6 @@ from warren.lab.restic import RESTIC
 from warren.lab.state import LabState, load_state, lock_lab, save_state
 
 DEFAULT_DIRECTORY = Path(".lab")
-MIN_CPUS = 0.2
-MIN_VOLUME_MEBIBYTES = 64
 
 
 def _ignore_progress(_text: str) -> None:
@@ -64,6 +72,7 @@ class Lab:
         *,
         cpus: float | None = None,
         memory_volumes: int | None = None,
+        nodes: int | None = None,
     ) -> bool:
         """Starts the regions that do not run. Idempotent.
 
@@ -73,6 +82,7 @@ class Lab:
             cpus: CPUs that each region may use from now on; 0 for no limit, None to keep the current one.
             memory_volumes: size in MiB of a tmpfs for each region's volumes, which only a new lab can set.
                 With None, a new lab keeps volumes on disk.
+            nodes: the number of nodes of each new region; one by default.
 
         Returns:
             Whether anything had to be done.
@@ -93,9 +103,12 @@ class Lab:
                     f"'{name}' can't be the name of a region: it becomes a host name.",
                     "Use 1 to 20 lower-case letters, digits and dashes, a letter first.",
                 )
-        _check_limits(cpus, memory_volumes)
+        check_limits(cpus, memory_volumes, nodes)
         with lock_lab(self.directory):
             state = load_state(self.directory)
+            if state is not None and nodes is not None:
+                for name in set(regions) & set(state.regions):
+                    self.region(name, state).check_node_count(nodes)
             limited = state is not None and self._apply_limits(state, cpus, memory_volumes)
             if state is not None and self._is_up(state, regions, versions):
                 return limited
@@ -105,12 +118,16 @@ class Lab:
                 self.directory, parts.cache_root(), self.progress
             )
             state = state or self._new_state(cpus, memory_volumes)
-            state.regions += [item for item in regions if item not in state.regions]
+            added = [item for item in regions if item not in state.regions]
+            state.regions += added
             state.versions = sorted({*state.versions, *versions})
             if len(state.regions) > MAX_REGIONS:
                 raise LabError(
                     f"A lab has at most {MAX_REGIONS} regions.", "Take some out, or 'down' first."
                 )
+            if nodes is not None and nodes > 1:
+                for name in added:
+                    self.region(name, state).declare_node_pool(nodes)
             save_state(self.directory, state)
             built = parts.build_parts(self.progress, state.versions)
             self._start_regions(state, [item for item in state.regions if item in regions], built)
@@ -221,7 +238,7 @@ class Lab:
         namespaces = Path("/run/netns")
         if namespaces.is_dir():
             names |= {
-                item.name.removeprefix(prefix)
+                item.name.removeprefix(prefix).partition(".")[0]
                 for item in namespaces.iterdir()
                 if item.name.startswith(prefix)
             }
@@ -308,12 +325,14 @@ class Lab:
             state.cut = sorted({*state.cut, region})
 
     def heal(self, region: str) -> None:
-        """Ends the cut of a region, and those of its pods."""
+        """Ends the cut of a region, and those of its nodes and pods."""
         with self._edit_and_apply_wan() as state:
             cgroup = state.place(region).namespace_name
             state.cut = [item for item in state.cut if item != region]
         for pod in pods.list_cut_pods(cgroup):
             pods.heal_pod(cgroup, pod)
+        for node in self.region(region).list_nodes():
+            node_network.heal_node(node.addresses)
 
     def cut_pod(self, region: str, pod: str) -> None:
         """Makes all packets of one pod vanish. No socket is closed."""
@@ -354,7 +373,10 @@ class Lab:
         state = load_state(self.directory)
         if state is None:
             return {"up": False, "regions": {}}
-        regions = {item: self._region_status(item, state) for item in state.regions}
+        regions = {
+            name: self.region(name, state).read_status() | {"cut": name in state.cut}
+            for name in state.regions
+        }
         return {
             "up": all(item["healthy"] for item in regions.values()),
             "kubeconfig": str(self.kubeconfig),
@@ -364,36 +386,6 @@ class Lab:
             "memory_volumes": state.memory_volumes,
             "regions": regions,
         }
-
-    def _region_status(self, name: str, state: LabState) -> dict[str, Any]:
-        region = self.region(name, state)
-        place: RegionAddresses = region.place
-        cable = region.host_processes.is_alive("cable")
-        return {
-            "healthy": region.is_healthy(),
-            "cut": name in state.cut,
-            "cut_pods": pods.list_cut_pods(place.namespace_name),
-            "context": f"lab-{name}",
-            "address": place.node_ip,
-            "pool": place.pool,
-            "down": sorted(
-                item for item in region.processes.names() if not region.processes.is_alive(item)
-            ),
-            "cable": network.cable_report(region.paths.cable_socket) if cable else None,
-        }
-
-
-def _check_limits(cpus: float | None, memory_volumes: int | None) -> None:
-    if cpus and not MIN_CPUS <= cpus <= 1024:
-        raise LabError(
-            f"{cpus} is no share of the processors that a region could live on.",
-            f"Give {MIN_CPUS} or more, or 0 for no bound.",
-        )
-    if memory_volumes and memory_volumes < MIN_VOLUME_MEBIBYTES:
-        raise LabError(
-            f"{memory_volumes} MiB hold no broker's volume.",
-            f"Give {MIN_VOLUME_MEBIBYTES} or more.",
-        )
 
 
 @contextlib.contextmanager

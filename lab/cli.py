@@ -18,6 +18,7 @@ from warren.lab import COMMAND, parts, prerequisites
 from warren.lab.api import DEFAULT_DIRECTORY, Lab, interrupt_as_error
 from warren.lab.errors import LabError
 from warren.lab.images import DEFAULT_RABBITMQ, RABBITMQ
+from warren.lab.node_pool import NodePool
 
 app = typer.Typer(
     no_args_is_help=True,
@@ -55,6 +56,9 @@ def up(
         int | None,
         typer.Option(help="MiB of memory that each region's volumes are kept in; for a new lab."),
     ] = None,
+    nodes: Annotated[
+        int | None, typer.Option(help="Nodes of each new region, in three zones; 1 by default.")
+    ] = None,
     state_dir: Directory = DEFAULT_DIRECTORY,
     as_json: Json = False,
 ) -> None:
@@ -66,6 +70,7 @@ def up(
             [DEFAULT_RABBITMQ, *(with_image or [])],
             cpus=cpus,
             memory_volumes=memory_volumes,
+            nodes=nodes,
         )
     text = f"Regions {regions} are up" + ("." if changed else " already; nothing to do.")
     _print_result(
@@ -91,6 +96,12 @@ def status(state_dir: Directory = DEFAULT_DIRECTORY, as_json: Json = False) -> N
         f"{name}: {'up' if item['healthy'] else 'DOWN ' + ', '.join(item['down'])}"
         f"{', CUT OFF' if item['cut'] else ''}  {item['address']}  context {item['context']}"
         for name, item in report["regions"].items()
+    ]
+    lines += [
+        f"{name}: {node} in {facts['zone']} is {'up' if facts['healthy'] else 'DOWN'}"
+        f"{', CUT OFF' if facts['cut'] else ''}"
+        for name, item in report["regions"].items()
+        for node, facts in item["nodes"].items()
     ]
     lines += [
         f"{name}: {pod} is CUT OFF"
@@ -139,7 +150,7 @@ def cut(region: str, broker: Broker = None, state_dir: Directory = DEFAULT_DIREC
 
 @app.command()
 def heal(region: str, broker: Broker = None, state_dir: Directory = DEFAULT_DIRECTORY) -> None:
-    """End the cuts of a region and of its brokers, or that of one broker."""
+    """End the cuts of a region and of its nodes and brokers, or that of one broker."""
     if broker is None:
         Lab(state_dir).heal(region)
     else:
@@ -162,6 +173,42 @@ def _add_region_command(name: str, text: str, action: Callable[[Lab, str], None]
 
 _add_region_command("kill", "{} is dead; its disks stay.", Lab.kill)
 _add_region_command("start", "{} is back.", Lab.start)
+
+node_app = typer.Typer(no_args_is_help=True, help="One node of a region that has several.")
+app.add_typer(node_app, name="node")
+
+
+def _open_node_pool(node: str, state_dir: Path) -> NodePool:
+    region, is_named, _ = node.rpartition("-node")
+    if not is_named:
+        raise LabError(f"'{node}' is no node's name.", f"'{COMMAND} status' lists the nodes.")
+    return NodePool(Lab(state_dir, _print_progress), region)
+
+
+def _add_node_command(name: str, text: str, action: Callable[[NodePool, str], str | None]) -> None:
+    def command(node: str, state_dir: Directory = DEFAULT_DIRECTORY) -> None:
+        typer.echo(text.format(node, action(_open_node_pool(node, state_dir), node)))
+
+    command.__doc__ = (action.__doc__ or "").partition("\n")[0]
+    node_app.command(name)(command)
+
+
+_add_node_command("drain", "{} is drained.", NodePool.drain)
+_add_node_command("replace", "{} is replaced by {}.", NodePool.replace)
+_add_node_command("cut", "{} is cut off: its packets vanish.", NodePool.cut)
+_add_node_command("heal", "{} is reachable again.", NodePool.heal)
+_add_node_command("start", "{} is back.", NodePool.start)
+
+
+@node_app.command("kill")
+def kill_node(
+    node: str,
+    with_volumes: Annotated[bool, typer.Option(help="Lose its pods' volumes too.")] = False,
+    state_dir: Directory = DEFAULT_DIRECTORY,
+) -> None:
+    """End a node at once, as a power failure does."""
+    _open_node_pool(node, state_dir).kill(node, with_volumes=with_volumes)
+    typer.echo(f"{node} is dead; its volumes {'are lost' if with_volumes else 'stay'}.")
 
 
 @app.command()
@@ -214,9 +261,16 @@ def _run_in_namespace_and_exit(
 
 
 @app.command()
-def logs(region: str, part: str, state_dir: Directory = DEFAULT_DIRECTORY) -> None:
+def logs(
+    region: str,
+    part: str,
+    node: Annotated[str | None, typer.Option(help="Of this node, if there are several.")] = None,
+    state_dir: Directory = DEFAULT_DIRECTORY,
+) -> None:
     """Print the log of a region's part: logs east kubelet."""
-    processes = Lab(state_dir).region(region).processes
+    lab = Lab(state_dir)
+    machine = lab.region(region) if node is None else NodePool(lab, region).find_node(node)
+    processes = machine.processes
     file = processes.log_path(part)
     if not file.exists():
         available = ", ".join(sorted(item.stem for item in processes.logs.glob("*.log")))

@@ -5,13 +5,14 @@ lab/README.md has the reasons for the flags.
 
 from __future__ import annotations
 
+import base64
 import json
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from warren.lab.identity import RegionAddresses, read_cluster_domain
+from warren.lab.identity import ALL_PODS, NodeAddresses, RegionAddresses, read_cluster_domain
 
 MAX_SOCKET_PATH_LENGTH = 107
 """The path of a Unix socket may have this many characters."""
@@ -22,7 +23,7 @@ VOLUMES_SUFFIX = ".volumes"
 
 @dataclass(frozen=True)
 class RegionPaths:
-    """The directories and sockets of one region.
+    """The directories and sockets of one region, or of one of its several nodes.
 
     Attributes:
         disk: what outlives a killed region: etcd, images, volumes, keys.
@@ -111,7 +112,8 @@ def cni_config(place: RegionAddresses, paths: RegionPaths) -> str:
                     "bridge": "cni0",
                     "isGateway": True,
                     "isDefaultGateway": True,
-                    "ipMasq": True,
+                    # Pods of several nodes see one another's addresses.
+                    "ipMasq": not isinstance(place, NodeAddresses),
                     "hairpinMode": True,
                     "ipam": {
                         "type": "host-local",
@@ -132,7 +134,7 @@ def kubelet_config(place: RegionAddresses, paths: RegionPaths) -> str:
         "kind": "KubeletConfiguration",
         "failCgroupV1": False,
         "cgroupDriver": "cgroupfs",
-        "cgroupRoot": f"/{place.namespace_name}",
+        "cgroupRoot": f"/{place.cgroup}",
         "cgroupsPerQOS": True,
         "enforceNodeAllocatable": [],
         "failSwapOn": False,
@@ -186,6 +188,20 @@ def build_kubeconfig(
     }
 
 
+def read_kubeconfig(place: RegionAddresses, pki: Path, user: str) -> dict[str, Any]:
+    """Returns a kubeconfig with the context `lab-<region>`, from a user's files in the directory `pki`."""
+
+    def encode(file: str) -> str:
+        return base64.b64encode((pki / file).read_bytes()).decode()
+
+    credentials = {
+        "client-certificate-data": encode(f"{user}.crt"),
+        "client-key-data": encode(f"{user}.key"),
+    }
+    server = f"https://{place.node_ip}:6443"
+    return build_kubeconfig(f"lab-{place.region}", server, credentials, encode("ca.crt"))
+
+
 def merge_kubeconfigs(parts: list[dict[str, Any]]) -> dict[str, Any]:
     """Merges kubeconfigs. The result has no current context, so every caller must name its region."""
     merged: dict[str, Any] = {"apiVersion": "v1", "kind": "Config"}
@@ -216,7 +232,8 @@ def apiserver_flags(place: RegionAddresses, paths: RegionPaths) -> list[str]:
         "--authorization-mode=Node,RBAC",
         "--enable-admission-plugins=NodeRestriction",
         # Kubernetes 1.36 has these policies by default. Tests imitate OpenShift's user IDs with one.
-        "--feature-gates=MutatingAdmissionPolicy=true",
+        # From 1.35 on, a pod gets its node's zone as a label by default.
+        "--feature-gates=MutatingAdmissionPolicy=true,PodTopologyLabelsAdmission=true",
         "--runtime-config=admissionregistration.k8s.io/v1beta1=true",
         # Nothing in the lab needs it: kube-proxy and the firewall are processes of the node.
         "--allow-privileged=false",
@@ -268,20 +285,21 @@ def kubelet_flags(place: RegionAddresses, paths: RegionPaths) -> list[str]:
         f"--kubeconfig={paths.pki}/kubelet.kubeconfig",
         f"--root-dir={paths.kubelet}",
         f"--cert-dir={paths.pki}",
-        f"--hostname-override={place.region}",
+        f"--hostname-override={place.node_name}",
         f"--node-ip={place.node_ip}",
         f"--node-labels=topology.kubernetes.io/region={place.region},"
-        f"topology.kubernetes.io/zone={place.region}-a",
+        f"topology.kubernetes.io/zone={place.zone}",
     ]
 
 
 def proxy_flags(place: RegionAddresses, paths: RegionPaths) -> list[str]:
+    is_one_of_several = isinstance(place, NodeAddresses)
     return [
         f"--kubeconfig={paths.pki}/kube-proxy.kubeconfig",
-        f"--hostname-override={place.region}",
-        f"--cluster-cidr={place.pod_network}",
+        f"--hostname-override={place.node_name}",
+        f"--cluster-cidr={ALL_PODS if is_one_of_several else place.pod_network}",
         "--proxy-mode=nftables",
-        "--healthz-bind-address=127.0.0.1:10256",
+        f"--healthz-bind-address={place.node_ip if is_one_of_several else '127.0.0.1'}:10256",
         "--metrics-bind-address=127.0.0.1:10249",
         "--conntrack-max-per-core=0",
         "--conntrack-min=0",

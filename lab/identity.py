@@ -16,6 +16,12 @@ from pathlib import Path
 MAX_REGIONS = 8
 """The address plan has room for this many regions."""
 
+MAX_NODE_NUMBER = 200
+"""The address plan has room for this many nodes in the life of a region."""
+
+ALL_NODES = ipaddress.IPv4Network("10.240.0.0/24")
+ALL_PODS = ipaddress.IPv4Network("10.244.0.0/16")
+
 DOMAIN_VARIABLE = "WARREN_LAB_CLUSTER_DOMAIN"
 
 
@@ -42,6 +48,18 @@ class RegionAddresses:
     def namespace_name(self) -> str:
         """Name of the network namespace and of the cgroup."""
         return f"warren-{self.lab}-{self.region}"
+
+    @property
+    def cgroup(self) -> str:
+        return self.namespace_name
+
+    @property
+    def node_name(self) -> str:
+        return self.region
+
+    @property
+    def zone(self) -> str:
+        return f"{self.region}-a"
 
     @property
     def node_ip(self) -> str:
@@ -93,6 +111,48 @@ class RegionAddresses:
     def bridge_device(self) -> str:
         """TAP device of the bridge's end of the cable."""
         return f"w{self.lab}b{self.index}"
+
+
+@dataclass(frozen=True)
+class NodeAddresses(RegionAddresses):
+    """The names and addresses of one of a region's several nodes. Only its region sees the addresses.
+
+    Attributes:
+        number: the node's number, from 1.
+    """
+
+    number: int
+    zone_letter: str
+
+    @property
+    def namespace_name(self) -> str:
+        return f"{super().namespace_name}.node{self.number}"
+
+    @property
+    def cgroup(self) -> str:
+        """It is below the region's cgroup, so that the region's limit covers it."""
+        return f"{super().namespace_name}/node{self.number}"
+
+    @property
+    def node_name(self) -> str:
+        return f"{self.region}-node{self.number}"
+
+    @property
+    def zone(self) -> str:
+        return f"{self.region}-{self.zone_letter}"
+
+    @property
+    def node_ip(self) -> str:
+        return str(ALL_NODES[10 + self.number])
+
+    @property
+    def pod_network(self) -> str:
+        return f"10.244.{MAX_REGIONS + self.number}.0/24"
+
+    @property
+    def router_device(self) -> str:
+        """The device in the region's namespace that leads to the node."""
+        return f"node{self.number}"
 
 
 def lab_identity(state: Path) -> str:

@@ -22,11 +22,28 @@ COREFILE = """.:53 {
 }
 """
 
+USUAL_COREFILE = """.:53 {
+  errors
+  health :8080 {
+    lameduck 5s
+  }
+  ready :8181
+  kubernetes DOMAIN in-addr.arpa {
+    pods insecure
+    ttl 30
+  }
+  prometheus :9153
+  cache 30
+}
+"""
+"""A region of several nodes keeps answers for 30 s, so a pod's old address outlives the pod."""
+
 STORAGE_CLASS = "lab-local"
 
 
-def base_objects(place: RegionAddresses) -> list[dict[str, Any]]:
-    return [*_storage_objects(), *_kube_proxy_objects(), *_dns_objects(place)]
+def base_objects(place: RegionAddresses, *, has_node_pool: bool = False) -> list[dict[str, Any]]:
+    dns = _dns_objects(place, has_node_pool)
+    return [*_storage_objects(), *_kube_proxy_objects(), *dns]
 
 
 def _storage_objects() -> list[dict[str, Any]]:
@@ -58,7 +75,7 @@ def _kube_proxy_objects() -> list[dict[str, Any]]:
     ]
 
 
-def _dns_objects(place: RegionAddresses) -> list[dict[str, Any]]:
+def _dns_objects(place: RegionAddresses, has_node_pool: bool) -> list[dict[str, Any]]:
     rbac = "rbac.authorization.k8s.io"
     labels = {"k8s-app": "kube-dns"}
     ports = [
@@ -80,6 +97,11 @@ def _dns_objects(place: RegionAddresses) -> list[dict[str, Any]]:
         "volumeMounts": [{"name": "config", "mountPath": "/etc/coredns"}],
     }
 
+    corefile = USUAL_COREFILE if has_node_pool else COREFILE
+    by_node = {"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": labels}}
+    apart = {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [by_node]}}
+    budget = {"spec": {"maxUnavailable": 1, "selector": {"matchLabels": labels}}}
+
     def coredns_object(kind: str, version: str = "v1") -> dict[str, Any]:
         return {
             "apiVersion": version,
@@ -89,6 +111,7 @@ def _dns_objects(place: RegionAddresses) -> list[dict[str, Any]]:
 
     return [
         coredns_object("ServiceAccount"),
+        *([coredns_object("PodDisruptionBudget", "policy/v1") | budget] if has_node_pool else []),
         {
             "apiVersion": f"{rbac}/v1",
             "kind": "ClusterRole",
@@ -114,11 +137,11 @@ def _dns_objects(place: RegionAddresses) -> list[dict[str, Any]]:
             "subjects": [{"kind": "ServiceAccount", "name": "coredns", "namespace": "kube-system"}],
         },
         coredns_object("ConfigMap")
-        | {"data": {"Corefile": COREFILE.replace("DOMAIN", read_cluster_domain())}},
+        | {"data": {"Corefile": corefile.replace("DOMAIN", read_cluster_domain())}},
         coredns_object("Deployment", "apps/v1")
         | {
             "spec": {
-                "replicas": 1,
+                "replicas": 2 if has_node_pool else 1,
                 "selector": {"matchLabels": labels},
                 "template": {
                     "metadata": {"labels": labels},
@@ -127,6 +150,7 @@ def _dns_objects(place: RegionAddresses) -> list[dict[str, Any]]:
                         "dnsPolicy": "Default",
                         "priorityClassName": "system-cluster-critical",
                         "containers": [container],
+                        **({"affinity": apart} if has_node_pool else {}),
                         "volumes": [{"name": "config", "configMap": {"name": "coredns"}}],
                     },
                 },

@@ -1,40 +1,45 @@
-"""One region: a whole Kubernetes control plane and its one node, in a network namespace."""
+"""One region: a whole Kubernetes control plane in a network namespace.
+
+By default that namespace is also the region's one node. A region with a node pool has its nodes apart.
+"""
 
 from __future__ import annotations
 
-import base64
-import datetime
 import json
 import shutil
-import subprocess
 import time
-from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
 from warren.lab import (
+    COMMAND,
     cgroups,
     configuration,
-    device_plugins,
-    image_store,
     kubernetes_release,
     leftovers,
-    locks,
     network,
+    node_network,
+    pods,
     tmpfs,
 )
 from warren.lab.apiserver import ApiServer
 from warren.lab.configuration import RegionPaths
-from warren.lab.errors import LabError, wait_for
-from warren.lab.identity import RegionAddresses, read_cluster_domain
+from warren.lab.errors import LabError
+from warren.lab.identity import MAX_NODE_NUMBER, RegionAddresses, read_cluster_domain
+from warren.lab.machine import NODE, Machine
+from warren.lab.node import LabNode
 from warren.lab.objects import base_objects
 from warren.lab.parts import Parts, Progress
-from warren.lab.prerequisites import cni_directory
 from warren.lab.private_files import write_private
-from warren.lab.processes import Processes, kill_processes, pids_with_argument
+from warren.lab.processes import Processes
 
 CONTROL_PLANE = ("etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler")
-NODE = ("containerd", "kubelet", "kube-proxy", "firewall", "balancer", "provisioner")
+CLOUD = ("balancer", "provisioner")
+
+ZONES = "abc"
+HEALTH_CHECK_SECONDS = 10
+"""Two checks in a row change a node's health, so the load balancer follows after 10 to 20 s."""
 
 _USERS = {
     "admin": ("admin", "system:masters"),
@@ -43,7 +48,7 @@ _USERS = {
 }
 
 
-class LabRegion:
+class LabRegion(Machine):
     """A region of the lab on this machine.
 
     Args:
@@ -58,20 +63,80 @@ class LabRegion:
         cpus: float | None = None,
         memory_volumes: int | None = None,
     ) -> None:
-        self.place = place
-        self.paths = paths
+        super().__init__(place, paths)
         self._cpus, self._memory_volumes = cpus, memory_volumes
-        base = paths.disk
-        self.processes = Processes(base / "pids", base / "logs", place.namespace_name)
         # The cable works on the host's side of the namespace.
-        self.host_processes = Processes(base / "pids-outside", base / "logs")
+        self.host_processes = Processes(paths.disk / "pids-outside", paths.disk / "logs")
+
+    # -- the node pool ---------------------------------------------------------------------
+
+    @property
+    def has_node_pool(self) -> bool:
+        return (self.paths.disk / "nodes.json").exists()
+
+    def _read_zones(self) -> list[str | None]:
+        """Returns the zone of each node that the region has had, and None for one that is removed."""
+        return (
+            json.loads((self.paths.disk / "nodes.json").read_text()) if self.has_node_pool else []
+        )
+
+    def _write_zones(self, zones: list[str | None]) -> None:
+        self.paths.disk.mkdir(parents=True, exist_ok=True)
+        new = self.paths.disk / "nodes.new"
+        new.write_text(json.dumps(zones))
+        new.replace(self.paths.disk / "nodes.json")
+
+    def list_nodes(self) -> list[LabNode]:
+        """Returns the nodes of the node pool; none if the region is its own one node."""
+        return [
+            LabNode(self.place, self.paths, number, zone)
+            for number, zone in enumerate(self._read_zones(), 1)
+            if zone is not None
+        ]
+
+    def declare_node_pool(self, count: int) -> None:
+        """Gives a new region this many nodes, in the zones in turn. `start` starts them."""
+        self._write_zones([ZONES[number % len(ZONES)] for number in range(count)])
+
+    def check_node_count(self, wanted: int) -> None:
+        """Raises a `LabError` if the region has another number of nodes."""
+        if (count := len(self.list_nodes()) or 1) != wanted:
+            raise LabError(
+                f"The region {self.place.region} exists, and its number of nodes is {count}.",
+                f"Run '{COMMAND} down' first, or leave --nodes out.",
+            )
+
+    def declare_node(self, zone: str) -> LabNode:
+        """Adds a node to the pool, and returns it without starting it.
+
+        Raises:
+            LabError: the region has used up its addresses.
+        """
+        zones = self._read_zones()
+        if len(zones) >= MAX_NODE_NUMBER:
+            raise LabError(
+                f"{self.place.region} has had {len(zones)} nodes, and has no address for another.",
+                f"Run '{COMMAND} down' and then 'up'.",
+            )
+        self._write_zones([*zones, zone])
+        return self.list_nodes()[-1]
+
+    def forget_node(self, node: LabNode) -> None:
+        zones = self._read_zones()
+        zones[node.addresses.number - 1] = None
+        self._write_zones(zones)
+
+    def _list_live_nodes(self) -> list[LabNode]:
+        return [node for node in self.list_nodes() if not node.is_killed]
 
     # -- starting --------------------------------------------------------------------------
 
     @property
     def is_new(self) -> bool:
-        """Whether it has no image store yet."""
-        return not self.paths.images.exists()
+        """Whether one of its nodes has no image store yet."""
+        if self.has_node_pool:
+            return any(node.is_new for node in self.list_nodes())
+        return super().is_new
 
     def start(self, parts: Parts, progress: Progress, images: Path | None = None) -> None:
         """Starts whatever is not running, on the existing disks. Idempotent.
@@ -94,16 +159,15 @@ class LabRegion:
         if self._memory_volumes is not None:
             tmpfs.mount(paths.memory_volumes, self._memory_volumes)
         self._write_configuration()
-        if images is not None and self.is_new:
-            for name, archive in parts.images.items():
-                self._image_marker_path(name).write_text(str(archive))
-            image_store.link_image_store(images, paths.images)
-        self._start_runtime(parts)
-        self._import_images(parts, progress)
-        self._start_control_plane(parts)
+        self._start_api_server(parts)
         began = None if self.processes.is_alive("kubelet") else time.time()
-        self._start_node(parts)
-        self._start_kubelet(parts, progress)
+        if self.has_node_pool:
+            self._start_control_plane(parts)
+            self._start_node_pool(parts, progress, images)
+        else:
+            self._start_runtime(parts, progress, images)
+            self._start_control_plane(parts)
+            self._start_node(parts, progress)
         self._apply_base_objects()
         self._wait_until_ready(progress, began)
         self.set_cpu_limit(self._cpus)
@@ -111,7 +175,8 @@ class LabRegion:
     def set_cpu_limit(self, cpus: float | None) -> None:
         """Limits the whole region to `cpus`; None removes the limit."""
         if cpus is not None:
-            pids = [self.processes.pid(name) for name in self.processes.names()]
+            groups = [machine.processes for machine in (self, *self.list_nodes())]
+            pids = [group.pid(name) for group in groups for name in group.names()]
             cgroups.adopt_processes(
                 self.place.namespace_name, [pid for pid in pids if pid is not None]
             )
@@ -119,17 +184,7 @@ class LabRegion:
 
     def _write_configuration(self) -> None:
         place, paths = self.place, self.paths
-        plugins = cni_directory()
-        if plugins is None:
-            raise LabError("The CNI plugins are gone.", "Install containernetworking-plugins.")
-        (paths.run / "containerd.toml").write_text(configuration.containerd_config(paths, plugins))
-        (paths.run / "cni" / "10-lab.conflist").write_text(configuration.cni_config(place, paths))
-        (paths.run / "kubelet.json").write_text(configuration.kubelet_config(place, paths))
-        if paths.kubelet.parent == paths.run and not paths.kubelet.is_symlink():
-            (paths.disk / "kubelet").mkdir(exist_ok=True)
-            paths.kubelet.symlink_to(paths.disk / "kubelet")
-        # Nothing answers there: a pod that asks for a name outside gets an error at once.
-        (paths.run / "resolv.conf").write_text(f"nameserver {place.node_ip}\n")
+        self._write_node_configuration()
         # Only a region that starts makes keys, and the library for them takes long to import.
         from warren.lab.pki import CertificateAuthority
 
@@ -162,55 +217,12 @@ class LabRegion:
 
     def kubeconfig(self, user: str = "admin") -> dict[str, Any]:
         """Returns a kubeconfig of this region, with context `lab-<region>`."""
+        return configuration.read_kubeconfig(self.place, self.paths.pki, user)
 
-        def data(file: str) -> str:
-            return base64.b64encode((self.paths.pki / file).read_bytes()).decode()
-
-        credentials = {
-            "client-certificate-data": data(f"{user}.crt"),
-            "client-key-data": data(f"{user}.key"),
-        }
-        return configuration.build_kubeconfig(
-            f"lab-{self.place.region}",
-            f"https://{self.place.node_ip}:6443",
-            credentials,
-            data("ca.crt"),
-        )
-
-    def _start_runtime(self, parts: Parts) -> None:
+    def _start_api_server(self, parts: Parts) -> None:
         paths = self.paths
-        self.processes.start(
-            "containerd", ["containerd", "--config", f"{paths.run}/containerd.toml"]
-        )
         self.processes.start("etcd", ["etcd", *configuration.etcd_flags(paths)])
         self._start_part(parts, "kube-apiserver", configuration.apiserver_flags(self.place, paths))
-        self._wait_for_part("containerd", lambda: self._run_ctr("version") is not None, 30)
-
-    def _import_images(self, parts: Parts, progress: Progress) -> None:
-        """Gives containerd the images that it lacks or has of an older build."""
-        present = self._run_ctr("images", "list", "-q") or ""
-        for name, archive in parts.images.items():
-            # The archive's path has a hash of its content: an image of an older build is replaced.
-            marker = self._image_marker_path(name)
-            if name in present.split() and marker.exists() and marker.read_text() == str(archive):
-                continue
-            progress(f"{self.place.region}: importing image {name}")
-            if self._run_ctr("images", "import", str(archive)) is None:
-                raise LabError(
-                    f"containerd of region {self.place.region} did not take the image {name} "
-                    f"from {archive}.",
-                    f"Remove {archive.parent} and run it again: it is built anew then.",
-                )
-            marker.write_text(str(archive))
-
-    def _image_marker_path(self, image: str) -> Path:
-        return self.paths.disk / f"image-{image.replace('/', '_')}"
-
-    def _start_part(self, parts: Parts, name: str, flags: list[str]) -> None:
-        if name in kubernetes_release.PROGRAMS:
-            self.processes.start(name, [str(parts.kubernetes / name), *flags])
-        else:
-            self.processes.start(name, [str(parts.binary), name, *flags])
 
     def _start_control_plane(self, parts: Parts) -> None:
         self._wait_for_part("kube-apiserver", self.api.is_ready, 90)
@@ -218,47 +230,33 @@ class LabRegion:
             parts, "kube-controller-manager", configuration.controller_manager_flags(self.paths)
         )
         self._start_part(parts, "kube-scheduler", configuration.scheduler_flags(self.paths))
+        self._start_cloud(parts)
 
-    def _start_node(self, parts: Parts) -> None:
-        place, paths, pki = self.place, self.paths, self.paths.pki
-        self._start_part(parts, "kube-proxy", configuration.proxy_flags(place, paths))
-        self._start_part(parts, "firewall", [f"--kubeconfig={pki}/admin.kubeconfig"])
+    def _start_cloud(self, parts: Parts) -> None:
+        admin = f"--kubeconfig={self.paths.pki}/admin.kubeconfig"
+        checks = [f"--check-interval={HEALTH_CHECK_SECONDS}s"] if self.has_node_pool else []
         self._start_part(
-            parts,
-            "balancer",
-            [
-                f"--kubeconfig={pki}/admin.kubeconfig",
-                f"--pool={place.pool}",
-                "--device=wan0",
-            ],
+            parts, "balancer", [admin, f"--pool={self.place.pool}", "--device=wan0", *checks]
         )
-        self._start_part(
-            parts,
-            "provisioner",
-            [f"--kubeconfig={pki}/admin.kubeconfig", f"--root={self._volumes}"],
-        )
+        self._start_part(parts, "provisioner", [admin, f"--root={self.volumes}"])
 
-    def _start_kubelet(self, parts: Parts, progress: Progress) -> None:
-        with locks.hold_lock(
-            device_plugins.LOCK, progress, "the kubelet of another region to start"
-        ):
-            self._start_part(parts, "kubelet", configuration.kubelet_flags(self.place, self.paths))
-            self._wait_for_part(
-                "kubelet",
-                lambda: device_plugins.has_bound_socket(self.processes.pid("kubelet")),
-                90,
-                description="the kubelet to bind its socket for device plugins",
-            )
+    def _start_node_pool(self, parts: Parts, progress: Progress, images: Path | None) -> None:
+        node_network.make_router(self.place)
+        nodes = [node for node in self._list_live_nodes() if not node.is_cut]
+        with ThreadPoolExecutor() as pool:
+            for start in [pool.submit(node.start, parts, progress, images) for node in nodes]:
+                start.result()
 
     @property
-    def _volumes(self) -> Path:
+    def volumes(self) -> Path:
+        """The directory that has a directory for each persistent volume."""
         return self.paths.volumes if self._memory_volumes is None else self.paths.memory_volumes
 
     def _apply_base_objects(self) -> None:
         """Applies the lab's own objects, with retries while the API server is slow."""
         self._wait_for_part(
             "kube-apiserver",
-            lambda: self.api.apply(base_objects(self.place)),
+            lambda: self.api.apply(base_objects(self.place, has_node_pool=self.has_node_pool)),
             120,
             description="the API server to take the lab's objects",
         )
@@ -266,92 +264,75 @@ class LabRegion:
     def _wait_until_ready(self, progress: Progress, began: float | None) -> None:
         """Waits until the node and the cluster DNS work.
 
-        A restarted region's API still has the status from before it was killed, so only a heartbeat after
-        `began` counts.
-
         Args:
-            began: when the kubelet was started, in Unix time; None when it ran already.
+            began: when the region's own kubelet was started, in Unix time; None when it ran already.
         """
-        region = self.place.region
-
-        def is_node_ready() -> bool:
-            node = self.api.get(f"/api/v1/nodes/{region}") or {}
-            conditions = node.get("status", {}).get("conditions", [])
-            ready = next((item for item in conditions if item["type"] == "Ready"), {})
-            if ready.get("status") != "True":
-                return False
-            heartbeat = datetime.datetime.fromisoformat(ready["lastHeartbeatTime"]).timestamp()
-            return began is None or heartbeat >= int(began)  # heartbeats have whole seconds
+        if not self.has_node_pool:
+            self._wait_for_node(self.api, progress, began)
 
         def is_dns_ready() -> bool:
-            return network.can_resolve(
-                self.place.namespace_name,
-                self.place.dns_ip,
-                f"kubernetes.default.svc.{read_cluster_domain()}",
+            return any(
+                network.can_resolve(
+                    machine.place.namespace_name,
+                    self.place.dns_ip,
+                    f"kubernetes.default.svc.{read_cluster_domain()}",
+                )
+                for machine in self._list_live_nodes() or [self]
             )
 
-        self._wait_for_part("kubelet", is_node_ready, 90, description="the node to be Ready")
-        progress(f"{region}: node ready")
-        self._wait_for_part("kubelet", is_dns_ready, 120, description="the cluster DNS to be ready")
-        progress(f"{region}: cluster DNS ready")
-        for name in (*CONTROL_PLANE, *NODE):
-            # Fail now, with its log, if a process died right after its start.
-            self._wait_for_part(name, lambda name=name: self.processes.is_alive(name), 2)
-
-    def _wait_for_part(
-        self,
-        name: str,
-        condition: Callable[[], bool],
-        seconds: float,
-        description: str | None = None,
-    ) -> None:
-        wait_for(
-            f"region {self.place.region}: {description or name}",
-            condition,
-            seconds,
-            log=self.processes.log_path(name),
-            alive=lambda: self.processes.is_alive(name),
-        )
+        part = "kube-controller-manager" if self.has_node_pool else "kubelet"
+        self._wait_for_part(part, is_dns_ready, 120, description="the cluster DNS to be ready")
+        progress(f"{self.place.region}: cluster DNS ready")
+        self._check_parts(self._parts)
 
     # -- status ----------------------------------------------------------------------------
 
+    @property
+    def _parts(self) -> tuple[str, ...]:
+        return (*CONTROL_PLANE, *CLOUD, *(() if self.has_node_pool else NODE))
+
     def is_healthy(self) -> bool:
-        """Returns whether every process of the region runs."""
-        return all(self.processes.is_alive(name) for name in (*CONTROL_PLANE, *NODE)) and (
-            self.host_processes.is_alive("cable")
+        """Returns whether every process of the region runs, except those of nodes that were killed."""
+        return (
+            all(self.processes.is_alive(name) for name in self._parts)
+            and self.host_processes.is_alive("cable")
+            and all(node.is_healthy() for node in self._list_live_nodes())
         )
+
+    def read_status(self) -> dict[str, Any]:
+        """Returns the region's health and addresses, and those of its nodes."""
+        place, has_cable = self.place, self.host_processes.is_alive("cable")
+        return {
+            "healthy": self.is_healthy(),
+            "cut_pods": pods.list_cut_pods(place.namespace_name),
+            "nodes": {
+                node.name: {
+                    "zone": node.place.zone,
+                    "healthy": node.is_healthy(),
+                    "cut": node.is_cut,
+                }
+                for node in self.list_nodes()
+            },
+            "context": f"lab-{place.region}",
+            "address": place.node_ip,
+            "pool": place.pool,
+            "down": [name for name in self.processes.names() if not self.processes.is_alive(name)],
+            "cable": network.cable_report(self.paths.cable_socket) if has_cable else None,
+        }
 
     @property
     def api(self) -> ApiServer:
         return ApiServer(self.place.namespace_name, self.place.node_ip, self.paths.pki)
 
-    def _run_ctr(self, *arguments: str) -> str | None:
-        done = subprocess.run(
-            image_store.ctr_command(self.paths.containerd_socket, *arguments),
-            capture_output=True,
-            text=True,
-            check=False,
-            timeout=600,
-        )
-        return done.stdout if done.returncode == 0 else None
-
     # -- ending ----------------------------------------------------------------------------
 
     def kill(self) -> None:
         """Kills every process at once, as in a power failure. The disks stay."""
-        # The kubelet first, or it would restart the containers that are killed.
-        for name in ("kubelet", *NODE, *CONTROL_PLANE):
-            self.processes.stop(name, grace=0)
-        for name in self.processes.names():
-            self.processes.stop(name, grace=0)
-        kill_processes(pids_with_argument(str(self.paths.containerd_socket)))
-        cgroups.remove_cgroup(self.place.namespace_name)
-        kill_processes(leftovers.pids_in_namespace(self.place.namespace_name))
+        with ThreadPoolExecutor() as pool:
+            list(pool.map(LabNode.halt, self.list_nodes()))
+        self._kill_processes()
         network.disconnect_region(self.place, self.host_processes, self.paths.cable_socket)
-        leftovers.unmount_region(self.paths)
-        leftovers.remove_container_files(self.paths)
         network.remove_namespace(self.place)
-        shutil.rmtree(self.paths.run, ignore_errors=True)
 
     def purge(self) -> None:
         """Deletes the region's disks. The region must not be running."""

@@ -1,5 +1,6 @@
 // Package balancer gives Services of type LoadBalancer an address, as a cloud would: the next free one
 // of the region's pool, on the region's own interface, so that the other regions and the host reach it.
+// In a region of several nodes, it also forwards connections to the nodes that pass its health checks.
 package balancer
 
 import (
@@ -24,6 +25,7 @@ import (
 // Command is the controller of one region; it runs in the region's network namespace.
 func Command() *cobra.Command {
 	var kubeconfig, pool, device string
+	var interval time.Duration
 	command := &cobra.Command{
 		Use:   "balancer",
 		Short: "Give LoadBalancer services addresses from a pool",
@@ -36,14 +38,22 @@ func Command() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			reconcile := func(ctx context.Context) error { return reconcile(ctx, client, prefix, device) }
-			return follow.Changes(command.Context(), "balancer", factory, reconcile,
-				factory.Core().V1().Services().Informer())
+			assign := func(ctx context.Context) error { return reconcile(ctx, client, prefix, device) }
+			services := factory.Core().V1().Services()
+			if interval == 0 {
+				return follow.Changes(command.Context(), "balancer", factory, assign, services.Informer())
+			}
+			nodes := factory.Core().V1().Nodes()
+			front := &forwarder{services: services.Lister(), nodes: nodes.Lister(), health: map[netip.AddrPort]Health{}}
+			go front.watch(command.Context(), interval)
+			both := func(ctx context.Context) error { return errors.Join(assign(ctx), front.load()) }
+			return follow.Changes(command.Context(), "balancer", factory, both, services.Informer(), nodes.Informer())
 		},
 	}
 	command.Flags().StringVar(&kubeconfig, "kubeconfig", "", "how to reach the region's API server")
 	command.Flags().StringVar(&pool, "pool", "", "addresses to give out, in CIDR form")
 	command.Flags().StringVar(&device, "device", "", "interface that answers for them")
+	command.Flags().DurationVar(&interval, "check-interval", 0, "between health checks of nodes; without it, the one node has the addresses itself")
 	return command
 }
 

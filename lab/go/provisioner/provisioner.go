@@ -1,4 +1,4 @@
-// Package provisioner makes volumes out of directories of the region's one node. The machinery is
+// Package provisioner makes volumes out of directories, each bound to a zone. The machinery is
 // Kubernetes' own library for external provisioners; only making and removing a directory is ours.
 package provisioner
 
@@ -20,11 +20,18 @@ import (
 // Name is what a storage class names as its provisioner.
 const Name = "lab.warren.dev/local-path"
 
-type directories struct{ root string }
+type directories struct {
+	root   string
+	client kubernetes.Interface
+}
 
 // Provision makes a directory that any user of a pod may write to, since the volume is a local path
 // and each pod sees its own only.
-func (d directories) Provision(_ context.Context, options controller.ProvisionOptions) (*core.PersistentVolume, controller.ProvisioningState, error) {
+func (d directories) Provision(ctx context.Context, options controller.ProvisionOptions) (*core.PersistentVolume, controller.ProvisioningState, error) {
+	node, err := d.client.CoreV1().Nodes().Get(ctx, options.SelectedNodeName, meta.GetOptions{})
+	if err != nil {
+		return nil, controller.ProvisioningFinished, err
+	}
 	path := filepath.Join(d.root, options.PVC.Namespace+"_"+options.PVC.Name+"_"+options.PVName)
 	if err := os.MkdirAll(path, 0o777); err != nil {
 		return nil, controller.ProvisioningFinished, err
@@ -32,7 +39,7 @@ func (d directories) Provision(_ context.Context, options controller.ProvisionOp
 	if err := os.Chmod(path, 0o777); err != nil {
 		return nil, controller.ProvisioningFinished, err
 	}
-	hosts := []core.NodeSelectorRequirement{{Key: core.LabelHostname, Operator: core.NodeSelectorOpIn, Values: []string{options.SelectedNodeName}}}
+	zone := []core.NodeSelectorRequirement{{Key: core.LabelTopologyZone, Operator: core.NodeSelectorOpIn, Values: []string{node.Labels[core.LabelTopologyZone]}}}
 	return &core.PersistentVolume{
 		ObjectMeta: meta.ObjectMeta{Name: options.PVName},
 		Spec: core.PersistentVolumeSpec{
@@ -41,7 +48,7 @@ func (d directories) Provision(_ context.Context, options controller.ProvisionOp
 			Capacity:                      core.ResourceList{core.ResourceStorage: options.PVC.Spec.Resources.Requests[core.ResourceStorage]},
 			PersistentVolumeSource:        core.PersistentVolumeSource{Local: &core.LocalVolumeSource{Path: path}},
 			NodeAffinity: &core.VolumeNodeAffinity{Required: &core.NodeSelector{
-				NodeSelectorTerms: []core.NodeSelectorTerm{{MatchExpressions: hosts}}}},
+				NodeSelectorTerms: []core.NodeSelectorTerm{{MatchExpressions: zone}}}},
 		},
 	}, controller.ProvisioningFinished, nil
 }
@@ -69,7 +76,7 @@ func Command() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			controller.NewProvisionController(command.Context(), client, Name, directories{root},
+			controller.NewProvisionController(command.Context(), client, Name, directories{root, client},
 				controller.LeaderElection(false)).Run(command.Context())
 			return nil
 		},

@@ -114,9 +114,10 @@ def machine(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, mounts: Mounts) -> 
 
     for name in ("make_bridge", "make_namespace", "connect_region", "remove_bridge"):
         monkeypatch.setattr(network, name, nothing)
-    steps = "_write_configuration _start_runtime _import_images _start_control_plane _apply_base_objects"
+    steps = "_write_configuration _start_runtime _start_api_server _apply_base_objects"
     for name in (*steps.split(), "_start_kubelet", "_wait_until_ready", "kill"):
         monkeypatch.setattr(LabRegion, name, nothing)
+    monkeypatch.setattr(LabRegion, "_wait_for_part", nothing)
     for name in ("_write_kubeconfig", "_apply_impairments"):
         monkeypatch.setattr(Lab, name, nothing)
     monkeypatch.setattr(Lab, "_run_directory", found.run)
