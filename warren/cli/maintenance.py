@@ -77,7 +77,7 @@ def run_maintenance(
     from warren.project.stack_file import format_diff
     from warren.project.stopping import interrupt_on_termination
 
-    stack = _open_stack(options)
+    stack = _open_stack(options, regions)
     before = stack.read_text()
     # Not the engine's lock, which each deployment takes.
     local = lock_stack(stack.directory / ".warren" / stack.name / "maintenance", options.command)
@@ -122,9 +122,11 @@ def _confirm_and_run_procedure(
     confirm_and_run(proposal, show, dry_run=options.dry_run or not lines, yes=options.yes)
 
 
-def _open_stack(options: MaintenanceOptions) -> MaintainedStack:
+def _open_stack(options: MaintenanceOptions, regions: Sequence[str]) -> MaintainedStack:
     from warren.deploy.deploy import Deployment
+    from warren.deploy.outputs import load_outputs
     from warren.maintain.stack import MaintainedStack
+    from warren.project.own_program import read_own_project
 
     directory = options.cwd.resolve()
     deployment = Deployment(
@@ -135,11 +137,17 @@ def _open_stack(options: MaintenanceOptions) -> MaintainedStack:
         options.timeout,
         options.command == "upgrade",
     )
+    has_own_program = read_own_project(directory, options.stack) is not None
+    if has_own_program:
+        outputs = load_outputs(directory, options.stack, options.engine, regions=regions)
+    else:
+        outputs = deployment.read_outputs()
     return MaintainedStack(
         directory,
         options.stack,
-        deployment.read_outputs(),
+        outputs,
         deployment,
         print_progress,
         options.timeout,
+        has_own_program=has_own_program,
     )

@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 from collections.abc import Generator, Sequence
 from dataclasses import dataclass, field, replace
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -24,11 +25,14 @@ from warren.components.settings import Settings
 from warren.components.shared.stack_outputs import StackOutputs
 from warren.deploy.deploy import Deployment
 from warren.errors import WarrenError
+from warren.observe.status.status import fetch_status
+from warren.observe.status.waiting import wait_until_healthy
 from warren.project import settings, stack_file
 from warren.project.procedure import Procedure, Step
 from warren.project.progress import Progress
 from warren.project.project import Project, read_project
 from warren.project.stack_edit import Edits, Key, apply_edits
+from warren.project.suggestions import suggest_command
 from warren.values import value_at
 
 
@@ -45,6 +49,7 @@ class MaintainedStack:
         outputs: Its outputs when the command began.
         timeout: Limit of each wait in seconds.
         locks: The maintenance locks that the command holds, by region.
+        has_own_program: Whether a program of the user's own declares it, so that there are no settings.
     """
 
     directory: Path
@@ -54,14 +59,15 @@ class MaintainedStack:
     progress: Progress
     timeout: float
     locks: dict[str, MaintenanceLock] = field(default_factory=dict[str, MaintenanceLock])
+    has_own_program: bool = False
 
     @property
     def file(self) -> Path:
         return (self.directory / f"Pulumi.{self.name}.yaml").resolve()
 
     def read_text(self) -> str:
-        """Reads the stack file, and keeps its line endings."""
-        return self.file.read_bytes().decode()
+        """Reads the stack file, and keeps its line endings; "" for a program of the user's own."""
+        return "" if self.has_own_program else self.file.read_bytes().decode()
 
     def read_value(self, key: Key) -> Any:
         """Returns what the stack file itself has at a path; None if it has nothing there."""
@@ -115,10 +121,22 @@ class MaintainedStack:
             self.progress(f"{number}. {step.description}")
 
         procedure.run_steps(announce=announce)
+        if self.has_own_program:
+            self._wait_for_own_program()
+            return
         try:
             self.deployment.wait_until_healthy()
         except WarrenError as error:
             raise WarrenError(f"All steps are done. {error.message}", error.remedy) from None
+
+    def _wait_for_own_program(self) -> None:
+        query_status = partial(fetch_status, self.name, self.outputs, self.directory)
+        status = wait_until_healthy(query_status(), query_status, self.progress)
+        if status.transient_problems:
+            raise WarrenError(
+                f"All steps are done. The stack is not healthy: {'; '.join(status.transient_problems)}.",
+                f"See {suggest_command('warren status')}",
+            )
 
     @contextlib.contextmanager
     def lock_regions(self, command: str, names: Sequence[str], *, deploys: bool) -> Generator[None]:
@@ -173,9 +191,8 @@ class MaintainedStack:
             WarrenError: One is unknown or lost.
         """
         refuse_unknown_regions(self.outputs, *names)
-        available = self.read_settings().regions.keys() & self.outputs.regions.keys() - {
-            *self.outputs.lost
-        }
+        declared = self.outputs if self.has_own_program else self.read_settings()
+        available = declared.regions.keys() & self.outputs.regions.keys() - {*self.outputs.lost}
         refuse_if_any(
             "continue",
             (

@@ -30,7 +30,9 @@ from warren.components.shared.stack_outputs import (
 from warren.errors import WarrenError
 from warren.observe.status.drift import list_internal_exchanges
 from warren.plan.state import StateEntry
+from warren.project.procedure import Procedure
 from warren.recover.promotion import failover
+from warren.values import mark_secret
 
 __all__ = ["estate", "fake_stack"]
 
@@ -226,6 +228,20 @@ def test_a_command_for_stack_files_says_what_to_do_instead(state, tmp_path, comm
     assert (remedy in error.remedy, error.exit_code) == (True, 2), error
 
 
+def test_a_restart_needs_no_stack_file(linked, tmp_path, monkeypatch):
+    restarted = []
+
+    def plan_restart(stack, regions, *_, **__):
+        procedure = Procedure()
+        procedure.add("restart", lambda: restarted.extend(stack.select_regions(regions)))
+        return procedure
+
+    monkeypatch.setattr("warren.maintain.restart.plan_restart", plan_restart)
+    monkeypatch.setattr("warren.maintain.stack.MaintainedStack._lock_region", lambda *_: None)
+    result = run("restart --region west --yes", tmp_path / "own")
+    assert (result.exit_code, restarted) == (0, ["west"]), result.exception
+
+
 def store_record(state: list[StateEntry], region: str, outputs: StackOutputs[str]) -> None:
     regions = {
         name: replace(one, context=f"(the provider of {name})", kubeconfig=None)
@@ -235,7 +251,7 @@ def store_record(state: list[StateEntry], region: str, outputs: StackOutputs[str
     labels = {"app.kubernetes.io/instance": regions[region].cluster_name}
     inputs = {
         "metadata": {"name": OUTPUTS_SECRET, "labels": labels},
-        "stringData": {OUTPUTS_KEY: encoded},
+        "data": mark_secret({OUTPUTS_KEY: base64.b64encode(encoded.encode()).decode()}),
     }
     state.append(make_entry(PROVIDER, region, {"context": region}))
     state.append(make_entry(SECRET, f"{region}-estate", inputs, region))
