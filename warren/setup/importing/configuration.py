@@ -12,6 +12,7 @@ from warren.components.settings.rabbitmq.releases import load_releases
 from warren.components.shared.quantities import parse_quantity_or_zero
 from warren.errors import WarrenError
 from warren.setup.importing import kubernetes_fields, listeners
+from warren.setup.importing.default_user import drop_loopback_users, move_default_user
 from warren.setup.importing.erlang_terms import ERLANG_TERMS_ADVICE
 from warren.setup.importing.known_keys import note_replaced_values
 from warren.setup.importing.logins import convert_authentication
@@ -58,7 +59,28 @@ _LEFT_OUT_REASONS: Mapping[str, str] = {
         ),
         "RabbitMQ creates no default user or vhost where it loads definitions; declare them under topology",
     ),
-    "loopback_users": "there is no user guest",
+    "loopback_users.guest": "there is no user guest",
+    "loopback_users": "no user of the stack is kept to localhost",
+    **dict.fromkeys(
+        (
+            *("stream.advertised_host", "stream.advertised_tls_host"),
+            *("stream.advertised_port", "stream.advertised_tls_port"),
+        ),
+        "it would send the stream clients of all regions to the old cluster's address. Clients outside "
+        "Kubernetes need their load balancer mode: docs/rabbitmq.md#mqtt-stomp-and-streams",
+    ),
+    **dict.fromkeys(
+        (
+            *("mqtt.allow_anonymous", "anonymous_login_user", "anonymous_login_pass"),
+            *("mqtt.default_user", "mqtt.default_pass", "amqp1_0.default_user"),
+            *("stomp.default_user", "stomp.default_pass", "stomp.implicit_connect"),
+        ),
+        "RabbitMQ logs anonymous clients in as guest or with a password in rabbitmq.conf, and the stack "
+        "has neither. Give those clients a user under topology.users: "
+        "docs/rabbitmq.md#mqtt-stomp-and-streams",
+    ),
+    "ssl_options.fail_if_no_peer_cert": "clients may also log in with a password alone, as warren's "
+    "commands do",
     "listeners": "clients connect by TLS, to port 5671: docs/security.md",
     "ssl_options": "warren makes the certificates and sets TLS: docs/security.md",
     "management.listener": "the management UI has TLS: docs/security.md",
@@ -86,6 +108,15 @@ _MAX_KEYS = 1000
 
 _FILE_KEY = re.compile(r"(cacert|cert|key|dh)file$|\.signing_keys\.")
 """Keys whose value is the path of a file."""
+
+_PATH_KEY = re.compile(r"(file|dir|directory)$")
+
+_NO_ANONYMOUS_LOGIN = (
+    ("mqtt.allow_anonymous", "false"),
+    ("anonymous_login_user", "none"),
+    ("stomp.implicit_connect", "false"),
+)
+"""Values that are kept although their keys are in `_LEFT_OUT_REASONS`."""
 
 _SIZE = re.compile(r"([0-9]+)\s*([kmgt]?)(i?)b?", re.IGNORECASE)
 
@@ -120,7 +151,8 @@ def convert_rabbitmq_conf(source: ImportSource, notes: Notes) -> dict[str, Any]:
     settings: dict[str, Any] = {}
     additional: dict[str, Any] = {}
     keys = _usable_keys(source, notes)
-    _move_default_user(keys, source)
+    move_default_user(keys, source)
+    drop_loopback_users(keys, source, notes)
     keys = {key: text for key, text in keys.items() if key not in DEFINITIONS_PATH_KEYS}
     listeners.convert_listeners(keys, source, notes)
     broker: dict[str, Any] = dict(source.broker)
@@ -146,7 +178,13 @@ def convert_rabbitmq_conf(source: ImportSource, notes: Notes) -> dict[str, Any]:
             ),
             None,
         )
-        if instead is None or key.startswith("log.console.formatter"):
+        if instead is None and _PATH_KEY.search(key) and text.startswith("/"):
+            instead = "the brokers don't have this path of the old ones"
+        if (
+            instead is None
+            or (key, text) in _NO_ANONYMOUS_LOGIN
+            or key.startswith("log.console.formatter")
+        ):
             additional[key] = _parse_value(text)
         else:
             notes.add_omission(key, instead)
@@ -191,29 +229,6 @@ def _usable_keys(source: ImportSource, notes: Notes) -> dict[str, str]:
                 key, "the brokers don't have this file; for a CA, write broker.authentication.ca"
             )
     return keys
-
-
-def _move_default_user(keys: dict[str, str], source: ImportSource) -> None:
-    """Moves the user that RabbitMQ creates at its first start to the definitions, unless they have users."""
-    loads = any("definitions" in key for key in keys) or source.definitions.get("users")
-    if loads or "default_user" not in keys:
-        return
-    name = keys.pop("default_user")
-    tags = {"administrator": "true"} | {
-        key.partition(".")[2]: keys.pop(key)
-        for key in list(keys)
-        if key.startswith("default_user_tags.")
-    }
-    user = {
-        "name": name,
-        "password": keys.pop("default_pass", None),
-        "tags": [tag for tag, given in tags.items() if given == "true"],
-    }
-    rights = {
-        key: keys.pop(f"default_permissions.{key}", ".*") for key in ("configure", "write", "read")
-    }
-    rights |= {"user": name, "vhost": keys.pop("default_vhost", "/")}
-    source.add_definitions({"users": [user], "permissions": [rights]})
 
 
 def _replace_obsolete_keys(keys: dict[str, str], broker: Mapping[str, Any], notes: Notes) -> None:

@@ -103,7 +103,10 @@ def _note_remaining_keys(value: JsonObject, description: str, loc: Loc, notes: N
         if key not in _FIXED_VALUES and not is_empty(given):
             notes.add_omission(
                 f"{key} of {description}",
-                "no setting takes this key and value: docs/links.md#external-clusters",
+                "a shovel of the stack declares no queue; declare the queue with these arguments in its "
+                "cluster"
+                if key.endswith("-queue-args")
+                else "no setting takes this key and value: docs/links.md#external-clusters",
             )
         elif key in _FIXED_VALUES and given != _FIXED_VALUES[key]:
             fixed = str(_FIXED_VALUES[key]).lower()

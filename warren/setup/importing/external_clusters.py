@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass, field
 
+from warren.components.settings.models.broker.broker import DEFAULT_CLUSTER_DOMAIN
 from warren.components.shared.json_types import JsonObject
 
 _LOOPBACK = ("localhost", "127.0.0.1", "::1")
@@ -17,10 +18,12 @@ class OwnAddresses:
     Attributes:
         services: name and namespace of its Kubernetes Services; "" for an unknown namespace.
         ports: the ports of its AMQP listeners.
+        domain: the DNS domain of its Kubernetes cluster.
     """
 
     services: set[tuple[str, str]] = field(default_factory=set[tuple[str, str]])
     ports: set[str] = field(default_factory=lambda: {"5671", "5672"})
+    domain: str = DEFAULT_CLUSTER_DOMAIN
 
     def has_host(self, host: str) -> bool:
         """Returns whether a host name leads to a broker of the imported cluster."""
@@ -28,7 +31,8 @@ class OwnAddresses:
             host == name
             or re.fullmatch(
                 rf"({re.escape(name.rpartition('-')[0])}(-server)?-\d+\.)?"
-                rf"{re.escape(name)}\.{re.escape(namespace)}(\.svc(\.cluster\.local\.?)?)?",
+                rf"{re.escape(name)}\.{re.escape(namespace)}"
+                rf"(\.svc(\.{re.escape(self.domain)}\.?)?)?",
                 host,
             )
             for name, namespace in self.services

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import re
 
+from warren.components.settings.models.broker.broker import DEFAULT_CLUSTER_DOMAIN
 from warren.components.shared.json_types import JsonObject
 from warren.setup.importing import (
     cloudpirates,
@@ -12,7 +13,9 @@ from warren.setup.importing import (
     ingress,
     kubernetes_fields,
     scheduling,
+    services,
 )
+from warren.setup.importing.default_user import take_default_user
 from warren.setup.importing.definitions import SECTIONS
 from warren.setup.importing.erlang_terms import ERLANG_TERMS_ADVICE
 from warren.setup.importing.known_keys import (
@@ -29,7 +32,10 @@ from warren.setup.importing.source import ImportSource
 from warren.setup.importing.templates import render_configuration, render_values
 from warren.values import mapping_at, value_at
 
-_PORT_KEYS = mark_as_carried("name", "port", "targetPort", "containerPort")
+_MIRROR = (
+    "brokers run RabbitMQ's official image, not the chart's; copy that image to your registry, and write "
+    "broker.image"
+)
 
 KNOWN_KEYS: KnownKeys = {
     **dict.fromkeys(
@@ -46,10 +52,17 @@ KNOWN_KEYS: KnownKeys = {
     ),
     "persistence": mark_as_carried("enabled", "size", "storageClass"),
     "nodeAffinityPreset": mark_as_carried("type", "key", "values"),
-    "extraContainerPorts": _PORT_KEYS,
+    "extraContainerPorts": services.PORT_KEYS,
+    "imagePullSecrets": "",
+    "clusterDomain": "",
+    **kubernetes_fields.SHARED_REASONS,
+    **dict.fromkeys(
+        ("nameOverride", "fullnameOverride", "namespaceOverride"), "warren names its objects"
+    ),
+    **dict.fromkeys(("rbac", "serviceAccount"), "warren makes the brokers' ServiceAccount"),
+    **dict.fromkeys(("sidecars", "initContainers"), "warren runs no other containers"),
     "config": {},
     "queueBalancing": {},
-    "image": "brokers run RabbitMQ's official image; for another one write broker.image",
     "metrics": "monitoring is under warren:monitoring: docs/monitoring.md",
     "networkPolicy": "warren writes the network policies",
     "pdb": "warren makes a PodDisruptionBudget",
@@ -57,9 +70,6 @@ KNOWN_KEYS: KnownKeys = {
     "peerDiscoveryK8sPlugin": "warren sets how brokers find each other",
     "managementPlugin": "the management plugin is always on",
     "resourcesPreset": "presets differ between the chart's versions; write broker.resources",
-    "livenessProbe": "write broker.liveness_probe",
-    "terminationGracePeriodSeconds": "write broker.drain_timeout",
-    "updateStrategy": "write broker.update_strategy",
     **dict.fromkeys(
         ("communityPlugins", "installPlugins"),
         "brokers download no plugins; build them into broker.image: docs/rabbitmq.md",
@@ -67,7 +77,8 @@ KNOWN_KEYS: KnownKeys = {
     "advancedConfiguration": ERLANG_TERMS_ADVICE,
     "ldap": "see broker.authentication in docs/configuration.md",
     "global": {
-        **mark_as_carried("storageClass", "defaultStorageClass"),
+        **mark_as_carried("storageClass", "defaultStorageClass", "imagePullSecrets"),
+        "imageRegistry": _MIRROR,
         "compatibility": {"openshift": mark_as_carried("adaptSecurityContext")},
     },
     "tls": "for a certificate of your own write broker.certificate: docs/applications.md",
@@ -128,10 +139,12 @@ def convert_release(
         }
     kubernetes_fields.convert_replicas(values.get("replicaCount"), source.broker, notes)
     kubernetes_fields.convert_resources(values.get("resources"), source.broker, notes)
-    kubernetes_fields.convert_placement(values, source.broker)
-    kubernetes_fields.convert_service(
-        values.get("service"), source.broker, notes, {"extraPorts": _PORT_KEYS}
+    kubernetes_fields.convert_placement(values, source.broker, notes)
+    services.convert_service(
+        values.get("service"), source.broker, notes, {"extraPorts": services.PORT_KEYS}
     )
+    values = _take_pull_settings(values, source.broker, notes)
+    _convert_cluster_domain(values.get("clusterDomain"), source, notes)
     _convert_storage(values, source, notes)
     for key in ("plugins", "extraPlugins"):
         plugins = values.get(key) or []
@@ -149,9 +162,18 @@ def convert_release(
             notes.add_omission(key, "it is not the text of a rabbitmq.conf")
     _convert_memory_watermark(mapping_at(values, "memoryHighWatermark"), source, notes)
     _convert_pod_values(values, source.broker, notes)
+    path = "extraEnvVars"
+    variables = take_default_user(values.get(path), path, manifests, None, source, notes)
+    kubernetes_fields.convert_environment(variables, path, source.broker, notes)
     _convert_tls(mapping_at(values, "auth", "tls"), source.broker, notes)
     _add_definitions(values, context, manifests, source, notes)
-    _convert_extra_ports(values, source, notes)
+    services.convert_extra_ports(
+        (values.get("service") or {}).get("extraPorts") or (),
+        values.get("extraContainerPorts") or (),
+        "extraContainerPorts",
+        source,
+        notes,
+    )
     source.management = (
         ingress.convert_ingress(mapping_at(values, "ingress"), notes) or source.management
     )
@@ -190,23 +212,28 @@ def _convert_memory_watermark(watermark: JsonObject, source: ImportSource, notes
     note_unconverted_keys(watermark, known, "memoryHighWatermark.", notes)
 
 
-def _convert_extra_ports(values: JsonObject, source: ImportSource, notes: Notes) -> None:
-    container_ports = {
-        item.get("name"): item.get("containerPort")
-        for item in values.get("extraContainerPorts") or ()
-    }
-    for port in (values.get("service") or {}).get("extraPorts") or []:
-        target = port.get("targetPort") or port.get("containerPort") or port["port"]
-        source.extra_ports[str(port.get("name") or f"port-{port['port']}")] = {
-            "port": port["port"],
-            "target_port": container_ports.get(target, target),
-        }
-    targets = [item["target_port"] for item in source.extra_ports.values()]
-    for name, port in container_ports.items():
-        if port not in targets:
-            notes.add_omission(
-                f"extraContainerPorts '{name}'", "no port of the Service leads to it"
-            )
+def _take_pull_settings(values: JsonObject, broker: JsonObject, notes: Notes) -> JsonObject:
+    """Converts how images are pulled, and returns the values without those keys of `image`."""
+    image = dict(mapping_at(values, "image"))
+    for secrets in (
+        mapping_at(values, "global").get("imagePullSecrets"),
+        values.get("imagePullSecrets"),
+        image.pop("pullSecrets", None),
+    ):
+        kubernetes_fields.convert_pull_secrets(secrets, broker, notes)
+    policy = image.pop("pullPolicy", None)
+    kubernetes_fields.convert_pull_policy(policy, "image.pullPolicy", broker, notes)
+    return values | {"image": image} if mapping_at(values, "image") else values
+
+
+def _convert_cluster_domain(domain: object, source: ImportSource, notes: Notes) -> None:
+    if domain and domain != DEFAULT_CLUSTER_DOMAIN:
+        source.broker["cluster_domain"] = source.clusters.own.domain = str(domain)
+        notes.add_change(
+            ("broker", "cluster_domain"),
+            "the old cluster's domain; for a region with another one, write "
+            "regions.<name>.broker.cluster_domain before the first `up`",
+        )
 
 
 def with_bitnami_keys(release: Release) -> tuple[JsonObject, str]:
@@ -232,7 +259,6 @@ def _convert_pod_values(values: JsonObject, broker: JsonObject, notes: Notes) ->
             kubernetes_fields.add_pod_entries(
                 key, values.get(values_key), values_key, broker, notes
             )
-    kubernetes_fields.convert_environment(values.get("extraEnvVars"), "extraEnvVars", broker, notes)
     keys = ("podSecurityContext", "containerSecurityContext")
     contexts = [mapping_at(values, key) for key in keys]
     enabled = [item for item in contexts if item.get("enabled") is not False]

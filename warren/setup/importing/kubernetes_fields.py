@@ -8,6 +8,7 @@ from typing import Any
 from warren.components.settings.models.broker.certificates import is_own_secret
 from warren.components.settings.validation.credentials import is_credential
 from warren.components.shared.json_types import JsonObject
+from warren.setup.importing.injection import drop_injections
 from warren.setup.importing.known_keys import (
     KnownKeys,
     mark_as_carried,
@@ -25,14 +26,37 @@ _IDS = {
     "fsGroup": "fs_group",
     "supplementalGroups": "supplemental_groups",
 }
-_RESOURCE_KEYS: KnownKeys = dict.fromkeys(("requests", "limits"), mark_as_carried("cpu", "memory"))
-_VARIABLE_KEYS: KnownKeys = {
+_AMOUNT_KEYS: KnownKeys = {
+    **mark_as_carried("cpu", "memory"),
+    "ephemeral-storage": "brokers keep their data on their volume: broker.storage",
+}
+_RESOURCE_KEYS: KnownKeys = {
+    "requests": _AMOUNT_KEYS,
+    "limits": _AMOUNT_KEYS,
+    "claims": "brokers claim no devices",
+}
+_REFERENCE_KEYS: KnownKeys = {
+    **mark_as_carried("name", "key"),
+    "optional": "pods do not start without the Secret or ConfigMap of a variable",
+}
+VARIABLE_KEYS: KnownKeys = {
     **mark_as_carried("name", "value"),
     "valueFrom": {
-        "fieldRef": mark_as_carried("fieldPath"),
-        **dict.fromkeys(("secretKeyRef", "configMapKeyRef"), mark_as_carried("name", "key")),
+        "fieldRef": mark_as_carried("fieldPath", "apiVersion"),
+        **dict.fromkeys(("secretKeyRef", "configMapKeyRef"), _REFERENCE_KEYS),
+        # `convert_environment` reports these.
+        **mark_as_carried("fileKeyRef", "resourceFieldRef"),
     },
 }
+
+SHARED_REASONS = {
+    "image": "brokers run RabbitMQ's official image; for another one write broker.image",
+    "livenessProbe": "write broker.liveness_probe",
+    "terminationGracePeriodSeconds": "write broker.drain_timeout",
+    "updateStrategy": "write broker.update_strategy",
+    "envFrom": "name each variable under broker.pods.env: docs/rabbitmq.md",
+}
+"""Why keys are left out that both charts and the cluster operator have."""
 
 _IMAGE_USER = 999
 """The user of RabbitMQ's official image."""
@@ -77,7 +101,7 @@ def convert_replicas(count: Any, broker: JsonObject, notes: Notes) -> None:
         )
 
 
-def convert_placement(pod: JsonObject, broker: JsonObject) -> None:
+def convert_placement(pod: JsonObject, broker: JsonObject, notes: Notes) -> None:
     """Sets the node selector, tolerations and priority class of `broker`."""
     settings = {
         "node_selector": pod.get("nodeSelector"),
@@ -86,30 +110,38 @@ def convert_placement(pod: JsonObject, broker: JsonObject) -> None:
     }
     if settings := {key: value for key, value in settings.items() if value}:
         broker["placement"] = {**broker.get("placement", {}), **settings}
+    if "priority_class" in settings:
+        notes.add_change(
+            ("broker", "placement", "priority_class"),
+            "each region's cluster needs this PriorityClass, or it refuses the pods",
+        )
+    if "node_selector" in settings:
+        notes.add_change(
+            ("broker", "placement", "node_selector"), "each region needs nodes with these labels"
+        )
 
 
-def convert_service(spec: Any, broker: JsonObject, notes: Notes, more: KnownKeys) -> None:
-    """Sets the type, annotations and allowed sources of the brokers' Service.
-
-    Args:
-        more: the keys that the caller converts.
-    """
-    if not isinstance(spec, dict):
+def convert_pull_secrets(secrets: Any, broker: JsonObject, notes: Notes) -> None:
+    """Adds pull secrets to `broker`. Charts list names, and Kubernetes lists references."""
+    if not secrets:
         return
-    settings = {
-        "type": spec.get("type"),
-        "annotations": drop_unserved_targets(spec.get("annotations"), "service.annotations", notes),
-        "allowed_sources": spec.get("loadBalancerSourceRanges"),
-    }
-    if settings := {key: value for key, value in settings.items() if value}:
-        broker["service"] = {**broker.get("service", {}), **settings}
-    known = {
-        **mark_as_carried("type", "annotations", "loadBalancerSourceRanges"),
-        "externalTrafficPolicy": "write broker.service.external_traffic_policy",
-        "loadBalancerIP": "the old Service has this address; each region gets one of its own",
-        **more,
-    }
-    note_unconverted_keys(spec, known, "service.", notes)
+    items = secrets if isinstance(secrets, list) else [secrets]
+    names = [item.get("name") if isinstance(item, dict) else item for item in items]
+    earlier = broker.get("image_pull_secrets", ())
+    broker["image_pull_secrets"] = list(dict.fromkeys([*earlier, *filter(None, names)]))
+    notes.add_change(
+        ("broker", "image_pull_secrets"),
+        "before the first `up`, create the brokers' namespace with these Secrets in each "
+        "region, and write regions.<name>.existing_namespace: true",
+    )
+
+
+def convert_pull_policy(policy: Any, path: str, broker: JsonObject, notes: Notes) -> None:
+    """Sets the pull policy, unless it relies on the old image being on the nodes."""
+    if policy == "Never":
+        notes.add_omission(path, "the nodes may not have the brokers' new image")
+    elif policy:
+        broker["image_pull_policy"] = policy
 
 
 def add_pod_entries(key: str, values: Any, path: str, broker: JsonObject, notes: Notes) -> None:
@@ -121,7 +153,10 @@ def add_pod_entries(key: str, values: Any, path: str, broker: JsonObject, notes:
     """
     if key == "annotations":
         values = drop_unserved_targets(values, path, notes)
-    if usable := usable_entries(values, path, f"broker.pods.{key}", notes):
+    usable = usable_entries(values, path, f"broker.pods.{key}", notes)
+    if key != "env":
+        usable = drop_injections(usable, key, path, notes)
+    if usable:
         entries = broker.setdefault("pods", {}).setdefault(key, {})
         note_replaced_values(entries, usable, f"{path}: ", notes)
         entries.update(usable)
@@ -162,7 +197,7 @@ def convert_environment(variables: Any, path: str, broker: JsonObject, notes: No
     values: JsonObject = {}
     for item in map(mapping_at, variables):
         name, source = str(item.get("name", "")), mapping_at(item, "valueFrom")
-        note_unconverted_keys(item, _VARIABLE_KEYS, f"{path}: {name}.", notes)
+        note_unconverted_keys(item, VARIABLE_KEYS, f"{path}: {name}.", notes)
         if name in values:
             notes.add_omission(f"{path}: the first {name}", "a later one of this name replaces it")
         if not source:

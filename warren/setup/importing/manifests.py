@@ -8,11 +8,17 @@ from typing import Any
 
 from warren.components.shared.json_types import JsonObject
 from warren.errors import WarrenError
+from warren.setup.importing.known_keys import mark_as_carried, note_unconverted_keys
 from warren.setup.importing.notes import Notes
 from warren.setup.importing.placeholders import is_placeholder
 from warren.values import mapping_at
 
 _CLUSTER = "RabbitmqCluster"
+
+_DATA_KEYS = mark_as_carried(
+    "apiVersion", "kind", "metadata", "data", "stringData", "type", "immutable", "sops"
+)
+"""The keys of a Secret or ConfigMap."""
 
 
 def is_manifest(document: JsonObject) -> bool:
@@ -107,6 +113,8 @@ class Manifests:
             for key in keys:
                 notes.add_omission(f"{key} of {description}", "no imported setting refers to it")
         for (kind, name), items in self._objects.items():
+            for item in (item for item in items if id(item) in self._unread):
+                note_unconverted_keys(item, _DATA_KEYS, f"{kind} '{name}': ", notes)
             unused = [item for item in items if id(item) not in self._used]
             if len(unused) == len(items):
                 notes.add_omission(

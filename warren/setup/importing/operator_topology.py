@@ -10,6 +10,7 @@ from warren.components.shared.json_types import JsonObject
 from warren.setup.importing.known_keys import KnownKeys, mark_as_carried, note_unconverted_keys
 from warren.setup.importing.notes import Notes
 from warren.setup.importing.operator_users import read_username
+from warren.setup.importing.super_streams import SUPER_STREAM_KEYS
 from warren.values import mapping_at
 
 _DECLARATION = mark_as_carried("name", "vhost", "type", "durable", "autoDelete", "arguments")
@@ -20,8 +21,18 @@ _PERMISSION = {
 }
 
 _SPEC_KEYS: Mapping[str, KnownKeys] = {
-    "Vhost": mark_as_carried("name", "tags", "defaultQueueType", "limits"),
-    "Queue": _DECLARATION,
+    "Vhost": {
+        **mark_as_carried("name", "tags", "defaultQueueType", "limits"),
+        "tracing": "tracing slows the brokers; turn it on for a while with rabbitmqctl trace_on",
+    },
+    "Queue": {
+        **_DECLARATION,
+        **dict.fromkeys(
+            ("deleteIfEmpty", "deleteIfUnused"),
+            "`up` deletes a queue only if it is empty and unused",
+        ),
+    },
+    "SuperStream": SUPER_STREAM_KEYS,
     "Exchange": _DECLARATION,
     "Binding": mark_as_carried(
         "vhost", "source", "destination", "destinationType", "routingKey", "arguments"
@@ -29,7 +40,7 @@ _SPEC_KEYS: Mapping[str, KnownKeys] = {
     "Policy": _POLICY,
     "OperatorPolicy": _POLICY,
     "User": {
-        **mark_as_carried("name", "tags", "userLimits"),
+        **mark_as_carried("name", "tags", "limits", "userLimits"),
         "importCredentialsSecret": mark_as_carried("name"),
     },
     "Permission": _PERMISSION,
@@ -38,7 +49,11 @@ _SPEC_KEYS: Mapping[str, KnownKeys] = {
 """By kind. The other keys of a Shovel or Federation become keys of its parameter, and are reported there."""
 
 _COMMON_KEYS: KnownKeys = {
-    "rabbitmqClusterReference": mark_as_carried("name", "namespace"),
+    "rabbitmqClusterReference": {
+        **mark_as_carried("name", "namespace"),
+        "connectionSecret": "the object is imported into this stack; import those of another RabbitMQ into "
+        "a stack of their own",
+    },
     "uriSecret": mark_as_carried("name"),
     "deletionPolicy": "it is a setting of the operator itself",
 }
@@ -148,7 +163,9 @@ def _operator_policy_definitions(spec: JsonObject) -> JsonObject:
 
 
 def _user_definitions(spec: JsonObject) -> JsonObject:
-    limits = {f"max-{key}": count for key, count in mapping_at(spec, "userLimits").items()}
+    # The CRD has `limits`; files that warren has accepted may have `userLimits`.
+    given = mapping_at(spec, "userLimits") | mapping_at(spec, "limits")
+    limits = {f"max-{key}": count for key, count in given.items()}
     secret = spec["secret"]
     login = {"password": secret.get("password"), "password_hash": secret.get("passwordHash")}
     user = {

@@ -6,48 +6,24 @@ import re
 from typing import Any
 
 from warren.components.shared.json_types import JsonObject
-from warren.setup.importing import configuration, kubernetes_fields, scheduling
-from warren.setup.importing.erlang_terms import ERLANG_TERMS_ADVICE
-from warren.setup.importing.known_keys import (
-    CARRIED,
-    KnownKeys,
-    mark_as_carried,
-    note_unconverted_keys,
-)
+from warren.setup.importing.known_keys import mark_as_carried, note_unconverted_keys
 from warren.setup.importing.manifests import Manifests
 from warren.setup.importing.notes import Notes
+from warren.setup.importing.operator_cluster import convert_cluster
 from warren.setup.importing.operator_topology import CONVERTERS, note_unconverted_spec_keys
 from warren.setup.importing.operator_users import read_username
-from warren.setup.importing.placeholders import drop_placeholders
 from warren.setup.importing.source import ImportSource
+from warren.setup.importing.super_streams import convert_super_stream
 from warren.values import mapping_at
 
 GROUP = "rabbitmq.com/"
-
-_CLAIMS = "volumeClaimTemplates"
-
-_AS_IN_WARREN = [("accessModes", ["ReadWriteOnce"]), ("volumeMode", "Filesystem")]
 
 _OBJECT_KEYS = mark_as_carried("apiVersion", "kind", "metadata", "spec", "status")
 
 _SECRET_KEYS = ("username", "password", "passwordHash", "uri", "srcUri", "destUri")
 
-_CLUSTER_KEYS: KnownKeys = {
-    **dict.fromkeys(
-        (
-            *("replicas", "resources", "rabbitmq", "tolerations", "service"),
-            *("tls", "override", "affinity"),
-        ),
-        "",
-    ),
-    "persistence": mark_as_carried("storage", "storageClassName"),
-    **dict.fromkeys(
-        ("skipPostDeploySteps", "autoEnableAllFeatureFlags"),
-        "it is a setting of the operator itself",
-    ),
-    "image": "brokers run RabbitMQ's official image; for another one write broker.image",
-    "secretBackend": "warren makes the passwords",
-    "terminationGracePeriodSeconds": "write broker.drain_timeout",
+_LEFT_OUT_REASONS = {
+    "SchemaReplication": "the topology is the same in all regions: warren:topology",
 }
 
 
@@ -89,16 +65,11 @@ def convert_object(
         return
     note_unconverted_keys(item, _OBJECT_KEYS, f"{kind} '{object_name}': ", notes)
     if kind == "RabbitmqCluster":
-        spec = drop_placeholders(spec, ("additionalConfig", "override", "affinity"), notes)
-        namespace = str(mapping_at(item, "metadata").get("namespace") or "")
-        source.clusters.own.services |= {
-            (f"{object_name}{end}", namespace) for end in ("", "-nodes")
-        }
-        with source.noting_replacements(notes):
-            _convert_cluster(spec, name, source, notes)
-        for pod in (spec, mapping_at(spec, "override", "statefulSet", "spec", "template", "spec")):
-            with source.noting_replacements(notes):
-                scheduling.convert_scheduling(pod, [object_name], source.broker, notes)
+        convert_cluster(item, name, manifests, source, notes)
+    elif kind == "SuperStream":
+        stream = str(mapping_at(item, "metadata").get("name") or object_name)
+        note_unconverted_spec_keys(kind, spec, f"{kind} '{stream}': ", notes)
+        source.add_definitions(convert_super_stream(stream, spec, notes))
     elif kind in CONVERTERS:
         note_unconverted_spec_keys(kind, spec, f"{kind} '{object_name}': ", notes)
         if user := mapping_at(spec, "userReference").get("name"):
@@ -121,120 +92,3 @@ def _secret_name(item: JsonObject) -> str | None:
         item, "spec", "importCredentialsSecret"
     )
     return reference.get("name")
-
-
-def _convert_cluster(spec: JsonObject, name: str, source: ImportSource, notes: Notes) -> None:
-    broker = source.broker
-    source.add_image_tag(str(spec.get("image", "")).partition("@")[0].rpartition(":")[2])
-    # The operator's own default is one broker.
-    kubernetes_fields.convert_replicas(
-        spec.get("replicas", broker.get("replicas", 1)), broker, notes
-    )
-    kubernetes_fields.convert_resources(spec.get("resources"), broker, notes)
-    kubernetes_fields.convert_placement(spec, broker)
-    kubernetes_fields.convert_service(spec.get("service"), broker, notes, {})
-    persistence = spec.get("persistence") or {}
-    if persistence.get("storage"):
-        broker["storage"] = str(persistence["storage"])
-    source.storage_class = persistence.get("storageClassName") or source.storage_class
-    rabbitmq = spec.get("rabbitmq") or {}
-    source.plugins += rabbitmq.get("additionalPlugins") or []
-    if rabbitmq.get("additionalConfig"):
-        keys = configuration.parse_rabbitmq_conf(
-            rabbitmq["additionalConfig"], f"{name}: additionalConfig", notes
-        )
-        source.add_configuration(keys, notes)
-    reasons = {
-        "additionalPlugins": "",
-        "additionalConfig": "",
-        "advancedConfig": ERLANG_TERMS_ADVICE,
-    }
-    note_unconverted_keys(rabbitmq, reasons, "rabbitmq.", notes)
-    tls = mapping_at(spec, "tls")
-    kubernetes_fields.convert_certificate(tls.get("secretName"), broker, notes)
-    kubernetes_fields.convert_client_ca(tls.get("caSecretName"), broker, notes)
-    reasons = mark_as_carried("secretName", "caSecretName")
-    is_plain_off = tls.get("disableNonTLSListeners")
-    reasons["disableNonTLSListeners"] = CARRIED if is_plain_off else "brokers listen by TLS only"
-    note_unconverted_keys(tls, reasons, "tls.", notes)
-    with source.noting_replacements(notes):
-        _convert_override(mapping_at(spec, "override"), broker, notes)
-        _convert_claim_templates(mapping_at(spec, "override", "statefulSet", "spec"), source, notes)
-    note_unconverted_keys(spec, _CLUSTER_KEYS, "", notes)
-
-
-def _convert_claim_templates(stateful_set: JsonObject, source: ImportSource, notes: Notes) -> None:
-    """Takes size and class from the claim `persistence`, which replaces the operator's own."""
-    for claim in stateful_set.get(_CLAIMS) or ():
-        name = mapping_at(claim, "metadata").get("name")
-        path = f"override.statefulSet.spec.{_CLAIMS}.{name}"
-        if name != "persistence":
-            notes.add_omission(
-                path, "a broker has one volume; add this one's size to broker.storage"
-            )
-            continue
-        spec = drop_placeholders(mapping_at(claim, "spec"), (), notes, f"{path}.")
-        if size := mapping_at(spec, "resources", "requests").get("storage"):
-            source.broker["storage"] = str(size)
-        source.storage_class = spec.get("storageClassName") or source.storage_class
-        given = {key: value for key, value in spec.items() if (key, value) not in _AS_IN_WARREN}
-        known = {
-            "resources": {"requests": mark_as_carried("storage")},
-            **mark_as_carried("storageClassName"),
-        }
-        note_unconverted_keys(given, known, f"{path}.", notes)
-        known = {
-            **mark_as_carried("apiVersion", "kind", "spec"),
-            "metadata": mark_as_carried("name", "namespace"),
-        }
-        note_unconverted_keys(claim, known, f"{path}.", notes)
-
-
-def _convert_override(override: JsonObject, broker: JsonObject, notes: Notes) -> None:
-    """Converts the pod template in `override`, and notes the keys that are not imported."""
-    path = "override."
-    for key in ("statefulSet", "spec", "template"):
-        converted = {key: ""} | ({_CLAIMS: ""} if key == "template" else {})
-        note_unconverted_keys(override, converted, path, notes)
-        override, path = mapping_at(override, key), f"{path}{key}."
-    known = {"metadata": mark_as_carried("annotations", "labels"), **mark_as_carried("spec")}
-    note_unconverted_keys(override, known, path, notes)
-    for key in ("annotations", "labels"):
-        entries = mapping_at(override, "metadata").get(key)
-        kubernetes_fields.add_pod_entries(key, entries, f"{path}metadata.{key}", broker, notes)
-    pod, path = mapping_at(override, "spec"), f"{path}spec."
-    kubernetes_fields.convert_placement(pod, broker)
-    security, containers = mapping_at(pod, "securityContext"), pod.get("containers")
-    for container in map(mapping_at, containers if isinstance(containers, list) else ()):
-        container_path = f"{path}containers.{container.get('name')}"
-        if container.get("name") != "rabbitmq":
-            notes.add_omission(container_path, "warren runs no other containers")
-            continue
-        kubernetes_fields.convert_environment(
-            container.get("env"), f"{container_path}.env", broker, notes
-        )
-        security = security | mapping_at(container, "securityContext")
-        reasons = {"name": "", "env": "", "securityContext": ""}
-        note_unconverted_keys(container, reasons, f"{container_path}.", notes)
-    # An empty context is how the operator is told to leave the IDs to OpenShift.
-    if pod.get("securityContext") == {} and "runAsUser" not in security:
-        kubernetes_fields.use_platform_ids(broker, notes)
-    else:
-        kubernetes_fields.convert_security_context(
-            security, f"{path}securityContext", broker, notes
-        )
-    converted_keys = (
-        "containers",
-        "securityContext",
-        "nodeSelector",
-        "tolerations",
-        "priorityClassName",
-    )
-    converted_keys += ("affinity", "topologySpreadConstraints")
-    note_unconverted_keys(pod, dict.fromkeys(converted_keys, ""), path, notes)
-
-
-_LEFT_OUT_REASONS = {
-    "SchemaReplication": "the topology is the same in all regions: warren:topology",
-    "SuperStream": "declare its streams and their bindings under topology.vhosts",
-}

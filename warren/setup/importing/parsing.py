@@ -146,4 +146,10 @@ def _parse_yaml(text: str) -> list[Any]:
 
 
 def nothing_to_import_error(file: Path) -> WarrenError:
-    return WarrenError(f"{file} has nothing to import.", f"Name a file with {_KINDS}.", 2)
+    remedy = f"Name a file with {_KINDS}."
+    if {".yaml", ".yml"} & set(file.suffixes):
+        remedy += (
+            " If these are the values of your own chart, import the operators' objects that it renders "
+            "(`helm get manifest RELEASE`), or else the definitions."
+        )
+    return WarrenError(f"{file} has nothing to import.", remedy, 2)

@@ -44,6 +44,8 @@ class ImportSource:
         extra_ports: `port` and `target_port` of the Service's further ports, by name.
         directories: the directories of the imported files.
         has_export: whether a whole definitions document was read.
+        has_cluster_user: whether a RabbitmqCluster names its default user, which exists beside the users of
+            the topology operator.
     """
 
     definitions: dict[str, Any] = field(default_factory=dict[str, Any])
@@ -57,6 +59,7 @@ class ImportSource:
     extra_ports: dict[str, Any] = field(default_factory=dict[str, Any])
     directories: list[Path] = field(default_factory=list[Path])
     has_export: bool = False
+    has_cluster_user: bool = False
 
     @property
     def version(self) -> str:

@@ -16,7 +16,7 @@ from tests.unit.warren.setup.importing.silent_keys import (
 from warren.setup.importing import definition_keys
 from warren.setup.importing.known_keys import CARRIED
 
-NOT_IMPORTED_ALONE = ("stack-*", "yaml-error-*", "values.prod.yaml")
+NOT_IMPORTED_ALONE = ("stack-*", "yaml-error-*", "values.prod.yaml", "values-of-own-*")
 SAMPLES = [
     file
     for file in sorted([*FILES.iterdir(), *BROUGHT.rglob("*")])
