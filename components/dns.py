@@ -22,6 +22,7 @@ from warren.components.settings.keywords.as_stack_file import (
     StackArguments,
     describe_clusters,
 )
+from warren.components.settings.keywords.providers import refuse_provider_outputs
 from warren.components.settings.keywords.validation import refuse_arguments
 from warren.components.settings.models.naming import NamingBase
 from warren.components.settings.validation.model import Finding, Loc, Model
@@ -58,6 +59,7 @@ class DnsBase(pulumi.ComponentResource):
     ) -> None:
         """Registers the component. `lookups` ask the provider for arguments that are left out."""
         component = f"{self.CLOUD}.Dns"
+        refuse_provider_outputs(component, name, opts)
         refuse_arguments(component, name, _validate_clusters(clusters))
         by_name = {cluster.region: cluster for cluster in clusters}
         labels = build_cluster_context()

@@ -29,6 +29,7 @@ from warren.components.regions.peer import describe_peer
 from warren.components.regions.region import Member, build_region_cloud
 from warren.components.regions.running_context import build_context
 from warren.components.regions.stack import Stack, encode_public_outputs
+from warren.components.settings.keywords.providers import find_provider_outputs
 from warren.components.settings.keywords.validation import refuse_arguments
 from warren.components.settings.load import complete_settings
 from warren.components.settings.models.arguments import EstateArguments
@@ -46,6 +47,7 @@ from warren.components.state.namespaces import claim_estate_namespaces
 from warren.components.state.resources import ESTATE
 from warren.components.topology import Users, UsersArgs
 from warren.components.topology.declared import DECLARED, Declared
+from warren.components.topology.given_passwords import check_passwords
 
 if TYPE_CHECKING:
     from warren.components.types import EstateKeywords
@@ -134,6 +136,7 @@ class Estate(pulumi.ComponentResource):
             "backup_password": backup_password,
         }
         given = {**arguments, **{key: value for key, value in objects.items() if value is not None}}
+        refuse_arguments("Estate", name, find_provider_outputs(("providers",), providers))
         self._identity = identity = claim_identity(ESTATE, name, opts, (DECLARED, ""))
         self._declared_by = "Estate" if args is None else None
         if args is None:
@@ -146,6 +149,9 @@ class Estate(pulumi.ComponentResource):
                 context = replace(context, prefix=f"{identity.name}-")
             settings = complete_settings(args.settings, context.stack, context.project)
             args = replace(args, context=context, settings=settings)
+        brokers = [region.broker for region in args.settings.regions.values()]
+        users, passwords = args.settings.topology.users, passwords or args.passwords
+        args = replace(args, passwords=check_passwords("Estate", name, passwords, users, brokers))
         taken = claim_estate_namespaces(name, args.settings, args.providers)
         refuse_arguments("Estate", name, taken)
         refuse_large(args.context, args.settings)

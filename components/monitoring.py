@@ -14,6 +14,7 @@ from warren.components.prometheus.build import build_monitoring
 from warren.components.prometheus.contract import build_monitoring_args
 from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.settings.keywords.as_stack_file import StackArguments, describe_clusters
+from warren.components.settings.keywords.providers import refuse_provider_outputs
 from warren.components.settings.keywords.validation import refuse_arguments, validate_secret_names
 from warren.components.settings.models.arguments import MonitoringArguments
 from warren.components.settings.validation.model import Finding, Loc, Model
@@ -65,6 +66,7 @@ class Monitoring(pulumi.ComponentResource):
             receiver_secrets: the password or URL of each receiver that needs one, by its name.
         """
         places: dict[str, Loc] = {key: ("monitoring", key) for key in self.ARGUMENTS.model_fields}
+        refuse_provider_outputs("Monitoring", name, opts)
         refuse_arguments("Monitoring", name, _validate_cluster(cluster))
         region, own = cluster.region, cluster.settings
         others = {**describe_clusters(own.regions), "tls": own.tls, "monitoring": {"kind": "own"}}

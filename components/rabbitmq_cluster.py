@@ -185,6 +185,8 @@ class RabbitMQCluster(RegionComponent):
         self.reference = pulumi.Output.from_input(entries)
         self.as_reference = ClusterReference(self.region, entries, provider=self.cloud.provider)
         self.as_reference.resource = self
+        # The encoded facts are unknown while an Output among the brokers' settings is.
+        self.as_reference.facts = pulumi.Output.from_input(self.facts)
         self.additions = Additions()
         names = ("host", "port", "server_name", "uri", "namespace")
         renamed = {} if self.is_in_estate else self._identity.outputs

@@ -35,10 +35,10 @@ class RabbitMQClusterKeywords(TypedDict, total=False):
     management: ManagementIngressArgs | None
     existing_namespace: bool
     password_generations: Mapping[str, int]
-    image: str
+    image: Input[str]
     version: str
     image_pull_policy: Literal["Always", "IfNotPresent", "Never"]
-    image_pull_secrets: Sequence[str]
+    image_pull_secrets: Sequence[Input[str]]
     replicas: int
     autoscaling: AutoscalingArgs | None
     storage: str
@@ -122,11 +122,11 @@ class MonitoringKeywords(TypedDict, total=False):
     receivers: Sequence[ReceiverArgs]
     runbooks: str
     dashboards: bool
-    labels: Mapping[str, str]
+    labels: Mapping[str, Input[str]]
     prometheus: PrometheusArgs | None
     alertmanager: AlertmanagerArgs | None
     image_pull_policy: Literal["IfNotPresent", "Always", "Never"]
-    image_pull_secrets: Sequence[str]
+    image_pull_secrets: Sequence[Input[str]]
 
 
 class EstateKeywords(TypedDict, total=False):
@@ -158,9 +158,9 @@ class CorednsDnsKeywords(TypedDict, total=False):
     ttl: int
     health_check: HealthCheckArgs
     checker_ranges: Sequence[str]
-    image: str
+    image: Input[str]
     image_pull_policy: Literal["IfNotPresent", "Always", "Never"]
-    image_pull_secrets: Sequence[str]
+    image_pull_secrets: Sequence[Input[str]]
     replicas: int
     resources: NameServerResourcesArgs
     service: NameServerServiceArgs
@@ -172,7 +172,7 @@ class AwsClusterKeywords(TypedDict, total=False):
     api: ApiArgs | None
     protect: bool
     log_retention_days: Literal[1, 3, 5, 7, 14, 30, 60, 90, 120, 150, 180, 365, 400, 545, 731]
-    tags: Mapping[str, str]
+    tags: Mapping[str, Input[str]]
     account: Input[str] | None
     region: Input[str] | None
     zones: Sequence[str] | None
@@ -195,7 +195,7 @@ class AwsStorageClassKeywords(TypedDict, total=False):
     throughput: int | None
     reclaim: Literal["Retain", "Delete"]
     key: Input[str] | None
-    tags: Mapping[str, str]
+    tags: Mapping[str, Input[str]]
 
 
 class AwsDnsKeywords(TypedDict, total=False):
@@ -207,7 +207,7 @@ class AwsDnsKeywords(TypedDict, total=False):
     account: Input[str] | None
     zone_id: Input[str] | None
     source_regions: Sequence[Literal["us-east-1", "us-west-1", "us-west-2", "eu-west-1", "ap-southeast-1", "ap-southeast-2", "ap-northeast-1", "sa-east-1"]]
-    tags: Mapping[str, str]
+    tags: Mapping[str, Input[str]]
 
 
 class AzureClusterKeywords(TypedDict, total=False):
@@ -216,7 +216,7 @@ class AzureClusterKeywords(TypedDict, total=False):
     api: ApiArgs | None
     protect: bool
     log_retention_days: Literal[1, 3, 5, 7, 14, 30, 60, 90, 120, 150, 180, 365, 400, 545, 731]
-    tags: Mapping[str, str]
+    tags: Mapping[str, Input[str]]
     subscription: Input[str] | None
     tenant: Input[str] | None
     location: Input[str] | None
@@ -242,7 +242,7 @@ class AzureStorageClassKeywords(TypedDict, total=False):
     reclaim: Literal["Retain", "Delete"]
     key: Input[str] | None
     resource_group: Input[str] | None
-    tags: Mapping[str, str]
+    tags: Mapping[str, Input[str]]
 
 
 class AzureDnsKeywords(TypedDict, total=False):
@@ -255,7 +255,7 @@ class AzureDnsKeywords(TypedDict, total=False):
     tenant: Input[str] | None
     location: str
     resource_group: Input[str] | None
-    tags: Mapping[str, str]
+    tags: Mapping[str, Input[str]]
 
 
 class GcpClusterKeywords(TypedDict, total=False):
@@ -264,7 +264,7 @@ class GcpClusterKeywords(TypedDict, total=False):
     api: ApiArgs | None
     protect: bool
     log_retention_days: Literal[1, 3, 5, 7, 14, 30, 60, 90, 120, 150, 180, 365, 400, 545, 731]
-    tags: Mapping[str, str]
+    tags: Mapping[str, Input[str]]
     project: Input[str] | None
     project_number: Input[str] | None
     region: Input[str] | None
@@ -290,7 +290,7 @@ class GcpStorageClassKeywords(TypedDict, total=False):
     throughput: int | None
     reclaim: Literal["Retain", "Delete"]
     key: Input[str] | None
-    tags: Mapping[str, str]
+    tags: Mapping[str, Input[str]]
 
 
 class GcpDnsKeywords(TypedDict, total=False):
@@ -303,7 +303,7 @@ class GcpDnsKeywords(TypedDict, total=False):
     zone: Input[str] | None
     dnssec: bool
     source_regions: Sequence[str]
-    tags: Mapping[str, str]
+    tags: Mapping[str, Input[str]]
 
 
 class AdvertiseArgs(TypedDict, total=False):
@@ -342,7 +342,7 @@ AlertChangeArgs = TypedDict("AlertChangeArgs", {
 class AlertmanagerArgs(TypedDict, total=False):
     """The Alertmanager of each region, for kind own."""
 
-    image: str
+    image: Input[str]
     storage: str
     resources: MonitoringResourcesArgs
 
@@ -411,7 +411,7 @@ class AwsNamingArgs(TypedDict, total=False):
     account: Required[Input[str]]
     zone_id: Input[str] | None
     source_regions: Sequence[Literal["us-east-1", "us-west-1", "us-west-2", "eu-west-1", "ap-southeast-1", "ap-southeast-2", "ap-northeast-1", "sa-east-1"]]
-    tags: Mapping[str, str]
+    tags: Mapping[str, Input[str]]
 
 
 class AwsNetworkArgs(TypedDict, total=False):
@@ -443,7 +443,7 @@ class AwsRegionArgs(TypedDict, total=False):
     management: ManagementIngressArgs | None
     api: Required[ApiArgs]
     log_retention_days: Literal[1, 3, 5, 7, 14, 30, 60, 90, 120, 150, 180, 365, 400, 545, 731]
-    tags: Mapping[str, str]
+    tags: Mapping[str, Input[str]]
     account: Required[Input[str]]
     region: Required[str]
     zones: Sequence[str] | None
@@ -468,15 +468,15 @@ class AzureAdArgs(TypedDict, total=False):
     """A login to an Azure Monitor workspace, by Microsoft Entra Workload ID."""
 
     data_collection_rule: str | None
-    client_id: str | None
+    client_id: Input[str] | None
 
 
 class AzureBlobArgs(TypedDict, total=False):
     """An existing container of Azure Blob Storage."""
 
-    account: Required[str]
-    container: Required[str]
-    client_id: Required[str]
+    account: Required[Input[str]]
+    container: Required[Input[str]]
+    client_id: Required[Input[str]]
     endpoint_suffix: Literal["core.windows.net", "core.chinacloudapi.cn", "core.usgovcloudapi.net"] | None
 
 
@@ -503,7 +503,7 @@ class AzureNamingArgs(TypedDict, total=False):
     tenant: Required[Input[str]]
     location: str
     resource_group: Input[str] | None
-    tags: Mapping[str, str]
+    tags: Mapping[str, Input[str]]
 
 
 class AzureNetworkArgs(TypedDict, total=False):
@@ -538,7 +538,7 @@ class AzureRegionArgs(TypedDict, total=False):
     management: ManagementIngressArgs | None
     api: Required[ApiArgs]
     log_retention_days: Literal[1, 3, 5, 7, 14, 30, 60, 90, 120, 150, 180, 365, 400, 545, 731]
-    tags: Mapping[str, str]
+    tags: Mapping[str, Input[str]]
     subscription: Required[Input[str]]
     tenant: Required[Input[str]]
     location: Required[str]
@@ -573,7 +573,7 @@ class BackupArgs(TypedDict, total=False):
     keep: str
     queues: str | None
     exchanges: str | None
-    image: str
+    image: Input[str]
     image_pull_policy: Literal["IfNotPresent", "Always", "Never"]
 
 
@@ -591,7 +591,7 @@ class BackupStorageArgs(TypedDict, total=False):
 class BackupVolumeArgs(TypedDict, total=False):
     """An existing volume."""
 
-    claim: Required[str]
+    claim: Required[Input[str]]
 
 
 class BasicAuthArgs(TypedDict, total=False):
@@ -615,10 +615,10 @@ class BindingArgs(TypedDict, total=False):
 class BrokerArgs(TypedDict, total=False):
     """A RabbitMQ cluster of one region."""
 
-    image: str
+    image: Input[str]
     version: str
     image_pull_policy: Literal["Always", "IfNotPresent", "Never"]
-    image_pull_secrets: Sequence[str]
+    image_pull_secrets: Sequence[Input[str]]
     replicas: int
     autoscaling: AutoscalingArgs | None
     storage: str
@@ -644,15 +644,15 @@ class ClientCaArgs(TypedDict, total=False):
     """CAs of applications' client certificates. A certificate logs in as the user of its common name,
     but never as one of warren's own users or as an administrator."""
 
-    secret_name: Required[str]
+    secret_name: Required[Input[str]]
     key: str
 
 
 class CloudStorageArgs(TypedDict, total=False):
     """An existing bucket of Google Cloud Storage."""
 
-    bucket: Required[str]
-    service_account: str | None
+    bucket: Required[Input[str]]
+    service_account: Input[str] | None
 
 
 class ConfigurationArgs(TypedDict, total=False):
@@ -696,9 +696,9 @@ class CorednsNamingArgs(TypedDict, total=False):
     ttl: int
     health_check: HealthCheckArgs
     checker_ranges: Sequence[str]
-    image: str
+    image: Input[str]
     image_pull_policy: Literal["IfNotPresent", "Always", "Never"]
-    image_pull_secrets: Sequence[str]
+    image_pull_secrets: Sequence[Input[str]]
     replicas: int
     resources: NameServerResourcesArgs
     service: NameServerServiceArgs
@@ -845,7 +845,7 @@ class GcpNamingArgs(TypedDict, total=False):
     zone: Input[str] | None
     dnssec: bool
     source_regions: Sequence[str]
-    tags: Mapping[str, str]
+    tags: Mapping[str, Input[str]]
 
 
 class GcpNetworkArgs(TypedDict, total=False):
@@ -875,7 +875,7 @@ class GcpRegionArgs(TypedDict, total=False):
     management: ManagementIngressArgs | None
     api: Required[ApiArgs]
     log_retention_days: Literal[1, 3, 5, 7, 14, 30, 60, 90, 120, 150, 180, 365, 400, 545, 731]
-    tags: Mapping[str, str]
+    tags: Mapping[str, Input[str]]
     project: Required[Input[str]]
     project_number: Required[Input[str]]
     region: Required[str]
@@ -917,7 +917,7 @@ class HealthCheckArgs(TypedDict, total=False):
 class IssuerArgs(TypedDict, total=False):
     """An existing issuer of cert-manager, as in a Certificate's `issuerRef`."""
 
-    name: Required[str]
+    name: Required[Input[str]]
     kind: str
     group: str
 
@@ -983,12 +983,12 @@ class ManagedBucketsArgs(TypedDict, total=False):
 class ManagementIngressArgs(TypedDict, total=False):
     """An Ingress for RabbitMQ's management UI, with TLS and from the given address ranges only."""
 
-    host: Required[str]
+    host: Required[Input[str]]
     ingress_class: str
     controller_namespace: str
-    tls_secret: Required[str]
+    tls_secret: Required[Input[str]]
     allowed_sources: Required[Input[Sequence[Input[str]]]]
-    annotations: Mapping[str, str]
+    annotations: Mapping[str, Input[str]]
     sources_enforced_by: Literal["ingress-nginx", "own"] | None
 
 
@@ -1013,11 +1013,11 @@ class MonitoringArgs(TypedDict, total=False):
     receivers: Sequence[ReceiverArgs]
     runbooks: str
     dashboards: bool
-    labels: Mapping[str, str]
+    labels: Mapping[str, Input[str]]
     prometheus: PrometheusArgs | None
     alertmanager: AlertmanagerArgs | None
     image_pull_policy: Literal["IfNotPresent", "Always", "Never"]
-    image_pull_secrets: Sequence[str]
+    image_pull_secrets: Sequence[Input[str]]
 
 
 class MonitoringResourcesArgs(TypedDict, total=False):
@@ -1038,8 +1038,8 @@ class NameServerServiceArgs(TypedDict, total=False):
     """Service of a region's name servers: port 53, UDP and TCP."""
 
     type: Literal["LoadBalancer", "ClusterIP"]
-    annotations: Mapping[str, str]
-    allowed_sources: Sequence[str]
+    annotations: Mapping[str, Input[str]]
+    allowed_sources: Input[Sequence[Input[str]]]
 
 
 class NodeAffinityArgs(TypedDict, total=False):
@@ -1084,7 +1084,7 @@ class OwnCertificateArgs(TypedDict, total=False):
     """The certificate that applications get when they connect by one of `names`. All other connections
     get one from the stack's CA."""
 
-    secret_name: str | None
+    secret_name: Input[str] | None
     issuer: IssuerArgs | None
     names: Sequence[str]
     ca: str | None
@@ -1103,9 +1103,9 @@ class PlacementArgs(TypedDict, total=False):
 
     host: Literal["required", "preferred"]
     zone: Literal["required", "preferred"]
-    node_selector: Mapping[str, str]
+    node_selector: Mapping[str, Input[str]]
     tolerations: Sequence[TolerationArgs]
-    priority_class: str | None
+    priority_class: Input[str] | None
     affinity: AffinityArgs
     spread: Sequence[SpreadConstraintArgs]
 
@@ -1132,9 +1132,9 @@ class PodsArgs(TypedDict, total=False):
     """Settings of every pod in a region: brokers with their agent, jobs, name servers, Prometheus and
     Alertmanager. A change restarts the brokers one by one."""
 
-    annotations: Mapping[str, str]
-    labels: Mapping[str, str]
-    env: Mapping[str, str | VariableSourceArgs]
+    annotations: Mapping[str, Input[str]]
+    labels: Mapping[str, Input[str]]
+    env: Mapping[str, Input[str] | VariableSourceArgs]
     cpu_limit: str | None
     security_context: Literal["image", "platform"] | SecurityContextArgs
 
@@ -1152,7 +1152,7 @@ class PolicyArgs(TypedDict, total=False):
 class PrometheusArgs(TypedDict, total=False):
     """The Prometheus of each region, for kind own."""
 
-    image: str
+    image: Input[str]
     retention: str
     storage: str
     resources: MonitoringResourcesArgs
@@ -1241,12 +1241,12 @@ class ResourcesArgs(TypedDict, total=False):
 class S3Args(TypedDict, total=False):
     """An existing bucket of Amazon S3, or of a compatible server."""
 
-    bucket: Required[str]
+    bucket: Required[Input[str]]
     region: str
-    role_arn: str | None
+    role_arn: Input[str] | None
     endpoint: str | None
-    ca: str | None
-    secret_name: str | None
+    ca: Input[str] | None
+    secret_name: Input[str] | None
     namespace: str | None
 
 
@@ -1326,7 +1326,7 @@ class ShovelSourceArgs(TypedDict, total=False):
 class SigV4Args(TypedDict, total=False):
     """A login to Amazon Managed Service for Prometheus, by the pod's identity."""
 
-    role_arn: str | None
+    role_arn: Input[str] | None
 
 
 class SpreadConstraintArgs(TypedDict, total=False):
@@ -1443,8 +1443,8 @@ class UserLimitsArgs(TypedDict, total=False):
 class VariableSourceArgs(TypedDict, total=False):
     """Where Kubernetes reads the value of an environment variable when a container starts."""
 
-    secret_name: str | None
-    config_map: str | None
+    secret_name: Input[str] | None
+    config_map: Input[str] | None
     key: str | None
     field: str | None
 

@@ -21,6 +21,7 @@ from warren.components.settings.keywords.validation import (
     validate_secret_names,
 )
 from warren.components.settings.models.arguments import VirtualHostArguments
+from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.clouds.existing import ExistingRegion
 from warren.components.settings.models.links import LinkBase
 from warren.components.settings.models.region import RegionBase
@@ -28,7 +29,7 @@ from warren.components.settings.models.topology.topology import Topology, topolo
 from warren.components.settings.models.topology.users import BUILT_IN_USERS
 from warren.components.settings.models.topology.vhost import Vhost
 from warren.components.settings.rules.disk_budget import default_backlog_bytes
-from warren.components.settings.rules.warnings import list_topology_warnings
+from warren.components.settings.rules.warnings import find_idle_producers, list_topology_warnings
 from warren.components.settings.validation.model import Finding, Loc, Model
 from warren.components.settings.validation.suggestions import describe_undeclared
 from warren.components.shared.stack_outputs import parse_client_outputs
@@ -36,6 +37,7 @@ from warren.components.state.claims import get_claims
 from warren.components.state.identity import claim_identity
 from warren.components.topology.declared import render_declared
 from warren.components.topology.definitions import build_definitions
+from warren.components.topology.given_passwords import check_passwords
 from warren.components.topology.owned import OwnedDefinitions, OwnedDefinitionsArgs, OwnerName
 from warren.components.topology.user_secrets import UserSecretsArgs, build_secret_entries
 from warren.components.topology.users import Users, UsersArgs, add_builtin_users
@@ -96,6 +98,11 @@ class VirtualHost(pulumi.ComponentResource):
         self.topology, checked = self._parse(parser, arguments)
         self.links: dict[str, LinkBase] = {}
         parser.refuse([*self._validate_users(passwords or {}), *self._find_conflicts()])
+        # A deployed vhost serves its other users, so it only gets a warning.
+        parser.refuse(() if identity.urns else find_idle_producers(self.topology))
+        passwords = check_passwords(
+            "VirtualHost", name, passwords or {}, self.topology.users, _list_brokers(clusters)
+        )
         # The definitions are secret, so a preview shows what they are made from.
         declared = {"vhost": self.topology.vhosts[self.vhost], "users": self.topology.users}
         inputs = {"declared": render_declared(declared)}
@@ -104,7 +111,7 @@ class VirtualHost(pulumi.ComponentResource):
         generations = self.topology.password_generations
         self._users = Users(
             identity.name,
-            UsersArgs(self.topology.users, [], passwords or {}, generations),
+            UsersArgs(self.topology.users, [], passwords, generations),
             pulumi.ResourceOptions(parent=self),
         )
         forced = bool(arguments.get("force_destroy"))
@@ -262,6 +269,15 @@ class VirtualHost(pulumi.ComponentResource):
 
 def _refer_to(cluster: Cluster) -> ClusterReference:
     return cluster.as_reference if isinstance(cluster, RabbitMQCluster) else cluster
+
+
+def _list_brokers(clusters: Sequence[Cluster]) -> list[pulumi.Input[Broker]]:
+    return [
+        one.facts.broker
+        if isinstance(one, RabbitMQCluster)
+        else one.facts.apply(lambda x: x.broker)
+        for one in clusters
+    ]
 
 
 def _validate_clusters(clusters: object) -> Iterator[Finding]:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import json
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Any
 
 import pulumi
@@ -22,6 +23,7 @@ from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.values import duration_ms
 from warren.components.shared.context import Context
 from warren.components.shared.document_compression import pack_document
+from warren.components.shared.inputs import apply_nested, as_input, as_input_map
 from warren.components.shared.kubernetes import (
     NetworkPolicyArgs,
     Workload,
@@ -94,7 +96,7 @@ class Backup(pulumi.ComponentResource):
         dependencies: list[pulumi.Resource] = [
             core.v1.ServiceAccount(
                 resource_name,
-                metadata=metadata(**storage_access.annotations),
+                metadata=metadata(**as_input_map(storage_access.annotations)),
                 automount_service_account_token=False,
                 opts=child,
             ),
@@ -160,7 +162,7 @@ def _find_access(args: BackupArgs, region: str) -> StorageAccess:
     )
 
 
-def _render_files(args: BackupArgs, names: BrokerNames) -> dict[str, str]:
+def _render_files(args: BackupArgs, names: BrokerNames) -> dict[str, pulumi.Input[str]]:
     """Returns the ConfigMap's files: the program, its configuration, and all regions' repositories."""
     settings = args.settings
     ca = _find_access(args, args.region).ca
@@ -194,6 +196,6 @@ def _render_files(args: BackupArgs, names: BrokerNames) -> dict[str, str]:
     return {
         **pack_erlang_program("warren_backup", more_modules),
         "backup.json": json.dumps(configuration, sort_keys=True),
-        STORAGE_KEY: json.dumps(repositories, sort_keys=True),
-        **({STORAGE_CA: ca} if ca else {}),
+        STORAGE_KEY: apply_nested(partial(json.dumps, sort_keys=True), repositories),
+        **({STORAGE_CA: as_input(ca)} if ca else {}),
     }

@@ -4,14 +4,15 @@ from __future__ import annotations
 
 import posixpath
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 import pulumi
 
 from warren.components.backup.buckets import ManagedBucket
 from warren.components.settings.models.backup import BackupStorage
 from warren.components.settings.models.clouds import registry
-from warren.components.settings.models.clouds.object_storage import Repository
+from warren.components.settings.models.clouds.object_storage import ObjectStorage, Repository
+from warren.components.shared.inputs import apply_nested
 from warren.components.shared.kubernetes.network_rules import (
     EVERYWHERE,
     METADATA_SERVICE,
@@ -21,6 +22,7 @@ from warren.components.shared.kubernetes.network_rules import (
     select_namespace,
     select_ports,
 )
+from warren.components.shared.pending import Pending
 
 REPOSITORY_MOUNT_PATH = "/warren/volume"
 
@@ -74,8 +76,18 @@ def resolve_storage_access(
         describe = registry.backup_facts()[planned.cloud].describe_managed
         return _build_access(describe(planned.name, planned.location, bucket.client_id, folder))
     if (existing := storage.find_object_storage()) is not None:
-        return _build_access(existing[1].describe_repository(folder, place or ""))
+        return _build_access(_describe_repository(existing[1], folder, place or ""))
     return StorageAccess({"RESTIC_REPOSITORY": f"{REPOSITORY_MOUNT_PATH}/{folder}"})
+
+
+def _describe_repository(bucket: ObjectStorage, folder: str, place: str) -> Repository:
+    """Returns the repository in an existing bucket. Its variables stand for Outputs if the bucket has any."""
+    repository = bucket.describe_repository(folder, place)
+    known = apply_nested(lambda one: one.describe_repository(folder, place).environment, bucket)
+    if not isinstance(known, pulumi.Output):
+        return repository
+    environment = {key: Pending(text, known[key]) for key, text in repository.environment.items()}
+    return replace(repository, environment=environment)
 
 
 def _build_access(repository: Repository) -> StorageAccess:

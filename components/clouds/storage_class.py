@@ -15,6 +15,7 @@ from typing import Any, TypeVar
 import pulumi
 from pulumi_kubernetes import meta, storage
 
+from warren.components.settings.keywords.providers import refuse_provider_outputs
 from warren.components.settings.keywords.validation import (
     find_unknown_arguments,
     parse_arguments,
@@ -102,6 +103,7 @@ class StorageClassComponent(pulumi.ComponentResource):
     def __init__(
         self, type_: str, name: str, spec: StorageClassSpec, opts: pulumi.ResourceOptions | None
     ) -> None:
+        refuse_provider_outputs(".".join(type_.split(":")[1:]), name, opts)
         super().__init__(type_, name, None, opts)
         created = create_storage_class(name, name, spec, pulumi.ResourceOptions(parent=self))
         # From the URN, which has the dependency, and unlike the metadata is known in every preview.

@@ -35,6 +35,7 @@ from warren.components.prometheus.scraping import (
 )
 from warren.components.rabbitmq.broker.names import BROKER
 from warren.components.settings.models.receivers import Receiver
+from warren.components.shared.inputs import as_input_map
 from warren.components.shared.kubernetes import Workload, encode_secret_data
 
 MONITORING = Workload("rabbitmq", "monitoring")
@@ -250,7 +251,7 @@ class OperatorMonitoring(pulumi.ComponentResource):
             namespace=self._args.scope.namespace,
             labels={
                 **MONITORING.labels(self._args.context, self._region),
-                **self._args.settings.labels,
+                **as_input_map(self._args.settings.labels),
             },
         )
 

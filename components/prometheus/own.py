@@ -23,6 +23,7 @@ from warren.components.rabbitmq.broker.names import AGENT_PORT, BROKER, METRICS_
 from warren.components.rabbitmq.certificates import Certificate, CertificateArgs
 from warren.components.settings.models.monitoring import Alertmanager, Prometheus
 from warren.components.settings.values import duration_seconds, parse_quantity
+from warren.components.shared.inputs import apply_nested, as_input_map, drop_dependencies
 from warren.components.shared.kubernetes import (
     NetworkPolicyArgs,
     Workload,
@@ -176,7 +177,7 @@ class OwnMonitoring(pulumi.ComponentResource):
                 core.v1.ServiceAccount(
                     base,
                     metadata=self._build_metadata(
-                        server, annotations=server.identity.annotations or None
+                        server, annotations=as_input_map(server.identity.annotations) or None
                     ),
                     automount_service_account_token=False,
                     opts=pulumi.ResourceOptions(parent=self, depends_on=server.identity.ready),
@@ -301,12 +302,13 @@ class OwnMonitoring(pulumi.ComponentResource):
             )
 
 
-def _compute_config_checksum(server: MonitoringServer) -> str:
+def _compute_config_checksum(server: MonitoringServer) -> pulumi.Input[str]:
     """Returns a digest of the command line and of the files that a running server does not reload."""
     files = {} if server.reloads else {key: dict(item) for key, item in server.files.items()}
     # A pod gets its identity when it is created. The client ID that a cloud makes is not known yet.
     annotations = server.identity.annotations.values() if server.identity else ()
-    text = json.dumps(
-        [server.command, files, *(item for item in annotations if isinstance(item, str))]
+    parts = [server.command, files, *(item for item in annotations if isinstance(item, str))]
+    digest = apply_nested(
+        lambda known: hashlib.sha256(json.dumps(known).encode()).hexdigest()[:16], parts
     )
-    return hashlib.sha256(text.encode()).hexdigest()[:16]
+    return drop_dependencies(digest)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
+import pulumi
 from pulumi_kubernetes import apps, core, meta
 
 from warren.components.prometheus import alertmanager
@@ -50,7 +51,10 @@ class MonitoringServer:
 
 
 def build_stateful_set_spec(
-    server: MonitoringServer, args: MonitoringArgs, labels: Mapping[str, str], checksum: str
+    server: MonitoringServer,
+    args: MonitoringArgs,
+    labels: Mapping[str, str],
+    checksum: pulumi.Input[str],
 ) -> apps.v1.StatefulSetSpecArgs:
     """Returns the spec of a server's StatefulSet, which has one pod.
 

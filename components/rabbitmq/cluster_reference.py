@@ -10,9 +10,16 @@ from typing import Any, Literal, cast
 import pulumi
 from pydantic import ValidationError
 
-from warren.components.settings.keywords.validation import ArgumentError, build_argument_error
+from warren.components.settings.keywords.providers import find_provider_outputs
+from warren.components.settings.keywords.validation import (
+    ArgumentError,
+    build_argument_error,
+    refuse_arguments,
+)
 from warren.components.settings.models.broker.broker import Broker
+from warren.components.settings.models.broker.service import Service
 from warren.components.shared.context import Context
+from warren.components.shared.inputs import apply_nested
 
 FORMAT = 1
 
@@ -21,7 +28,7 @@ Failover = Literal["none", "replicated", "copied"]
 
 @dataclass(frozen=True)
 class ClusterFacts:
-    """The part of a reference that is known in every preview.
+    """The part of a reference that the cluster's own program knows in every preview.
 
     Attributes:
         context: the identity of the cluster's own stack.
@@ -35,9 +42,13 @@ class ClusterFacts:
     failover: Failover
     broker: Broker
 
-    def encode(self) -> str:
+    def encode(self) -> pulumi.Input[str]:
         """Returns the facts as JSON. A reference has only texts, which every language passes on intact."""
-        context, broker = self.context, self.broker
+        without_service = self.broker.model_copy(update={"service": Service()})
+        return apply_nested(self._encode_with, without_service)
+
+    def _encode_with(self, broker: Broker) -> str:
+        context = self.context
         identity = ("project", "stack", "domain", "namespace", "record", "prefix")
         given = broker.model_dump(mode="json", exclude_unset=True, exclude={"service"})
         facts = {
@@ -74,6 +85,7 @@ class ClusterReference:
         *,
         provider: pulumi.ProviderResource | None = None,
     ) -> None:
+        refuse_arguments("ClusterReference", name, find_provider_outputs(("provider",), provider))
         self.name, self.provider = name, provider
         self.entries = reference
         self.resource: pulumi.Resource | None = None  # the cluster, if it is of this program

@@ -116,6 +116,8 @@ def parse_estate_arguments(
     settings = parser.parse(arguments)
     secrets = {key: _make_secret(objects[key]) for key in _MAPS_OF_SECRETS}
     backup = objects["backup_password"]
+    if settings.backup is not None and backup == "":
+        parser.refuse([("backup_password", "is empty, which restic refuses; pass the password")])
     args = EstateArgs(
         build_context(settings, prefix),
         settings,

@@ -74,7 +74,7 @@ def translate_validation_error(
 
 def _translate_error(error: Mapping[str, Any], model: type[Model]) -> str:
     kind, given, loc, context = error["type"], error["input"], error["loc"], error.get("ctx", {})
-    if kind != "extra_forbidden" and (advice := _describe_output(given)):
+    if kind != "extra_forbidden" and (advice := _describe_output(given, kind)):
         return advice
     if loc and is_credential(str(loc[-1]), given):
         # A message may contain the value.
@@ -101,8 +101,14 @@ def _translate_error(error: Mapping[str, Any], model: type[Model]) -> str:
     return message if is_complete else message + _describe_given_value(given)
 
 
-def _describe_output(given: object) -> str:
+def _describe_output(given: object, kind: str) -> str:
     """Returns what to do about an Output in a place that takes none; "" for any other value."""
+    if isinstance(given, Unresolved) and kind in ("dict_type", "model_type", "list_type"):
+        whole = "list" if kind == "list_type" else "mapping"
+        return (
+            f"is an Output, but a preview has to know the entries of this {whole}; write a plain {whole}, "
+            "whose values may be Outputs where docs/reference.md says Input"
+        )
     if isinstance(given, Unresolved):
         return (
             "is an Output, but this value decides which resources exist and how they are checked, so it "

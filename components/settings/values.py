@@ -323,6 +323,9 @@ ObjectRef = Annotated[
 ]
 """Name of a Kubernetes object (RFC 1123 subdomain)."""
 
+ObjectRefInput = Annotated[ObjectRef, AcceptsOutput(make_stand_in_name)]
+"""Name of a Kubernetes object. In a program it may be an Output."""
+
 LabelKey = Annotated[
     str,
     StringFormat(
@@ -342,6 +345,9 @@ LabelValue = Annotated[
     ),
 ]
 """Value of a label or taint."""
+
+LabelValueInput = Annotated[LabelValue, AcceptsOutput(make_stand_in_name)]
+"""Value of a label. In a program it may be an Output."""
 
 Tag = Annotated[
     str,

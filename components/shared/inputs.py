@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
+import copy
+import operator
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any, TypeVar, cast
 
 import pulumi
@@ -11,6 +13,7 @@ from pydantic import BaseModel
 from warren.components.shared.pending import Pending
 
 _Plain = TypeVar("_Plain")
+_Nested = TypeVar("_Nested")
 _Model = TypeVar("_Model", bound=BaseModel)
 
 
@@ -33,6 +36,75 @@ def as_input_list(values: Iterable[pulumi.Input[str]]) -> pulumi.Input[Sequence[
         if not (isinstance(item, Pending) and item.position)
     ]
     return join_lists(parts)
+
+
+def as_nested_inputs(value: _Plain) -> _Plain:
+    """Returns a value in which each setting that stands for an Output is that Output, at any depth.
+
+    A resource waits for these Outputs, but does not depend on their origins (`drop_dependencies`): a Secret
+    that is replaced must not take the brokers along that mount it.
+
+    Args:
+        value: dicts, lists and the argument classes of Kubernetes.
+    """
+    return _map_pending(value, lambda pending: drop_dependencies(as_input(pending)))
+
+
+def as_input_map(values: Mapping[str, pulumi.Input[str]]) -> dict[str, pulumi.Input[str]]:
+    """Returns tags, labels or annotations as `as_nested_inputs` does."""
+    return as_nested_inputs(dict(values))
+
+
+def apply_nested(
+    function: Callable[[_Nested], _Plain], value: _Nested
+) -> _Plain | pulumi.Output[_Plain]:
+    """Calls a function with nested models, dicts and lists that have their Outputs' values in them.
+
+    Returns:
+        The function's result if no setting stands for an Output, and otherwise an Output of it.
+    """
+    found: list[Pending] = []
+    _map_pending(value, lambda pending: found.append(pending) or pending)
+
+    def call(*known: str) -> _Plain:
+        by_id = dict(zip(map(id, found), known, strict=True))
+        return function(_map_pending(value, lambda pending: by_id[id(pending)]))
+
+    return apply_inputs(call, *found)
+
+
+def _map_pending(value: Any, change: Callable[[Pending], object]) -> Any:
+    """Returns a nested value with each stand-in changed. Only what contains a changed one is copied."""
+    if isinstance(value, Pending):
+        return change(value)
+    if isinstance(value, list):
+        items = cast("list[object]", value)
+        mapped = [_map_pending(item, change) for item in items]
+        return items if all(map(operator.is_, items, mapped)) else mapped
+    if isinstance(value, dict):
+        fields = cast("dict[str, object]", value)
+        values = list(fields.values())
+        mapped = _map_pending(values, change)
+        return fields if mapped is values else dict(zip(fields, mapped, strict=True))
+    if isinstance(value, BaseModel) or _is_kubernetes_args(type(value)):
+        fields = _map_pending(vars(value), change)
+        if fields is not vars(value):
+            value = copy.copy(value)
+            vars(value).update(fields)
+    return value
+
+
+def _is_kubernetes_args(kind: type) -> bool:
+    return kind.__module__.startswith("pulumi_kubernetes.") and kind.__name__.endswith("Args")
+
+
+def join_tags(tags: Mapping[str, pulumi.Input[str]]) -> pulumi.Input[str]:
+    """Returns tags as the clouds' controllers read them: `a=1,b=2`."""
+    keys = sorted(tags)
+    return apply_inputs(
+        lambda values: ",".join(f"{key}={value}" for key, value in zip(keys, values, strict=True)),
+        [tags[key] for key in keys],
+    )
 
 
 def apply_inputs(function: Callable[..., _Plain], *values: Any) -> _Plain | pulumi.Output[_Plain]:

@@ -23,11 +23,13 @@ class Unresolved:
         source: the Output.
         number: differs for each Output of a component, so that their stand-ins differ.
         length: how many items a list must have, if each item decides over a resource; None for any number.
+        normalize: returns a valid value as its setting has a plain one, such as 10.0.0.1/32 for 10.0.0.1.
     """
 
     source: Any
     number: int
     length: int | None = None
+    normalize: Callable[[Any], Any] | None = None
 
 
 class Pending(str):
@@ -75,7 +77,10 @@ class AcceptsOutput:
         return {**handler(schema), SCHEMA_KEY: True}
 
     def _validate(self, value: Any, handler: ValidatorFunctionWrapHandler) -> Any:
-        return self._replace_output(value) if isinstance(value, Unresolved) else handler(value)
+        if not isinstance(value, Unresolved):
+            return handler(value)
+        value.normalize = handler
+        return self._replace_output(value)
 
     def _replace_output(self, value: Unresolved) -> Any:
         return Pending(self.stand_in(value.number * MAX_ITEMS), value.source)

@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 
 import pulumi
 
+from warren.components.settings.keywords.providers import refuse_provider_outputs
 from warren.components.shared.engine_protocol import SAFEGUARD
 from warren.components.state.aliases import list_former_names, read_parent_type
 from warren.components.state.claims import RefusedError, get_claims
@@ -118,8 +119,10 @@ def claim_identity(
         child: the type of a child that is named after the component, and what its name ends with.
 
     Raises:
+        ArgumentError: a provider in the options is an Output.
         RefusedError: two components of the program would have the same deployed resources.
     """
+    refuse_provider_outputs(type_.rpartition(":")[2], name, opts)
     state, claims = read_state_once(), get_claims()
     identity = Identity(name, name)
     if state is not None and isinstance(name, str):  # pyright: ignore[reportUnnecessaryIsInstance]

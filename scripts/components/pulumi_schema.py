@@ -26,8 +26,15 @@ from warren.components import __version__
 from warren.components.shared.stack_outputs import LinkOutputs, RegionOutputs
 
 _STRING: Json = {"type": "string"}
-_PYTHON_ONLY = {"Providers", "kubernetes.Provider", "pulumi.ProviderResource"}
-"""Annotations of providers, whose types are other packages'. Other languages pass them as options."""
+_PYTHON_ONLY = {
+    "Providers",
+    "kubernetes.Provider",
+    "pulumi.ProviderResource",
+    "eks.Cluster",
+    "containerservice.ManagedCluster",
+    "container.Cluster",
+}
+"""Annotations whose types are other packages'. Other languages pass providers as options, and get IDs."""
 
 
 def _list_of(items: Json) -> Json:

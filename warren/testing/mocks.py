@@ -10,6 +10,7 @@ import zlib
 from collections.abc import Mapping
 from typing import Any, cast
 
+from pulumi import Config
 from pulumi.runtime import MockCallArgs, MockResourceArgs
 from pulumi.runtime import Mocks as PulumiMocks
 
@@ -17,12 +18,15 @@ PRIVATE_KEY = "-----BEGIN PRIVATE KEY-----"
 PASSWORD = "password-of-"  # noqa: S105
 """What the mocks' private keys and passwords begin with, so that a test can look for them."""
 
+_REGIONS = {"aws": "us-east-2", "gcp": "us-central1"}
+"""The regions of providers that have none."""
+
 IDENTITIES: Mapping[str, dict[str, str]] = {
     "aws:index/getCallerIdentity:getCallerIdentity": {
         "accountId": "123456789012",
         "arn": "arn:aws:sts::123456789012:assumed-role/deploy/session",
     },
-    "aws:index/getRegion:getRegion": {"region": "us-east-2"},
+    "aws:index/getRegion:getRegion": {"region": _REGIONS["aws"]},
     "aws:iam/getSessionContext:getSessionContext": {
         "issuerArn": "arn:aws:iam::123456789012:role/deploy"
     },
@@ -42,6 +46,7 @@ _PROJECT = "projects/example-messaging"
 _IDS = {
     "aws:ec2/vpc:Vpc": "vpc-{digest}",
     "aws:ec2/subnet:Subnet": "subnet-{digest}",
+    "azure-native:network:VirtualNetwork": _GROUP + "/Microsoft.Network/virtualNetworks/{name}",
     "azure-native:network:Subnet": _GROUP
     + "/Microsoft.Network/virtualNetworks/test/subnets/{name}",
     "azure-native:compute:DiskEncryptionSet": _GROUP
@@ -64,20 +69,30 @@ class Mocks(PulumiMocks):
         self, stacks: Mapping[str, Mapping[str, Any]] | None = None, *, preview: bool = False
     ) -> None:
         self._stacks, self._preview = stacks or {}, preview
-        self._gcp_region = "us-central1"
+        self._regions: dict[tuple[str, str], str] = {}
 
     def new_resource(self, args: MockResourceArgs) -> tuple[str | None, dict[str, Any]]:
         inputs = cast("dict[str, Any]", args.inputs)
         if args.typ == "pulumi:pulumi:StackReference":
             return args.name, {**inputs, "outputs": self._read_stack(inputs["name"])}
+        if args.typ.startswith("pulumi:providers:") and isinstance(inputs.get("region"), str):
+            self._regions[args.typ, args.name] = inputs["region"]
         if self._preview:
             return "", inputs
-        if args.typ in ("pulumi:providers:gcp", "gcp:compute/subnetwork:Subnetwork"):
-            self._gcp_region = inputs.get("region") or self._gcp_region
-        state = _list_identities_as_mapping({**inputs, **self.compute_outputs(args.typ, args.name)})
+        computed = self.compute_outputs(args.typ, args.name)
+        identifier = self.make_id(args.typ, args.name) if args.custom else None
+        if args.typ.startswith("aws:") and "arn" in computed:
+            region = self._find_region("aws", args.provider, inputs)
+            computed["arn"] = computed["arn"].replace(f":{_REGIONS['aws']}:", f":{region}:", 1)
+        if args.typ.startswith("gcp:") and identifier:
+            region = self._find_region("gcp", args.provider, inputs)
+            identifier = identifier.replace(
+                f"/regions/{_REGIONS['gcp']}/", f"/regions/{region}/", 1
+            )
+        state = _list_identities_as_mapping({**inputs, **computed})
         if args.typ.startswith("kubernetes:"):
             state["metadata"] = {"name": args.name, **state.get("metadata", {})}
-        return self.make_id(args.typ, args.name) if args.custom else None, state
+        return identifier, state
 
     def call(self, args: MockCallArgs) -> tuple[dict[str, Any], list[tuple[str, str]] | None]:
         given = cast("dict[str, Any]", args.args)
@@ -90,7 +105,19 @@ class Mocks(PulumiMocks):
             document = {"clusters": [{"cluster": {"certificate-authority-data": "Q0E="}}]}
             value = base64.b64encode(json.dumps(document).encode()).decode()
             return {"kubeconfigs": [{"name": "clusterUser", "value": value}]}, []
+        if args.token == "aws:index/getRegion:getRegion":  # noqa: S105
+            return {"region": self._find_region("aws", args.provider, given)}, []
         return IDENTITIES.get(args.token, {}), []
+
+    def _find_region(self, package: str, provider: str | None, inputs: Mapping[str, Any]) -> str:
+        """Returns the region of a resource or a call: its own, or else that of its provider."""
+        if isinstance(inputs.get("region"), str):
+            return inputs["region"]
+        # A provider's reference ends in its name and its ID.
+        own = provider and self._regions.get(
+            (f"pulumi:providers:{package}", provider.split("::")[-2])
+        )
+        return own or Config(package).get("region") or _REGIONS[package]
 
     def _read_stack(self, name: str) -> dict[str, Any]:
         if name not in self._stacks:
@@ -102,14 +129,12 @@ class Mocks(PulumiMocks):
     def make_id(self, type_: str, name: str) -> str:
         """Returns a resource's id. Those that components take as arguments have the cloud's form."""
         digest = hashlib.sha256(name.encode()).hexdigest()[:17]
-        return _IDS.get(type_, "{name}-id").format(
-            name=name, digest=digest, region=self._gcp_region
-        )
+        return _IDS.get(type_, "{name}-id").format(name=name, digest=digest, region=_REGIONS["gcp"])
 
     def make_arn(self, service: str, name: str) -> str:
         """Returns the ARN of a resource on AWS."""
         kind = "key" if service == "kms" else "role" if service == "iam" else "resource"
-        region = "" if service == "iam" else "us-east-2"
+        region = "" if service == "iam" else _REGIONS["aws"]
         return f"arn:aws:{service}:{region}:123456789012:{kind}/{name}"
 
     @staticmethod
@@ -142,6 +167,7 @@ def compute_own_outputs(type_: str, name: str) -> dict[str, Any]:
             "endpoint": f"https://{name}.eks.test",
             "certificateAuthority": {"data": "Q0E="},
             "vpcConfig": {"clusterSecurityGroupId": f"sg-{name}"},
+            "identities": [{"oidcs": [{"issuer": f"https://oidc.eks.test/id/{name}"}]}],
         },
         "aws:route53/zone:Zone": {
             "zoneId": f"Z{re.sub('[^A-Z0-9]', '', name.upper())}",
@@ -153,6 +179,7 @@ def compute_own_outputs(type_: str, name: str) -> dict[str, Any]:
             "fqdn": f"{name}.aks.test",
             "privateFqdn": f"{name}.private.test",
             "oidcIssuerProfile": {"enabled": True, "issuerURL": f"https://{name}.issuer.test/"},
+            "identityProfile": {"kubeletidentity": {"objectId": f"{name}-kubelet"}},
         },
         "azure-native:managedidentity:UserAssignedIdentity": {
             "principalId": f"{name}-principal",

@@ -38,7 +38,7 @@ class AwsBackupBucketArgs:
     cluster_arn: pulumi.Input[str]
     namespace: str
     protect: bool
-    tags: Mapping[str, str]
+    tags: Mapping[str, pulumi.Input[str]]
 
 
 class AwsBackupBucket(pulumi.ComponentResource):

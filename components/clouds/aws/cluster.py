@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any, ClassVar, Unpack, cast
 
 import pulumi
 import pulumi_kubernetes as kubernetes
-from pulumi_aws import ec2, get_caller_identity_output, get_region_output, iam
+from pulumi_aws import ec2, eks, get_caller_identity_output, get_region_output, iam
 
 from warren.components.clouds.aws.control_plane import AwsControlPlane, AwsControlPlaneArgs
 from warren.components.clouds.aws.existing_network import AwsExistingVpc, AwsExistingVpcArgs
@@ -26,6 +26,7 @@ from warren.components.clouds.clusters.keywords import (
     parse_cluster_arguments,
 )
 from warren.components.clouds.clusters.readers import READERS, Readers
+from warren.components.settings.keywords.providers import refuse_provider_outputs
 from warren.components.settings.models.clouds.aws.arguments import AwsClusterArguments
 from warren.components.settings.models.clouds.aws.existing_network import AwsExistingNetwork
 from warren.components.settings.models.clouds.aws.facts import arn_partition as partition_of
@@ -37,6 +38,8 @@ from warren.components.shared.context import Context
 from warren.components.shared.inputs import (
     apply_inputs,
     as_input,
+    as_input_list,
+    as_input_map,
     format_input,
 )
 from warren.components.shared.pending import Pending
@@ -72,6 +75,19 @@ class Cluster(ManagedCluster):
         pods: the address ranges that only the cluster uses: those of Services. Pods have the VPC's.
         volume_key: the ARN of the KMS key that the volume driver may use, for a StorageClass' `key`.
         load_balancer_annotations: the annotations of a Service whose load balancer passes TCP through.
+        vpc_id: the ID of the VPC.
+        vpc_cidr: the VPC's primary address range, for the routes of a peer.
+        subnet_ids: the IDs of the private subnets, of nodes and pods.
+        public_subnet_ids: the IDs of the public subnets; in your VPC, those that you have passed.
+        route_table_ids: the IDs of the private subnets' route tables, to which you may add routes; empty in
+            your VPC.
+        security_group_id: the ID of the security group of the control plane and the nodes.
+        node_role_name: the name of the nodes' IAM role, to attach a policy to.
+        node_role_arn: the ARN of the nodes' IAM role.
+        cluster_arn: the cluster's ARN, for the trust policy of a role for EKS Pod Identity, whose agent runs.
+        oidc_issuer: the URL of the cluster's OIDC issuer, for IAM roles for service accounts. Those also need
+            an `iam.OpenIdConnectProvider` of yours.
+        eks_cluster: the EKS cluster.
 
     Raises:
         ArgumentError: the name or an argument is wrong.
@@ -92,6 +108,17 @@ class Cluster(ManagedCluster):
     pods: pulumi.Output[Sequence[str]]
     volume_key: pulumi.Output[str]
     load_balancer_annotations: Mapping[str, pulumi.Input[str]]
+    vpc_id: pulumi.Output[str]
+    vpc_cidr: pulumi.Output[str]
+    subnet_ids: pulumi.Output[Sequence[str]]
+    public_subnet_ids: pulumi.Output[Sequence[str]]
+    route_table_ids: pulumi.Output[Sequence[str]]
+    security_group_id: pulumi.Output[str]
+    node_role_name: pulumi.Output[str]
+    node_role_arn: pulumi.Output[str]
+    cluster_arn: pulumi.Output[str]
+    oidc_issuer: pulumi.Output[str]
+    eks_cluster: eks.Cluster
 
     def __init__(
         self,
@@ -100,6 +127,7 @@ class Cluster(ManagedCluster):
         opts: pulumi.ResourceOptions | None = None,
         **arguments: Unpack[AwsClusterKeywords],
     ) -> None:
+        refuse_provider_outputs(self._CLASS_NAME, name, opts)
         given = find_provider_in_options(opts, PACKAGE)
         parsed = _parse_arguments(name, arguments, pulumi.InvokeOutputOptions(provider=given))
         super().__init__("warren:aws:Cluster", name, None, opts)
@@ -111,7 +139,34 @@ class Cluster(ManagedCluster):
         self.load_balancer_annotations = service_annotations(
             self._tags, None, parsed.public_subnet_ids or ()
         )
-        self._register_attributes()
+        self._offer_resources(parsed)
+
+    def _offer_resources(self, parsed: AwsClusterArguments) -> None:
+        """Publishes what a caller needs to peer the network, or to grant a role."""
+        network, self.eks_cluster = self._network, self._cluster.cluster
+        if isinstance(network, AwsNetwork):
+            vpc, cidr = network.vpc.id, network.vpc.cidr_block
+            private, public, tables = (
+                [one.id for one in resources]
+                for resources in (network.private, network.public, network.route_tables)
+            )
+        else:
+            vpc, cidr, private = as_input(parsed.vpc_id), network.cidr, network.subnets
+            public, tables = as_input_list(parsed.public_subnet_ids or ()), []
+        self._register_attributes(
+            vpc_id=vpc,
+            vpc_cidr=cidr,
+            subnet_ids=private,
+            public_subnet_ids=public,
+            route_table_ids=tables,
+            security_group_id=self.eks_cluster.vpc_config.cluster_security_group_id,
+            node_role_name=self._node_role.name,
+            node_role_arn=self._node_role.arn,
+            cluster_arn=self.eks_cluster.arn,
+            oidc_issuer=self.eks_cluster.identities.apply(
+                lambda found: found[0].oidcs[0].issuer if found and found[0].oidcs else None
+            ),
+        )
 
     def _add_default_api(self, parsed: AwsClusterArguments) -> EksSettings:
         """Returns the settings with `api`; by default a private endpoint that the existing VPC reaches."""
@@ -147,7 +202,7 @@ class Cluster(ManagedCluster):
         name, inside = self.pulumi_resource_name, self._inside
         account, region = as_input(settings.account), as_input(settings.region)
         own_tags = context.tags(name)
-        self._tags = tags = {**settings.tags, **own_tags}
+        self._tags = tags = {**as_input_map(settings.tags), **own_tags}
         self.cluster_name = cluster_name = context.physical_name(name, NAME_LIMIT)
         partition = apply_inputs(partition_of, region)
         self._cluster_arn = cluster_arn = format_input(
@@ -166,14 +221,14 @@ class Cluster(ManagedCluster):
             inside,
         )
         if existing:
-            subnets = AwsExistingVpc(
+            network = AwsExistingVpc(
                 name,
                 AwsExistingVpcArgs(
                     existing, region, own_tags, self._refuse_network, lost=name in context.lost
                 ),
                 inside,
-            ).subnets
-            egress, routes = list(existing.egress), []
+            )
+            subnets, egress, routes = network.subnets, list(existing.egress), []
         else:
             network = AwsNetwork(
                 name,
@@ -185,6 +240,7 @@ class Cluster(ManagedCluster):
                     log_key=keys.cluster.arn,
                     log_retention_days=settings.log_retention_days,
                     tags=tags,
+                    keeps_routes=isinstance(settings, AwsClusterArguments),
                 ),
                 inside,
             )
@@ -255,6 +311,7 @@ class Cluster(ManagedCluster):
             ),
             inside,
         )
+        self._network, self._node_role = network, identity.nodes
         self._cluster, self.volume_key = cluster, keys.volumes.arn
         readers = Readers("Group", [READERS] if settings.readers else [])
         self._connect_cluster(context, cluster.kubeconfig, [*cluster.access, *nodes.ready], readers)

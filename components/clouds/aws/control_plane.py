@@ -81,7 +81,7 @@ class AwsControlPlaneArgs:
     log_retention_days: int
     admins: Sequence[str]
     protect: bool
-    tags: Mapping[str, str]
+    tags: Mapping[str, pulumi.Input[str]]
     readers: Sequence[str] = ()
     has_default_admin: bool = False
     keeps_version: bool = False

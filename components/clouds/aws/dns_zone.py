@@ -18,6 +18,7 @@ from warren.components.clouds.dns.records import build_failover_chain
 from warren.components.settings.models.clouds.aws import AwsNaming
 from warren.components.shared.inputs import (
     as_input,
+    as_input_map,
 )
 
 CONTROL_PLANE_REGION = "us-east-1"
@@ -39,7 +40,7 @@ class AwsDnsZone(pulumi.ComponentResource):
     ) -> None:
         super().__init__("warren:clouds:AwsNames", name, None, opts)
         self._settings, self._args = settings, args
-        self._tags = {**settings.tags, **args.context.tags("global")}
+        self._tags = {**as_input_map(settings.tags), **args.context.tags("global")}
         self._child, _ = choose_provider(
             self, args.context, settings.account, CONTROL_PLANE_REGION, is_global=True
         )

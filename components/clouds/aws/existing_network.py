@@ -45,9 +45,11 @@ class AwsExistingVpc(pulumi.ComponentResource):
 
     Attributes:
         subnets: IDs of the nodes' subnets, one a zone. They fail if the VPC can't be used.
+        cidr: the VPC's primary address range; not set for a lost region.
     """
 
     subnets: list[pulumi.Output[str]]
+    cidr: pulumi.Output[str]
 
     def __init__(
         self, name: str, args: AwsExistingVpcArgs, opts: pulumi.ResourceOptions | None = None
@@ -57,9 +59,11 @@ class AwsExistingVpc(pulumi.ComponentResource):
         ids = [*settings.private_subnets, *(settings.public_subnets or ())]
         findings = None
         if not args.lost:
+            vpc = ec2.get_vpc_output(id=as_input(settings.vpc), region=args.region, opts=lookup)
+            self.cidr = vpc.cidr_block
             findings = pulumi.Output.all(
                 resolve_model(settings),
-                ec2.get_vpc_output(id=as_input(settings.vpc), region=args.region, opts=lookup),
+                vpc,
                 *(
                     ec2.get_subnet_output(id=as_input(item), region=args.region, opts=lookup)
                     for item in ids

@@ -34,7 +34,7 @@ class AwsIdentityArgs:
     cluster_arn: pulumi.Input[str]
     volumes_key: pulumi.Input[str]
     cluster_key: pulumi.Input[str]
-    tags: Mapping[str, str]
+    tags: Mapping[str, pulumi.Input[str]]
 
 
 class AwsIdentity(pulumi.ComponentResource):

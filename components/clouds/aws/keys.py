@@ -33,7 +33,7 @@ class AwsKeysArgs:
     account: pulumi.Input[str]
     region: pulumi.Input[str]
     protect: bool
-    tags: Mapping[str, str]
+    tags: Mapping[str, pulumi.Input[str]]
     workload: str
 
 

@@ -15,6 +15,7 @@ import pulumi
 from warren.components.settings.models.clouds.aws.facts import AWS_SUBNETS
 from warren.components.shared.inputs import (
     apply_inputs,
+    join_tags,
 )
 
 _PREFIX = "service.beta.kubernetes.io/aws-load-balancer"
@@ -27,7 +28,9 @@ AmazonEKSClusterPolicy lets the control plane look them up (ec2:DescribeAddresse
 
 
 def service_annotations(
-    tags: Mapping[str, str], allocations: pulumi.Input[str] | None, subnets: Sequence[str] = ()
+    tags: Mapping[str, pulumi.Input[str]],
+    allocations: pulumi.Input[str] | None,
+    subnets: Sequence[str] = (),
 ) -> dict[str, pulumi.Input[str]]:
     """Returns the annotations for TCP pass-through. A connection may be idle for 350 s, so heartbeats of
     60 s keep it open.
@@ -54,8 +57,6 @@ def service_annotations(
         f"{_PREFIX}-healthcheck-interval": "10",
         f"{_PREFIX}-healthcheck-healthy-threshold": "2",
         f"{_PREFIX}-healthcheck-unhealthy-threshold": "2",
-        f"{_PREFIX}-additional-resource-tags": ",".join(
-            f"{key}={value}" for key, value in sorted(tags.items())
-        ),
+        f"{_PREFIX}-additional-resource-tags": join_tags(tags),
         **placement,
     }

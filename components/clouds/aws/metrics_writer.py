@@ -32,7 +32,7 @@ class AwsMetricsWriterArgs:
     cluster: pulumi.Input[str]
     cluster_arn: pulumi.Input[str]
     namespace: str
-    tags: Mapping[str, str]
+    tags: Mapping[str, pulumi.Input[str]]
 
 
 class AwsMetricsWriter(pulumi.ComponentResource):

@@ -30,6 +30,7 @@ class AwsNetworkArgs:
         zones: three zone identifiers.
         account: the account whose flow logs may assume the role.
         log_key: ARN of the key that encrypts flow logs.
+        keeps_routes: whether the private route tables keep routes that others have added.
     """
 
     cluster_name: str
@@ -38,7 +39,8 @@ class AwsNetworkArgs:
     account: pulumi.Input[str]
     log_key: pulumi.Input[str]
     log_retention_days: int
-    tags: Mapping[str, str]
+    tags: Mapping[str, pulumi.Input[str]]
+    keeps_routes: bool = False
 
 
 class AwsNetwork(pulumi.ComponentResource):
@@ -47,6 +49,7 @@ class AwsNetwork(pulumi.ComponentResource):
     Attributes:
         public: subnets of load balancers and NAT gateways, one a zone.
         private: subnets of nodes and of the control plane's interfaces, one a zone.
+        route_tables: those of the private subnets.
         egress: fixed addresses of outgoing connections, as /32 ranges.
         ready: dependencies of outgoing connections, which have to exist as long as the nodes.
     """
@@ -54,6 +57,7 @@ class AwsNetwork(pulumi.ComponentResource):
     vpc: ec2.Vpc
     public: list[ec2.Subnet]
     private: list[ec2.Subnet]
+    route_tables: list[ec2.RouteTable]
     egress: list[pulumi.Output[str]]
     ready: list[pulumi.Resource]
 
@@ -83,6 +87,7 @@ class AwsNetwork(pulumi.ComponentResource):
         self._create_flow_log(name)
         public, private = plan_zonal_inputs(args.cidr)
         self.public, self.private, self.egress, self.ready = [], [], [], []
+        self.route_tables = []
         self._gateway = ec2.InternetGateway(
             name, vpc_id=self.vpc.id, tags=self._build_tags(name), opts=self._child
         )
@@ -101,7 +106,7 @@ class AwsNetwork(pulumi.ComponentResource):
             )
         self.register_outputs({"vpc": self.vpc.id, "egress": self.egress})
 
-    def _build_tags(self, name: str, **more: str) -> dict[str, str]:
+    def _build_tags(self, name: str, **more: str) -> dict[str, pulumi.Input[str]]:
         return {**self._args.tags, "Name": name, **more}
 
     def _create_public_routes(self, name: str) -> ec2.RouteTable:
@@ -163,8 +168,12 @@ class AwsNetwork(pulumi.ComponentResource):
             vpc_id=self.vpc.id,
             routes=[ec2.RouteTableRouteArgs(cidr_block="0.0.0.0/0", nat_gateway_id=gateway.id)],
             tags=self._build_tags(f"{name}-private"),
-            opts=self._child,
+            # After a refresh the provider would delete each route that this list lacks.
+            opts=pulumi.ResourceOptions(
+                parent=self, ignore_changes=["routes"] if self._args.keeps_routes else None
+            ),
         )
+        self.route_tables.append(routes)
         self.ready.append(
             ec2.RouteTableAssociation(
                 f"{name}-private",

@@ -50,7 +50,7 @@ class AwsNodePoolsArgs:
     per_zone: int
     disk_gb: int
     disk_key: pulumi.Input[str]
-    tags: Mapping[str, str]
+    tags: Mapping[str, pulumi.Input[str]]
     keeps_version: bool = False
     spot: bool = False
     release_version: str | None = None

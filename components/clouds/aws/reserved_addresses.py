@@ -23,7 +23,7 @@ class AwsReservedAddressesArgs:
 
     zones: int
     protect: bool
-    tags: Mapping[str, str]
+    tags: Mapping[str, pulumi.Input[str]]
 
 
 class AwsReservedAddresses(pulumi.ComponentResource):

@@ -17,6 +17,7 @@ from warren.components.settings.models.clouds.aws.region import AwsStorage
 from warren.components.settings.models.clouds.aws.rules import TAGS
 from warren.components.settings.models.clouds.tags import OWN_TAGS
 from warren.components.settings.validation.model import Model
+from warren.components.shared.inputs import join_tags
 
 if TYPE_CHECKING:
     from warren.components.types import AwsStorageClassKeywords
@@ -28,7 +29,7 @@ TAG_PARAMETERS = tuple(
 
 
 def storage_class_spec(
-    storage: AwsStorage, key: pulumi.Input[str] | None, tags: Mapping[str, str]
+    storage: AwsStorage, key: pulumi.Input[str] | None, tags: Mapping[str, pulumi.Input[str]]
 ) -> StorageClassSpec:
     """Returns the class of EBS volumes, encrypted with `key` or else with the account's default key."""
     parameters: dict[str, pulumi.Input[str]] = {
@@ -38,8 +39,8 @@ def storage_class_spec(
         **({} if key is None else {"kmsKeyId": key}),
         "csi.storage.k8s.io/fstype": "ext4",
         **{
-            f"tagSpecification_{number}": f"{tag}={value}"
-            for number, (tag, value) in enumerate(sorted(tags.items()), start=1)
+            f"tagSpecification_{number}": join_tags({tag: tags[tag]})
+            for number, tag in enumerate(sorted(tags), start=1)
         },
     }
     if storage.type == "gp3" and storage.throughput is not None:

@@ -34,7 +34,7 @@ class AzureBackupBucketArgs:
     cluster: containerservice.ManagedCluster
     namespace: str
     protect: bool
-    tags: Mapping[str, str]
+    tags: Mapping[str, pulumi.Input[str]]
 
 
 class AzureBackupBucket(pulumi.ComponentResource):

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, ClassVar, Unpack
 
 import pulumi
 import pulumi_kubernetes as kubernetes
-from pulumi_azure_native import authorization, resources
+from pulumi_azure_native import authorization, containerservice, resources
 
 from warren.components.clouds.azure.control_plane import AzureControlPlane, AzureControlPlaneArgs
 from warren.components.clouds.azure.existing_network import AzureExistingVnet, AzureExistingVnetArgs
@@ -32,6 +32,7 @@ from warren.components.clouds.clusters.keywords import (
     parse_cluster_arguments,
 )
 from warren.components.clouds.clusters.readers import Readers
+from warren.components.settings.keywords.providers import refuse_provider_outputs
 from warren.components.settings.models.clouds.azure.arguments import (
     AzureClusterArguments,
     parse_subnet_id,
@@ -45,6 +46,7 @@ from warren.components.shared.context import Context
 from warren.components.shared.inputs import (
     apply_inputs,
     as_input,
+    as_input_map,
     derive_list_setting,
     derive_setting,
     format_input,
@@ -81,6 +83,16 @@ class Cluster(ManagedCluster):
         volume_key: the ID of the disk encryption set that the cluster may use, for a StorageClass' `key`.
         load_balancer_annotations: the annotations of a Service whose load balancer passes TCP through.
         resource_group: the name of the cluster's resource group, in which disks outlive the cluster.
+        node_resource_group: the name of the resource group in which AKS keeps nodes and load balancers.
+        virtual_network_id: the ID of the virtual network.
+        virtual_network_name: the name of the virtual network. A new one is in `resource_group`.
+        subnet_ids: the ID of the nodes' subnet in each zone.
+        cluster_principal_id: the principal of the control plane's identity, which manages disks and load
+            balancers.
+        kubelet_principal_id: the principal of the nodes' identity, which needs AcrPull on your registry.
+        cluster_id: the cluster's resource ID, as the scope of a role.
+        oidc_issuer: the URL of the cluster's OIDC issuer, for a federated credential of a workload identity.
+        aks_cluster: the AKS cluster.
 
     Raises:
         ArgumentError: the name or an argument is wrong.
@@ -102,6 +114,15 @@ class Cluster(ManagedCluster):
     volume_key: pulumi.Output[str]
     load_balancer_annotations: Mapping[str, pulumi.Input[str]]
     resource_group: pulumi.Output[str]
+    node_resource_group: pulumi.Output[str]
+    virtual_network_id: pulumi.Output[str]
+    virtual_network_name: pulumi.Output[str]
+    subnet_ids: pulumi.Output[Sequence[str]]
+    cluster_principal_id: pulumi.Output[str]
+    kubelet_principal_id: pulumi.Output[str]
+    cluster_id: pulumi.Output[str]
+    oidc_issuer: pulumi.Output[str]
+    aks_cluster: containerservice.ManagedCluster
 
     def __init__(
         self,
@@ -110,6 +131,7 @@ class Cluster(ManagedCluster):
         opts: pulumi.ResourceOptions | None = None,
         **arguments: Unpack[AzureClusterKeywords],
     ) -> None:
+        refuse_provider_outputs(self._CLASS_NAME, name, opts)
         given = find_provider_in_options(opts, PACKAGE)
         parsed = _parse_arguments(name, arguments, given)
         super().__init__("warren:azure:Cluster", name, None, opts)
@@ -120,7 +142,20 @@ class Cluster(ManagedCluster):
         self.egress = join_ranges(egress)
         self.pods = join_ranges([settings.network.services, settings.network.pods])
         self.load_balancer_annotations = service_annotations(self._tags, None)
-        self._register_attributes("resource_group")
+        self.aks_cluster = cluster = self._cluster.cluster
+        self._register_attributes(
+            resource_group=self.resource_group,
+            node_resource_group=cluster.node_resource_group,
+            virtual_network_id=self._network.network_id,
+            virtual_network_name=self._network.network_name,
+            subnet_ids=self._subnets,
+            cluster_principal_id=self._principal,
+            kubelet_principal_id=cluster.identity_profile.apply(
+                lambda found: getattr((found or {}).get("kubeletidentity"), "object_id", None)
+            ),
+            cluster_id=cluster.id,
+            oidc_issuer=cluster.oidc_issuer_profile.apply(lambda found: found and found.issuer_url),
+        )
 
     def _reserve_addresses(self, identity: AzureIdentity) -> Sequence[pulumi.Resource]:
         """Registers addresses that have to outlive the cluster; a cluster by itself has none."""
@@ -143,7 +178,7 @@ class Cluster(ManagedCluster):
         subscription, tenant = as_input(settings.subscription), as_input(settings.tenant)
         location = as_input(settings.location)
         own_tags = context.tags(name)
-        self._tags = tags = {**settings.tags, **own_tags}
+        self._tags = tags = {**as_input_map(settings.tags), **own_tags}
         self.cluster_name = cluster_name = context.physical_name(name, NAME_LIMIT)
         owner = (subscription, context.project, context.stack, name)
         group = resources.ResourceGroup(
@@ -288,6 +323,8 @@ class Cluster(ManagedCluster):
             ),
             inside,
         )
+        self._network, self._subnets = network, subnets
+        self._principal = identity.cluster.principal_id
         self._cluster, self.volume_key, self.resource_group = cluster, keys.disks.id, group.name
         self._connect_cluster(
             context, cluster.kubeconfig, nodes.pools, Readers("Group", settings.readers)

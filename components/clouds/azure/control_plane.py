@@ -114,7 +114,7 @@ class AzureControlPlaneArgs:
     nodes: AzureNodes
     log_retention_days: int
     protect: bool
-    tags: Mapping[str, str]
+    tags: Mapping[str, pulumi.Input[str]]
     keeps_version: bool = False
     outbound_type: Outbound = "userAssignedNATGateway"
     lost: bool = False

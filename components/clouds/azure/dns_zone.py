@@ -19,6 +19,7 @@ from warren.components.settings.models.clouds.azure import AzureNaming
 from warren.components.shared.inputs import (
     apply_inputs,
     as_input,
+    as_input_map,
     format_input,
 )
 
@@ -41,7 +42,7 @@ class AzureDnsZone(pulumi.ComponentResource):
         super().__init__("warren:clouds:AzureNames", name, None, opts)
         self._settings, self._args = settings, args
         self._metadata = args.context.tags("global")
-        self._tags = {**settings.tags, **self._metadata}
+        self._tags = {**as_input_map(settings.tags), **self._metadata}
         self._child, _ = choose_provider(self, args.context, settings, is_global=True)
         # For the resource group too, since deleting it deletes the zone.
         self._kept = pulumi.ResourceOptions.merge(

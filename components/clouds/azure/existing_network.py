@@ -59,6 +59,8 @@ class AzureExistingVnet(pulumi.ComponentResource):
         ready: role assignments that the control plane needs before it uses the subnets.
     """
 
+    network_id: pulumi.Input[str]
+    network_name: pulumi.Input[str]
     subnets: list[pulumi.Output[str]]
     ready: list[pulumi.Resource]
 
@@ -83,6 +85,7 @@ class AzureExistingVnet(pulumi.ComponentResource):
             settings.resource_group,
             settings.virtual_network,
         )
+        self.network_id, self.network_name = network_id, as_input(settings.virtual_network)
         scopes = {
             f"subnet-{label}": require_valid_network(
                 args.refuse, findings, format_input("{}/subnets/{}", network_id, item)

@@ -33,7 +33,7 @@ class AzureIdentityArgs:
 
     subscription: pulumi.Input[str]
     resource_group: pulumi.Input[str]
-    tags: Mapping[str, str]
+    tags: Mapping[str, pulumi.Input[str]]
     flow_logs: bool = True
     protect: bool = False
 

@@ -53,7 +53,7 @@ class AzureKeysArgs:
     owner: tuple[pulumi.Input[str], ...]
     identity: AzureIdentity
     protect: bool
-    tags: Mapping[str, str]
+    tags: Mapping[str, pulumi.Input[str]]
     key_tags: Mapping[str, str] | None = None
     group: pulumi.Resource | None = None
 

@@ -11,13 +11,16 @@ from collections.abc import Mapping
 
 import pulumi
 
+from warren.components.shared.inputs import join_tags
+
 _PREFIX = "service.beta.kubernetes.io/azure"
 IDLE_MINUTES = 30
 """Azure drops idle connections after 4 minutes by default. Heartbeats are far more frequent."""
 
 
 def service_annotations(
-    tags: Mapping[str, str], address: tuple[pulumi.Input[str], pulumi.Input[str]] | None
+    tags: Mapping[str, pulumi.Input[str]],
+    address: tuple[pulumi.Input[str], pulumi.Input[str]] | None,
 ) -> dict[str, pulumi.Input[str]]:
     """Returns the annotations for TCP pass-through, fast health probes and the public address.
 
@@ -28,7 +31,7 @@ def service_annotations(
             `ServiceAnnotationLoadBalancerResourceGroup`).
     """
     if address is None:
-        tagged = ",".join(f"{key}={value}" for key, value in sorted(tags.items()))
+        tagged = join_tags(tags)
         address_annotations: dict[str, pulumi.Input[str]] = {f"{_PREFIX}-pip-tags": tagged}
     else:
         address_annotations = {

@@ -27,7 +27,7 @@ class AzureMetricsWriterArgs:
     resource_group: pulumi.Input[str]
     cluster: containerservice.ManagedCluster
     namespace: str
-    tags: Mapping[str, str]
+    tags: Mapping[str, pulumi.Input[str]]
 
 
 class AzureMetricsWriter(pulumi.ComponentResource):

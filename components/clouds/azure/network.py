@@ -51,7 +51,7 @@ class AzureNetworkArgs:
     watcher_group: pulumi.Input[str]
     watcher: pulumi.Input[str]
     log_retention_days: int
-    tags: Mapping[str, str]
+    tags: Mapping[str, pulumi.Input[str]]
     private_api: bool = False
 
 
@@ -64,6 +64,8 @@ class AzureNetwork(pulumi.ComponentResource):
         ready: the role assignments that the control plane needs before it uses the subnets.
     """
 
+    network_id: pulumi.Input[str]
+    network_name: pulumi.Input[str]
     subnets: list[network.Subnet]
     egress: list[pulumi.Output[str]]
     ready: list[pulumi.Resource]
@@ -82,6 +84,7 @@ class AzureNetwork(pulumi.ComponentResource):
             # Subnets are separate resources, so the network's own list of them is ignored.
             opts=pulumi.ResourceOptions(parent=self, ignore_changes=["subnets"]),
         )
+        self.network_id, self.network_name = virtual_network.id, virtual_network.name
         security_group = self._create_security_group(name)
         self.subnets, self.egress, self.ready = [], [], []
         for zone, cidr in zip(ZONES, plan_zonal_inputs(args.cidr)[1], strict=True):

@@ -42,7 +42,7 @@ class AzureNodePoolsArgs:
     version: str
     subnets: Sequence[pulumi.Input[str]]
     nodes: AzureNodes
-    tags: Mapping[str, str]
+    tags: Mapping[str, pulumi.Input[str]]
     keeps_version: bool = False
     node_labels: Mapping[str, str] | None = None
 
@@ -105,7 +105,7 @@ class AzureNodePools(pulumi.ComponentResource):
 
 
 def system_pool_profile(
-    nodes: AzureNodes, subnet: pulumi.Input[str], tags: Mapping[str, str]
+    nodes: AzureNodes, subnet: pulumi.Input[str], tags: Mapping[str, pulumi.Input[str]]
 ) -> aks.ManagedClusterAgentPoolProfileArgs:
     """Returns the pool of the node that stays while the zones' pools are replaced. It runs only AKS' own
     pods.

@@ -28,7 +28,7 @@ class AzureReservedAddressesArgs:
     location: str
     identity: AzureIdentity
     protect: bool
-    tags: Mapping[str, str]
+    tags: Mapping[str, pulumi.Input[str]]
 
 
 class AzureReservedAddresses(pulumi.ComponentResource):

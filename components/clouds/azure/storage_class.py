@@ -15,6 +15,7 @@ from warren.components.clouds.storage_class import (
 from warren.components.settings.models.clouds.azure.arguments import AzureStorageClassArguments
 from warren.components.settings.models.clouds.azure.region import AzureDisks, AzureRegion
 from warren.components.settings.validation.model import Model
+from warren.components.shared.inputs import join_tags
 
 if TYPE_CHECKING:
     from warren.components.types import AzureStorageClassKeywords
@@ -35,7 +36,7 @@ def list_ignored_parameters(settings: AzureRegion) -> list[str]:
 def storage_class_spec(
     storage: AzureDisks,
     disks: pulumi.Input[str] | None,
-    tags: Mapping[str, str],
+    tags: Mapping[str, pulumi.Input[str]],
     resource_group: pulumi.Input[str] | None = None,
 ) -> StorageClassSpec:
     """Returns the class of managed disks, encrypted by the set `disks` or else by Azure.
@@ -51,11 +52,7 @@ def storage_class_spec(
         "cachingMode": "None",
         **({} if disks is None else {"diskEncryptionSetID": disks}),
         "networkAccessPolicy": "DenyAll",
-        **(
-            {"tags": ",".join(f"{key}={value}" for key, value in sorted(tags.items()))}
-            if tags
-            else {}
-        ),
+        **({"tags": join_tags(tags)} if tags else {}),
         "csi.storage.k8s.io/fstype": "ext4",
     }
     if resource_group is not None:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import ClassVar
+from typing import Any, ClassVar
 
 import pulumi
 import pulumi_kubernetes as kubernetes
@@ -66,8 +66,9 @@ class ManagedCluster(pulumi.ComponentResource):
             ],
         )
 
-    def _register_attributes(self, *more: str) -> None:
-        """Registers the attributes that all clusters have, and `more`, as the component's outputs."""
+    def _register_attributes(self, **more: pulumi.Input[Any]) -> None:
+        """Sets `more` as attributes, and registers them and those of all clusters as outputs."""
+        vars(self).update({name: pulumi.Output.from_input(one) for name, one in more.items()})
         common = ("provider", "kubeconfig", "cluster_name", "egress", "pods", "volume_key")
         names = (*common, "load_balancer_annotations", *more)
         self.register_outputs({name: getattr(self, name) for name in names})

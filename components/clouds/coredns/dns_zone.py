@@ -20,7 +20,7 @@ from warren.components.clouds.coredns import follower, server
 from warren.components.clouds.coredns import zone_file as zone
 from warren.components.clouds.dns.contract import NamingArgs, RegionCluster
 from warren.components.settings.models.clouds.coredns import CorednsNaming
-from warren.components.shared.inputs import as_input_list
+from warren.components.shared.inputs import as_input_list, as_input_map
 from warren.components.shared.kubernetes import (
     NetworkPolicyArgs,
     Workload,
@@ -120,7 +120,7 @@ class CoreDnsZone(pulumi.ComponentResource):
             name=name,
             namespace=self._find_namespace(region),
             labels=SERVERS.labels(self._args.context, region),
-            annotations=dict(annotations) if annotations else None,
+            annotations=as_input_map(annotations) if annotations else None,
         )
 
     def _allowed_sources(self, cluster: RegionCluster) -> list[pulumi.Input[str]]:

@@ -15,6 +15,7 @@ from warren.components.rabbitmq.broker.tolerations import build_tolerations
 from warren.components.settings.models.broker.placement import Toleration
 from warren.components.settings.models.broker.pods import Pods
 from warren.components.settings.models.clouds.coredns import CorednsNaming
+from warren.components.shared.inputs import apply_inputs
 from warren.components.shared.kubernetes import container_security, pod_security
 
 USER_ID = 65532
@@ -52,10 +53,7 @@ def deployment_spec(
             automount_service_account_token=False,
             enable_service_links=False,
             security_context=pod_security(USER_ID),
-            image_pull_secrets=[
-                core.v1.LocalObjectReferenceArgs(name=name) for name in dict.fromkeys(secrets)
-            ]
-            or None,
+            image_pull_secrets=apply_inputs(_refer_to_secrets, secrets) or None,
             affinity=core.v1.AffinityArgs(
                 pod_anti_affinity=core.v1.PodAntiAffinityArgs(
                     preferred_during_scheduling_ignored_during_execution=[
@@ -96,6 +94,10 @@ def deployment_spec(
             pods or Pods(), template, erlang_image=following.image if following else None
         ),
     )
+
+
+def _refer_to_secrets(names: Sequence[str]) -> list[core.v1.LocalObjectReferenceArgs]:
+    return [core.v1.LocalObjectReferenceArgs(name=name) for name in dict.fromkeys(names)]
 
 
 def _build_container(settings: CorednsNaming, served: str) -> core.v1.ContainerArgs:

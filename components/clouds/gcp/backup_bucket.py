@@ -33,7 +33,7 @@ class GcpBackupBucketArgs:
     cluster: pulumi.Resource
     namespace: str
     protect: bool
-    labels: Mapping[str, str]
+    labels: Mapping[str, pulumi.Input[str]]
 
 
 class GcpBackupBucket(pulumi.ComponentResource):

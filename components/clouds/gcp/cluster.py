@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, ClassVar, Unpack, cast
 
 import pulumi
 import pulumi_kubernetes as kubernetes
-from pulumi_gcp import organizations
+from pulumi_gcp import container, organizations
 
 from warren.components.clouds.clusters.cluster_base import ManagedCluster, join_ranges
 from warren.components.clouds.clusters.given_provider import (
@@ -29,6 +29,7 @@ from warren.components.clouds.gcp.logs import GcpLogs, GcpLogsArgs
 from warren.components.clouds.gcp.network import GcpNetwork, GcpNetworkArgs
 from warren.components.clouds.gcp.node_pools import GcpNodePools, GcpNodePoolsArgs
 from warren.components.clouds.gcp.provider import PACKAGE, use_callers_provider
+from warren.components.settings.keywords.providers import refuse_provider_outputs
 from warren.components.settings.models.clouds.base import ZONES, Api
 from warren.components.settings.models.clouds.gcp.arguments import (
     GcpClusterArguments,
@@ -42,6 +43,7 @@ from warren.components.shared.context import Context
 from warren.components.shared.inputs import (
     apply_inputs,
     as_input,
+    as_input_map,
     derive_setting,
 )
 from warren.components.shared.providers import find_provider_in_options
@@ -81,6 +83,14 @@ class Cluster(ManagedCluster):
         pods: the address ranges that only the cluster uses: that of pods.
         volume_key: the ID of the Cloud KMS key that disks may use, for a StorageClass' `key`.
         load_balancer_annotations: the annotations of a Service whose load balancer passes TCP through.
+        vpc_id: the ID of the VPC network.
+        subnet_id: the ID of the nodes' subnet.
+        node_tag: the nodes' network tag, as the target of a firewall rule.
+        node_service_account: the email address of the nodes' service account, which pulls the images.
+        workload_pool: the pool of Workload Identity, as in the member
+            `serviceAccount:POOL[NAMESPACE/NAME]`.
+        cluster_id: the cluster's ID.
+        gke_cluster: the GKE cluster.
 
     Raises:
         ArgumentError: the name or an argument is wrong.
@@ -97,6 +107,13 @@ class Cluster(ManagedCluster):
     pods: pulumi.Output[Sequence[str]]
     volume_key: pulumi.Output[str]
     load_balancer_annotations: Mapping[str, pulumi.Input[str]]
+    vpc_id: pulumi.Output[str]
+    subnet_id: pulumi.Output[str]
+    node_tag: pulumi.Output[str]
+    node_service_account: pulumi.Output[str]
+    workload_pool: pulumi.Output[str]
+    cluster_id: pulumi.Output[str]
+    gke_cluster: container.Cluster
 
     def __init__(
         self,
@@ -105,6 +122,7 @@ class Cluster(ManagedCluster):
         opts: pulumi.ResourceOptions | None = None,
         **arguments: Unpack[GcpClusterKeywords],
     ) -> None:
+        refuse_provider_outputs(self._CLASS_NAME, name, opts)
         given = find_provider_in_options(opts, PACKAGE)
         parsed = _parse_arguments(name, arguments, given)
         super().__init__("warren:gcp:Cluster", name, None, opts)
@@ -117,7 +135,15 @@ class Cluster(ManagedCluster):
         )
         self.egress, self.pods = join_ranges(egress), join_ranges([pods])
         self.load_balancer_annotations = service_annotations(None)
-        self._register_attributes()
+        self.gke_cluster = cluster = self._cluster.cluster
+        self._register_attributes(
+            vpc_id=self._attachment.network,
+            subnet_id=self._attachment.subnet,
+            node_tag=self.cluster_name,
+            node_service_account=self._node_account,
+            workload_pool=cluster.workload_identity_config.workload_pool,
+            cluster_id=cluster.id,
+        )
 
     def _reserve_addresses(self) -> Sequence[pulumi.Resource]:
         """Registers addresses that have to outlive the cluster; a cluster by itself has none."""
@@ -142,7 +168,7 @@ class Cluster(ManagedCluster):
             _list_zones(settings),
         )
         own_labels = context.tags(name)
-        self._labels = labels = {**settings.tags, **own_labels}
+        self._labels = labels = {**as_input_map(settings.tags), **own_labels}
         self.cluster_name = cluster_name = context.physical_name(name, NAME_LIMIT)
         keys = GcpKeys(
             name,
@@ -248,6 +274,7 @@ class Cluster(ManagedCluster):
             ),
             inside,
         )
+        self._attachment, self._node_account = network.attachment, identity.nodes.email
         self._cluster, self.volume_key = cluster, keys.volumes.id
         self._connect_cluster(
             context, cluster.kubeconfig, nodes.pools, Readers("User", settings.readers)

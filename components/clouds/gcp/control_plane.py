@@ -71,7 +71,7 @@ class GcpControlPlaneArgs:
     node_account: pulumi.Input[str]
     ready: Sequence[pulumi.Resource]
     protect: bool
-    labels: Mapping[str, str]
+    labels: Mapping[str, pulumi.Input[str]]
     waits: pulumi.ResourceHook | None = None
     provider: pulumi.Input[ProviderSettings] = field(default_factory=dict[str, str])
 

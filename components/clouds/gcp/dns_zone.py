@@ -17,6 +17,7 @@ from warren.components.settings.models.clouds.gcp import GcpNaming
 from warren.components.settings.models.clouds.gcp.facts import REGIONS
 from warren.components.shared.inputs import (
     as_input,
+    as_input_map,
 )
 
 
@@ -78,7 +79,7 @@ class GcpDnsZone(pulumi.ComponentResource):
                 state="on" if self._settings.dnssec else "off"
             ),
             cloud_logging_config=dns.ManagedZoneCloudLoggingConfigArgs(enable_logging=True),
-            labels={**self._settings.tags, **self._args.context.tags("global")},
+            labels={**as_input_map(self._settings.tags), **self._args.context.tags("global")},
             opts=pulumi.ResourceOptions.merge(
                 self._child,
                 pulumi.ResourceOptions(

@@ -35,7 +35,7 @@ class GcpKeysArgs:
     project_number: pulumi.Input[str]
     region: pulumi.Input[str]
     protect: bool
-    labels: Mapping[str, str]
+    labels: Mapping[str, pulumi.Input[str]]
 
 
 class GcpKeys(pulumi.ComponentResource):

@@ -52,7 +52,7 @@ class GcpNetworkArgs:
     region: pulumi.Input[str]
     cidr: str
     nat_addresses: int
-    labels: Mapping[str, str]
+    labels: Mapping[str, pulumi.Input[str]]
 
 
 class GcpNetwork(pulumi.ComponentResource):

@@ -37,7 +37,7 @@ class GcpNodePoolsArgs:
     disk_gb: int
     disk_key: pulumi.Input[str]
     tag: str
-    labels: Mapping[str, str]
+    labels: Mapping[str, pulumi.Input[str]]
     spot: bool = False
     node_labels: Mapping[str, str] | None = None
 

@@ -15,6 +15,7 @@ from warren.components.clouds.storage_class import (
 from warren.components.settings.models.clouds.gcp.arguments import GcpStorageClassArguments
 from warren.components.settings.models.clouds.gcp.region import GcpStorage
 from warren.components.settings.validation.model import Model
+from warren.components.shared.inputs import join_tags
 
 if TYPE_CHECKING:
     from warren.components.types import GcpStorageClassKeywords
@@ -24,17 +25,13 @@ TAG_PARAMETERS = ("labels",)
 
 
 def storage_class_spec(
-    storage: GcpStorage, key: pulumi.Input[str] | None, labels: Mapping[str, str]
+    storage: GcpStorage, key: pulumi.Input[str] | None, labels: Mapping[str, pulumi.Input[str]]
 ) -> StorageClassSpec:
     """Returns the class of persistent disks, encrypted with `key` or else by Google."""
     parameters: dict[str, pulumi.Input[str]] = {
         "type": storage.type,
         **({} if key is None else {"disk-encryption-kms-key": key}),
-        **(
-            {"labels": ",".join(f"{name}={value}" for name, value in sorted(labels.items()))}
-            if labels
-            else {}
-        ),
+        **({"labels": join_tags(labels)} if labels else {}),
         "csi.storage.k8s.io/fstype": "ext4",
     }
     if storage.iops is not None:

@@ -21,6 +21,7 @@ from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.rabbitmq.tested_series import TESTED_SERIES
 from warren.components.shared.context import Context
 from warren.components.shared.erlang_archive import compute_digest, strip_comments
+from warren.components.shared.inputs import apply_inputs, format_input
 from warren.components.shared.kubernetes import (
     SourcePlugin,
     Workload,
@@ -70,9 +71,8 @@ def create_image_check_job(
     # A guard has refused a declared series that is untested, unless the stack accepts it or already runs it.
     series = " ".join(sorted({*TESTED_SERIES, settings.version}))
     script = _SCRIPT_WITH_PLUGIN.format(name=plugin.name, series=series) if plugin else _SCRIPT
-    digest = compute_digest(
-        "\n".join([settings.image, source, plugin.digest + series if plugin else ""])
-    )
+    checked = f"{source}\n{plugin.digest + series if plugin else ''}"
+    digest = apply_inputs(lambda image: compute_digest(f"{image}\n{checked}"), settings.image)
     labels = CHECK.labels(context, region)
     object_name = f"{names.name}-image-check"
     code = core.v1.ConfigMap(
@@ -115,7 +115,9 @@ def create_image_check_job(
     return batch.v1.Job(
         f"{name}-image-check",
         metadata=meta.v1.ObjectMetaArgs(
-            name=f"{object_name}-{digest}", namespace=names.namespace, labels=labels
+            name=format_input("{}-{}", object_name, digest),
+            namespace=names.namespace,
+            labels=labels,
         ),
         spec=batch.v1.JobSpecArgs(
             backoff_limit=1,

@@ -14,7 +14,7 @@ from pulumi_kubernetes import meta, networking
 
 from warren.components.rabbitmq.broker.names import MANAGEMENT_PORT, BrokerNames
 from warren.components.settings.models.region import ManagementIngress as Settings
-from warren.components.shared.inputs import as_input_list
+from warren.components.shared.inputs import as_input, as_input_list, as_input_map, format_input
 from warren.components.shared.pending import Pending
 
 _NGINX = "nginx.ingress.kubernetes.io"
@@ -38,13 +38,14 @@ class ManagementIngressArgs:
 class ManagementIngress(pulumi.ComponentResource):
     """The Ingress of the management UI."""
 
-    url: str
+    url: pulumi.Input[str]
 
     def __init__(
         self, name: str, args: ManagementIngressArgs, opts: pulumi.ResourceOptions | None = None
     ) -> None:
         super().__init__("warren:broker:ManagementIngress", name, None, opts)
         settings, names = args.settings, args.names
+        host = as_input(settings.host)
         networking.v1.Ingress(
             name,
             metadata=meta.v1.ObjectMetaArgs(
@@ -54,19 +55,19 @@ class ManagementIngress(pulumi.ComponentResource):
                 annotations={
                     **build_nginx_annotations(args),
                     **_name_enforcer(settings),
-                    **settings.annotations,
+                    **as_input_map(settings.annotations),
                 },
             ),
             spec=networking.v1.IngressSpecArgs(
                 ingress_class_name=settings.ingress_class,
                 tls=[
                     networking.v1.IngressTLSArgs(
-                        hosts=[settings.host], secret_name=settings.tls_secret
+                        hosts=[host], secret_name=as_input(settings.tls_secret)
                     )
                 ],
                 rules=[
                     networking.v1.IngressRuleArgs(
-                        host=settings.host,
+                        host=host,
                         http=networking.v1.HTTPIngressRuleValueArgs(
                             paths=[
                                 networking.v1.HTTPIngressPathArgs(
@@ -88,7 +89,7 @@ class ManagementIngress(pulumi.ComponentResource):
             ),
             opts=pulumi.ResourceOptions(parent=self),
         )
-        self.url = f"https://{settings.host}/"
+        self.url = format_input("https://{}/", host)
         self.register_outputs({"url": self.url})
 
 

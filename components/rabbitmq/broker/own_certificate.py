@@ -16,6 +16,7 @@ from warren.components.rabbitmq.broker.pod_settings import apply_pod_settings
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.broker.certificates import OwnCertificate
 from warren.components.shared.context import Context
+from warren.components.shared.inputs import as_input, as_input_map
 from warren.components.shared.kubernetes import (
     ERLANG,
     LOW_CPU_FLAGS,
@@ -61,9 +62,9 @@ def create_own_certificate(
                     labels=Workload("rabbitmq", "certificate").labels(context, region),
                 ),
                 spec={
-                    "secretName": certificate.effective_secret_name,
+                    "secretName": as_input(certificate.effective_secret_name),
                     "dnsNames": hosts,
-                    "issuerRef": certificate.issuer.model_dump(),
+                    "issuerRef": as_input_map(dict(certificate.issuer)),
                     "usages": ["digital signature", "key encipherment", "server auth"],
                     "privateKey": {"rotationPolicy": "Always"},
                 },

@@ -9,6 +9,7 @@ import pulumi
 from pulumi_kubernetes import core, meta
 
 from warren.components.settings.models.broker.pods import Pods, SecurityContext, VariableSource
+from warren.components.shared.inputs import as_input, as_nested_inputs
 from warren.components.shared.kubernetes import NetworkPolicyArgs, create_network_policy
 from warren.components.shared.kubernetes.network_rules import (
     allow_to,
@@ -28,7 +29,7 @@ def apply_pod_settings(
     pods: Pods, template: core.v1.PodTemplateSpecArgs, *, erlang_image: str | None = None
 ) -> core.v1.PodTemplateSpecArgs:
     """Applies `broker.pods` to a pod template, and returns it. The template's own labels, annotations and
-    variables take precedence.
+    variables take precedence. Settings anywhere in the result that stand for Outputs are those Outputs.
 
     Args:
         pods: the region's settings; the defaults change nothing.
@@ -43,7 +44,7 @@ def apply_pod_settings(
     for containers in (spec.init_containers or (), spec.containers):
         for container in cast("Sequence[core.v1.ContainerArgs]", containers):
             variables = cast("Sequence[core.v1.EnvVarArgs]", container.env or ())
-            if erlang_image is not None and container.image == erlang_image:
+            if erlang_image is not None and as_input(container.image) == as_input(erlang_image):
                 limits = PORT_LIMIT.keys() - pods.env.keys()
                 variables = [
                     *variables,
@@ -62,7 +63,7 @@ def apply_pod_settings(
         security.run_as_user = security.run_as_group = security.fs_group = None
     elif isinstance(pods.security_context, SecurityContext):
         _set_ids(security, pods.security_context)
-    return template
+    return as_nested_inputs(template)
 
 
 def _merge_metadata(added: Mapping[str, str], own: object) -> dict[str, pulumi.Input[str]] | None:

@@ -157,7 +157,7 @@ class _Arguments(Generic[_Parsed]):
             self._refuse([(loc, text)])
         self._known[unresolved] = _map_leaves(value, lambda _, leaf: leaf)
         self._validate_known(self._values)
-        return value
+        return unresolved.normalize(self._known[unresolved]) if unresolved.normalize else value
 
     def _validate_known(self, marked: Mapping[str, Any]) -> _Parsed:
         values = _map_leaves(

@@ -20,7 +20,7 @@ from warren.components.settings.models.region import RegionBase
 from warren.components.settings.rabbitmq.images import Image
 from warren.components.settings.rabbitmq.patterns import matches_pattern
 from warren.components.settings.validation.model import Finding, Model
-from warren.components.settings.values import Label, ObjectRef, Regex, Seconds
+from warren.components.settings.values import Label, ObjectRefInput, Regex, Seconds
 
 _FIELD = r"[A-Za-z0-9*?/,-]+"
 
@@ -40,7 +40,7 @@ Folder = Annotated[
 class BackupVolume(Model):
     """An existing volume."""
 
-    claim: ObjectRef = Field(description="A PersistentVolumeClaim in the brokers' namespace.")
+    claim: ObjectRefInput = Field(description="A PersistentVolumeClaim in the brokers' namespace.")
 
 
 class ManagedBuckets(Model):

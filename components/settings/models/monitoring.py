@@ -17,8 +17,8 @@ from warren.components.settings.values import (
     Cores,
     Duration,
     LabelKey,
-    LabelValue,
-    ObjectRef,
+    LabelValueInput,
+    ObjectRefInput,
     Seconds,
     StringFormat,
     duration_ms,
@@ -187,7 +187,7 @@ class Monitoring(Model):
         description='Dashboards as a ConfigMap in each region, with the label grafana_dashboard: "1", by '
         "which the sidecar of Grafana's Helm chart finds them.",
     )
-    labels: dict[LabelKey, LabelValue] = Field(
+    labels: dict[LabelKey, LabelValueInput] = Field(
         default_factory=dict,
         description="Labels by which your Prometheus Operator selects its objects, such as release: "
         "kube-prometheus-stack. For kind operator only.",
@@ -197,7 +197,7 @@ class Monitoring(Model):
     image_pull_policy: Literal["IfNotPresent", "Always", "Never"] = Field(
         default="IfNotPresent", description="Image pull policy; for kind own only."
     )
-    image_pull_secrets: list[ObjectRef] = Field(
+    image_pull_secrets: list[ObjectRefInput] = Field(
         default_factory=list[str],
         description="Names of existing pull secrets in the brokers' namespace; for kind own only.",
     )

@@ -18,7 +18,8 @@ from warren.components.settings.values import (
     DnsName,
     Label,
     LabelKey,
-    ObjectRef,
+    ObjectRefInput,
+    TextInput,
     make_stand_in_name,
 )
 from warren.components.shared.pending import AcceptsOutput
@@ -32,19 +33,21 @@ _OTHER_CONTROLLERS = re.compile(
 class ManagementIngress(Model):
     """An Ingress for RabbitMQ's management UI, with TLS and from the given address ranges only."""
 
-    host: DnsName = Field(description="Host name of the management UI.")
+    host: Annotated[DnsName, AcceptsOutput(make_stand_in_name)] = Field(
+        description="Host name of the management UI."
+    )
     ingress_class: Label = Field(default="nginx", description="Ingress class.")
     controller_namespace: Label = Field(
         default="ingress-nginx",
         description="Namespace of the ingress controller, which network policies let connect to the UI.",
     )
-    tls_secret: ObjectRef = Field(
+    tls_secret: ObjectRefInput = Field(
         description="Existing TLS Secret in the brokers' namespace, from a CA that browsers trust."
     )
     allowed_sources: CidrInputs = Field(
         min_length=1, description="Address ranges (CIDR) of the operators. 0.0.0.0/0 is refused."
     )
-    annotations: dict[LabelKey, str] = Field(
+    annotations: dict[LabelKey, TextInput] = Field(
         default_factory=dict, description="Additional annotations; they override warren's."
     )
     sources_enforced_by: Literal["ingress-nginx", "own"] | None = Field(

@@ -7,6 +7,8 @@ from typing import Annotated
 
 from pydantic import AfterValidator
 
+from warren.components.shared.pending import AcceptsOutput
+
 _HOST = r"(?:[A-Za-z0-9](?:[-A-Za-z0-9.]*[A-Za-z0-9])?(?::[0-9]{1,5})?/)?"
 _PART = r"[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*"
 IMAGE = re.compile(
@@ -32,8 +34,11 @@ def _validate_image(value: str) -> str:
     return value
 
 
-Image = Annotated[str, AfterValidator(_validate_image)]
-"""A reference such as `registry.example.com/library/rabbitmq:4.3.5-management`."""
+Image = Annotated[
+    str, AfterValidator(_validate_image), AcceptsOutput("output-{}.invalid/image".format)
+]
+"""A reference such as `registry.example.com/library/rabbitmq:4.3.5-management`. In a program it may be an
+Output."""
 
 
 def is_official_image(image: str) -> bool:

@@ -11,6 +11,7 @@ from warren.components.settings.models.stack import Settings
 from warren.components.settings.models.topology.parameters import AMQP_1_0_SECTIONS, VhostShovel
 from warren.components.settings.rabbitmq.images import parse_image_release
 from warren.components.settings.values import is_ip_address, parse_major_minor
+from warren.components.shared.pending import Pending
 
 _WILDCARDS_SINCE = (4, 3, 6)
 """The first release whose URIs have `customize_hostname_check`."""
@@ -77,7 +78,10 @@ def _may_have_wildcard(cluster: External) -> bool:
 def _find_older_image(settings: Settings, release: tuple[int, int, int]) -> str | None:
     """Returns a region's image that is known to be older than a release, without its digest."""
     brokers = (region.broker for region in settings.regions.values())
-    return next((x.image.partition("@")[0] for x in brokers if _is_older(x, release)), None)
+    old = next((x for x in brokers if _is_older(x, release)), None)
+    if old is not None and isinstance(old.image, Pending):
+        return f"of RabbitMQ {old.version}"
+    return None if old is None else old.image.partition("@")[0]
 
 
 def _is_older(broker: Broker, release: tuple[int, int, int]) -> bool:

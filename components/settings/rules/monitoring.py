@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from warren.components.settings.models.remote_write import RemoteWrite
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.validation.model import Finding
+from warren.components.shared.pending import Pending
 
 _EXISTING = "existing"
 
@@ -42,6 +43,8 @@ def validate_remote_write(settings: Settings) -> Iterator[Finding]:
                     f"warren creates no identity for {name}, which has cloud: {own}; write the client_id "
                     "of your own",
                 )
+            elif isinstance(identity, Pending):
+                continue  # compared once it is known
             elif identities.setdefault((name, key), identity) != identity:
                 yield (
                     (*path, key),

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from warren.components.settings.models.links import LinkBase
 from warren.components.settings.models.stack import Settings
+from warren.components.settings.models.topology.exchanges import exchanges_in_use
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.models.topology.vhost import Vhost
 from warren.components.settings.rabbitmq.arguments import QUEUE_ARGUMENTS
@@ -24,7 +25,7 @@ from warren.components.settings.rules.restrictions import (
 )
 from warren.components.settings.rules.synchronous import list_synchronous_warnings
 from warren.components.settings.rules.tested_series import list_series_warnings
-from warren.components.settings.validation.model import format_key_path, prefix_findings
+from warren.components.settings.validation.model import Finding, format_key_path, prefix_findings
 from warren.components.settings.validation.suggestions import suggest_similar
 
 
@@ -39,6 +40,7 @@ def list_warnings(settings: Settings) -> list[str]:
         *list_series_warnings(settings),
         *_list_broker_warnings(settings),
         *list_unknown_argument_warnings(settings.topology.vhosts),
+        *(f"topology.{text}" for text in _list_producer_warnings(settings.topology)),
         *list_quorum_default_warnings(settings),
         *_list_backup_warnings(settings),
         *list_window_warnings(settings),
@@ -61,7 +63,34 @@ def list_warnings(settings: Settings) -> list[str]:
 
 def list_topology_warnings(topology: Topology) -> list[str]:
     """Returns those of the warnings that concern the topology alone."""
-    return [*list_unknown_argument_warnings(topology.vhosts), *list_user_warnings(topology.users)]
+    return [
+        *list_unknown_argument_warnings(topology.vhosts),
+        *list_user_warnings(topology.users),
+        *_list_producer_warnings(topology),
+    ]
+
+
+def find_idle_producers(topology: Topology) -> Iterator[Finding]:
+    """Reports the producers whose vhosts have no exchange that they may publish to."""
+    writable = {
+        name
+        for name, vhost in topology.vhosts.items()
+        if any(not exchange.internal for exchange in exchanges_in_use(vhost).values())
+    }
+    for name, user in topology.users.items():
+        own = topology.vhosts if user.vhosts is None else user.vhosts
+        if user.role == "producer" and writable.isdisjoint(own):
+            yield (
+                ("users", name),
+                "a producer may publish only to declared exchanges, and this one has none; declare an "
+                "exchange with a binding. To publish straight to queues, write role: application, with "
+                "the permission write: ^amq[.]default$",
+            )
+
+
+def _list_producer_warnings(topology: Topology) -> Iterator[str]:
+    for loc, text in prefix_findings((), find_idle_producers(topology)):
+        yield f"{format_key_path(loc)}: {text}"
 
 
 def _list_backup_warnings(settings: Settings) -> Iterator[str]:

@@ -9,7 +9,7 @@ from pulumi_kubernetes import Provider
 import warren.components as mq
 from tests.support.certificates import CA
 from warren import testing
-from warren.components import coredns
+from warren.components import aws, coredns
 from warren.components.estate import EstateArgs, build_context
 from warren.components.settings import Settings, SettingsError, parse
 
@@ -82,6 +82,24 @@ ALONE = {
     "  passwords.app: missing; topology.users.app.password is 'given'": lambda: make_estate(
         topology={"users": {"app": {"role": "consumer", "password": "given"}}}
     ),
+    "  passwords.app: is empty": lambda: make_estate(
+        topology={"users": {"app": {"role": "consumer", "password": "given"}}},
+        passwords={"app": ""},
+    ),
+    "  backup_password: is empty": lambda: make_estate(
+        backup={"to": {"volume": {"claim": "backups"}}}, backup_password=""
+    ),
+    "  pods.annotations: is an Output, but a preview has to know the entries": lambda: (
+        mq.RabbitMQCluster("east", pods={"annotations": later({})}, **OPEN)
+    ),
+    "  opts.provider: is an Output, but Pulumi needs": lambda: mq.RabbitMQCluster(
+        "east", opts=pulumi.ResourceOptions(provider=later(None)), **OPEN
+    ),
+    "  opts.providers[0]: is an Output": lambda: aws.Cluster(
+        "east", opts=pulumi.ResourceOptions(providers=[later(None)])
+    ),
+    "  providers.east: is an Output": lambda: make_estate(providers={"east": later(None)}),
+    "  provider: is an Output": lambda: mq.ClusterReference("east", {}, provider=later(None)),
 }
 
 
@@ -109,6 +127,17 @@ WITH_CLUSTERS = {
     ),
     "  passwords.ap: nothing needs it": lambda east, *_: mq.VirtualHost(
         "v", clusters=[east], passwords={"ap": "x"}
+    ),
+    "  passwords.new: is empty": lambda east, *_: mq.VirtualHost(
+        "v", clusters=[east], users={"new": {"role": "consumer"}}, passwords={"new": ""}
+    ),
+    "  users.new: a producer may publish only to declared exchanges": lambda east, *_: (
+        mq.VirtualHost(
+            "v", clusters=[east], queues={"work": {}}, users={"new": {"role": "producer"}}
+        )
+    ),
+    "  namespace: the cluster 'east' has 'rabbitmq' in the": lambda east, *_: make_estate(
+        regions={"east": {"cloud": "existing"}}, providers={"east": east.cloud.provider}
     ),
     "  user: ": lambda east, _, shop: shop.credentials("nobody", east),
     "  exchanges: '^none$' matches no exchange": lambda east, west, shop: mq.FederationLink(
@@ -150,6 +179,34 @@ def test_wrong_arguments_beside_clusters_are_named_before_anything_is_registered
 
     alone = testing.run_program(make_pair, preview=True)
     assert len(testing.run_program(program, preview=True).resources) == len(alone.resources)
+
+
+def test_two_estates_need_two_namespaces_in_one_context():
+    def program():
+        make_estate("shop")
+        with pytest.raises(mq.ArgumentError, match="namespace: the estate 'shop' has 'rabbitmq'"):
+            make_estate("store")
+        make_estate("store", namespace="store")
+
+    assert len(testing.run_program(program, preview=True).find("StatefulSet")) == 2
+
+
+def make_user_with_empty_password(**arguments):
+    east = mq.RabbitMQCluster("east", **OPEN, **arguments)
+    users, passwords = {"app": {"role": "consumer"}}, {"app": pulumi.Output.secret("")}
+    mq.VirtualHost("shop", clusters=[east], users=users, passwords=passwords)
+
+
+def test_an_empty_password_is_refused_once_it_is_known():
+    with pytest.raises(mq.ArgumentError, match=r"passwords\.app: is empty"):
+        testing.run_program(make_user_with_empty_password)
+
+
+def test_an_empty_password_only_warns_where_a_certificate_can_log_in(monkeypatch):
+    warnings = []
+    monkeypatch.setattr(pulumi.log, "warn", lambda text, *_: warnings.append(text))
+    testing.run_program(lambda: make_user_with_empty_password(client_ca={"secret_name": "ours"}))
+    assert [text for text in warnings if "passwords.app: is empty" in text]
 
 
 def test_links_of_separate_components_that_loop_are_refused():

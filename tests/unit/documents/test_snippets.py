@@ -46,6 +46,12 @@ def test_the_snippets_of_the_components_page_are_one_program():
     }
 
 
+def test_the_peering_of_the_clouds_page_adds_a_route_to_each_private_table():
+    (block,) = read_blocks("docs/clouds.md", "python")
+    tables = [route.inputs["routeTableId"] for route in run(block).find("Route")]
+    assert tables == [f"east-{zone}-private-id" for zone in "123"]
+
+
 def test_the_unit_test_of_the_components_page_passes(monkeypatch):
     monkeypatch.chdir(ROOT)
     scope = {}

@@ -44,7 +44,7 @@ from warren.components.settings.values import (
     Cidr,
     ClusterDomain,
     Cores,
-    ObjectRef,
+    ObjectRefInput,
     Seconds,
     Series,
     parse_major_minor,
@@ -105,7 +105,7 @@ class Broker(Model):
     image_pull_policy: Literal["Always", "IfNotPresent", "Never"] = Field(
         default="IfNotPresent", description="Image pull policy."
     )
-    image_pull_secrets: list[ObjectRef] = Field(
+    image_pull_secrets: list[ObjectRefInput] = Field(
         default_factory=list, description="Names of existing pull secrets in the namespace."
     )
     # RabbitMQ has no maximum. Each broker stores all metadata, so more than 9 only slow its changes.

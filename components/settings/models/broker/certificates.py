@@ -9,7 +9,12 @@ from typing import Annotated
 from pydantic import Field
 
 from warren.components.settings.validation.model import Finding, Model
-from warren.components.settings.values import CaCertificates, DnsName, ObjectRef, StringFormat
+from warren.components.settings.values import (
+    CaCertificates,
+    DnsName,
+    ObjectRefInput,
+    StringFormat,
+)
 
 _CERT_MANAGER = "cert-manager.io"
 
@@ -27,7 +32,7 @@ def is_own_secret(name: str) -> bool:
 class Issuer(Model):
     """An existing issuer of cert-manager, as in a Certificate's `issuerRef`."""
 
-    name: ObjectRef = Field(description="Name of the issuer.")
+    name: ObjectRefInput = Field(description="Name of the issuer.")
     kind: Annotated[
         str,
         StringFormat(r"^[A-Z][A-Za-z0-9]*$", "a Kubernetes kind; write Issuer or ClusterIssuer"),
@@ -47,7 +52,7 @@ class OwnCertificate(Model):
     """The certificate that applications get when they connect by one of `names`. All other connections get
     one from the stack's CA."""
 
-    secret_name: ObjectRef | None = Field(
+    secret_name: ObjectRefInput | None = Field(
         default=None,
         description="An existing kubernetes.io/tls Secret in the brokers' namespace. With `issuer`, the "
         "Secret that cert-manager writes; rabbitmq-applications-tls by default.",
@@ -94,7 +99,7 @@ class ClientCa(Model):
     """CAs of applications' client certificates. A certificate logs in as the user of its common name, but
     never as one of warren's own users or as an administrator."""
 
-    secret_name: ObjectRef = Field(description="An existing Secret in the brokers' namespace.")
+    secret_name: ObjectRefInput = Field(description="An existing Secret in the brokers' namespace.")
     key: Annotated[
         str, StringFormat(r"^[-._a-zA-Z0-9]+$", "a key of a Secret; write one such as ca.crt")
     ] = Field(default="ca.crt", description="Its key with the root CAs' certificates (PEM).")

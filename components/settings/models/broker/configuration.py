@@ -15,6 +15,7 @@ from warren.components.settings.validation.credentials import is_credential
 from warren.components.settings.validation.model import Finding, Model, raise_findings
 from warren.components.settings.validation.suggestions import suggest_similar
 from warren.components.settings.values import Bytes, Scalar, parse_major_minor
+from warren.components.shared.pending import Pending
 
 OWN_KEYS = (
     *("auth_backends", "auth_mechanisms", "channel_max", "cluster_formation", "cluster_name"),
@@ -236,7 +237,7 @@ def _find_unknown_keys(
     """
     series = parse_major_minor(version)
     candidates, newest = releases_since(series), load_releases()[-1]
-    later = (parse_image_release(image) or series) > newest.version
+    later = isinstance(image, Pending) or (parse_image_release(image) or series) > newest.version
     covered = candidates[0].version[:2] == series
     for key in additional:
         if any(release.find_key(key) for release in candidates):

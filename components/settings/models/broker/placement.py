@@ -8,7 +8,13 @@ from typing import Annotated, Literal
 from pydantic import Field
 
 from warren.components.settings.validation.model import Finding, Model
-from warren.components.settings.values import Label, LabelKey, LabelValue, ObjectRef
+from warren.components.settings.values import (
+    Label,
+    LabelKey,
+    LabelValue,
+    LabelValueInput,
+    ObjectRefInput,
+)
 
 HOST = "kubernetes.io/hostname"
 ZONE = "topology.kubernetes.io/zone"
@@ -230,13 +236,13 @@ class Placement(Model):
     zone: Literal["required", "preferred"] = Field(
         default="preferred", description="Even spread over zones (topology.kubernetes.io/zone)."
     )
-    node_selector: dict[LabelKey, LabelValue] = Field(
+    node_selector: dict[LabelKey, LabelValueInput] = Field(
         default_factory=dict, description="Labels that nodes must have."
     )
     tolerations: list[Toleration] = Field(
         default_factory=list[Toleration], description="Tolerations, as in Kubernetes."
     )
-    priority_class: ObjectRef | None = Field(
+    priority_class: ObjectRefInput | None = Field(
         default=None, description="Name of an existing PriorityClass."
     )
     affinity: Affinity = Field(

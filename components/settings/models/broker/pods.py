@@ -6,10 +6,18 @@ import re
 from collections.abc import Iterator
 from typing import Annotated, Any, Literal
 
-from pydantic import Field, ValidationInfo, WrapValidator
+from pydantic import Field, ValidationInfo, ValidatorFunctionWrapHandler, WrapValidator
 
 from warren.components.settings.validation.model import Finding, Model
-from warren.components.settings.values import Cores, LabelKey, LabelValue, ObjectRef, StringFormat
+from warren.components.settings.values import (
+    Cores,
+    LabelKey,
+    LabelValueInput,
+    ObjectRefInput,
+    StringFormat,
+    TextInput,
+)
+from warren.components.shared.pending import Pending, Unresolved
 
 _OWN_PREFIXES = ("warren/", "warren.dev/")
 
@@ -63,10 +71,10 @@ _Group = Annotated[int, Field(ge=0, lt=2**31)]
 class VariableSource(Model):
     """Where Kubernetes reads the value of an environment variable when a container starts."""
 
-    secret_name: ObjectRef | None = Field(
+    secret_name: ObjectRefInput | None = Field(
         default=None, description="An existing Secret in the brokers' namespace."
     )
-    config_map: ObjectRef | None = Field(
+    config_map: ObjectRefInput | None = Field(
         default=None, description="An existing ConfigMap in the brokers' namespace."
     )
     key: _Key | None = Field(default=None, description="Key in the Secret or ConfigMap.")
@@ -102,11 +110,15 @@ class SecurityContext(Model):
 
 
 # These two choose a union's member themselves: pydantic would report an error for each member.
-def _parse_variable(value: Any, _: object, info: ValidationInfo) -> str | VariableSource:
+def _parse_variable(
+    value: Any, handler: ValidatorFunctionWrapHandler, info: ValidationInfo
+) -> str | VariableSource:
     if isinstance(value, dict | VariableSource):
         return VariableSource.model_validate(value, context=info.context)
     if isinstance(value, str):
         return value
+    if isinstance(value, Unresolved):
+        return handler(value)
     raise ValueError("write a string in quotes, or a mapping with secret_name and key")
 
 
@@ -122,14 +134,14 @@ class Pods(Model):
     """Settings of every pod in a region: brokers with their agent, jobs, name servers, Prometheus and
     Alertmanager. A change restarts the brokers one by one."""
 
-    annotations: dict[LabelKey, str] = Field(
+    annotations: dict[LabelKey, TextInput] = Field(
         default_factory=dict, description="Annotations, in addition to warren's own."
     )
-    labels: dict[LabelKey, LabelValue] = Field(
+    labels: dict[LabelKey, LabelValueInput] = Field(
         default_factory=dict,
         description="Labels, in addition to warren's own. No selector uses them.",
     )
-    env: dict[_Name, Annotated[str | VariableSource, WrapValidator(_parse_variable)]] = Field(
+    env: dict[_Name, Annotated[TextInput | VariableSource, WrapValidator(_parse_variable)]] = Field(
         default_factory=dict,
         description="Environment variables of every container: a value, or where to read it.",
     )
@@ -158,9 +170,8 @@ class Pods(Model):
                     "reserved for selectors of warren and Kubernetes; use another key",
                 )
         files = self.env.get("RABBITMQ_MAX_OPEN_FILES")
-        if isinstance(files, str) and not (
-            re.fullmatch(r"[0-9]{1,10}", files) and int(files) >= 1024
-        ):
+        is_known = isinstance(files, str) and not isinstance(files, Pending)
+        if is_known and not (re.fullmatch(r"[0-9]{1,10}", files) and int(files) >= 1024):
             yield (
                 ("env", "RABBITMQ_MAX_OPEN_FILES"),
                 'not a limit that a broker can run with; write 1024 or more, such as "65536"',

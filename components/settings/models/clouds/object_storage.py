@@ -10,6 +10,7 @@ from typing import Annotated, Any
 
 from pydantic import AfterValidator
 
+from warren.components.settings.models.clouds.values import accept_output
 from warren.components.settings.validation.model import Model
 
 
@@ -28,6 +29,7 @@ Bucket = Annotated[
         r"[a-z0-9][a-z0-9._-]{1,220}[a-z0-9]",
         "its name alone, such as shop-backups; a folder in it goes under prefix",
     ),
+    accept_output("output-{}"),
 ]
 
 

@@ -9,13 +9,13 @@ from typing import Annotated
 
 from pydantic import BeforeValidator
 
-from warren.components.settings.models.clouds.values import require_quoted_digits
+from warren.components.settings.models.clouds.values import accept_output, require_quoted_digits
 from warren.components.settings.validation.model import Finding
 
 OWN_TAGS = ("project", "stack", "region")
 """Keys of warren's own tags, on which permissions and policies rely."""
 
-Tags = dict[str, Annotated[str, BeforeValidator(require_quoted_digits)]]
+Tags = dict[str, Annotated[str, BeforeValidator(require_quoted_digits), accept_output("output-{}")]]
 
 
 @dataclass(frozen=True)

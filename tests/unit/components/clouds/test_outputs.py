@@ -39,7 +39,7 @@ from warren.components.settings.validation.model import Model
 from warren.components.shared.pending import AcceptsListOutput, AcceptsOutput, Pending
 
 EACH = "*"
-"""In a path, each item of a list."""
+"""In a path, each item of a list, or each value of a mapping."""
 
 PRIVATE_API = {"authorized": [OPERATORS, "10.9.0.0/16"], "public": False}
 NETWORKS = {
@@ -66,6 +66,7 @@ OWN = {
     "gcp": EGRESS | GKE_RANGES | {"region": "us-west1"},
 }
 ZONES = {"aws": {"zone_id": "Z0123"}, "azure": {"resource_group": "dns"}, "gcp": {"zone": "mq"}}
+TAGS = {"tags": {"team": "shop", "owner": "ada"}}
 READERS = {
     "aws": "arn:aws:iam::123456789012:role/previews",
     "azure": "00000000-0000-4000-8000-000000000009",
@@ -119,7 +120,7 @@ def build_component(class_, given):
 def list_samples(cloud):
     facts, module = cloud_facts(cloud), import_components(cloud)
     owner = {x: y for x, y in REGIONS[cloud].items() if x not in ("cloud", "network")}
-    readers = {"readers": [READERS[cloud]]}
+    readers = {"readers": [READERS[cloud]], **TAGS}
     owner |= readers
     existing = within(cloud, {f"~{key}": value for key, value in EXISTING[cloud].items()})
     for name, given in (
@@ -127,12 +128,12 @@ def list_samples(cloud):
         ("region-in-network", existing),
     ):
         yield Sample(f"{cloud}-{name}", facts.region, given, partial(build_region, facts.region))
-    zone = NAMINGS[cloud] | ZONES[cloud]
+    zone = NAMINGS[cloud] | ZONES[cloud] | TAGS
     yield Sample(f"{cloud}-zone", facts.naming, zone, partial(build_zone, facts.naming))
     for name, class_, given in (
         ("cluster", module.Cluster, owner | {"network": NETWORKS[cloud]}),
         ("cluster-in-network", module.Cluster, owner | OWN_NETWORKS[cloud] | OWN[cloud]),
-        ("storage-class", module.StorageClass, KEYS[cloud]),
+        ("storage-class", module.StorageClass, KEYS[cloud] | TAGS),
     ):
         yield Sample(f"{cloud}-{name}", class_.ARGUMENTS, given, partial(build_component, class_))
 
@@ -151,7 +152,7 @@ def find_annotated(annotation, path=()):
             for part in () if name in shared else (field.annotation, *field.metadata):
                 yield from find_annotated(part, (*path, name))
     else:
-        inner = (*path, EACH) if get_origin(annotation) is list else path
+        inner = (*path, EACH) if get_origin(annotation) in (list, dict) else path
         for part in get_args(annotation):
             yield from find_annotated(part, inner)
 
@@ -160,6 +161,8 @@ def change(given, path, function):
     """Returns a copy of the values with `function` applied at a path, if they have that path."""
     if not path:
         return function(given)
+    if path[0] == EACH and isinstance(given, dict):
+        return {key: change(item, path[1:], function) for key, item in given.items()}
     if path[0] == EACH:
         return (
             [change(item, path[1:], function) for item in given]

@@ -109,3 +109,15 @@ def test_a_provider_that_a_release_ignored_moves_nothing(update):
         lambda: make_released_estate(with_provider=True),
     )
     assert list_aws_providers(after) == {"here"}
+
+
+def test_a_deployed_vhost_is_only_warned_of_a_producer_without_exchanges(update, monkeypatch):
+    def make_vhost(**exchanges):
+        east = mq.RabbitMQCluster("east", service=SERVICE)
+        users = {"app": {"role": "producer"}}
+        mq.VirtualHost("shop", clusters=[east], exchanges=exchanges, users=users)
+
+    warnings = []
+    monkeypatch.setattr(pulumi.log, "warn", lambda text, *_: warnings.append(text))
+    update(lambda: make_vhost(orders={"type": "topic"}), make_vhost)
+    assert [text for text in warnings if text.startswith("users.app: a producer may publish only")]

@@ -16,8 +16,9 @@ from warren.components.settings.models.clouds.object_storage import (
     Repository,
     require_format,
 )
+from warren.components.settings.models.clouds.values import accept_output
 from warren.components.settings.validation.model import Finding
-from warren.components.settings.values import CaCertificates, Label, ObjectRef
+from warren.components.settings.values import CaCertificates, Label, ObjectRefInput
 
 _S3_DOMAINS = {"aws-cn": "amazonaws.com.cn", "aws-eusc": "amazonaws.eu"}
 _KEY_VARIABLES = ("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY")
@@ -35,6 +36,7 @@ RoleArn = Annotated[
         r"arn:[a-z-]+:iam::[0-9]{12}:role/\S+",
         "a role's ARN, such as arn:aws:iam::111122223333:role/backup",
     ),
+    accept_output("arn:aws:iam::999999999999:role/output-{}"),
 ]
 
 
@@ -50,11 +52,11 @@ class S3(ObjectStorage):
     endpoint: Endpoint | None = Field(
         default=None, description="URL of a compatible server; Amazon's by default."
     )
-    ca: CaCertificates | None = Field(
+    ca: Annotated[CaCertificates, accept_output("output-{}")] | None = Field(
         default=None,
         description="CA certificates (PEM) of `endpoint`; the public ones by default.",
     )
-    secret_name: ObjectRef | None = Field(
+    secret_name: ObjectRefInput | None = Field(
         default=None,
         description="For an `endpoint` without workload identity: a Secret in the brokers' namespace with "
         "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.",

@@ -14,6 +14,7 @@ from warren.components.settings.models.clouds.object_storage import (
     Repository,
     require_format,
 )
+from warren.components.settings.models.clouds.values import UUID_STAND_IN, accept_output
 
 CONTAINER = "backups"
 """The container in a managed storage account."""
@@ -26,11 +27,15 @@ class AzureBlob(ObjectStorage):
     """An existing container of Azure Blob Storage."""
 
     account: Annotated[
-        str, require_format("[a-z0-9]{3,24}", "3 to 24 lower-case letters and digits")
+        str,
+        require_format("[a-z0-9]{3,24}", "3 to 24 lower-case letters and digits"),
+        accept_output("output{}"),
     ] = Field(description="Name of the storage account.")
     container: Bucket = Field(description="Name of the container.")
     client_id: Annotated[
-        str, require_format("[0-9A-Fa-f-]{36}", "the identity's client ID, a UUID")
+        str,
+        require_format("[0-9A-Fa-f-]{36}", "the identity's client ID, a UUID"),
+        accept_output(UUID_STAND_IN),
     ] = Field(description="Client ID of the managed identity, for Microsoft Entra Workload ID.")
     endpoint_suffix: (
         Literal["core.windows.net", "core.chinacloudapi.cn", "core.usgovcloudapi.net"] | None

@@ -10,7 +10,13 @@ from pydantic import Field
 from warren.components.settings.models.naming import NamingBase, Ttl
 from warren.components.settings.rabbitmq.images import Image
 from warren.components.settings.validation.model import Finding, Model
-from warren.components.settings.values import Bytes, Cidr, Cores, ObjectRef
+from warren.components.settings.values import (
+    Bytes,
+    CidrInputs,
+    Cores,
+    ObjectRefInput,
+    TextInput,
+)
 
 _FOLLOW_SECONDS = 4
 """A follower asks once a second, and waits up to 2 s for silent regions. CoreDNS reloads twice a second."""
@@ -31,12 +37,12 @@ class NameServerService(Model):
         description="Type of the Kubernetes Service. ClusterIP if only the region's own cluster uses it, "
         "or has no load balancers.",
     )
-    annotations: dict[str, str] = Field(
+    annotations: dict[str, TextInput] = Field(
         default_factory=dict,
         description="Annotations of the Service, for example for an internal load balancer, or for UDP and "
         "TCP on one.",
     )
-    allowed_sources: list[Cidr] = Field(
+    allowed_sources: CidrInputs = Field(
         default_factory=list,
         description="Address ranges (CIDR) that may send queries; broker.service.allowed_sources by "
         "default.",
@@ -60,7 +66,7 @@ class CorednsNaming(NamingBase):
     image_pull_policy: Literal["IfNotPresent", "Always", "Never"] = Field(
         default="IfNotPresent", description="Image pull policy."
     )
-    image_pull_secrets: list[ObjectRef] = Field(
+    image_pull_secrets: list[ObjectRefInput] = Field(
         default_factory=list,
         description="Names of existing pull secrets in the brokers' namespace.",
     )

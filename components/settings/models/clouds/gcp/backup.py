@@ -13,6 +13,7 @@ from warren.components.settings.models.clouds.object_storage import (
     Repository,
     require_format,
 )
+from warren.components.settings.models.clouds.values import accept_output
 
 _METADATA_SERVERS = (("169.254.169.254/32", 80), ("169.254.169.252/32", 988))
 """Where the GKE metadata server is, with and without Dataplane V2."""
@@ -22,7 +23,12 @@ class CloudStorage(ObjectStorage):
     """An existing bucket of Google Cloud Storage."""
 
     bucket: Bucket = Field(description="Name of the bucket.")
-    service_account: Annotated[str, require_format(r"\S+@\S+", "its email address")] | None = Field(
+    service_account: (
+        Annotated[
+            str, require_format(r"\S+@\S+", "its email address"), accept_output("output-{}@invalid")
+        ]
+        | None
+    ) = Field(
         default=None,
         description="Google service account to impersonate. Leave it out if the Kubernetes "
         "ServiceAccount has the rights itself.",
