@@ -7,7 +7,7 @@
 -module(warren_agent_broker_store).
 
 -export([read_role/1, raise_role/3, read_vouched_boot/1, read_drill_time/1, read_backup_times/1,
-         read_declared/1, read_lost_regions/2]).
+         read_declared/1, is_deployed_unfenced/1, read_lost_regions/2]).
 -export([read_brokers/2, write_memory/3, open_gates/2, is_gate_shut/1, set_user_limits/3,
          can_any_user_connect/2]).
 
@@ -25,6 +25,7 @@
 %% Global parameters.
 -define(ROLE, warren_role).
 -define(FENCE, warren_fence).
+-define(ITEMS, warren_declared).
 -define(VOUCHED, warren_promoted).
 -define(DRILLED, warren_drilled).
 -define(BACKED_UP, warren_backed_up).
@@ -87,6 +88,16 @@ read_declared(Broker) ->
                                      users => #{User => to_map(Limits) || User := Limits <- to_map(Users)}};
                                _ -> error
                            end
+                   end).
+
+%% Says whether a topology job has applied a document without a fence, and none with one has begun. A job
+%% that replicates queues lists its items before it imports any (warren_topology_pass).
+-spec is_deployed_unfenced(broker()) -> warren_agent_broker:answer(boolean()).
+is_deployed_unfenced(Broker) ->
+    read_parameter(Broker, ?ITEMS, false,
+                   fun(Items) ->
+                           not lists:member(<<"/api/global-parameters/warren_fence">>,
+                                            maps:get(<<"global_parameters">>, Items, []))
                    end).
 
 %% The regions that the stack declares lost; none if it declares another role than this one.

@@ -32,7 +32,9 @@ enforce(Broker, #{region := Region} = Fence, Before, Now) ->
         require("read a command's request",
                 warren_agent_promotion:hold_for_restore(Broker, Leased, Cluster#cluster.memory)),
     store_role(Broker, Cluster#cluster.stored, Role),
-    ok = require("tell the watchdogs", warren_agent_watchdog:direct(Broker, Watchdogs, Open, Fence)),
+    %% Nobody grants a lease before there is a role.
+    Rules = case Role of none -> maps:remove(automatic, Fence); _ -> Fence end,
+    ok = require("tell the watchdogs", warren_agent_watchdog:direct(Broker, Watchdogs, Open, Rules)),
     Users = limit_users(Broker, Before, Fenced, Open),
     update_brokers(Broker, Cluster, Verdict),
     ok = require("write which lost regions are back",
@@ -53,7 +55,8 @@ read_cluster(Broker, Now) ->
     NewBoot = binary:encode_hex(crypto:strong_rand_bytes(8), lowercase),
     Memory = warren_agent_role:cluster_memory(Memories, NewBoot, Now),
     Vouched = require("read what a failover said", read_vouched_boot(Broker, Memory)),
-    Serving = require("read users' limits", is_already_serving(Broker, Memories, {Stored, Declared}, Fenced)),
+    Serving = require("read whether the region serves",
+                      is_already_serving(Broker, Memories, {Stored, Declared}, Fenced)),
     Lost = require("read which regions are declared lost", warren_agent_role_lost:read(Broker, Stack)),
     #cluster{nodes = Nodes, brokers = Brokers, stored = Stored, declared = Declared, fenced = Fenced,
              memory = Memory, lost = Lost, vouched = Vouched, serving = Serving}.
@@ -109,6 +112,7 @@ find_clients(Broker, Nodes, Users, Open) ->
 %% then: before there were roles, no region was promoted. In a new region no fenced user may connect yet.
 -spec is_already_serving(broker(), [warren_agent_role:memory()], {role(), role()}, limits()) ->
           warren_agent_broker:answer(boolean()).
+is_already_serving(Broker, _, {none, none}, _) -> warren_agent_broker_store:is_deployed_unfenced(Broker);
 is_already_serving(Broker, [#{role := none} | _], {none, {_, _}}, Fenced) ->
     warren_agent_broker_store:can_any_user_connect(Broker, Fenced);
 is_already_serving(_, _, _, _) -> {ok, false}.

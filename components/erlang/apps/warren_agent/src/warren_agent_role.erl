@@ -14,8 +14,8 @@
 %% The primary; or with active-active, the regions whose traffic was taken over, and by whom.
 -type assignment() :: binary() | #{binary() => binary()}.
 %% What running brokers remember, until all of them have stopped. boot: identifies this run; since: its start,
-%% in milliseconds since 1970; settled: whether enough other regions have answered since; opened: the epoch at
-%% which the region was opened.
+%% in milliseconds since 1970; settled: whether enough other regions have answered since, or the region served
+%% before it had a role; opened: the epoch at which the region was opened.
 -type memory() :: #{boot := binary(), since := integer(), settled := boolean(),
                     opened := none | non_neg_integer(), role := none | role(), why := binary()}.
 %% The last report of another region. heard: whether it is recent; answered: whether it was sent after this
@@ -103,6 +103,7 @@ is_vouched_for(_, _) -> false.
 count_answers(#{peers := Peers}) -> length([1 || _ := #{answered := true} <- Peers]).
 
 -spec decide_open(none | role(), boolean(), inputs()) -> {boolean(), iodata()}.
+decide_open(none, true, _) -> {true, "it serves as before, until it is told who is primary"};
 decide_open(none, _, _) -> {false, "nobody has said yet who is primary"};
 decide_open({Epoch, Primary}, _, #{region := Region}) when is_binary(Primary), Primary =/= Region ->
     {false, [Primary, " is primary at epoch ", to_text(Epoch)]};

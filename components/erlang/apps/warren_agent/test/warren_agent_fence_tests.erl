@@ -51,7 +51,7 @@ begun(Held) ->
     Table = ets:new(cluster, [public]),
     true = ets:insert(Table, maps:to_list(maps:merge(
         #{memory => none, gate => 0, warren_role => none, warren_promoted => none, warren_fence => ?DECLARED,
-          warren_promotion_request => none, warren_returned => none,
+          warren_promotion_request => none, warren_returned => none, warren_declared => none,
           limits => ?LIMITS, connections => [], untracked => []}, Held))),
     warren_agent_fake:agent(east),
     Context = warren_agent_fake:context(broker(Table)),
@@ -125,6 +125,25 @@ enabling_the_fence_keeps_a_serving_region_open_test() ->
     restarted(Table),
     _ = Tick(#{}),
     ?assertMatch(#{open := false}, warren_agent_fence:status()).
+
+%% Its users belong to other owners, so the fence names none.
+a_cluster_that_gets_its_first_standby_never_closes_test() ->
+    Items = [{<<"users">>, [<<"/api/users/admin">>]}],
+    {Table, _, Tick} = begun(#{warren_fence => none, warren_declared => Items}),
+    _ = Tick(#{}),
+    ?assertMatch(#{open := true, role := none}, warren_agent_fence:status()),
+    put(Table, warren_declared, [{<<"global_parameters">>, [<<"/api/global-parameters/warren_fence">>]}]),
+    _ = Tick(#{}),
+    ?assertMatch(#{open := true, role := none}, warren_agent_fence:status()),
+    put(Table, warren_fence, [{<<"epoch">>, 1}, {<<"primary">>, <<"east">>}, {<<"users">>, #{}}]),
+    _ = Tick(#{}),
+    ?assertMatch(#{open := true, role := {1, <<"east">>}}, warren_agent_fence:status()).
+
+a_new_region_stays_closed_while_its_first_job_runs_test() ->
+    Items = [{<<"global_parameters">>, [<<"/api/global-parameters/warren_fence">>]}],
+    {_, _, Tick} = begun(#{warren_fence => none, warren_declared => Items}),
+    _ = Tick(#{}),
+    ?assertMatch(#{open := false, role := none}, warren_agent_fence:status()).
 
 recreated_region_waits_for_a_quorum_test() ->
     {Table, _, Tick} = begun(#{warren_fence => none, limits => ?CLOSED}),

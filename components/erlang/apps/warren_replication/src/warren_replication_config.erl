@@ -1,9 +1,9 @@
 %% The plugin's configuration: the global parameter `warren_replication`, a JSON text of version 1 that
-%% components/links/replication.py writes.
+%% components/links/replication.py writes. Links of other owners add their queues by `warren_linked`.
 -module(warren_replication_config).
 
--export([read/0, decode/1, is_vhost_included/2, is_queue_included/3, is_ordered/2, is_backed_up/2,
-         is_reserved/1, read_text/0, is_synchronous/2, is_selected/3, is_linked/3,
+-export([read/0, decode/1, add_linked/2, is_vhost_included/2, is_queue_included/3, is_ordered/2,
+         is_backed_up/2, is_reserved/1, read_text/0, is_synchronous/2, is_selected/3, is_linked/3,
          is_name_included/3]).
 
 -export_type([config/0]).
@@ -22,7 +22,18 @@
 -type selection() :: #{binary() => all | [binary()]}.
 
 -spec read() -> none | config().
-read() -> decode(read_text()).
+read() ->
+    case decode(read_text()) of
+        none -> none;
+        Config -> add_linked(rabbit_runtime_parameters:value_global(warren_linked), Config)
+    end.
+
+%% Each entry is a JSON text with a vhost and a pattern. Pure.
+-spec add_linked(not_found | [binary()], config()) -> config().
+add_linked(not_found, Config) -> Config;
+add_linked(Entries, #{linked := Linked} = Config) ->
+    Added = maps:groups_from_list(fun hd/1, fun lists:last/1, lists:map(fun json:decode/1, Entries)),
+    Config#{linked := maps:merge_with(fun(_, Own, More) -> Own ++ More end, Linked, Added)}.
 
 -spec read_text() -> not_found | binary().
 read_text() -> rabbit_runtime_parameters:value_global(warren_replication).

@@ -29,8 +29,10 @@ read_records() ->
          #{name := Name, value := [{_, _} | _] = Value} <- [maps:from_list(Parameter)],
          <<?PREFIX, Id/binary>> <- [rabbit_data_coercion:to_binary(Name)]}.
 
-%% The record of a link's owner claims no vhost, and differs between the link's ends.
+%% The record of a link's owner claims no vhost, and differs between the link's ends. The vhost of a regional
+%% owner has another owner in each region.
 -spec is_of_followed_vhosts(map(), warren_replication_config:config()) -> boolean().
+is_of_followed_vhosts(#{<<"regional">> := true}, _) -> false;
 is_of_followed_vhosts(#{<<"claimed">> := #{<<"vhosts">> := [_ | _] = Paths}}, Config) ->
     lists:all(fun(Path) ->
                       Key = warren_replication_definitions:to_key(<<"vhosts">>, Path),

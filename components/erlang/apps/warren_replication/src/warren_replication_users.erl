@@ -23,7 +23,9 @@ fence(State) ->
     case {warren_replication_config:read(), warren_replication_definitions:read_declared([<<"users">>])} of
         {Config, Declared} when Config =:= none; Declared =:= none -> [];
         {_, Declared} ->
-            Users = read_users(Declared),
+            %% Another region's link fetches from a closed region too.
+            Users = #{Name => User || Name := User <- read_users(Declared),
+                                      string:prefix(Name, "link:") =:= nomatch},
             _ = [put(Name, User, State) || Name := User <- Users, convert(User, State) =/= User],
             maps:keys(Users)
     end.

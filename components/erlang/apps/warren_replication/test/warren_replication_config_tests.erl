@@ -19,3 +19,9 @@ excluded_and_reserved_queues_are_left_out_test() ->
     ?assertEqual(lists:sublist(Queues, 2),
                  [Queue || {Vhost, Name} = Queue <- Queues,
                            warren_replication_config:is_queue_included(Vhost, Name, config())]).
+
+the_queue_of_another_owners_link_is_replicated_test() ->
+    Queue = <<"federation: orders -> asia">>,
+    ?assertNot(warren_replication_config:is_linked(<<"team">>, Queue, config())),
+    Config = warren_replication_config:add_linked([<<"[\"team\", \"^federation: orders\"]">>], config()),
+    ?assert(warren_replication_config:is_linked(<<"team">>, Queue, Config)).

@@ -24,7 +24,8 @@
 run(Client, #{<<"id">> := Id} = Owner, Own, Pause) ->
     Shared = maps:get(<<"shared">>, Owner, #{}),
     Now = list_items(Own),
-    Claim = #{claimed => Now -- list_items(Shared), shared => Shared},
+    Regional = #{regional => true || #{<<"regional">> := true} <- [Owner]},
+    Claim = Regional#{claimed => Now -- list_items(Shared), shared => Shared},
     Before = claim(Client, Id, Claim, Now),
     lists:foreach(fun(Vhost) -> delete_vhost(Client, Vhost, Before) end,
                   maps:get(<<"force_destroy">>, Owner, [])),

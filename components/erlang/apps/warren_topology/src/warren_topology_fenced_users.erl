@@ -7,7 +7,7 @@
 %% The plugin that replicates queues fences the users of other owners, by a tag (warren_replication_users).
 -module(warren_topology_fenced_users).
 
--export([preserve_limits/2, preserve_tags/2]).
+-export([preserve_limits/2, preserve_tags/2, lift_tags/2, read_primary/1]).
 
 -define(FENCED, "warren-fenced-").
 
@@ -32,6 +32,7 @@ preserve_tags(_, Document) -> Document.
 %% A new user begins fenced, and the plugin of an open region lets it in within a second.
 -spec keep_fenced(warren_topology_http:client(), warren_topology_document:object()) ->
           warren_topology_document:object().
+keep_fenced(_, #{<<"name">> := <<"link:", _/binary>>} = User) -> User;
 keep_fenced(Client, #{<<"name">> := Name, <<"tags">> := Tags, <<"limits">> := Limits} = User) ->
     Path = warren_topology_document:api_path(["users", Name]),
     #{<<"tags">> := Present} = warren_topology_http:read(Client, Path, #{<<"tags">> => [<<?FENCED>>]}),
@@ -41,6 +42,35 @@ keep_fenced(Client, #{<<"name">> := Name, <<"tags">> := Tags, <<"limits">> := Li
             Limit = integer_to_binary(maps:get(<<"max-connections">>, Limits, -1)),
             User#{<<"tags">> := Tags ++ [<<?FENCED, Limit/binary>>],
                   <<"limits">> := Limits#{<<"max-connections">> => 0}}
+    end.
+
+%% Lets the plugin's fenced users in, if this document ends the replication in the last primary. A primary
+%% that waits for a standby which is gone is closed, and nobody would open it without the plugin.
+-spec lift_tags(warren_topology_http:client(), warren_topology_document:document()) -> ok.
+lift_tags(Client, Document) ->
+    maybe
+        [] ?= [One || #{<<"name">> := <<"warren_replication">>} = One
+                          <- warren_topology_document:section(<<"global_parameters">>, Document)],
+        #{<<"value">> := Text} ?=
+            warren_topology_http:read(Client, "/api/global-parameters/warren_replication", none),
+        true ?= maps:get(<<"region">>, json:decode(Text), unknown) =:= read_primary(Client),
+        [_ | _] = Users ?= lists:flatmap(fun lift_tag/1, warren_topology_http:read(Client, "/api/users", [])),
+        warren_topology_import:import_document(Client, #{<<"users">> => Users})
+    else
+        _ -> ok
+    end.
+
+-spec lift_tag(warren_topology_document:object()) -> [warren_topology_document:object()].
+lift_tag(#{<<"tags">> := Tags} = User) ->
+    [User#{<<"tags">> := Tags -- [Tag], <<"limits">> => #{<<"max-connections">> => binary_to_integer(Limit)}}
+     || <<?FENCED, Limit/binary>> = Tag <- Tags].
+
+%% Returns the primary as the region's agents have stored it.
+-spec read_primary(warren_topology_http:client()) -> binary() | none.
+read_primary(Client) ->
+    case warren_topology_http:read(Client, "/api/global-parameters/warren_role", none) of
+        #{<<"value">> := #{<<"primary">> := Primary}} -> Primary;
+        _ -> none
     end.
 
 -spec fenced_names(warren_topology_document:document()) -> [binary()].

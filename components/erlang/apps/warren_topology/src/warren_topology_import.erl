@@ -63,8 +63,10 @@ choose_stage(<<"policies">>, Policy, _, Queues) -> choose_policy_stage(Policy, Q
 choose_stage(<<"parameters">>, #{<<"component">> := Component}, _, _) -> choose_parameter_stage(Component);
 choose_stage(<<"permissions">>, #{<<"user">> := User}, Clients, _) when is_map_key(User, Clients) ->
     admissions;
-%% It tells a closed region which queues other regions' links may not consume.
-choose_stage(<<"global_parameters">>, #{<<"name">> := <<"warren_replication">>}, _, _) -> diversions;
+%% They tell a closed region which queues other regions' links may not consume.
+choose_stage(<<"global_parameters">>, #{<<"name">> := Name}, _, _)
+  when Name =:= <<"warren_replication">>; Name =:= <<"warren_linked">> ->
+    diversions;
 choose_stage(<<"global_parameters">>, _, _, _) -> admissions;
 choose_stage(_, _, _, _) -> routes.
 

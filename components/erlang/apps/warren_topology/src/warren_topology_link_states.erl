@@ -3,7 +3,8 @@
 
 -export([await_running/2]).
 
-%% `LinkStateProbe` of `components/shared/link_monitoring.py`.
+%% `LinkStateProbe` of `components/shared/link_monitoring.py`. One with the key `primary` is of a link that
+%% runs only while that region is the primary.
 -type probe() :: #{binary() => json:decode_value()}.
 
 %% Checks, two seconds apart. A running broker gets the link's key after up to 90 s.
@@ -11,7 +12,13 @@
 
 -spec await_running(warren_topology_http:client(), [probe()]) -> ok.
 await_running(Client, Probes) ->
-    lists:foreach(fun(Probe) -> await_running(Client, Probe, ?ATTEMPTS) end, Probes).
+    lists:foreach(fun(Probe) -> await_running(Client, Probe, ?ATTEMPTS) end,
+                  [Probe || Probe <- Probes, should_run(Client, Probe)]).
+
+-spec should_run(warren_topology_http:client(), probe()) -> boolean().
+should_run(Client, #{<<"primary">> := Region}) ->
+    warren_topology_fenced_users:read_primary(Client) =:= Region;
+should_run(_, _) -> true.
 
 -spec await_running(warren_topology_http:client(), probe(), pos_integer()) -> ok.
 await_running(Client, #{<<"path">> := Path, <<"match">> := Match, <<"field">> := Field,

@@ -12,7 +12,8 @@
 -type item() :: warren_topology_document:item().
 -type document() :: warren_topology_document:document().
 %% claimed: what its document declares, without the shared objects. known: what it may have to delete.
--type owner_record() :: #{claimed := [item()], known := [item()], shared := document()}.
+%% regional: other regions have owners of their own for the same objects, and need no copy of this record.
+-type owner_record() :: #{claimed := [item()], known := [item()], shared := document(), regional => true}.
 %% By the owner's id.
 -type records() :: #{binary() => owner_record()}.
 
@@ -25,9 +26,11 @@ read(Client) ->
              <- warren_topology_http:read(Client, "/api/global-parameters", [])}.
 
 -spec decode_record(binary(), json:decode_value()) -> owner_record().
-decode_record(_, #{<<"v">> := 1, <<"claimed">> := Claimed, <<"known">> := Known, <<"shared">> := Shared}) ->
-    #{claimed => warren_topology_declared:decode_items(Claimed),
-      known => warren_topology_declared:decode_items(Known), shared => json:decode(Shared)};
+decode_record(_, #{<<"v">> := 1, <<"claimed">> := Claimed, <<"known">> := Known,
+                   <<"shared">> := Shared} = Value) ->
+    (#{regional => true || #{<<"regional">> := true} <- [Value]})
+        #{claimed => warren_topology_declared:decode_items(Claimed),
+          known => warren_topology_declared:decode_items(Known), shared => json:decode(Shared)};
 decode_record(Id, _) ->
     warren_topology_log:fail("the record of ~ts has an unknown format. Deploy this cluster with the newest "
                              "release of warren that any of its stacks uses.", [Id]).
@@ -37,11 +40,11 @@ decode_record(Id, _) ->
 write(Client, Id, #{known := [], claimed := []}) ->
     _ = warren_topology_http:remove(Client, record_path(Id)),
     ok;
-write(Client, Id, #{claimed := Claimed, known := Known, shared := Shared}) ->
+write(Client, Id, #{claimed := Claimed, known := Known, shared := Shared} = Record) ->
     %% The shared objects are text, since the broker returns an object without members as an empty list.
-    Value = #{v => 1, claimed => warren_topology_declared:encode_items(Claimed),
-              known => warren_topology_declared:encode_items(Known),
-              shared => iolist_to_binary(json:encode(Shared))},
+    Value = Record#{v => 1, claimed := warren_topology_declared:encode_items(Claimed),
+                    known := warren_topology_declared:encode_items(Known),
+                    shared := iolist_to_binary(json:encode(Shared))},
     warren_topology_http:write(Client, record_path(Id), #{name => <<?PREFIX, Id/binary>>, value => Value}).
 
 -spec record_path(binary()) -> binary().
@@ -69,8 +72,8 @@ refuse_claimed(Items, Others) ->
               [Path, More, hd([Id || {Item, Id} <- Taken, Item =:= Outermost])])
     end.
 
-%% Returns the document with what other owners share of these items. An upstream set gets the members of all.
-%% Pure.
+%% Returns the document with what other owners share of these items. An upstream set gets the members of all,
+%% and so does the list of linked queues. Pure.
 -spec add_shared(document(), [item()], records()) -> document().
 add_shared(Document, Items, Others) ->
     Shared = [{Section, Object}
@@ -87,7 +90,9 @@ add_shared(Document, Items, Others) ->
 merge_object(Section, Object, Present) ->
     case lists:partition(fun(Other) -> to_item(Section, Other) =:= to_item(Section, Object) end, Present) of
         {[], _} -> Present ++ [Object];
-        {[#{<<"component">> := <<"federation-upstream-set">>, <<"value">> := Members} = Set], Rest} ->
+        {[#{<<"value">> := Members} = Set], Rest}
+          when map_get(<<"component">>, Set) =:= <<"federation-upstream-set">>;
+               map_get(<<"name">>, Set) =:= <<"warren_linked">> ->
             Rest ++ [Set#{<<"value">> := lists:usort(Members ++ maps:get(<<"value">>, Object))}];
         _ -> Present
     end.

@@ -45,6 +45,7 @@ apply_cluster_document(Client, Whole, Body, Pause) ->
     Now = warren_topology_document:list_items(Document),
     Owners = warren_topology_owners:read(Client),
     warren_topology_owners:refuse_claimed(Now, Owners),
+    warren_topology_fenced_users:lift_tags(Client, Document),
     Begun = warren_topology_revision:begin_update(Client, Revision, Body, os:system_time(millisecond)),
     Before = warren_topology_declared:read(Client) -- warren_topology_owners:list_claimed(Owners),
     KeptBefore = warren_topology_kept:read(Client),

@@ -106,3 +106,35 @@ a_new_user_of_a_replicated_region_begins_fenced_test() ->
     warren_topology_fake_broker:add(Broker, <<"users">>, User#{<<"tags">> := [], <<"limits">> := #{}}),
     ok = run(Broker, team([invoices])),
     ?assertMatch(#{<<"tags">> := []}, find(Broker, users, [<<"clerk">>])).
+
+two_links_from_the_primary_keep_each_others_queues_replicated_test() ->
+    Broker = start(),
+    Link = fun(Id) ->
+                   Shared = #{global_parameters => [#{name => warren_linked, value => [Id]}]},
+                   Shared#{owner => #{id => Id, shared => Shared}}
+           end,
+    Read = fun() -> maps:get(<<"value">>, find(Broker, 'global-parameters', [<<"warren_linked">>])) end,
+    [ok = run(Broker, Link(Id)) || Id <- [one, other]],
+    ?assertEqual([<<"one">>, <<"other">>], Read()),
+    ok = run(Broker, removal(one)),
+    ?assertEqual([<<"other">>], Read()).
+
+a_regional_owner_says_so_in_its_record_test() ->
+    Broker = start(),
+    ok = run(Broker, (team([invoices]))#{owner := #{id => team, operators => [admin], regional => true}}),
+    ?assertMatch(#{<<"value">> := #{<<"regional">> := true}},
+                 find(Broker, 'global-parameters', [<<"warren_owner.team">>])).
+
+only_the_last_primary_lets_users_in_when_the_replication_ends_test_() ->
+    [fun() ->
+             Replication = #{name => warren_replication, value => <<"{\"region\": \"east\"}">>},
+             Broker = warren_topology_fake_broker:start((platform())#{global_parameters => [Replication]}),
+             Add = fun(Section, Object) -> warren_topology_fake_broker:add(Broker, Section, Object) end,
+             Add(<<"global_parameters">>,
+                 #{<<"name">> => <<"warren_role">>, <<"value">> => #{<<"primary">> => Primary}}),
+             Add(<<"users">>, #{<<"name">> => <<"clerk">>, <<"tags">> => [<<"warren-fenced-7">>],
+                                <<"limits">> => #{<<"max-connections">> => 0}}),
+             ok = run(Broker, platform()),
+             ?assertMatch(#{<<"limits">> := #{<<"max-connections">> := Limit}},
+                          find(Broker, users, [<<"clerk">>]))
+     end || {Primary, Limit} <- [{<<"east">>, 7}, {<<"west">>, 0}]].

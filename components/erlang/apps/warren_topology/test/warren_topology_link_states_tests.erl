@@ -18,3 +18,14 @@ a_link_that_never_runs_fails_with_its_reason_test() ->
     Reports = [[#{name => ours, state => terminated, reason => etimedout}]],
     Why = try await(Reports) catch throw:{failed, Text} -> Text end,
     ?assertMatch({match, _}, re:run(Why, "shovel ours does not run \\(terminated: etimedout\\)")).
+
+a_standby_does_not_wait_for_a_link_to_the_primary_test() ->
+    Role = {200, <<"{\"value\": {\"epoch\": 2, \"primary\": \"west\"}}">>},
+    {Client, _} = warren_topology_fake:client(#{{get, "/api/global-parameters/warren_role"} => Role}),
+    Probe = #{<<"path">> => <<"/api/shovels">>, <<"match">> => #{}, <<"field">> => <<"state">>,
+              <<"good">> => <<"running">>, <<"thing">> => <<"shovel ours">>},
+    Await = fun(Region) ->
+                    warren_topology_link_states:await_running(Client, [Probe#{<<"primary">> => Region}])
+            end,
+    ?assertEqual(ok, Await(<<"east">>)),
+    ?assertThrow({failed, _}, Await(<<"west">>)).
