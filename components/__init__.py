@@ -16,6 +16,7 @@ if TYPE_CHECKING:
     from warren.components.rabbitmq.certificates import CertificateAuthority
     from warren.components.rabbitmq.cluster_reference import ClusterReference
     from warren.components.rabbitmq_cluster import RabbitMQCluster
+    from warren.components.regions.failover import Failover
     from warren.components.settings.keywords.validation import ArgumentError
     from warren.components.virtual_host import VirtualHost
 
@@ -24,6 +25,7 @@ __all__ = [
     "CertificateAuthority",
     "ClusterReference",
     "Estate",
+    "Failover",
     "FederationLink",
     "Monitoring",
     "RabbitMQCluster",
@@ -39,6 +41,7 @@ _MODULES = {
     "CertificateAuthority": "rabbitmq.certificates",
     "ClusterReference": "rabbitmq.cluster_reference",
     "Estate": "estate",
+    "Failover": "regions.failover",
     "FederationLink": "link",
     "Monitoring": "monitoring",
     "RabbitMQCluster": "rabbitmq_cluster",

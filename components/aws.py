@@ -19,6 +19,7 @@ from warren.components.clouds.aws.provider import PACKAGE
 from warren.components.clouds.aws.storage_class import StorageClass
 from warren.components.dns import DnsBase
 from warren.components.rabbitmq_cluster import RabbitMQCluster
+from warren.components.regions.failover import Failover
 from warren.components.settings.models.arguments import derive_dns_arguments
 from warren.components.settings.models.clouds.aws import AwsNaming
 from warren.components.settings.validation.model import Model
@@ -51,7 +52,8 @@ class Dns(DnsBase):
         self,
         name: str,
         *,
-        clusters: Sequence[RabbitMQCluster],
+        clusters: Sequence[RabbitMQCluster] = (),
+        failover: Failover | None = None,
         opts: pulumi.ResourceOptions | None = None,
         **arguments: Unpack[AwsDnsKeywords],
     ) -> None:
@@ -59,8 +61,10 @@ class Dns(DnsBase):
 
         Args:
             clusters: clusters with the same `domain`, the preferred one first.
+            failover: lets the global name follow the primary. Its members get their records without being in
+                `clusters`.
         """
-        self._create(name, clusters, arguments, opts, account=_look_up_account)
+        self._create(name, (clusters, failover), arguments, opts, account=_look_up_account)
 
 
 def _look_up_account(opts: pulumi.InvokeOutputOptions) -> pulumi.Output[str]:

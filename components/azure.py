@@ -20,6 +20,7 @@ from warren.components.clouds.azure.provider import PACKAGE
 from warren.components.clouds.azure.storage_class import StorageClass
 from warren.components.dns import DnsBase
 from warren.components.rabbitmq_cluster import RabbitMQCluster
+from warren.components.regions.failover import Failover
 from warren.components.settings.models.arguments import derive_dns_arguments
 from warren.components.settings.models.clouds.azure import AzureNaming
 from warren.components.settings.validation.model import Model
@@ -52,7 +53,8 @@ class Dns(DnsBase):
         self,
         name: str,
         *,
-        clusters: Sequence[RabbitMQCluster],
+        clusters: Sequence[RabbitMQCluster] = (),
+        failover: Failover | None = None,
         opts: pulumi.ResourceOptions | None = None,
         **arguments: Unpack[AzureDnsKeywords],
     ) -> None:
@@ -60,10 +62,12 @@ class Dns(DnsBase):
 
         Args:
             clusters: clusters with the same `domain`, the preferred one first.
+            failover: lets the global name follow the primary. Its members get their records without being in
+                `clusters`.
         """
         self._create(
             name,
-            clusters,
+            (clusters, failover),
             arguments,
             opts,
             subscription=partial(_look_up_client, "subscription_id"),

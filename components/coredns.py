@@ -9,6 +9,7 @@ import pulumi
 
 from warren.components.dns import DnsBase
 from warren.components.rabbitmq_cluster import RabbitMQCluster
+from warren.components.regions.failover import Failover
 from warren.components.settings.models.arguments import derive_dns_arguments
 from warren.components.settings.models.clouds.coredns import CorednsNaming
 from warren.components.settings.validation.model import Model
@@ -39,7 +40,8 @@ class Dns(DnsBase):
         self,
         name: str,
         *,
-        clusters: Sequence[RabbitMQCluster],
+        clusters: Sequence[RabbitMQCluster] = (),
+        failover: Failover | None = None,
         opts: pulumi.ResourceOptions | None = None,
         **arguments: Unpack[CorednsDnsKeywords],
     ) -> None:
@@ -47,5 +49,7 @@ class Dns(DnsBase):
 
         Args:
             clusters: clusters with the same `domain`, the preferred one first.
+            failover: lets the global name follow the primary. Its members get their records without being in
+                `clusters`.
         """
-        self._create(name, clusters, arguments, opts)
+        self._create(name, (clusters, failover), arguments, opts)

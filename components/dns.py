@@ -5,7 +5,7 @@ Each cloud's records are in `components/clouds/<cloud>/dns_zone.py`.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from typing import Any, ClassVar, cast
@@ -14,9 +14,20 @@ import pulumi
 
 from warren.components.clouds import build_naming
 from warren.components.clouds.clusters.keywords import build_cluster_context, look_up_argument
-from warren.components.clouds.dns import NamingArgs, health_checker_ranges, order_regions
+from warren.components.clouds.dns import (
+    HttpsAddress,
+    NamingArgs,
+    PrimaryEndpoint,
+    PrimaryFollowing,
+    RegionAddress,
+    RegionCluster,
+    health_checker_ranges,
+    order_regions,
+    record_type,
+)
 from warren.components.guards.protection import allow_renewals
 from warren.components.rabbitmq_cluster import RabbitMQCluster
+from warren.components.regions.failover import Failover, describe_stand_in
 from warren.components.settings.keywords.as_stack_file import (
     DEFAULT_DOMAIN,
     StackArguments,
@@ -27,6 +38,7 @@ from warren.components.settings.keywords.validation import refuse_arguments
 from warren.components.settings.models.naming import NamingBase
 from warren.components.settings.validation.model import Finding, Loc, Model
 from warren.components.settings.validation.open_ranges import list_uncovered_ranges
+from warren.components.shared.context import Context
 from warren.components.shared.inputs import as_input_list
 from warren.components.shared.providers import find_provider_in_options
 
@@ -52,53 +64,69 @@ class DnsBase(pulumi.ComponentResource):
     def _create(
         self,
         name: str,
-        clusters: Sequence[RabbitMQCluster],
+        targets: tuple[Sequence[RabbitMQCluster], Failover | None],
         arguments: Mapping[str, Any],
         opts: pulumi.ResourceOptions | None,
         **lookups: ProviderLookup,
     ) -> None:
         """Registers the component. `lookups` ask the provider for arguments that are left out."""
-        component = f"{self.CLOUD}.Dns"
+        component, (clusters, failover) = f"{self.CLOUD}.Dns", targets
         refuse_provider_outputs(component, name, opts)
-        refuse_arguments(component, name, _validate_clusters(clusters))
+        refuse_arguments(component, name, _validate_failover(failover, clusters))
+        clusters = _add_members(clusters, failover)
+        refuse_arguments(component, name, _validate_clusters(clusters, failover))
         by_name = {cluster.region: cluster for cluster in clusters}
-        labels = build_cluster_context()
-        context = replace(
-            clusters[0].context,
-            project=labels.project,
-            stack=labels.stack,
-            prefix=f"{name}-",
-            has_own_providers=False,
-        )
+        context = _build_context(name, clusters, failover)
+        regions = {
+            **(failover.describe_regions() if failover else {}),
+            **{key: cluster.settings.regions[key] for key, cluster in by_name.items()},
+        }
         asking = pulumi.InvokeOutputOptions(provider=find_provider_in_options(opts, self._PACKAGE))
         looked_up = {
             key: look_up_argument(component, name, key, partial(lookup, asking))
             for key, lookup in lookups.items()
             if arguments.get(key) is None
         }
+        first, *rest = regions
         others = {
-            **describe_clusters({key: one.settings.regions[key] for key, one in by_name.items()}),
+            **describe_clusters(regions),
             "domain": context.domain,
-            "dr": {"primary": clusters[0].region, "standby": list(by_name)[1:]},
+            "dr": failover.dr if failover else {"primary": first, "standby": rest},
             "naming": {"cloud": self.CLOUD},
         }
         places: dict[str, Loc] = {key: ("naming", key) for key in self.ARGUMENTS.model_fields}
         parser = StackArguments(component, name, self.ARGUMENTS, places, others, ("naming",))
         settings = parser.parse({**arguments, **looked_up})
         naming = cast("NamingBase", settings.naming)
-        if naming.health_check.kind == "https":
-            text = "only the regions of an Estate have the page that https requests; write tcp"
+        if naming.health_check.kind == "https" and failover is None:
+            text = "only the members of a Failover have the page that https requests; write tcp"
             parser.refuse([(("health_check", "kind"), text)])
+        if naming.can_be_queried_directly() and not clusters:
+            parser.refuse([("failover", "has no member in this program to run the name servers")])
         super().__init__(f"warren:{self.CLOUD}:Dns", name, None, allow_renewals(opts))
+        peers = {
+            key: peer
+            for key, peer in (failover.peers if failover else {}).items()
+            if key not in by_name
+        }
         args = NamingArgs(
             context=context,
-            regions={key: cluster.address(naming) for key, cluster in by_name.items()},
+            regions={
+                **{key: cluster.address(naming) for key, cluster in by_name.items()},
+                **{
+                    key: RegionAddress(peer.host, record_type(regions[key], peer.host))
+                    for key, peer in peers.items()
+                },
+            },
             order=order_regions(naming, settings.dr),
             protect=False,
-            clusters={key: cluster.cluster() for key, cluster in by_name.items()},
+            clusters={key: _describe_cluster(cluster) for key, cluster in by_name.items()},
+            following=_build_following(failover, by_name, context)
+            if failover and clusters
+            else None,
         )
         zone = build_naming(name, naming, args, pulumi.ResourceOptions(parent=self))
-        for cluster in clusters if len(clusters) > 1 else ():
+        for cluster in clusters if len(regions) > 1 else ():
             self._warn_of_blocked_checks(cluster, health_checker_ranges(naming))
         self.name, self.name_servers = pulumi.Output.from_input(zone.global_name), zone.name_servers
         self.register_outputs({"name": self.name, "name_servers": self.name_servers})
@@ -116,8 +144,72 @@ class DnsBase(pulumi.ComponentResource):
         pulumi.Output.all(as_input_list(checkers), as_input_list(allowed)).apply(warn)
 
 
-def _validate_clusters(clusters: object) -> Iterator[Finding]:
-    if not isinstance(clusters, list | tuple) or not clusters:
+def _add_members(
+    clusters: Sequence[RabbitMQCluster], failover: Failover | None
+) -> Sequence[RabbitMQCluster]:
+    if failover is None or not isinstance(clusters, list | tuple):
+        return clusters
+    members = cast("Iterable[RabbitMQCluster]", failover.clusters.values())
+    return [*(member for member in members if member not in clusters), *clusters]
+
+
+def _build_context(
+    name: str, clusters: Sequence[RabbitMQCluster], failover: Failover | None
+) -> Context:
+    labels = build_cluster_context()
+    if clusters:
+        base = clusters[0].context
+    else:
+        peers = failover.peers.values() if failover else ()
+        base = replace(labels, domain=next(peer.domain for peer in peers if peer.domain))
+    return replace(
+        base,
+        project=labels.project,
+        stack=labels.stack,
+        prefix=f"{name}-",
+        lost=tuple(failover.dr.lost) if failover else (),
+        has_own_providers=False,
+    )
+
+
+def _describe_cluster(cluster: RabbitMQCluster) -> RegionCluster:
+    described = cluster.cluster()
+    return replace(described, inside=cluster.added_options.merge(described.inside))
+
+
+def _build_following(
+    failover: Failover, clusters: Mapping[str, RabbitMQCluster], context: Context
+) -> PrimaryFollowing:
+    def locate(name: str) -> PrimaryEndpoint:
+        if name in clusters:
+            return clusters[name].primary_endpoint
+        peer = failover.peers[name]
+        address = HttpsAddress(peer.host, peer.primary_port, context.host(name))
+        range_, _ = describe_stand_in(name, peer=peer).ingress_range_and_port
+        return PrimaryEndpoint(address, address, [range_])
+
+    pages = {name: locate(name) for name in failover.dr.candidates}
+    return PrimaryFollowing(failover.dr.primary, pages, next(iter(clusters.values())).ca)
+
+
+def _validate_failover(failover: object, clusters: object) -> Iterator[Finding]:
+    if failover is None:
+        return
+    if not isinstance(failover, Failover):
+        yield "failover", "should be the Failover of the clusters"
+    elif failover.missing:
+        yield "failover", f"lacks {' and '.join(failover.missing)} so far; create the members first"
+    elif not (clusters or failover.clusters) and not any(
+        peer.domain not in (None, DEFAULT_DOMAIN) for peer in failover.peers.values()
+    ):
+        yield (
+            "failover",
+            "its peers have no domain; give the members the zone's, and export them again",
+        )
+
+
+def _validate_clusters(clusters: object, failover: Failover | None) -> Iterator[Finding]:
+    if not isinstance(clusters, list | tuple) or not (clusters or failover):
         yield "clusters", "has no cluster; write a list of RabbitMQCluster, the preferred one first"
         return
     seen: list[RabbitMQCluster] = []
@@ -127,6 +219,12 @@ def _validate_clusters(clusters: object) -> Iterator[Finding]:
             yield loc, "should be a RabbitMQCluster of this program"
         elif cluster.is_in_estate:
             yield loc, f"{cluster.region} is a region of an Estate; write the estate's `naming`"
+        elif cluster.failover is not None and failover is None:
+            yield (
+                loc,
+                f"{cluster.region} has a Failover, and the global name would not follow the primary; pass "
+                "that as `failover`",
+            )
         elif cluster in seen:
             yield loc, f"{cluster.region} is listed twice; remove one"
         elif cluster.context.domain == DEFAULT_DOMAIN:

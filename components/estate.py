@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import functools
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, ClassVar, Unpack
@@ -15,7 +16,7 @@ from warren.components.clouds.dns import Naming, NamingArgs, PrimaryFollowing, o
 from warren.components.guards import Owner, Protection, guard_component
 from warren.components.links import LinkCertificates, LinkCertificatesArgs
 from warren.components.rabbitmq.certificates import CertificateAuthority, CertificateAuthorityArgs
-from warren.components.rabbitmq_cluster import RabbitMQCluster
+from warren.components.rabbitmq_cluster import EstateRegion, RabbitMQCluster
 from warren.components.regions.deferred import DeferredOutputs
 from warren.components.regions.document_size import refuse_large
 from warren.components.regions.estate_settings import (
@@ -25,14 +26,16 @@ from warren.components.regions.estate_settings import (
     Secrets,
     parse_estate_arguments,
 )
+from warren.components.regions.failover import Failover
 from warren.components.regions.peer import describe_peer
-from warren.components.regions.region import Member, build_region_cloud
+from warren.components.regions.region import RegionParts, build_region_cloud
 from warren.components.regions.running_context import build_context
 from warren.components.regions.stack import Stack, encode_public_outputs
 from warren.components.settings.keywords.providers import find_provider_outputs
 from warren.components.settings.keywords.validation import refuse_arguments
 from warren.components.settings.load import complete_settings
 from warren.components.settings.models.arguments import EstateArguments
+from warren.components.settings.rules.primary_links import can_follow_primary
 from warren.components.settings.validation.model import Model
 from warren.components.settings.values import duration_seconds
 from warren.components.shared.context import MAX_COMMON_NAME_LENGTH, shorten_name
@@ -210,7 +213,7 @@ class Estate(pulumi.ComponentResource):
                 later.resolve(stack.name_servers, self.naming.name_servers)
             copy = self._build_public_outputs()
             if self._declared_by:
-                peers = {name: region.peer for name, region in self.regions.items()}
+                peers = {name: region.as_peer for name, region in self.regions.items()}
                 copy = replace(copy, client=stack.build_client_outputs(peers))
             later.resolve(stack.outputs_copy, encode_public_outputs(copy))
         self._add_protection(certificates)
@@ -227,10 +230,10 @@ class Estate(pulumi.ComponentResource):
             for name, spec in self._stack.settings.regions.items()
         }
         for name, peer in peers.items():
-            clusters[name] = cluster = RabbitMQCluster(
+            clusters[name] = cluster = EstateRegion(
                 context.resource_name(name),
-                opts=pulumi.ResourceOptions(parent=self),
-                _member=Member(name, self._stack, clouds[name], peers),
+                RegionParts(name, self._stack, clouds[name], peers),
+                pulumi.ResourceOptions(parent=self),
             )
             later.resolve(peer.endpoint.host, cluster.broker.host)
             later.resolve(peer.hosts, cluster.broker.hosts)
@@ -304,6 +307,26 @@ class Estate(pulumi.ComponentResource):
         pages = {name: self.regions[name].primary_endpoint for name in dr.candidates}
         return PrimaryFollowing(dr.primary, pages, self.authority.certificate)
 
+    @functools.cached_property
+    def failover(self) -> Failover:
+        """The estate's primary, whichever region that is, as the source or the target of a link.
+
+        Raises:
+            ArgumentError: the estate has no standby with replicated queues.
+        """
+        settings = self._args.settings
+        if not can_follow_primary(settings):
+            text = (
+                "has no primary for a link to follow; write shape: active-passive with replicate: queues, "
+                "or give the link one of the estate's regions"
+            )
+            refuse_arguments("Estate", self.pulumi_resource_name, [("dr", text)])
+        dr = settings.dr
+        exclude: Any = dr.exclude
+        roles = Failover(primary=dr.primary, standby=dr.standby, exclude=exclude)
+        roles.clusters.update({name: self.regions[name] for name in dr.candidates})
+        return roles
+
     def exports(self) -> dict[str, pulumi.Input[Any]]:
         """Returns the outputs to export, by their names; all passwords are secret.
 
@@ -316,7 +339,7 @@ class Estate(pulumi.ComponentResource):
 
     def outputs(self) -> StackOutputs[pulumi.Input[str]]:
         """Returns the stack's outputs, which `warren status` and clients use."""
-        peers = {name: region.peer for name, region in self.regions.items()}
+        peers = {name: region.as_peer for name, region in self.regions.items()}
         return replace(
             self._build_public_outputs(),
             users=self.users.shared,

@@ -19,6 +19,7 @@ from warren.components.clouds.gcp.provider import PACKAGE
 from warren.components.clouds.gcp.storage_class import StorageClass
 from warren.components.dns import DnsBase
 from warren.components.rabbitmq_cluster import RabbitMQCluster
+from warren.components.regions.failover import Failover
 from warren.components.settings.models.arguments import derive_dns_arguments
 from warren.components.settings.models.clouds.gcp import GcpNaming
 from warren.components.settings.validation.model import Model
@@ -51,7 +52,8 @@ class Dns(DnsBase):
         self,
         name: str,
         *,
-        clusters: Sequence[RabbitMQCluster],
+        clusters: Sequence[RabbitMQCluster] = (),
+        failover: Failover | None = None,
         opts: pulumi.ResourceOptions | None = None,
         **arguments: Unpack[GcpDnsKeywords],
     ) -> None:
@@ -59,12 +61,18 @@ class Dns(DnsBase):
 
         Args:
             clusters: clusters with the same `domain`, the preferred one first.
+            failover: lets the global name follow the primary. Its members get their records without being in
+                `clusters`.
         """
         # Cloud DNS has no shorter interval for external addresses.
         check = cast("object", arguments.get("health_check") or {})
         check = {"interval": 30, **check} if isinstance(check, Mapping) else check
         self._create(
-            name, clusters, {**arguments, "health_check": check}, opts, project=_look_up_project
+            name,
+            (clusters, failover),
+            {**arguments, "health_check": check},
+            opts,
+            project=_look_up_project,
         )
 
 

@@ -27,7 +27,8 @@ if TYPE_CHECKING:
 class Monitoring(pulumi.ComponentResource):
     """Alert rules, scrape targets, dashboards and receivers, in the cluster's namespace.
 
-    Create it after the cluster's vhosts and links: the rules alert on a queue or link that is missing.
+    Create it after the cluster's vhosts and links: the rules alert on a queue or link that is missing. A
+    member of a `Failover` also gets the alerts of the replication and the roles.
 
         team = {"name": "team", "kind": "slack", "channel": "#rabbitmq"}
         secrets = {"team": config.require_secret("slackUrl")}
@@ -69,7 +70,11 @@ class Monitoring(pulumi.ComponentResource):
         refuse_provider_outputs("Monitoring", name, opts)
         refuse_arguments("Monitoring", name, _validate_cluster(cluster))
         region, own = cluster.region, cluster.settings
-        others = {**describe_clusters(own.regions), "tls": own.tls, "monitoring": {"kind": "own"}}
+        others = {
+            **describe_clusters({region: own.regions[region]}),
+            "tls": own.tls.model_copy(update={"link_generations": {}}),
+            "monitoring": {"kind": "own"},
+        }
         parser = StackArguments("Monitoring", name, self.ARGUMENTS, places, others, ("monitoring",))
         monitoring = parser.parse(arguments).monitoring
         needed = dict.fromkeys(monitoring.secrets, "this receiver needs a secret")
@@ -80,12 +85,14 @@ class Monitoring(pulumi.ComponentResource):
         chosen = additions.vhosts.keys() if vhosts is None else {vhost.vhost for vhost in vhosts}
         declared = {key: vhost for key, vhost in sorted(additions.vhosts.items()) if key in chosen}
         topology = own.topology.model_copy(update={"vhosts": declared})
-        watched = additions.links if links is None else [link.watched for link in links]
+        added = (
+            additions.links if links is None else [one for link in links for one in link.watched]
+        )
         args = build_monitoring_args(
             region,
             cluster.context,
             own.model_copy(update={"monitoring": monitoring, "topology": topology}),
-            sorted(watched, key=lambda link: link.name),
+            sorted([*cluster.watched_links, *added], key=lambda link: link.name),
             cluster.cloud,
             cluster.authority,
             {key: pulumi.Output.secret(value) for key, value in (receiver_secrets or {}).items()},

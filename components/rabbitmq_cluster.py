@@ -4,19 +4,27 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any, ClassVar, Unpack
+from typing import TYPE_CHECKING, Any, ClassVar, Unpack, cast
 
 import pulumi
 
 from warren.components.clouds.existing.given import GivenCluster, name_missing_context
 from warren.components.guards import Owner, guard_component
+from warren.components.guards.lost_regions import replace_lost_provider
+from warren.components.links import LinkCertificates, LinkCertificatesArgs
 from warren.components.rabbitmq.certificates import CertificateAuthority
 from warren.components.rabbitmq.certificates.authority import (
     build_authority_args,
     validate_authority,
 )
-from warren.components.rabbitmq.cluster_reference import ClusterFacts, ClusterReference, Failover
-from warren.components.regions.region import Member, RegionComponent
+from warren.components.rabbitmq.cluster_reference import (
+    ClusterFacts,
+    ClusterReference,
+    FailoverKind,
+)
+from warren.components.regions.failover import Failover
+from warren.components.regions.member import Member, describe_peer_record
+from warren.components.regions.region import RegionComponent, RegionParts
 from warren.components.regions.running_context import build_context
 from warren.components.regions.stack import Stack, encode_public_outputs
 from warren.components.regions.vhosts_and_links import Additions
@@ -59,6 +67,7 @@ class RabbitMQCluster(RegionComponent):
         namespace: the brokers' namespace.
         passwords: the passwords of the users `admin` and `monitoring`, for the management API; secret.
         reference: what another stack needs to add a vhost. It has no secret.
+        peer: what another stack needs to add a standby: an entry of `Failover`'s `peers`. It has no secret.
 
     Raises:
         ArgumentError: the arguments are wrong; nothing is registered.
@@ -75,15 +84,17 @@ class RabbitMQCluster(RegionComponent):
     namespace: pulumi.Output[str]
     passwords: pulumi.Output[Mapping[str, str]]
     reference: pulumi.Output[Mapping[str, str]]
+    peer: pulumi.Output[Mapping[str, Any]]
+    failover: Failover | None = None
 
     def __init__(
         self,
         name: str,
         *,
         authority: CertificateAuthority | None = None,
+        failover: Failover | None = None,
         logins: Mapping[str, pulumi.Input[str]] | None = None,
         opts: pulumi.ResourceOptions | None = None,
-        _member: Member | None = None,
         **arguments: Unpack[RabbitMQClusterKeywords],
     ) -> None:
         """Creates the cluster.
@@ -91,35 +102,55 @@ class RabbitMQCluster(RegionComponent):
         Args:
             name: also the first label of its host name, and its region in metrics. Those keep their first
                 name if you rename the component with an alias.
-            authority: the CA of its certificates; one of its own by default. Linked clusters need the same.
+            authority: the CA of its certificates; one of its own by default. Linked clusters need the same,
+                and so do the members of a `Failover`.
+            failover: makes it a primary, a standby or a witness, as the roles say of its name.
             logins: the secrets of `authentication`, by their keys in rabbitmq.conf.
         """
-        if _member is not None:
-            # An estate has validated and guards its regions. They keep the type that their URNs have.
-            super().__init__(REGION, name, None, opts)
-            self._create_region(_member)
-            return
+        self.failover = failover
+        try:
+            self._create(name, authority, logins or {}, opts, arguments)
+        except Exception as error:
+            if isinstance(failover, Failover):
+                failover.abandon(error)
+            raise
+
+    def _create(
+        self,
+        name: str,
+        authority: CertificateAuthority | None,
+        logins: Mapping[str, pulumi.Input[str]],
+        opts: pulumi.ResourceOptions | None,
+        arguments: Mapping[str, Any],
+    ) -> None:
         self._identity = identity = claim_identity(CLUSTER, name, opts, (NAMESPACE, ""))
         region = identity.name
         parser = replace(_describe_arguments(region), name=name)
-        parser.refuse(_validate_shape(arguments, authority))
-        settings = parser.parse(
-            {key: value for key, value in arguments.items() if value is not None}
-        )
-        spec = settings.regions[region]
-        assert isinstance(spec, ExistingRegion)  # noqa: S101 - by `_describe_arguments`
-        needed = dict.fromkeys(settings.login_secrets, "authentication.secrets lists it")
-        parser.refuse(validate_secret_names("logins", logins or {}, needed))
+        parser.refuse(_validate_shape(arguments, authority, self.failover))
+        own = parser.parse({key: value for key, value in arguments.items() if value is not None})
+        needed = dict.fromkeys(own.login_secrets, "authentication.secrets lists it")
+        parser.refuse(validate_secret_names("logins", logins, needed))
         provider = find_provider_in_options(opts, "kubernetes")
-        parser.refuse(claim_namespace(name, settings.namespace, provider))
-        context = build_context(settings)
-        owner, opts = Owner("RabbitMQCluster", name, authority), identity.extend_options(opts)
+        parser.refuse(claim_namespace(name, own.namespace, provider))
+        member = self.failover and Member(self.failover, parser, identity, own, authority, opts)
+        settings, context = (
+            (member.settings, member.context) if member else (own, build_context(own))
+        )
+        owner = Owner("RabbitMQCluster", name, authority, member and member.membership)
+        opts = identity.extend_options(member.options if member else opts)
         with guard_component(owner, context, settings, opts) as guarded:
             super().__init__(CLUSTER, name, None, guarded)
-            stack = self._create_own_stack(region, context, settings, authority, logins or {})
-            self._create_region(Member(region, stack, GivenCluster(spec, provider), peers={}))
-        for text in list_warnings(settings):
+            stack = self._create_own_stack(region, context, settings, authority, logins)
+            if region in settings.dr.lost:
+                provider = replace_lost_provider(region, provider, self)
+            cloud = GivenCluster(cast("ExistingRegion", settings.regions[region]), provider)
+            self._create_region(
+                RegionParts(region, stack, cloud, member.describe_peers() if member else {}), member
+            )
+        for text in list_warnings(own):
             pulumi.log.warn(text.removeprefix(f"regions.{region}.").removeprefix("broker."), self)
+        if member:
+            member.complete(self)
 
     def _create_own_stack(
         self,
@@ -129,7 +160,7 @@ class RabbitMQCluster(RegionComponent):
         authority: CertificateAuthority | None,
         logins: Mapping[str, pulumi.Input[str]],
     ) -> Stack:
-        """Creates what the regions of an estate share: the CA and the users."""
+        """Creates what the regions of an estate share: the CA, the users and the links' certificates."""
         child = pulumi.ResourceOptions(parent=self)
         if authority is None:
             own = build_authority_args(
@@ -138,26 +169,33 @@ class RabbitMQCluster(RegionComponent):
             authority = CertificateAuthority(f"{region}-ca", own, child)
         generations = settings.topology.password_generations
         users = Users(f"{region}-users", UsersArgs({}, [region], generations=generations), child)
+        certificates = None
+        if links := [link for link in settings.links if link.to == region]:
+            args = LinkCertificatesArgs(links, authority, settings.tls)
+            certificates = LinkCertificates(f"{region}-links", args, child)
         secrets = {key: pulumi.Output.secret(value) for key, value in logins.items()}
-        return Stack(context, settings, authority, users, logins=secrets)
+        return Stack(
+            context, settings, authority, users, certificates, logins=secrets, has_topology=False
+        )
 
-    def _create_region(self, member: Member) -> None:
-        region, stack, settings = member.region, member.stack, member.stack.settings
+    def _create_region(self, parts: RegionParts, member: Member | None = None) -> None:
+        region, stack, settings = parts.region, parts.stack, parts.stack.settings
         spec = settings.regions[region]
-        self._create_namespace(region, stack.context, spec, settings.mesh, member.cloud)
-        self._create_brokers(stack, member.peers)
-        peers = {**member.peers, region: self.peer}
-        if stack.outputs_copy is None:
-            outputs = stack.build_public_outputs(
-                {region: self.outputs("primary")}, "RabbitMQCluster"
-            )
-            outputs = replace(outputs, client=stack.build_client_outputs(peers))
-            stack = replace(stack, outputs_copy=encode_public_outputs(outputs))
-        self._create_services(stack, peers)
+        self._create_namespace(region, stack.context, spec, settings.mesh, parts.cloud)
+        self._create_brokers(stack, parts.peers)
+        peers = {**parts.peers, region: self.as_peer}
         client = stack.build_client_outputs(peers)
-        has_no_name = settings.domain == DEFAULT_DOMAIN and client.global_ca is None
-        if has_no_name and not self.is_in_estate:
-            client = replace(client, global_=self.endpoint)
+        if not self.is_in_estate:
+            if settings.domain == DEFAULT_DOMAIN and client.global_ca is None:
+                client = replace(client, global_=peers[settings.dr.primary].endpoint)
+            own = self.outputs(settings.dr.role(region))
+            outputs = stack.build_public_outputs(
+                member.describe_outputs(own) if member else {region: own},
+                "Failover" if member else "RabbitMQCluster",
+            )
+            copy = encode_public_outputs(replace(outputs, client=client))
+            stack = replace(stack, outputs_copy=copy)
+        self._create_services(stack, peers)
         self._publish_outputs(stack, client)
 
     def _publish_outputs(self, stack: Stack, client: ClientOutputs[pulumi.Input[str]]) -> None:
@@ -169,9 +207,11 @@ class RabbitMQCluster(RegionComponent):
         self.uri = pulumi.Output.from_input(self.outputs("active").amqps)
         self.namespace = pulumi.Output.from_input(context.namespace)
         self.passwords = pulumi.Output.secret(stack.users.operators[self.region])
-        self.facts = ClusterFacts(
-            context, self.region, _name_failover(settings, self.region), self._spec.broker
-        )
+        self.peer = describe_peer_record(self, self.failover is not None)
+        self.watched_links = stack.watched_links
+        kind = _name_failover(settings, self.region)
+        candidates = settings.dr.candidates if kind == "replicated" else ()
+        self.facts = ClusterFacts(context, self.region, kind, self._spec.broker, candidates)
         entries: dict[str, pulumi.Input[str]] = {
             "cluster": self.facts.encode(),
             "ca": self.ca,
@@ -184,7 +224,7 @@ class RabbitMQCluster(RegionComponent):
             entries["agent_config"] = self.agent.configuration.metadata.apply(read_uid)
         self.reference = pulumi.Output.from_input(entries)
         self.as_reference = ClusterReference(self.region, entries, provider=self.cloud.provider)
-        self.as_reference.resource = self
+        self.as_reference.resource, self.as_reference.options = self, self.added_options
         # The encoded facts are unknown while an Output among the brokers' settings is.
         self.as_reference.facts = pulumi.Output.from_input(self.facts)
         self.additions = Additions()
@@ -200,6 +240,14 @@ class RabbitMQCluster(RegionComponent):
     @property
     def is_in_estate(self) -> bool:
         return self.pulumi_resource_type == REGION
+
+
+class EstateRegion(RabbitMQCluster):
+    """A region of an estate, which has validated and guards it. It keeps the type that its URNs have."""
+
+    def __init__(self, name: str, parts: RegionParts, opts: pulumi.ResourceOptions) -> None:
+        RegionComponent.__init__(self, REGION, name, None, opts)
+        self._create_region(parts)
 
 
 def _describe_arguments(name: str) -> StackArguments:
@@ -229,7 +277,9 @@ def _describe_arguments(name: str) -> StackArguments:
     )
 
 
-def _validate_shape(arguments: Mapping[str, Any], authority: object) -> Iterator[Finding]:
+def _validate_shape(
+    arguments: Mapping[str, Any], authority: object, failover: object
+) -> Iterator[Finding]:
     service = arguments.get("service")
     if (
         "allowed_sources" in arguments
@@ -241,9 +291,11 @@ def _validate_shape(arguments: Mapping[str, Any], authority: object) -> Iterator
             "is also an argument of its own; write the ranges once",
         )
     yield from validate_authority(authority)
+    if not isinstance(failover, Failover | None):
+        yield "failover", 'should be a Failover, such as Failover(primary="east", standby=["west"])'
 
 
-def _name_failover(settings: Settings, region: str) -> Failover:
+def _name_failover(settings: Settings, region: str) -> FailoverKind:
     if region not in fenced_regions(settings.dr):
         return "none"
     return "replicated" if settings.dr.replicates_queues else "copied"

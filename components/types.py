@@ -60,6 +60,22 @@ class RabbitMQClusterKeywords(TypedDict, total=False):
     liveness_probe: bool
 
 
+class FailoverKeywords(TypedDict, total=False):
+    """Arguments of `Failover`."""
+
+    primary: Required[str]
+    standby: Sequence[str]
+    lost: Sequence[str]
+    epoch: int
+    exclude: Sequence[ExclusionArgs]
+    ordered: Sequence[OrderedQueuesArgs]
+    synchronous: SynchronousArgs | None
+    without_quorum: Literal["closed", "open"]
+    automatic: AutomaticFailoverArgs | None
+    link_generations: Mapping[str, int]
+    peers: Mapping[str, PeerRecordArgs]
+
+
 class VirtualHostKeywords(TypedDict, total=False):
     """Arguments of `VirtualHost`."""
 
@@ -1088,6 +1104,22 @@ class OwnCertificateArgs(TypedDict, total=False):
     issuer: IssuerArgs | None
     names: Sequence[str]
     ca: str | None
+
+
+class PeerRecordArgs(TypedDict, total=False):
+    """A member in another stack, as that cluster's output `peer` describes it. It has no secret."""
+
+    host: Required[str]
+    cluster_name: Required[str]
+    port: int
+    primary_port: int
+    egress: Sequence[str]
+    replicas: int
+    domain: str | None
+    namespace: str | None
+    ca_digest: str | None
+    primary: str | None
+    epoch: int
 
 
 class PermissionArgs(TypedDict, total=False):

@@ -15,6 +15,7 @@ from warren.components.links import LinkContext, build_link_definitions
 from warren.components.rabbitmq.broker.names import BrokerNames
 from warren.components.rabbitmq.cluster_reference import ClusterFacts, ClusterReference
 from warren.components.rabbitmq_cluster import RabbitMQCluster
+from warren.components.regions.failover import Failover
 from warren.components.settings.keywords.as_stack_file import StackArguments, describe_clusters
 from warren.components.settings.keywords.validation import (
     build_argument_error,
@@ -23,6 +24,7 @@ from warren.components.settings.keywords.validation import (
 from warren.components.settings.models.arguments import VirtualHostArguments
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.clouds.existing import ExistingRegion
+from warren.components.settings.models.dr import Dr, list_exclusions
 from warren.components.settings.models.links import LinkBase
 from warren.components.settings.models.region import RegionBase
 from warren.components.settings.models.topology.topology import Topology, topology_in_region
@@ -84,8 +86,8 @@ class VirtualHost(pulumi.ComponentResource):
         """Creates the vhost in each cluster.
 
         Args:
-            clusters: clusters of this program, or references to those of another stack. Of an estate, name
-                all regions that can become primary.
+            clusters: clusters of this program, or references to those of another stack. Name all that
+                can become primary, except for a `Failover`'s `peers`.
             passwords: your own passwords, by user; the others are generated. A user with `password: hashed`
                 has its hash here.
         """
@@ -97,7 +99,11 @@ class VirtualHost(pulumi.ComponentResource):
         arguments = _mark_given_passwords(arguments, passwords or {})
         self.topology, checked = self._parse(parser, arguments)
         self.links: dict[str, LinkBase] = {}
-        parser.refuse([*self._validate_users(passwords or {}), *self._find_conflicts()])
+        self.roles: Dr | None = None  # those that its links were validated with
+        self._elsewhere = sorted(self._list_omitted(in_peers=True))
+        parser.refuse(
+            [*self._validate_users(passwords or {}), *self._find_conflicts(), *self._find_omitted()]
+        )
         # A deployed vhost serves its other users, so it only gets a warning.
         parser.refuse(() if identity.urns else find_idle_producers(self.topology))
         passwords = check_passwords(
@@ -119,6 +125,7 @@ class VirtualHost(pulumi.ComponentResource):
             key: self._add_to_cluster(f"{identity.name}-{key}", cluster, checked, forced=forced)
             for key, cluster in self.clusters.items()
         }
+        self._warn_of_omitted_regions()
         for text in list_topology_warnings(self.topology):
             pulumi.log.warn(text.removeprefix(f"topology.vhosts.{self.vhost}."), self)
         self.name = pulumi.Output.from_input(self.vhost)
@@ -195,6 +202,13 @@ class VirtualHost(pulumi.ComponentResource):
         }
         yield from validate_secret_names("passwords", passwords, needed)
         for key, user in users.items():
+            if self._elsewhere and key not in needed:
+                yield (
+                    ("passwords", key),
+                    f"missing; the stack of {self._elsewhere[0]} would generate another password, and the "
+                    "primary's overwrites the standby's. Pass the same secret in all stacks; for a running "
+                    "vhost, the one that `credentials` returns",
+                )
             if user.is_operator:
                 yield (
                     ("users", key, "role"),
@@ -203,6 +217,39 @@ class VirtualHost(pulumi.ComponentResource):
                         "application, or use the cluster's own admin and monitoring"
                     ),
                 )
+
+    def _list_omitted(self, *, in_peers: bool) -> Iterator[str]:
+        """Yields the members that can become primary for one of its clusters, and are not among them."""
+        failovers = (getattr(cluster, "failover", None) for cluster in self.clusters.values())
+        for failover in dict.fromkeys(one for one in failovers if isinstance(one, Failover)):
+            dr = failover.dr
+            is_replicated = list_exclusions(dr, Topology()).get(self.vhost, []) is not None
+            if is_replicated and self.clusters.keys() & {*dr.candidates}:
+                others = (name for name in dr.candidates if name not in self.clusters)
+                yield from (name for name in others if (name in failover.peers) == in_peers)
+
+    def _find_omitted(self) -> Iterator[Finding]:
+        for name in self._list_omitted(in_peers=False):
+            yield (
+                "clusters",
+                f"lacks {name}, which can become primary, so no update could change the vhost after a "
+                f"failover; add {name}, or exclude the vhost in the Failover",
+            )
+
+    def _warn_of_omitted_regions(self) -> None:
+        """Warns of an estate's standby, which gets the vhost from the primary alone."""
+
+        def warn(facts: Sequence[ClusterFacts]) -> None:
+            omitted = {name for one in facts for name in one.candidates}
+            if omitted := omitted - {one.region for one in facts}:
+                pulumi.log.warn(
+                    f"clusters lacks {' and '.join(sorted(omitted))}, which can become primary, so no update "
+                    "could change the vhost after a failover; add it",
+                    self,
+                )
+
+        others = (one for one in self.clusters.values() if getattr(one, "failover", None) is None)
+        pulumi.Output.all(*(_refer_to(cluster).facts for cluster in others)).apply(warn)
 
     def _find_conflicts(self) -> Iterator[Finding]:
         """Reports what this program has declared in a cluster already. The Job finds that of others."""
@@ -232,7 +279,10 @@ class VirtualHost(pulumi.ComponentResource):
                 cluster=reference,
                 document=known.apply(lambda values: _build_document(topology, *values[:3])),
                 agent_configuration=build_agent_configuration(reference.name, topology, []),
-                always={"operators": BUILT_IN_USERS},
+                always={
+                    "operators": BUILT_IN_USERS,
+                    **({"regional": True} if self._elsewhere else {}),
+                },
                 on_removal={
                     "fetched": {"vhost": self.vhost, "pattern": "^federation: "},
                     "force_destroy": [self.vhost] if forced else [],

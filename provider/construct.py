@@ -16,7 +16,7 @@ from pydantic.alias_generators import to_snake
 from provider.estate import Estate
 from provider.inputs import resolve_inputs
 from provider.public_classes import CLASSES, import_component, name_type_token
-from warren.components import ClusterReference
+from warren.components import ClusterReference, Failover
 from warren.components.settings import SettingsError
 
 _NAMES = {name_type_token(name): name for name in CLASSES}
@@ -70,12 +70,26 @@ class ComponentProvider(Provider):
             # Other languages construct in any order, so "all so far" would differ from run to run.
             arguments = {"vhosts": [], "links": [], **arguments}
         try:
+            if "failover" in arguments:
+                arguments["failover"] = _build_failover(name, class_name, given["failover"])
             kind = Estate if class_name == "Estate" else import_component(class_name)
             component: pulumi.Resource = kind(name, opts=opts, **arguments)
         except SettingsError as error:
             raise pulumi.RunError(str(error)) from None
         self._constructed[str(await component.urn.future())] = component
         return component
+
+
+def _build_failover(name: str, class_name: str, given: Mapping[str, Any]) -> Failover:
+    """Other languages construct each component by itself, so a member can't wait for the others."""
+    failover = Failover(**given)
+    own = name if class_name == "RabbitMQCluster" else None
+    if unknown := [member for member in failover.missing if member != own]:
+        raise pulumi.RunError(
+            f"{class_name}({name!r}): failover.peers lacks {' and '.join(unknown)}. Add each member's output "
+            "`peer` there, as plain values: see docs/components.md#other-languages."
+        )
+    return failover
 
 
 def _refer_to_cluster(vhost: str, name: str, given: Mapping[str, Any]) -> ClusterReference:

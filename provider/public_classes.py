@@ -19,9 +19,12 @@ CLASSES = (
 )
 """As programs write them, after `from warren.components import ...`."""
 
+VALUES = ("Failover",)
+"""The public classes that are no resources. Other languages pass their arguments as an object."""
+
 
 def import_component(name: str) -> Any:
-    """Returns a class of `CLASSES`."""
+    """Returns a class of `CLASSES` or `VALUES`."""
     module, _, own = f"warren.components.{name}".rpartition(".")
     return getattr(import_module(module), own)
 

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
-import traceback
-from collections.abc import Collection, Generator, Iterator, Sequence
+import re
+from collections.abc import Collection, Generator, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Literal
+from typing import Any, Literal
 
 import pulumi
 
@@ -17,19 +17,25 @@ from warren.components.guards.access_entries import ACCESS_TYPES, correct_aliase
 from warren.components.guards.authority import find_authority_change, find_given_authority_change
 from warren.components.guards.lease import find_lease_losses, list_rekeyed_regions
 from warren.components.guards.losses import Loss, find_losses
-from warren.components.guards.lost_regions import LostRegions, is_postponed
+from warren.components.guards.lost_regions import LostRegions, is_postponed, is_stand_in
+from warren.components.guards.members import (
+    Membership,
+    find_joining_losses,
+    find_leaving_losses,
+    validate_first_role,
+)
 from warren.components.guards.other_cluster import refuse_other_cluster
 from warren.components.guards.protection import allow_renewals, safeguard_additions
-from warren.components.guards.rollout import Rollout, order_restarts
+from warren.components.guards.rollout import SharedRollout, order_restarts
 from warren.components.guards.unclaimed import check_unclaimed, list_unclaimed, select_own_resources
 from warren.components.guards.untested_series import find_untested_series
 from warren.components.rabbitmq.certificates import CertificateAuthority
-from warren.components.settings import Settings, SettingsError
+from warren.components.settings import Settings
 from warren.components.settings.load import complete_settings
 from warren.components.settings.models.fence import fenced_regions
 from warren.components.shared.context import Context
 from warren.components.shared.kubernetes.workload import INSTANCE
-from warren.components.state.claims import RefusedError, get_claims
+from warren.components.state.claims import RefusedError, explain_error, get_claims
 from warren.components.state.deployed import (
     DeployedState,
     read_deployed_definitions,
@@ -41,6 +47,7 @@ from warren.components.state.resources import (
     ESTATE,
     NAMESPACE,
     PROVIDER,
+    STATEFUL_SET,
     DeployedResources,
     PlannedResource,
     ResourceKey,
@@ -116,11 +123,13 @@ class Owner:
         kind: its class, as programs name it.
         name: its name.
         authority: the CA that the caller has given it.
+        member: its place in a `Failover`, if it has one.
     """
 
     kind: Literal["Estate", "RabbitMQCluster"]
     name: str
     authority: CertificateAuthority | None = None
+    member: Membership | None = None
 
 
 @contextlib.contextmanager
@@ -150,10 +159,7 @@ def _guard(
         yield pulumi.ResourceOptions(transformations=[guard.record_and_hold_resource])
         guard.check(live_role)
     except Exception as error:
-        # The SDK reports the error of the waiting resources, without the place where it was raised.
-        is_explained = isinstance(error, SettingsError | pulumi.RunError)
-        reported = error if is_explained else pulumi.RunError(traceback.format_exc())
-        guard.passed.set_exception(reported)
+        guard.passed.set_exception(explain_error(error))
         if isinstance(error, RefusedError):
             claims.refusal = error
         raise
@@ -191,7 +197,9 @@ class _Guard:
         self._roots: set[str] = set()
         self._deployed: DeployedResources = {}
         self.passed: asyncio.Future[Sequence[pulumi.Resource]] = asyncio.Future()
-        self._rollout = Rollout(settings, self.passed, context.prefix)
+        self._member = owner.member if owner else None
+        self._shared = self._member.shared if self._member else SharedRollout(self.passed)
+        self._rollout = self._shared.join(settings, context.prefix)
 
     def record_and_hold_resource(
         self, args: pulumi.ResourceTransformationArgs
@@ -241,12 +249,14 @@ class _Guard:
         below = own.select_below(self._roots).items()
         self._deployed = {
             **self._deployed,
-            **{key: outputs for key, outputs in below if not is_postponed(outputs)},
+            **{key: one for key, one in below if not (is_postponed(one) or is_stand_in(key))},
         }
 
     async def _wait_until_passed(self) -> Sequence[pulumi.Resource]:
         await self.passed
-        loss = await find_given_authority_change(self._select_reachable(), self.authority)
+        loss = await find_given_authority_change(
+            self._select_reachable(self._deployed), self.authority
+        )
         if loss is not None:
             self._refuse_unaccepted([loss], self._accepted)
             pulumi.log.warn(loss.text)
@@ -255,17 +265,22 @@ class _Guard:
     def check(self, live_role: tuple[int, str] | None) -> None:
         """Refuses the update, or warns of what it does and orders its restarts."""
         settings = self._settings
-        documents = list(read_deployed_definitions(self._deployed))
+        shared = self._shared
+        shared.deployed |= self._deployed
+        shared.planned |= self._planned
+        documents = list(read_deployed_definitions(shared.deployed))
+        own = list(read_deployed_definitions(self._deployed))
         has_primary = fenced_regions(settings.dr) and settings.dr.shape != "active-active"
         role = definitions.read_deployed_role(documents) if has_primary else None
         errors = [
             *self._validate_lost(),
             *(definitions.validate_epoch(role, settings.dr) if role else ()),
+            *(validate_first_role(self._member, own, settings.dr) if self._member else ()),
         ]
         if errors:
-            raise RefusedError("\n".join([*errors, "Nothing was changed."]))
-        reachable = self._select_reachable()
-        rekeyed = list_rekeyed_regions(self._deployed, settings)
+            raise RefusedError(self._name_arguments("\n".join([*errors, "Nothing was changed."])))
+        reachable = self._select_reachable(self._deployed)
+        rekeyed = list_rekeyed_regions(shared.deployed, settings)
         primary = self._choose_primary(live_role or role)
         losses = [
             *find_lease_losses(
@@ -274,7 +289,7 @@ class _Guard:
             *find_losses(reachable, self._planned, self._context.stack),
             *find_authority_change(reachable, self._planned, self.authority, self._state),
             *find_untested_series(self._deployed, settings, self._context),
-            *definitions.find_removed_vhosts(list(read_deployed_definitions(reachable)), settings),
+            *self._find_definition_losses(list(read_deployed_definitions(reachable))),
         ]
         self._refuse_unaccepted(losses, self._accepted)
         needed = {loss.name for loss in losses}
@@ -286,33 +301,60 @@ class _Guard:
         for text in (
             *(loss.text for loss in losses),
             *(
-                definitions.describe_promotion(role, live_role, settings.dr, reachable)
-                if role
-                else ()
-            ),
-            *(
                 describe_unneeded(name)
                 for name in settings.accept_loss
                 if name not in needed | unclaimed
             ),
         ):
-            pulumi.log.warn(text)
+            pulumi.log.warn(self._name_arguments(text))
         instances = {
             self._context.resource_name(region): self._context.cluster_name(region)
             for region in settings.dr.lost
         }
         self._lost.keep_removed(self._deployed, self._planned, instances)
+        if self._member is None or self._member.is_last:
+            self._order_restarts(documents, role, live_role)
+
+    def _order_restarts(
+        self,
+        documents: Sequence[Mapping[str, Any]],
+        role: tuple[int, str] | None,
+        live_role: tuple[int, str] | None,
+    ) -> None:
+        """Gives all regions their turns, and says what a promotion does."""
+        settings, shared = self._settings, self._shared
+        if role is not None:
+            reachable = self._select_reachable(shared.deployed)
+            for text in definitions.describe_promotion(role, live_role, settings.dr, reachable):
+                pulumi.log.warn(self._name_arguments(text))
+        primary = self._choose_primary(live_role or role)
+        rekeyed = list_rekeyed_regions(shared.deployed, settings)
         epoch = live_role[0] if live_role else definitions.read_deployed_epoch(documents)
         promotes = epoch is not None and settings.dr.epoch > epoch
         self._rollout.schedule(
             order_restarts(
                 settings.dr, settings.regions, primary, promotes=promotes, rekeyed=rekeyed
             ),
-            self._deployed,
-            self._planned,
+            shared.deployed,
+            shared.planned,
             self._state.select_unchanged().select_below(self._roots),
             primary if promotes else None,
         )
+
+    def _find_definition_losses(self, documents: Sequence[Mapping[str, Any]]) -> Iterator[Loss]:
+        settings = self._settings
+        if self._member is not None:
+            return find_joining_losses(self._member.region, documents, settings.dr)
+        if self._owner is not None and self._owner.kind == "RabbitMQCluster":
+            return find_leaving_losses(settings.dr.primary, documents)
+        return definitions.find_removed_vhosts(documents, settings)
+
+    def _name_arguments(self, text: str) -> str:
+        """Returns a message with the arguments of a `Failover` in place of the stack file's keys."""
+        if self._member is None:
+            return text
+        text = re.sub(r"(warren:)?(dr|tls(?=\.link_generations))\.", "Failover's ", text)
+        return re.sub("(whole )?stack file", "program", text)
 
     def _choose_primary(self, role: tuple[int, str] | None) -> str:
         """Returns the primary after this update: the declared one only if its epoch is the highest."""
@@ -323,21 +365,22 @@ class _Guard:
         """Yields an error for a lost region that was never deployed: other regions need its addresses,
         which only the state has.
         """
-        created = {key.name for key in self._deployed if key.type in (PROVIDER, NAMESPACE)}
+        types = (PROVIDER, NAMESPACE, STATEFUL_SET)
+        created = {key.name for key in self._deployed if key.type in types}
         for region in sorted(self._lost.providers.keys() - created):
             yield (
                 f"warren:dr.lost: '{region}' was never deployed; remove it from this list, or from the "
                 "whole stack file"
             )
 
-    def _select_reachable(self) -> DeployedResources:
+    def _select_reachable(self, deployed: DeployedResources) -> DeployedResources:
         """Returns the deployed resources outside lost regions. The others are checked when their region
         is back.
         """
         lost = {self._context.cluster_name(region) for region in self._settings.dr.lost}
         return {
             key: outputs
-            for key, outputs in self._deployed.items()
+            for key, outputs in deployed.items()
             if read_property(outputs, "metadata", "labels", INSTANCE) not in lost
         }
 
@@ -348,7 +391,7 @@ class _Guard:
         names = [*self._settings.accept_loss, *(loss.name for loss in refused if loss.name)]
         lines = [
             "This update would lose data or stop brokers. Nothing was changed.",
-            *(f"  - {loss.text}." for loss in refused),
+            *(f"  - {self._name_arguments(loss.text)}." for loss in refused),
             f"Undo the change. {_describe_acceptance(self._context, self._owner).describe(names)}",
         ]
         raise RefusedError("\n".join(lines))

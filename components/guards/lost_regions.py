@@ -4,6 +4,10 @@ Such a region's Kubernetes provider gets a context that does not exist, so it co
 `skip_update_unreachable`, so it reports existing objects as unchanged. It can neither create nor delete one.
 So a new object is registered as a read, which Pulumi replaces by a real one when the region is back; and one
 that the program no longer has stays registered until then.
+
+warren can't change a provider of the caller's, which would wait a minute for the lost cluster in each preview
+and update. So the region's objects move to a stand-in meanwhile. Pulumi replaces nothing for that, since the
+stand-in names no other cluster.
 """
 
 from __future__ import annotations
@@ -11,25 +15,77 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 
 import pulumi
+import pulumi_kubernetes as kubernetes
 
 from warren.components.shared.engine_protocol import LOST_CONTEXT
 from warren.components.shared.kubernetes.workload import INSTANCE
+from warren.components.state.deployed import read_state_once
 from warren.components.state.resources import (
-    NAMESPACE,
     PROVIDER,
     DeployedResources,
     PlannedResource,
     ResourceKey,
+    Urn,
     read_property,
 )
 
 POSTPONED = "warren.dev/postponed"
 """The annotation of an object that is in the state only, since its region was lost when it was declared."""
 
+_STAND_IN = "-while-lost"
+
 
 def is_postponed(outputs: Mapping[str, object]) -> bool:
     """Returns whether a resource of the state stands for an object that was never created."""
     return read_property(outputs, "metadata", "annotations", POSTPONED) == "true"
+
+
+def is_stand_in(key: ResourceKey) -> bool:
+    """Returns whether a resource is the provider that a lost region has in place of the caller's."""
+    return key.type == PROVIDER and key.name.endswith(_STAND_IN)
+
+
+def replace_lost_provider(
+    name: str, given: pulumi.ProviderResource | None, parent: pulumi.Resource
+) -> pulumi.ProviderResource | None:
+    """Returns the provider of a lost region that has the caller's. `name` is the region's in the state."""
+    state = read_state_once()
+    if state is None or state.skips_lost:
+        return given
+    return kubernetes.Provider(
+        f"{name}{_STAND_IN}",
+        kubeconfig="{}",
+        context=LOST_CONTEXT,
+        skip_update_unreachable=True,
+        opts=pulumi.ResourceOptions(parent=parent, protect=False),
+    )
+
+
+def postpone_new_objects(provider: pulumi.ProviderResource | None) -> pulumi.ResourceOptions:
+    """Returns the options of what other components add to a lost region, such as a vhost's Job."""
+    state = read_state_once()
+    if state is None or state.skips_lost:
+        return pulumi.ResourceOptions()
+    urns = (Urn.parse(urn) for urn, outputs in state.outputs.items() if not is_postponed(outputs))
+    existing = {(urn.types[-1], urn.name) for urn in urns}
+
+    def postpone(
+        args: pulumi.ResourceTransformationArgs,
+    ) -> pulumi.ResourceTransformationResult | None:
+        is_new = args.type_.startswith("kubernetes:") and (args.type_, args.name) not in existing
+        return _register_as_read(args, provider) if is_new else None
+
+    return pulumi.ResourceOptions(transformations=[postpone])
+
+
+def _register_as_read(
+    args: pulumi.ResourceTransformationArgs, provider: pulumi.ProviderResource | None
+) -> pulumi.ResourceTransformationResult:
+    metadata = {"name": args.name, "annotations": {POSTPONED: "true"}}
+    # The SDK gives a resource an Output only for the properties that it is registered with.
+    properties = {**dict.fromkeys(args.props), "metadata": metadata}
+    read = pulumi.ResourceOptions(parent=args.opts.parent, provider=provider, id=args.name)
+    return pulumi.ResourceTransformationResult(properties, read)
 
 
 class LostRegions:
@@ -55,31 +111,19 @@ class LostRegions:
             exists: whether the stack has created it.
         """
         if isinstance(args.resource, pulumi.ProviderResource):
-            if args.type_ != PROVIDER or args.name not in self._names:
+            region = args.name.removesuffix(_STAND_IN)
+            if args.type_ != PROVIDER or region not in self._names:
                 return None
-            self.providers[args.name] = args.resource
+            self.providers[region] = args.resource
             skipping = {"context": LOST_CONTEXT, "skip_update_unreachable": "true"}
             return pulumi.ResourceTransformationResult({**args.props, **skipping}, args.opts)
-        if args.type_ == NAMESPACE and args.name in self._names and args.opts.provider is not None:
-            self._add_given_provider(args.name, args.opts.provider)
         if exists or not args.type_.startswith("kubernetes:"):
             return None
         parent = args.opts.parent
         provider = args.opts.provider or (parent and parent.get_provider(args.type_))
         if not any(provider is one for one in self.providers.values()):
             return None
-        metadata = {"name": args.name, "annotations": {POSTPONED: "true"}}
-        read = pulumi.ResourceOptions(parent=parent, provider=provider, id=args.name)
-        return pulumi.ResourceTransformationResult({"metadata": metadata}, read)
-
-    def _add_given_provider(self, region: str, provider: pulumi.ProviderResource) -> None:
-        """Takes note of a provider that the caller has created, and that warren can't change."""
-        if region not in self.providers:
-            self.providers[region] = provider
-            pulumi.log.warn(
-                f"{region} is lost, and has your provider '{provider.pulumi_resource_name}'. Give that "
-                "provider skip_update_unreachable=True until the region is back, or this update fails"
-            )
+        return _register_as_read(args, provider)
 
     def keep_removed(
         self,

@@ -9,7 +9,7 @@ from __future__ import annotations
 import asyncio
 import copy
 from collections.abc import Awaitable, Collection, Mapping, Sequence
-from typing import TYPE_CHECKING, cast
+from typing import TYPE_CHECKING, Any, cast
 
 import pulumi
 
@@ -75,7 +75,7 @@ class Rollout:
     """
 
     def __init__(self, settings: Settings, scheduled: Awaitable[object], prefix: str = "") -> None:
-        self._settings, self._scheduled, self._prefix = settings, scheduled, prefix
+        self.settings, self._scheduled, self._prefix = settings, scheduled, prefix
         self._restarting: dict[ResourceKey, str] = {}
         self._turns: dict[str, asyncio.Future[Sequence[pulumi.Resource]]] = {}
         self._previous: dict[str, str] = {}
@@ -89,7 +89,7 @@ class Rollout:
     ) -> pulumi.ResourceTransformationResult | None:
         """Returns options that make a resource wait for its region's turn; None if it need not wait."""
         region = parent.name.removeprefix(self._prefix)
-        if pulumi.runtime.is_dry_run() or region not in self._settings.regions:
+        if pulumi.runtime.is_dry_run() or region not in self.settings.regions:
             return None
         if key.name.removeprefix(parent.name) in _RESTARTING.get((parent.type, key.type), ()):
             self._restarting[key] = region
@@ -160,11 +160,32 @@ class Rollout:
 
     def _are_small_voters(self, *regions: str) -> bool:
         """Returns whether each of these regions loses its vote while one of its brokers restarts."""
-        dr = self._settings.dr
+        dr = self.settings.dr
         return dr.automatic is not None and all(
-            name in dr.voters and self._settings.regions[name].broker.replicas < MIN_BROKERS
+            name in dr.voters and self.settings.regions[name].broker.replicas < MIN_BROKERS
             for name in regions
         )
+
+
+class SharedRollout:
+    """The resources of all components whose regions restart in turn, as their guards collect them.
+
+    Attributes:
+        scheduled: completes when the last guard has given the regions their turns.
+        rollout: that of the first guard.
+    """
+
+    def __init__(self, scheduled: Awaitable[object]) -> None:
+        self.scheduled = scheduled
+        self.rollout: Rollout | None = None
+        self.deployed: dict[ResourceKey, Mapping[str, Any]] = {}
+        self.planned: dict[ResourceKey, PlannedResource] = {}
+
+    def join(self, settings: Settings, prefix: str) -> Rollout:
+        """Returns the rollout. A later guard's settings know more of the regions' brokers."""
+        self.rollout = self.rollout or Rollout(settings, self.scheduled, prefix)
+        self.rollout.settings = settings
+        return self.rollout
 
 
 async def _wait_for_links(region: str) -> None:

@@ -43,7 +43,7 @@ class Region(RegionComponent):
         cloud = build_cloud(name, context, args.settings, opts)
         self._create_namespace(name, context, args.settings, args.mesh, cloud)
         # Other regions' brokers need only the ranges. The address follows with this region's brokers.
-        self.peer = describe_peer(context.host(name), args.settings, cloud, "", ())
+        self.as_peer = describe_peer(context.host(name), args.settings, cloud, "", ())
 
     def start_brokers(self, args: _Step) -> None:
         self._create_brokers(*args)
@@ -70,7 +70,7 @@ class Joined:
     def brokers(self, name: str) -> _Step:
         """Returns the arguments of `start_brokers`. All regions must exist."""
         del name
-        return self._stack, {key: region.peer for key, region in self._regions.items()}
+        return self._stack, {key: region.as_peer for key, region in self._regions.items()}
 
     def services(self, name: str, name_servers: Any = ()) -> _Step:
         """Returns the arguments of `add_services`. All regions' brokers must have been started."""

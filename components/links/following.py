@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Sequence
 
 from warren.components.links.contract import (
@@ -13,6 +14,10 @@ from warren.components.links.contract import (
 from warren.components.links.objects import define_queue
 from warren.components.settings.models.links.base import PARKING_QUEUE, LinkBase
 from warren.components.settings.rabbitmq.names import build_name_pattern
+from warren.components.shared.json_types import Definition
+
+LINKED_PARAMETER = "warren_linked"
+"""The global parameter that `warren_replication_config.erl` reads."""
 
 _NAMES_PER_PATTERN = 50
 """So many of the longest names stay below the size of a pattern that Erlang compiles."""
@@ -60,6 +65,19 @@ def list_linked_queues(
         ]
         for vhost, queues in names.items()
     }
+
+
+def define_linked_parameter(region: str, link: LinkBase, stack: LinkContext) -> list[Definition]:
+    """Returns what tells the plugin of the queues of a link that is applied alone; nothing if it has none.
+
+    All such links share the parameter, and the topology Job merges their entries.
+    """
+    entries = [
+        json.dumps([vhost, pattern])
+        for vhost, patterns in list_linked_queues(region, [link], stack).items()
+        for pattern in patterns
+    ]
+    return [{"name": LINKED_PARAMETER, "value": entries}] if entries else []
 
 
 def _list_outgoing(region: str, links: Sequence[LinkBase]) -> list[LinkBase]:

@@ -48,7 +48,8 @@ def build_additions(
         (link, link.source.exchange)
         for link in outgoing
         # The links to all regions that can become primary share one outbound queue.
-        if link.source.exchange is not None and link.to == link.targets[0]
+        # Each that is applied alone declares it.
+        if link.source.exchange is not None and (stack.owner or link.to == link.targets[0])
     ]
     return DefinitionAdditions(
         permissions=[

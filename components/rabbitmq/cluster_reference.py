@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Literal, cast
 
@@ -23,7 +23,7 @@ from warren.components.shared.inputs import apply_nested
 
 FORMAT = 1
 
-Failover = Literal["none", "replicated", "copied"]
+FailoverKind = Literal["none", "replicated", "copied"]
 
 
 @dataclass(frozen=True)
@@ -35,12 +35,14 @@ class ClusterFacts:
         region: the cluster's name there.
         failover: whether the cluster is fenced, and then whether its queues are replicated or copied.
         broker: the brokers' settings, without those of their Service.
+        candidates: the clusters that can become primary in its place, and itself; empty without replicas.
     """
 
     context: Context
     region: str
-    failover: Failover
+    failover: FailoverKind
     broker: Broker
+    candidates: Sequence[str] = ()
 
     def encode(self) -> pulumi.Input[str]:
         """Returns the facts as JSON. A reference has only texts, which every language passes on intact."""
@@ -56,6 +58,7 @@ class ClusterFacts:
             "context": {key: getattr(context, key) for key in identity},
             "region": self.region,
             "failover": self.failover,
+            **({"candidates": sorted(self.candidates)} if self.candidates else {}),
             # Another release may have other defaults for these two.
             "broker": {**given, "image": broker.image, "version": broker.version},
         }
@@ -89,6 +92,7 @@ class ClusterReference:
         self.name, self.provider = name, provider
         self.entries = reference
         self.resource: pulumi.Resource | None = None  # the cluster, if it is of this program
+        self.options = pulumi.ResourceOptions()  # those that the cluster adds to all its objects
         self.facts = self.read("cluster").apply(self._decode_facts)
 
     def read(self, key: str) -> pulumi.Output[Any]:
@@ -102,7 +106,8 @@ class ClusterReference:
         """Returns the options of a resource in the cluster."""
         after = [] if self.resource is None else [self.resource]
         providers = {} if self.provider is None else {"kubernetes": self.provider}
-        return pulumi.ResourceOptions(parent=parent, providers=providers, depends_on=after)
+        own = pulumi.ResourceOptions(parent=parent, providers=providers, depends_on=after)
+        return self.options.merge(own)
 
     def _select_entry(self, reference: object, key: str) -> Any:
         entries = cast("Mapping[str, Any]", reference if isinstance(reference, Mapping) else {})
@@ -118,9 +123,8 @@ class ClusterReference:
         try:
             if facts["format"] == FORMAT:
                 broker = Broker.model_validate(facts["broker"])
-                return ClusterFacts(
-                    Context(**facts["context"]), facts["region"], facts["failover"], broker
-                )
+                context, candidates = Context(**facts["context"]), facts.get("candidates", ())
+                return ClusterFacts(context, facts["region"], facts["failover"], broker, candidates)
         except ValidationError:
             pass  # a setting that only a later release has
         raise self._build_error("is of a later release of warren; upgrade warren in this program")

@@ -21,11 +21,16 @@ class DeferredOutputs:
         return self
 
     def __exit__(self, _type: object, error: BaseException | None, _trace: object) -> None:
+        self.fail(error)
+
+    def fail(self, error: BaseException | None) -> None:
+        """Lets the Outputs that have no value yet fail."""
+
         def fail(_: None) -> NoReturn:
             raise error or RuntimeError("a deferred Output has got no value")
 
-        for resolve in self._waiting.values():
-            resolve(pulumi.Output.from_input(None).apply(fail))
+        while self._waiting:
+            self._waiting.popitem()[1](pulumi.Output.from_input(None).apply(fail))
 
     def create(self) -> pulumi.Output[Any]:
         output, resolve = pulumi.deferred_output()

@@ -29,6 +29,18 @@ class Peer:
     endpoint: Endpoint[pulumi.Input[str]]
     hosts: pulumi.Input[Sequence[str]]
 
+    @property
+    def port(self) -> pulumi.Input[int]:
+        """The AMQPS port. That of a `Failover`'s other member is known only once that member exists."""
+        return self.endpoint.port
+
+
+def list_ports(peers: Sequence[Peer]) -> list[pulumi.Input[int]]:
+    """Returns the peers' AMQPS ports; the plain ones sorted, and each of them once."""
+    ports = [peer.port for peer in peers]
+    known = sorted({port for port in ports if isinstance(port, int)})
+    return [*known, *(port for port in ports if not isinstance(port, int))]
+
 
 def describe_peer(
     server_name: str,

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 import pulumi
@@ -24,15 +24,20 @@ from warren.components.failover.agent import (
     AgentArgs,
 )
 from warren.components.failover.replication_plugin import replication_plugin
+from warren.components.guards.lost_regions import postpone_new_objects, replace_lost_provider
 from warren.components.links import (
     list_linked_regions,
 )
 from warren.components.rabbitmq.broker import Broker, BrokerArgs
 from warren.components.rabbitmq.broker.names import PRIMARY_PORT, BrokerNames
+from warren.components.rabbitmq.certificates import CertificateAuthority
+from warren.components.rabbitmq.cluster_reference import ClusterFacts, ClusterReference
 from warren.components.rabbitmq.mesh import mesh_namespace_labels
-from warren.components.regions.peer import Peer, describe_peer
+from warren.components.regions.peer import Peer, describe_peer, list_ports
 from warren.components.regions.services import RegionServices, create_services
 from warren.components.regions.stack import Stack
+from warren.components.regions.vhosts_and_links import Additions
+from warren.components.settings import Settings
 from warren.components.settings.models.clouds.existing import ExistingRegion
 from warren.components.settings.models.fence import (
     fenced_regions,
@@ -53,7 +58,7 @@ from warren.components.shared.stack_outputs import (
 
 
 @dataclass(frozen=True)
-class Member:
+class RegionParts:
     """A region of a stack, with all that it is made from.
 
     Attributes:
@@ -81,6 +86,8 @@ def build_region_cloud(
         parent: the estate. The region as the parent would change the URNs of deployed resources.
     """
     if isinstance(settings, ExistingRegion) and provider is not None:
+        if region in context.lost:
+            provider = replace_lost_provider(context.resource_name(region), provider, parent)
         return GivenCluster(settings, provider)
     opts = pulumi.ResourceOptions(parent=parent, providers=[provider] if provider else None)
     return build_cloud(context.resource_name(region), context.for_clouds(), settings, opts)
@@ -95,8 +102,14 @@ class RegionComponent(pulumi.ComponentResource):
         inside: options for further resources of this region: parent and provider.
         agent: its agents.
         broker: its RabbitMQ cluster.
-        peer: what other regions need to know of it.
+        as_peer: what other regions need to know of it.
+        admitted: the address ranges that may connect to its brokers.
         services: its other services.
+        settings: those of its stack, which has the other members of a `Failover` as regions.
+        authority: the CA of its certificates.
+        facts: what a vhost needs to know of it.
+        as_reference: the same, with its provider and addresses.
+        additions: the vhosts and links that the program has added.
     """
 
     region: str
@@ -105,8 +118,14 @@ class RegionComponent(pulumi.ComponentResource):
     inside: pulumi.ResourceOptions
     agent: Agent
     broker: Broker
-    peer: Peer
+    as_peer: Peer
+    admitted: Sequence[pulumi.Input[str]]
     services: RegionServices
+    settings: Settings
+    authority: CertificateAuthority
+    facts: ClusterFacts
+    as_reference: ClusterReference
+    additions: Additions
 
     def _create_namespace(
         self, region: str, context: Context, spec: RegionBase, mesh: Mesh, cloud: Cloud
@@ -143,6 +162,11 @@ class RegionComponent(pulumi.ComponentResource):
         fenced, plugin = region in fenced_regions(settings.dr), None
         if settings.dr.replicates_queues and region in settings.dr.candidates:
             plugin = replication_plugin(watchdog=has_watchdog(settings.dr, region, spec.broker))
+        self.admitted = [
+            *spec.broker.service.allowed_sources,
+            *(range_ for peer in linked for range_ in peer.egress),
+            *health_checker_ranges(settings.naming),
+        ]
         self.agent = Agent(
             name,
             AgentArgs(
@@ -171,16 +195,12 @@ class RegionComponent(pulumi.ComponentResource):
                 addresses=cloud.addresses,
                 service_annotations=cloud.service_annotations,
                 fixed_annotations=cloud.fixed_annotations,
-                allowed_sources=[
-                    *spec.broker.service.allowed_sources,
-                    *(range_ for peer in linked for range_ in peer.egress),
-                    *health_checker_ranges(settings.naming),
-                ],
+                allowed_sources=self.admitted,
                 pods=[*spec.cluster_internal_ranges().values(), *cloud.pods],
                 upstreams=list(
                     dict.fromkeys(range_ for peer in linked for range_ in peer.load_balancer_ranges)
                 ),
-                upstream_ports=sorted({peer.endpoint.port for peer in linked}),
+                upstream_ports=list_ports(linked),
                 advertise=spec.advertise,
                 management=spec.management,
                 protect=spec.protect,
@@ -198,7 +218,7 @@ class RegionComponent(pulumi.ComponentResource):
             ),
             self._in_namespace,
         )
-        self.peer = describe_peer(broker.server_name, spec, cloud, broker.host, broker.hosts)
+        self.as_peer = describe_peer(broker.server_name, spec, cloud, broker.host, broker.hosts)
 
     def _create_services(self, stack: Stack, peers: Mapping[str, Peer]) -> None:
         self.services = create_services(
@@ -208,7 +228,13 @@ class RegionComponent(pulumi.ComponentResource):
     @property
     def endpoint(self) -> Endpoint[pulumi.Input[str]]:
         """Returns the endpoint for clients."""
-        return self.peer.endpoint
+        return self.as_peer.endpoint
+
+    @property
+    def added_options(self) -> pulumi.ResourceOptions:
+        """The options that another component's objects need in this region."""
+        is_lost = self.region in self.context.lost
+        return postpone_new_objects(self.cloud.provider) if is_lost else pulumi.ResourceOptions()
 
     def address(self, naming: NamingBase) -> RegionAddress:
         """Returns the region's address, for the DNS zone."""
@@ -247,7 +273,7 @@ class RegionComponent(pulumi.ComponentResource):
                 broker.host, broker.primary_port or PRIMARY_PORT, broker.server_name
             ),
             internal=HttpsAddress(inside, PRIMARY_PORT, inside),
-            ranges=self.peer.load_balancer_ranges,
+            ranges=self.as_peer.load_balancer_ranges,
         )
 
     def outputs(self, role: str) -> RegionOutputs[pulumi.Input[str]]:

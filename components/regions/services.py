@@ -135,10 +135,10 @@ def _render_definitions(name: str, stack: Stack, peers: Mapping[str, Peer]) -> p
     )
 
     def render(values: list[Any]) -> str:
-        hosts, passwords, hashes, external = values
+        addresses, passwords, hashes, external = values
         upstreams = {
-            source: Upstream(tuple(known), peer.endpoint.port, peer.endpoint.server_name)
-            for (source, peer), known in zip(sources.items(), hosts, strict=True)
+            source: Upstream(tuple(hosts), port, peer.endpoint.server_name)
+            for (source, peer), (hosts, port) in zip(sources.items(), addresses, strict=True)
         }
         link_context = build_link_context(context, settings, upstreams)
         passwords = dict(zip(users, passwords, strict=True))
@@ -152,11 +152,13 @@ def _render_definitions(name: str, stack: Stack, peers: Mapping[str, Peer]) -> p
             build_declared_fence(name, settings),
             hashes,
         )
-        if revision := build_region_revision(name, context, settings, passwords, hashes):
+        if stack.has_topology and (
+            revision := build_region_revision(name, context, settings, passwords, hashes)
+        ):
             document["revision"] = add_serial(revision, deployed)
         return json.dumps(document, sort_keys=True)
 
-    hosts = pulumi.Output.all(*(peer.hosts for peer in sources.values()))
+    hosts = pulumi.Output.all(*([peer.hosts, peer.port] for peer in sources.values()))
     passwords = pulumi.Output.all(*(known[user] for user in users))
     hashes = pulumi.Output.all(*(stack.users.hashes[user] for user in hashed))
     external = pulumi.Output.from_input(dict(stack.external_passwords))

@@ -63,6 +63,8 @@ class Stack:
         external_certificates: client certificates with their keys (PEM), by external cluster.
         name_servers: addresses of the stack's own name servers, if the domain is not delegated to them.
         outputs_copy: the stack's outputs, which each region keeps for when the state is not available.
+        has_topology: whether the regions' own documents declare the vhosts, and so need a revision. Those of
+            a `RabbitMQCluster` leave all vhosts to other owners.
     """
 
     context: Context
@@ -78,6 +80,7 @@ class Stack:
     external_certificates: Secrets = field(default_factory=dict[str, pulumi.Output[str]])
     name_servers: Any = ()
     outputs_copy: pulumi.Output[str] | None = None
+    has_topology: bool = True
 
     @functools.cached_property
     def watched_links(self) -> list[WatchedLink]:

@@ -25,6 +25,7 @@ class Context:
             passed its own to a release that ignored them.
         has_own_providers: whether a component that is given no provider creates one from its settings;
             otherwise it has the program's default provider.
+        peer_names: each region that another stack deploys, with its `cluster_name`.
     """
 
     project: str
@@ -36,6 +37,7 @@ class Context:
     prefix: str = ""
     deployed_providers: frozenset[tuple[str, str]] = frozenset()
     has_own_providers: bool = True
+    peer_names: tuple[tuple[str, str], ...] = ()
 
     def resource_name(self, name: str) -> str:
         """Returns the name in the stack's state of a region, or of what all regions share."""
@@ -69,7 +71,8 @@ class Context:
 
     def cluster_name(self, region: str) -> str:
         """Returns RabbitMQ's `cluster_name`. It is unique, since federation identifies regions by it."""
-        return f"{self.project}-{self.stack}-{self.prefix}{region}"
+        own = f"{self.project}-{self.stack}-{self.prefix}{region}"
+        return dict(self.peer_names).get(region, own)
 
     def host(self, region: str) -> str:
         """Returns the region's DNS name, which its certificate contains."""

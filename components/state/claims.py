@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 import sys
+import traceback
 from asyncio import Future
 from collections.abc import Callable, Hashable, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 from weakref import WeakKeyDictionary
 
 import pulumi
+from pulumi.runtime.mocks import MockMonitor
 from pulumi.runtime.settings import get_monitor
 
 from warren.components.settings import SettingsError
@@ -20,6 +22,13 @@ if TYPE_CHECKING:
 
 class RefusedError(SettingsError, pulumi.RunError):
     """An update was refused before anything was changed. Pulumi prints the text without a traceback."""
+
+
+def explain_error(error: BaseException) -> Exception:
+    """Returns the error for resources that wait. The SDK reports it without the place where it was raised."""
+    if isinstance(error, SettingsError | pulumi.RunError):
+        return error
+    return pulumi.RunError("".join(traceback.format_exception(error)))
 
 
 @dataclass
@@ -50,6 +59,8 @@ class Claims:
     protects_brokers: bool = False
     namespaces: dict[tuple[Hashable, str], str] = field(default_factory=dict)
     _is_watching: bool = False
+    _check: Callable[[], None] | None = None
+    _endings: list[Callable[[], None]] = field(default_factory=list[Callable[[], None]])
 
     @property
     def is_holding(self) -> bool:
@@ -70,10 +81,26 @@ class Claims:
         return pulumi.Output.from_input(None).apply(raise_refusal)
 
     def check_at_end(self, check: Callable[[], None]) -> None:
-        """Runs the first check that it is given when the program has ended without an error.
+        """Runs the first check that it is given when the program has ended without an error."""
+        self._check = self._check or check
+        self._watch_end()
 
-        Pulumi has no event for that, but registers the stack's outputs then. It deletes resources only
-        afterwards, and not at all if the program fails.
+    def call_at_end(self, ending: Callable[[], None]) -> bool:
+        """Calls a function when the program has ended, also by an error, and before the check.
+
+        Returns:
+            Whether there will be such an end. There is none under mocks, in another language's program, and
+            in an `apply` that runs after the end.
+        """
+        self._endings.append(ending)
+        self._watch_end()
+        stack = pulumi.runtime.get_root_resource()
+        has_ended = getattr(stack, "_outputs_registered", False)
+        return self._is_watching and not has_ended and not isinstance(get_monitor(), MockMonitor)
+
+    def _watch_end(self) -> None:
+        """Pulumi has no event for a program's end, but registers the stack's outputs then. It deletes
+        resources only afterwards, and not at all if the program fails.
         """
         stack = pulumi.runtime.get_root_resource()
         if self._is_watching or not isinstance(stack, pulumi.ComponentResource):
@@ -81,16 +108,26 @@ class Claims:
         self._is_watching, register_outputs = True, stack.register_outputs
 
         def check_and_register(outputs: pulumi.Inputs) -> None:
+            refused_before = self.refusal
+            for ending in self._endings:
+                ending()
             if sys.exception() is None and self.refusal is None:
-                self.checked = list(self.identities.values())
-                try:
-                    check()
-                except RefusedError as error:
-                    self.refusal = error
-                    raise
+                self._run_check()
+            elif sys.exception() is None and self.refusal is not refused_before:
+                raise cast("Exception", self.refusal)
             register_outputs(outputs)
 
         stack.register_outputs = check_and_register
+
+    def _run_check(self) -> None:
+        if self._check is None:
+            return
+        self.checked = list(self.identities.values())
+        try:
+            self._check()
+        except RefusedError as error:
+            self.refusal = error
+            raise
 
 
 _claims: WeakKeyDictionary[object, Claims] = WeakKeyDictionary()

@@ -74,6 +74,7 @@ class OwnedDefinitionsArgs:
     - `operators`: the cluster's own users, who keep their permissions while a vhost stays.
     - `fetched`: `vhost` and `pattern` of the federation queues that go when no policy of the document
       matches them.
+    - `regional`: whether other regions' stacks declare the same vhost, each with a record of its own.
     - `force_destroy`: the vhosts to delete with all their messages.
 
     Attributes:

@@ -11,13 +11,13 @@ from typing import Any, cast
 
 from pydantic.json_schema import models_json_schema
 
-from provider.public_classes import CLASSES, import_component
+from provider.public_classes import CLASSES, VALUES, import_component
 
 Json = dict[str, Any]
 
 
 @dataclass(frozen=True)
-class Member:
+class Entry:
     """An argument of a constructor's signature, or an output.
 
     Attributes:
@@ -42,15 +42,16 @@ class Component:
 
     name: str
     text: str
-    objects: Mapping[str, Member]
+    objects: Mapping[str, Entry]
     settings: Json
-    outputs: Mapping[str, Member]
+    outputs: Mapping[str, Entry]
 
 
 @functools.cache
 def describe_components() -> tuple[list[Component], Json]:
     """Returns the components, and the JSON schemas of the models that their settings refer to, by name."""
-    classes = {name: import_component(name) for name in CLASSES}
+    names = (*CLASSES[:2], *VALUES, *CLASSES[2:])
+    classes = {name: import_component(name) for name in names}
     _, schema = models_json_schema([(one.ARGUMENTS, "validation") for one in classes.values()])
     models = cast("Json", schema["$defs"])
     components = [
@@ -85,18 +86,18 @@ def read_text(owner: object) -> str:
     return text.replace("Example:\n", "").strip()
 
 
-def _list_objects(component: type) -> Iterator[tuple[str, Member]]:
+def _list_objects(component: type) -> Iterator[tuple[str, Entry]]:
     descriptions = read_section(component.__init__, "Args")
     for name, parameter in inspect.signature(component).parameters.items():
-        if parameter.kind is parameter.KEYWORD_ONLY and name not in ("opts", "_member"):
+        if parameter.kind is parameter.KEYWORD_ONLY and name != "opts":
             annotation = str(parameter.annotation).removesuffix(" | None")
-            yield name, Member(annotation, descriptions[name], parameter.default is parameter.empty)
+            yield name, Entry(annotation, descriptions[name], parameter.default is parameter.empty)
 
 
-def _list_outputs(component: type) -> Iterator[tuple[str, Member]]:
+def _list_outputs(component: type) -> Iterator[tuple[str, Entry]]:
     for name, description in read_section(component, "Attributes").items():
         annotations = (vars(base).get("__annotations__", {}) for base in component.__mro__)
-        yield name, Member(next(found[name] for found in annotations if name in found), description)
+        yield name, Entry(next(found[name] for found in annotations if name in found), description)
 
 
 def list_choices(field: Json) -> list[Json]:

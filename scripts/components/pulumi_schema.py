@@ -11,11 +11,11 @@ from collections.abc import Mapping
 
 from pydantic.alias_generators import to_camel
 
-from provider.public_classes import CLASSES, name_type_token
+from provider.public_classes import CLASSES, VALUES, name_type_token
 from scripts.components.catalog import (
     Component,
+    Entry,
     Json,
-    Member,
     describe_components,
     list_choices,
     read_model_name,
@@ -56,6 +56,12 @@ def _describe_object(text: str, properties: Mapping[str, Json], required: list[s
 def render_pulumi_schema() -> str:
     components, models = describe_components()
     types = {name: _convert_model(name, model) for name, model in sorted(models.items())}
+    types |= {
+        one.name: _convert_model(one.name, {**one.settings, "description": _summarize(one)})
+        for one in components
+        if one.name in VALUES
+    }
+    components = [one for one in components if one.name in CLASSES]
     schema = {
         "name": "warren",
         "version": __version__.replace(".dev", "-dev."),
@@ -66,6 +72,10 @@ def render_pulumi_schema() -> str:
         },
     }
     return json.dumps(schema, indent=1, ensure_ascii=False) + "\n"
+
+
+def _summarize(component: Component) -> str:
+    return " ".join(component.text.partition("\n\n")[0].split())
 
 
 def _convert_component(component: Component) -> Json:
@@ -88,7 +98,7 @@ def _convert_component(component: Component) -> Json:
     return {
         "isComponent": True,
         "type": "object",
-        "description": " ".join(component.text.partition("\n\n")[0].split()),
+        "description": _summarize(component),
         "inputProperties": {to_camel(key): one for key, one in inputs.items()},
         "requiredInputs": [to_camel(key) for key in required],
         "properties": {to_camel(key): one for key, one in outputs.items()},
@@ -96,7 +106,7 @@ def _convert_component(component: Component) -> Json:
     }
 
 
-def _convert_members(members: Mapping[str, Member]) -> dict[str, Json]:
+def _convert_members(members: Mapping[str, Entry]) -> dict[str, Json]:
     return {
         key: {**_convert_annotation(member.annotation), "description": member.description}
         for key, member in members.items()
@@ -106,7 +116,10 @@ def _convert_members(members: Mapping[str, Member]) -> dict[str, Json]:
 
 def _convert_annotation(text: str) -> Json:
     """Converts a Python annotation. An unknown one raises a KeyError, so that none becomes `Any`."""
-    outer, inner = re.fullmatch(r"([^\[]+)(?:\[(.*)\])?", text).groups()  # pyright: ignore[reportOptionalMemberAccess]
+    text = text.removesuffix(
+        " | Failover"
+    )  # a link that follows the primary needs all members' objects
+    outer, inner = re.fullmatch(r"([^\[]+)(?:\[(.*)\])?", text).groups()  # pyright: ignore[reportOptionalEntryAccess]
     if outer in ("pulumi.Input", "pulumi.Output"):
         return _convert_annotation(inner)
     if outer == "Sequence":
@@ -117,6 +130,8 @@ def _convert_annotation(text: str) -> Json:
     return {
         **resources,
         "Link": {"oneOf": [resources["FederationLink"], resources["ShovelLink"]]},
+        **{name: _refer_to_type(name) for name in VALUES},
+        "Any": {"$ref": "pulumi.json#/Any"},
         "Secrets": _map_of(_STRING),
         "str": _STRING,
         "int": {"type": "integer"},

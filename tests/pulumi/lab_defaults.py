@@ -39,7 +39,10 @@ def fit_estates(create=mq.Estate.__init__):
 def make_cluster(name, **_):
     """Returns a cluster whose context is unknown until a resource of the program exists."""
     context = pulumi_random.RandomPet(name).id.apply(lambda _: name)
-    return SimpleNamespace(provider=kubernetes.Provider(name, context=context), volume_key=None)
+    provider = kubernetes.Provider(name, context=context)
+    return SimpleNamespace(
+        provider=provider, volume_key=None, egress=["10.0.0.0/8"], load_balancer_annotations={}
+    )
 
 
 def make_storage_class(name, *, iops, opts, **_):

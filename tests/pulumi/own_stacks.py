@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import json
 import os
+import re
 import shutil
 import ssl
 import subprocess
@@ -21,10 +22,11 @@ from warren.lab.parts import fetch_kubernetes
 
 EXAMPLES = ROOT / "examples" / "components"
 _MAIN = "import lab_defaults\n\nlab_defaults.fit_to_lab()\nimport program\n"
+_PRECIOUS = "StatefulSet|Namespace|RandomPassword|CertificateAuthority"
 
 
 class Site:
-    """A backend in files, and the lab's clusters under the contexts `east` and `west`."""
+    """A backend in files, and the lab's clusters under their regions' names as contexts."""
 
     def __init__(self, directory: Path, lab_kubeconfig: Path) -> None:
         self.directory, self._kubectl = directory, fetch_kubernetes(print) / "kubectl"
@@ -67,12 +69,15 @@ class Site:
 class OwnStack:
     """A project with one stack."""
 
-    def __init__(self, site: Site, name: str, project: dict | None = None) -> None:
+    def __init__(
+        self, site: Site, name: str, project: dict | None = None, *, has_stack: bool = True
+    ) -> None:
         self.site, self.directory = site, site.directory / name
         self.directory.mkdir()
         runtime = {"name": "python", "options": {"virtualenv": sys.prefix}}
         self.write_project(project or {"name": name, "runtime": runtime})
-        self.pulumi("stack", "init", "dev")
+        if has_stack:
+            self.pulumi("stack", "init", "dev")
 
     def write_project(self, project: dict) -> None:
         (self.directory / "Pulumi.yaml").write_text(yaml.safe_dump(project, sort_keys=False))
@@ -85,10 +90,11 @@ class OwnStack:
             text = text.replace(old, new)
         self.write_text(f"{text}{more}\n")
 
-    def write_text(self, text: str) -> None:
-        """Writes a program that is fitted to the lab."""
+    def write_text(self, text: str, release: Path | None = None) -> None:
+        """Writes a program that is fitted to the lab, for this checkout or that of a release."""
         (self.directory / "program.py").write_text(text)
-        (self.directory / "__main__.py").write_text(_MAIN)
+        first = f"import sys\n\nsys.path.insert(0, {str(release)!r})\n" if release else ""
+        (self.directory / "__main__.py").write_text(first + _MAIN)
         shutil.copy(lab_defaults.__file__, self.directory)
 
     def pulumi(self, *arguments, fails=False) -> str:
@@ -98,6 +104,26 @@ class OwnStack:
 
     def up(self, *, fails=False) -> str:
         return self.pulumi("up", "--yes", "--skip-preview", fails=fails)
+
+    def update_without_loss(self) -> None:
+        """Updates the stack, after a preview that deletes and replaces no brokers, CA or password."""
+        steps = json.loads(self.pulumi("preview", "--json"))["steps"]
+        destroyed = [
+            (step["op"], step["urn"])
+            for step in steps
+            if re.search("delete|replace", step["op"]) and re.search(_PRECIOUS, step["urn"])
+        ]
+        assert destroyed == []
+        self.up()
+
+    def warren(self, *arguments) -> str:
+        said = self.site.run(Path(sys.prefix, "bin", "warren"), *arguments, cwd=self.directory)
+        if "--json" not in arguments:
+            print(f"$ warren {' '.join(arguments)}\n{said}", flush=True)
+        return said
+
+    def await_healthy(self, *arguments) -> None:
+        assert "HEALTHY" in self.warren("status", "--wait", *arguments)
 
     def assert_no_difference(self) -> None:
         self.pulumi("preview", "--expect-no-changes", "--diff")
@@ -117,7 +143,10 @@ def open_channel(credentials: dict, region: str):
     tls = pika.SSLOptions(ssl.create_default_context(cadata=client["ca"]), endpoint["server_name"])
     login = pika.PlainCredentials(client["user"], client["password"])
     parameters = pika.ConnectionParameters(
-        endpoint["host"], endpoint["port"], client["virtual_host"], login, ssl_options=tls
+        *(endpoint["host"], endpoint["port"], client["virtual_host"], login),
+        ssl_options=tls,
+        heartbeat=5,
+        socket_timeout=3,
     )
     with pika.BlockingConnection(parameters) as connection:
         yield connection.channel()
@@ -142,11 +171,15 @@ def consume(credentials: dict, region: str, queue: str, bodies: set[str]) -> Non
 
     def has_all() -> bool:
         with open_channel(credentials, region) as channel:
-            while (body := channel.basic_get(queue, auto_ack=True)[2]) is not None:
+            channel.basic_qos(prefetch_count=500)
+            for delivery, _, body in channel.consume(queue, inactivity_timeout=0.5):
+                if delivery is None:
+                    break
                 missing.discard(body.decode())
+                channel.basic_ack(delivery.delivery_tag)
         return not missing
 
-    poll_until(has_all, lambda: f"{queue} in {region} lacks {sorted(missing)}")
+    poll_until(has_all, lambda: f"{queue} in {region} lacks {len(missing)}: {sorted(missing)[:20]}")
 
 
 def name_messages(prefix: str) -> set[str]:

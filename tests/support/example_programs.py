@@ -5,6 +5,23 @@ from pathlib import Path
 from warren import testing
 
 CONFIG = {"password": "my own secret", "image": "worker:1", "platform": "acme/platform/prod"}
+REGION_CONFIG = {
+    "dr": {"primary": "east", "standby": ["west"]},
+    "peers": {"east": {"host": "192.0.2.1", "cluster_name": "project-east-east"}},
+    "caKey": "key",
+    "caCertificate": """\
+-----BEGIN CERTIFICATE-----
+MIIBfDCCASGgAwIBAgIUcnudazHZaJqSz8MiCQ5uUPiZW+MwCgYIKoZIzj0EAwIw
+EjEQMA4GA1UEAwwHZXhhbXBsZTAgFw0yNjEyMzEwOTE4NTlaGA8yMTI2MTIwNzA5
+MTg1OVowEjEQMA4GA1UEAwwHZXhhbXBsZTBZMBMGByqGSM49AgEGCCqGSM49AwEH
+A0IABMGT7cHzVB/xBbXFTw12pZ8xdknQKKRp8tLrSjl/akH4R0vLI8FaTCza5S7x
+3/nJjr7wjADYG3YbX9yLHSJTZDOjUzBRMB0GA1UdDgQWBBR5YzMKN8+Xn98OcDkp
+PbnVQrnzQTAfBgNVHSMEGDAWgBR5YzMKN8+Xn98OcDkpPbnVQrnzQTAPBgNVHRMB
+Af8EBTADAQH/MAoGCCqGSM49BAMCA0kAMEYCIQCBGah+0SxyGnnvLp4eRLEWnn9r
+Fp75sYeavlYILaQWLwIhALKGJpmhzM70WETM/jkvAOSscPEyHTmbLKcg0UNZmYeY
+-----END CERTIFICATE-----
+""",
+}
 
 
 def describe_vpc(number):
@@ -36,4 +53,7 @@ def run_example(file: Path, *, preview=False) -> testing.Stack:
     stacks = {"acme/network/prod": NETWORK}
     if file.stem == "team_stack":
         stacks[CONFIG["platform"]] = testing.run_program(file.with_stem("platform_stack")).outputs
+    if file.stem == "region_stack":
+        config = CONFIG | REGION_CONFIG
+        return testing.run_program(file, preview=preview, config=config, stack="west")
     return testing.run_program(file, preview=preview, config=CONFIG, stacks=stacks)

@@ -19,7 +19,7 @@ def on(name, **more):
 
 
 def cluster(name, opts, **more):
-    address = {"host": "192.0.2.2" if name == "west" else "192.0.2.1"}
+    address = {"host": {"west": "192.0.2.2", "asia": "192.0.2.3"}.get(name, "192.0.2.1")}
     return mq.RabbitMQCluster(
         name, domain="mq.example.com", allowed_sources=SOURCES, advertise=address, opts=opts, **more
     )

@@ -65,7 +65,7 @@ class BrokerArgs:
     allowed_sources: Sequence[pulumi.Input[str]] = field(default_factory=tuple)
     pods: Sequence[str] = ()
     upstreams: Sequence[pulumi.Input[str]] = ()
-    upstream_ports: Sequence[int] = ()
+    upstream_ports: Sequence[pulumi.Input[int]] = ()
     advertise: Advertise | None = None
     management: ManagementSettings | None = None
     protect: bool = False

@@ -64,7 +64,7 @@ class NetworkPoliciesArgs:
     allowed_sources: Sequence[pulumi.Input[str]]
     pods: Sequence[str] = ()
     upstreams: Sequence[pulumi.Input[str]] = (EVERYWHERE,)
-    upstream_ports: Sequence[int] = (names.AMQPS_PORT,)
+    upstream_ports: Sequence[pulumi.Input[int]] = (names.AMQPS_PORT,)
     ingress_namespace: str | None = None
     kubernetes_api: bool = False
     fenced: bool = False

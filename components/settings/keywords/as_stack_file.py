@@ -5,7 +5,7 @@ So the rules between sections, such as those against loops of links, hold for co
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -47,6 +47,7 @@ class StackArguments:
         prefix: what the names of the component's regions begin with.
         names: what messages should say in place of paths of the settings.
         with_rules: whether the rules between sections run. They need to know the brokers.
+        unreported: the paths of stand-ins in the settings, whose errors only repeat others.
     """
 
     component: str
@@ -58,6 +59,7 @@ class StackArguments:
     prefix: str = ""
     names: Mapping[str, str] = field(default_factory=dict[str, str])
     with_rules: bool = True
+    unreported: Collection[Loc] = ()
 
     def parse(self, arguments: Mapping[str, Any]) -> Settings:
         """Returns the settings. They may contain stand-ins for Outputs.
@@ -91,6 +93,7 @@ class StackArguments:
             *(
                 (self._locate(loc), self._rename(text))
                 for loc, text in prefix_findings((), findings)
+                if not any(loc[: len(path)] == path for path in self.unreported)
             ),
         ]
 

@@ -60,7 +60,7 @@ def build_argument_error(component: str, name: str, findings: Iterable[Finding])
         )
     )
     count = "1 error" if len(lines) == 1 else f"{len(lines)} errors"
-    title = f"{component}({name!r}): {count} in the arguments."
+    title = f"{component}({repr(name) if name != '' else ''}): {count} in the arguments."
     return ArgumentError("\n".join([title, *lines[:MAX_ERRORS_SHOWN]]))
 
 

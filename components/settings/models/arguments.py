@@ -12,11 +12,13 @@ from pydantic import Field, create_model
 
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.clouds.existing.region import ExistingRegion
+from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.links import FederationLink, ShovelLink
 from warren.components.settings.models.links.shovel import ShovelDestination, ShovelSource
 from warren.components.settings.models.monitoring import Monitoring
 from warren.components.settings.models.naming import NamingBase
-from warren.components.settings.models.stack import Settings
+from warren.components.settings.models.peer_record import PeerRecord
+from warren.components.settings.models.stack import Settings, Tls
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.models.topology.users import User, VhostName
 from warren.components.settings.models.topology.vhost import Vhost
@@ -25,6 +27,7 @@ from warren.components.settings.values import (
     CaCertificates,
     CidrInputs,
     DnsName,
+    Label,
     ObjectName,
     Seconds,
     TextInput,
@@ -101,6 +104,20 @@ ClusterArguments = create_model(
     **take_fields(ExistingRegion, "advertise", "management", "existing_namespace"),
     **take_fields(Topology, "password_generations"),
     **take_fields_except(Broker),
+)
+
+FailoverArguments = create_model(
+    "FailoverArguments",
+    __base__=Model,
+    __doc__="Arguments of `Failover`.",
+    **take_fields_except(Dr, "shape", "replicate", "copies", "fence"),
+    **take_fields(Tls, "link_generations"),
+    peers=_define_field(
+        dict[Label, PeerRecord],
+        {},
+        "The members that other stacks deploy, by name: each cluster's output `peer`, as plain values. A "
+        "cluster ignores its own entry, so all stacks can have the same.",
+    ),
 )
 
 VirtualHostArguments = create_model(

@@ -93,7 +93,7 @@ _LOCAL_NAMES = re.compile(r"(^|\.)(localhost|localdomain|svc|cluster\.local)$", 
 """Names that resolve on one machine (RFC 6761) or inside one cluster only."""
 
 
-def _validate_advertised_host(value: str) -> str:
+def validate_advertised_host(value: str) -> str:
     try:
         address = ipaddress.ip_address(value)
     except ValueError:
@@ -122,7 +122,7 @@ def _validate_advertised_host(value: str) -> str:
     return str(address)
 
 
-_Host = Annotated[str, AfterValidator(_validate_advertised_host), AcceptsOutput(make_stand_in_name)]
+_Host = Annotated[str, AfterValidator(validate_advertised_host), AcceptsOutput(make_stand_in_name)]
 
 ANYWHERE = "0.0.0.0/0"
 AMQPS_PORT = 5671
@@ -134,7 +134,7 @@ class Advertise(Model):
     """Address at which other regions and clients reach the brokers, if there is no load balancer."""
 
     host: Annotated[
-        str, AfterValidator(_validate_advertised_host), AcceptsOutput(make_stand_in_name)
+        str, AfterValidator(validate_advertised_host), AcceptsOutput(make_stand_in_name)
     ] = Field(description="IP address or DNS name, without scheme and port.")
     port: Annotated[int, Field(ge=1, le=65535)] = Field(
         default=AMQPS_PORT, description="AMQPS port."

@@ -90,7 +90,7 @@ def _filter_subranges(cidr: pulumi.Input[str], ranges: Sequence[str]) -> list[st
     ]
 
 
-def select_ports(*numbers: int, protocol: str = "TCP") -> list[Port]:
+def select_ports(*numbers: pulumi.Input[int], protocol: str = "TCP") -> list[Port]:
     """Selects single ports. Some network plugins ignore the end of a range."""
     return [Port(protocol=protocol, port=number) for number in numbers]
 

@@ -5,6 +5,7 @@ import re
 
 import pytest
 
+from tests.support import components_page as page
 from tests.support.certificates import certificate
 from tests.support.example_programs import CONFIG
 from tests.support.pages import read_blocks
@@ -12,7 +13,6 @@ from tests.support.paths import ROOT
 from warren import testing
 
 EXAMPLES = ROOT / "examples" / "components"
-FIRST, *LATER, UNIT_TEST = read_blocks("docs/components.md", "python")
 
 
 def run(*blocks, config=CONFIG, **arguments):
@@ -29,21 +29,28 @@ def test_the_readmes_program_runs():
     assert run(block).outputs["credentials"]["username"] == "worker"
 
 
-def test_the_snippets_of_the_components_page_are_one_program():
-    platform = testing.run_program(EXAMPLES / "platform_stack.py").outputs
-    stack = run(FIRST, *LATER, stacks={"acme/platform/prod": platform})
-    made = {
-        item.type.rpartition(":")[2] for item in stack.resources if item.type.startswith("warren:")
-    }
-    assert made >= {
-        "FederationLink",
-        "ShovelLink",
-        "Cluster",
-        "StorageClass",
-        "Dns",
-        "Monitoring",
-        "Estate",
-    }
+@pytest.mark.parametrize(
+    ("program", "classes"),
+    [
+        ("ONE_CLUSTER", {"RabbitMQCluster", "VirtualHost"}),
+        ("LINKED", {"FederationLink", "ShovelLink"}),
+        ("STANDBY", {"LinkCertificates", "FederationLink", "Dns", "Monitoring"}),
+        ("CLOUD_CLUSTER", {"Cluster", "StorageClass"}),
+    ],
+)
+def test_a_program_of_the_components_page_registers_its_classes(program, classes):
+    assert {
+        item.type.rpartition(":")[2] for item in run(getattr(page, program)).resources
+    } >= classes
+
+
+def test_the_team_of_the_components_page_reaches_that_pages_estate():
+    stack = run(page.TEAM, stacks={"acme/platform/prod": run(page.ESTATE).outputs})
+    assert stack.find_one("Job", "billing-west").inputs["metadata"]["namespace"] == "payments"
+
+
+def test_the_components_page_prints_the_example_of_a_regions_stack():
+    assert (EXAMPLES / "region_stack.py").read_text("utf-8").endswith(page.REGION_STACK)
 
 
 def test_the_peering_of_the_clouds_page_adds_a_route_to_each_private_table():
@@ -55,7 +62,7 @@ def test_the_peering_of_the_clouds_page_adds_a_route_to_each_private_table():
 def test_the_unit_test_of_the_components_page_passes(monkeypatch):
     monkeypatch.chdir(ROOT)
     scope = {}
-    exec(UNIT_TEST, scope)  # noqa: S102
+    exec(page.UNIT_TEST, scope)  # noqa: S102
     scope["test_west_federates_the_orders_of_east"]()
 
 
@@ -71,6 +78,8 @@ config = pulumi.Config()
 root_pem = config.require("root")
 mine = my_provider = east_provider = pulumi_kubernetes.Provider("mine", context="east")
 west_provider = pulumi_kubernetes.Provider("theirs", context="west")
+on_east, on_west = (ResourceOptions(provider=one) for one in (east_provider, west_provider))
+common = {"allowed_sources": ["10.0.0.0/8"]}
 """
 CLUSTERS = """
 ca = CertificateAuthority("shared")
@@ -134,7 +143,8 @@ def test_the_example_of_cluster_reference_leads_a_vhost_to_the_platforms_cluster
 )
 def test_an_example_of_the_reference_registers_its_class(block):
     needs = [text for cloud, text in NETWORKS.items() if f"{cloud}.Cluster(" in block]
-    needs += [CLUSTERS] if re.search(r"[=\[](east|west)\b", block) else []
+    is_failover = "Failover(" in block
+    needs += [CLUSTERS] if re.search(r"[=\[](east|west)\b", block) and not is_failover else []
     stack = run(
         SURROUNDINGS,
         OWN_CLUSTER,

@@ -8,6 +8,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from unittest import mock
 
+from pulumi.runtime.proto import resource_pb2
+
 from tests.support.refactorings import PRELUDE
 from warren.components.shared.engine_protocol import READ_STATE
 from warren.plan.sdk import program as runner
@@ -24,12 +26,14 @@ class Update:
     Attributes:
         before: the outputs that the last update has left, by URN.
         aliases: the deployed URN that each resource names as an alias.
+        read: the names of the resources that were only read.
     """
 
     before: dict = field(default_factory=dict)
     registered: dict[str, Registration] = field(default_factory=dict)
     outputs: dict = field(default_factory=dict)
     aliases: dict[str, str] = field(default_factory=dict)
+    read: list[str] = field(default_factory=list)
     warnings: list[str] = field(default_factory=list)
 
     def register(self, registration):
@@ -57,6 +61,12 @@ class Update:
                     if urn in update.before:
                         update.aliases[answer.urn] = urn
                 return answer
+
+            def ReadResource(self, request):  # noqa: N802
+                update.read.append(request.name)
+                return resource_pb2.ReadResourceResponse(
+                    urn=request.parent, properties=request.properties
+                )
 
             def RegisterResourceOutputs(self, request):  # noqa: N802
                 update.outputs[request.urn] = from_struct(request.outputs)

@@ -1,0 +1,249 @@
+"""The resources of a link object between two clusters. One that follows the primary has several pairs."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import asdict, replace
+from typing import Any
+
+import pulumi
+from pulumi_kubernetes import core, meta
+
+from warren.components.failover.agent import build_agent_configuration
+from warren.components.links import federation
+from warren.components.links.assemble import build_link_definitions, describe_link_monitoring
+from warren.components.links.contract import LinkContext, Upstream
+from warren.components.links.following import define_linked_parameter
+from warren.components.links.stack import build_link_outputs
+from warren.components.rabbitmq.broker.configuration import link_file_path
+from warren.components.rabbitmq.broker.names import BROKER
+from warren.components.rabbitmq.certificates import Certificate, CertificateArgs
+from warren.components.regions.region import RegionComponent
+from warren.components.settings.models.links import LinkBase, ShovelLink
+from warren.components.settings.models.links.base import PARKING_QUEUE
+from warren.components.settings.models.topology.topology import Topology
+from warren.components.settings.rules.disk_budget import default_backlog_bytes
+from warren.components.settings.validation.model import Finding
+from warren.components.settings.values import duration_seconds
+from warren.components.shared.context import MAX_COMMON_NAME_LENGTH
+from warren.components.shared.kubernetes import (
+    NetworkPolicyArgs,
+    create_network_policy,
+    encode_secret_data,
+)
+from warren.components.shared.kubernetes.network_rules import (
+    METADATA_SERVICE,
+    allow_to,
+    select_ip_blocks,
+    select_ports,
+)
+from warren.components.shared.kubernetes.uid import read_uid
+from warren.components.shared.link_monitoring import WatchedLink
+from warren.components.shared.stack_outputs import serialize_outputs
+from warren.components.state.deployed import read_state_once
+from warren.components.state.resources import Urn, read_property
+from warren.components.topology.owned import (
+    OwnedDefinitions,
+    OwnedDefinitionsArgs,
+    OwnerName,
+    build_patch_metadata,
+)
+
+_SECTIONS = ("users", "permissions", "exchanges", "queues", "bindings", "parameters", "policies")
+
+
+class LinkPair:
+    """A link from one cluster to another: its certificate, user, permissions and network rule.
+
+    Args:
+        link: with the names of two clusters as its ends.
+        clusters: all that the link object joins, by name.
+        topology: that of the link's vhost.
+        generation: that of the link's key.
+
+    Attributes:
+        user: the user that the link logs in as in the source.
+        watched: what monitoring needs to know.
+    """
+
+    def __init__(
+        self,
+        link: LinkBase,
+        clusters: Mapping[str, RegionComponent],
+        topology: Topology,
+        generation: int,
+    ) -> None:
+        self._link, self.source, self.target = link, clusters[link.from_], clusters[link.to]
+        own_name = [link.name_] if isinstance(link, ShovelLink) else []
+        self._owner = OwnerName(link.kind, [link.vhost, link.pair, *own_name])
+        regions = {key: cluster.settings.regions[key] for key, cluster in clusters.items()}
+        self._stack = LinkContext(
+            topology,
+            upstreams={},
+            cluster_names={key: one.context.cluster_name(key) for key, one in clusters.items()},
+            max_backlog_bytes=default_backlog_bytes(regions, [link], topology),
+            generations={link.to: generation},
+            owner=self._owner.digest,
+        )
+        self.user = self._stack.link_user(link)
+        watch = describe_link_monitoring(link, self._stack)
+        self.watched = WatchedLink(link.name, link.kind, link.from_, link.to, watch)
+
+    def validate_user(self) -> Iterator[Finding]:
+        if len(self.user) > MAX_COMMON_NAME_LENGTH:
+            yield (
+                (),
+                (
+                    f"its certificate's common name, {self.user}, has {len(self.user)} characters, and a "
+                    f"certificate allows {MAX_COMMON_NAME_LENGTH}; shorten the clusters' names"
+                ),
+            )
+
+    def create(self, name: str, admitted: pulumi.Output[object], parent: pulumi.Resource) -> None:
+        """Creates the resources. The update ends when the link is running.
+
+        Args:
+            name: the link object's.
+            admitted: fails if the source does not let the target in.
+        """
+        name = self._choose_name(name)
+        ready = [self._create_key(name, parent), *self._create_network_policy(name, parent)]
+        ready.append(self._add_definitions(name, self.source, admitted, parent, []))
+        self._add_definitions(name, self.target, admitted, parent, ready)
+
+    def _choose_name(self, name: str) -> str:
+        """Returns what the resources' names begin with.
+
+        A pair keeps its deployed resources when its link object begins or ceases to follow the primary.
+        Otherwise the deletion of the former ones would remove what the new ones have declared.
+        """
+        link, state = self._link, read_state_once()
+        deployed = {
+            Urn.parse(urn).name.removesuffix(f"-{link.to}")
+            for urn, outputs in (state.outputs if state else {}).items()
+            if read_property(outputs, "metadata", "name") == self._owner.object_name
+        }
+        by_end = {"": name, "from": f"{name}.{link.from_}", "to": f"{name}.{link.to}"}
+        return next((one for one in by_end.values() if one in deployed), by_end[link.primary_end])
+
+    def _create_key(self, name: str, parent: pulumi.Resource) -> pulumi.Resource:
+        """Creates the link's certificate, and adds it to a Secret that the target's brokers have mounted."""
+        target, stem = self.target, self._stack.link_file(self._link)
+        tls = target.settings.tls
+        certificate = Certificate(
+            f"{name}-key",
+            CertificateArgs(
+                authority=self.source.authority,
+                common_name=self.user,
+                uses=["client_auth"],
+                validity_hours=duration_seconds(tls.effective_link_validity) // 3600,
+                keeps_validity=tls.link_validity is None,
+                renewal_hours=duration_seconds(tls.renew_before) // 3600,
+                generation=self._stack.generations[target.region],
+            ),
+            pulumi.ResourceOptions(parent=parent),
+        )
+        files = {f"{stem}.crt": certificate.certificate, f"{stem}.key": certificate.private_key}
+        uid = target.broker.links_secret.metadata.apply(read_uid)
+        return core.v1.SecretPatch(
+            f"{name}-key",
+            metadata=build_patch_metadata(
+                self._owner, f"{target.broker.names.name}-links", target.context.namespace, uid
+            ),
+            data=encode_secret_data(files),
+            opts=target.as_reference.build_options(parent).merge(
+                pulumi.ResourceOptions(deleted_with=target)
+            ),
+        )
+
+    def _create_network_policy(self, name: str, parent: pulumi.Resource) -> list[pulumi.Resource]:
+        target, source = self.target, self.source.as_peer
+        if not target.facts.broker.network_policies:
+            return []
+        peers = select_ip_blocks(source.load_balancer_ranges, without=[METADATA_SERVICE])
+        policy = NetworkPolicyArgs(
+            self._owner.object_name,
+            target.context.namespace,
+            BROKER.labels(target.context, target.region),
+            meta.v1.LabelSelectorArgs(match_labels=BROKER.selector()),
+            egress=[allow_to(peers, select_ports(source.port))],
+        )
+        return [create_network_policy(name, policy, target.as_reference.build_options(parent))]
+
+    def _add_definitions(
+        self,
+        name: str,
+        cluster: RegionComponent,
+        admitted: pulumi.Output[object],
+        parent: pulumi.Resource,
+        after: Sequence[pulumi.Resource],
+    ) -> OwnedDefinitions:
+        link, region, is_target = self._link, cluster.region, cluster is self.target
+        # The source's part has no address, and so is known in a first preview.
+        hosts = self.source.broker.hosts if is_target else ()
+        stem = self._stack.link_file(link)
+        files = {f"link {stem}": link_file_path(stem, "crt")} if is_target else {}
+        return OwnedDefinitions(
+            f"{name}-{region}",
+            OwnedDefinitionsArgs(
+                owner=self._owner,
+                cluster=cluster.as_reference,
+                document=pulumi.Output.all(hosts, admitted).apply(
+                    lambda known: self._build_document(region, known[0])
+                ),
+                agent_configuration=build_agent_configuration(
+                    region, Topology(), [self.watched], files
+                ),
+                always={} if is_target else self._describe_upstream_queues(),
+            ),
+            cluster.as_reference.build_options(parent).merge(
+                pulumi.ResourceOptions(depends_on=after)
+            ),
+        )
+
+    def _describe_upstream_queues(self) -> dict[str, Any]:
+        """Returns the keys of `owner` by which the source's Job finds queues that the link has declared."""
+        if isinstance(self._link, ShovelLink):
+            return {}
+        cluster = re.escape(self._stack.cluster_names[self._link.to])
+        pattern = f"^{federation.upstream_queue_name('.+', cluster)}$"
+        return {"fetched": {"vhost": self._link.vhost, "pattern": pattern}}
+
+    def _build_document(self, region: str, hosts: Sequence[str]) -> dict[str, Any]:
+        link, broker = self._link, self.source.broker
+        upstreams = {link.from_: Upstream(tuple(hosts), broker.port, broker.server_name)}
+        definitions = build_link_definitions(
+            region, [link], replace(self._stack, upstreams=upstreams)
+        )
+        document = {key: list(items) for key in _SECTIONS if (items := getattr(definitions, key))}
+        linked = define_linked_parameter(region, link, self._stack)
+        added = {"global_parameters": linked} if linked else {}
+        owner = {
+            "shared": {**self._select_shared(document), **added},
+            "awaited": self._list_awaited(region),
+            "links": [serialize_outputs(build_link_outputs(self.watched, link.vhost))],
+        }
+        return {**document, **added, "owner": owner}
+
+    def _select_shared(self, document: Mapping[str, Any]) -> Mapping[str, Any]:
+        """Returns the objects of the link's document that other links or pairs need too."""
+        if not isinstance(self._link, ShovelLink):
+            return federation.select_shared_objects(document)
+        if self._link.primary_end == "to":
+            outbound = ("queues", "bindings", "policies")
+            return {key: document[key] for key in outbound if key in document}
+        parking = [queue for queue in document.get("queues", ()) if queue["name"] == PARKING_QUEUE]
+        return {"queues": parking} if parking else {}
+
+    def _list_awaited(self, region: str) -> list[dict[str, Any]]:
+        """Returns the states that a region's Job waits for. A link from a lost cluster can't run."""
+        if self.source.region in self.source.context.lost:
+            return []
+        watch = self.watched.watch
+        condition = {"primary": region} if watch.only_while_open else {}
+        return [
+            {**asdict(state), **condition}
+            for state in watch.states
+            if state.region == region and not state.ends
+        ]

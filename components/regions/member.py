@@ -1,0 +1,160 @@
+"""One cluster as a member of its `Failover`: its settings, the other members, and its record for them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
+from typing import Any
+
+import pulumi
+
+from warren.components.clouds.existing.given import GivenCluster, name_missing_context
+from warren.components.guards.members import Membership
+from warren.components.rabbitmq.certificates import CertificateAuthority
+from warren.components.regions import member_rules
+from warren.components.regions.failover import Failover, describe_stand_in
+from warren.components.regions.peer import Peer, describe_peer
+from warren.components.regions.region import RegionComponent
+from warren.components.regions.running_context import build_context
+from warren.components.settings import Settings
+from warren.components.settings.keywords.as_stack_file import StackArguments
+from warren.components.settings.models.region import PRIMARY_PORT
+from warren.components.settings.rules.automatic import list_automatic_failover_warnings
+from warren.components.settings.rules.synchronous import list_synchronous_warnings
+from warren.components.shared.inputs import as_input_list
+from warren.components.shared.stack_outputs import RegionOutputs
+from warren.components.state.claims import get_claims
+from warren.components.state.deployed import read_state_once
+from warren.components.state.identity import Identity
+
+_Outputs = RegionOutputs[pulumi.Input[str]]
+
+
+class Member:
+    """A cluster that is about to be created with a `Failover`.
+
+    Args:
+        parser: that of the cluster's arguments.
+        own: its settings as a cluster by itself.
+        authority: the CA that the caller has given it.
+
+    Attributes:
+        settings: those of a stack file with all members, whose `dr` the `Failover` is.
+        options: the caller's, with which the cluster waits for the other members.
+        membership: what its guard needs to know.
+
+    Raises:
+        ArgumentError: the cluster can't be a member.
+    """
+
+    def __init__(
+        self,
+        failover: Failover,
+        parser: StackArguments,
+        identity: Identity,
+        own: Settings,
+        authority: CertificateAuthority | None,
+        opts: pulumi.ResourceOptions | None,
+    ) -> None:
+        parser.refuse(member_rules.validate_member(failover, identity, own, authority, opts))
+        self._failover, self._parser, self._region = failover, parser, identity.name
+        self._peers = peers = member_rules.select_peers(failover, identity.name)
+        # Without a state, a CA is always about to be made, though the stack may have it.
+        self._checks_ca = bool(peers) and read_state_once() is not None
+        if self._checks_ca and authority is None and not identity.urns:
+            parser.refuse(member_rules.find_other_authorities(peers, None))
+        self.settings = member_rules.add_members(failover, parser, own)
+        names = tuple((name, peer.cluster_name) for name, peer in peers.items())
+        self.context = replace(build_context(self.settings), peer_names=names)
+        self._members = failover.gather_members()
+        is_last = set(failover.missing) <= {identity.name}
+        self.membership = Membership(identity.name, self._members.rollout, is_last, peers)
+        self.options = pulumi.ResourceOptions.merge(opts, self._members.build_gate())
+        if self._checks_ca and authority is not None:
+            checked = pulumi.Output.from_input(self._check_authority(authority))
+            self.options = self.options.merge(pulumi.ResourceOptions(depends_on=checked))
+
+    def describe_peers(self) -> dict[str, Peer]:
+        """Returns the other members."""
+        own, peers = self.settings.regions[self._region], dict[str, Peer]()
+        for name in self.settings.regions.keys() - {self._region}:
+            server_name = self.context.host(name)
+            if record := self._peers.get(name):
+                spec = describe_stand_in(name, own, record)
+                cloud = GivenCluster(spec, None)
+                peers[name] = describe_peer(server_name, spec, cloud, record.host, [record.host])
+            else:
+                peers[name] = self._members.describe_peer(name, server_name)
+        return dict(sorted(peers.items()))
+
+    def describe_outputs(self, own: _Outputs) -> dict[str, _Outputs]:
+        """Returns what commands need to know of each member."""
+        outputs = {self._region: own}
+        for name in sorted(self.settings.regions.keys() - {self._region}):
+            if record := self._peers.get(name):
+                outputs[name] = replace(
+                    own,
+                    role=self.settings.dr.role(name),
+                    context=name_missing_context(name),
+                    cluster_name=record.cluster_name,
+                    replicas=record.replicas,
+                    host=record.host,
+                    port=record.port,
+                    server_name=self.context.host(name),
+                    amqps=f"amqps://{record.host}:{record.port}",
+                )
+            else:
+                outputs[name] = self._members.get_outputs(name)
+        return outputs
+
+    def complete(self, cluster: RegionComponent) -> None:
+        """Adds the created cluster to its `Failover`."""
+        settings, region = self.settings, self._region
+        self._failover.clusters[region] = cluster
+        if self._checks_ca and cluster.authority.root is not None:
+            # The cluster's own CA is its child, so the cluster can't wait for this check.
+            pulumi.Output.from_input(self._check_authority(cluster.authority))
+        if self.membership.is_last:
+            _warn(list_automatic_failover_warnings(settings))
+            get_claims().call_at_end(lambda: _warn_of_synchronous_queues(cluster))
+        self._members.add(region, cluster.as_peer, cluster.outputs(settings.dr.role(region)))
+
+    async def _check_authority(self, authority: CertificateAuthority) -> Sequence[pulumi.Resource]:
+        if certificate := await authority.certificate.future():
+            digest = member_rules.compute_ca_digest(certificate)
+            self._parser.refuse(member_rules.find_other_authorities(self._peers, digest))
+        return []
+
+
+def _warn(texts: Iterable[str]) -> None:
+    for text in texts:
+        pulumi.log.warn(f"Failover: {text.replace('dr.', '').replace('broker.', '')}")
+
+
+def _warn_of_synchronous_queues(cluster: RegionComponent) -> None:
+    """Compares them with the vhosts that the program has added."""
+    topology = cluster.settings.topology.model_copy(update={"vhosts": cluster.additions.vhosts})
+    _warn(list_synchronous_warnings(cluster.settings.model_copy(update={"topology": topology})))
+
+
+def describe_peer_record(
+    cluster: RegionComponent, has_role: bool
+) -> pulumi.Output[Mapping[str, Any]]:
+    """Returns a cluster's `PeerRecord` as plain data."""
+    settings, broker = cluster.settings, cluster.broker
+    spec = settings.regions[cluster.region]
+    digest = cluster.authority.certificate.apply(member_rules.compute_ca_digest)
+    record: dict[str, Any] = {
+        "host": broker.host,
+        "cluster_name": cluster.context.cluster_name(cluster.region),
+        "port": broker.port,
+        "primary_port": PRIMARY_PORT if spec.advertise is None else spec.advertise.primary_port,
+        "egress": as_input_list(cluster.cloud.egress),
+        "replicas": spec.broker.replicas,
+        "domain": settings.domain,
+        "namespace": settings.namespace,
+        "ca_digest": pulumi.Output.unsecret(digest),
+        "primary": settings.dr.primary,
+        "epoch": settings.dr.epoch if has_role else 0,
+    }
+    return pulumi.Output.from_input(record)
