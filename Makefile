@@ -116,7 +116,7 @@ bench-automatic: venv ## five automatic failovers, and an hour of a bad network,
 bench-lost-broker: venv ## twelve losses of one broker beside plain RabbitMQ, and 15 minutes on busy processors, in a lab of its own
 	@$(VENV)/bin/python -m benchmarks.lost_broker
 
-bench-failover: venv ## ten failovers by chance at 1,000 msg/s, and one by the workflow, in labs of their own (about 20 minutes; RUNS=3 for fewer)
+bench-failover: venv ## ten failovers by chance at 1,000 msg/s, one by the workflow and two by pulumi up, in labs of their own (about 30 minutes; RUNS=3 for fewer)
 	@$(VENV)/bin/python -m benchmarks.failover --runs $(or $(RUNS),10)
 
 lock: venv ## uv.lock and requirements.txt, from the dependency groups of pyproject.toml

@@ -17,7 +17,7 @@ import sys
 import tempfile
 import time
 from collections import Counter
-from collections.abc import Callable, Generator, Sequence
+from collections.abc import Callable, Generator, Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from itertools import pairwise
@@ -30,6 +30,7 @@ from benchmarks.application import run_example_client, watch_dns_record
 from benchmarks.drills import add_drill_topology
 from benchmarks.generated_stacks import ROOT, STACKS
 from benchmarks.leaders import transfer_leadership_expression
+from benchmarks.own_programs import measure_up_failover
 from benchmarks.pipeline import PipelineError, Repository, measure_workflow_failover
 from benchmarks.testbed import REGIONS, describe_machine
 from benchmarks.traffic import QUEUE, VHOST, Consumer, Publisher, drain_queue
@@ -277,6 +278,24 @@ def measure_workflow() -> str:
         return measure_workflow_failover(repository, lab).describe()
 
 
+def measure_own_programs() -> Iterator[str]:
+    """Fails over by `pulumi up` in both layouts of an own program, and yields a line of times for each."""
+    if shutil.which("pulumi") is None:
+        yield "by pulumi up: not measured, there is no pulumi on PATH (pulumi.com/docs/install)"
+        return
+    for layout, aim, has_two_stacks in (
+        ("a stack for each region", 20, True),
+        ("one program with its own providers", 35, False),
+    ):
+        with _lab_directory() as directory:
+            _print_progress(f"deploying {layout}")
+            lab = Lab(directory / ".lab", _print_progress)
+            lab.up(REGIONS)
+            lab.delay(*REGIONS, ROUND_TRIP_MS)
+            measured = measure_up_failover(directory, lab, has_two_stacks=has_two_stacks)
+            yield measured.describe(layout, aim)
+
+
 @contextmanager
 def _lab_directory() -> Generator[Path]:
     directory = Path(tempfile.mkdtemp(prefix="warren-bench-"))
@@ -310,7 +329,20 @@ def main() -> None:
     parser.add_argument("--rate", type=int, default=1000, help="messages a second")
     parser.add_argument("--replicas", type=int, default=3, help="brokers of each region")
     parser.add_argument("--seed", type=int, default=SEED, help="of the moments of the cuts")
+    parser.add_argument("--only-up", action="store_true", help="only those by plain pulumi up")
     options = parser.parse_args()
+    try:
+        if not options.only_up:
+            _measure_commands(options)
+        for line in measure_own_programs():
+            print(line)
+    except (LabError, PipelineError) as error:
+        sys.exit(f"benchmarks: {error}")
+    except KeyboardInterrupt:
+        sys.exit(130)
+
+
+def _measure_commands(options: argparse.Namespace) -> None:
     chance = random.Random(options.seed)  # noqa: S311 - moments, no secrets
     print(
         f"machine: {describe_machine()}; {options.replicas} brokers a region, {ROUND_TRIP_MS} ms of "
@@ -318,29 +350,24 @@ def main() -> None:
         f"{options.rate} messages a second, a consumer that settles at once, seed {options.seed}"
     )
     runs: list[FailoverResult] = []
-    try:
-        with _lab_directory() as directory:
-            pair = RegionPair(directory, options.replicas)
-            lost, to = REGIONS
-            for number in range(options.runs):
-                run = measure_failover(pair, number, lost, to, options.rate, chance.uniform(4, 12))
-                runs.append(run)
-                moved = f", the queue's leader in {to} moved" if _is_leader_moved(number) else ""
-                print(
-                    f"{number + 1:>3}. {lost} lost{moved}: first confirm by the global name {run.rto:.2f} s "
-                    f"after the command (deciding {run.deciding:.2f}, doing {run.doing:.2f}, "
-                    f"name {run.name:.2f}, client {run.client:.2f}); "
-                    f"{run.confirmed} confirmed, {run.settled} settled; "
-                    f"{run.missing} missing until it came back, {run.lost} lost; {run.twice} twice "
-                    f"({run.twice / options.rate:.2f} s of traffic; federated queues: {run.settled})"
-                )
-                lost, to = to, lost
-            print(measure_drill(pair, to, options.rate))
-        print(measure_workflow())
-    except (LabError, PipelineError) as error:
-        sys.exit(f"benchmarks: {error}")
-    except KeyboardInterrupt:
-        sys.exit(130)
+    with _lab_directory() as directory:
+        pair = RegionPair(directory, options.replicas)
+        lost, to = REGIONS
+        for number in range(options.runs):
+            run = measure_failover(pair, number, lost, to, options.rate, chance.uniform(4, 12))
+            runs.append(run)
+            moved = f", the queue's leader in {to} moved" if _is_leader_moved(number) else ""
+            print(
+                f"{number + 1:>3}. {lost} lost{moved}: first confirm by the global name {run.rto:.2f} s "
+                f"after the command (deciding {run.deciding:.2f}, doing {run.doing:.2f}, "
+                f"name {run.name:.2f}, client {run.client:.2f}); "
+                f"{run.confirmed} confirmed, {run.settled} settled; "
+                f"{run.missing} missing until it came back, {run.lost} lost; {run.twice} twice "
+                f"({run.twice / options.rate:.2f} s of traffic; federated queues: {run.settled})"
+            )
+            lost, to = to, lost
+        print(measure_drill(pair, to, options.rate))
+    print(measure_workflow())
     print(format_worst_results(runs))
 
 
