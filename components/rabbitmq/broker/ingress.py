@@ -98,7 +98,9 @@ def build_nginx_annotations(args: ManagementIngressArgs) -> dict[str, pulumi.Inp
     service = f"{args.names.client_service}.{args.names.namespace}.svc"
     sources = args.settings.allowed_sources
     allowed = (
-        pulumi.Output.from_input(as_input_list(sources)).apply(",".join)
+        pulumi.Output.from_input(as_input_list(sources)).apply(
+            lambda known: ",".join(map(str, known))
+        )
         if any(isinstance(item, Pending) for item in sources)
         else ",".join(sources)
     )
