@@ -44,7 +44,7 @@ from warren.components.shared.providers import find_provider_in_options
 from warren.components.shared.stack_outputs import serialize_outputs
 from warren.components.state.identity import claim_identity
 from warren.components.state.namespaces import claim_namespace
-from warren.components.state.resources import CLUSTER, NAMESPACE, REGION
+from warren.components.state.resources import CLUSTER, CONFIG_MAP, NAMESPACE, REGION
 from warren.components.topology import Users, UsersArgs
 
 if TYPE_CHECKING:
@@ -123,7 +123,8 @@ class RabbitMQCluster(RegionComponent):
         opts: pulumi.ResourceOptions | None,
         arguments: Mapping[str, Any],
     ) -> None:
-        self._identity = identity = claim_identity(CLUSTER, name, opts, (NAMESPACE, ""))
+        first_child = CONFIG_MAP if arguments.get("existing_namespace") else NAMESPACE
+        self._identity = identity = claim_identity(CLUSTER, name, opts, (first_child, ""))
         region = identity.name
         parser = replace(_describe_arguments(region), name=name)
         parser.refuse(_validate_shape(arguments, authority, self.failover))

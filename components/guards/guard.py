@@ -26,6 +26,7 @@ from warren.components.guards.members import (
 )
 from warren.components.guards.other_cluster import refuse_other_cluster
 from warren.components.guards.protection import allow_renewals, safeguard_additions
+from warren.components.guards.released_namespaces import list_released_namespaces, retain_namespace
 from warren.components.guards.rollout import SharedRollout, order_restarts
 from warren.components.guards.unclaimed import check_unclaimed, list_unclaimed, select_own_resources
 from warren.components.guards.untested_series import find_untested_series
@@ -51,6 +52,7 @@ from warren.components.state.resources import (
     DeployedResources,
     PlannedResource,
     ResourceKey,
+    is_namespace_or_marker,
     read_property,
 )
 
@@ -209,15 +211,15 @@ class _Guard:
             return None  # a component has passed its own options on
         parent = self._keys.get(id(args.opts.parent))
         key = ResourceKey((*(parent.types if parent else ()), args.type_), args.name)
-        self._keys[id(args.resource)] = key
+        self._keys[id(args.resource)], opts = key, args.opts
         self._planned[key] = PlannedResource(
-            args.resource, args.props, args.opts.ignore_changes or ()
+            args.resource, args.props, opts.ignore_changes or (), opts.parent, opts.provider
         )
         if args.type_ in ACCESS_TYPES:
             return correct_aliases(args, key, self._deployed)
         if parent is not None:
             skipped = self._lost.transform(args, exists=key in self._deployed)
-            if key.type == NAMESPACE and key in self._deployed:
+            if is_namespace_or_marker(key.type, args.props) and key in self._deployed:
                 return skipped or self._keep_in_cluster(args, key)
             return skipped or self._rollout.hold_resource(args, key, parent)
         self._roots.add(args.type_)
@@ -266,6 +268,7 @@ class _Guard:
         """Refuses the update, or warns of what it does and orders its restarts."""
         settings = self._settings
         shared = self._shared
+        self._keep_released_namespaces()
         shared.deployed |= self._deployed
         shared.planned |= self._planned
         documents = list(read_deployed_definitions(shared.deployed))
@@ -355,6 +358,13 @@ class _Guard:
             return text
         text = re.sub(r"(warren:)?(dr|tls(?=\.link_generations))\.", "Failover's ", text)
         return re.sub("(whole )?stack file", "program", text)
+
+    def _keep_released_namespaces(self) -> None:
+        released = dict(list_released_namespaces(self._deployed, self._planned))
+        if not self._state.skips_lost:  # the embedded engine takes them out of its state
+            for key, marker in released.items():
+                retain_namespace(key, marker)
+        self._deployed = {key: one for key, one in self._deployed.items() if key not in released}
 
     def _choose_primary(self, role: tuple[int, str] | None) -> str:
         """Returns the primary after this update: the declared one only if its epoch is the highest."""

@@ -12,6 +12,7 @@ from warren.components.rabbitmq.broker.names import BROKER, SERIES_ANNOTATION
 from warren.components.settings.models.clouds import registry
 from warren.components.settings.values import parse_quantity
 from warren.components.shared.kubernetes.workload import COMPONENT
+from warren.components.shared.names.cluster import read_cluster_domain
 from warren.components.state.resources import (
     CLUSTER,
     NAMESPACE,
@@ -185,6 +186,17 @@ def _find_broker_losses(
             f"series/{region}",
             f"{region}: RabbitMQ {series[0]} is deployed, and {series[1]} can't read its data "
             "(broker.version). This stack file may be older than the last upgrade",
+        )
+    domains = [
+        read_cluster_domain(read_property(side, "metadata", "annotations"))
+        for side in (outputs, new.inputs)
+    ]
+    if domains[0] != domains[1]:
+        yield Loss(
+            f"region/{region}",
+            f"{region}: the brokers' node names would end in {domains[1]}, not {domains[0]} "
+            "(broker.cluster_domain), and the brokers would start without their queues and messages. Only "
+            "brokers that have never started lose nothing",
         )
     if change := _describe_storage_change(outputs, new):
         yield Loss(

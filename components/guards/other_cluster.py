@@ -1,7 +1,8 @@
 """Refuses to move deployed brokers to another Kubernetes cluster.
 
 Whether two providers lead to the same cluster is the provider's decision, which no program can foresee. If
-they don't, Pulumi creates the namespace anew, before anything in it and before it deletes the old one.
+they don't, Pulumi creates the namespace anew, or the region's marker in an existing namespace, before
+anything else there and before it deletes the old one.
 """
 
 from __future__ import annotations

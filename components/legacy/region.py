@@ -13,7 +13,7 @@ from warren.components.guards.protection import allow_renewals
 from warren.components.regions.peer import Peer, describe_peer
 from warren.components.regions.region import RegionComponent
 from warren.components.regions.stack import Stack
-from warren.components.settings import Settings
+from warren.components.settings import Settings, SettingsError
 from warren.components.settings.load import complete_settings
 from warren.components.settings.models.mesh import Mesh
 from warren.components.settings.models.region import RegionBase
@@ -37,6 +37,12 @@ class Region(RegionComponent):
     def __init__(
         self, name: str, args: RegionArgs, opts: pulumi.ResourceOptions | None = None
     ) -> None:
+        if args.settings.has_existing_namespace():
+            # Only a guard keeps the Namespace that such a region has deployed.
+            raise SettingsError(
+                f"regions.{name}.existing_namespace: `Region` does not support it; use Estate or "
+                "RabbitMQCluster"
+            )
         super().__init__(REGION, name, None, allow_renewals(opts))
         context = keep_deployed_providers(args.context, opts)
         # Not a child of the region: another parent would change the URNs of all its resources.

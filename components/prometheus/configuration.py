@@ -91,7 +91,7 @@ def _build_scrape_job(page: ScrapeJob, scope: RegionScope) -> dict[str, Any]:
     """Returns a scrape job with every expected or possible broker as a static target. So a missing broker
     is a failing target, and Prometheus needs no Kubernetes API.
     """
-    names = BrokerNames(scope.namespace)
+    names = BrokerNames(scope.namespace, scope.cluster_domain)
     targets = [
         f"{pod}.{names.nodes_domain}:{page.port}"
         for pod in (*scope.brokers, *scope.autoscaled_brokers)

@@ -224,7 +224,7 @@ class OwnMonitoring(pulumi.ComponentResource):
                 validity_hours=duration_seconds(args.tls.certificate_validity) // 3600,
                 renewal_hours=duration_seconds(args.tls.renew_before) // 3600,
                 generation=args.tls.server_generations.get(self._region, 1),
-                dns_names=[name, f"{name}.cluster.local", "localhost"],
+                dns_names=[name, f"{name}.{args.scope.cluster_domain}", "localhost"],
             ),
             pulumi.ResourceOptions(parent=self),
         )

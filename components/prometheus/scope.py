@@ -27,6 +27,7 @@ from warren.components.settings.models.topology.topology import (
 )
 from warren.components.shared.context import Context
 from warren.components.shared.link_monitoring import REPLICATION, WatchedLink
+from warren.components.shared.names.cluster import DEFAULT_CLUSTER_DOMAIN
 
 _SIZE_ARGUMENT = "x-quorum-initial-group-size"
 
@@ -98,6 +99,7 @@ class RegionScope:
     backed_up: bool = False
     votes: bool = False
     synchronous: bool = False
+    cluster_domain: str = DEFAULT_CLUSTER_DOMAIN
 
     @property
     def default_members(self) -> int:
@@ -183,6 +185,7 @@ def build_region_scope(
         stack=context.stack,
         region=region,
         namespace=context.namespace,
+        cluster_domain=broker.cluster_domain,
         brokers=pods[: broker.replicas],
         autoscaled_brokers=pods[broker.replicas :],
         queues=list(list_watched_queues(topology, broker.replicas)),

@@ -6,7 +6,6 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 import pulumi
-from pulumi_kubernetes import core, meta
 
 from warren.components.clouds import Cloud, build_cloud
 from warren.components.clouds.dns import (
@@ -32,7 +31,7 @@ from warren.components.rabbitmq.broker import Broker, BrokerArgs
 from warren.components.rabbitmq.broker.names import PRIMARY_PORT, BrokerNames
 from warren.components.rabbitmq.certificates import CertificateAuthority
 from warren.components.rabbitmq.cluster_reference import ClusterFacts, ClusterReference
-from warren.components.rabbitmq.mesh import mesh_namespace_labels
+from warren.components.regions.namespace import create_namespace_or_marker
 from warren.components.regions.peer import Peer, describe_peer, list_ports
 from warren.components.regions.services import RegionServices, create_services
 from warren.components.regions.stack import Stack
@@ -51,7 +50,6 @@ from warren.components.settings.models.topology.topology import (
 )
 from warren.components.shared.client_settings import Endpoint
 from warren.components.shared.context import Context
-from warren.components.shared.kubernetes import Workload
 from warren.components.shared.stack_outputs import (
     RegionOutputs,
 )
@@ -134,21 +132,8 @@ class RegionComponent(pulumi.ComponentResource):
         # A mapping, since it also applies to children of components.
         providers = {} if cloud.provider is None else {"kubernetes": cloud.provider}
         self.inside = pulumi.ResourceOptions(parent=self, providers=providers)
-        self._namespace = core.v1.Namespace(
-            context.resource_name(region),
-            metadata=meta.v1.ObjectMetaArgs(
-                name=context.namespace,
-                labels={
-                    **Workload("rabbitmq", "namespace").labels(context, region),
-                    **mesh_namespace_labels(mesh),
-                    **{
-                        f"pod-security.kubernetes.io/{mode}": "restricted"
-                        for mode in ("enforce", "audit", "warn")
-                    },
-                },
-            ),
-            opts=pulumi.ResourceOptions(parent=self, provider=cloud.provider),
-        )
+        own = pulumi.ResourceOptions(parent=self, provider=cloud.provider)
+        self._namespace = create_namespace_or_marker(region, context, spec, mesh, own)
         # Children of a component wait for its dependencies too.
         self._in_namespace = pulumi.ResourceOptions.merge(
             self.inside, pulumi.ResourceOptions(depends_on=[self._namespace])
@@ -173,7 +158,7 @@ class RegionComponent(pulumi.ComponentResource):
                 context=context,
                 region=region,
                 settings=spec.broker,
-                names=BrokerNames(context.namespace),
+                names=BrokerNames(context.namespace, spec.broker.cluster_domain),
                 configuration=stack.build_agent_configuration(region),
                 fenced=fenced,
                 plugin=plugin,
@@ -204,6 +189,7 @@ class RegionComponent(pulumi.ComponentResource):
                 advertise=spec.advertise,
                 management=spec.management,
                 protect=spec.protect,
+                owns_namespace=not spec.has_existing_namespace(),
                 companions=[self.agent.sidecar],
                 logins={key: stack.logins[key] for key in spec.broker.login_secrets},
                 external=settings.external,
@@ -260,6 +246,7 @@ class RegionComponent(pulumi.ComponentResource):
             image_pull_secrets=broker.image_pull_secrets,
             tolerations=broker.placement.tolerations,
             pods=broker.pods,
+            service=broker.service,
             namespace=self.context.namespace,
         )
 

@@ -9,7 +9,10 @@ from typing import Any, NamedTuple, cast
 
 import pulumi
 
+from warren.components.shared.names.cluster import REGION_MARKER
+
 NAMESPACE = "kubernetes:core/v1:Namespace"
+CONFIG_MAP = "kubernetes:core/v1:ConfigMap"
 STATEFUL_SET = "kubernetes:apps/v1:StatefulSet"
 PROVIDER = "pulumi:providers:kubernetes"
 ESTATE = "warren:estate:Estate"
@@ -74,6 +77,18 @@ class PlannedResource:
     resource: pulumi.Resource
     inputs: Mapping[str, Any]
     ignored: Sequence[str] = ()
+    parent: pulumi.Resource | None = None
+    provider: pulumi.ProviderResource | None = None
+
+
+def is_region_marker(type_: str, properties: object) -> bool:
+    """Returns whether a resource stands for a region in an existing namespace."""
+    return type_ == CONFIG_MAP and read_property(properties, "metadata", "name") == REGION_MARKER
+
+
+def is_namespace_or_marker(type_: str, properties: object) -> bool:
+    """Returns whether a resource is the first of a region in its cluster, which is named like the region."""
+    return type_ == NAMESPACE or is_region_marker(type_, properties)
 
 
 def read_property(value: object, *path: str | int) -> Any:

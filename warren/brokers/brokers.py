@@ -23,6 +23,7 @@ from warren.clients.stack.region import (
     read_secret,
 )
 from warren.clients.streams import exec_in_pod
+from warren.components.shared.names.cluster import read_cluster_domain
 from warren.errors import WarrenError
 from warren.project.polling import poll, skip_repeats
 from warren.project.progress import Progress
@@ -79,7 +80,8 @@ class Brokers:
 
     def node_name(self, broker: str) -> str:
         """RabbitMQ's name of a broker."""
-        return f"rabbit@{broker}.rabbitmq-nodes.{self.namespace}.svc.cluster.local"
+        domain = read_cluster_domain(self.fetch_stateful_set()["metadata"].get("annotations"))
+        return f"rabbit@{broker}.rabbitmq-nodes.{self.namespace}.svc.{domain}"
 
     def fetch_stateful_set(self) -> dict[str, Any]:
         """The live StatefulSet; a `WarrenError` if there is none."""

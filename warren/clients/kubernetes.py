@@ -150,13 +150,13 @@ class Cluster:
                 self.stop.sleep(1)
         raise AssertionError("asked no time at all")
 
-    def fetch_identity(self) -> str | None:
-        """Returns the UID of the cluster's own namespace: the same as long as it is the same cluster.
+    def fetch_identity(self, namespace: str = "kube-system") -> str | None:
+        """Returns the UID of a namespace, by default the cluster's own. No other cluster has that UID.
 
         None where the user may not read it.
         """
         try:
-            return self.request("GET", "/api/v1/namespaces/kube-system")["metadata"]["uid"]
+            return self.request("GET", f"/api/v1/namespaces/{namespace}")["metadata"]["uid"]
         except ApiError as error:
             if error.status in (401, 403, 404):
                 return None

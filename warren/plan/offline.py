@@ -11,6 +11,7 @@ from warren.components.settings.models.clouds import registry
 from warren.components.shared.engine_protocol import DOCUMENTS, READ_STATE, SKIPS_LOST
 from warren.plan import renewal
 from warren.plan.differences import PropertyChange, diff
+from warren.plan.existing_namespaces import list_released_entries
 from warren.plan.lost import LostRegions
 from warren.plan.model import Operation, Plan, Step
 from warren.plan.replacement import changes_outside, paths_hidden_from_plan, replacement_paths
@@ -120,6 +121,7 @@ def make_plan_with_run(
             progress(f"warning: {warning}")
     steps = [_plan_step(item, state.entries.get(item.urn), lost) for item in result.registrations]
     registered = {item.urn for item in result.registrations}
+    released = list_released_entries(state.entries, result.registrations)
     steps += [
         Step(
             "kept" if lost.region_of(item) else "delete",
@@ -133,7 +135,7 @@ def make_plan_with_run(
             provider=item.provider,
         )
         for item in state.entries.values()
-        if item.urn not in registered
+        if item.urn not in registered and item.urn not in released
     ]
     skipped_counts = lost.count_by_region(step for step in steps if step.op == "kept")
     return Plan(project.stack, steps, result.outputs, skipped_counts), result

@@ -34,6 +34,7 @@ _IMMUTABLE_BY_KIND: dict[str, tuple[str, ...]] = {
     "StorageClass": (r"provisioner", r"parameters.*", r"reclaimPolicy", r"volumeBindingMode"),
     "Service": (
         r"spec\.clusterIP",
+        r"spec\.loadBalancerClass",
         *(
             rf"metadata\.annotations\..*/{re.escape(key.rpartition('/')[2])}"
             for cloud in registry.list_clouds()

@@ -28,6 +28,7 @@ from warren.components.shared.kubernetes import (
     create_network_policy,
     load_balancer_address,
 )
+from warren.components.shared.kubernetes.load_balancer import build_replacement_options
 from warren.components.shared.kubernetes.network_rules import (
     CLIENT_NAMESPACE,
     METADATA_SERVICE,
@@ -136,6 +137,10 @@ class CoreDnsZone(pulumi.ComponentResource):
             ),
             spec=core.v1.ServiceSpecArgs(
                 type=service.type,
+                load_balancer_class=cluster.service.load_balancer_class
+                if is_load_balancer
+                else None,
+                ip_family_policy=cluster.service.ip_family_policy,
                 # Without it nodes rewrite clients' addresses, and no rule on addresses would match.
                 external_traffic_policy="Local" if is_load_balancer else None,
                 selector=SERVERS.selector(),
@@ -147,7 +152,7 @@ class CoreDnsZone(pulumi.ComponentResource):
                 if is_load_balancer
                 else None,
             ),
-            opts=self._cluster_options(cluster),
+            opts=self._cluster_options(cluster).merge(build_replacement_options()),
         )
 
     def _create_servers(

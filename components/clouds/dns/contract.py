@@ -10,6 +10,7 @@ import pulumi
 
 from warren.components.settings.models.broker.placement import Toleration
 from warren.components.settings.models.broker.pods import Pods
+from warren.components.settings.models.broker.service import Service
 from warren.components.shared.context import Context
 
 
@@ -42,6 +43,7 @@ class RegionCluster:
         image: the brokers' image, which contains Erlang.
         image_pull_secrets: names of the Secrets in the brokers' namespace that pull the image.
         pods: the region's settings of all pods.
+        service: the settings of the brokers' Service, whose class and IP families apply to others too.
     """
 
     inside: pulumi.ResourceOptions
@@ -53,6 +55,7 @@ class RegionCluster:
     tolerations: Sequence[Toleration] = ()
     pods: Pods = field(default_factory=Pods)
     namespace: str | None = None
+    service: Service = field(default_factory=Service)
 
 
 @dataclass(frozen=True)

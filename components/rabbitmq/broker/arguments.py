@@ -37,6 +37,7 @@ class BrokerArgs:
         advertise: address to use instead of the load balancer's.
         management: the Ingress of the management UI, or None.
         protect: whether to protect the resources that hold messages from deletion.
+        owns_namespace: whether warren has created the namespace, which then has no other workloads.
         companions: sidecars of each broker.
         logins: secrets of `broker.authentication`, by their keys in rabbitmq.conf.
         external: clusters outside the stack that the brokers connect to, by name.
@@ -69,6 +70,7 @@ class BrokerArgs:
     advertise: Advertise | None = None
     management: ManagementSettings | None = None
     protect: bool = False
+    owns_namespace: bool = True
     companions: Sequence[Sidecar] = ()
     fenced: bool = False
     logins: Mapping[str, pulumi.Input[str]] = field(default_factory=dict[str, pulumi.Input[str]])

@@ -75,7 +75,7 @@ class Broker(pulumi.ComponentResource):
     ) -> None:
         super().__init__("warren:broker:Broker", name, None, opts)
         self._args = args
-        self.names = names = BrokerNames(args.context.namespace)
+        self.names = names = BrokerNames(args.context.namespace, args.settings.cluster_domain)
         labels = BROKER.labels(args.context, args.region)
         child = pulumi.ResourceOptions(parent=self)
 
@@ -170,6 +170,8 @@ class Broker(pulumi.ComponentResource):
                 logins=None if logins is None else (logins.servers, logins.ports),
                 external=tuple(args.external.values()),
                 management_for_clients=args.settings.service.management_api,
+                resolvers=args.settings.resolvers,
+                owns_namespace=args.owns_namespace,
             ),
             child,
         )
@@ -209,9 +211,7 @@ class Broker(pulumi.ComponentResource):
             )
             self.hosts = self.host.apply(lambda host: [host])
             return
-        in_cluster_host = (
-            f"{self.names.load_balancer_service}.{self.names.namespace}.svc.cluster.local"
-        )
+        in_cluster_host = self.names.qualify_service(self.names.load_balancer_service)
         self.port = AMQPS_PORT
         if self._args.settings.service.type == "LoadBalancer":
             self.host = load_balancer_host(load_balancer, in_cluster_host)

@@ -117,7 +117,7 @@ def _build_conf_keys(
     if not broker.is_at_least(4, 1):
         # Since 4.1 the pod with ordinal 0 is the seed and none of these is needed (release notes 4.1.0).
         keys |= {
-            "cluster_formation.k8s.host": "kubernetes.default.svc.cluster.local",
+            "cluster_formation.k8s.host": f"kubernetes.default.svc.{names.cluster_domain}",
             "cluster_formation.k8s.address_type": "hostname",
             "cluster_formation.k8s.service_name": names.nodes_service,
             "cluster_formation.k8s.hostname_suffix": f".{names.nodes_domain}",

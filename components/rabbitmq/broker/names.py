@@ -18,6 +18,7 @@ from dataclasses import dataclass
 
 from warren.components.settings.models import region
 from warren.components.shared.kubernetes import Workload
+from warren.components.shared.names.cluster import DEFAULT_CLUSTER_DOMAIN
 
 CONFIG_DIRECTORY = "/etc/rabbitmq"
 TLS_DIRECTORY = "/etc/rabbitmq-tls"
@@ -63,6 +64,7 @@ class BrokerNames:
     """
 
     namespace: str
+    cluster_domain: str = DEFAULT_CLUSTER_DOMAIN
     name: str = "rabbitmq"
 
     @property
@@ -83,7 +85,11 @@ class BrokerNames:
     @property
     def nodes_domain(self) -> str:
         """Returns the DNS domain of the nodes."""
-        return f"{self.nodes_service}.{self.namespace}.svc.cluster.local"
+        return self.qualify_service(self.nodes_service)
+
+    def qualify_service(self, service: str) -> str:
+        """Returns the fully qualified DNS name of a Service in the namespace."""
+        return f"{service}.{self.namespace}.svc.{self.cluster_domain}"
 
     def node_host(self, ordinal: int) -> str:
         """Returns the DNS name of the node with this ordinal."""
@@ -96,7 +102,7 @@ class BrokerNames:
         """
         service = f"{self.client_service}.{self.namespace}.svc"
         nodes = [self.node_host(ordinal) for ordinal in range(MAX_NODES)]
-        return [service, f"{service}.cluster.local", *nodes, "localhost"]
+        return [service, self.qualify_service(self.client_service), *nodes, "localhost"]
 
 
 def external_ca_file(name: str) -> str:

@@ -1,7 +1,7 @@
 """`warren:broker:NetworkPolicies`: NetworkPolicies for connections from and to the brokers.
 
-All traffic in the namespace is denied by default. Workloads other than the brokers have their own policies
-(`components/shared/kubernetes/network_policy.py`).
+All traffic in the namespace is denied by default; in an existing namespace, that of warren's pods. Workloads
+other than the brokers have their own policies (`components/shared/kubernetes/network_policy.py`).
 """
 
 from __future__ import annotations
@@ -22,6 +22,7 @@ from warren.components.shared.kubernetes.network_rules import (
     METRICS_NAMESPACE,
     Egress,
     Ingress,
+    Peer,
     allow_dns,
     allow_from,
     allow_kubernetes_api,
@@ -32,7 +33,7 @@ from warren.components.shared.kubernetes.network_rules import (
     select_pods,
     select_ports,
 )
-from warren.components.shared.kubernetes.workload import COMPONENT, PART_OF
+from warren.components.shared.kubernetes.workload import COMPONENT, INSTANCE, PART_OF
 
 _METRICS_PORTS = (names.METRICS_PORT, names.AGENT_PORT)
 _SERVICE_PORTS = (names.AMQPS_PORT, names.MANAGEMENT_PORT, *_METRICS_PORTS)
@@ -57,6 +58,8 @@ class NetworkPoliciesArgs:
         protocols: ports of protocols other than AMQP, for clients.
         logins: address ranges and ports of servers that brokers ask about logins, or None.
         external: clusters outside the stack that brokers connect to.
+        resolvers: address ranges of further DNS servers.
+        owns_namespace: whether the namespace is warren's own; otherwise other pods there keep their traffic.
     """
 
     namespace: str
@@ -72,11 +75,21 @@ class NetworkPoliciesArgs:
     logins: tuple[Sequence[str], Sequence[int]] | None = None
     external: Sequence[External] = ()
     management_for_clients: bool = False
+    resolvers: Sequence[str] = ()
+    owns_namespace: bool = True
 
     @property
     def part_of_labels(self) -> dict[str, str]:
         """Returns the labels that all of warren's pods have."""
-        return {PART_OF: self.labels[PART_OF]}
+        # A team's other workloads may be part of the same project.
+        keys = (PART_OF,) if self.owns_namespace else (PART_OF, INSTANCE)
+        return {key: self.labels[key] for key in keys}
+
+    @property
+    def clients(self) -> list[Peer]:
+        """Selects the clients inside the cluster. Who is given a namespace may be unable to label it."""
+        label = {CLIENT_NAMESPACE: "true"}
+        return [select_namespaces(label), *([] if self.owns_namespace else [select_pods(label)])]
 
     @property
     def primary_ports(self) -> Sequence[int]:
@@ -95,6 +108,7 @@ class NetworkPolicies(pulumi.ComponentResource):
             _build_default_deny_policy(args),
             _build_broker_policy(args),
             _build_tools_policy(args),
+            *([_build_resolvers_policy(args)] if args.resolvers else []),
         ):
             suffix = policy.name.removeprefix("rabbitmq-")
             create_network_policy(f"{name}-{suffix}", policy, pulumi.ResourceOptions(parent=self))
@@ -102,12 +116,14 @@ class NetworkPolicies(pulumi.ComponentResource):
 
 
 def _build_default_deny_policy(args: NetworkPoliciesArgs) -> NetworkPolicyArgs:
-    """Denies all traffic of all pods in the namespace."""
+    """Denies all traffic of all pods in the namespace, or of warren's pods in an existing one."""
     return NetworkPolicyArgs(
         "rabbitmq-default-deny",
         args.namespace,
         args.labels,
-        meta.v1.LabelSelectorArgs(),
+        meta.v1.LabelSelectorArgs(
+            match_labels=None if args.owns_namespace else args.part_of_labels
+        ),
         ingress=[],
         egress=[],
     )
@@ -124,7 +140,7 @@ def _build_broker_policy(args: NetworkPoliciesArgs) -> NetworkPolicyArgs:
         allow_from(
             [
                 *select_ip_blocks(args.allowed_sources, without=args.pods),
-                select_namespaces({CLIENT_NAMESPACE: "true"}),
+                *args.clients,
             ],
             select_ports(names.AMQPS_PORT, *args.primary_ports, *args.protocols),
         ),
@@ -140,11 +156,7 @@ def _build_broker_policy(args: NetworkPoliciesArgs) -> NetworkPolicyArgs:
             )
         )
     if args.management_for_clients:
-        ingress.append(
-            allow_from(
-                [select_namespaces({CLIENT_NAMESPACE: "true"})], select_ports(names.MANAGEMENT_PORT)
-            )
-        )
+        ingress.append(allow_from(args.clients, select_ports(names.MANAGEMENT_PORT)))
     egress = [Egress(to=[brokers]), allow_dns()]
     if args.upstreams:
         egress.append(
@@ -191,6 +203,17 @@ def _build_tools_policy(args: NetworkPoliciesArgs) -> NetworkPolicyArgs:
             ],
         ),
         egress=[allow_to_brokers(extra_ports=args.primary_ports), allow_dns()],
+    )
+
+
+def _build_resolvers_policy(args: NetworkPoliciesArgs) -> NetworkPolicyArgs:
+    """Returns the policy that lets all of warren's pods query `broker.resolvers`."""
+    return NetworkPolicyArgs(
+        "rabbitmq-resolvers",
+        args.namespace,
+        args.labels,
+        meta.v1.LabelSelectorArgs(match_labels=args.part_of_labels),
+        egress=[allow_dns(select_ip_blocks(args.resolvers))],
     )
 
 

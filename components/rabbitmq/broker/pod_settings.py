@@ -9,6 +9,7 @@ import pulumi
 from pulumi_kubernetes import core, meta
 
 from warren.components.settings.models.broker.pods import Pods, SecurityContext, VariableSource
+from warren.components.settings.values import parse_quantity
 from warren.components.shared.inputs import as_input, as_nested_inputs
 from warren.components.shared.kubernetes import NetworkPolicyArgs, create_network_policy
 from warren.components.shared.kubernetes.network_rules import (
@@ -58,12 +59,22 @@ def apply_pod_settings(
                 *variables,
                 *(_build_variable(name, pods.env[name]) for name in order),
             ] or None
+            if pods.cpu_limit is not None:
+                _limit_cpu(container, pods.cpu_limit)
     security = cast("core.v1.PodSecurityContextArgs", spec.security_context)
     if pods.security_context == "platform":
         security.run_as_user = security.run_as_group = security.fs_group = None
     elif isinstance(pods.security_context, SecurityContext):
         _set_ids(security, pods.security_context)
     return as_nested_inputs(template)
+
+
+def _limit_cpu(container: core.v1.ContainerArgs, limit: str) -> None:
+    """Gives a container a CPU limit unless it has one. Kubernetes refuses a limit below the request."""
+    resources = cast("core.v1.ResourceRequirementsArgs", container.resources)
+    request = cast("Mapping[str, str]", resources.requests)["cpu"]
+    own = cast("Mapping[str, str]", resources.limits)
+    resources.limits = {"cpu": max(limit, request, key=parse_quantity), **own}
 
 
 def _merge_metadata(added: Mapping[str, str], own: object) -> dict[str, pulumi.Input[str]] | None:

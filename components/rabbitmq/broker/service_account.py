@@ -47,6 +47,7 @@ def create_service_account(
         subjects=[
             rbac.v1.SubjectArgs(kind="ServiceAccount", name=names.name, namespace=names.namespace)
         ],
-        opts=opts,
+        # Only a cluster's administrator may bind a Role that does not exist yet.
+        opts=pulumi.ResourceOptions.merge(opts, pulumi.ResourceOptions(depends_on=[role])),
     )
     return [account, role, binding]

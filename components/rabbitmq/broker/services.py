@@ -21,6 +21,7 @@ from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.broker.broker import enabled_protocol_ports as more_ports
 from warren.components.shared.inputs import as_input, as_input_list
 from warren.components.shared.kubernetes import await_annotations, load_balancer_address
+from warren.components.shared.kubernetes.load_balancer import build_replacement_options
 
 _NODE_PORTS = {
     "epmd": EPMD_PORT,
@@ -133,12 +134,7 @@ def create_load_balancer_service(
     Management and metrics are not exposed. The broker terminates TLS, not the load balancer, since links log
     in with their certificate.
     """
-    if fixed_annotations:
-        replacing = pulumi.ResourceOptions(
-            replace_on_changes=[f'metadata.annotations["{key}"]' for key in fixed_annotations],
-            delete_before_replace=True,
-        )
-        opts = pulumi.ResourceOptions.merge(opts, replacing)
+    opts = opts.merge(build_replacement_options(fixed_annotations))
     is_load_balancer = broker.service.type == "LoadBalancer"
     primary = [_build_primary_port(broker.service.primary_node_port)] if fenced else []
     return core.v1.Service(
@@ -155,6 +151,8 @@ def create_load_balancer_service(
         ),
         spec=core.v1.ServiceSpecArgs(
             type=broker.service.type,
+            load_balancer_class=broker.service.load_balancer_class,
+            ip_family_policy=broker.service.ip_family_policy,
             # Without it nodes rewrite client addresses, and no rule on addresses would match.
             external_traffic_policy=(
                 None

@@ -29,7 +29,8 @@ def create_stateful_set(
         files: the configuration files, whose change restarts the brokers.
         after: the resources that a broker needs to start.
     """
-    names, labels = BrokerNames(args.context.namespace), BROKER.labels(args.context, args.region)
+    names = BrokerNames(args.context.namespace, args.settings.cluster_domain)
+    labels = BROKER.labels(args.context, args.region)
     secret = pulumi.Output.from_input(args.boot_definitions)
     if args.logins:
         secret = pulumi.Output.concat(secret, build_secret_conf(args.logins))

@@ -17,6 +17,7 @@ from warren.components.rabbitmq.broker.names import (
     STORAGE_ANNOTATION,
 )
 from warren.components.settings.models.broker.broker import QUORUM_GROUP_SIZE, Broker
+from warren.components.shared.names.cluster import CLUSTER_DOMAIN_ANNOTATION, DEFAULT_CLUSTER_DOMAIN
 from warren.components.shared.update_strategy import STRATEGY_ANNOTATION
 
 _SIZE_HINT = "cluster_formation.target_cluster_size_hint = {}\n"
@@ -63,6 +64,8 @@ def build_stateful_set_annotations(
         # An engine would wait for all brokers, also before a failover. The Job of `rollout.py` waits instead.
         "pulumi.com/skipAwait": "true",
     }
+    if settings.cluster_domain != DEFAULT_CLUSTER_DOMAIN:
+        result[CLUSTER_DOMAIN_ANNOTATION] = settings.cluster_domain
     if settings.autoscaling:
         result |= AUTOSCALED_ANNOTATION
     return result

@@ -124,7 +124,7 @@ class IstioMesh(pulumi.ComponentResource):
         self.register_outputs({})
 
     def _service_host(self, service: str) -> str:
-        return f"{service}.{self._args.names.namespace}.svc.cluster.local"
+        return self._args.names.qualify_service(service)
 
     def _create_object(self, kind: str, name: str, spec: dict[str, Any]) -> None:
         args = self._args

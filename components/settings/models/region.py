@@ -175,6 +175,10 @@ class RegionBase(Model):
         """Returns the address ranges of a network that the region uses but does not create, by their key."""
         return {}
 
+    def has_existing_namespace(self) -> bool:
+        """Returns whether the brokers' namespace belongs to somebody else."""
+        return False
+
     def has_new_network(self) -> bool:
         """Returns whether the stack creates the region's network, which it joins with no other."""
         return False

@@ -12,6 +12,7 @@ from collections.abc import Iterator
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.validation.model import Finding
 from warren.components.settings.validation.suggestions import describe_undeclared
+from warren.components.shared.names.cluster import DEFAULT_CLUSTER_DOMAIN
 
 _PRIMARY = {
     "standby": "is already dr.primary; remove it",
@@ -78,7 +79,9 @@ WELL_KNOWN_NAMESPACES = frozenset(
 
 def validate_namespace(settings: Settings) -> Iterator[Finding]:
     """Reports a namespace of the brokers that other workloads use."""
-    if settings.shared_namespace:
+    # In an existing namespace the policies select only warren's pods.
+    regions = settings.regions.values()
+    if settings.shared_namespace or all(item.has_existing_namespace() for item in regions):
         return
     name, istio = settings.namespace, settings.mesh.istio
     # By the namespace, the key that refers to it.
@@ -105,6 +108,18 @@ def validate_namespace(settings: Settings) -> Iterator[Finding]:
             "namespace",
             f"'{name}' is used by other workloads, which network policies would block; {remedy}",
         )
+
+
+def validate_cluster_domains(settings: Settings) -> Iterator[Finding]:
+    """Reports another cluster domain than the default in a cluster that warren creates."""
+    for name, region in settings.regions.items():
+        domain = region.broker.cluster_domain
+        if region.cloud != "existing" and domain != DEFAULT_CLUSTER_DOMAIN:
+            yield (
+                ("regions", name, "broker", "cluster_domain"),
+                f"is {domain}, but the cluster that warren creates has {DEFAULT_CLUSTER_DOMAIN}; write "
+                "the key only in regions with cloud: existing",
+            )
 
 
 def validate_shape(settings: Settings) -> Iterator[Finding]:

@@ -162,6 +162,7 @@ def _validate_lab_monitoring_image(settings: Settings) -> Iterator[Finding]:
 
 _RULES: tuple[Rule, ...] = (
     regions.validate_namespace,
+    regions.validate_cluster_domains,
     regions.validate_roles,
     validate_witness,
     validate_automatic_failover,

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 import pulumi
 from pulumi_kubernetes import core
 
@@ -16,6 +18,17 @@ def await_annotations(service_type: str = "ClusterIP") -> dict[str, str]:
         # The entry has an `ip` or a `hostname`.
         return {"pulumi.com/waitFor": "jsonpath={.status.loadBalancer.ingress[0]}"}
     return {"pulumi.com/skipAwait": "true"}
+
+
+def build_replacement_options(fixed_annotations: Sequence[str] = ()) -> pulumi.ResourceOptions:
+    """Returns options that replace a Service for another class of load balancer, or for these annotations.
+
+    Kubernetes refuses to set, change or remove the class of an existing load balancer.
+    """
+    annotations = (f'metadata.annotations["{key}"]' for key in fixed_annotations)
+    return pulumi.ResourceOptions(
+        replace_on_changes=[*annotations, "spec.loadBalancerClass"], delete_before_replace=True
+    )
 
 
 def load_balancer_address(service: core.v1.Service) -> pulumi.Output[str]:

@@ -118,10 +118,10 @@ def _require_non_empty(items: list[_Item]) -> list[_Item]:
     return items
 
 
-def allow_dns() -> Egress:
-    """Allows DNS queries to the cluster's DNS, or to NodeLocal DNSCache."""
+def allow_dns(servers: Sequence[Peers] = ()) -> Egress:
+    """Allows DNS queries to these servers; by default to the cluster's DNS, or to NodeLocal DNSCache."""
     return allow_to(
-        [select_namespace("kube-system"), *select_ip_blocks([NODE_LOCAL_DNS])],
+        servers or [select_namespace("kube-system"), *select_ip_blocks([NODE_LOCAL_DNS])],
         [*select_ports(DNS_PORT, protocol="UDP"), *select_ports(DNS_PORT)],
     )
 

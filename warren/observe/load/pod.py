@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import base64
 import gzip
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -12,6 +12,7 @@ from warren.clients.objects import ObjectRef
 from warren.clients.stack.region import LiveRegion
 from warren.clients.stack.workloads import Workload
 from warren.clients.streams import ExecResult, exec_in_pod
+from warren.components.shared.quantities import parse_quantity_or_zero
 from warren.errors import WarrenError
 from warren.project.stopping import Stop
 from warren.project.suggestions import suggest_kubectl
@@ -51,7 +52,7 @@ def build_pod_manifest(name: str, template: Mapping[str, Any], seconds: int) -> 
         "command": ["sleep", str(seconds)],
         "resources": {
             "requests": {"cpu": "100m", "memory": "128Mi"},
-            "limits": {"memory": "512Mi"},
+            "limits": {"memory": "512Mi", **_choose_cpu_limit(spec["containers"])},
         },
         "volumeMounts": [{"name": "load", "mountPath": "/load"}],
     }
@@ -81,6 +82,12 @@ def build_pod_manifest(name: str, template: Mapping[str, Any], seconds: int) -> 
             "volumes": [{"name": "load", "emptyDir": {"sizeLimit": "64Mi"}}],
         },
     }
+
+
+def _choose_cpu_limit(containers: Sequence[Mapping[str, Any]]) -> dict[str, str]:
+    """Returns the highest CPU limit of the brokers' containers if each has one, as a quota demands."""
+    limits = [item.get("resources", {}).get("limits", {}).get("cpu") for item in containers]
+    return {"cpu": max("100m", *limits, key=parse_quantity_or_zero)} if all(limits) else {}
 
 
 class ClientPod:

@@ -27,6 +27,7 @@ from warren.plan.comparison.property_diff import diff_properties
 from warren.plan.comparison.renames import rename_resources
 from warren.plan.comparison.versions import checkout, describe_in_subprocess
 from warren.plan.differences import PropertyChange
+from warren.plan.existing_namespaces import list_released_namespaces
 from warren.plan.policies import Violation
 from warren.plan.replacement import paths_hidden_from_plan, replacement_paths
 
@@ -174,6 +175,9 @@ def compare_descriptions(
     base = {**base, "links": _rename_links(base["links"], head["links"])}
     before = {item["urn"]: item for item in rename_resources(base["resources"], head["resources"])}
     after = {item["urn"]: item for item in head["resources"]}
+    inputs = ({urn: item["inputs"] for urn, item in side.items()} for side in (before, after))
+    for urn in list_released_namespaces(*inputs):
+        del before[urn]
     places = {**base["regions"], **head["regions"]}
     removed_regions = base["regions"].keys() - head["regions"].keys()
     differences: list[Difference] = []

@@ -6,7 +6,7 @@ import re
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from warren.components.settings.models.broker.broker import Resources
+from warren.components.settings.models.broker.resources import Resources
 from warren.components.settings.rabbitmq.plugins import DEFAULT_PLUGINS, DEFAULT_PLUGINS_SINCE_4_1
 from warren.components.settings.rabbitmq.releases import load_releases
 from warren.components.shared.quantities import parse_quantity_or_zero

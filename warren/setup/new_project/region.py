@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from warren.components.settings.models.broker.broker import Resources
+from warren.components.settings.models.broker.resources import Resources
 from warren.components.settings.models.clouds import registry
 from warren.components.settings.values import parse_major_minor
 from warren.components.shared.json_types import JsonObject

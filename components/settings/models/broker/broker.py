@@ -22,6 +22,7 @@ from warren.components.settings.models.broker.configuration import (
 )
 from warren.components.settings.models.broker.placement import Placement
 from warren.components.settings.models.broker.pods import Pods
+from warren.components.settings.models.broker.resources import Resources, validate_resources
 from warren.components.settings.models.broker.service import (
     Service,
     find_extra_port_warnings,
@@ -43,33 +44,13 @@ from warren.components.settings.values import (
     Bytes,
     Cidr,
     ClusterDomain,
-    Cores,
     ObjectRefInput,
     Seconds,
     Series,
     parse_major_minor,
     parse_quantity,
 )
-
-
-class Resources(Model):
-    """CPU and memory of one broker pod (Kubernetes quantities).
-
-    RabbitMQ's production checklist asks for at least 4 cores and 4 GiB a node.
-    """
-
-    cpu_request: Cores = Field(
-        default="2", description="CPU that the scheduler reserves for one broker."
-    )
-    cpu_limit: Cores | None = Field(
-        default=None,
-        description="CPU limit; none by default, since a throttled broker misses heartbeats.",
-    )
-    memory: Bytes = Field(
-        default="4Gi",
-        description="Memory request and limit. They are equal, so that the broker knows how much it has.",
-    )
-
+from warren.components.shared.names.cluster import DEFAULT_CLUSTER_DOMAIN
 
 PERMIT_GLOBAL_QOS = "deprecated_features.permit.global_qos"
 GLOBAL_QOS_HAZARD = (
@@ -79,8 +60,6 @@ GLOBAL_QOS_HAZARD = (
 
 DEFAULT_WAL_BYTES = 512 * 2**20
 """RabbitMQ's default size of the write-ahead log of quorum queues."""
-
-DEFAULT_CLUSTER_DOMAIN = "cluster.local"
 
 _LOG_FORMATTER = "log.console.formatter"
 
@@ -196,20 +175,11 @@ class Broker(Model):
 
     def find_errors(self) -> Iterator[Finding]:
         """Reports sizes that do not fit each other, and keys without an effect."""
-        resources = self.resources
-        if parse_quantity(resources.memory) < 256 * 2**20:
+        yield from validate_resources(self.resources, self.pods)
+        if self.service.load_balancer_class is not None and self.service.type != "LoadBalancer":
             yield (
-                ("resources", "memory"),
-                f"{resources.memory} is too little for a broker to start; write 256Mi or more (4Gi in "
-                "production)",
-            )
-        if resources.cpu_limit is not None and parse_quantity(resources.cpu_limit) < parse_quantity(
-            resources.cpu_request
-        ):
-            yield (
-                ("resources", "cpu_limit"),
-                f"{resources.cpu_limit} is less than cpu_request ({resources.cpu_request}); raise it, "
-                "or leave it out",
+                ("service", "load_balancer_class"),
+                "only allowed with type: LoadBalancer; remove it, or write that type",
             )
         yield from _validate_storage(self)
         for key in ("node_port", "primary_node_port"):

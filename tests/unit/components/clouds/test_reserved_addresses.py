@@ -69,11 +69,11 @@ def test_aws_service_is_annotated_with_an_address_per_zone() -> None:
 def test_aws_service_is_replaced_when_its_addresses_change() -> None:
     """So other addresses make another Service: else links would dial addresses that nothing has."""
     service = plain("aws").one("Service", "here-amqps")
-    assert service.replace_on == (f'metadata.annotations["{EIPS}"]',)
+    assert service.replace_on == (f'metadata.annotations["{EIPS}"]', "spec.loadBalancerClass")
     assert service.delete_before_replace, "its name is fixed, and no two can have it"
     for cloud in ("azure", "gcp"):
         other = plain(cloud).one("Service", "here-amqps")
-        assert (other.replace_on, other.delete_before_replace) == ((), False)
+        assert other.replace_on == ("spec.loadBalancerClass",)
 
 
 @pytest.mark.parametrize(

@@ -30,9 +30,19 @@ class Clusters:
         project: paths of kubeconfigs are relative to its directory.
         stop: ends the waits on all clusters.
         rebuilt: accept another cluster than in the last run.
+        existing_namespaces: by provider. Such a namespace identifies its cluster, since its user may have no
+            right outside it.
     """
 
-    def __init__(self, project: Project, stop: Stop, *, rebuilt: bool = False) -> None:
+    def __init__(
+        self,
+        project: Project,
+        stop: Stop,
+        *,
+        rebuilt: bool = False,
+        existing_namespaces: Mapping[str, str] | None = None,
+    ) -> None:
+        self._existing_namespaces = existing_namespaces or {}
         self._project = project
         self._stop = stop
         self._rebuilt = rebuilt
@@ -139,7 +149,10 @@ class Clusters:
             )
         cluster = Cluster(given.get("kubeconfig"), context, self._project.directory, self._stop)
         cluster.check_reachable(progress=progress)
-        identity = cluster.fetch_identity() or ""
+        previous_namespace = previous_identity.rpartition("/")[0]
+        namespace = self._existing_namespaces.get(urn, previous_namespace)
+        compared = previous_namespace if previous_identity else namespace
+        identity = _fetch_identity(cluster, compared)
         if previous_identity and not identity:
             progress(
                 f"context {context}: cannot verify that it is still the same cluster (permission denied)"
@@ -153,6 +166,8 @@ class Clusters:
                     "again. Nothing was changed.",
                 )
             progress(f"context {context}: the cluster was rebuilt; creating its resources again")
+        if namespace != compared:
+            identity = _fetch_identity(cluster, namespace)
         with self._lock:
             self._known[urn] = cluster
         return cluster, identity
@@ -186,6 +201,14 @@ class Clusters:
                 "Restore state.json.bak, or delete the objects by hand.",
             )
         return self._open_and_verify(provider, entry.inputs, stored_identity(entry), progress)[0]
+
+
+def _fetch_identity(cluster: Cluster, namespace: str) -> str:
+    """Returns `<namespace>/<its UID>`, or without a namespace the cluster's own identity; "" if unknown."""
+    if not namespace:
+        return cluster.fetch_identity() or ""
+    uid = cluster.fetch_identity(namespace)
+    return f"{namespace}/{uid}" if uid else ""
 
 
 def _add_lost_region_hint(urn: str, progress: Progress) -> Progress:

@@ -10,12 +10,11 @@ from warren.deploy.engines.embedded.clusters import Clusters, OtherClusterError
 from warren.deploy.engines.embedded.progress_lines import prefix_with_region
 from warren.deploy.engines.unreachable import advise_unreachable
 from warren.errors import WarrenError
+from warren.plan.existing_namespaces import NAMESPACE
 from warren.plan.lost import KUBERNETES_PROVIDER, LostRegions
 from warren.plan.state import StackState, StateEntry
 from warren.project.progress import Progress
 from warren.project.stopping import Stop
-
-NAMESPACE = "kubernetes:core/v1:Namespace"
 
 DELETED_SINGLY = ("StatefulSet", "Service")
 """Kinds that are deleted one by one, even if their namespace is deleted."""

@@ -12,6 +12,7 @@ from warren.deploy.engines.embedded.deletion import Deletion
 from warren.deploy.engines.embedded.renewal import renew_certificates
 from warren.deploy.engines.embedded.steady import is_plan_unchanged, replay_registrations
 from warren.plan import offline
+from warren.plan.existing_namespaces import find_existing_namespaces, list_released_entries
 from warren.plan.lost import KUBERNETES_PROVIDER, LostRegions
 from warren.plan.model import Plan
 from warren.plan.nodes_ca import refuse_cluster_split
@@ -67,11 +68,17 @@ class EmbeddedEngine:
             was_primary = str((state.outputs or {}).get("primary", ""))
             plan, result = self._plan(state, progress)
             lost = LostRegions.from_project(self.project)
-            clusters = Clusters(self.project, stop, rebuilt=self.options.rebuilt)
+            existing = find_existing_namespaces(result.registrations)
+            clusters = Clusters(
+                self.project, stop, rebuilt=self.options.rebuilt, existing_namespaces=existing
+            )
             handler = ApplyHandler(clusters, state, progress, stop, lost, plan)
             providers = [item for item in result.registrations if item.type == KUBERNETES_PROVIDER]
             reached = [item for item in providers if lost.region_of(item) is None]
             clusters.connect_all(reached, state.entries, progress)
+            # Before anything can fail, so that no later `down` deletes them.
+            for urn in list_released_entries(state.entries, result.registrations):
+                state.remove(urn)
             if is_plan_unchanged(plan, result, state):
                 replay_registrations(result.registrations, handler)
             if not (handler.noted and handler.as_it_was):

@@ -132,6 +132,8 @@ def _explain_rejection(cluster: Cluster, ref: ObjectRef, error: ApiError) -> War
         403: "Grant the kubeconfig's user this permission, or use another context.",
         404: "Check that the cluster supports this kind, and that the namespace exists.",
     }.get(error.status, f"Correct the settings, and run `{suggest_command('warren up')}` again.")
+    if error.status == 403 and ref.kind == "Namespace":
+        remedy += " If the namespace exists, write existing_namespace: true in its region."
     if error.status == 404 and ref.api_version.startswith(f"{OPERATOR_GROUP}/"):
         remedy = INSTALL_OPERATOR
     return WarrenError(f"{ref} in context {cluster.context} was rejected: {error}.", remedy)

@@ -33,11 +33,16 @@ _URN = re.compile(r'"?urn:pulumi:[^"\s]*?::([^":\s]+)"(?=\s)')
 def _list_remedies(*, is_down: bool) -> dict[str, str]:
     """Lists the remedies by the pattern of their error; the first that matches applies."""
     return {
+        r"namespaces\b.* is forbidden": (
+            "If the namespace exists and belongs to somebody else, write `existing_namespace: true` in its "
+            "region: see docs/clusters.md."
+        ),
         r"already exists in the cluster": (
             "Another deployment created it. If that was this stack, and its state is lost, run the command "
             "once with PULUMI_K8S_UPSERT_EXISTING_OBJECTS=true to adopt it. Otherwise another stack "
             "or component has its brokers there: leave that one as it is, and give the new one a namespace "
-            "of its own (`warren:namespace`, or the argument `namespace`)."
+            "of its own (`warren:namespace`, or the argument `namespace`). For a namespace that was created "
+            "for these brokers, write `existing_namespace: true` in its region."
         ),
         rf'no matches for kind "\w+" in version "{re.escape(OPERATOR_GROUP)}/': INSTALL_OPERATOR,
         rf"{SAFEGUARD}::": (

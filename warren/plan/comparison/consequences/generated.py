@@ -75,7 +75,7 @@ def _describe_request_change(change: ResourceChange) -> Iterator[Consequence]:
         return
     old, new = (set(side.get("dnsNames") or []) for side in (change.old, change.new))
     gone = sorted(name for name in old - new if "." in name and not name.startswith("("))
-    public = [name for name in gone if not name.endswith((".svc", ".cluster.local"))]
+    public = [name for name in gone if ".svc." not in f"{name}."]
     if change.kind == "replaced" and public:
         yield Consequence(
             f"The certificate no longer contains {', '.join(public)}: clients that use this name "

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any, cast
 
 from warren.components.settings.models.broker.service import OWN_PORTS
+from warren.components.shared.names.cluster import read_cluster_domain
 from warren.components.shared.quantities import parse_quantity_or_zero
 from warren.components.shared.update_strategy import read_update_strategy
 from warren.plan.comparison.consequences.access import (
@@ -42,6 +43,16 @@ def _describe_stateful_set_change(change: ResourceChange) -> Iterator[Consequenc
         yield Consequence(
             "A StatefulSet can't be changed this way: it is deleted and created again, and all its "
             f"brokers are down meanwhile. {_describe_claim_retention(retention, 'whenDeleted')}",
+            is_dangerous=True,
+        )
+    old, new = (
+        read_cluster_domain(side.get("metadata", {}).get("annotations"))
+        for side in (change.old, change.new)
+    )
+    if old != new:
+        yield Consequence(
+            f"The cluster domain in the brokers' node names changes, {old} -> {new}: the brokers start "
+            "without their queues and messages.",
             is_dangerous=True,
         )
     for item in change.changes_matching(r"spec\.volumeClaimTemplates"):

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from typing import Literal
 
 from pydantic import Field
 
 from warren.components.settings.models.region import RegionBase
-from warren.components.settings.validation.model import Model
+from warren.components.settings.validation.model import Finding, Model
 from warren.components.settings.values import CidrInputs, TextInput
 
 
@@ -45,6 +46,18 @@ class ExistingRegion(RegionBase):
         description="Address ranges (CIDR) of this cluster's outgoing connections, which the other regions "
         "allow.",
     )
+
+    def has_existing_namespace(self) -> bool:
+        return self.existing_namespace
+
+    def find_warnings(self) -> Iterator[Finding]:
+        """Reports a CPU limit that does not satisfy a quota."""
+        if self.broker.resources.cpu_limit is not None and self.broker.pods.cpu_limit is None:
+            yield (
+                ("broker", "resources", "cpu_limit"),
+                "limits only RabbitMQ's container, so a quota on limits.cpu would refuse the pods; to limit "
+                'the other containers too, write broker.pods.cpu_limit: "1"',
+            )
 
     def count_egress_ranges(self) -> int:
         return len(self.egress)

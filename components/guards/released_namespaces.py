@@ -1,0 +1,45 @@
+"""Keeps a namespace that warren has created when its region gets `existing_namespace`.
+
+Pulumi deletes what a program no longer registers, unless the state says to retain it, and a program can't
+read that option from the state. So the Namespace stays registered, with that option, while the state has it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+import pulumi
+from pulumi_kubernetes import core, meta
+
+from warren.components.state.resources import (
+    NAMESPACE,
+    DeployedResources,
+    PlannedResource,
+    ResourceKey,
+    is_region_marker,
+    read_property,
+)
+
+
+def list_released_namespaces(
+    deployed: DeployedResources, planned: Mapping[ResourceKey, PlannedResource]
+) -> Iterator[tuple[ResourceKey, PlannedResource]]:
+    """Yields each deployed Namespace in which its region now has a marker, with that marker."""
+    for key, item in planned.items():
+        if is_region_marker(key.type, item.inputs):
+            namespace = ResourceKey((*key.types[:-1], NAMESPACE), key.name)
+            name = read_property(deployed.get(namespace), "metadata", "name")
+            if name == read_property(item.inputs, "metadata", "namespace"):
+                yield namespace, item
+
+
+def retain_namespace(key: ResourceKey, marker: PlannedResource) -> None:
+    """Registers a deployed Namespace so that Pulumi neither changes nor deletes it."""
+    options = pulumi.ResourceOptions(
+        parent=marker.parent,
+        provider=marker.provider,
+        retain_on_delete=True,
+        ignore_changes=["metadata"],
+    )
+    name = read_property(marker.inputs, "metadata", "namespace")
+    core.v1.Namespace(key.name, metadata=meta.v1.ObjectMetaArgs(name=name), opts=options)
