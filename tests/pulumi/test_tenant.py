@@ -19,6 +19,8 @@ from warren.clients.kubernetes import ApiError, Cluster
 from warren.clients.objects import ObjectRef, make_reference
 from warren.lab.api import Lab
 from warren.lab.identity import DOMAIN_VARIABLE
+from warren.project.project import read_project
+from warren.project.settings import validate_settings
 
 pytestmark = [pytest.mark.engine, needs_pulumi, needs_root]
 
@@ -84,6 +86,8 @@ def grant_role(cluster: Cluster, namespace: str) -> str:
 def write_tenant_kubeconfig(lab: Lab, namespace: str, regions: list[str], file: Path) -> None:
     config = yaml.safe_load(lab.kubeconfig.read_text())
     users = {item["name"]: item["context"]["user"] for item in config["contexts"]}
+    for item in config["contexts"]:
+        item["context"]["namespace"] = namespace
     config["users"] = [
         {
             "name": users[f"lab-{region}"],
@@ -150,6 +154,13 @@ def test_the_role_suffices_to_deploy_under_a_quota_and_to_fail_over(
     for region in REGIONS:
         create_namespace_with_quota(connect_as_administrator(lab, region), namespace)
     write_tenant_kubeconfig(lab, namespace, list(REGIONS), kubeconfig)
+    options = f"--region east=lab-east --kubeconfig {kubeconfig} --allow 10.0.0.0/8"
+    team.run(f".venv/bin/warren init {options} --cwd {tmp_path / 'new'}")
+    new = validate_settings(read_project(tmp_path / "new", "dev"))
+    east = new.regions["east"]
+    assert (new.namespace, east.has_existing_namespace()) == (namespace, True)
+    assert (east.broker.cluster_domain, east.broker.pods.cpu_limit) == (DOMAIN, "1")
+
     given = {"kubeconfig": str(kubeconfig), "existing_namespace": True}
     limits = {"resources": {"cpu_limit": "2"}, "pods": {"cpu_limit": "1"}}
     change_stack_file(

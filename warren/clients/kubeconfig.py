@@ -126,6 +126,12 @@ def list_contexts(kubeconfig: str | None, directory: Path) -> list[str]:
     return list(_index_by_name(_load_kubeconfig(kubeconfig, directory)[0], "contexts", "context"))
 
 
+def read_context_namespace(kubeconfig: str | None, context: str, directory: Path) -> str:
+    """Returns the default namespace of a context; "" without one. Otherwise as `list_contexts`."""
+    contexts = _index_by_name(_load_kubeconfig(kubeconfig, directory)[0], "contexts", "context")
+    return str(contexts.get(context, {}).get("namespace") or "")
+
+
 def _check_exec_plugin(user: Mapping[str, Any], context: str) -> None:
     """Checks that the exec plugin exists: the Kubernetes client would only log that, and go on without."""
     command = (user.get("exec") or {}).get("command")

@@ -162,6 +162,26 @@ class Cluster:
                 return None
             raise
 
+    def fetch_server_names(self) -> list[str]:
+        """Returns the DNS names in the API server's certificate; none if that can't be read or verified."""
+        from urllib3.exceptions import HTTPError
+
+        try:
+            answer = self._access.pool.request(
+                "GET",
+                f"{self.server}/version",
+                headers=self._access.headers(),
+                timeout=READ_SECONDS,
+                retries=False,
+                preload_content=False,
+            )
+        except (HTTPError, OSError):
+            return []
+        read_certificate = getattr(getattr(answer.connection, "sock", None), "getpeercert", dict)
+        certificate: dict[str, Any] = read_certificate() or {}
+        answer.drain_conn()
+        return [name for kind, name in certificate.get("subjectAltName", ()) if kind == "DNS"]
+
     def list_metadata(self, path: str) -> dict[str, dict[str, Any]]:
         """Returns the metadata of the objects of one kind, by name; of more than `LISTED` not all.
 

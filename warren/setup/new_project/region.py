@@ -12,6 +12,7 @@ from warren.components.settings.models.broker.resources import Resources
 from warren.components.settings.models.clouds import registry
 from warren.components.settings.values import parse_major_minor
 from warren.components.shared.json_types import JsonObject
+from warren.components.shared.names.cluster import DEFAULT_CLUSTER_DOMAIN
 from warren.components.shared.quantities import parse_quantity_or_zero
 from warren.setup.new_project.survey import ClusterSurvey
 
@@ -22,6 +23,9 @@ _DEFAULT_REPLICAS = 3
 
 _SMALL = {"cpu_request": "100m", "memory": "1Gi"}
 """Resources of a broker for development."""
+
+_CPU_LIMIT = "1"
+"""The least CPU limit of a container, where a quota demands one."""
 
 _HEADROOM = 1.5
 """A node has room for a broker with this multiple of its requests, since other pods run there too."""
@@ -43,11 +47,19 @@ def fit_region_to_cluster(
     remarks = [
         *_warn_of_old_version(cluster),
         *_choose_storage_class(region, cluster),
-        *_choose_broker_size(broker, cluster, common),
     ]
-    if service_type == "NodePort" or not (service_type or cluster.has_load_balancers):
-        remarks += _configure_node_port(region, broker, cluster, common)
-    remarks += _configure_egress(region, cluster)
+    if cluster.nodes:
+        remarks += _choose_broker_size(broker, cluster, common)
+        if service_type == "NodePort" or not (service_type or cluster.has_load_balancers):
+            remarks += _configure_node_port(region, broker, cluster, common)
+        remarks += _configure_egress(region, cluster)
+    else:
+        remarks.append(
+            "the nodes could not be listed: the cluster needs a node for each broker, a storage class and "
+            "load balancers. For links, write its outgoing addresses under egress"
+        )
+    remarks += _fit_to_namespace(region, broker, cluster, common)
+    remarks += _fit_to_network(broker, cluster)
     if broker:
         region["broker"] = broker
     return remarks
@@ -92,7 +104,7 @@ def _warn_of_old_version(cluster: ClusterSurvey) -> Iterator[str]:
 
 def _choose_storage_class(region: JsonObject, cluster: ClusterSurvey) -> Iterator[str]:
     classes, wanted = cluster.storage_classes, region.get("storage_class", {}).get("name")
-    if wanted in classes:
+    if classes is None or wanted in classes:
         return
     if not classes:
         yield "the cluster has no storage class, so brokers get no volumes; install a provisioner"
@@ -130,6 +142,45 @@ def _choose_broker_size(
     elif room < _DEFAULT_REPLICAS or nodes[0].provider == "kind":
         broker["resources"] = dict(_SMALL)
         yield "small brokers for a small cluster; raise broker.resources for production"
+
+
+def _fit_to_namespace(
+    region: JsonObject, broker: JsonObject, cluster: ClusterSurvey, common: Mapping[str, Any]
+) -> Iterator[str]:
+    platform = cluster.platform
+    if platform.namespace:
+        region["existing_namespace"] = True
+        yield f"the namespace {platform.namespace} exists, so warren neither creates nor deletes it"
+    elif not cluster.nodes:
+        yield (
+            "if you were given a namespace, write it as warren:namespace, and existing_namespace: true here "
+            "(docs/clusters.md)"
+        )
+    if platform.has_cpu_quota:
+        given = Resources().model_dump() | common.get("resources", {}) | broker.get("resources", {})
+        limit = given["cpu_limit"] or max(
+            _CPU_LIMIT, given["cpu_request"], key=parse_quantity_or_zero
+        )
+        broker["resources"] = broker.get("resources", {}) | {"cpu_limit": limit}
+        broker["pods"] = {"cpu_limit": _CPU_LIMIT}
+        yield "CPU limits, since the namespace has a quota on limits.cpu; check that the brokers fit"
+
+
+def _fit_to_network(broker: JsonObject, cluster: ClusterSurvey) -> Iterator[str]:
+    platform = cluster.platform
+    if platform.cluster_domain not in ("", DEFAULT_CLUSTER_DOMAIN):
+        broker["cluster_domain"] = platform.cluster_domain
+    elif not (platform.cluster_domain or cluster.nodes):
+        yield f"write broker.cluster_domain unless the cluster's domain is {DEFAULT_CLUSTER_DOMAIN}"
+    if platform.has_node_resolver and platform.resolver:
+        broker["resolvers"] = _collapse_ranges([platform.resolver])
+    elif platform.has_node_resolver:
+        yield "the nodes may answer DNS queries; write the cluster's DNS address under broker.resolvers"
+    if platform.load_balancer_classes:
+        yield (
+            f"Services here use the load balancer classes {', '.join(platform.load_balancer_classes)}; for "
+            "one of these, write broker.service.load_balancer_class with type: LoadBalancer"
+        )
 
 
 def _configure_node_port(

@@ -151,7 +151,20 @@ def build_base_settings(
             or parse_major_minor(str(common["version"])) >= MIN_FENCING_SERIES
         ):
             roles["replicate"] = "queues"
-    return {"domain": target.domain, "broker": common, "regions": regions, "dr": roles}, remarks
+    values = {"domain": target.domain, **_choose_namespace(target, remarks)}
+    return values | {"broker": common, "regions": regions, "dr": roles}, remarks
+
+
+def _choose_namespace(target: NewStackOptions, remarks: Remarks) -> JsonObject:
+    """Returns the key `namespace` with the first existing one, or nothing if no cluster has one."""
+    found = {name: item.platform.namespace for name, item in target.clusters.items()}
+    chosen = next(filter(None, found.values()), "")
+    for name, namespace in found.items():
+        if namespace not in ("", chosen):
+            remarks["regions", name].append(
+                f"all regions use one name, so this cluster needs a namespace {chosen} instead"
+            )
+    return {"namespace": chosen} if chosen else {}
 
 
 def _fit_region(
@@ -163,14 +176,15 @@ def _fit_region(
             "Choose LoadBalancer or NodePort.",
             2,
         )
-    if name in target.clusters:
-        return fit_region_to_cluster(region, target.clusters[name], common, target.service_type)
-    if target.service_type == "NodePort":
+    cluster = target.clusters.get(name)
+    if target.service_type == "NodePort" and not (cluster and cluster.nodes):
         raise WarrenError(
             f"NodePort needs the address of a node, and the cluster of '{name}' could not be asked.",
             "Correct its context, or leave out --service-type.",
             2,
         )
+    if cluster is not None:
+        return fit_region_to_cluster(region, cluster, common, target.service_type)
     return [
         "the cluster could not be asked: it needs a node for each broker, a storage class and load "
         "balancers. For links, write its outgoing addresses under egress"

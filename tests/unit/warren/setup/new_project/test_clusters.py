@@ -6,6 +6,7 @@ import pytest
 from typer.testing import CliRunner
 
 from tests.support.api_server import ApiServer
+from tests.support.deployer_role import is_request_allowed
 from warren.cli.app import app
 from warren.components.settings.rules.warnings import list_warnings
 from warren.project.project import read_project
@@ -173,3 +174,51 @@ def test_an_import_keeps_its_sizes_and_fits_the_clusters(run, tmp_path):
     assert (region.broker.replicas, region.broker.placement.host) == (3, "preferred")
     assert (region.broker.service.type, region.kubeconfig) == ("NodePort", str(tmp_path / "config"))
     assert "storage class standard, since the cluster has no class ssd" in text
+
+
+def service(namespace, name, **spec):
+    return {"metadata": {"namespace": namespace, "name": name}, "spec": spec}
+
+
+def test_a_tenant_gets_its_namespace_with_the_limits_of_its_quota(
+    run, servers, east, tmp_path, monkeypatch
+):
+    def handle_as_tenant(method, path, body, handle=servers[0].handle):
+        if not is_request_allowed(method, path, "messaging"):
+            return 403, {"reason": "Forbidden", "message": path}
+        quotas = {"items": [{"spec": {"hard": {"limits.cpu": "20"}}}]}
+        return (200, quotas) if path.endswith("/resourcequotas") else handle(method, path, body)
+
+    monkeypatch.setattr(servers[0], "handle", handle_as_tenant)
+    east["/api/v1/namespaces/messaging"] = {"metadata": {"name": "messaging"}}
+    config = json.loads((tmp_path / "config").read_text())
+    config["contexts"][0]["context"]["namespace"] = "messaging"
+    (tmp_path / "config").write_text(json.dumps(config))
+    settings, text = run("init", "--region", "east=work", "--allow", "203.0.113.0/24")
+    region = settings.regions["east"]
+    assert (settings.namespace, region.existing_namespace) == ("messaging", True)
+    assert (region.broker.resources.cpu_limit, region.broker.pods.cpu_limit) == ("2", "1")
+    assert (region.broker.service.type, list_warnings(settings)) == ("LoadBalancer", [])
+    assert "write broker.cluster_domain" in text
+
+
+@pytest.mark.parametrize(("component", "is_existing"), [("platform", True), ("namespace", False)])
+def test_a_namespace_counts_as_existing_unless_warren_created_it(run, east, component, is_existing):
+    labels = {"app.kubernetes.io/component": component}
+    east["/api/v1/namespaces/rabbitmq"] = {"metadata": {"labels": labels}}
+    assert run("init")[0].regions["east"].existing_namespace is is_existing
+
+
+def test_init_reads_the_domain_the_resolver_of_auto_mode_and_the_classes(run, east):
+    corefile = ".:53 {\n    kubernetes k8s.corp.example in-addr.arpa ip6.arpa {\n    }\n}"
+    east["/api/v1/namespaces/kube-system/configmaps/coredns"] = {"data": {"Corefile": corefile}}
+    east["/apis"] = {"groups": [{"name": "eks.amazonaws.com"}]}
+    east[SERVICES]["items"] = [
+        service("default", "kubernetes", clusterIP="172.20.0.1"),
+        service("shop", "web", loadBalancerClass="eks.amazonaws.com/nlb"),
+    ]
+    settings, text = run("init")
+    east, west = (settings.regions[name].broker for name in ("east", "west"))
+    assert (east.cluster_domain, east.resolvers) == ("k8s.corp.example", ["172.20.0.10/32"])
+    assert (west.cluster_domain, west.resolvers) == ("cluster.local", [])
+    assert "eks.amazonaws.com/nlb" in text
