@@ -48,6 +48,7 @@ from warren.components.settings.models.region import RegionBase
 from warren.components.settings.models.topology.topology import (
     has_classic_queues,
 )
+from warren.components.settings.rules.ranges import can_allow_own_sources
 from warren.components.shared.client_settings import Endpoint
 from warren.components.shared.context import Context
 from warren.components.shared.stack_outputs import (
@@ -151,6 +152,7 @@ class RegionComponent(pulumi.ComponentResource):
             *spec.broker.service.allowed_sources,
             *(range_ for peer in linked for range_ in peer.egress),
             *health_checker_ranges(settings.naming),
+            *(cloud.egress if can_allow_own_sources(settings, region) else ()),
         ]
         self.agent = Agent(
             name,

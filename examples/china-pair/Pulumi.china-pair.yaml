@@ -42,6 +42,7 @@ config:
     image_pull_secrets: [registry]
     receivers:
       - { name: oncall, kind: webhook, url: "https://alerts.example.com/rabbitmq" }
+      - { name: alive, kind: webhook, url: "https://alerts.example.com/alive", severities: [none] } # a dead man's switch
   warren:topology:
     vhosts:
       orders:

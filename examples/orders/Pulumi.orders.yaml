@@ -43,6 +43,7 @@ config:
     alertmanager: { image: "prom/alertmanager:v0.33.1@sha256:0000000000000000000000000000000000000000000000000000000000000000" }
     receivers:
       - { name: oncall, kind: webhook, url: "https://alerts.example.com/rabbitmq" }
+      - { name: alive, kind: webhook, url: "https://alerts.example.com/alive", severities: [none] } # a dead man's switch
   warren:topology:
     vhosts:
       shop:

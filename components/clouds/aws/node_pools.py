@@ -86,10 +86,12 @@ class AwsNodePools(pulumi.ComponentResource):
             ),
         ]
         template = self._create_launch_template(name)
-        self.groups = [
-            self._create_node_group(f"{name}-{number + 1}", subnet, template, early)
-            for number, subnet in enumerate(args.subnets)
-        ]
+        self.groups = []
+        for number, subnet in enumerate(args.subnets, 1):
+            # One after another: EKS gives a node 15 minutes to drain, also while the brokers' disruption
+            # budget makes it wait for another group's node.
+            after = [*early, *self.groups[-1:]]
+            self.groups.append(self._create_node_group(f"{name}-{number}", subnet, template, after))
         self.ready = [
             *self.groups,
             self._create_addon(name, "coredns", after=self.groups),

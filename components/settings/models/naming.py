@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import ipaddress
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Annotated, ClassVar, Literal, Self
 
 from pydantic import Field
@@ -121,6 +121,10 @@ class NamingBase(Model):
         """Returns other names that the zone needs, relative to the domain."""
         del regions
         return ()
+
+    def name_server_annotations(self) -> Mapping[str, str] | None:
+        """Returns the annotations of the name servers' load balancer in each region; None without one."""
+        return None
 
     def can_be_queried_directly(self) -> bool:
         """Returns whether clients can query the zone's name servers directly, without a delegation."""

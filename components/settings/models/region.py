@@ -189,6 +189,20 @@ class RegionBase(Model):
         del peer
         return None
 
+    def find_name_server_obstacle(self, annotations: Mapping[str, str]) -> str | None:
+        """Returns why the cloud's default load balancer with these annotations can't serve DNS, with what
+        else would work; None if it can."""
+        del annotations
+        return None
+
+    def can_refuse_mixed_protocols(self) -> bool:
+        """Returns whether the cloud's default load balancer may refuse UDP and TCP in one Service."""
+        return False
+
+    def count_own_sources(self) -> int:
+        """Counts the egress ranges from which the cluster's own pods arrive at its load balancer."""
+        return 0
+
     def cluster_internal_ranges(self) -> Mapping[str | Loc, str]:
         """Returns the address ranges that are used inside this region's cluster only, by their key."""
         return {}

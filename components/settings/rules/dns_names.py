@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 
 from warren.components.settings.models.fence import fenced_regions
 from warren.components.settings.models.naming import global_names, record_type_of_region
+from warren.components.settings.models.region import RegionBase
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.validation.model import Finding
 
@@ -31,6 +32,38 @@ def validate_zone_labels(settings: Settings) -> Iterator[Finding]:
                 f"the name servers need '{name}' in the zone, which {owner} already uses; rename one "
                 "of them",
             )
+
+
+def validate_name_server_load_balancers(settings: Settings) -> Iterator[Finding]:
+    """Reports regions whose cloud can't put the stack's own name servers behind a load balancer."""
+    for name, region, given in _list_name_server_load_balancers(settings):
+        if obstacle := region.find_name_server_obstacle(given):
+            yield (
+                ("naming", "cloud"),
+                f"the name servers of '{name}' could not be reached, since {obstacle}, or "
+                "naming.service.type: ClusterIP",
+            )
+
+
+def list_name_server_warnings(settings: Settings) -> Iterator[str]:
+    """Yields warnings about regions whose cloud may refuse the name servers' load balancer."""
+    for name, region, _ in _list_name_server_load_balancers(settings):
+        if region.can_refuse_mixed_protocols():
+            yield (
+                f"naming.cloud: the name servers of '{name}' need a load balancer with both UDP and TCP, "
+                f"which that cluster may refuse. If `up` gets no address, write naming.cloud: "
+                f"{region.cloud}, or naming.service.type: ClusterIP"
+            )
+
+
+def _list_name_server_load_balancers(
+    settings: Settings,
+) -> Iterator[tuple[str, RegionBase, Mapping[str, str]]]:
+    """Yields the regions whose name servers get a load balancer of the default class, and its annotations."""
+    annotations = settings.naming.name_server_annotations() if settings.naming else None
+    for name, region in settings.regions.items():
+        if annotations is not None and region.broker.service.load_balancer_class is None:
+            yield name, region, annotations
 
 
 def validate_global_name_targets(settings: Settings) -> Iterator[Finding]:

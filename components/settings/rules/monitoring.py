@@ -61,13 +61,20 @@ def _describe_login(server: RemoteWrite) -> tuple[str, str, str | None] | None:
 
 
 def list_monitoring_warnings(settings: Settings) -> Iterator[str]:
-    """Yields warnings about production without monitoring, and about an operator that nobody installs."""
+    """Yields warnings about production that nobody would be alerted of, and about a missing operator."""
     kind = settings.monitoring.kind
     if settings.production and kind == "none":
         yield (
             "monitoring.kind: is none in a production stack, so nobody is alerted of a broker that is down, "
             "a link that has stopped or a certificate that expires; write own or operator, with receivers "
             "(docs/monitoring.md)"
+        )
+    receivers = settings.monitoring.receivers
+    if settings.production and kind == "own" and not any("none" in x.severities for x in receivers):
+        yield (
+            "monitoring.receivers: has no dead man's switch in a production stack. A lost zone can take a "
+            "region's only Prometheus or Alertmanager along, and then no alert tells of that zone; add a "
+            "receiver with severities: [none] (docs/monitoring.md)"
         )
     created = [name for name, region in settings.regions.items() if region.cloud != _EXISTING]
     if kind == "operator" and created:

@@ -95,24 +95,39 @@ def find_open_load_balancers(settings: Settings) -> Iterator[Finding]:
 def validate_source_range_counts(settings: Settings) -> Iterator[Finding]:
     """Reports regions with more source ranges than their cloud supports."""
     for name, region in settings.regions.items():
-        service = region.broker.service
-        if service.type == "LoadBalancer":
-            linked = sum(
-                peer.count_egress_ranges() for peer in _list_linked_regions(settings, name)
+        if region.broker.service.type == "LoadBalancer":
+            yield from prefix_findings(("regions", name), _validate_firewall_rules(settings, name))
+
+
+def can_allow_own_sources(settings: Settings, name: str) -> bool:
+    """Returns whether a region's pods arrive from its egress ranges, and its firewall has room for those."""
+    own = settings.regions[name].count_own_sources()
+    return own > 0 and not any(_validate_firewall_rules(settings, name, own))
+
+
+def list_own_source_warnings(settings: Settings) -> Iterator[str]:
+    """Yields warnings about regions whose firewall has no room for their own pods."""
+    for name, region in settings.regions.items():
+        own = region.count_own_sources()
+        for _, text in _validate_firewall_rules(settings, name, own) if own else ():
+            yield (
+                f"regions.{name}.broker.service.allowed_sources: pods of this cluster can't connect by the "
+                f"load balancer or the global name. With their NAT addresses, {text}"
             )
-            ranges = (
-                len(service.allowed_sources) + linked + len(health_checker_ranges(settings.naming))
-            )
-            fenced = name in fenced_regions(settings.dr)
-            ports = [
-                AMQPS_PORT,
-                *([PRIMARY_PORT] if fenced else []),
-                *more_ports(region.broker).values(),
-                *(item.port for item in region.broker.service.extra_ports.values()),
-            ]
-            yield from prefix_findings(
-                ("regions", name), region.validate_firewall_rules(ranges, ports)
-            )
+
+
+def _validate_firewall_rules(settings: Settings, name: str, more: int = 0) -> Iterator[Finding]:
+    region = settings.regions[name]
+    service = region.broker.service
+    linked = sum(peer.count_egress_ranges() for peer in _list_linked_regions(settings, name))
+    ranges = len(service.allowed_sources) + linked + len(health_checker_ranges(settings.naming))
+    ports = [
+        AMQPS_PORT,
+        *([PRIMARY_PORT] if name in fenced_regions(settings.dr) else []),
+        *more_ports(region.broker).values(),
+        *(item.port for item in service.extra_ports.values()),
+    ]
+    return region.validate_firewall_rules(ranges + more, ports)
 
 
 def _has_overlap(one: str, other: str) -> bool:

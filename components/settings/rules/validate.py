@@ -210,6 +210,7 @@ _RULES_OF_ALL_LINKS: tuple[Rule, ...] = (
     ranges.find_open_load_balancers,
     find_unusable_load_balancers,
     dns_names.validate_zone_labels,
+    dns_names.validate_name_server_load_balancers,
     dns_names.validate_advertised_addresses,
     dns_names.validate_global_name_targets,
     dns_names.validate_health_checks,

@@ -14,11 +14,13 @@ from warren.components.settings.rules.automatic import list_automatic_failover_w
 from warren.components.settings.rules.backup import list_identity_warnings
 from warren.components.settings.rules.converted_queues import list_quorum_default_warnings
 from warren.components.settings.rules.copies_hooks import import_copies_settings
+from warren.components.settings.rules.dns_names import list_name_server_warnings
 from warren.components.settings.rules.external_warnings import list_external_warnings
 from warren.components.settings.rules.maintenance_windows import list_window_warnings
 from warren.components.settings.rules.monitoring import list_monitoring_warnings
 from warren.components.settings.rules.primary_links import list_failover_warnings
 from warren.components.settings.rules.protection import list_protection_warnings
+from warren.components.settings.rules.ranges import list_own_source_warnings
 from warren.components.settings.rules.restrictions import (
     list_restriction_warnings,
     list_user_warnings,
@@ -46,6 +48,8 @@ def list_warnings(settings: Settings) -> list[str]:
         *list_window_warnings(settings),
         *list_monitoring_warnings(settings),
         *list_external_warnings(settings),
+        *list_name_server_warnings(settings),
+        *list_own_source_warnings(settings),
         *list_restriction_warnings(settings),
         *list_user_warnings(settings.topology.users),
     ]

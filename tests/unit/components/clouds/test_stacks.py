@@ -65,7 +65,8 @@ def test_load_balancers_allow_only_clients_and_linked_regions(name: str, preview
         )
         peers = {x for pair in ends if region in pair for x in pair} - {region}
         others = [spec.regions[peer] for peer in peers]
-        assert len(sources) == len(clients) + checkers + sum(
+        nat = 3 if own.cloud == "aws" else 0
+        assert len(sources) == len(clients) + checkers + nat + sum(
             len(x.egress) if isinstance(x, ExistingRegion) else addresses[x.cloud] for x in others
         )
         assert set(clients) <= set(sources)

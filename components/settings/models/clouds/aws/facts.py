@@ -159,9 +159,14 @@ AWS_SUBNETS = f"{_LOAD_BALANCER}-subnets"
 """Annotation with the subnets of a load balancer, which AWS otherwise finds by their tags."""
 
 
+def is_for_load_balancer_controller(annotations: Mapping[str, str]) -> bool:
+    """Returns whether a Service asks for the AWS Load Balancer Controller, and not for the one in EKS."""
+    return annotations.get(f"{_LOAD_BALANCER}-type") in ("external", "nlb-ip")
+
+
 def _is_private_by_controller(annotations: Mapping[str, str]) -> bool | None:
     """The AWS Load Balancer Controller reads its scheme first, and is internal by default."""
-    if annotations.get(f"{_LOAD_BALANCER}-type") not in ("external", "nlb-ip"):
+    if not is_for_load_balancer_controller(annotations):
         return None
     if scheme := annotations.get(f"{_LOAD_BALANCER}-scheme"):
         return scheme != "internet-facing"

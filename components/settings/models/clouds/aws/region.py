@@ -14,6 +14,7 @@ from warren.components.settings.models.clouds.aws.facts import (
     EKS,
     REGIONS,
     arn_partition,
+    is_for_load_balancer_controller,
 )
 from warren.components.settings.models.clouds.aws.rules import (
     RULES_QUOTA,
@@ -254,6 +255,20 @@ class AwsRegion(EksSettings, CloudRegion):
                 "linked regions and health checks. Merge ranges, or raise the quota and write it "
                 "as network.security_group_rules",
             )
+
+    def find_name_server_obstacle(self, annotations: Mapping[str, str]) -> str | None:
+        """The controller in EKS refuses mixed protocols (cloud-provider-aws, `checkMixedProtocol`)."""
+        if is_for_load_balancer_controller(annotations):
+            return None
+        return "EKS creates no load balancer with both UDP and TCP; write naming.cloud: aws"
+
+    def count_own_sources(self) -> int:
+        """The load balancer has a host name, so kube-proxy does not shorten the way through the NAT gateways.
+
+        Those of an existing network serve other machines too, so only the stack's owner may allow them.
+        """
+        is_through_nat = self.has_new_network() and is_public_load_balancer(self.broker.service)
+        return ZONES if is_through_nat else 0
 
     def exclusive_ranges(self) -> Mapping[str | Loc, str]:
         return {} if self.network.existing else {("network", "cidr"): self.network.cidr}

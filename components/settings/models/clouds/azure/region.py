@@ -33,7 +33,10 @@ from warren.components.settings.models.clouds.existing_network import (
     EXISTING,
     find_new_network_keys,
 )
-from warren.components.settings.models.clouds.load_balancer import is_public_load_balancer
+from warren.components.settings.models.clouds.load_balancer import (
+    is_internal_load_balancer,
+    is_public_load_balancer,
+)
 from warren.components.settings.models.clouds.values import (
     UUID_STAND_IN,
     NetworkCidr,
@@ -272,6 +275,15 @@ class AzureRegion(AksSettings, CloudRegion):
         )
         yield from validate_vm_size(
             ("nodes", "machine_type"), self.nodes.machine_type, sku=self.storage.sku
+        )
+
+    def find_name_server_obstacle(self, annotations: Mapping[str, str]) -> str | None:
+        """The security group of a new network opens only the brokers' ports to the internet."""
+        if not self.has_new_network() or is_internal_load_balancer(annotations):
+            return None
+        return (
+            "the network's security group blocks port 53 from the internet; write naming.cloud: azure, "
+            "an internal load balancer in naming.service.annotations"
         )
 
     def find_warnings(self) -> Iterator[Finding]:

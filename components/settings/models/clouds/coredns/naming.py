@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping
 from typing import Annotated, Literal, Self
 
 from pydantic import Field
@@ -105,6 +105,9 @@ class CorednsNaming(NamingBase):
 
     def can_be_queried_directly(self) -> bool:
         return self.service.type == "LoadBalancer"
+
+    def name_server_annotations(self) -> Mapping[str, str] | None:
+        return self.service.annotations if self.service.type == "LoadBalancer" else None
 
 
 def name_server_label(region: str) -> str:

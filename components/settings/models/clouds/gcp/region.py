@@ -199,6 +199,10 @@ class GcpRegion(GkeSettings, CloudRegion):
                 "your own in networking.gke.io/load-balancer-ip-addresses",
             )
 
+    def can_refuse_mixed_protocols(self) -> bool:
+        """One of GKE's controllers does (cloud-provider-gcp, `checkMixedProtocol`)."""
+        return True
+
     def find_internal_obstacle(self, peer: RegionBase) -> str | None:
         is_global = self.broker.service.annotations.get(GCP_GLOBAL_ACCESS) == "true"
         if is_global or not isinstance(peer, GcpRegion) or peer.region == self.region:

@@ -15,7 +15,7 @@
     epoch: 1
     shape: active-passive # each keeps a replica of the other's queues
     replicate: queues
-  warren:monitoring: # add receivers: warren docs monitoring
+  warren:monitoring: # add receivers and a dead man's switch: warren docs monitoring
     kind: own
     prometheus: { image: "prom/prometheus:v3.5.3@sha256:0000000000000000000000000000000000000000000000000000000000000000" }
     alertmanager: { image: "prom/alertmanager:v0.33.1@sha256:0000000000000000000000000000000000000000000000000000000000000000" }
