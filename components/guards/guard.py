@@ -26,7 +26,7 @@ from warren.components.guards.members import (
 )
 from warren.components.guards.other_cluster import refuse_other_cluster
 from warren.components.guards.protection import allow_renewals, safeguard_additions
-from warren.components.guards.released_namespaces import list_released_namespaces, retain_namespace
+from warren.components.guards.released_namespaces import keep_released_namespaces
 from warren.components.guards.rollout import SharedRollout, order_restarts
 from warren.components.guards.unclaimed import check_unclaimed, list_unclaimed, select_own_resources
 from warren.components.guards.untested_series import find_untested_series
@@ -268,7 +268,7 @@ class _Guard:
         """Refuses the update, or warns of what it does and orders its restarts."""
         settings = self._settings
         shared = self._shared
-        self._keep_released_namespaces()
+        self._deployed = keep_released_namespaces(self._deployed, self._planned, self._state)
         shared.deployed |= self._deployed
         shared.planned |= self._planned
         documents = list(read_deployed_definitions(shared.deployed))
@@ -358,13 +358,6 @@ class _Guard:
             return text
         text = re.sub(r"(warren:)?(dr|tls(?=\.link_generations))\.", "Failover's ", text)
         return re.sub("(whole )?stack file", "program", text)
-
-    def _keep_released_namespaces(self) -> None:
-        released = dict(list_released_namespaces(self._deployed, self._planned))
-        if not self._state.skips_lost:  # the embedded engine takes them out of its state
-            for key, marker in released.items():
-                retain_namespace(key, marker)
-        self._deployed = {key: one for key, one in self._deployed.items() if key not in released}
 
     def _choose_primary(self, role: tuple[int, str] | None) -> str:
         """Returns the primary after this update: the declared one only if its epoch is the highest."""

@@ -11,6 +11,7 @@ from collections.abc import Iterator, Mapping
 import pulumi
 from pulumi_kubernetes import core, meta
 
+from warren.components.state.deployed import DeployedState
 from warren.components.state.resources import (
     NAMESPACE,
     DeployedResources,
@@ -21,7 +22,20 @@ from warren.components.state.resources import (
 )
 
 
-def list_released_namespaces(
+def keep_released_namespaces(
+    deployed: DeployedResources,
+    planned: Mapping[ResourceKey, PlannedResource],
+    state: DeployedState,
+) -> DeployedResources:
+    """Keeps the Namespaces that regions now use as existing ones, and returns the other resources."""
+    released = dict(_list_released_namespaces(deployed, planned))
+    if not state.skips_lost:  # the embedded engine takes them out of its state
+        for key, marker in released.items():
+            _retain_namespace(key, marker)
+    return {key: outputs for key, outputs in deployed.items() if key not in released}
+
+
+def _list_released_namespaces(
     deployed: DeployedResources, planned: Mapping[ResourceKey, PlannedResource]
 ) -> Iterator[tuple[ResourceKey, PlannedResource]]:
     """Yields each deployed Namespace in which its region now has a marker, with that marker."""
@@ -29,11 +43,11 @@ def list_released_namespaces(
         if is_region_marker(key.type, item.inputs):
             namespace = ResourceKey((*key.types[:-1], NAMESPACE), key.name)
             name = read_property(deployed.get(namespace), "metadata", "name")
-            if name == read_property(item.inputs, "metadata", "namespace"):
+            if name and name == read_property(item.inputs, "metadata", "namespace"):
                 yield namespace, item
 
 
-def retain_namespace(key: ResourceKey, marker: PlannedResource) -> None:
+def _retain_namespace(key: ResourceKey, marker: PlannedResource) -> None:
     """Registers a deployed Namespace so that Pulumi neither changes nor deletes it."""
     options = pulumi.ResourceOptions(
         parent=marker.parent,

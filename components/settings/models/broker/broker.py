@@ -27,6 +27,7 @@ from warren.components.settings.models.broker.service import (
     Service,
     find_extra_port_warnings,
     validate_extra_ports,
+    validate_keys_of_type,
 )
 from warren.components.settings.rabbitmq.exchange_types import DELAYED, EXCHANGE_PLUGINS
 from warren.components.settings.rabbitmq.images import Image, is_official_image, parse_image_series
@@ -176,18 +177,8 @@ class Broker(Model):
     def find_errors(self) -> Iterator[Finding]:
         """Reports sizes that do not fit each other, and keys without an effect."""
         yield from validate_resources(self.resources, self.pods)
-        if self.service.load_balancer_class is not None and self.service.type != "LoadBalancer":
-            yield (
-                ("service", "load_balancer_class"),
-                "only allowed with type: LoadBalancer; remove it, or write that type",
-            )
         yield from _validate_storage(self)
-        for key in ("node_port", "primary_node_port"):
-            if getattr(self.service, key) is not None and self.service.type != "NodePort":
-                yield (
-                    ("service", key),
-                    "only allowed with type: NodePort; remove it, or write that type",
-                )
+        yield from validate_keys_of_type(self.service)
         yield from validate_plugins(self)
         if self.configuration.additional:
             yield from validate_keys_for_release(

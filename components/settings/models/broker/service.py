@@ -98,6 +98,21 @@ class Service(Model):
     )
 
 
+def validate_keys_of_type(service: Service) -> Iterator[Finding]:
+    """Reports keys that belong to another type of Service."""
+    types = {
+        "node_port": "NodePort",
+        "primary_node_port": "NodePort",
+        "load_balancer_class": "LoadBalancer",
+    }
+    for key, needed in types.items():
+        if getattr(service, key) is not None and service.type != needed:
+            yield (
+                ("service", key),
+                f"only allowed with type: {needed}; remove it, or write that type",
+            )
+
+
 def validate_extra_ports(service: Service, protocol_ports: dict[str, int]) -> Iterator[Finding]:
     """Reports extra ports that are taken, or lead to what is not for clients."""
     taken = OWN_PORTS | protocol_ports
