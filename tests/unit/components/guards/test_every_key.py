@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import importlib
 import json
+import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cache
@@ -106,6 +107,12 @@ def _count_brokers(description: Json) -> dict[str, tuple[str, int]]:
     }
 
 
+def _list_node_names(description: Json) -> dict[str, list[str]]:
+    """Returns the name by which each StatefulSet's brokers find their data, by URN."""
+    sets = (x for x in description["resources"] if x["type"].endswith(":StatefulSet"))
+    return {x["urn"]: re.findall(r"rabbit@\$\(POD_NAME\)[\w.-]+", json.dumps(x)) for x in sets}
+
+
 def find_destroyed(before: Json, after: Json, found: Comparison) -> dict[str, list[str]]:
     """Returns what a change destroys, each with the URNs whose danger would tell of it. It asks no guard."""
     destroyed = {
@@ -116,6 +123,10 @@ def find_destroyed(before: Json, after: Json, found: Comparison) -> dict[str, li
     }
     for urn, vhost in set(_list_vhosts(before)) - set(_list_vhosts(after)):
         destroyed.setdefault(f"{vhost} is removed", []).append(urn)
+    names = _list_node_names(after)
+    for urn, old in _list_node_names(before).items():
+        if names.get(urn, old) != old:
+            destroyed[f"{urn.rpartition('::')[2]} has other node names"] = [urn]
     counts = _count_brokers(after)
     for urn, (name, count) in _count_brokers(before).items():
         if urn in counts and counts[urn][1] < count:
