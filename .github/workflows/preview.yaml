@@ -14,6 +14,25 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
+  # The test that `up` needs after the merge.
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
+        with:
+          python-version: "3.12"
+      - name: Test the program
+        run: |
+          python -m venv .venv
+          source .venv/bin/activate
+          pip install -r requirements.txt && pytest
+
   plan:
     name: plan ${{ matrix.stack }}
     runs-on: ubuntu-24.04

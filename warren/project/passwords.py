@@ -108,11 +108,17 @@ def read_secrets(
                 f"Set {where}, or use --engine pulumi.",
                 exit_code=2,
             )
-        unknown = UNKNOWN_HASH if prefix.endswith(HASH) else UNKNOWN
-        if prefix == EXTERNAL and name.endswith(CERTIFICATE):
-            unknown = UNKNOWN_CERTIFICATE
-        found[f"{OWN}:{prefix}{_user_names(name)[1]}"] = value or unknown
+        key = f"{OWN}:{prefix}{_user_names(name)[1]}"
+        found[key] = value or choose_placeholder(key)
     return found
+
+
+def choose_placeholder(key: str) -> str:
+    """Returns a value that the program accepts in place of the encrypted one of a config key."""
+    if key.startswith(f"{OWN}:{PASSWORD}{HASH}"):
+        return UNKNOWN_HASH
+    is_certificate = key.startswith(f"{OWN}:{EXTERNAL}") and key.endswith(CERTIFICATE)
+    return UNKNOWN_CERTIFICATE if is_certificate else UNKNOWN
 
 
 def password_config_key(user: str, *, hashed: bool) -> str:

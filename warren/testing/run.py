@@ -19,6 +19,7 @@ from pulumi.runtime import rpc
 from pulumi.runtime.mocks import MockMonitor
 
 from warren.components.shared.document_compression import unpacked
+from warren.project.passwords import choose_placeholder
 from warren.testing.mocks import Mocks
 
 UNKNOWN = "(known after up)"
@@ -118,24 +119,27 @@ def run_program(
     Args:
         program: its file, or a function.
         preview: whether the values that providers compute are unknown, as in `pulumi preview`.
-        config: the stack's config. A key without a colon is the project's.
+        config: the stack's config. A key without a colon is the project's. An encrypted value of a stack
+            file, `{"secure": ...}`, becomes a secret with a placeholder.
         stacks: the outputs of other stacks, by the names in `StackReference`.
         mocks: your own, such as a subclass of `Mocks`. They replace `stacks`.
 
     Raises:
         Exception: whatever the program raises, such as an `ArgumentError`.
     """
+    given = {
+        key if ":" in key else f"{project}:{key}": value for key, value in (config or {}).items()
+    }
+    plain = {key: _replace_encrypted(key, value) for key, value in given.items()}
+    secret_keys = [key for key in given if plain[key] != given[key]]
     values = {
-        key if ":" in key else f"{project}:{key}": value
-        if isinstance(value, str)
-        else json.dumps(value)
-        for key, value in (config or {}).items()
+        key: value if isinstance(value, str) else json.dumps(value) for key, value in plain.items()
     }
     monitor = _Monitor(mocks or Mocks(stacks or {}, preview=preview))
     outputs: dict[str, Any] = {}
 
     def run_and_export() -> pulumi.Output[None]:
-        pulumi.runtime.set_all_config(values)
+        pulumi.runtime.set_all_config(values, secret_keys)
         program() if callable(program) else _run_file(Path(program))
         exported = cast("Any", pulumi.runtime.get_root_resource()).outputs
         outputs.update(dict.fromkeys(exported, UNKNOWN))
@@ -159,6 +163,18 @@ def run_program(
     with concurrent.futures.ThreadPoolExecutor(1) as thread:
         thread.submit(contextvars.Context().run, run_in_own_loop).result()
     return Stack(monitor.registered, outputs)
+
+
+def _replace_encrypted(key: str, value: object) -> object:
+    """Returns a config value with placeholders for its encrypted parts, which only Pulumi can decrypt."""
+    if isinstance(value, list):
+        return [_replace_encrypted(key, item) for item in cast("list[object]", value)]
+    if not isinstance(value, dict):
+        return value
+    fields = cast("dict[str, object]", value)
+    if set(fields) == {"secure"}:
+        return choose_placeholder(key)
+    return {name: _replace_encrypted(key, item) for name, item in fields.items()}
 
 
 def _run_file(file: Path) -> None:

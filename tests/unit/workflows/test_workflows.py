@@ -90,6 +90,12 @@ def test_a_pull_request_is_held_against_the_policies() -> None:
         assert 'exit "$code"' in run_, "a broken policy fails the check"
 
 
+def test_a_pull_request_runs_the_test_that_up_needs() -> None:
+    before, after = (dict(jobs(FOLDER / f"{name}.yaml"))["test"] for name in ("preview", "up"))
+    assert before["steps"][-1]["run"] == after["steps"][-1]["run"]
+    assert before["permissions"] == {"contents": "read"}
+
+
 def test_zizmor_finds_nothing() -> None:
     result = zizmor(*FILES)
     assert result.returncode == 0, result.stdout + result.stderr

@@ -14,10 +14,15 @@ PROJECT = Path(__file__).parent
 def test_every_region_gets_the_declared_queues(file: Path) -> None:
     config = yaml.safe_load(file.read_text("utf-8"))["config"]
     vhosts = config.get("warren:topology", {}).get("vhosts", {})
-    declared = {(vhost, queue) for vhost in vhosts for queue in vhosts[vhost].get("queues", {})}
 
     stack = testing.run_program(PROJECT / "__main__.py", config=config)
 
     for region in [config["warren:dr"]["primary"], *config["warren:dr"].get("standby", [])]:
+        declared = {
+            (name, key)
+            for name, vhost in vhosts.items()
+            for key, queue in vhost.get("queues", {}).items()
+            if region in ((queue or {}).get("regions") or [region])
+        }
         queues = stack.read_definitions(region).get("queues", [])
         assert declared <= {(queue["vhost"], queue["name"]) for queue in queues}
