@@ -21,6 +21,7 @@ from warren.plan.comparison.consequences.monitoring import (
     is_monitoring_server,
 )
 from warren.plan.comparison.consequences.services import describe_service_change
+from warren.plan.comparison.consequences.zones import describe_zone_change
 from warren.plan.differences import PropertyChange
 from warren.project.suggestions import suggest_command
 
@@ -130,6 +131,7 @@ def _describe_pod_template_change(change: ResourceChange) -> Iterator[Consequenc
             "Brokers may share a node: if it fails, the cluster can lose its majority.",
             is_dangerous=True,
         )
+    yield from describe_zone_change(change)
     if change.kind == "changed" and not images:
         is_on_delete = read_update_strategy(change.new) == "OnDelete"
         yield Consequence(
