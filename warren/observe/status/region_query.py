@@ -24,7 +24,7 @@ from warren.clients.stack.region import (
 )
 from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
-from warren.observe.status import drift, parameters, separation
+from warren.observe.status import drift, parameters, placement, separation
 from warren.observe.status import undeclared as kept
 from warren.observe.status.certificates import fetch_certificates
 from warren.observe.status.copies_hooks import import_copies_status
@@ -142,13 +142,18 @@ def query_region(name: str, outputs: StackOutputs[str], directory: Path) -> Regi
     if _is_autoscaled(live):
         replicas = int((live.get("spec") or {}).get("replicas", 0))
         region.nodes_wanted = max(region.nodes_wanted, replicas)
-    if region.nodes_ready < region.nodes_wanted:
-        region.problems.append(f"{region.nodes_ready} of {region.nodes_wanted} brokers ready")
+    region.placement = placement.fetch_placements(cluster, namespace)
+    counts = (region.nodes_ready, region.nodes_wanted)
+    missing = list(placement.describe_missing_brokers(region.placement, *counts))
+    region.problems += missing
+    if placement.lacks_only_nodes(region.placement, *counts):
+        region.lasting += missing
     region.problems += unscaled
     unread = _add_owners(brokers, answers)
     if pods:
         _query_pods(brokers, answers)
-    region.notes = [*region.notes, *unread]
+    majority = placement.describe_zone_majority(cluster, region.placement, region.nodes_wanted)
+    region.notes = [*region.notes, *unread, *majority]
     _add_certificates(brokers, live, region)
     if region.fenced:
         with contextlib.suppress(SilentJournalError):
@@ -243,10 +248,13 @@ def _add_silent_brokers(brokers: RegionBrokers, answers: RegionAnswers) -> None:
     region.silent = [pod for pod in agent.list_brokers(answers.measured, "absent") if pod in wanted]
     if region.silent:
         region.nodes_ready = min(region.nodes_ready, len(wanted) - len(region.silent))
+    places = {item.broker: item for item in region.placement if item.node}
     region.problems += [
         f"{pod} does not answer the other brokers. Unless it is restarting, check its pod and its "
-        f"machine: {suggest_kubectl(brokers.cluster, brokers.namespace, f'describe pod {pod}')}"
+        f"{places[pod].describe_node() if pod in places else 'machine'}: "
+        f"{suggest_kubectl(brokers.cluster, brokers.namespace, f'describe pod {pod}')}"
         for pod in region.silent
+        if not (pod in places and places[pod].is_node_away)
     ]
 
 

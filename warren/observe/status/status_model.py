@@ -9,6 +9,7 @@ from typing import Any, Literal
 from warren.observe.status.certificates import CertificateStatus
 from warren.observe.status.drift import Drift
 from warren.observe.status.links import LinkStatus
+from warren.observe.status.placement import BrokerPlacement
 from warren.recover.decision.readiness import Readiness
 from warren.recover.decision.unfinished import UnfinishedPromotion
 from warren.recover.detection.agent_reports import AgentReport
@@ -50,6 +51,7 @@ class RegionStatus:
         separated: ready brokers that have formed a cluster of their own; they are not in `nodes_ready`.
         silent: brokers that do not answer the others; nor are these.
         certificates: all that its pods have; those that end soon are also in `problems`.
+        placement: the node and the zone of each broker that has a pod.
     """
 
     reachable: bool
@@ -75,6 +77,7 @@ class RegionStatus:
     separated: list[str] = field(default_factory=list[str])
     silent: list[str] = field(default_factory=list[str])
     certificates: list[CertificateStatus] = field(default_factory=list[CertificateStatus])
+    placement: list[BrokerPlacement] = field(default_factory=list[BrokerPlacement])
 
     def add_lasting_problem(self, text: str) -> None:
         """Adds a problem that waiting does not solve."""
