@@ -157,6 +157,7 @@ def test_the_role_suffices_to_deploy_under_a_quota_and_to_fail_over(
     options = f"--region east=lab-east --kubeconfig {kubeconfig} --allow 10.0.0.0/8"
     team.run(f".venv/bin/warren init {options} --cwd {tmp_path / 'new'}")
     new = validate_settings(read_project(tmp_path / "new", "dev"))
+    assert new is not None
     east = new.regions["east"]
     assert (new.namespace, east.has_existing_namespace()) == (namespace, True)
     assert (east.broker.cluster_domain, east.broker.pods.cpu_limit) == (DOMAIN, "1")

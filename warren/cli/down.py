@@ -82,6 +82,21 @@ def down(
             )
         if ended:
             print_result("The lab is deleted.")
+        else:
+            _print_remaining_volumes(project)
+
+
+def _print_remaining_volumes(project: Project) -> None:
+    from warren.values import mapping_at, value_at
+
+    regions = mapping_at(project.section("regions"))
+    if given := [
+        x for x in regions if value_at(regions, x, "existing_namespace") in (True, "true")
+    ]:
+        print_result(
+            f"The existing namespace stays in {', '.join(given)}, and so do the volumes with their messages. "
+            "To delete those, see docs/clusters.md#an-existing-namespace."
+        )
 
 
 def _messages(engine: Engine, project: Project) -> Iterable[str]:

@@ -4,12 +4,14 @@ import shutil
 
 import pytest
 import yaml
+from typer.testing import CliRunner
 
 from tests.support.deployer_role import is_request_allowed
 from tests.support.paths import DEV_FILE
 from tests.support.projects import ignore_progress
 from tests.unit.components.guards.deployed import ReadyServer, Stack
 from tests.unit.components.guards.updates import Update, deploy
+from warren.cli.app import app
 from warren.components.guards import RefusedError
 from warren.deploy.engines.embedded.clusters import OtherClusterError
 
@@ -37,6 +39,23 @@ mq.RabbitMQCluster(
 )
 """
 
+WITH_STANDBY = """
+import pulumi_kubernetes as kubernetes
+common = dict(allowed_sources=["10.0.0.0/8"], egress=["10.0.0.0/8"], existing_namespace=True)
+common["failover"] = mq.Failover(primary="east", standby=["west"], epoch=1)
+on = lambda name: pulumi.ResourceOptions(provider=kubernetes.Provider(name, context=name))
+east = mq.RabbitMQCluster("east", opts=on("east"), **common)
+mq.RabbitMQCluster("west", authority=east.authority, opts=on("west"), **common)
+"""
+
+ESTATE = """
+mq.Estate(
+    "estate", domain="mq.example.com", dr={"primary": "east"},
+    broker={"service": {"allowed_sources": ["10.0.0.0/8"]}},
+    regions={"east": {"cloud": "existing", "context": "east", "existing_namespace": True}},
+)
+"""
+
 
 def list_namespaces(update):
     return [item for item in update.registered.values() if item.type.endswith(":Namespace")]
@@ -49,6 +68,11 @@ def test_a_program_can_create_the_namespace_and_its_pull_secret_first():
         item.name for item in update.registered.values() if item.type.startswith("kubernetes:")
     ]
     assert order[:2] == ["messaging", "pull"]
+
+
+@pytest.mark.parametrize("program", [WITH_STANDBY, ESTATE], ids=["failover", "estate"])
+def test_no_component_creates_an_existing_namespace(program):
+    assert list_namespaces(deploy(program)) == []
 
 
 @pytest.mark.parametrize("programs", [(OWN, GIVEN), (OWN, GIVEN, GIVEN)], ids=["first", "later"])
@@ -124,5 +148,6 @@ def test_the_embedded_engine_leaves_the_namespace_of_a_stack_that_gets_the_key(s
     server.is_restricted = True
     assert stack.engine(EXISTING).preview(ignore_progress).counts["delete"] == 0
     stack.engine(EXISTING).up(ignore_progress)
-    stack.engine(EXISTING).down(ignore_progress)
+    down = ["down", "--yes", "--engine", "embedded", "--cwd", str(stack.directory)]
+    assert "so do the volumes" in CliRunner().invoke(app, down).output
     assert list(server.objects) == [NAMESPACE]

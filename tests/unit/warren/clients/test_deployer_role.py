@@ -18,11 +18,12 @@ SOURCES = {
 OPTIONAL_KINDS = {"Node", "PersistentVolume"}
 """Kinds outside a namespace, which the commands do without when they are refused."""
 FILES_THAT_LOOK_OUTSIDE = {
+    "warren/observe/status/placement.py",
     "warren/recover/break_glass.py",
     "warren/setup/new_project/platform.py",
     "warren/setup/new_project/survey.py",
 }
-"""Those that search a cluster, and do with one namespace when they are refused."""
+"""Those that do with one namespace when they are refused."""
 
 
 def test_the_role_allows_every_verb_on_the_kinds_that_commands_name():
