@@ -24,16 +24,18 @@ from pulumi_kubernetes import Provider
 
 import warren.components as mq
 
+THREE = {"replicas": 3, "placement": {"host": "preferred"}}
+
 
 def cluster(name, **more):
     on = pulumi.ResourceOptions(provider=Provider(name, context=name))
     return mq.RabbitMQCluster(name, allowed_sources=["10.0.0.0/8"], opts=on, **more)
 
 """
-ALONE = 'clusters = [cluster("east", replicas=3)]\n'
+ALONE = 'clusters = [cluster("east", **THREE)]\n'
 MEMBERS = """
 dr = mq.Failover({roles})
-east = cluster("east", replicas=3, failover=dr)
+east = cluster("east", **THREE, failover=dr)
 clusters = [east, cluster("west", failover=dr, authority=east.authority)]
 """
 ASIA = 'clusters.append(asia := cluster("asia", authority=east.authority))\n'
