@@ -15,7 +15,7 @@ from warren.components.links import LinkContext, build_link_definitions
 from warren.components.rabbitmq.broker.names import BrokerNames
 from warren.components.rabbitmq.cluster_reference import ClusterFacts, ClusterReference
 from warren.components.rabbitmq_cluster import RabbitMQCluster
-from warren.components.regions.failover import Failover
+from warren.components.regions.omitted_standbys import OmittedMembers, warn_of_omitted_regions
 from warren.components.settings.keywords.as_stack_file import StackArguments, describe_clusters
 from warren.components.settings.keywords.validation import (
     build_argument_error,
@@ -24,7 +24,7 @@ from warren.components.settings.keywords.validation import (
 from warren.components.settings.models.arguments import VirtualHostArguments
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.clouds.existing import ExistingRegion
-from warren.components.settings.models.dr import Dr, list_exclusions
+from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.links import LinkBase
 from warren.components.settings.models.region import RegionBase
 from warren.components.settings.models.topology.topology import Topology, topology_in_region
@@ -100,9 +100,15 @@ class VirtualHost(pulumi.ComponentResource):
         self.topology, checked = self._parse(parser, arguments)
         self.links: dict[str, LinkBase] = {}
         self.roles: Dr | None = None  # those that its links were validated with
-        self._elsewhere = sorted(self._list_omitted(in_peers=True))
+        failovers = [getattr(cluster, "failover", None) for cluster in clusters]
+        omitted = OmittedMembers(self.vhost, self.clusters, failovers)
+        self._elsewhere = omitted.elsewhere
         parser.refuse(
-            [*self._validate_users(passwords or {}), *self._find_conflicts(), *self._find_omitted()]
+            [
+                *self._validate_users(passwords or {}),
+                *self._find_conflicts(),
+                *omitted.find_errors(),
+            ]
         )
         # A deployed vhost serves its other users, so it only gets a warning.
         parser.refuse(() if identity.urns else find_idle_producers(self.topology))
@@ -125,7 +131,8 @@ class VirtualHost(pulumi.ComponentResource):
             key: self._add_to_cluster(f"{identity.name}-{key}", cluster, checked, forced=forced)
             for key, cluster in self.clusters.items()
         }
-        self._warn_of_omitted_regions()
+        others = (one for one, dr in zip(clusters, failovers, strict=True) if dr is None)
+        warn_of_omitted_regions([_refer_to(cluster).facts for cluster in others], self)
         for text in list_topology_warnings(self.topology):
             pulumi.log.warn(text.removeprefix(f"topology.vhosts.{self.vhost}."), self)
         self.name = pulumi.Output.from_input(self.vhost)
@@ -217,39 +224,6 @@ class VirtualHost(pulumi.ComponentResource):
                         "application, or use the cluster's own admin and monitoring"
                     ),
                 )
-
-    def _list_omitted(self, *, in_peers: bool) -> Iterator[str]:
-        """Yields the members that can become primary for one of its clusters, and are not among them."""
-        failovers = (getattr(cluster, "failover", None) for cluster in self.clusters.values())
-        for failover in dict.fromkeys(one for one in failovers if isinstance(one, Failover)):
-            dr = failover.dr
-            is_replicated = list_exclusions(dr, Topology()).get(self.vhost, []) is not None
-            if is_replicated and self.clusters.keys() & {*dr.candidates}:
-                others = (name for name in dr.candidates if name not in self.clusters)
-                yield from (name for name in others if (name in failover.peers) == in_peers)
-
-    def _find_omitted(self) -> Iterator[Finding]:
-        for name in self._list_omitted(in_peers=False):
-            yield (
-                "clusters",
-                f"lacks {name}, which can become primary, so no update could change the vhost after a "
-                f"failover; add {name}, or exclude the vhost in the Failover",
-            )
-
-    def _warn_of_omitted_regions(self) -> None:
-        """Warns of an estate's standby, which gets the vhost from the primary alone."""
-
-        def warn(facts: Sequence[ClusterFacts]) -> None:
-            omitted = {name for one in facts for name in one.candidates}
-            if omitted := omitted - {one.region for one in facts}:
-                pulumi.log.warn(
-                    f"clusters lacks {' and '.join(sorted(omitted))}, which can become primary, so no update "
-                    "could change the vhost after a failover; add it",
-                    self,
-                )
-
-        others = (one for one in self.clusters.values() if getattr(one, "failover", None) is None)
-        pulumi.Output.all(*(_refer_to(cluster).facts for cluster in others)).apply(warn)
 
     def _find_conflicts(self) -> Iterator[Finding]:
         """Reports what this program has declared in a cluster already. The Job finds that of others."""
