@@ -30,7 +30,7 @@ from warren.components.regions.failover import Failover
 from warren.components.regions.peer import describe_peer
 from warren.components.regions.region import RegionParts, build_region_cloud
 from warren.components.regions.running_context import build_context
-from warren.components.regions.stack import Stack, encode_public_outputs
+from warren.components.regions.shared_parts import SharedParts, encode_public_outputs
 from warren.components.settings.keywords.providers import find_provider_outputs
 from warren.components.settings.keywords.validation import refuse_arguments
 from warren.components.settings.load import complete_settings
@@ -192,7 +192,7 @@ class Estate(pulumi.ComponentResource):
         }
         with DeferredOutputs() as later:
             has_name_servers = settings.naming and settings.naming.can_be_queried_directly()
-            self._stack = stack = Stack(
+            self._stack = stack = SharedParts(
                 context,
                 settings,
                 self.authority,

@@ -26,7 +26,7 @@ from warren.components.regions.failover import Failover
 from warren.components.regions.member import Member, describe_peer_record
 from warren.components.regions.region import RegionComponent, RegionParts
 from warren.components.regions.running_context import build_context
-from warren.components.regions.stack import Stack, encode_public_outputs
+from warren.components.regions.shared_parts import SharedParts, encode_public_outputs
 from warren.components.regions.vhosts_and_links import Additions
 from warren.components.settings import Settings
 from warren.components.settings.keywords.as_stack_file import DEFAULT_DOMAIN, StackArguments
@@ -160,7 +160,7 @@ class RabbitMQCluster(RegionComponent):
         settings: Settings,
         authority: CertificateAuthority | None,
         logins: Mapping[str, pulumi.Input[str]],
-    ) -> Stack:
+    ) -> SharedParts:
         """Creates what the regions of an estate share: the CA, the users and the links' certificates."""
         child = pulumi.ResourceOptions(parent=self)
         if authority is None:
@@ -175,7 +175,7 @@ class RabbitMQCluster(RegionComponent):
             args = LinkCertificatesArgs(links, authority, settings.tls)
             certificates = LinkCertificates(f"{region}-links", args, child)
         secrets = {key: pulumi.Output.secret(value) for key, value in logins.items()}
-        return Stack(
+        return SharedParts(
             context, settings, authority, users, certificates, logins=secrets, has_topology=False
         )
 
@@ -199,7 +199,9 @@ class RabbitMQCluster(RegionComponent):
         self._create_services(stack, peers)
         self._publish_outputs(stack, client)
 
-    def _publish_outputs(self, stack: Stack, client: ClientOutputs[pulumi.Input[str]]) -> None:
+    def _publish_outputs(
+        self, stack: SharedParts, client: ClientOutputs[pulumi.Input[str]]
+    ) -> None:
         context, settings, broker = stack.context, stack.settings, self.broker
         self.settings, self.authority = settings, stack.authority
         self.host, self.ca = broker.host, stack.authority.certificate

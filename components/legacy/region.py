@@ -12,7 +12,7 @@ from warren.components.clouds import build_cloud
 from warren.components.guards.protection import allow_renewals
 from warren.components.regions.peer import Peer, describe_peer
 from warren.components.regions.region import RegionComponent
-from warren.components.regions.stack import Stack
+from warren.components.regions.shared_parts import SharedParts
 from warren.components.settings import Settings, SettingsError
 from warren.components.settings.load import complete_settings
 from warren.components.settings.models.mesh import Mesh
@@ -21,7 +21,7 @@ from warren.components.shared.context import Context
 from warren.components.state.deployed import keep_deployed_providers
 from warren.components.state.resources import REGION
 
-_Step = tuple[Stack, Mapping[str, Peer]]
+_Step = tuple[SharedParts, Mapping[str, Peer]]
 
 
 @dataclass(frozen=True)
@@ -60,7 +60,7 @@ class Region(RegionComponent):
 
 
 class Joined:
-    """Gives the arguments of its regions' steps. The further arguments are those of `Stack`."""
+    """Gives the arguments of its regions' steps. The further arguments are those of `SharedParts`."""
 
     def __init__(
         self,
@@ -71,7 +71,7 @@ class Joined:
         **named_parts: Any,
     ) -> None:
         complete = complete_settings(settings, context.stack, context.project)
-        self._stack, self._regions = Stack(context, complete, *parts, **named_parts), regions
+        self._stack, self._regions = SharedParts(context, complete, *parts, **named_parts), regions
 
     def brokers(self, name: str) -> _Step:
         """Returns the arguments of `start_brokers`. All regions must exist."""

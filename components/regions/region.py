@@ -34,7 +34,7 @@ from warren.components.rabbitmq.cluster_reference import ClusterFacts, ClusterRe
 from warren.components.regions.namespace import create_namespace_or_marker
 from warren.components.regions.peer import Peer, describe_peer, list_ports
 from warren.components.regions.services import RegionServices, create_services
-from warren.components.regions.stack import Stack
+from warren.components.regions.shared_parts import SharedParts
 from warren.components.regions.vhosts_and_links import Additions
 from warren.components.settings import Settings
 from warren.components.settings.models.clouds.existing import ExistingRegion
@@ -66,7 +66,7 @@ class RegionParts:
     """
 
     region: str
-    stack: Stack
+    stack: SharedParts
     cloud: Cloud
     peers: Mapping[str, Peer]
 
@@ -140,7 +140,7 @@ class RegionComponent(pulumi.ComponentResource):
             self.inside, pulumi.ResourceOptions(depends_on=[self._namespace])
         )
 
-    def _create_brokers(self, stack: Stack, peers: Mapping[str, Peer]) -> None:
+    def _create_brokers(self, stack: SharedParts, peers: Mapping[str, Peer]) -> None:
         """Creates the brokers and their agents, whose firewalls admit the linked ones of `peers`."""
         region, context, spec, cloud = self.region, self.context, self._spec, self.cloud
         settings, name = stack.settings.narrow_to_region(region), context.resource_name(region)
@@ -208,7 +208,7 @@ class RegionComponent(pulumi.ComponentResource):
         )
         self.as_peer = describe_peer(broker.server_name, spec, cloud, broker.host, broker.hosts)
 
-    def _create_services(self, stack: Stack, peers: Mapping[str, Peer]) -> None:
+    def _create_services(self, stack: SharedParts, peers: Mapping[str, Peer]) -> None:
         self.services = create_services(
             self.region, stack, peers, self.cloud, self.broker, self._in_namespace
         )

@@ -26,7 +26,7 @@ from warren.components.prometheus.contract import build_monitoring_args
 from warren.components.rabbitmq.broker import Broker
 from warren.components.rabbitmq.mesh import IstioMesh, IstioMeshArgs
 from warren.components.regions.peer import Peer
-from warren.components.regions.stack import Stack
+from warren.components.regions.shared_parts import SharedParts
 from warren.components.settings.models.topology.topology import (
     topology_in_region,
 )
@@ -62,7 +62,7 @@ class RegionServices:
 
 def create_services(
     region: str,
-    stack: Stack,
+    stack: SharedParts,
     peers: Mapping[str, Peer],
     cloud: Cloud,
     broker: Broker,
@@ -114,7 +114,9 @@ def create_services(
     return RegionServices(topology)
 
 
-def _select_users(by_user: Mapping[str, _Value], region: str, stack: Stack) -> dict[str, _Value]:
+def _select_users(
+    by_user: Mapping[str, _Value], region: str, stack: SharedParts
+) -> dict[str, _Value]:
     """Returns the entries of the users that a region has: a bare witness has none of an application."""
     is_witness = region == stack.settings.bare_witness
     return {
@@ -124,7 +126,9 @@ def _select_users(by_user: Mapping[str, _Value], region: str, stack: Stack) -> d
     }
 
 
-def _render_definitions(name: str, stack: Stack, peers: Mapping[str, Peer]) -> pulumi.Output[str]:
+def _render_definitions(
+    name: str, stack: SharedParts, peers: Mapping[str, Peer]
+) -> pulumi.Output[str]:
     """Returns the region's definitions document (JSON, secret)."""
     context, settings = stack.context, stack.settings.narrow_to_region(name)
     sources = {one: peers[one] for one in list_upstream_regions(name, stack.settings.links)}

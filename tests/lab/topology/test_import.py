@@ -42,7 +42,7 @@ def import_definitions(original: JsonObject) -> JsonObject:
     )
 
 
-def normalised(document: JsonObject) -> dict[tuple[str, str], JsonObject]:
+def normalize_document(document: JsonObject) -> dict[tuple[str, str], JsonObject]:
     """The test's objects by section and name, with one spelling of what means the same."""
     found: dict[tuple[str, str], JsonObject] = {}
     for section, items in json.loads(json.dumps(document)).items():
@@ -73,8 +73,8 @@ def test_the_broker_exports_the_original_definitions(estate: Estate) -> None:
     with Broker(estate, "east").scratch() as broker:
         done = broker.take(import_definitions(json.loads(text)))
         assert done.code == 0, done.stdout + done.stderr
-        found = normalised(broker.exported())
-    wanted = normalised(json.loads(text))
+        found = normalize_document(broker.exported())
+    wanted = normalize_document(json.loads(text))
     # What the report lists as left out, and as changed.
     del wanted["permissions", "guest"], wanted["policies", "ha"], wanted["parameters", "to-partner"]
     wanted["queues", "orders"]["type"] = wanted["queues", "archive"]["type"] = "quorum"

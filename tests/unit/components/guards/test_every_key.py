@@ -30,7 +30,8 @@ from tests.unit.components.guards.schema_keys import (
     has_one_value,
     list_keys,
 )
-from warren.components.guards import RefusedError, guard
+from warren.components.guards import RefusedError
+from warren.components.guards.update_check import UpdateCheck
 from warren.components.settings.models.clouds import registry
 from warren.components.shared.engine_protocol import READ_STATE
 from warren.components.state.deployed import DeployedState
@@ -241,7 +242,7 @@ def test_shortcut_is_refused_like_the_whole_program(key):
     ],
 )
 def test_checker_detects_a_loss_when_guards_and_dangers_are_off(monkeypatch, key, fault):
-    monkeypatch.setattr(guard._Guard, "check", lambda *_: None)
+    monkeypatch.setattr(UpdateCheck, "check", lambda *_: None)
     monkeypatch.setattr(
         importlib.import_module(compare_descriptions.__module__), "list_consequences", lambda _: []
     )
@@ -252,7 +253,7 @@ def test_a_refusal_of_a_harmless_key_is_reported(monkeypatch):
     def refuse(*_):
         raise RefusedError("No.")
 
-    monkeypatch.setattr(guard._Guard, "check", refuse)
+    monkeypatch.setattr(UpdateCheck, "check", refuse)
     assert find_faults(find_change("Configuration.heartbeat")) == ["nothing is destroyed: No."]
 
 

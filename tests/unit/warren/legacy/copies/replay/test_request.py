@@ -35,7 +35,7 @@ def _make_watermark(queue: str, watermark: int, source: str = "east") -> dict[st
     }
 
 
-def _wanted(*watermarks: dict[str, Any], known: StackOutputs[str] = KNOWN) -> dict[str, Any]:
+def _list_replayed(*watermarks: dict[str, Any], known: StackOutputs[str] = KNOWN) -> dict[str, Any]:
     found = list_replay_queues(
         known, "east", "west", AgentReport(answered=True, marks=watermarks), NOW
     )
@@ -47,7 +47,7 @@ def test_request_has_each_copied_queue_with_its_earliest_watermark() -> None:
         *(_make_watermark("work", watermark) for watermark in (990_000, 980_000)),
         _make_watermark("audit", 5, source="north"),
     ]
-    assert _wanted(*watermarks) == {
+    assert _list_replayed(*watermarks) == {
         "shop/work": (["orders", "returns"], 980_000, 20.0),
         "shop/audit": (["orders"], None, None),
     }

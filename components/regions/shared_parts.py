@@ -44,11 +44,11 @@ from warren.components.topology import (
     Users,
 )
 
-Secrets = Mapping[str, pulumi.Output[str]]
+_SecretOutputs = Mapping[str, pulumi.Output[str]]
 
 
 @dataclass(frozen=True)
-class Stack:
+class SharedParts:
     """What each region is made from. A cluster by itself is a stack of one region.
 
     Attributes:
@@ -72,12 +72,12 @@ class Stack:
     authority: CertificateAuthority
     users: Users
     certificates: LinkCertificates | None = None
-    receivers: Secrets = field(default_factory=dict[str, pulumi.Output[str]])
-    logins: Secrets = field(default_factory=dict[str, pulumi.Output[str]])
-    external_passwords: Secrets = field(default_factory=dict[str, pulumi.Output[str]])
+    receivers: _SecretOutputs = field(default_factory=dict[str, pulumi.Output[str]])
+    logins: _SecretOutputs = field(default_factory=dict[str, pulumi.Output[str]])
+    external_passwords: _SecretOutputs = field(default_factory=dict[str, pulumi.Output[str]])
     backup_password: pulumi.Output[str] | None = None
     buckets: Mapping[str, ManagedBucket] = field(default_factory=dict[str, ManagedBucket])
-    external_certificates: Secrets = field(default_factory=dict[str, pulumi.Output[str]])
+    external_certificates: _SecretOutputs = field(default_factory=dict[str, pulumi.Output[str]])
     name_servers: Any = ()
     outputs_copy: pulumi.Output[str] | None = None
     has_topology: bool = True

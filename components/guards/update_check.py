@@ -1,0 +1,295 @@
+"""Compares the resources that one component plans with the deployed ones, and orders their restarts."""
+
+from __future__ import annotations
+
+import asyncio
+import re
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any, Literal
+
+import pulumi
+
+from warren.components.guards import definitions
+from warren.components.guards.acceptance import Acceptance, describe_unneeded
+from warren.components.guards.access_entries import ACCESS_TYPES, correct_aliases
+from warren.components.guards.authority import find_authority_change, find_given_authority_change
+from warren.components.guards.lease import find_lease_losses, list_rekeyed_regions
+from warren.components.guards.losses import Loss, find_losses
+from warren.components.guards.lost_regions import LostRegions, is_postponed, is_stand_in
+from warren.components.guards.members import (
+    Membership,
+    find_joining_losses,
+    find_leaving_losses,
+    validate_first_role,
+)
+from warren.components.guards.other_cluster import refuse_other_cluster
+from warren.components.guards.released_namespaces import keep_released_namespaces
+from warren.components.guards.rollout import SharedRollout, order_restarts
+from warren.components.guards.unclaimed import list_unclaimed, select_own_resources
+from warren.components.guards.untested_series import find_untested_series
+from warren.components.rabbitmq.certificates import CertificateAuthority
+from warren.components.settings import Settings
+from warren.components.settings.models.fence import fenced_regions
+from warren.components.shared.context import Context
+from warren.components.shared.kubernetes.workload import INSTANCE
+from warren.components.state.claims import RefusedError, get_claims
+from warren.components.state.deployed import (
+    DeployedState,
+    read_deployed_definitions,
+)
+from warren.components.state.resources import (
+    NAMESPACE,
+    PROVIDER,
+    STATEFUL_SET,
+    DeployedResources,
+    PlannedResource,
+    ResourceKey,
+    is_namespace_or_marker,
+    read_property,
+)
+
+
+@dataclass(frozen=True)
+class Owner:
+    """A component that guards itself.
+
+    Attributes:
+        kind: its class, as programs name it.
+        name: its name.
+        authority: the CA that the caller has given it.
+        member: its place in a `Failover`, if it has one.
+    """
+
+    kind: Literal["Estate", "RabbitMQCluster"]
+    name: str
+    authority: CertificateAuthority | None = None
+    member: Membership | None = None
+
+
+def describe_acceptance(context: Context, owner: Owner | None) -> Acceptance:
+    if owner is None:
+        return Acceptance(f"Pulumi.{context.stack}.yaml", "warren:accept_loss: ")
+    return Acceptance(f"{owner.kind}({owner.name!r})", "accept_loss=")
+
+
+class UpdateCheck:
+    """Collects the planned resources. The SDK registers them only once `passed` has a result."""
+
+    def __init__(
+        self,
+        context: Context,
+        settings: Settings,
+        state: DeployedState,
+        owner: Owner | None,
+        accepted: Collection[str],
+    ) -> None:
+        self._accepted = {*accepted, *settings.accept_loss}
+        self.authority = owner.authority if owner else None
+        self._context, self._settings, self._state, self._owner = context, settings, state, owner
+        lost = [context.resource_name(region) for region in settings.dr.lost]
+        self._lost = LostRegions(() if state.skips_lost else lost)
+        self._keys: dict[int, ResourceKey] = {}
+        self._planned: dict[ResourceKey, PlannedResource] = {}
+        self._roots: set[str] = set()
+        self._deployed: DeployedResources = {}
+        self.passed: asyncio.Future[Sequence[pulumi.Resource]] = asyncio.Future()
+        self._member = owner.member if owner else None
+        self._shared = self._member.shared if self._member else SharedRollout(self.passed)
+        self._rollout = self._shared.join(settings, context.prefix)
+
+    def record_and_hold_resource(
+        self, args: pulumi.ResourceTransformationArgs
+    ) -> pulumi.ResourceTransformationResult | None:
+        """Records a planned resource, and makes the outermost ones wait for the check."""
+        if id(args.resource) in self._keys:
+            return None  # a component has passed its own options on
+        parent = self._keys.get(id(args.opts.parent))
+        key = ResourceKey((*(parent.types if parent else ()), args.type_), args.name)
+        self._keys[id(args.resource)], opts = key, args.opts
+        self._planned[key] = PlannedResource(
+            args.resource, args.props, opts.ignore_changes or (), opts.parent, opts.provider
+        )
+        if args.type_ in ACCESS_TYPES:
+            return correct_aliases(args, key, self._deployed)
+        if parent is not None:
+            skipped = self._lost.transform(args, exists=key in self._deployed)
+            if is_namespace_or_marker(key.type, args.props) and key in self._deployed:
+                return skipped or self._keep_in_cluster(args, key)
+            return skipped or self._rollout.hold_resource(args, key, parent)
+        self._roots.add(args.type_)
+        self._claim_deployed(args)
+        passed = pulumi.Output.from_input(self._wait_until_passed())
+        waiting = pulumi.ResourceOptions(depends_on=passed)
+        return pulumi.ResourceTransformationResult(
+            args.props, pulumi.ResourceOptions.merge(args.opts, waiting)
+        )
+
+    def _keep_in_cluster(
+        self, args: pulumi.ResourceTransformationArgs, key: ResourceKey
+    ) -> pulumi.ResourceTransformationResult | None:
+        """Ties a deployed namespace to its Kubernetes cluster, in a program that chooses the providers."""
+        loss = f"region/{args.name}"
+        if self._owner is None or self._state.skips_lost or loss in self._accepted:
+            return None
+        remedy = describe_acceptance(self._context, self._owner).describe(
+            [*self._settings.accept_loss, loss]
+        )
+        uid = read_property(self._deployed[key], "metadata", "uid") or ""
+        hook = refuse_other_cluster(args.name, uid, remedy)
+        return pulumi.ResourceTransformationResult(args.props, args.opts.merge(hook))
+
+    def _claim_deployed(self, root: pulumi.ResourceTransformationArgs) -> None:
+        """Takes the deployed resources of an outermost component as those to compare."""
+        own = select_own_resources(self._state, root.type_, root.name, self._context.prefix)
+        get_claims().urns.update(own.outputs)
+        below = own.select_below(self._roots).items()
+        self._deployed = {
+            **self._deployed,
+            **{key: one for key, one in below if not (is_postponed(one) or is_stand_in(key))},
+        }
+
+    async def _wait_until_passed(self) -> Sequence[pulumi.Resource]:
+        await self.passed
+        loss = await find_given_authority_change(
+            self._select_reachable(self._deployed), self.authority
+        )
+        if loss is not None:
+            self._refuse_unaccepted([loss], self._accepted)
+            pulumi.log.warn(loss.text)
+        return []
+
+    def check(self, live_role: tuple[int, str] | None) -> None:
+        """Refuses the update, or warns of what it does and orders its restarts."""
+        settings = self._settings
+        shared = self._shared
+        self._deployed = keep_released_namespaces(self._deployed, self._planned, self._state)
+        shared.deployed |= self._deployed
+        shared.planned |= self._planned
+        documents = list(read_deployed_definitions(shared.deployed))
+        own = list(read_deployed_definitions(self._deployed))
+        has_primary = fenced_regions(settings.dr) and settings.dr.shape != "active-active"
+        role = definitions.read_deployed_role(documents) if has_primary else None
+        errors = [
+            *self._validate_lost(),
+            *(definitions.validate_epoch(role, settings.dr) if role else ()),
+            *(validate_first_role(self._member, own, settings.dr) if self._member else ()),
+        ]
+        if errors:
+            raise RefusedError(self._name_arguments("\n".join([*errors, "Nothing was changed."])))
+        reachable = self._select_reachable(self._deployed)
+        rekeyed = list_rekeyed_regions(shared.deployed, settings)
+        primary = self._choose_primary(live_role or role)
+        losses = [
+            *find_lease_losses(
+                settings.dr, rekeyed, primary if live_role else None, self._context.stack
+            ),
+            *find_losses(reachable, self._planned, self._context.stack),
+            *find_authority_change(reachable, self._planned, self.authority, self._state),
+            *find_untested_series(self._deployed, settings, self._context),
+            *self._find_definition_losses(list(read_deployed_definitions(reachable))),
+        ]
+        self._refuse_unaccepted(losses, self._accepted)
+        needed = {loss.name for loss in losses}
+        if self.authority is not None and self.authority.root is None:
+            needed.add("ca")  # the certificate is compared once it is known
+        claims = get_claims()
+        unclaimed = {item.loss for item in list_unclaimed(self._state, claims)}
+        claims.undecided.update(unclaimed.intersection(settings.accept_loss) - needed)
+        for text in (
+            *(loss.text for loss in losses),
+            *(
+                describe_unneeded(name)
+                for name in settings.accept_loss
+                if name not in needed | unclaimed
+            ),
+        ):
+            pulumi.log.warn(self._name_arguments(text))
+        instances = {
+            self._context.resource_name(region): self._context.cluster_name(region)
+            for region in settings.dr.lost
+        }
+        self._lost.keep_removed(self._deployed, self._planned, instances)
+        if self._member is None or self._member.is_last:
+            self._order_restarts(documents, role, live_role)
+
+    def _order_restarts(
+        self,
+        documents: Sequence[Mapping[str, Any]],
+        role: tuple[int, str] | None,
+        live_role: tuple[int, str] | None,
+    ) -> None:
+        """Gives all regions their turns, and says what a promotion does."""
+        settings, shared = self._settings, self._shared
+        if role is not None:
+            reachable = self._select_reachable(shared.deployed)
+            for text in definitions.describe_promotion(role, live_role, settings.dr, reachable):
+                pulumi.log.warn(self._name_arguments(text))
+        primary = self._choose_primary(live_role or role)
+        rekeyed = list_rekeyed_regions(shared.deployed, settings)
+        epoch = live_role[0] if live_role else definitions.read_deployed_epoch(documents)
+        promotes = epoch is not None and settings.dr.epoch > epoch
+        self._rollout.schedule(
+            order_restarts(
+                settings.dr, settings.regions, primary, promotes=promotes, rekeyed=rekeyed
+            ),
+            shared.deployed,
+            shared.planned,
+            self._state.select_unchanged().select_below(self._roots),
+            primary if promotes else None,
+        )
+
+    def _find_definition_losses(self, documents: Sequence[Mapping[str, Any]]) -> Iterator[Loss]:
+        settings = self._settings
+        if self._member is not None:
+            return find_joining_losses(self._member.region, documents, settings.dr)
+        if self._owner is not None and self._owner.kind == "RabbitMQCluster":
+            return find_leaving_losses(settings.dr.primary, documents)
+        return definitions.find_removed_vhosts(documents, settings)
+
+    def _name_arguments(self, text: str) -> str:
+        """Returns a message with the arguments of a `Failover` in place of the stack file's keys."""
+        if self._member is None:
+            return text
+        text = re.sub(r"(warren:)?(dr|tls(?=\.link_generations))\.", "Failover's ", text)
+        return re.sub("(whole )?stack file", "program", text)
+
+    def _choose_primary(self, role: tuple[int, str] | None) -> str:
+        """Returns the primary after this update: the declared one only if its epoch is the highest."""
+        dr = self._settings.dr
+        return role[1] if role and role[0] >= dr.epoch else dr.primary
+
+    def _validate_lost(self) -> Iterator[str]:
+        """Yields an error for a lost region that was never deployed: other regions need its addresses,
+        which only the state has.
+        """
+        types = (PROVIDER, NAMESPACE, STATEFUL_SET)
+        created = {key.name for key in self._deployed if key.type in types}
+        for region in sorted(self._lost.providers.keys() - created):
+            yield (
+                f"warren:dr.lost: '{region}' was never deployed; remove it from this list, or from the "
+                "whole stack file"
+            )
+
+    def _select_reachable(self, deployed: DeployedResources) -> DeployedResources:
+        """Returns the deployed resources outside lost regions. The others are checked when their region
+        is back.
+        """
+        lost = {self._context.cluster_name(region) for region in self._settings.dr.lost}
+        return {
+            key: outputs
+            for key, outputs in deployed.items()
+            if read_property(outputs, "metadata", "labels", INSTANCE) not in lost
+        }
+
+    def _refuse_unaccepted(self, losses: Sequence[Loss], accepted: Collection[str]) -> None:
+        refused = [loss for loss in losses if loss.name is not None and loss.name not in accepted]
+        if not refused:
+            return
+        names = [*self._settings.accept_loss, *(loss.name for loss in refused if loss.name)]
+        lines = [
+            "This update would lose data or stop brokers. Nothing was changed.",
+            *(f"  - {self._name_arguments(loss.text)}." for loss in refused),
+            f"Undo the change. {describe_acceptance(self._context, self._owner).describe(names)}",
+        ]
+        raise RefusedError("\n".join(lines))
