@@ -34,7 +34,7 @@ class Dns(DnsBase):
     """A zone on Cloud DNS with a record for each cluster. The global name points to the first healthy one.
 
     Example:
-        names = gcp.Dns("names", clusters=[east, west], checker_ranges=["192.0.2.0/24"])
+        names = gcp.Dns("names", failover=failover)
 
     Attributes:
         name: the global name, `amqp.<domain>`.

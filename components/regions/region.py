@@ -28,7 +28,7 @@ from warren.components.links import (
     list_linked_regions,
 )
 from warren.components.rabbitmq.broker import Broker, BrokerArgs
-from warren.components.rabbitmq.broker.names import PRIMARY_PORT, BrokerNames
+from warren.components.rabbitmq.broker.names import BROKER, PRIMARY_PORT, BrokerNames
 from warren.components.rabbitmq.certificates import CertificateAuthority
 from warren.components.rabbitmq.cluster_reference import ClusterFacts, ClusterReference
 from warren.components.regions.namespace import create_namespace_or_marker
@@ -51,6 +51,7 @@ from warren.components.settings.models.topology.topology import (
 from warren.components.settings.rules.ranges import can_allow_own_sources
 from warren.components.shared.client_settings import Endpoint
 from warren.components.shared.context import Context
+from warren.components.shared.inputs import as_input_map
 from warren.components.shared.stack_outputs import (
     RegionOutputs,
 )
@@ -237,6 +238,7 @@ class RegionComponent(pulumi.ComponentResource):
     def cluster(self) -> RegionCluster:
         """Returns the region's cluster, for a DNS zone with name servers there."""
         broker = self._spec.broker
+        annotations = {**self.cloud.service_annotations, **as_input_map(broker.service.annotations)}
         return RegionCluster(
             inside=pulumi.ResourceOptions(
                 provider=self.cloud.provider, depends_on=[self._namespace]
@@ -249,6 +251,8 @@ class RegionComponent(pulumi.ComponentResource):
             tolerations=broker.placement.tolerations,
             pods=broker.pods,
             service=broker.service,
+            address_annotations={} if self._spec.advertise else annotations,
+            broker_labels=BROKER.labels(self.context, self.region),
             namespace=self.context.namespace,
         )
 

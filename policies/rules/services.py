@@ -28,7 +28,8 @@ PRIVATE_PORTS = {
     25672: "node to node traffic",
     61613: "STOMP without TLS",
 }
-PUBLIC_PORTS = (5671, 15682)
+_PRIMARY = 15682
+PUBLIC_PORTS = (5671, _PRIMARY)
 """AMQPS, and the page /primary of a fenced region."""
 
 _NGINX = "nginx.ingress.kubernetes.io"
@@ -49,7 +50,8 @@ def _check_source_ranges(resource: RegisteredResource, _: bool) -> Iterator[str]
     if value_at(resource.inputs, "spec.type") != "LoadBalancer":
         return
     ranges = value_at(resource.inputs, "spec.loadBalancerSourceRanges")
-    if is_unknown(ranges):
+    ports = as_mappings(value_at(resource.inputs, "spec.ports"))
+    if is_unknown(ranges) or {as_integer(port.get("targetPort")) for port in ports} == {_PRIMARY}:
         return
     if not as_strings(ranges):
         yield "the load balancer has no source ranges, so it is open to the public internet"
@@ -159,7 +161,7 @@ RULES = (
     Rule(
         "sources-named",
         "mandatory",
-        "Load balancers have source ranges.",
+        "Load balancers have source ranges, unless they serve only the page /primary.",
         "Set broker.service.allowed_sources to the clients' ranges.",
         ("kubernetes:core/v1:Service",),
         _check_source_ranges,

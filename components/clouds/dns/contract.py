@@ -33,7 +33,7 @@ class RegionAddress:
 
 @dataclass(frozen=True)
 class RegionCluster:
-    """A region's Kubernetes cluster, for a zone with name servers there.
+    """A region's Kubernetes cluster, for a zone that has name servers or a port for health checks there.
 
     Attributes:
         inside: options of resources in the cluster: provider and dependencies.
@@ -44,6 +44,9 @@ class RegionCluster:
         image_pull_secrets: names of the Secrets in the brokers' namespace that pull the image.
         pods: the region's settings of all pods.
         service: the settings of the brokers' Service, whose class and IP families apply to others too.
+        address_annotations: the annotations of the Service that has the region's address; none if the region
+            advertises another address.
+        broker_labels: the labels of the brokers' pods.
     """
 
     inside: pulumi.ResourceOptions
@@ -56,6 +59,10 @@ class RegionCluster:
     pods: Pods = field(default_factory=Pods)
     namespace: str | None = None
     service: Service = field(default_factory=Service)
+    address_annotations: Mapping[str, pulumi.Input[str]] = field(
+        default_factory=dict[str, pulumi.Input[str]]
+    )
+    broker_labels: Mapping[str, str] = field(default_factory=dict[str, str])
 
 
 @dataclass(frozen=True)

@@ -12,6 +12,7 @@ import pulumi
 from pulumi_gcp import compute, dns
 
 from warren.components.clouds.dns.contract import NamingArgs
+from warren.components.clouds.gcp.health_port import HEALTH_PORT, find_obstacles, open_health_port
 from warren.components.clouds.gcp.provider import choose_provider
 from warren.components.settings.models.clouds.gcp import GcpNaming
 from warren.components.settings.models.clouds.gcp.facts import REGIONS
@@ -130,8 +131,34 @@ class GcpDnsZone(pulumi.ComponentResource):
         free = iter(place for place in REGIONS if place not in own.values())
         return [own[region] or next(free) for region in regions]
 
+    def _admit_health_checks(self, name: str) -> list[pulumi.Resource]:
+        """Opens the health port of each region; warns and returns nothing if a region can't have one."""
+        settings, args = self._settings, self._args
+        obstacles = list(find_obstacles(settings, args))
+        if obstacles:
+            pulumi.log.warn(
+                f"The global name follows no failover unless port {settings.health_check.port} is open "
+                "to all addresses, since Cloud DNS' health checks come from no fixed ranges. warren can't "
+                f"open a port for them alone: {'; '.join(obstacles)}. Change that, or use another DNS "
+                "service (docs/applications.md#health-checks)",
+                self,
+            )
+            return []
+        if settings.checker_ranges:
+            pulumi.log.warn(
+                "checker_ranges: Cloud DNS needs none, and these ranges may connect to the brokers of a "
+                "stack file or an Estate; remove the key",
+                self,
+            )
+        return [
+            resource
+            for region in args.order
+            for resource in open_health_port(f"{name}-{region}-health", region, args, self)
+        ]
+
     def _create_health_check(self, name: str) -> compute.HealthCheck:
-        check = self._settings.health_check
+        check, opened = self._settings.health_check, self._admit_health_checks(name)
+        port = HEALTH_PORT if opened else check.port
         https = check.kind == "https"
         return compute.HealthCheck(
             name,
@@ -140,14 +167,12 @@ class GcpDnsZone(pulumi.ComponentResource):
             timeout_sec=self._settings.CHECK_TIMEOUT,
             healthy_threshold=1,
             unhealthy_threshold=check.failures,
-            tcp_health_check=(
-                None if https else compute.HealthCheckTcpHealthCheckArgs(port=check.port)
-            ),
+            tcp_health_check=(None if https else compute.HealthCheckTcpHealthCheckArgs(port=port)),
             https_health_check=(
-                compute.HealthCheckHttpsHealthCheckArgs(port=check.port, request_path=check.path)
+                compute.HealthCheckHttpsHealthCheckArgs(port=port, request_path=check.path)
                 if https
                 else None
             ),
             log_config=compute.HealthCheckLogConfigArgs(enable=True),
-            opts=self._child,
+            opts=self._child.merge(pulumi.ResourceOptions(depends_on=opened)),
         )

@@ -10,6 +10,9 @@ from __future__ import annotations
 
 import pulumi
 
+BACKEND_ANNOTATION = "cloud.google.com/l4-rbs"
+ADDRESS_ANNOTATION = "networking.gke.io/load-balancer-ip-addresses"
+
 
 def service_annotations(address: pulumi.Input[str] | None) -> dict[str, pulumi.Input[str]]:
     """Returns the annotations of a passthrough load balancer. It has no idle timeout, and tracks a
@@ -19,7 +22,7 @@ def service_annotations(address: pulumi.Input[str] | None) -> dict[str, pulumi.I
         address: the name of the reserved address; None lets GKE pick one (kubernetes/ingress-gce,
             pkg/address: `IPv4ToUse` reads the annotation first).
     """
-    annotations: dict[str, pulumi.Input[str]] = {"cloud.google.com/l4-rbs": "enabled"}
+    annotations: dict[str, pulumi.Input[str]] = {BACKEND_ANNOTATION: "enabled"}
     if address is not None:
-        annotations["networking.gke.io/load-balancer-ip-addresses"] = address
+        annotations[ADDRESS_ANNOTATION] = address
     return annotations

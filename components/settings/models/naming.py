@@ -52,7 +52,7 @@ class HealthCheck(Model):
     )
     port: Annotated[int, Field(ge=1, le=65535)] | None = Field(
         default=None,
-        description="Port; by default 15682 for https, 5671 for tcp.",
+        description="Port; by default 15682 for https, 5671 for tcp. Cloud DNS reaches 15682 by port 61682.",
     )
     path: Path = Field(default="/primary", description="Path of the page; https only.")
     interval: Literal[10, 30] = Field(default=10, description="Interval in seconds.")
@@ -90,7 +90,7 @@ class NamingBase(Model):
     checker_ranges: list[Ipv4Cidr] = Field(
         default_factory=list,
         description="Address ranges that the health checks come from, which every region's load balancer "
-        "allows. Known for Route 53; required on other clouds, where they change.",
+        "allows. Known for Route 53, and required for Traffic Manager. Cloud DNS has none.",
     )
 
     def with_defaults(self, fenced: bool) -> Self:

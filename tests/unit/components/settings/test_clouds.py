@@ -120,8 +120,8 @@ THIRTY = {"health_check": {"interval": 30}}
     ("cloud", "naming", "message"),
     [
         (
-            "gcp",
-            {**NAMING, "checker_ranges": [], **THIRTY},
+            "azure",
+            {"cloud": "azure", **{key: region("azure")[key] for key in ("subscription", "tenant")}},
             "checker_ranges: missing; write the address ranges of",
         ),
         ("gcp", NAMING, "health_check.interval: "),

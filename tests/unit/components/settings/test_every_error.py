@@ -166,7 +166,6 @@ def test_rules_report_every_violation() -> None:
         values,
         "regions.five.storage.iops: ",
         "regions.five.storage.throughput: ",
-        "naming.checker_ranges: ",
         "naming.health_check.interval: ",
         "topology.users.admin: this name is reserved",
         "topology.users.guest: this name is reserved",

@@ -11,7 +11,7 @@ from warren.components.settings.models.clouds.gcp.region import GcpProject, GcpR
 from warren.components.settings.models.clouds.gcp.rules import TAGS
 from warren.components.settings.models.clouds.tags import Tags
 from warren.components.settings.models.clouds.values import accept_output
-from warren.components.settings.models.naming import NamingBase, validate_checker_ranges
+from warren.components.settings.models.naming import NamingBase
 from warren.components.settings.models.region import AddressType
 from warren.components.settings.validation.model import Finding
 from warren.components.settings.values import StringFormat
@@ -49,9 +49,6 @@ class GcpNaming(NamingBase):
 
     def find_errors(self) -> Iterator[Finding]:
         yield from TAGS.validate_tags(self.tags)
-        yield from validate_checker_ranges(
-            self, "Cloud DNS' external checkers (Google publishes them)"
-        )
         if self.health_check.interval != 30:
             yield (
                 ("health_check", "interval"),

@@ -25,5 +25,4 @@ config:
   warren:naming: # amqp.mq.example.com follows the primary
     cloud: gcp
     project: example-messaging
-    checker_ranges: [192.0.2.0/24] # write those of Cloud DNS' external checkers
     health_check: { interval: 30 }
