@@ -10,7 +10,7 @@ import pulumi
 
 from warren.components.clouds.existing.given import GivenCluster, name_missing_context
 from warren.components.guards import Owner, guard_component
-from warren.components.guards.lost_regions import replace_lost_provider
+from warren.components.guards.stand_in_provider import choose_provider
 from warren.components.links import LinkCertificates, LinkCertificatesArgs
 from warren.components.rabbitmq.certificates import CertificateAuthority
 from warren.components.rabbitmq.certificates.authority import (
@@ -142,9 +142,8 @@ class RabbitMQCluster(RegionComponent):
         with guard_component(owner, context, settings, opts) as guarded:
             super().__init__(CLUSTER, name, None, guarded)
             stack = self._create_own_stack(region, context, settings, authority, logins)
-            if region in settings.dr.lost:
-                provider = replace_lost_provider(region, provider, self)
-            cloud = GivenCluster(cast("ExistingRegion", settings.regions[region]), provider)
+            chosen = choose_provider(region, provider, self, is_lost=region in settings.dr.lost)
+            cloud = GivenCluster(cast("ExistingRegion", settings.regions[region]), *chosen)
             self._create_region(
                 RegionParts(region, stack, cloud, member.describe_peers() if member else {}), member
             )

@@ -4,10 +4,6 @@ Such a region's Kubernetes provider gets a context that does not exist, so it co
 `skip_update_unreachable`, so it reports existing objects as unchanged. It can neither create nor delete one.
 So a new object is registered as a read, which Pulumi replaces by a real one when the region is back; and one
 that the program no longer has stays registered until then.
-
-warren can't change a provider of the caller's, which would wait a minute for the lost cluster in each preview
-and update. So the region's objects move to a stand-in meanwhile. Pulumi replaces nothing for that, since the
-stand-in names no other cluster.
 """
 
 from __future__ import annotations
@@ -15,8 +11,8 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 
 import pulumi
-import pulumi_kubernetes as kubernetes
 
+from warren.components.guards.stand_in_provider import STAND_IN
 from warren.components.shared.engine_protocol import LOST_CONTEXT
 from warren.components.shared.kubernetes.workload import INSTANCE
 from warren.components.state.deployed import read_state_once
@@ -32,33 +28,10 @@ from warren.components.state.resources import (
 POSTPONED = "warren.dev/postponed"
 """The annotation of an object that is in the state only, since its region was lost when it was declared."""
 
-_STAND_IN = "-while-lost"
-
 
 def is_postponed(outputs: Mapping[str, object]) -> bool:
     """Returns whether a resource of the state stands for an object that was never created."""
     return read_property(outputs, "metadata", "annotations", POSTPONED) == "true"
-
-
-def is_stand_in(key: ResourceKey) -> bool:
-    """Returns whether a resource is the provider that a lost region has in place of the caller's."""
-    return key.type == PROVIDER and key.name.endswith(_STAND_IN)
-
-
-def replace_lost_provider(
-    name: str, given: pulumi.ProviderResource | None, parent: pulumi.Resource
-) -> pulumi.ProviderResource | None:
-    """Returns the provider of a lost region that has the caller's. `name` is the region's in the state."""
-    state = read_state_once()
-    if state is None or state.skips_lost:
-        return given
-    return kubernetes.Provider(
-        f"{name}{_STAND_IN}",
-        kubeconfig="{}",
-        context=LOST_CONTEXT,
-        skip_update_unreachable=True,
-        opts=pulumi.ResourceOptions(parent=parent, protect=False),
-    )
 
 
 def postpone_new_objects(provider: pulumi.ProviderResource | None) -> pulumi.ResourceOptions:
@@ -111,7 +84,7 @@ class LostRegions:
             exists: whether the stack has created it.
         """
         if isinstance(args.resource, pulumi.ProviderResource):
-            region = args.name.removesuffix(_STAND_IN)
+            region = args.name.removesuffix(STAND_IN)
             if args.type_ != PROVIDER or region not in self._names:
                 return None
             self.providers[region] = args.resource

@@ -16,7 +16,7 @@ from warren.components.guards.access_entries import ACCESS_TYPES, correct_aliase
 from warren.components.guards.authority import find_authority_change, find_given_authority_change
 from warren.components.guards.lease import find_lease_losses, list_rekeyed_regions
 from warren.components.guards.losses import Loss, find_losses
-from warren.components.guards.lost_regions import LostRegions, is_postponed, is_stand_in
+from warren.components.guards.lost_regions import LostRegions, is_postponed
 from warren.components.guards.members import (
     Membership,
     find_joining_losses,
@@ -26,6 +26,7 @@ from warren.components.guards.members import (
 from warren.components.guards.other_cluster import refuse_other_cluster
 from warren.components.guards.released_namespaces import keep_released_namespaces
 from warren.components.guards.rollout import SharedRollout, order_restarts
+from warren.components.guards.stand_in_provider import is_stand_in
 from warren.components.guards.unclaimed import list_unclaimed, select_own_resources
 from warren.components.guards.untested_series import find_untested_series
 from warren.components.rabbitmq.certificates import CertificateAuthority

@@ -23,7 +23,8 @@ from warren.components.failover.agent import (
     AgentArgs,
 )
 from warren.components.failover.replication_plugin import replication_plugin
-from warren.components.guards.lost_regions import postpone_new_objects, replace_lost_provider
+from warren.components.guards.lost_regions import postpone_new_objects
+from warren.components.guards.stand_in_provider import choose_provider
 from warren.components.links import (
     list_linked_regions,
 )
@@ -86,9 +87,8 @@ def build_region_cloud(
         parent: the estate. The region as the parent would change the URNs of deployed resources.
     """
     if isinstance(settings, ExistingRegion) and provider is not None:
-        if region in context.lost:
-            provider = replace_lost_provider(context.resource_name(region), provider, parent)
-        return GivenCluster(settings, provider)
+        name, is_lost = context.resource_name(region), region in context.lost
+        return GivenCluster(settings, *choose_provider(name, provider, parent, is_lost=is_lost))
     opts = pulumi.ResourceOptions(parent=parent, providers=[provider] if provider else None)
     return build_cloud(context.resource_name(region), context.for_clouds(), settings, opts)
 
@@ -134,7 +134,8 @@ class RegionComponent(pulumi.ComponentResource):
         # A mapping, since it also applies to children of components.
         providers = {} if cloud.provider is None else {"kubernetes": cloud.provider}
         self.inside = pulumi.ResourceOptions(parent=self, providers=providers)
-        own = pulumi.ResourceOptions(parent=self, provider=cloud.provider)
+        after = list(cloud.after) if isinstance(cloud, GivenCluster) else []
+        own = pulumi.ResourceOptions(parent=self, provider=cloud.provider, depends_on=after or None)
         self._namespace = create_namespace_or_marker(region, context, spec, mesh, own)
         # Children of a component wait for its dependencies too.
         self._in_namespace = pulumi.ResourceOptions.merge(

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 import pulumi
 
 from warren.components.clouds.contract import Cloud
@@ -10,10 +12,19 @@ from warren.components.shared.inputs import as_input, drop_dependencies
 
 
 class GivenCluster(Cloud):
-    """The cluster of the caller's provider. This is not a resource, and creates none."""
+    """The cluster of the caller's provider. This is not a resource, and creates none.
 
-    def __init__(self, settings: ExistingRegion, provider: pulumi.ProviderResource | None) -> None:
-        self.provider = provider
+    Attributes:
+        after: what all objects in the cluster have to wait for.
+    """
+
+    def __init__(
+        self,
+        settings: ExistingRegion,
+        provider: pulumi.ProviderResource | None,
+        after: Sequence[pulumi.Resource] = (),
+    ) -> None:
+        self.provider, self.after = provider, after
         self.storage_class = read_storage_class(settings)
         self.egress = settings.egress
         self.volumes_after, self.pods, self.addresses, self.fixed_annotations = (), (), (), ()

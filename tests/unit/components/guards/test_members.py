@@ -46,14 +46,20 @@ def test_a_lost_members_objects_leave_the_callers_provider_and_new_ones_wait():
     before = write_members() + LINK.format("dr")
     lost = write_members(LOST) + LINK.format("dr") + 'mq.VirtualHost("new", clusters=[east, west])'
     update = deploy(before, lost)
-    providers = {(one.provider or "::").split("::")[-2] for one in select_custom(update).values()}
+    providers = {(one.provider or "").rpartition("::")[2] for one in select_custom(update).values()}
     assert "east-while-lost" in providers
     assert "east" not in providers
     assert set(update.read) == {"new-east"}
-    back = deploy(
-        before, lost, write_members(LOST.removesuffix(', lost=["east"]')) + LINK.format("dr")
-    )
-    assert select_custom(back).keys() == select_custom(deploy(before)).keys()
+
+
+def test_the_stand_in_can_delete_in_the_update_that_brings_its_region_back_and_then_goes():
+    programs = [write_members(roles) for roles in (ROLES, LOST, LOST.partition(", lost")[0])]
+    back = deploy(*programs)
+    (stand_in,) = [one for one in back.registered.values() if one.name == "east-while-lost"]
+    assert "context" not in stand_in.inputs  # as the test's own provider
+    assert "skipUpdateUnreachable" not in stand_in.inputs
+    later = deploy(*programs, programs[-1])
+    assert select_custom(later).keys() == select_custom(deploy(programs[0])).keys()
 
 
 @pytest.mark.parametrize(
