@@ -20,6 +20,10 @@ on:
         description: preview, up, drift, renew or failover
         type: string
         required: true
+      refresh:
+        description: In a preview or an update, any text makes it read the resources first, which repairs drift
+        type: string
+        default: ""
       to:
         description: In a failover, the new primary
         type: string
@@ -50,6 +54,7 @@ jobs:
       id-token: write # to sign in to the clouds by OIDC
     env:
       STACK: ${{ inputs.stack }}
+      REFRESH: ${{ inputs.refresh && '--refresh' || '' }}
       PULUMI_BACKEND_URL: ${{ vars.PULUMI_BACKEND_URL }}
       PULUMI_SKIP_UPDATE_CHECK: "true"
       ARM_USE_OIDC: "true"
@@ -181,7 +186,7 @@ jobs:
           set -o pipefail
           mkdir plans
           pulumi preview --stack "$STACK" --diff --non-interactive --color never \
-            --policy-pack policies 2>&1 | tee preview.txt
+            --policy-pack policies ${REFRESH:+"$REFRESH"} 2>&1 | tee preview.txt
           {
             printf '## Preview of `%s`, by the clouds\n\n' "$STACK"
             printf '<details><summary>What would change</summary>\n\n````text\n'
@@ -201,7 +206,8 @@ jobs:
       - name: Bring up
         if: inputs.command == 'up'
         run: |
-          pulumi up --stack "$STACK" --yes --non-interactive --color never --policy-pack policies
+          pulumi up --stack "$STACK" --yes --non-interactive --color never --policy-pack policies \
+            ${REFRESH:+"$REFRESH"}
           python -m warren status --stack "$STACK" --wait
 
       - name: Look for drift
@@ -213,7 +219,8 @@ jobs:
           pulumi preview --stack "$STACK" --refresh --diff --expect-no-changes --non-interactive \
             --color never 2>&1 | tee drift.txt || {
               printf '\n````text\n%s\n````\n' "$(head --bytes 50000 drift.txt)" >> "$GITHUB_STEP_SUMMARY"
-              echo "::error::$STACK is not as its settings say; the job's summary shows where"
+              echo "::error::$STACK is not as its settings say; the job's summary shows where." \
+                "To repair it: gh workflow run up.yaml --field refresh=true"
               exit 1
             }
 

@@ -5,6 +5,12 @@ name: up
 on:
   push:
     branches: [main]
+  workflow_dispatch:
+    inputs:
+      refresh:
+        description: Read the resources first, and so repair drift
+        type: boolean
+        default: false
 
 permissions: {}
 
@@ -41,6 +47,7 @@ jobs:
       stack: prod
       environment: prod-read
       command: preview
+      refresh: ${{ inputs.refresh && 'yes' || '' }}
 
   prod:
     needs: preview
@@ -60,3 +67,4 @@ jobs:
       stack: prod
       environment: prod
       command: up
+      refresh: ${{ inputs.refresh && 'yes' || '' }}

@@ -12,7 +12,10 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 import pulumi
+import pulumi_random as random
 from pulumi_aws import ec2, eks
+
+_ADDONS = ("eks-pod-identity-agent", "kube-proxy", "vpc-cni", "coredns", "aws-ebs-csi-driver")
 
 
 @dataclass(frozen=True)
@@ -74,6 +77,7 @@ class AwsNodePools(pulumi.ComponentResource):
     ) -> None:
         super().__init__("warren:clouds:AwsNodePools", name, None, opts)
         self._args = args
+        self._addon_versions = self._pin_addon_versions(name)
         # Nodes need the network and identity add-ons to become ready; DNS and volumes need nodes first.
         early = [
             self._create_addon(name, "eks-pod-identity-agent"),
@@ -121,7 +125,9 @@ class AwsNodePools(pulumi.ComponentResource):
         return eks.Addon(
             f"{name}-{addon}",
             addon_name=addon,
-            addon_version=None if self._args.keeps_addons else self._look_up_addon_version(addon),
+            addon_version=None
+            if self._args.keeps_addons
+            else self._addon_versions.apply(lambda pinned: (pinned or {}).get(addon)),
             cluster_name=self._args.cluster.name,
             configuration_values=json.dumps(settings) if settings else None,
             pod_identity_associations=associations,
@@ -134,6 +140,19 @@ class AwsNodePools(pulumi.ComponentResource):
                 ignore_changes=["addonVersion"] if self._args.keeps_addons else None,
             ),
         )
+
+    def _pin_addon_versions(self, name: str) -> pulumi.Output[Mapping[str, str] | None]:
+        """Returns the add-ons' versions that were EKS' defaults when the Kubernetes version or the nodes'
+        release last changed. The defaults move by themselves, so the state keeps the first answer.
+        """
+        args = self._args
+        addons = () if args.keeps_addons else _ADDONS
+        return random.RandomString(
+            f"{name}-addons-{args.release_version or args.version}",
+            length=1,
+            keepers={addon: self._look_up_addon_version(addon) for addon in addons},
+            opts=pulumi.ResourceOptions(parent=self, ignore_changes=["keepers"]),
+        ).keepers
 
     def _look_up_addon_version(self, addon: str) -> pulumi.Output[str]:
         """Returns the add-on's default version for the cluster's Kubernetes version. Otherwise an add-on

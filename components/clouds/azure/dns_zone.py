@@ -25,6 +25,9 @@ from warren.components.shared.inputs import (
 
 EXTERNAL = "Microsoft.Network/trafficManagerProfiles/externalEndpoints"
 
+_CHECK_RESULTS = ("monitorConfig.profileMonitorStatus", "endpoints[*].endpointMonitorStatus")
+"""Azure reports the health checks' results in these inputs, so a refresh would take them for drift."""
+
 
 class AzureDnsZone(pulumi.ComponentResource):
     """The zone, a record for each region, and the global name; implements `Naming`."""
@@ -164,5 +167,5 @@ class AzureDnsZone(pulumi.ComponentResource):
                 for number, region in enumerate(args.order, start=1)
             ],
             tags=self._tags,
-            opts=self._child,
+            opts=self._child.merge(pulumi.ResourceOptions(ignore_changes=list(_CHECK_RESULTS))),
         )

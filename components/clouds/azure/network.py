@@ -135,7 +135,8 @@ class AzureNetwork(pulumi.ComponentResource):
             public_ip_address_version=network.IPVersion.I_PV4,
             zones=[zone],
             tags=dict(args.tags),
-            opts=self._child,
+            # Azure fills it in once the gateway uses the address.
+            opts=pulumi.ResourceOptions(parent=self, ignore_changes=["natGateway"]),
         )
         gateway = network.NatGateway(
             name,

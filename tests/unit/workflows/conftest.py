@@ -10,7 +10,8 @@ from tests.support.paths import ROOT
 PYTHON = """#!/bin/bash
 printf '%s\\n' "python$(printf ' <%s>' "$@")" >> "$(dirname "$0")/calls.log"
 case "$*" in
-"-m venv .venv") mkdir -p .venv/bin && printf '#!/bin/sh\\n' > .venv/bin/pip && chmod +x .venv/bin/pip;;
+"-m venv .venv") mkdir -p .venv/bin && touch .venv/bin/activate
+  printf '#!/bin/sh\\n' > .venv/bin/pip && chmod +x .venv/bin/pip;;
 *--to=nowhere*) exit 2;;
 *--file-only) echo "new roles" >> Pulumi.prod.yaml;;
 esac

@@ -2,6 +2,8 @@
 
 import subprocess
 
+import pytest
+
 CLOUDS = {"AWS_ROLE": "role", "AZURE_CLIENT": "client", "GCP_PROVIDER": "provider"}
 SET_UP = ("venv", "runner_check")
 
@@ -64,6 +66,16 @@ def test_failover_goes_on_when_no_cloud_answers_a_sign_in(repository):
     assert (
         variables["AWS_ACCESS_KEY_ID"] == variables["GOOGLE_OAUTH_ACCESS_TOKEN"] == "not-signed-in"
     )
+
+
+@pytest.mark.parametrize("inputs", [{}, {"refresh": "true"}], ids=["merge", "repair"])
+def test_only_a_repair_of_drift_refreshes_its_preview_and_update(repository, inputs):
+    repository.add_program("pytest", "#!/bin/sh\n")
+    repository.add_program("pip", "#!/bin/sh\n")
+    repository.run_workflow("up", **inputs)
+    calls = [line.split() for line in read_calls(repository) if line.startswith("pulumi ")]
+    refreshes = {words[1]: "--refresh" in words for words in calls}
+    assert refreshes == dict.fromkeys(("preview", "up"), bool(inputs))
 
 
 def test_scheduled_renewal_runs_nothing_else(repository):
