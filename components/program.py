@@ -9,6 +9,11 @@ import pulumi
 from warren.components.estate import Estate, EstateArgs, build_context
 from warren.components.guards import guard_update
 from warren.components.settings import Settings
+from warren.components.settings.errors import build_settings_error, format_findings
+from warren.components.settings.rules.placeholders import (
+    find_fatal_placeholders,
+    find_sample_ranges,
+)
 from warren.components.settings.running import (
     given_backup,
     given_external,
@@ -20,6 +25,8 @@ from warren.components.settings.running import (
     read_checked_losses,
     read_live_role,
 )
+from warren.components.state.deployed import is_run_by_pulumi, read_state_once
+from warren.components.state.resources import ESTATE
 
 
 def build(settings: Settings | None = None) -> Estate:
@@ -33,6 +40,8 @@ def build(settings: Settings | None = None) -> Estate:
             not name; nothing is registered.
     """
     settings = settings or load()
+    if is_run_by_pulumi():
+        _check_placeholders(settings)
     args = EstateArgs(
         context=build_context(settings),
         settings=settings,
@@ -48,3 +57,15 @@ def build(settings: Settings | None = None) -> Estate:
     for key, value in estate.exports().items():
         pulumi.export(key, value)
     return estate
+
+
+def _check_placeholders(settings: Settings) -> None:
+    """Refuses a first deployment that a sample's placeholder would fail, and warns of all others.
+
+    A stack that exists is never refused, since the update may be a failover.
+    """
+    fatal, state = list(find_fatal_placeholders(settings)), read_state_once()
+    if fatal and not (state and state.select_below({ESTATE})):
+        raise build_settings_error(f"Pulumi.{pulumi.get_stack()}.yaml", format_findings(fatal))
+    for line in format_findings([*fatal, *find_sample_ranges(settings)]):
+        pulumi.log.warn(line.strip())

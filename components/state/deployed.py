@@ -105,6 +105,11 @@ def keep_deployed_providers(context: Context, opts: pulumi.ResourceOptions | Non
     return replace(context, deployed_providers=frozenset(own))
 
 
+def is_run_by_pulumi() -> bool:
+    # Only Pulumi's engine is reached by gRPC; mocks and warren's own monitor run in this process.
+    return isinstance(get_monitor(), ResourceMonitorStub)
+
+
 def read_state() -> DeployedState | None:
     """Returns the state as it was before this run; None in offline plans and under mocks, which have none."""
     stack = f"{pulumi.get_organization()}/{pulumi.get_project()}/{pulumi.get_stack()}"
@@ -118,8 +123,7 @@ def read_state() -> DeployedState | None:
     if documents := read_property(answer, DOCUMENTS):
         _documents[get_monitor()] = DeployedState(_select_outputs(documents))
     if resources is None:
-        # Only Pulumi's engine is reached by gRPC; mocks and warren's own monitor run in this process.
-        return export_state(stack) if isinstance(get_monitor(), ResourceMonitorStub) else None
+        return export_state(stack) if is_run_by_pulumi() else None
     return DeployedState(
         _select_outputs(resources),
         bool(read_property(answer, SKIPS_LOST)),

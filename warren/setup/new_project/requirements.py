@@ -40,7 +40,9 @@ class Origin:
     def is_shared(self) -> bool:
         """Whether other machines can install a project's requirements."""
         return self.wheel is not None or not (
-            self.address == UNKNOWN_ADDRESS or self.address.startswith(("file:", "git+file:"))
+            self.address == UNKNOWN_ADDRESS
+            # A runner has no SSH key.
+            or self.address.startswith(("file:", "git+file:", "git+ssh:"))
         )
 
 

@@ -161,6 +161,7 @@ def test_a_checkout_is_named_by_its_remote_and_commit(repository_with_commit):
         ["git", "remote", "add", "origin", "git@git.test:mq/w.git"], cwd=directory, check=True
     )
     assert find_checkout_origin(directory).address == f"git+ssh://git@git.test/mq/w.git@{commit}"
+    assert not find_checkout_origin(directory).is_shared, "a runner has no SSH key"
 
 
 @pytest.fixture

@@ -1,5 +1,5 @@
 # Encrypts the state's secrets. Keep this key, like the state, outside the stack's regions.
-secretsprovider: awskms://alias/warren-prod-state?region=us-west-2
+secretsprovider: awskms://alias/warren-prod-state?region=ca-central-1
 config:
   warren:regions: # egress: the addresses from which a cluster connects to the other
     east: { cloud: existing, context: east, protect: true, egress: [192.0.2.0/25] }
