@@ -138,7 +138,8 @@ def test_a_second_estate_needs_a_prefix():
     first = (ESTATE, "messaging", describe_estate())
     with pytest.raises(pulumi.RunError, match="'other' is a second estate besides 'messaging'"):
         run(first, (ESTATE, "other", describe_estate()), preview=True)
-    stack = run(first, (ESTATE, "other", describe_estate(prefixed=True)), preview=True)
+    other = describe_estate(prefixed=True, namespace="other")
+    stack = run(first, (ESTATE, "other", other), preview=True)
     assert len({item.name for item in stack.find("StatefulSet")}) == 4
 
 
