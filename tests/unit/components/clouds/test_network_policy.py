@@ -143,7 +143,9 @@ def test_cloud_pod_ranges_are_excluded_from_client_ranges(cloud, changes, given,
     policy = record(lambda: build(settings)).one("NetworkPolicy", "here-brokers")
     sources = policy.inputs["spec"]["ingress"][1]["from"]
     blocks = [item for item in sources if "ipBlock" in item]
-    assert blocks == [block("0.0.0.0/0", *inside), *(block(item) for item in ranges[1:])]
+    clients, own_gateways = blocks[: len(ranges)], blocks[len(ranges) :]
+    assert clients == [block("0.0.0.0/0", *inside), *(block(item) for item in ranges[1:])]
+    assert len(own_gateways) == (3 if cloud == "aws" else 0)
 
 
 def test_management_port_admits_the_ingress_controller() -> None:
