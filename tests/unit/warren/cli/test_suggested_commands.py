@@ -55,7 +55,7 @@ WRITTEN = (
         "setup/new_project/project.py",
         "setup/new_project/region.py",
     ),
-    "setup/new_project/requirements.py",
+    *("setup/importing/operator_cluster_keys.py", "setup/new_project/requirements.py"),
 )
 """Their texts go into the project's files, where this machine's paths would be wrong."""
 
