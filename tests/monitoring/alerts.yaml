@@ -104,6 +104,12 @@ alerts:
     # Gone with its series: no pod, no address, no target.
     - fires: { up warren-broker 1: null, up warren-broker 2: 1x10 stale }
       says: { Broker rabbitmq-1 is down: pod=rabbitmq-1, Broker rabbitmq-2 is down: pod=rabbitmq-2 }
+    # It has moved to another node, and that node is lost.
+    - fires:
+        up warren-broker 1: 1x10 0x400
+        warren_broker_placement_timestamp_seconds 1 node=old,zone=b: 0+15x4 stale
+        warren_broker_placement_timestamp_seconds 1 node=new,zone=b: _x5 75+15x5 stale
+      says: { Broker rabbitmq-1 is down on node new in zone b: "pod=rabbitmq-1,node=new,zone=b" }
   BrokersWithoutMajority:
     - fires: { up warren-broker 1: 0, up warren-broker 2: null }
       quiet: { up warren-broker 1: 0 }

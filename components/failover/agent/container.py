@@ -41,6 +41,13 @@ _CPU_WITH_PLUGIN = "100m"
 """On a busy node a container gets only the share that it requests. The agent uses nearly 20m on average, and
 has to renew the primary's lease in time."""
 
+_POD_FIELDS = {
+    "POD_NAME": "metadata.name",
+    "WARDEN_MACHINE": "spec.nodeName",
+    # Empty before Kubernetes 1.35, which copies this label from the node.
+    "WARDEN_ZONE": "metadata.labels['topology.kubernetes.io/zone']",
+}
+
 _FLAGS = " ".join(
     (
         "-name warden@$(WARDEN_HOST) -hidden",
@@ -111,11 +118,14 @@ def build_agent_sidecar(
             image_pull_policy=broker.image_pull_policy,
             command=["sh", "-c", SCRIPT],
             env=[
-                core.v1.EnvVarArgs(
-                    name="POD_NAME",
-                    value_from=core.v1.EnvVarSourceArgs(
-                        field_ref=core.v1.ObjectFieldSelectorArgs(field_path="metadata.name")
-                    ),
+                *(
+                    core.v1.EnvVarArgs(
+                        name=key,
+                        value_from=core.v1.EnvVarSourceArgs(
+                            field_ref=core.v1.ObjectFieldSelectorArgs(field_path=path)
+                        ),
+                    )
+                    for key, path in _POD_FIELDS.items()
                 ),
                 *(core.v1.EnvVarArgs(name=key, value=value) for key, value in env.items()),
             ],

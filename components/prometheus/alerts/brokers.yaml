@@ -5,10 +5,15 @@
 - insert: expected_brokers
 
 - alert: BrokerDown
-  expr: warren:broker_expected unless on (pod) (up{job="warren-broker"} == 1)
+  expr: >-
+    (warren:broker_expected * on (pod) group_left (node, zone)
+    topk by (pod) (1, max_over_time(warren_broker_placement_timestamp_seconds{job="warren-warden"}[1d]))
+    or on (pod) warren:broker_expected) unless on (pod) (up{job="warren-broker"} == 1)
   for: 1m
   severity: warning
-  summary: Broker {{ $labels.pod }} is down
+  summary: >-
+    Broker {{ $labels.pod }} is down{{ if $labels.node }} on node {{ $labels.node }}{{ end }}{{ if $labels.zone }} in zone
+    {{ $labels.zone }}{{ end }}
   description: >-
     The region has one broker less. Queues go on while a majority of their members is up; the next loss may stop them.
   remedy: Look at the pod's state and its log.
@@ -18,7 +23,8 @@
         kubectl --namespace rabbitmq logs rabbitmq-1 --previous
 
     The pod's events show whether it waits for a node or a volume. A broker that restarts during an upgrade is also down
-    for a minute or two.
+    for a minute or two. The labels `node` and `zone` say where the broker last ran, within a day; `zone` needs
+    Kubernetes 1.35. If the node is away, see [Nodes and zones](maintenance.md#nodes-and-zones).
 
 - alert: BrokersWithoutMajority
   expr: ${brokers_without_majority}

@@ -151,7 +151,10 @@ def test_broker_down_alert_reaches_the_webhook_and_resolves(
         ][:1]
         assert alert["labels"]["pod"] == "rabbitmq-2"
         assert alert["labels"]["severity"] == "warning"
-        assert alert["annotations"]["summary"] == "Broker rabbitmq-2 is down"
+        assert (
+            alert["annotations"]["summary"]
+            == "Broker rabbitmq-2 is down on node west in zone west-a"
+        )
         print(f"told {moment - begun:.0f} s after the broker was taken away")
     finally:
         scaled(3)

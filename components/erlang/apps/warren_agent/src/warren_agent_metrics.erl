@@ -19,7 +19,8 @@
 -spec render(warren_agent_report:report()) -> iodata().
 render(Report) ->
     Families = fence_families(Report) ++ measurement_families(Report) ++ replica_families(Report)
-        ++ synchronous_families(Report) ++ voter_families(Report) ++ agent_families(Report),
+        ++ synchronous_families(Report) ++ voter_families(Report) ++ agent_families(Report)
+        ++ placement_families(Report),
     [format_family(Family) || {_, _, _, [_ | _]} = Family <- Families].
 
 -spec measurement_families(warren_agent_report:report()) -> [family()].
@@ -180,6 +181,14 @@ agent_families(#{node := #{active := Active, connected := Connected}, certificat
       [{[], Memory}]},
      {<<"warren_warden_cpu_seconds_total">>, counter, <<"Processor time that it has used.">>,
       [{[], Processor / 1000}]}].
+
+%% The value is a time, so that an alert can choose the last of the places that a broker has had.
+-spec placement_families(warren_agent_report:report()) -> [family()].
+placement_families(#{placement := #{machine := Machine, zone := Zone}, now := Now}) when Machine =/= <<>> ->
+    [{<<"warren_broker_placement_timestamp_seconds">>, gauge,
+      <<"When the broker beside this agent was on this node and in this zone, since the epoch.">>,
+      [{[{node, Machine}, {zone, Zone}], Now div 1000}]}];
+placement_families(_) -> [].
 
 -spec samples_by_worker(#{module() => number()}) -> [{labels(), number()}].
 samples_by_worker(Values) -> lists:sort([{[{part, name_part(Worker)}], Value} || Worker := Value <- Values]).

@@ -19,6 +19,7 @@ collect(Name, Now) ->
     Built = build(Config, warren_agent_node:status(), Cached, Now),
     (add_replicas(Built, Config, warren_agent_replication:last_report(), Cached))
         #{name => Name,
+          placement => #{machine => read_variable("WARDEN_MACHINE"), zone => read_variable("WARDEN_ZONE")},
           %% Every agent reports those of its own broker.
           certificates => warren_agent_cache:get({measured, warren_agent_certificates}, []),
           sizes => warren_agent_copies:list_sizes(),
@@ -39,6 +40,9 @@ collect(Name, Now) ->
           received => warren_agent_cache:get({received, beats}, 0),
           memory => erlang:memory(total),
           processor => element(1, erlang:statistics(runtime))}.
+
+-spec read_variable(string()) -> binary().
+read_variable(Name) -> list_to_binary(os:getenv(Name, "")).
 
 %% Cached: the cache's entries. Pure.
 -spec build(warren_agent_config:config(), warren_agent_node:status(), map(), integer()) -> report().

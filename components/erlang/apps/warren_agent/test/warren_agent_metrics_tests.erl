@@ -9,6 +9,14 @@ has(Line, Lines) -> ?_assert(lists:member(Line, Lines)).
 names(Lines) ->
     lists:usort([hd(binary:split(Line, [<<"{">>, <<" ">>])) || <<"warren_", _/binary>> = Line <- Lines]).
 
+placement_is_reported_only_if_the_machine_is_known_test_() ->
+    Render = fun(Machine) ->
+                     Placement = #{machine => Machine, zone => <<"b">>},
+                     lines((warren_agent_report_tests:fenced())#{placement => Placement, now => 7000})
+             end,
+    [has(<<"warren_broker_placement_timestamp_seconds{node=\"n\",zone=\"b\"} 7">>, Render(<<"n">>)),
+     ?_assertNot(lists:member(<<"warren_broker_placement_timestamp_seconds">>, names(Render(<<>>))))].
+
 all_metric_families_are_rendered_test_() ->
     Lines = lines(warren_agent_report_tests:fenced()),
     Copy = <<"{link=\"east.west:shop:copy\",source=\"east\",vhost=\"shop\",exchange=\"orders\"} ">>,

@@ -19,6 +19,7 @@ from warren.components.shared.stack_outputs import (
     serialize_outputs,
 )
 from warren.observe.status import reconcile, region_query
+from warren.observe.status.placement import BrokerPlacement
 from warren.observe.status.status import fetch_status
 from warren.observe.status.text import format_status
 from warren.project.declared_roles import DeclaredRoles
@@ -204,3 +205,18 @@ def test_a_region_whose_brokers_are_down_is_not_called_lost(
     trouble = estate.status().regions["east"].trouble
     assert trouble is not None
     assert (trouble.kind, trouble.seen_from) == ("brokers", ["here", "west"])
+
+
+def test_a_broker_whose_node_is_away_is_named_and_not_awaited(estate, monkeypatch):
+    away = BrokerPlacement("rabbitmq-2", "node-2", "c", "not ready")
+    monkeypatch.setattr(region_query.placement, "fetch_placements", lambda *_: [away])
+    nodes = [f"rabbit@rabbitmq-{number}.rabbitmq-nodes" for number in range(3)]
+    state = {"active": True, "brokers": {"running": nodes[:2], "absent": nodes[2:]}}
+    monkeypatch.setattr(region_query.agent, "fetch_state", lambda *_: state)
+    estate.east.be_ready(2)
+    found = status_after_up(lost(estate, "west"))
+    assert found.regions["east"].problems == [
+        "2 of 3 brokers ready",
+        "rabbitmq-2 is on node node-2 in zone c, and that node is not ready",
+    ]
+    assert (found.verdict, found.transient_problems) == ("degraded", [])
