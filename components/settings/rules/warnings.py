@@ -76,6 +76,8 @@ def list_topology_warnings(topology: Topology) -> list[str]:
 
 def find_idle_producers(topology: Topology) -> Iterator[Finding]:
     """Reports the producers whose vhosts have no exchange that they may publish to."""
+    if "users" not in topology.model_fields_set:  # nobody has asked for the default producer
+        return
     writable = {
         name
         for name, vhost in topology.vhosts.items()

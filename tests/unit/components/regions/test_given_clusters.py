@@ -220,3 +220,4 @@ def test_the_stack_of_the_page_is_valid():
     config = yaml.safe_load(read_blocks(PAGE, "yaml")[0])["config"]
     settings = parse({key.removeprefix("warren:"): one for key, one in config.items()}, "dev")
     assert settings.regions["east"].has_existing_namespace()
+    assert list_warnings(settings) == []
