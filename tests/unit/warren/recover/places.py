@@ -151,7 +151,11 @@ def answering(
         def __init__(self, _kubeconfig: object, context: str, _directory: Path) -> None:
             self.place, self.description = found[context], context
             self.context, self.kubeconfig_file = context, None
-            self.request = self.place.maps.request
+
+        def request(self, method: str, path: str, body: Any = None) -> dict[str, Any]:
+            if method == "GET" and "/pods?" in path:
+                return {"items": []}
+            return self.place.maps.request(method, path, body)
 
         def check_reachable(self, attempts: int) -> None:
             del attempts
