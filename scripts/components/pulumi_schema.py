@@ -116,10 +116,9 @@ def _convert_members(members: Mapping[str, Entry]) -> dict[str, Json]:
 
 def _convert_annotation(text: str) -> Json:
     """Converts a Python annotation. An unknown one raises a KeyError, so that none becomes `Any`."""
-    text = text.removesuffix(
-        " | Failover"
-    )  # a link that follows the primary needs all members' objects
-    outer, inner = re.fullmatch(r"([^\[]+)(?:\[(.*)\])?", text).groups()  # pyright: ignore[reportOptionalEntryAccess]
+    # A link that follows the primary needs all members' objects.
+    text = text.removesuffix(" | Failover")
+    outer, inner = re.fullmatch(r"([^\[]+)(?:\[(.*)\])?", text).groups()  # pyright: ignore[reportOptionalMemberAccess]
     if outer in ("pulumi.Input", "pulumi.Output"):
         return _convert_annotation(inner)
     if outer == "Sequence":
