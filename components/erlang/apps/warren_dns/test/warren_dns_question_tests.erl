@@ -35,8 +35,9 @@ serve(Listener, Answer) ->
     {ok, Accepted} = ssl:transport_accept(Listener),
     _ = case ssl:handshake(Accepted) of
             {ok, Socket} ->
-                {ok, _} = ssl:recv(Socket, 0),
-                ok = ssl:send(Socket, Answer),
+                %% On a busy machine the client may have given up already.
+                _ = ssl:recv(Socket, 0),
+                _ = ssl:send(Socket, Answer),
                 ssl:close(Socket);
             _ -> refused
         end,
