@@ -34,7 +34,7 @@ class Dns(DnsBase):
     """A zone on Cloud DNS with a record for each cluster. The global name points to the first healthy one.
 
     Example:
-        names = gcp.Dns("names", failover=failover)
+        names = gcp.Dns("names", clusters=[east, west])
 
     Attributes:
         name: the global name, `amqp.<domain>`.

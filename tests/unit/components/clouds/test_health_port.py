@@ -29,7 +29,7 @@ def run_clusters(annotations):
                 service={"allowed_sources": CLIENTS, "annotations": annotations(name)},
                 opts=pulumi.ResourceOptions(provider=kubernetes.Provider(name, context=name)),
             )
-        gcp.Dns("names", failover=failover)
+        gcp.Dns("names", clusters=[east, west])
 
     return testing.run_program(program)
 
