@@ -29,7 +29,7 @@ def run_clusters(annotations):
                 service={"allowed_sources": CLIENTS, "annotations": annotations(name)},
                 opts=pulumi.ResourceOptions(provider=kubernetes.Provider(name, context=name)),
             )
-        gcp.Dns("names", clusters=[east, west])
+        gcp.Dns("names", failover=failover)
 
     return testing.run_program(program)
 
