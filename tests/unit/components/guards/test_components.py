@@ -85,7 +85,7 @@ def test_an_estate_needs_no_block_to_be_guarded(update):
 
 def test_a_region_on_the_callers_provider_can_be_lost(update):
     after = update(make_estates, lambda: make_estates(lost=["west"]))
-    assert after.find_one("StatefulSet", "second-west").provider == "second-west"
+    assert after.find_one("StatefulSet", "second-west").provider == "second-west-while-lost"
 
 
 def make_released_estate(*, with_provider):
