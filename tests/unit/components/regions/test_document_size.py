@@ -58,6 +58,7 @@ def test_size_estimate_matches_the_document() -> None:
 
 def test_size_counts_a_uri_per_load_balancer_address() -> None:
     values = crowded(1)
+    del values["naming"]
     values["regions"]["east"] = region("aws")
     values["broker"] = {"service": {"allowed_sources": ["198.51.100.0/24"]}}
     own = parse(values, "dev")

@@ -98,7 +98,7 @@ def regions(tmp_path, monkeypatch):
     monkeypatch.setattr(
         MaintainedStack, "connect_brokers", lambda _, name: Mock(cluster=apis[name])
     )
-    monkeypatch.setattr(maintenance, "_open_stack", lambda _: stack)
+    monkeypatch.setattr(maintenance, "_open_stack", lambda *_: stack)
     return apis
 
 
