@@ -2,6 +2,8 @@
 
 The entry's key has the program's name and digest. So Pulumi prints a new release as one key that goes and one
 that comes, each cut to a line; under a constant key it would compare the two texts character by character.
+A second entry names that key, because an update can't remove an earlier archive that another tool has written
+too: server-side apply keeps a key for as long as it has an owner.
 
 The format is bzip2, whose one implementation gives the same bytes everywhere. The bytes of gzip depend on
 whether Python was built with zlib or zlib-ng, so a preview would differ between machines.
@@ -18,17 +20,20 @@ import re
 from collections.abc import Mapping
 
 ARCHIVE_SUFFIX = ".json.bz2.b64"
+CURRENT_ARCHIVE = "current_archive"
+"""Key of the entry that names the archive to unpack."""
 
 _COMMENT_LINE = re.compile(r"^ *%.*", re.MULTILINE)
 
 
 def pack_modules(program: str, modules: Mapping[str, str]) -> dict[str, str]:
-    """Returns the ConfigMap's entry for a program's modules, which are given by file name."""
-    return dict([_pack_sorted_modules(program, tuple(sorted(modules.items())))])
+    """Returns the ConfigMap's entries for a program's modules, which are given by file name."""
+    key, archive = _pack_sorted_modules(program, tuple(sorted(modules.items())))
+    return {key: archive, CURRENT_ARCHIVE: key}
 
 
 def unpack_modules(archive: str) -> dict[str, str]:
-    """Returns the modules in the value of such an entry, by file name."""
+    """Returns the modules in an archive, by file name."""
     return json.loads(bz2.decompress(base64.b64decode(archive)))
 
 

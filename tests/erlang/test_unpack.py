@@ -9,7 +9,7 @@ import pytest
 
 from tests.erlang.code import APPS, run_script
 from tests.erlang.toolchain import Erlang
-from warren.components.shared.erlang_archive import pack_modules, strip_comments
+from warren.components.shared.erlang_archive import CURRENT_ARCHIVE, pack_modules, strip_comments
 from warren.components.shared.kubernetes import pack_erlang_program
 
 UNPACK = '#!/usr/bin/env escript\n-include("unpack.hrl").\nmain(_) -> unpack_modules("out").\n'
@@ -63,10 +63,17 @@ def test_packing_changes_no_token_and_no_line_number_of_any_module(erlang: Erlan
 
 
 def test_archive_with_another_content_than_its_name_says_is_refused(erlang: Erlang) -> None:
-    [name], [other] = (
-        pack_modules("one", {"a.erl": "a"}),
-        pack_modules("one", {"a.erl": "b"}).values(),
-    )
-    done = run_script(erlang, list_unpacker_files({name: other}), "escript unpack")
+    packed, other = (pack_modules("one", {"a.erl": text}) for text in "ab")
+    packed[packed[CURRENT_ARCHIVE]] = other[other[CURRENT_ARCHIVE]]
+    done = run_script(erlang, list_unpacker_files(packed), "escript unpack")
     assert done.code != 0
     assert "damaged" in done.output
+
+
+@pytest.mark.parametrize(("earlier", "current"), ["ab", "ba"])
+def test_archive_that_an_update_could_not_remove_is_ignored(
+    erlang: Erlang, earlier: str, current: str
+) -> None:
+    packed = pack_modules("one", {"a.erl": earlier}) | pack_modules("one", {"a.erl": current})
+    done = run_script(erlang, list_unpacker_files(packed), "escript unpack && cat out/a.erl")
+    assert (done.code, done.output) == (0, current)

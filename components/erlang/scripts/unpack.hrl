@@ -6,7 +6,9 @@
 %% Writes the modules into a directory, which holds nothing else afterwards, and returns their paths.
 -spec unpack_modules(file:filename()) -> [file:filename()].
 unpack_modules(Directory) ->
-    [Archive] = filelib:wildcard(filename:join(filename:dirname(escript:script_name()), "*.json.bz2.b64")),
+    Mount = filename:dirname(escript:script_name()),
+    {ok, Current} = file:read_file(filename:join(Mount, "current_archive")),
+    Archive = filename:join(Mount, Current),
     {ok, Text} = file:read_file(Archive),
     <<"BZh", _Level, Blocks/bits>> = base64:decode(Text),
     Json = iolist_to_binary(read_blocks(Blocks)),

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from warren.components.shared.erlang_archive import unpack_modules
+from warren.components.shared.erlang_archive import CURRENT_ARCHIVE, unpack_modules
 
 _PLUGIN_DIGEST = re.compile(r"(?<=-plugin-)[0-9a-f]{10}$")
 _ARCHIVE_KEY = re.compile(r"warren_\w+-[0-9a-f]{10}\.json\.bz2\.b64")
@@ -22,7 +22,7 @@ def unpack_config_map(resource: dict[str, Any]) -> dict[str, Any]:
     archive = next(filter(_ARCHIVE_KEY.fullmatch, data), None)
     if archive is None:
         return resource
-    files = {key: text for key, text in data.items() if key != archive}
+    files = {key: text for key, text in data.items() if key not in (archive, CURRENT_ARCHIVE)}
     return {
         **resource,
         **{key: _PLUGIN_DIGEST.sub("source", resource[key]) for key in ("urn", "name")},

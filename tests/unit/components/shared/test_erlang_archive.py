@@ -1,6 +1,7 @@
 """Erlang programs are packed, to the same bytes everywhere."""
 
-from warren.components.shared.erlang_archive import pack_modules, unpack_modules
+from tests.support.erlang_programs import read_packed_modules
+from warren.components.shared.erlang_archive import pack_modules
 
 MODULES = {"b.erl": "-module(b).\n", "a.erl": "%% Why.\n-module(a).\n"}
 
@@ -10,7 +11,8 @@ def test_archive_has_the_same_bytes_on_every_machine() -> None:
         "one-fb6945271c.json.bz2.b64": (
             "QlpoOTFBWSZTWTSJ+UoAABobgFBnABAABDYHkgogAFRQNNDIyYglU/VPKDTGkzUdHGGgUp"
             "sF4o6qM7FxWSWSo5ok9M7SQTKC+LuSKcKEgaRPylA="
-        )
+        ),
+        "current_archive": "one-fb6945271c.json.bz2.b64",
     }
 
 
@@ -21,5 +23,5 @@ def test_changed_code_changes_the_key_and_a_changed_comment_changes_nothing() ->
 
 
 def test_unpacked_modules_keep_their_line_numbers() -> None:
-    [archive] = pack_modules("one", MODULES).values()
-    assert unpack_modules(archive) == {"a.erl": "\n-module(a).\n", "b.erl": "-module(b).\n"}
+    modules = read_packed_modules(pack_modules("one", MODULES))
+    assert modules == {"a.erl": "\n-module(a).\n", "b.erl": "-module(b).\n"}

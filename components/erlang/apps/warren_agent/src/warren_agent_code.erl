@@ -44,8 +44,8 @@ can_restart(_, _, _, _, _) -> true.
 has_turn(One, All, Now) ->
     lists:nth(1 + Now div ?SLOT rem length(All), All) =:= One andalso Now rem ?SLOT < ?BEGINS_WITHIN.
 
-%% Hashes the names and the content of the packed modules.
+%% Hashes the names and the content of the packed modules, and which of them are current.
 -spec code_digest(file:filename()) -> binary().
 code_digest(Directory) ->
-    Files = lists:sort(filelib:wildcard(filename:join(Directory, "*.json.bz2.b64"))),
+    Files = lists:sort(filelib:wildcard(filename:join(Directory, "{*.json.bz2.b64,current_archive}"))),
     crypto:hash(md5, term_to_binary([{filename:basename(File), file:read_file(File)} || File <- Files])).

@@ -11,7 +11,9 @@ changed_code_changes_the_digest_test() ->
     One = warren_agent_code:code_digest(Directory),
     ?assertEqual(One, warren_agent_code:code_digest(Directory)),
     ok = file:write_file(File, "two"),
-    ?assertEqual(3, length(lists:usort([Empty, One, warren_agent_code:code_digest(Directory)]))).
+    Two = warren_agent_code:code_digest(Directory),
+    ok = file:write_file(filename:join(Directory, "current_archive"), filename:basename(File)),
+    ?assertEqual(4, length(lists:usort([Empty, One, Two, warren_agent_code:code_digest(Directory)]))).
 
 voters_agents_restart_one_at_a_time_test() ->
     Restarting =
