@@ -9,6 +9,7 @@ from urllib.parse import unquote
 
 import pytest
 
+from tests.support.clock import simulate_time
 from tests.unit.warren.recover import places
 from warren.clients.rabbitmq import ManagementError
 from warren.legacy.copies.leftovers import quarantine, shovels
@@ -196,11 +197,9 @@ def _parts(path: str) -> list[str]:
 
 
 def answering(monkeypatch: pytest.MonkeyPatch) -> East:
-    """A region east whose second broker answers in an administrator's name, and waits that are short."""
+    """A region east whose second broker answers in an administrator's name, and a simulated clock."""
     found = East()
     places.answering(monkeypatch, "east", make=lambda _name: found)
-    monkeypatch.setattr(shovels, "POLL_SECONDS", 0)
-    monkeypatch.setattr(shovels, "SETTLED_SECONDS", 0.02)
-    monkeypatch.setattr(shovels, "STALLED_SECONDS", 0.3)
+    simulate_time(monkeypatch, shovels)
     monkeypatch.setattr(quarantine, "GUARD_SECONDS", 0)
     return found

@@ -62,10 +62,8 @@ class _MoveState:
     since: float = 0.0
     done: bool = False
     began: bool = False
-
-    def idle_seconds(self) -> float:
-        """Returns the seconds since the last change."""
-        return time.monotonic() - self.since
+    idle_seconds: float = 0.0
+    """How long `seen` had been the same when it was last read, so that all decisions on one reading agree."""
 
 
 def run_moves(
@@ -120,15 +118,15 @@ def _is_running(course: _MoveState, shovels: Shovels) -> bool:
 
 
 def _record_count(course: _MoveState, messages: int | None, shovels: Shovels) -> None:
-    now = (_is_running(course, shovels), messages)
-    if now != course.seen:
-        course.seen, course.since = now, time.monotonic()
-    runs, _ = now
+    runs, now = _is_running(course, shovels), time.monotonic()
+    if (runs, messages) != course.seen:
+        course.seen, course.since = (runs, messages), now
+    course.idle_seconds = now - course.since
     course.began = course.began or runs
     if (
         course.began
         and not runs
-        and course.idle_seconds() >= SETTLED_SECONDS
+        and course.idle_seconds >= SETTLED_SECONDS
         and messages is not None
     ):
         course.done = messages == 0 or course.rounds >= ROUNDS
@@ -138,13 +136,13 @@ def _is_shovel_needed(course: _MoveState) -> bool:
     """Returns whether a shovel has to be created: at first, and if it finished before its queue was empty."""
     if course.done or course.seen is None or course.seen[0]:
         return False
-    return not course.began or bool(course.seen[1] and course.idle_seconds() >= SETTLED_SECONDS)
+    return not course.began or bool(course.seen[1] and course.idle_seconds >= SETTLED_SECONDS)
 
 
 def _is_waiting_for_expired(course: _MoveState) -> bool:
     """Returns whether a shovel is waiting because a message expired that it had counted. It would take a
     new message when the region opens."""
-    return course.seen == (True, 0) and course.idle_seconds() >= SETTLED_SECONDS
+    return course.seen == (True, 0) and course.idle_seconds >= SETTLED_SECONDS
 
 
 def _format_progress(courses: Sequence[_MoveState]) -> str:
@@ -157,7 +155,7 @@ def _refuse_stalled(region: LiveRegion, courses: Sequence[_MoveState]) -> None:
     stuck = [
         course
         for course in courses
-        if course.began and not course.done and course.idle_seconds() >= STALLED_SECONDS
+        if course.began and not course.done and course.idle_seconds >= STALLED_SECONDS
     ]
     if not stuck:
         return

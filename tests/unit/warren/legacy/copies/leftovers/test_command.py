@@ -9,11 +9,13 @@ from types import SimpleNamespace
 import pytest
 from typer.testing import CliRunner
 
+from tests.support.clock import simulate_time
 from tests.support.paths import PROJECT
 from tests.unit.warren.recover.brokers import East, answering
 from tests.unit.warren.recover.estate import KNOWN
 from warren.cli.app import app
 from warren.legacy.copies import unreplicated
+from warren.legacy.copies.leftovers import shovels
 from warren.legacy.copies.leftovers.queues import expired_queue_name, quarantine_queue_name
 from warren.recover.journal.entry import StepRecord
 from warren.recover.journal.history import History
@@ -159,8 +161,11 @@ def test_an_interruption_leaves_the_move_to_the_brokers(east, monkeypatch):
     assert east.queues[quarantine_queue_name("work")] == []
 
 
-def test_unmoved_messages_exit_with_1(east: East, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("warren.legacy.copies.leftovers.shovels.ROUNDS", 1)
+@pytest.mark.parametrize("seconds_per_reading", [0, 0.5, 1, 2, 5])
+def test_unmoved_messages_exit_with_1_after_the_last_round(east, monkeypatch, seconds_per_reading):
+    """A count that settles between two readings of the clock must not start another round."""
+    simulate_time(monkeypatch, shovels).seconds_per_reading = seconds_per_reading
+    monkeypatch.setattr(shovels, "ROUNDS", 1)
     east.on_look.append(
         lambda: east.shovels.update({name: (2, given) for name, (_, given) in east.shovels.items()})
     )
