@@ -7,6 +7,7 @@ import threading
 from urllib.parse import urlsplit
 
 from tests.support.loopback import BurstServer, JsonHandler
+from tests.support.patience import PATIENCE
 from warren.clients.rabbitmq import Management
 
 
@@ -49,7 +50,7 @@ class Broker:
         user = base64.b64decode(login.removeprefix("Basic ")).decode().partition(":")[0]
         self.asked.append((method, path, user, body))
         if path in self.silent:
-            self._end.wait(30)
+            self._end.wait(PATIENCE)
         if user in self.refused:
             return self.refused[user], b'{"error":"not_authorised"}'
         if path not in self.answers:
@@ -64,10 +65,20 @@ class Broker:
         return self._server.server_port
 
     def management(self, login, seconds=5):
-        """The client of it, without the way through Kubernetes and without TLS."""
-        return Management(
-            http.client.HTTPConnection("127.0.0.1", self.port, timeout=seconds), login
-        )
+        """The client of it, without the way through Kubernetes and without TLS.
+
+        `seconds` limits only the wait for a silent path, since any other is answered in the end.
+        """
+        owner = self
+
+        class Connection(http.client.HTTPConnection):
+            def putrequest(self, method, url, *arguments, **options):
+                self.timeout = seconds if url.partition("?")[0] in owner.silent else PATIENCE
+                if self.sock:
+                    self.sock.settimeout(self.timeout)
+                super().putrequest(method, url, *arguments, **options)
+
+        return Management(Connection("127.0.0.1", self.port), login)
 
     def close(self) -> None:
         self._end.set()

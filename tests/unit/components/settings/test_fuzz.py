@@ -258,14 +258,15 @@ def test_fuzz_seed_files_are_valid(file: Path) -> None:
     assert _read(file.read_text("utf-8")) is not None
 
 
-def _make_faulty_rule(what: str) -> Callable[[object], Iterator[Finding]]:
+def _make_faulty_rule(what, on_waking=lambda: None):
     """A rule with a fault in it, in place of one of a vhost."""
 
     def rule(_vhost: object) -> Iterator[Finding]:
         if what == "raises":
             raise KeyError("shop")
         if what == "sleeps":
-            time.sleep(5)
+            time.sleep(60)
+            on_waking()
         if what == "shows":
             yield "queues", f"{object()!r} is refused; write another"
         if what == "quotes":
@@ -303,13 +304,13 @@ def test_fuzzer_detects_a_faulty_rule(
     """That the tests above can fail."""
     if what == "sleeps":
         monkeypatch.setattr(f"{__name__}.PATIENCE", 0.3)
-    rule = _make_faulty_rule(what)
+    woken = []
+    rule = _make_faulty_rule(what, lambda: woken.append(True))
     # The replication's own vhost is empty, and is not read from the file.
     monkeypatch.setattr(vhost, "find_reserved_names", lambda one: rule(one) if one.queues else ())
-    began = time.monotonic()
     with pytest.raises(seen):
         test.hypothesis.inner_test(given_)
-    assert what != "sleeps" or time.monotonic() - began < 4, "what does not end was waited for"
+    assert not woken, "what does not end was waited for"
 
 
 @pytest.mark.parametrize(("what", "seen"), [("raises", KeyError), ("sleeps", AssertionError)])

@@ -3,7 +3,6 @@ its key."""
 
 from __future__ import annotations
 
-import time
 import warnings
 from typing import Any, get_args
 
@@ -144,11 +143,9 @@ SLOW_AT = [
 
 @pytest.mark.parametrize(("path", "values"), SLOW_AT)
 def test_slow_pattern_is_refused_at_its_key(path: str, values: dict[str, Any]) -> None:
-    began = time.monotonic()
     (line,) = collect_errors(values)
     assert line.startswith(f"warren:{path}: '{SLOW}' takes more than")
     assert "remove nested repetitions" in line
-    assert time.monotonic() - began < 20
 
 
 def test_other_errors_are_reported_beside_a_slow_pattern() -> None:

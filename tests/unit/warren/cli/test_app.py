@@ -5,6 +5,7 @@ import os
 import signal
 import subprocess
 import sys
+import threading
 import time
 from pathlib import Path
 
@@ -199,11 +200,18 @@ def test_a_plan_counts_resources_as_everything_else_does() -> None:
 def test_slow_status_prints_a_waiting_notice(monkeypatch: pytest.MonkeyPatch) -> None:
     module = importlib.import_module("warren.cli.status")
 
+    print_progress, printed = module.print_progress, threading.Event()
+
+    def print_notice(text):
+        print_progress(text)
+        printed.set()
+
     def slow(*_: object) -> object:
-        time.sleep(0.5)
+        printed.wait(PATIENCE)
         raise WarrenError("asked", "enough")
 
     monkeypatch.setattr(module, "PATIENCE_SECONDS", 0.1)
+    monkeypatch.setattr(module, "print_progress", print_notice)
     monkeypatch.setattr(module, "load_program", lambda *_: None)
     monkeypatch.setattr(module, "fetch_deployed_status", slow)
     said = CliRunner().invoke(cli.app, ["status", "--cwd", str(PROJECT)]).stderr

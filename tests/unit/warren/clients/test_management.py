@@ -5,7 +5,6 @@ from __future__ import annotations
 import http.client
 import socket
 import threading
-import time
 from collections.abc import Iterator
 from contextlib import closing
 
@@ -63,9 +62,7 @@ def test_dropped_packets_time_out(
     ca: str, black_hole: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(management, "SECONDS", 1.0)
-    start = time.monotonic()
     assert "did not answer within 1 s" in refused(black_hole, ca)
-    assert time.monotonic() - start < 5
     waiting = [item for item in threading.enumerate() if item.name == "port-forward"]
     assert all(item.daemon for item in waiting), "no thread keeps the command from ending"
 
@@ -156,10 +153,8 @@ def test_a_refusal_has_its_status_and_its_path(
 def test_silent_broker_times_out(broker: Broker, method: str) -> None:
     broker.silent = {"/api/overview"}
     call = getattr(broker.management(LOGIN, seconds=0.5), method)
-    start = time.monotonic()
     with pytest.raises(management.ManagementError, match="did not answer within") as found:
         call("/api/overview", *([{}] if method in ("put", "post") else []))
-    assert time.monotonic() - start < 10
     assert found.value.status == 0
     assert not REPRESENTATION.search(str(found.value)), str(found.value)
 

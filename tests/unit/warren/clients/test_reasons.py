@@ -14,6 +14,7 @@ from contextlib import closing
 from pathlib import Path
 
 import pytest
+import urllib3.util.connection
 
 from tests.support.addresses import (
     HERE,
@@ -24,6 +25,7 @@ from tests.support.addresses import (
     module,
 )
 from tests.support.faulty_servers import REPRESENTATION, answering, certificates
+from tests.support.patience import PATIENCE
 from warren.clients import handshakes
 
 
@@ -51,6 +53,19 @@ def short_timeouts(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(handshakes, "HANDSHAKE_SECONDS", 2.0)
 
 
+@pytest.fixture
+def connect_timeouts(monkeypatch):
+    """The time limit of each attempt to connect."""
+    limits, connect = [], urllib3.util.connection.create_connection
+
+    def record_attempt(address, timeout, **options):
+        limits.append(timeout)
+        return connect(address, timeout, **options)
+
+    monkeypatch.setattr(urllib3.util.connection, "create_connection", record_attempt)
+    return limits
+
+
 def test_refused_connection_is_reported() -> None:
     with closing(socket.create_server((HERE, 0))) as free:
         port = free.getsockname()[1]
@@ -58,21 +73,20 @@ def test_refused_connection_is_reported() -> None:
 
 
 @pytest.mark.usefixtures("short_timeouts")
-def test_dropped_packets_are_reported_as_a_timeout(black_hole: int) -> None:
-    start = time.monotonic()
+def test_dropped_packets_are_reported_as_a_timeout(black_hole, connect_timeouts):
     assert "did not answer within 1 s. Check that the cluster is running" in failure(black_hole)
-    assert time.monotonic() - start < 4
+    assert connect_timeouts == [1]
 
 
 @pytest.mark.usefixtures("short_timeouts")
 def test_unanswered_request_is_reported() -> None:
-    port = answering(lambda connection: time.sleep(30))
+    port = answering(lambda connection: time.sleep(PATIENCE))
     assert "accepted the request, but did not answer within 1 s" in failure(port)
 
 
 @pytest.mark.usefixtures("short_timeouts")
 def test_stalled_tls_handshake_is_reported() -> None:
-    port = answering(lambda connection: time.sleep(30))
+    port = answering(lambda connection: time.sleep(PATIENCE))
     told = failure(port, scheme="https")
     assert (
         "accepted the connection, but did not finish the TLS handshake within 2 s. It may be overloaded"
@@ -80,9 +94,9 @@ def test_stalled_tls_handshake_is_reported() -> None:
     )
 
 
-@pytest.mark.usefixtures("short_timeouts")
-def test_slow_tls_handshake_is_awaited(tmp_path: Path) -> None:
+def test_slow_tls_handshake_is_awaited(tmp_path, monkeypatch):
     """Longer than packets that vanish are: the kernel took the connection, so somebody is there."""
+    monkeypatch.setattr(module, "CONNECT_SECONDS", 1.0)
     trusted, served = certificates(tmp_path, "")
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(served)
@@ -175,14 +189,12 @@ def test_error_status_is_reported_with_a_remedy(status: int, told: str) -> None:
 
 
 @pytest.mark.usefixtures("short_timeouts")
-def test_retries_are_bounded_and_announced(black_hole: int) -> None:
+def test_retries_are_bounded_and_announced(black_hole, connect_timeouts):
     said: list[str] = []
-    # Made before the clock runs: it loads the Kubernetes client.
     asked = make_cluster(f"http://{HERE}:{black_hole}")
-    start = time.monotonic()
     with pytest.raises(Failure, match=r"did not answer within 1 s, three times"):
         asked.check_reachable(attempts=3, progress=said.append)
-    assert time.monotonic() - start < 3 * 1 + 2 + 2
+    assert connect_timeouts == [1, 1, 1]
     assert len(said) == 1
     assert re.search(r"did not answer within 1 s; retrying twice, for at most 6 s", said[0])
 
@@ -205,9 +217,8 @@ def test_reachability_check_has_a_shorter_timeout_than_reads(
     """An API that takes connections and says nothing kept `status` waiting for 30 s."""
     assert module.CHECK_SECONDS <= 10 < module.READ_SECONDS
     monkeypatch.setattr(module, "CHECK_SECONDS", 1.0)
-    port = answering(lambda connection: time.sleep(30))
+    monkeypatch.setattr(module, "READ_SECONDS", PATIENCE)
+    port = answering(lambda connection: time.sleep(PATIENCE))
     asked = make_cluster(f"http://{HERE}:{port}")
-    start = time.monotonic()
     with pytest.raises(Failure, match="did not answer within 1 s"):
         asked.check_reachable(attempts=1)
-    assert time.monotonic() - start < 4

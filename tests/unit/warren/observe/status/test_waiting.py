@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.support.clock import Clock
 from warren.observe.status import waiting
 from warren.observe.status.links import LinkStatus
 from warren.observe.status.status_model import RegionStatus, StackStatus
@@ -16,11 +17,11 @@ from warren.recover.detection.agent_reports import AgentReport
 CONTENDED = "2 connections consume 'q' in east"
 
 
-class World:
+class World(Clock):
     """An estate whose states follow one another by its own clock."""
 
     def __init__(self, states: Sequence[tuple[float, str]], relinked: Sequence[str] = ()) -> None:
-        self.now = 0.0
+        super().__init__()
         self.states = states
         self.relinked = list(relinked)
         self.closed: list[float] = []
@@ -34,17 +35,10 @@ class World:
     def close_orphans(self, _status: StackStatus) -> None:
         self.closed.append(self.now)
 
-    def sleep(self, seconds: float) -> None:
-        self.now += seconds
-
 
 def _settled(world: World, monkeypatch: pytest.MonkeyPatch) -> StackStatus | None:
-    class Clock:
-        monotonic = staticmethod(lambda: world.now)
-        sleep = staticmethod(world.sleep)
-
-    monkeypatch.setattr(waiting, "time", Clock)
-    monkeypatch.setattr("warren.project.polling.time", Clock)
+    monkeypatch.setattr(waiting, "time", world)
+    monkeypatch.setattr("warren.project.polling.time", world)
     monkeypatch.setattr(waiting, "fetch_status", world.status)
     monkeypatch.setattr(waiting, "parse_outputs", lambda *_: None)
     monkeypatch.setattr(waiting, "OrphanCloser", lambda *_: world)

@@ -7,6 +7,7 @@ import time
 
 import pytest
 
+from tests.support.patience import PATIENCE
 from warren.recover.drill import probe as drill_probe
 from warren.recover.drill.probe import Probe, ProbeRoute
 
@@ -25,7 +26,7 @@ def test_a_slow_server_counts_as_a_failed_attempt_and_is_retried(
         told = {"places": [place], "name_servers": [], "ca": "", "password": "secret"}
         probe = Probe(PLACE, told, 10, "test", time.monotonic())
         probe.start()
-        end = time.monotonic() + 20
+        end = time.monotonic() + PATIENCE
         while len(probe.ledger.refused) < 2 and time.monotonic() < end:
             time.sleep(0.05)
         probe.stop()

@@ -10,6 +10,7 @@ from typing import Any
 
 import pytest
 
+from tests.support.patience import PATIENCE
 from tests.unit.warren.recover.config_maps import ConfigMaps
 from tests.unit.warren.recover.places import quiet
 from warren.clients.kubernetes import ApiError
@@ -62,7 +63,7 @@ def _write_unfinished_entry(api: ConfigMaps, **more: Any) -> Entry:
 
 
 def _until(seen: Callable[[], bool]) -> None:
-    end = time.monotonic() + 10
+    end = time.monotonic() + PATIENCE
     while not seen():
         assert time.monotonic() < end
         time.sleep(0.01)
@@ -117,7 +118,8 @@ def test_a_remote_run_without_heartbeats_counts_as_dead(api: ConfigMaps) -> None
     assert "checking for" in said[0]
 
 
-def test_a_live_run_is_not_taken_over(api: ConfigMaps) -> None:
+def test_a_live_run_is_not_taken_over(api, monkeypatch):
+    monkeypatch.setattr(run, "DEAD_AFTER_SECONDS", PATIENCE)
     with acquire_promotion([_journal(api)], create_entry("west", "east", 2), quiet) as first:
         with (
             pytest.raises(WarrenError, match=r"is running 'failover --to west --lost east' since"),
