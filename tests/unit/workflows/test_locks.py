@@ -6,6 +6,8 @@ import pytest
 
 from benchmarks.workflow_runner import Interruption
 from benchmarks.workflow_service import serve_runs
+from tests.support.addresses import HERE
+from tests.support.faulty_servers import answering
 from tests.unit.workflows.stand_ins import PULUMI, read_calls
 from warren.deploy.pipeline import locks
 from warren.deploy.pipeline.__main__ import main
@@ -114,6 +116,22 @@ def test_no_lock_is_removed_while_github_does_not_answer(runs, tmp_path, monkeyp
     assert main(["choose-failover", f"--unlock={SINCE}"]) == 0
     assert (tmp_path / "output").read_text() == "way=command\n"
     assert (tmp_path / "lock").exists()
+
+
+@pytest.mark.parametrize(
+    ("status", "remedy"), [(403, "the permission `actions: read`"), (503, "that GitHub is up")]
+)
+def test_only_a_refusal_of_github_is_blamed_on_a_permission(
+    runs, monkeypatch, capsys, status, remedy
+):
+    def answer(connection):
+        with connection:
+            connection.recv(4096)
+            connection.sendall(f"HTTP/1.1 {status} X\r\nContent-Length: 0\r\n\r\n".encode())
+
+    monkeypatch.setenv("GITHUB_API_URL", f"http://{HERE}:{answering(answer)}")
+    assert main(["check-lock"]) == 1
+    assert remedy in capsys.readouterr().out
 
 
 @pytest.mark.parametrize(

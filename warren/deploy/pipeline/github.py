@@ -5,6 +5,7 @@ from __future__ import annotations
 import base64
 import json
 import os
+import urllib.error
 import urllib.request
 from datetime import datetime
 from pathlib import Path, PurePosixPath
@@ -13,6 +14,8 @@ from typing import Any, Literal
 from warren.errors import WarrenError
 
 _ANSWER_SECONDS = 15
+_REFUSALS = (401, 403, 404)
+"""GitHub answers 404 for a private repository that a token may not read."""
 _READING_WORKFLOWS = ("preview", "comment", "drift")
 """They take no lock. Any other workflow might, also one that the team has added."""
 
@@ -33,11 +36,13 @@ def list_possible_holders(locked: datetime) -> list[int]:
     """Returns the other runs that are in progress, and began before a lock was taken.
 
     Raises:
-        WarrenError: GitHub does not answer.
+        WarrenError: GitHub does not answer, or refuses.
     """
     repository = f"{os.environ['GITHUB_API_URL']}/repos/{os.environ['GITHUB_REPOSITORY']}"
     answer = _fetch_json(
-        f"{repository}/actions/runs?status=in_progress&per_page=100", os.environ["GH_TOKEN"]
+        f"{repository}/actions/runs?status=in_progress&per_page=100",
+        os.environ["GH_TOKEN"],
+        "actions: read",
     )
     return [
         run["id"]
@@ -52,23 +57,29 @@ def fetch_subject() -> str:
     """Returns the subject of this job's OIDC token, which a cloud's role has to trust.
 
     Raises:
-        WarrenError: GitHub does not answer.
+        WarrenError: GitHub does not answer, or refuses.
     """
     answer = _fetch_json(
         os.environ["ACTIONS_ID_TOKEN_REQUEST_URL"],
         os.environ.get("ACTIONS_ID_TOKEN_REQUEST_TOKEN", ""),
+        "id-token: write",
     )
     claims = answer["value"].split(".")[1]
     return json.loads(base64.urlsafe_b64decode(f"{claims}=="))["sub"]
 
 
-def _fetch_json(url: str, token: str) -> Any:
+def _fetch_json(url: str, token: str, permission: str) -> Any:
     request = urllib.request.Request(url, headers={"Authorization": f"Bearer {token}"})  # noqa: S310 - the runner's own URLs
     try:
         with urllib.request.urlopen(request, timeout=_ANSWER_SECONDS) as response:  # noqa: S310
             return json.load(response)
     except (OSError, ValueError) as error:
+        if isinstance(error, urllib.error.HTTPError) and error.code in _REFUSALS:
+            raise WarrenError(
+                f"GitHub refuses the request: {error}.",
+                f"Check that the job has the permission `{permission}`, and start the workflow again.",
+            ) from None
         raise WarrenError(
             f"GitHub does not answer: {error}.",
-            "Check that the job has the permission `actions: read`, and start the workflow again.",
+            "Check that GitHub is up and that the runner reaches it, and start the workflow again.",
         ) from None
