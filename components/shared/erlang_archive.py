@@ -1,7 +1,7 @@
-"""Packs the modules of an Erlang program into one entry of a ConfigMap, which `unpack.hrl` reads.
+"""Packs the modules of an Erlang program into an archive in a ConfigMap, which `unpack.hrl` reads.
 
-The entry's key has the program's name and digest. So Pulumi prints a new release as one key that goes and one
-that comes, each cut to a line; under a constant key it would compare the two texts character by character.
+The archive's key has the program's name and digest. So Pulumi prints a new release as one key that goes and
+one that comes, each cut to a line; under a constant key it would compare both texts character by character.
 A second entry names that key, because an update can't remove an earlier archive that another tool has written
 too: server-side apply keeps a key for as long as it has an owner.
 
