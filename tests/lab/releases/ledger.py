@@ -30,7 +30,7 @@ def publishing_to(estate: Estate, queue: str, arguments: dict) -> Generator[set[
                 channel = client.channel()
                 channel.queue_declare(queue, durable=True, arguments=arguments)
                 channel.confirm_delivery()
-                while not over.wait(0.05):
+                while not over.wait(0.2):
                     body = b"%d" % next(numbers)
                     channel.basic_publish("", queue, body, PERSISTENT, mandatory=True)
                     confirmed.add(body)

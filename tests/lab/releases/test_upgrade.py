@@ -31,8 +31,8 @@ from warren.recover.detection.replicas import read_replica
 pytestmark = [pytest.mark.lab, pytest.mark.own_lab]
 
 REGIONS = ("east", "west")
-RATE = 100
-"""Messages a second. At 500, six brokers on two cores take over three minutes each to restart."""
+RATE = 25
+"""Messages a second. At 100, six brokers on two cores take over three minutes each to restart."""
 
 
 class Application:
@@ -78,13 +78,12 @@ class Application:
 def fewest_ready(estate: Estate) -> Generator[dict[str, int]]:
     """Of each region, the fewest brokers that were ready at a time while the block lasted."""
     fewest, over = dict.fromkeys(REGIONS, 99), threading.Event()
+    clusters = {region: region_cluster(estate, region) for region in REGIONS}
 
     def look() -> None:
         while not over.wait(0.5):
-            for region in REGIONS:
-                live = region_cluster(estate, region).get(stateful_set_ref(estate)) or {
-                    "status": {}
-                }
+            for region, cluster in clusters.items():
+                live = cluster.get(stateful_set_ref(estate)) or {"status": {}}
                 fewest[region] = min(fewest[region], live["status"].get("readyReplicas", 0))
 
     thread = threading.Thread(target=look, daemon=True)
