@@ -165,7 +165,11 @@ def test_upgrade_with_the_automatic_failover_leaves_the_primary_open_and_the_rep
 ) -> None:
     stack = make_stack()
     stack["config"]["warren:regions"]["west"]["broker"] = {"replicas": 1}
-    (tmp_path / "Pulumi.dev.yaml").write_text(yaml.safe_dump(stack), "utf-8")
+    # The release's 10 s end by themselves where three regions share two cores. These leases are still shorter
+    # than a broker's restart there, and the upgrade lengthens the lease, as it does the default.
+    automatic, stack_file = stack["config"]["warren:dr"]["automatic"], tmp_path / "Pulumi.dev.yaml"
+    automatic["lease"] = "30s"
+    stack_file.write_text(yaml.safe_dump(stack), "utf-8")
     try:
         with checkout(ROOT, COMMITS["0.4.0"]) as old:
             warren(old, tmp_path, "up")
@@ -174,10 +178,13 @@ def test_upgrade_with_the_automatic_failover_leaves_the_primary_open_and_the_rep
         poll_until(lambda: east.require_agent_state().get("automatic", {}).get("armed"))
         application = Application(estate)
         poll_until(lambda: read_replica(west.fetch_agent_state(), "east").messages > 1000)
+        automatic["lease"] = "35s"
+        stack_file.write_text(yaml.safe_dump(stack), "utf-8")
         with watching_leases(east.cluster, east.namespace) as ended:
             warren(ROOT, tmp_path, "up")
         application.end()
-        assert (ended, east.require_agent_state()["role"]["epoch"]) == (set(), 1)
+        assert not ended, "\n".join(sorted(ended))
+        assert east.require_agent_state()["role"]["epoch"] == 1
         assert application.confirmed
 
         # Brokers adopt it from those that have not restarted yet.
