@@ -145,6 +145,13 @@ def _is_waiting_for_expired(course: _MoveState) -> bool:
     return course.seen == (True, 0) and course.idle_seconds >= SETTLED_SECONDS
 
 
+def _is_stalled(course: _MoveState) -> bool:
+    """Returns whether a move stands still, other than while it waits for its turn."""
+    if course.done or course.seen is None or _is_shovel_needed(course):
+        return False
+    return course.idle_seconds >= STALLED_SECONDS
+
+
 def _format_progress(courses: Sequence[_MoveState]) -> str:
     left = sum(course.seen[1] or 0 for course in courses if course.seen)
     done = sum(course.done for course in courses)
@@ -152,11 +159,7 @@ def _format_progress(courses: Sequence[_MoveState]) -> str:
 
 
 def _refuse_stalled(region: LiveRegion, courses: Sequence[_MoveState]) -> None:
-    stuck = [
-        course
-        for course in courses
-        if course.began and not course.done and course.idle_seconds >= STALLED_SECONDS
-    ]
+    stuck = [course for course in courses if _is_stalled(course)]
     if not stuck:
         return
     with region.management() as management:

@@ -11,6 +11,7 @@ from tests.unit.warren.recover.brokers import East, answering
 from tests.unit.warren.recover.estate import KNOWN
 from tests.unit.warren.recover.places import unprotected
 from warren.errors import WarrenError
+from warren.legacy.copies.leftovers import shovels
 from warren.legacy.copies.leftovers.quarantine import Quarantine
 from warren.legacy.copies.leftovers.queues import (
     Leftover,
@@ -250,6 +251,26 @@ def test_stalled_move_is_reported_and_can_be_stopped(east: East) -> None:
     assert make_quarantine().stop_moves(chosen()) == [{"name": "shop/work", "stopped": "aside"}]
     assert not east.shovels
     assert QUARANTINE in east.queues
+
+
+@pytest.mark.parametrize("late", [0, 1], ids=["first shovel", "second shovel"])
+def test_a_move_that_waits_for_its_turn_is_not_stalled(east, monkeypatch, late):
+    monkeypatch.setattr(shovels, "AT_ONCE", 1)
+    east.speed = 1
+    count = int(2 * shovels.STALLED_SECONDS / shovels.POLL_SECONDS)
+    east.fill("audit", 2 if late else count)
+    east.fill("work", count)
+
+    def add_uncounted_messages():
+        if east.shovels:
+            east.fill("audit", late)
+            east.on_look.clear()
+
+    east.on_look.append(add_uncounted_messages)
+    quarantine_messages("audit", "work")
+    assert (east.queues["audit"], east.queues["work"]) == ([], [])
+    assert len(east.queues[QUARANTINE]) == count
+    assert len(east.made) == 2 + late
 
 
 def test_operator_policy_limit_is_refused_before_any_move(east: East) -> None:
