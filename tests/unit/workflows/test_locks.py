@@ -119,15 +119,25 @@ def test_no_lock_is_removed_while_github_does_not_answer(runs, tmp_path, monkeyp
 
 
 @pytest.mark.parametrize(
-    ("status", "remedy"), [(403, "the permission `actions: read`"), (503, "that GitHub is up")]
+    ("status", "message", "remedy"),
+    [
+        (403, "Resource not accessible by integration", "the permission `actions: read`"),
+        (403, "API rate limit exceeded for installation ID 1.", "rate limit"),
+        (403, "You have exceeded a secondary rate limit.", "rate limit"),
+        (429, "", "rate limit"),
+        (503, "", "that GitHub is up"),
+    ],
 )
 def test_only_a_refusal_of_github_is_blamed_on_a_permission(
-    runs, monkeypatch, capsys, status, remedy
+    runs, monkeypatch, capsys, status, message, remedy
 ):
+    body = json.dumps({"message": message})
+    response = f"HTTP/1.1 {status} X\r\nContent-Length: {len(body)}\r\n\r\n{body}"
+
     def answer(connection):
         with connection:
             connection.recv(4096)
-            connection.sendall(f"HTTP/1.1 {status} X\r\nContent-Length: 0\r\n\r\n".encode())
+            connection.sendall(response.encode())
 
     monkeypatch.setenv("GITHUB_API_URL", f"http://{HERE}:{answering(answer)}")
     assert main(["check-lock"]) == 1

@@ -8,6 +8,7 @@ import os
 import urllib.error
 import urllib.request
 from datetime import datetime
+from http import HTTPStatus
 from pathlib import Path, PurePosixPath
 from typing import Any, Literal
 
@@ -74,6 +75,11 @@ def _fetch_json(url: str, token: str, permission: str) -> Any:
         with urllib.request.urlopen(request, timeout=_ANSWER_SECONDS) as response:  # noqa: S310
             return json.load(response)
     except (OSError, ValueError) as error:
+        if isinstance(error, urllib.error.HTTPError) and _is_rate_limit(error):
+            raise WarrenError(
+                "The repository's workflows have reached GitHub's rate limit.",
+                "Start the workflow again later: the limit lasts from a minute to an hour.",
+            ) from None
         if isinstance(error, urllib.error.HTTPError) and error.code in _REFUSALS:
             raise WarrenError(
                 f"GitHub refuses the request: {error}.",
@@ -83,3 +89,13 @@ def _fetch_json(url: str, token: str, permission: str) -> Any:
             f"GitHub does not answer: {error}.",
             "Check that GitHub is up and that the runner reaches it, and start the workflow again.",
         ) from None
+
+
+def _is_rate_limit(error: urllib.error.HTTPError) -> bool:
+    if error.code != HTTPStatus.FORBIDDEN:
+        return error.code == HTTPStatus.TOO_MANY_REQUESTS
+    # Only the message tells a secondary rate limit from a missing permission.
+    try:
+        return b"rate limit" in error.read(1024)
+    except OSError:
+        return False
