@@ -5,29 +5,20 @@ from typing import Any
 
 import pytest
 
+from tests.support.clock import simulate_time
 from warren.recover.promotion import handover
-
-
-class Clock:
-    seconds = 0
-
-    def monotonic(self):
-        return self.seconds
-
-    def sleep(self, _seconds):
-        self.seconds += 1
-        assert self.seconds < 5000, "the wait never ends"
 
 
 @pytest.fixture
 def hand_over(monkeypatch):
     """Waits for east, whose count and replica are functions of the time."""
-    clock = Clock()
-    monkeypatch.setattr(handover, "time", clock)
+    clock = simulate_time(monkeypatch, handover)
+    monkeypatch.setattr(handover, "POLL_SECONDS", 1)
 
     def build_region(name, other, unreleased, replica) -> Any:
         def read_state():
-            now = clock.seconds
+            now = int(clock.now)
+            assert now < 5000, "the wait never ends"
             report = {
                 "replicas": {other: {"complete_until": now, **replica(now)}},
                 "unreleased": {"messages": unreleased(now), "counted": now},
