@@ -38,8 +38,8 @@ from examples.client.names import addresses
 from warren.clients.kubernetes import Cluster
 from warren.clients.streams import exec_in_pod
 from warren.components.shared.stack_outputs import StackOutputs, parse_stack_outputs
-from warren.lab.api import Lab, interrupt_as_error
-from warren.lab.errors import LabError
+from warren.lab.api import Lab
+from warren.lab.errors import LabError, interrupt_as_error
 
 ROUND_TRIP_MS = 60
 SEED = 11

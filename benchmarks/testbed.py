@@ -28,7 +28,8 @@ from benchmarks.generated_stacks import ROOT, STACKS
 from warren.clients.kubernetes import Cluster
 from warren.clients.streams import exec_in_pod
 from warren.components.shared.stack_outputs import parse_stack_outputs
-from warren.lab.api import Lab, interrupt_as_error
+from warren.lab.api import Lab
+from warren.lab.errors import interrupt_as_error
 from warren.lab.parts import Progress
 
 REGIONS = ("east", "west")

@@ -7,7 +7,6 @@ import contextlib
 import json
 import re
 import shutil
-import signal
 from collections.abc import Generator, Sequence
 from pathlib import Path
 from typing import Any
@@ -386,19 +385,3 @@ class Lab:
             "memory_volumes": state.memory_volumes,
             "regions": regions,
         }
-
-
-@contextlib.contextmanager
-def interrupt_as_error(remedy: str) -> Generator[None]:
-    """Turns Ctrl-C and SIGTERM into a `LabError` with this remedy."""
-
-    def stop(_number: int, _frame: object) -> None:
-        raise KeyboardInterrupt
-
-    before = signal.signal(signal.SIGTERM, stop)
-    try:
-        yield
-    except KeyboardInterrupt:
-        raise LabError("Interrupted.", remedy) from None
-    finally:
-        signal.signal(signal.SIGTERM, before)

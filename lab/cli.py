@@ -15,8 +15,8 @@ from typing import Annotated, Any
 import typer
 
 from warren.lab import COMMAND, parts, prerequisites
-from warren.lab.api import DEFAULT_DIRECTORY, Lab, interrupt_as_error
-from warren.lab.errors import LabError
+from warren.lab.api import DEFAULT_DIRECTORY, Lab
+from warren.lab.errors import LabError, interrupt_as_error
 from warren.lab.images import DEFAULT_RABBITMQ, RABBITMQ
 from warren.lab.node_pool import NodePool
 

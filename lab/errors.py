@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import contextlib
+import signal
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Generator
 from pathlib import Path
 
 from warren.lab import COMMAND
@@ -16,6 +18,22 @@ class LabError(Exception):
         super().__init__(f"{message} {remedy}")
         self.message = message
         self.remedy = remedy
+
+
+@contextlib.contextmanager
+def interrupt_as_error(remedy: str) -> Generator[None]:
+    """Turns Ctrl-C and SIGTERM into a `LabError` with this remedy."""
+
+    def stop(_number: int, _frame: object) -> None:
+        raise KeyboardInterrupt
+
+    before = signal.signal(signal.SIGTERM, stop)
+    try:
+        yield
+    except KeyboardInterrupt:
+        raise LabError("Interrupted.", remedy) from None
+    finally:
+        signal.signal(signal.SIGTERM, before)
 
 
 def last_log_line(log: Path) -> str:
