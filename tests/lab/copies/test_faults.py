@@ -12,12 +12,7 @@ from tests.lab.conftest import warren
 from tests.lab.consuming import drain_deliveries
 from tests.lab.copies.estate import Copied
 from tests.lab.fenced import ARGUMENTS
-from tests.lab.kube import (
-    region_cluster,
-    run_in_broker,
-    stateful_set_ref,
-    wait_for_ready_brokers,
-)
+from tests.lab.kube import region_cluster, restart_brokers, run_in_broker, stateful_set_ref
 from tests.lab.messaging import EXCHANGE, VHOST
 from tests.lab.waiting import poll_until
 from warren.recover.decision.readiness import MARGIN_SECONDS
@@ -35,7 +30,7 @@ AHEAD = 5
 """Seconds by which the lost region's clock is wrong."""
 
 
-def _clock(stack: Copied, region: str, ahead: int) -> None:
+def _set_clock(stack: Copied, region: str, ahead: int) -> None:
     """Puts the clock of a region's broker and its agent some seconds ahead; 0 gives the machine's back."""
     values = {
         "LD_PRELOAD": "/usr/$LIB/faketime/libfaketime.so.1",
@@ -48,20 +43,22 @@ def _clock(stack: Copied, region: str, ahead: int) -> None:
         for name, value in values.items()
     ]
     containers = [{"name": name, "env": wanted} for name in ("rabbitmq", "warden")]
-    api = region_cluster(stack, region)
-    api.request(
+    api, path = region_cluster(stack, region), stateful_set_ref(stack).path()
+    patched = api.request(
         "PATCH",
-        stateful_set_ref(stack).path(),
+        path,
         {"spec": {"template": {"spec": {"containers": containers}}}},
         "application/strategic-merge-patch+json",
     )
-    wait_for_ready_brokers(api, stack)
+    generation = patched["metadata"]["generation"]
+    poll_until(lambda: api.request("GET", path)["status"]["observedGeneration"] == generation)
+    restart_brokers(stack, region)
 
 
 def test_replay_starts_earlier_when_the_lost_regions_clock_is_ahead(stack: Copied) -> None:
     """What is told of the queues there is told by that clock, and nobody can set it right any more."""
     lost, to = stack.sides()
-    _clock(stack, lost, AHEAD)
+    _set_clock(stack, lost, AHEAD)
     try:
         stack.ready_to_lose(lost, to, UNSETTLED)
         stack.lab.cut(lost)
@@ -84,7 +81,7 @@ def test_replay_starts_earlier_when_the_lost_regions_clock_is_ahead(stack: Copie
             stack.lab.heal(lost)
         assert len(drain_deliveries(stack, to)) >= UNSETTLED
     finally:
-        _clock(stack, lost, 0)
+        _set_clock(stack, lost, 0)
     poll_until(lambda: stack.fence(lost).get("reachable") is False)
 
 
