@@ -160,6 +160,7 @@ def test_pod_settings_reach_every_running_pod(stack: Devices, region: str, user:
     working = [pod for pod in pods if pod["status"]["phase"] in ("Running", "Succeeded")]
     assert {pod["metadata"]["labels"]["app.kubernetes.io/component"] for pod in working} == {
         "broker",
+        "rollout",
         "topology",
         "image-check",
         "certificate-check",
