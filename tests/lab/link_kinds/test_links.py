@@ -7,6 +7,7 @@ A stack of its own on a lab of its own with three regions, whose links are chang
 from __future__ import annotations
 
 import itertools
+import re
 import time
 from collections import Counter
 from collections.abc import Iterator
@@ -91,21 +92,26 @@ def test_federation_delivers_to_each_region_once(
 def test_up_restarts_a_link_whose_upstream_binding_was_deleted(three_regions: Links) -> None:
     three_regions.up(federation_links([("east", "west")]))
     three_regions.empty()
-    names = ("source_name", "destination_name", "routing_key")
-    listed = run_in_broker(
-        three_regions, "east", "rabbitmqctl", "-q", "list_bindings", "--vhost", VHOST, *names
-    )
-    internal = f"{EXCHANGE}\tfederation: {EXCHANGE} -> warren-links-west "
-    found = [line.split("\t") for line in listed.splitlines() if line.startswith(internal)]
-    assert len(found) == 1, listed
-    (bound,) = found
-    name = [f'rabbit_misc:r(<<"{VHOST}">>, exchange, <<"{item}">>)' for item in bound[:2]]
+    queue = f"federation: {EXCHANGE} -> warren-links-west"
+    columns = ("source_name", "destination_name")
+
+    def list_bound_letters() -> list[str]:
+        listed = run_in_broker(
+            three_regions, "east", "rabbitmqctl", "-q", "list_bindings", "--vhost", VHOST, *columns
+        )
+        return sorted(re.findall(rf"^{EXCHANGE}\t{queue} ([ABC])$", listed, re.M))
+
+    poll_until(lambda: list_bound_letters() in (["A", "C"], ["B", "C"]), list_bound_letters)
+    bound = (EXCHANGE, f"{queue} {list_bound_letters()[0]}")
+    name = [f'rabbit_misc:r(<<"{VHOST}">>, exchange, <<"{item}">>)' for item in bound]
     removed = (
         f'[rabbit_binding:remove(B, <<"hand">>) || B <- rabbit_binding:list_for_source({name[0]}), '
         f"element(4, B) =:= {name[1]}]."
     )
     printed = run_in_broker(three_regions, "east", "rabbitmqctl", "eval", removed)
     assert "ok" in printed, printed
+    # The spare exchange C carries the messages until the agent makes it like the link's own.
+    poll_until(lambda: list_bound_letters() == [], list_bound_letters)
     (link,) = three_regions.links_now()
     assert link["state"] == "silent"
     assert "transfers nothing: the binding from exchange orders to" in link["problems"][0]
