@@ -27,6 +27,15 @@ BYSTANDERS = [
 ]
 
 
+def serve_response(response):
+    def answer(connection):
+        with connection:
+            connection.recv(4096)
+            connection.sendall(response.encode())
+
+    return f"http://{HERE}:{answering(answer)}"
+
+
 @pytest.fixture
 def runs(tmp_path, monkeypatch):
     """The runs in progress, for a step in this process on a stack that is locked."""
@@ -133,15 +142,29 @@ def test_only_a_refusal_of_github_is_blamed_on_a_permission(
 ):
     body = json.dumps({"message": message})
     response = f"HTTP/1.1 {status} X\r\nContent-Length: {len(body)}\r\n\r\n{body}"
-
-    def answer(connection):
-        with connection:
-            connection.recv(4096)
-            connection.sendall(response.encode())
-
-    monkeypatch.setenv("GITHUB_API_URL", f"http://{HERE}:{answering(answer)}")
+    monkeypatch.setenv("GITHUB_API_URL", serve_response(response))
     assert main(["check-lock"]) == 1
     assert remedy in capsys.readouterr().out
+
+
+@pytest.mark.parametrize(
+    ("response", "said"),
+    [
+        ('HTTP/1.1 200 OK\r\nContent-Length: 90\r\n\r\n{"work', "in the middle of its answer"),
+        ("HTTP/1.1 403 X\r\nTransfer-Encoding: chunked\r\n\r\n5a\r\nAPI", "refuses the request"),
+        ("no status line\r\n", "does not speak HTTP"),
+        ("HTTP/1.1 200 OK\r\n\r\n<html>A proxy's page", "no JSON"),
+    ],
+    ids=["cut short", "a refusal cut short", "no HTTP", "no JSON"],
+)
+def test_a_broken_answer_of_github_stops_no_failover(
+    runs, tmp_path, monkeypatch, capsys, response, said
+):
+    monkeypatch.setenv("GITHUB_API_URL", serve_response(response))
+    assert main(["choose-failover", f"--unlock={SINCE}"]) == 0
+    assert (tmp_path / "output").read_text() == "way=command\n"
+    assert (tmp_path / "lock").exists()
+    assert said in capsys.readouterr().out
 
 
 @pytest.mark.parametrize(

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import http.client
 import json
 import os
 import urllib.error
@@ -12,9 +13,13 @@ from http import HTTPStatus
 from pathlib import Path, PurePosixPath
 from typing import Any, Literal
 
+from warren.clients.reasons import explain_error
 from warren.errors import WarrenError
 
 _ANSWER_SECONDS = 15
+_CHECK_GITHUB = (
+    "Check that GitHub is up and that the runner reaches it, and start the workflow again."
+)
 _REFUSALS = (401, 403, 404)
 """GitHub answers 404 for a private repository that a token may not read."""
 _READING_WORKFLOWS = ("preview", "comment", "drift")
@@ -74,7 +79,7 @@ def _fetch_json(url: str, token: str, permission: str) -> Any:
     try:
         with urllib.request.urlopen(request, timeout=_ANSWER_SECONDS) as response:  # noqa: S310
             return json.load(response)
-    except (OSError, ValueError) as error:
+    except (OSError, http.client.HTTPException) as error:
         if isinstance(error, urllib.error.HTTPError) and _is_rate_limit(error):
             raise WarrenError(
                 "The repository's workflows have reached GitHub's rate limit.",
@@ -85,10 +90,10 @@ def _fetch_json(url: str, token: str, permission: str) -> Any:
                 f"GitHub refuses the request: {error}.",
                 f"Check that the job has the permission `{permission}`, and start the workflow again.",
             ) from None
-        raise WarrenError(
-            f"GitHub does not answer: {error}.",
-            "Check that GitHub is up and that the runner reaches it, and start the workflow again.",
-        ) from None
+        reason = explain_error(error, _ANSWER_SECONDS, _ANSWER_SECONDS)
+        raise WarrenError(f"GitHub {reason.text}.", _CHECK_GITHUB) from None
+    except ValueError:
+        raise WarrenError("GitHub's answer is no JSON.", _CHECK_GITHUB) from None
 
 
 def _is_rate_limit(error: urllib.error.HTTPError) -> bool:
@@ -97,5 +102,5 @@ def _is_rate_limit(error: urllib.error.HTTPError) -> bool:
     # Only the message tells a secondary rate limit from a missing permission.
     try:
         return b"rate limit" in error.read(1024)
-    except OSError:
+    except (OSError, http.client.HTTPException):
         return False
