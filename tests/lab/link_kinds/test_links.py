@@ -99,6 +99,8 @@ def test_up_restarts_a_link_whose_upstream_binding_was_deleted(three_regions: Li
         listed = run_in_broker(
             three_regions, "east", "rabbitmqctl", "-q", "list_bindings", "--vhost", VHOST, *columns
         )
+        if "\t".join(columns) not in listed:
+            raise OSError(f"east lists no bindings: {listed}")
         return sorted(re.findall(rf"^{EXCHANGE}\t{queue} ([ABC])$", listed, re.M))
 
     poll_until(lambda: list_bound_letters() in (["A", "C"], ["B", "C"]), list_bound_letters)
