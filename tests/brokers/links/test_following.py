@@ -1,5 +1,6 @@
 """Links whose end is `primary` serve the open region, and their backlog survives its region."""
 
+import json
 from collections import Counter
 
 import pytest
@@ -27,6 +28,11 @@ _LIST_CONSUMERS = """
 _COUNT_DELIVERIES = """
 lists:sum([maps:get(messages_delivered_total, Counters, 0)
            || _ := Counters <- rabbit_global_counters:overview()])
+"""
+
+_FIND_LINKS_WORKER = """
+#{running := Running} = sys:get_state(warren_replication_coordinator),
+[list_to_binary(pid_to_list(Process)) || {{links, none}, _} := Process <- Running]
 """
 
 
@@ -189,6 +195,33 @@ def test_a_region_that_reopens_knows_through_which_exchange_its_link_is_bound(re
         wait_for_value(lambda: list_running(primary), [])
         primary.direct(open=True)
         wait_for_value(list_exchanges, [before[:-1] + "AB".replace(before[-1], "")])
+
+
+def test_a_new_link_starts_although_the_same_update_changes_the_plugins_configuration(regions):
+    """A new configuration stops the worker that has stored the shovel, but has yet to start it."""
+    primary, bodies = regions.primary, make_bodies("late", COUNT)
+    shovel = {"src-uri": "amqp://", "src-queue": "late.out"}
+    shovel |= {"dest-uri": "amqp://", "dest-queue": "late.in"}
+    for queue in ("late.out", "late.in"):
+        primary.put("queues", "/", queue, durable=True, arguments={"x-queue-type": "quorum"})
+    primary.publish("late.out", bodies)
+    configuration = json.loads(primary.get("global-parameters", "warren_replication")["value"])
+    changed = configuration | {"ordered": {"/": ["^late[.]"]}}
+    worker = wait_until(lambda: primary.evaluate(_FIND_LINKS_WORKER))
+
+    primary.evaluate("sys:suspend(rabbit_shovel_dyn_worker_sup_sup)")
+    try:
+        primary.put("parameters", "warren-primary-shovel", "/", "late", value=shovel)
+        wait_until(lambda: "late" in list_running(primary))
+        primary.set_parameter("warren_replication", json.dumps(changed))
+        wait_until(lambda: primary.evaluate(_FIND_LINKS_WORKER) not in ([], worker))
+    finally:
+        primary.evaluate("sys:resume(rabbit_shovel_dyn_worker_sup_sup)")
+
+    assert receive(primary, "late.in", bodies) == Counter(bodies)
+    for component in ("warren-primary-shovel", "shovel"):
+        primary.request("DELETE", "parameters", component, "/", "late")
+    primary.set_parameter("warren_replication", json.dumps(configuration))
 
 
 def test_a_takeover_into_a_full_queue_keeps_its_connection_and_loses_nothing(regions):

@@ -18,23 +18,11 @@
 -define(HASHES,
         [rabbit_password_hashing_sha256, rabbit_password_hashing_sha512, rabbit_password_hashing_md5]).
 
-%% A change outlives its caller, which is stopped when the configuration or the store's leader changes. Half a
-%% declaration would leave a queue without members.
+%% Half a declaration would leave a queue without members. The values come from another region, so whatever
+%% they cause is an error of this one object.
 -spec change(change()) -> ok | {error, term()}.
 change(Change) ->
-    Caller = self(),
-    {Process, Monitor} = spawn_monitor(fun() -> Caller ! {self(), try_change(Change)} end),
-    receive
-        {Process, Result} ->
-            true = demonitor(Monitor, [flush]),
-            Result;
-        {'DOWN', Monitor, _, _, Reason} -> {error, Reason}
-    end.
-
-%% The values come from another region, so whatever they cause is an error of this one object.
--spec try_change(change()) -> ok | {error, term()}.
-try_change(Change) ->
-    try apply_change(Change) of
+    try warren_replication_detached:run(fun() -> apply_change(Change) end) of
         {Failure, Reason} when Failure =:= error; Failure =:= error_string -> {error, Reason};
         {Failure, _, Format, Arguments} when Failure =:= protocol_error; Failure =:= error ->
             {error, {text, unicode:characters_to_binary(io_lib:format(Format, Arguments))}};

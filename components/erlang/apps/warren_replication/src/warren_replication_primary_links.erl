@@ -80,7 +80,8 @@ apply_templates(Openness) ->
     save_suffixes(Stopping),
     _ = warren_replication_parallel:map(fun stop_link/1, Stopping, ok),
     _ = Openness =:= closed andalso map_size(Templates) > 0 andalso stop_orphans(Templates),
-    maps:foreach(fun start_link/2, Starting),
+    %% RabbitMQ stores a parameter and then starts its link. A stored copy counts as running from then on.
+    _ = [warren_replication_detached:run(fun() -> start_link(Key, Value) end) || Key := Value <- Starting],
     Templates.
 
 %% Returns the parameters to set, and those to delete. Pure.
