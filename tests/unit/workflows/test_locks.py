@@ -154,8 +154,10 @@ def test_only_a_refusal_of_github_is_blamed_on_a_permission(
         ("HTTP/1.1 403 X\r\nTransfer-Encoding: chunked\r\n\r\n5a\r\nAPI", "refuses the request"),
         ("no status line\r\n", "does not speak HTTP"),
         ("HTTP/1.1 200 OK\r\n\r\n<html>A proxy's page", "no JSON"),
+        ('HTTP/1.1 200 OK\r\n\r\n{"message": "Sign in to the proxy"}', "lacks `workflow_runs`"),
+        ("HTTP/1.1 200 OK\r\n\r\nnull", "lacks `workflow_runs`"),
     ],
-    ids=["cut short", "a refusal cut short", "no HTTP", "no JSON"],
+    ids=["cut short", "a refusal cut short", "no HTTP", "no JSON", "other JSON", "no object"],
 )
 def test_a_broken_answer_of_github_stops_no_failover(
     runs, tmp_path, monkeypatch, capsys, response, said

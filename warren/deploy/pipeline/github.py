@@ -45,14 +45,15 @@ def list_possible_holders(locked: datetime) -> list[int]:
         WarrenError: GitHub does not answer, or refuses.
     """
     repository = f"{os.environ['GITHUB_API_URL']}/repos/{os.environ['GITHUB_REPOSITORY']}"
-    answer = _fetch_json(
+    runs = _fetch_field(
         f"{repository}/actions/runs?status=in_progress&per_page=100",
+        "workflow_runs",
         os.environ["GH_TOKEN"],
         "actions: read",
     )
     return [
         run["id"]
-        for run in answer["workflow_runs"]
+        for run in runs
         if str(run["id"]) != os.environ["GITHUB_RUN_ID"]
         and PurePosixPath(run["path"]).stem not in _READING_WORKFLOWS
         and datetime.fromisoformat(run["run_started_at"]) <= locked
@@ -65,20 +66,21 @@ def fetch_subject() -> str:
     Raises:
         WarrenError: GitHub does not answer, or refuses.
     """
-    answer = _fetch_json(
+    token = _fetch_field(
         os.environ["ACTIONS_ID_TOKEN_REQUEST_URL"],
+        "value",
         os.environ.get("ACTIONS_ID_TOKEN_REQUEST_TOKEN", ""),
         "id-token: write",
     )
-    claims = answer["value"].split(".")[1]
+    claims = token.split(".")[1]
     return json.loads(base64.urlsafe_b64decode(f"{claims}=="))["sub"]
 
 
-def _fetch_json(url: str, token: str, permission: str) -> Any:
+def _fetch_field(url: str, field: str, token: str, permission: str) -> Any:
     request = urllib.request.Request(url, headers={"Authorization": f"Bearer {token}"})  # noqa: S310 - the runner's own URLs
     try:
         with urllib.request.urlopen(request, timeout=_ANSWER_SECONDS) as response:  # noqa: S310
-            return json.load(response)
+            return json.load(response)[field]
     except (OSError, http.client.HTTPException) as error:
         if isinstance(error, urllib.error.HTTPError) and _is_rate_limit(error):
             raise WarrenError(
@@ -94,6 +96,8 @@ def _fetch_json(url: str, token: str, permission: str) -> Any:
         raise WarrenError(f"GitHub {reason.text}.", _CHECK_GITHUB) from None
     except ValueError:
         raise WarrenError("GitHub's answer is no JSON.", _CHECK_GITHUB) from None
+    except (KeyError, TypeError):
+        raise WarrenError(f"GitHub's answer lacks `{field}`.", _CHECK_GITHUB) from None
 
 
 def _is_rate_limit(error: urllib.error.HTTPError) -> bool:
