@@ -4,6 +4,13 @@ from __future__ import annotations
 
 from tests.brokers.waiting import wait_for_value, wait_until
 
+_DELETE_WHILE_FENCING = """
+Fence = erpc:send_request(node(), warren_replication, fence_users, [closed]),
+[rabbit_auth_backend_internal:delete_user(Name, <<"test">>) || Name <- Names],
+erpc:receive_response(Fence),
+lists:filter(fun rabbit_auth_backend_internal:exists/1, Names)
+"""
+
 
 def change_role(region, method, role) -> int:
     return region.request(method, "global-parameters", "warren_role", body=role, user="maker")[0]
@@ -50,3 +57,13 @@ def test_permissions_of_a_links_user_do_not_follow(pair):
         pair.primary.put("permissions", "/", user, configure=".*", write=".*", read=".*")
     wait_until(lambda: pair.standby.get("permissions", "/", "person"))
     assert pair.standby.get("permissions", "/", "link:east.west:1") is None
+
+
+def test_a_user_that_is_deleted_while_its_region_closes_stays_deleted(pair):
+    names = [f"leaver.{number}" for number in range(50)]
+    for name in names:
+        pair.primary.put("users", name, password="unused", tags="")
+    try:
+        assert pair.primary.evaluate(_DELETE_WHILE_FENCING, Names=names) == []
+    finally:
+        pair.tell_role(pair.primary)

@@ -65,7 +65,7 @@ create([<<"users">>, Name], #{tags := Tags, hashing_algorithm := Algorithm} = Us
     case lists:all(fun(Tag) -> is_binary(Tag) andalso binary:match(Tag, <<"administrator">>) =:= nomatch end,
                    Tags) andalso lists:member(Algorithm, ?HASHES) of
         %% In an open region the agent lets the user in within a second.
-        true -> warren_replication_users:put(Name, User, closed);
+        true -> warren_replication_users:put_fenced(Name, User);
         false -> {error, {text, <<"its tags or its hashing algorithm are not accepted from another region">>}}
     end;
 create([<<"permissions">>, Vhost, User], {Configure, Write, Read}) ->

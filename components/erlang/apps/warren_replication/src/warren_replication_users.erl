@@ -4,7 +4,7 @@
 %% or `warren-fenced--1` for none. So its own record has all that is needed to let it in again.
 -module(warren_replication_users).
 
--export([fence/1, list/1, put/3, to_fenced/1, to_unfenced/1]).
+-export([fence/1, list/1, put_fenced/2, to_fenced/1, to_unfenced/1]).
 
 -export_type([user/0]).
 
@@ -26,8 +26,24 @@ fence(State) ->
             %% Another region's link fetches from a closed region too.
             Users = #{Name => User || Name := User <- read_users(Declared),
                                       string:prefix(Name, "link:") =:= nomatch},
-            _ = [put(Name, User, State) || Name := User <- Users, convert(User, State) =/= User],
+            _ = [update_user(Name, Wanted)
+                 || Name := User <- Users, Wanted <- [convert(User, State)], Wanted =/= User],
             maps:keys(Users)
+    end.
+
+%% Unlike put_fenced/2, it does not bring back a user that has been deleted since it was read.
+-spec update_user(binary(), user()) -> ok.
+update_user(Name, #{password_hash := Hash, hashing_algorithm := Algorithm, tags := Tags, limits := Limits}) ->
+    try
+        %% RabbitMQ merges new limits into the old ones, and the limit 0 must not outlast its tag.
+        _ = rabbit_auth_backend_internal:update_user_with_hash(
+              Name, Hash, Algorithm, lists:map(fun binary_to_atom/1, Tags),
+              maps:merge(#{?CONNECTIONS => -1}, Limits)),
+        _ = is_map_key(?CONNECTIONS, Limits)
+            orelse rabbit_auth_backend_internal:clear_user_limits(Name, ?CONNECTIONS, ?ACTOR),
+        ok
+    catch
+        throw:{error, {no_such_user, _}} -> ok
     end.
 
 %% Returns these users as they are in an open region.
@@ -46,9 +62,9 @@ read_users(Declared) ->
          not warren_replication_config:is_reserved(Name)}.
 
 %% Creates or updates a user, with its tags and limits in one write.
--spec put(binary(), user(), open | closed) -> ok.
-put(Name, User, State) ->
-    #{password_hash := Hash, hashing_algorithm := Algorithm} = Wanted = convert(User, State),
+-spec put_fenced(binary(), user()) -> ok.
+put_fenced(Name, User) ->
+    #{password_hash := Hash, hashing_algorithm := Algorithm} = Wanted = convert(User, closed),
     _ = rabbit_auth_backend_internal:put_user(
           (maps:with([tags, limits], Wanted))#{name => Name, password_hash => base64:encode(Hash),
                                                hashing_algorithm => atom_to_binary(Algorithm)},
