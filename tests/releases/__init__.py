@@ -7,5 +7,6 @@ COMMITS = {
     "0.4.0": "47a6f509",
     "0.5.0": "6043c941",
     "0.6.0": "c30f04ab",
+    "0.7.0": "064967aa",
 }
 """Every release has a commit here, and a folder in `kept/`."""
