@@ -21,6 +21,7 @@ from warren.components.settings.models.region import RegionBase
 from warren.components.settings.validation.model import Finding, Loc, Model
 from warren.components.settings.validation.open_ranges import list_uncovered_ranges
 from warren.components.shared.inputs import apply_inputs
+from warren.components.shared.sdk_internals import list_children
 from warren.components.state.claims import get_claims
 from warren.components.state.identity import claim_identity
 from warren.components.virtual_host import VirtualHost
@@ -72,16 +73,16 @@ class Link(pulumi.ComponentResource):
         admissions = [_check_admission(pair, parser) for pair in pairs]
         declared = _restore_primary(links[0])
         inputs = declared.model_dump(mode="json", by_alias=True, exclude_unset=True)
-        after = pulumi.ResourceOptions(depends_on=[vhost])
+        after = pulumi.ResourceOptions(depends_on=vhost.parts)
         opts = identity.extend_options(allow_renewals(opts).merge(after))
         super().__init__(token, identity.given_name, inputs, opts)
-        get_claims().additions.append(self)
         vhost.links[name], vhost.roles = declared, roles or vhost.roles
         self.watched = [pair.watched for pair in pairs]
         for pair, admitted in zip(pairs, admissions, strict=True):
             pair.source.additions.links.append(pair.watched)
             pair.target.additions.links.append(pair.watched)
             pair.create(name, admitted, self)
+        get_claims().additions += list_children(self)
         for cluster in clusters.values():
             cluster.additions.warn_if_unwatched(self)
         self._warn_of_fixed_source()

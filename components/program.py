@@ -25,7 +25,8 @@ from warren.components.settings.running import (
     read_checked_losses,
     read_live_role,
 )
-from warren.components.state.deployed import is_run_by_pulumi, read_state_once
+from warren.components.shared.sdk_internals import is_run_by_pulumi
+from warren.components.state.deployed import read_state_once
 from warren.components.state.resources import ESTATE
 
 

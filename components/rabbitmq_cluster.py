@@ -42,6 +42,7 @@ from warren.components.shared.context import Context
 from warren.components.shared.inputs import resolve_mapping
 from warren.components.shared.kubernetes.uid import read_uid
 from warren.components.shared.providers import find_provider_in_options
+from warren.components.shared.sdk_internals import list_children
 from warren.components.shared.stack_outputs import serialize_outputs
 from warren.components.state.identity import claim_identity
 from warren.components.state.namespaces import claim_namespace
@@ -228,6 +229,7 @@ class RabbitMQCluster(RegionComponent):
         self.reference = resolve_mapping(entries)
         self.as_reference = ClusterReference(self.region, entries, provider=self.cloud.provider)
         self.as_reference.resource, self.as_reference.options = self, self.added_options
+        self.as_reference.parts = list_children(self)
         # The encoded facts are unknown while an Output among the brokers' settings is.
         self.as_reference.facts = pulumi.Output.from_input(self.facts)
         self.additions = Additions()

@@ -35,6 +35,7 @@ from warren.components.settings.rules.warnings import find_idle_producers, list_
 from warren.components.settings.validation.model import Finding, Loc, Model
 from warren.components.settings.validation.suggestions import describe_undeclared
 from warren.components.shared.inputs import resolve_mapping
+from warren.components.shared.sdk_internals import list_children
 from warren.components.shared.stack_outputs import parse_client_outputs
 from warren.components.state.claims import get_claims
 from warren.components.state.identity import claim_identity
@@ -120,7 +121,6 @@ class VirtualHost(pulumi.ComponentResource):
         declared = {"vhost": self.topology.vhosts[self.vhost], "users": self.topology.users}
         inputs = {"declared": render_declared(declared)}
         super().__init__(_TYPE, name, inputs, identity.extend_options(allow_renewals(opts)))
-        get_claims().additions.append(self)
         generations = self.topology.password_generations
         self._users = Users(
             identity.name,
@@ -132,6 +132,8 @@ class VirtualHost(pulumi.ComponentResource):
             key: self._add_to_cluster(f"{identity.name}-{key}", cluster, checked, forced=forced)
             for key, cluster in self.clusters.items()
         }
+        self.parts = list_children(self)
+        get_claims().additions += self.parts
         others = (one for one, dr in zip(clusters, failovers, strict=True) if dr is None)
         warn_of_omitted_regions([_refer_to(cluster).facts for cluster in others], self)
         for text in list_topology_warnings(self.topology):

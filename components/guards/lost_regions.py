@@ -12,10 +12,10 @@ from collections.abc import Collection, Mapping
 
 import pulumi
 
-from warren.components.guards.stand_in_provider import STAND_IN
 from warren.components.shared.engine_protocol import LOST_CONTEXT
 from warren.components.shared.kubernetes.workload import INSTANCE
 from warren.components.state.deployed import read_state_once
+from warren.components.state.ownership import STAND_IN
 from warren.components.state.resources import (
     PROVIDER,
     DeployedResources,

@@ -7,6 +7,7 @@ import pulumi
 from warren.components.shared.engine_protocol import SAFEGUARD
 from warren.components.state.claims import Claims
 from warren.components.state.deployed import DeployedState
+from warren.components.state.ownership import is_own_registration
 
 _ADDITIONS = "vhosts-and-links"
 _RENEWED = frozenset(
@@ -31,7 +32,7 @@ def allow_renewals(opts: pulumi.ResourceOptions | None) -> pulumi.ResourceOption
 def _unprotect(
     args: pulumi.ResourceTransformationArgs,
 ) -> pulumi.ResourceTransformationResult | None:
-    if args.type_ not in _RENEWED:
+    if args.type_ not in _RENEWED or not is_own_registration(args):
         return None
     return pulumi.ResourceTransformationResult(
         args.props, args.opts.merge(pulumi.ResourceOptions(protect=False))

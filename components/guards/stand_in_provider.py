@@ -14,10 +14,8 @@ import pulumi_kubernetes as kubernetes
 
 from warren.components.shared.engine_protocol import LOST_CONTEXT
 from warren.components.state.deployed import DeployedState, read_state_once
+from warren.components.state.ownership import STAND_IN
 from warren.components.state.resources import PROVIDER, ResourceKey, Urn
-
-STAND_IN = "-while-lost"
-"""What the stand-in's name adds to the region's."""
 
 
 def is_stand_in(key: ResourceKey) -> bool:

@@ -105,6 +105,8 @@ class UpdateCheck:
         """Records a planned resource, and makes the outermost ones wait for the check."""
         if id(args.resource) in self._keys:
             return None  # a component has passed its own options on
+        if self.passed.done():
+            return None  # a child of a component that is complete
         parent = self._keys.get(id(args.opts.parent))
         key = ResourceKey((*(parent.types if parent else ()), args.type_), args.name)
         self._keys[id(args.resource)], opts = key, args.opts

@@ -92,6 +92,7 @@ class ClusterReference:
         self.name, self.provider = name, provider
         self.entries = reference
         self.resource: pulumi.Resource | None = None  # the cluster, if it is of this program
+        self.parts: Sequence[pulumi.Resource] = ()  # its children, without those that a caller adds
         self.options = pulumi.ResourceOptions()  # those that the cluster adds to all its objects
         self.facts = self.read("cluster").apply(self._decode_facts)
 
@@ -104,9 +105,10 @@ class ClusterReference:
 
     def build_options(self, parent: pulumi.Resource) -> pulumi.ResourceOptions:
         """Returns the options of a resource in the cluster."""
-        after = [] if self.resource is None else [self.resource]
         providers = {} if self.provider is None else {"kubernetes": self.provider}
-        own = pulumi.ResourceOptions(parent=parent, providers=providers, depends_on=after)
+        own = pulumi.ResourceOptions(
+            parent=parent, providers=providers, depends_on=list(self.parts)
+        )
         return self.options.merge(own)
 
     def _select_entry(self, reference: object, key: str) -> Any:

@@ -85,6 +85,8 @@ class Failover:
 
     def gather_members(self) -> Members:
         """Returns the members that wait for one another. With all others in `peers`, each is alone."""
+        if self._members is not None:
+            self._members.raise_failure()
         if self._members is None or self._members.is_complete:
             self._members = Members(self.missing)
         return self._members

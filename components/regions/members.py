@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import itertools
 import sys
 from collections.abc import Sequence
 from typing import Any
@@ -16,10 +17,13 @@ from warren.components.settings.keywords.validation import build_argument_error
 from warren.components.shared.client_settings import Endpoint
 from warren.components.shared.inputs import as_input_list
 from warren.components.shared.pending import Pending
+from warren.components.shared.sdk_internals import is_registering_transform
 from warren.components.shared.stack_outputs import RegionOutputs, serialize_outputs
 from warren.components.state.claims import explain_error, get_claims
 
 _FIELDS = ("egress", "ranges", "host", "port", "heartbeat", "protocols", "hosts", "outputs")
+_PAUSE_SECONDS = 0.05
+_PAUSES_UNTIL_WARNING = 600
 _PAUSES = 40
 """How often the SDK's loop has to have paused until a program without an end event counts as ended."""
 
@@ -43,12 +47,17 @@ class Members:
         }
         self._complete: asyncio.Future[Sequence[pulumi.Resource]] = asyncio.Future()
         self.rollout = SharedRollout(self._complete)
-        if not get_claims().call_at_end(self._end_program):
-            self._watching = asyncio.ensure_future(self._await_end())
+        has_end = get_claims().call_at_end(self._end_program)
+        self._watching = asyncio.ensure_future(self._watch_program(has_end=has_end))
 
     @property
     def is_complete(self) -> bool:
         return self._complete.done()
+
+    def raise_failure(self) -> None:
+        """Raises the error for which the members were abandoned, if any."""
+        if self.is_complete:
+            self._complete.result()
 
     def build_gate(self) -> pulumi.ResourceOptions:
         """Returns the options with which a member waits for the others."""
@@ -109,8 +118,22 @@ class Members:
         ]
         self.abandon(sys.exception() or build_argument_error("Failover", "", findings))
 
-    async def _await_end(self) -> None:
+    async def _watch_program(self, *, has_end: bool) -> None:
         """The loop runs only while the program waits or has ended, and mocks answer at once."""
-        for _ in range(_PAUSES):
-            await asyncio.wait([self._complete], timeout=0.05)
-        self._end_program()
+        for pauses in itertools.count():
+            if self.is_complete:
+                return
+            if self._missing and is_registering_transform():
+                text = (
+                    "a transform is registered between two members. Pulumi then waits for the first member, "
+                    f"which waits for '{self._missing[0]}'; register transforms before the first member"
+                )
+                self.abandon(build_argument_error("Failover", "", [((), text)]))
+            elif pauses == _PAUSES and not has_end:
+                self._end_program()
+            elif pauses == _PAUSES_UNTIL_WARNING:
+                pulumi.log.warn(
+                    "Failover: the program waits for something between two members. If that is the first "
+                    "member or its output, the wait never ends: create all members first"
+                )
+            await asyncio.wait([self._complete], timeout=_PAUSE_SECONDS)

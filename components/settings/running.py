@@ -8,7 +8,6 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 import pulumi
-from pulumi.runtime import config as runtime_config
 
 from warren.components.settings.errors import build_settings_error, format_findings
 from warren.components.settings.load import (
@@ -32,6 +31,7 @@ from warren.components.settings.validation.credentials import suggest_secret_com
 from warren.components.settings.validation.model import Finding
 from warren.components.shared.engine_protocol import CHECKED_LOSSES, LIVE_ROLE
 from warren.components.shared.names.external import CERTIFICATE_SUFFIX
+from warren.components.shared.sdk_internals import is_secret_config, read_raw_config
 
 PASSWORD = "password-"  # noqa: S105
 """Prefix of keys with a user's given password: `warren:password-<user>`."""
@@ -57,7 +57,7 @@ def load() -> Settings:
     Raises:
         SettingsError: they are wrong, or secrets of production would not be encrypted.
     """
-    namespace_errors = [f"  {line}" for line in find_misspelt_namespaces(_read_raw_config())]
+    namespace_errors = [f"  {line}" for line in find_misspelt_namespaces(read_raw_config())]
     if namespace_errors:
         raise build_settings_error(f"Pulumi.{pulumi.get_stack()}.yaml", namespace_errors)
     config = pulumi.Config(PREFIX)
@@ -126,7 +126,7 @@ def given_passwords(users: Mapping[str, User]) -> dict[str, pulumi.Output[str]]:
         try:
             detect_hash_algorithm(
                 name,
-                _read_raw_config()[f"{PREFIX}:{PASSWORD}{config_name(f'{HASH_KEY_PREFIX}{name}')}"],
+                read_raw_config()[f"{PREFIX}:{PASSWORD}{config_name(f'{HASH_KEY_PREFIX}{name}')}"],
             )
         except ValueError as error:
             errors.append((("topology", "users", name, "password"), str(error)))
@@ -204,7 +204,7 @@ def given_external_certificates(settings: Settings) -> dict[str, pulumi.Output[s
             f"tls.key | {suggest_secret_command(f'{PREFIX}:{EXTERNAL}{key}', pulumi.get_stack())}",
         )
         for key in keys.values()
-        if not _has_certificate_and_key(_read_raw_config()[f"{PREFIX}:{EXTERNAL}{key}"])
+        if not _has_certificate_and_key(read_raw_config()[f"{PREFIX}:{EXTERNAL}{key}"])
     ]
     if errors:
         raise build_settings_error(f"Pulumi.{pulumi.get_stack()}.yaml", format_findings(errors))
@@ -275,7 +275,7 @@ def _read_secrets(
             errors.append(
                 (key, f"{describe_unused(key.removeprefix(prefix))}; remove it, or {remedy}")
             )
-        elif not runtime_config.is_config_secret(f"{PREFIX}:{key}"):
+        elif not is_secret_config(f"{PREFIX}:{key}"):
             errors.append((key, f"is in plaintext; rotate it, and run: {command}"))
     if errors:
         raise build_settings_error(f"Pulumi.{pulumi.get_stack()}.yaml", format_findings(errors))
@@ -291,14 +291,6 @@ def _read_structured_value(config: pulumi.Config, key: str) -> Any:
         return config.get(key)
 
 
-def _read_raw_config() -> dict[str, str]:
-    return {**runtime_config.get_config_env(), **runtime_config.CONFIG.get()}
-
-
 def _list_configured_keys() -> list[str]:
-    """Returns all keys under `warren:` in the stack, so that misspelt ones are reported.
-
-    `pulumi.Config` only answers for known keys, so this reads the runtime's own mapping. The pulumi CLI
-    passes it as PULUMI_CONFIG.
-    """
-    return [key.partition(":")[2] for key in _read_raw_config() if key.startswith(f"{PREFIX}:")]
+    """Returns all keys under `warren:` in the stack, so that misspelt ones are reported."""
+    return [key.partition(":")[2] for key in read_raw_config() if key.startswith(f"{PREFIX}:")]

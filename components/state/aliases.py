@@ -6,9 +6,8 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 import pulumi
-from pulumi.resource import DependencyResource
-from pulumi.runtime.sync_await import _sync_await  # pyright: ignore[reportPrivateUsage]
 
+from warren.components.shared.sdk_internals import is_remote, list_aliases, wait_for
 from warren.components.state.claims import get_claims
 from warren.components.state.resources import Urn
 
@@ -18,9 +17,7 @@ _STACK = "pulumi:pulumi:Stack"
 def list_former_names(name: str, opts: pulumi.ResourceOptions) -> list[str]:
     """Returns the component's name in each of its aliases, and in each that it inherits from its parent."""
     names = list(_read_names(opts.aliases or (), name))
-    # The SDK has no public way to a resource's aliases.
-    inherited: Sequence[object] = getattr(opts.parent, "_aliases", ())
-    if opts.parent is not None and inherited:
+    if opts.parent is not None and (inherited := list_aliases(opts.parent)):
         parent = opts.parent.pulumi_resource_name
         # As the engine does it: a name that begins with the parent's has begun with the parent's former one.
         names += [
@@ -34,7 +31,7 @@ def read_parent_type(opts: pulumi.ResourceOptions) -> str:
     """Returns the type of the component's parent; "" if that is the stack."""
     if opts.parent is None:
         return ""
-    if isinstance(opts.parent, DependencyResource):  # of a program in another language
+    if is_remote(opts.parent):
         type_ = Urn.parse(_wait_for_value(opts.parent.urn)).types[-1]
     else:
         type_ = opts.parent.pulumi_resource_type
@@ -56,4 +53,4 @@ def _read_names(aliases: Sequence[object], default: str) -> Iterator[str]:
 
 def _wait_for_value(value: object) -> Any:
     """Waits as a provider's function does, since the names of the children depend on the value."""
-    return _sync_await(pulumi.Output.from_input(value).future())
+    return wait_for(pulumi.Output.from_input(value).future())

@@ -8,13 +8,11 @@ from asyncio import Future
 from collections.abc import Callable, Hashable, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, cast
-from weakref import WeakKeyDictionary
 
 import pulumi
-from pulumi.runtime.mocks import MockMonitor
-from pulumi.runtime.settings import get_monitor
 
 from warren.components.settings import SettingsError
+from warren.components.shared import sdk_internals
 
 if TYPE_CHECKING:
     from warren.components.state.identity import Identity
@@ -42,7 +40,7 @@ class Claims:
         undecided: those entries of which only the program's end shows whether they are needed.
         refusal: why the update was refused. Components that have not been registered yet then never are.
         checked: the components that were there when the program's end was checked.
-        additions: the program's vhosts and links.
+        additions: the children of the program's vhosts and links.
         checks: the guards' checks so far. A guard holds its resources back until its check is done.
         protects_brokers: whether a cluster or an estate has a protected safeguard.
         namespaces: the cluster or estate that has a namespace, by Kubernetes cluster and name.
@@ -94,30 +92,25 @@ class Claims:
         """
         self._endings.append(ending)
         self._watch_end()
-        stack = pulumi.runtime.get_root_resource()
-        has_ended = getattr(stack, "_outputs_registered", False)
-        return self._is_watching and not has_ended and not isinstance(get_monitor(), MockMonitor)
+        return self._is_watching and not sdk_internals.has_program_ended()
 
     def _watch_end(self) -> None:
-        """Pulumi has no event for a program's end, but registers the stack's outputs then. It deletes
-        resources only afterwards, and not at all if the program fails.
-        """
-        stack = pulumi.runtime.get_root_resource()
-        if self._is_watching or not isinstance(stack, pulumi.ComponentResource):
-            return
-        self._is_watching, register_outputs = True, stack.register_outputs
+        if (
+            not self._is_watching
+            and sdk_internals.has_engine()
+            and sdk_internals.has_stack_resource()
+        ):
+            self._is_watching = True
+            sdk_internals.call_at_program_end(self._end_program)
 
-        def check_and_register(outputs: pulumi.Inputs) -> None:
-            refused_before = self.refusal
-            for ending in self._endings:
-                ending()
-            if sys.exception() is None and self.refusal is None:
-                self._run_check()
-            elif sys.exception() is None and self.refusal is not refused_before:
-                raise cast("Exception", self.refusal)
-            register_outputs(outputs)
-
-        stack.register_outputs = check_and_register
+    def _end_program(self) -> None:
+        refused_before = self.refusal
+        for ending in self._endings:
+            ending()
+        if sys.exception() is None and self.refusal is None:
+            self._run_check()
+        elif sys.exception() is None and self.refusal is not refused_before:
+            raise cast("Exception", self.refusal)
 
     def _run_check(self) -> None:
         if self._check is None:
@@ -130,11 +123,6 @@ class Claims:
             raise
 
 
-_claims: WeakKeyDictionary[object, Claims] = WeakKeyDictionary()
-"""By the connection to the engine, of which each run of a program has its own."""
-
-
 def get_claims() -> Claims:
     """Returns the claims of the running program."""
-    monitor = get_monitor()
-    return Claims() if monitor is None else _claims.setdefault(monitor, Claims())
+    return sdk_internals.get_run_values().setdefault("claims", Claims())

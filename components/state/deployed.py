@@ -8,25 +8,25 @@ from __future__ import annotations
 
 import base64
 import json
-import subprocess
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, replace
-from typing import Any, cast
-from weakref import WeakKeyDictionary
+from typing import Any
 
 import pulumi
-from pulumi.runtime.proto.resource_pb2_grpc import ResourceMonitorStub
-from pulumi.runtime.settings import get_monitor
 
+from warren.components.shared import sdk_internals
 from warren.components.shared.context import Context
 from warren.components.shared.document_compression import unpacked
 from warren.components.shared.engine_protocol import DOCUMENTS, READ_STATE, SKIPS_LOST, UNCHANGED
 from warren.components.shared.kubernetes.workload import INSTANCE
+from warren.components.state.export import ExportError, export_deployment
+from warren.components.state.ownership import is_own_resource, may_be_own
 from warren.components.state.resources import (
     ESTATE,
     REGION,
     DeployedResources,
     ResourceKey,
+    Urn,
     read_property,
 )
 
@@ -40,14 +40,16 @@ _REASONS_TO_EXPORT = (
     "unrecognized function name",
     # The engine saves the stack's own resource meanwhile, and a file:// backend is unreadable during a save.
     "failed to load checkpoint",
+    # Somebody else's resource has a value that the engine sends only to those who ask for its kind.
+    "failed to marshal",
 )
-_SIGNATURE_KEY = "4dabf18193072939515e22adb298388d"
-"""The key by which Pulumi marks a special value, such as a secret (`SigKey` of its Go SDK)."""
+MIN_CLI = "3.256.0"
+"""The first with `--ignore-protect`, by which a stack with safeguards is destroyed."""
 
 
 @dataclass(frozen=True)
 class DeployedState:
-    """The stack's state.
+    """warren's part of the stack's state.
 
     Attributes:
         outputs: the outputs of each resource, by its URN.
@@ -75,21 +77,24 @@ class DeployedState:
         return selected
 
 
-_states: WeakKeyDictionary[object, DeployedState | None] = WeakKeyDictionary()
-"""By the connection to the engine, of which each run of a program has its own."""
-
-_documents: WeakKeyDictionary[object, DeployedState] = WeakKeyDictionary()
-"""Likewise, the part of the state that a plan without guards is told."""
-
-
 def read_state_once() -> DeployedState | None:
     """Returns `read_state` as it was before the program's first component, which all later ones get too."""
-    monitor = get_monitor()
-    if monitor is None:
-        return None
-    if monitor not in _states:
-        _states[monitor] = read_state()
-    return _states[monitor]
+    values = sdk_internals.get_run_values()
+    if "state" not in values:
+        if sdk_internals.is_run_by_pulumi():
+            _warn_of_old_cli()
+        values["state"] = read_state()
+    return values["state"]
+
+
+def _warn_of_old_cli() -> None:
+    """Refuses nothing, since the update may be a failover."""
+    try:
+        pulumi.require_pulumi_version(f">={MIN_CLI}")
+    except Exception:  # the SDK raises this class
+        pulumi.log.warn(
+            f"warren needs Pulumi's CLI {MIN_CLI} or later, and this one is older; upgrade it"
+        )
 
 
 def keep_deployed_providers(context: Context, opts: pulumi.ResourceOptions | None) -> Context:
@@ -105,34 +110,48 @@ def keep_deployed_providers(context: Context, opts: pulumi.ResourceOptions | Non
     return replace(context, deployed_providers=frozenset(own))
 
 
-def is_run_by_pulumi() -> bool:
-    # Only Pulumi's engine is reached by gRPC; mocks and warren's own monitor run in this process.
-    return isinstance(get_monitor(), ResourceMonitorStub)
-
-
 def read_state() -> DeployedState | None:
     """Returns the state as it was before this run; None in offline plans and under mocks, which have none."""
+    if not sdk_internals.has_engine():
+        return None
     stack = f"{pulumi.get_organization()}/{pulumi.get_project()}/{pulumi.get_stack()}"
+    return _ask_engine(stack)
+
+
+def _ask_engine(stack: str) -> DeployedState | None:
     try:
-        answer = pulumi.runtime.invoke(READ_STATE, {"stackName": stack}).value
-    except Exception as error:
-        if not any(reason in str(part) for part in error.args for reason in _REASONS_TO_EXPORT):
+        answer = sdk_internals.wait_for(
+            sdk_internals.invoke_engine(READ_STATE, {"stackName": stack})
+        )
+    except sdk_internals.InvokeError as error:
+        if not any(reason in str(error) for reason in _REASONS_TO_EXPORT):
             raise
         return export_state(stack)
-    resources = cast("dict[str, dict[str, Any]] | None", read_property(answer, "outputs"))
-    if documents := read_property(answer, DOCUMENTS):
-        _documents[get_monitor()] = DeployedState(_select_outputs(documents))
-    if resources is None:
-        return export_state(stack) if is_run_by_pulumi() else None
-    return DeployedState(
-        _select_outputs(resources),
-        bool(read_property(answer, SKIPS_LOST)),
-        read_property(answer, UNCHANGED) or (),
+    if DOCUMENTS in answer:
+        sdk_internals.get_run_values()[DOCUMENTS] = DeployedState(_decode_own(answer[DOCUMENTS]))
+    if "outputs" not in answer:
+        return export_state(stack) if sdk_internals.is_run_by_pulumi() else None
+    outputs = _decode_own(answer["outputs"])
+    unchanged = sdk_internals.decode_value(answer[UNCHANGED]) if UNCHANGED in answer else ()
+    return DeployedState(outputs, SKIPS_LOST in answer, tuple(outputs.keys() & {*unchanged}))
+
+
+def _decode_own(resources: Any) -> dict[str, Mapping[str, Any]]:
+    return _select_own(
+        {
+            urn: sdk_internals.decode_value(item)
+            for urn, item in sorted(resources.struct_value.fields.items())
+            if may_be_own(Urn.parse(urn))
+        }
     )
 
 
-def _select_outputs(resources: Mapping[str, Mapping[str, Any]]) -> dict[str, Mapping[str, Any]]:
-    return {urn: item.get("outputs") or {} for urn, item in resources.items()}
+def _select_own(resources: Mapping[str, Mapping[str, Any]]) -> dict[str, Mapping[str, Any]]:
+    return {
+        urn: item.get("outputs") or {}
+        for urn, item in resources.items()
+        if is_own_resource(Urn.parse(urn), item.get("outputs"), resources)
+    }
 
 
 def export_state(stack: str) -> DeployedState:
@@ -141,37 +160,18 @@ def export_state(stack: str) -> DeployedState:
     Raises:
         RunError: that command failed, or did not end in time.
     """
-    command = ["pulumi", "stack", "export", "--show-secrets", "--non-interactive", "--stack", stack]
     pulumi.log.info(f"Reading the state by `pulumi stack export`, for at most {_EXPORT_SECONDS} s")
     try:
-        done = subprocess.run(
-            command, capture_output=True, text=True, check=True, timeout=_EXPORT_SECONDS
-        )
-    except subprocess.TimeoutExpired:
-        raise _explain_failure(f"the export has not ended within {_EXPORT_SECONDS} s") from None
-    except OSError as error:
-        raise _explain_failure(f"pulumi: {error.strerror}") from None
-    except subprocess.CalledProcessError as error:
-        raise _explain_failure(error.stderr.strip()) from None
-    exported = json.loads(done.stdout, object_hook=_reveal_secret)
-    resources: list[dict[str, Any]] = read_property(exported, "deployment", "resources") or []
+        deployment = export_deployment(stack, _EXPORT_SECONDS, with_secrets=True)
+    except ExportError as error:
+        raise pulumi.RunError(
+            f"Cannot check what this update deletes: {error}. Make sure that `pulumi stack export` works in "
+            "this directory. Nothing was changed."
+        ) from None
+    resources: list[dict[str, Any]] = deployment.get("resources") or []
     return DeployedState(
-        {item["urn"]: item.get("outputs") or {} for item in resources if not item.get("delete")}
+        _select_own({item["urn"]: item for item in resources if not item.get("delete")})
     )
-
-
-def _explain_failure(reason: str) -> pulumi.RunError:
-    return pulumi.RunError(
-        f"Cannot check what this update deletes: {reason}. Make sure that `pulumi stack export` works in "
-        "this directory. Nothing was changed."
-    )
-
-
-def _reveal_secret(item: dict[str, Any]) -> Any:
-    """Replaces a secret of an exported state, which holds JSON text, by its value."""
-    if "plaintext" in item and _SIGNATURE_KEY in item:
-        return json.loads(item["plaintext"], object_hook=_reveal_secret)
-    return item
 
 
 def read_deployed_definitions(deployed: DeployedResources) -> Iterator[Mapping[str, Any]]:
@@ -188,8 +188,8 @@ def read_deployed_definitions(deployed: DeployedResources) -> Iterator[Mapping[s
 
 def read_deployed_revisions(instances: Collection[str]) -> list[Mapping[str, Any]]:
     """Returns the key `revision` of the documents that these regions were given last."""
-    monitor = get_monitor()
-    state = None if monitor is None else _states.get(monitor) or _documents.get(monitor)
+    values = sdk_internals.get_run_values()
+    state: DeployedState | None = values.get("state") or values.get(DOCUMENTS)
     own = {
         key: outputs
         for key, outputs in (state.select_below({REGION}) if state else {}).items()

@@ -13,9 +13,11 @@ import pulumi
 
 from warren.components.settings.keywords.providers import refuse_provider_outputs
 from warren.components.shared.engine_protocol import SAFEGUARD
+from warren.components.shared.sdk_internals import has_stack_resource
 from warren.components.state.aliases import list_former_names, read_parent_type
 from warren.components.state.claims import RefusedError, get_claims
 from warren.components.state.deployed import DeployedState, read_state_once
+from warren.components.state.ownership import is_own_registration, is_public_type
 from warren.components.state.resources import Urn
 
 FIRST_NAME = "first_name"
@@ -64,8 +66,15 @@ class Identity:
             {
                 urn: outputs
                 for urn, outputs in state.outputs.items()
-                if any(Urn.parse(urn).types[: len(place)] == place for place in self.places)
+                if self._may_own(Urn.parse(urn).types)
             }
+        )
+
+    def _may_own(self, types: _Types) -> bool:
+        """A component that the caller has made a child answers for itself."""
+        return any(
+            types[: len(place)] == place and not any(map(is_public_type, types[len(place) :]))
+            for place in self.places
         )
 
     def add_safeguard(self, name: str, *, protect: bool) -> None:
@@ -88,6 +97,9 @@ class Identity:
         if id(args.resource) in self._types:
             return None  # a component has passed its own options on
         is_root = not self._resources
+        is_child = id(args.opts.parent) in self._types and not is_public_type(args.type_)
+        if not is_root and not (is_child and is_own_registration(args)):
+            return None
         self._resources.append(args.resource)
         types = () if is_root else (*self._types.get(id(args.opts.parent), ()), args.type_)
         self._types[id(args.resource)] = types
@@ -107,7 +119,7 @@ def wants_safeguard(opts: pulumi.ResourceOptions | None) -> bool:
 
     For a program in another language, which has no stack resource here, the SDK says False by default.
     """
-    return opts is None or opts.protect is not False or pulumi.runtime.get_root_resource() is None
+    return opts is None or opts.protect is not False or not has_stack_resource()
 
 
 def claim_identity(

@@ -55,6 +55,24 @@ _OTHER_CA = 'cluster("east", on("east"), authority=mq.CertificateAuthority({}))'
 _EAST_GOES = r"RabbitMQCluster\('east'\): the brokers of east in the namespace rabbitmq"
 _CA_CHANGES = r"east: the brokers would get another CA.*authority=east\.authority"
 
+FOREIGN_CHILDREN = """
+import pulumi_random
+import pulumi_tls
+
+below = ResourceOptions(parent=east)
+kubernetes.core.v1.Namespace("east-applications", opts=below)
+kubernetes.core.v1.Secret("east-secret", opts=ResourceOptions(parent=east, protect=True))
+kubernetes.core.v1.PersistentVolumeClaim("east-cache", opts=ResourceOptions(parent=mine("app", below)))
+pulumi_random.RandomPassword("east-token", length=20, opts=below)
+pulumi_tls.PrivateKey("east-client", algorithm="ECDSA", opts=ResourceOptions(parent=east.authority))
+"""
+TRANSFORM_BETWEEN_MEMBERS = """
+dr = mq.Failover(primary="east", standby=["west"])
+east = cluster("east", on("east"), failover=dr)
+pulumi.runtime.register_resource_transform(lambda _: None)
+cluster("west", on("west"), failover=dr, authority=east.authority)
+"""
+
 LINKED = """
 east = cluster({east})
 west = cluster("west", on("west"), authority={authority})

@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-import inspect
 from collections.abc import Mapping
-from functools import cache
 from typing import Any
 
 import pulumi
 
 from warren.components.shared.inputs import as_input
+from warren.components.shared.sdk_internals import fetch_resource_state, list_arguments
 
 ProviderSettings = Mapping[str, Any]
 """A provider's settings by their names in Pulumi's schema. What is no string there is JSON."""
@@ -37,7 +36,7 @@ def build_pinned_options(
         missing = {
             key: as_input(value)
             for key, value in pinned.items()
-            if key in _list_arguments(type(args.resource)) and args.props.get(key) is None
+            if key in list_arguments(type(args.resource)) and args.props.get(key) is None
         }
         return pulumi.ResourceTransformationResult({**args.props, **missing}, args.opts)
 
@@ -46,12 +45,6 @@ def build_pinned_options(
         transformations=[pin_inputs],
         depends_on=None if check is None else check.apply(lambda _: list[pulumi.Resource]()),
     )
-
-
-@cache
-def _list_arguments(resource: type) -> frozenset[str]:
-    """Returns the arguments of an SDK's class. Its `props` would not do: they have its outputs too."""
-    return frozenset(inspect.signature(vars(resource)["_internal_init"]).parameters)
 
 
 def read_provider_settings(
@@ -64,13 +57,7 @@ def read_provider_settings(
     """
     if provider is None:
         return {}
-    return pulumi.Output.secret(provider.urn.apply(_fetch_state))
-
-
-async def _fetch_state(urn: str) -> ProviderSettings:
-    # Not as an Output: in a preview a new provider's ID is unknown, and with it the whole answer would be.
-    resource = await pulumi.runtime.invoke_async("pulumi:pulumi:getResource", {"urn": urn})
-    return (resource or {}).get("state") or {}
+    return pulumi.Output.secret(provider.urn.apply(fetch_resource_state))
 
 
 def read_provider_setting(provider: pulumi.ProviderResource, key: str) -> pulumi.Output[Any]:

@@ -8,36 +8,40 @@ import pulumi
 import pytest
 from pulumi.runtime.proto.resource_pb2_grpc import ResourceMonitorStub
 
+from warren.components.shared import sdk_internals
 from warren.components.state import deployed as state
+
+URN = "urn:pulumi:dev::shop::warren:index:RabbitMQCluster::east"
 
 
 @pytest.fixture
 def export(monkeypatch):
     """Stands for `pulumi stack export`, under a real engine whose answer has no outputs."""
     run = Mock()
-    monkeypatch.setattr(pulumi.runtime, "invoke", lambda *_: Mock(value={}))
+    monkeypatch.setattr(sdk_internals, "invoke_engine", lambda *_: {})
+    monkeypatch.setattr(sdk_internals, "wait_for", lambda answer: answer)
     monkeypatch.setattr(pulumi.log, "info", run.info)
-    monkeypatch.setattr(state, "get_monitor", lambda: ResourceMonitorStub(Mock()))
+    monkeypatch.setattr(sdk_internals, "_get_monitor", lambda: ResourceMonitorStub(Mock()))
     monkeypatch.setattr(subprocess, "run", run)
     return run
 
 
 def test_a_real_engine_without_outputs_does_not_turn_the_guards_off(export):
-    resources = [{"urn": "urn", "outputs": {"replicas": 3}}]
+    resources = [{"urn": URN, "outputs": {"replicas": 3}}]
     export.return_value.stdout = json.dumps({"deployment": {"resources": resources}})
-    assert state.read_state() == state.DeployedState({"urn": {"replicas": 3}})
+    assert state.read_state() == state.DeployedState({URN: {"replicas": 3}})
 
 
 @pytest.mark.parametrize("reason", ["unrecognized function name", "failed to load checkpoint: EOF"])
 def test_an_engine_that_cannot_read_the_state_does_not_fail_the_update(export, monkeypatch, reason):
-    error = Exception(f"invoke of {state.READ_STATE} failed: {reason}")
-    monkeypatch.setattr(pulumi.runtime, "invoke", Mock(side_effect=error))
-    export.return_value.stdout = json.dumps({"deployment": {"resources": [{"urn": "urn"}]}})
-    assert state.read_state() == state.DeployedState({"urn": {}})
+    error = sdk_internals.InvokeError(f"{state.READ_STATE} failed: {reason}")
+    monkeypatch.setattr(sdk_internals, "invoke_engine", Mock(side_effect=error))
+    export.return_value.stdout = json.dumps({"deployment": {"resources": [{"urn": URN}]}})
+    assert state.read_state() == state.DeployedState({URN: {}})
 
 
 def test_mocks_have_no_state_and_start_no_export(export, monkeypatch):
-    monkeypatch.setattr(state, "get_monitor", Mock)
+    monkeypatch.setattr(sdk_internals, "_get_monitor", Mock)
     assert state.read_state() is None
     export.assert_not_called()
 
@@ -50,3 +54,11 @@ def test_an_export_that_hangs_is_announced_and_refuses_the_update(export):
     export.side_effect = hang
     with pytest.raises(pulumi.RunError, match=r"has not ended within .* Nothing was changed"):
         state.read_state()
+
+
+def test_a_cli_that_is_too_old_gets_a_warning_with_the_least_version(export, monkeypatch):
+    export.return_value.stdout = "{}"
+    monkeypatch.setattr(pulumi, "require_pulumi_version", Mock(side_effect=Exception))
+    monkeypatch.setattr(pulumi.log, "warn", export.warn)
+    state.read_state_once()
+    assert f"CLI {state.MIN_CLI} or later" in export.warn.call_args.args[0]
