@@ -76,7 +76,8 @@ class DnsBase(pulumi.ComponentResource):
         clusters = _add_members(clusters, failover)
         refuse_arguments(component, name, _validate_clusters(clusters, failover))
         by_name = {cluster.region: cluster for cluster in clusters}
-        context = _build_context(name, clusters, failover)
+        token = f"warren:{self.CLOUD}:Dns"
+        context = _build_context(token, name, clusters, failover)
         regions = {
             **(failover.describe_regions() if failover else {}),
             **{key: cluster.settings.regions[key] for key, cluster in by_name.items()},
@@ -103,7 +104,7 @@ class DnsBase(pulumi.ComponentResource):
             parser.refuse([(("health_check", "kind"), text)])
         if naming.can_be_queried_directly() and not clusters:
             parser.refuse([("failover", "has no member in this program to run the name servers")])
-        super().__init__(f"warren:{self.CLOUD}:Dns", name, None, allow_renewals(opts))
+        super().__init__(token, name, None, allow_renewals(opts))
         peers = {
             key: peer
             for key, peer in (failover.peers if failover else {}).items()
@@ -154,9 +155,9 @@ def _add_members(
 
 
 def _build_context(
-    name: str, clusters: Sequence[RabbitMQCluster], failover: Failover | None
+    token: str, name: str, clusters: Sequence[RabbitMQCluster], failover: Failover | None
 ) -> Context:
-    labels = build_cluster_context()
+    labels = build_cluster_context(token, name)
     if clusters:
         base = clusters[0].context
     else:

@@ -14,7 +14,6 @@ from warren.components.guards.stand_in_provider import choose_provider
 from warren.components.links import LinkCertificates, LinkCertificatesArgs
 from warren.components.rabbitmq.certificates import CertificateAuthority
 from warren.components.rabbitmq.certificates.authority import (
-    build_authority_args,
     validate_authority,
 )
 from warren.components.rabbitmq.cluster_reference import (
@@ -24,6 +23,7 @@ from warren.components.rabbitmq.cluster_reference import (
 )
 from warren.components.regions.failover import Failover
 from warren.components.regions.member import Member, describe_peer_record
+from warren.components.regions.own_authority import create_own_authority
 from warren.components.regions.region import RegionComponent, RegionParts
 from warren.components.regions.running_context import build_context
 from warren.components.regions.shared_parts import SharedParts, encode_public_outputs
@@ -31,7 +31,7 @@ from warren.components.regions.vhosts_and_links import Additions
 from warren.components.settings import Settings
 from warren.components.settings.keywords.as_stack_file import DEFAULT_DOMAIN, StackArguments
 from warren.components.settings.keywords.validation import validate_secret_names
-from warren.components.settings.models.arguments import AuthorityArguments, ClusterArguments
+from warren.components.settings.models.arguments import ClusterArguments
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.clouds.existing import ExistingRegion
 from warren.components.settings.models.fence import fenced_regions
@@ -104,8 +104,8 @@ class RabbitMQCluster(RegionComponent):
         Args:
             name: also the first label of its host name, and its region in metrics. Those keep their first
                 name if you rename the component with an alias.
-            authority: the CA of its certificates; one of its own by default. Linked clusters need the same,
-                and so do the members of a `Failover`.
+            authority: the CA of its certificates; by default one of its own, or the one that it has from a
+                removed cluster. Linked clusters need the same, and so do the members of a `Failover`.
             failover: makes it a primary, a standby or a witness, as the roles say of its name.
             logins: the secrets of `authentication`, by their keys in rabbitmq.conf.
         """
@@ -164,11 +164,7 @@ class RabbitMQCluster(RegionComponent):
     ) -> SharedParts:
         """Creates what the regions of an estate share: the CA, the users and the links' certificates."""
         child = pulumi.ResourceOptions(parent=self)
-        if authority is None:
-            own = build_authority_args(
-                region, AuthorityArguments(validity=settings.tls.ca_validity)
-            )
-            authority = CertificateAuthority(f"{region}-ca", own, child)
+        authority = authority or create_own_authority(region, settings.tls.ca_validity, self)
         generations = settings.topology.password_generations
         users = Users(f"{region}-users", UsersArgs({}, [region], generations=generations), child)
         certificates = None

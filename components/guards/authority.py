@@ -6,10 +6,13 @@ from collections.abc import Collection, Iterator, Mapping
 
 from warren.components.guards.losses import Loss
 from warren.components.rabbitmq.certificates import CertificateAuthority
+from warren.components.state.authorities import list_signers
 from warren.components.state.deployed import DeployedState
 from warren.components.state.resources import (
+    CLUSTER,
     OWN_AUTHORITY,
     ROOT_CERTIFICATE,
+    STATEFUL_SET,
     DeployedResources,
     PlannedResource,
     ResourceKey,
@@ -17,11 +20,18 @@ from warren.components.state.resources import (
     read_property,
 )
 
-_SERVER_CERTIFICATE = (
-    "warren:broker:Broker",
-    "warren:certificates:Certificate",
-    "tls:index/locallySignedCert:LocallySignedCert",
-)
+
+def select_inherited_authority(
+    planned: Mapping[ResourceKey, PlannedResource], state: DeployedState
+) -> DeployedResources:
+    """Returns the deployed resources of a CA that a cluster has taken over, under another cluster's name."""
+    names = {key.name for key in planned if key.types == (CLUSTER, OWN_AUTHORITY)}
+    names -= {f"{key.name}-ca" for key in planned if key.type == STATEFUL_SET}
+    return {
+        key: outputs
+        for key, outputs in (state.select_below({CLUSTER}) if names else {}).items()
+        if key.types[1:2] == (OWN_AUTHORITY,) and key.name in names
+    }
 
 
 def find_authority_change(
@@ -55,7 +65,7 @@ async def find_given_authority_change(
 
     A certificate that a preview does not know is about to be made, and so is another one.
     """
-    if authority is None or authority.root is not None or not _list_signers(deployed):
+    if authority is None or authority.root is not None or not list_signers(deployed):
         return None
     certificate = await authority.certificate.future()
     return _describe_change(deployed, [certificate] if certificate else [])
@@ -75,20 +85,9 @@ def _list_kept_certificates(authority: CertificateAuthority, state: DeployedStat
             yield outputs.get("certPem", "")
 
 
-def _list_signers(deployed: DeployedResources) -> dict[str, str]:
-    """Returns the certificate of the CA that has signed each region's server certificate."""
-    return {
-        key.name.removesuffix("-server"): outputs["caCertPem"].strip()
-        for key, outputs in sorted(deployed.items())
-        if key.types[-3:] == _SERVER_CERTIFICATE
-        and key.name.endswith("-server")
-        and outputs.get("caCertPem")
-    }
-
-
 def _describe_change(deployed: DeployedResources, certificates: Collection[str]) -> Loss | None:
     same = {certificate.strip() for certificate in certificates}
-    regions = [region for region, signer in _list_signers(deployed).items() if signer not in same]
+    regions = [region for region, signer in list_signers(deployed).items() if signer not in same]
     if not regions:
         return None
     return Loss(
@@ -96,5 +95,6 @@ def _describe_change(deployed: DeployedResources, certificates: Collection[str])
         f"{', '.join(regions)}: the brokers would get another CA (authority), and clients that trust the "
         "present one could not connect. A renamed CertificateAuthority needs an alias. To share the CA of "
         "a running cluster, pass that cluster's to the new one, as in "
-        f"authority={regions[0].replace('-', '_')}.authority",
+        f"authority={regions[0].replace('-', '_')}.authority. To keep the CA of a cluster that you "
+        f"remove, give {regions[0]} no authority",
     )

@@ -102,7 +102,7 @@ def _guard(
     claims.accepted.update(accepted, settings.accept_loss)
 
     def end_program() -> None:
-        check_unclaimed(state, claims, describe_acceptance(context, owner))
+        check_unclaimed(state, claims, describe_acceptance(owner))
         safeguard_additions(state, claims)
 
     claims.check_at_end(end_program)

@@ -13,7 +13,11 @@ import pulumi
 from warren.components.guards import definitions
 from warren.components.guards.acceptance import Acceptance, describe_unneeded
 from warren.components.guards.access_entries import ACCESS_TYPES, correct_aliases
-from warren.components.guards.authority import find_authority_change, find_given_authority_change
+from warren.components.guards.authority import (
+    find_authority_change,
+    find_given_authority_change,
+    select_inherited_authority,
+)
 from warren.components.guards.lease import find_lease_losses, list_rekeyed_regions
 from warren.components.guards.losses import Loss, find_losses
 from warren.components.guards.lost_regions import LostRegions, is_postponed
@@ -68,9 +72,9 @@ class Owner:
     member: Membership | None = None
 
 
-def describe_acceptance(context: Context, owner: Owner | None) -> Acceptance:
+def describe_acceptance(owner: Owner | None) -> Acceptance:
     if owner is None:
-        return Acceptance(f"Pulumi.{context.stack}.yaml", "warren:accept_loss: ")
+        return Acceptance(f"Pulumi.{pulumi.get_stack()}.yaml", "warren:accept_loss: ")
     return Acceptance(f"{owner.kind}({owner.name!r})", "accept_loss=")
 
 
@@ -135,9 +139,7 @@ class UpdateCheck:
         loss = f"region/{args.name}"
         if self._owner is None or self._state.skips_lost or loss in self._accepted:
             return None
-        remedy = describe_acceptance(self._context, self._owner).describe(
-            [*self._settings.accept_loss, loss]
-        )
+        remedy = describe_acceptance(self._owner).describe([*self._settings.accept_loss, loss])
         uid = read_property(self._deployed[key], "metadata", "uid") or ""
         hook = refuse_other_cluster(args.name, uid, remedy)
         return pulumi.ResourceTransformationResult(args.props, args.opts.merge(hook))
@@ -167,6 +169,10 @@ class UpdateCheck:
         settings = self._settings
         shared = self._shared
         self._deployed = keep_released_namespaces(self._deployed, self._planned, self._state)
+        self._deployed = {
+            **self._deployed,
+            **select_inherited_authority(self._planned, self._state),
+        }
         shared.deployed |= self._deployed
         shared.planned |= self._planned
         documents = list(read_deployed_definitions(shared.deployed))
@@ -185,9 +191,9 @@ class UpdateCheck:
         primary = self._choose_primary(live_role or role)
         losses = [
             *find_lease_losses(
-                settings.dr, rekeyed, primary if live_role else None, self._context.stack
+                settings.dr, rekeyed, primary if live_role else None, pulumi.get_stack()
             ),
-            *find_losses(reachable, self._planned, self._context.stack),
+            *find_losses(reachable, self._planned, pulumi.get_stack()),
             *find_authority_change(reachable, self._planned, self.authority, self._state),
             *find_untested_series(self._deployed, settings, self._context),
             *self._find_definition_losses(list(read_deployed_definitions(reachable))),
@@ -293,6 +299,6 @@ class UpdateCheck:
         lines = [
             "This update would lose data or stop brokers. Nothing was changed.",
             *(f"  - {self._name_arguments(loss.text)}." for loss in refused),
-            f"Undo the change. {describe_acceptance(self._context, self._owner).describe(names)}",
+            f"Undo the change. {describe_acceptance(self._owner).describe(names)}",
         ]
         raise RefusedError("\n".join(lines))

@@ -14,8 +14,8 @@ class Context:
     """Identity of a stack, which every component gets.
 
     Attributes:
-        project: the Pulumi project, "warren".
-        stack: the stack's name.
+        project: the Pulumi project that the component was first deployed in (`state/origin.py`).
+        stack: likewise, the stack's name.
         domain: the DNS domain; a region's name is `<region>.<domain>`.
         namespace: Kubernetes namespace of the brokers.
         record: the first label of the global name, `<record>.<domain>`.

@@ -44,6 +44,7 @@ class Claims:
         checks: the guards' checks so far. A guard holds its resources back until its check is done.
         protects_brokers: whether a cluster or an estate has a protected safeguard.
         namespaces: the cluster or estate that has a namespace, by Kubernetes cluster and name.
+        authorities: the cluster that has a CA as its child, by the CA's name.
     """
 
     identities: dict[tuple[str, str], Identity] = field(default_factory=dict)
@@ -56,6 +57,7 @@ class Claims:
     checks: list[Future[Any]] = field(default_factory=list[Future[Any]])
     protects_brokers: bool = False
     namespaces: dict[tuple[Hashable, str], str] = field(default_factory=dict)
+    authorities: dict[str, str] = field(default_factory=dict[str, str])
     _is_watching: bool = False
     _check: Callable[[], None] | None = None
     _endings: list[Callable[[], None]] = field(default_factory=list[Callable[[], None]])

@@ -7,8 +7,9 @@ Resource hooks see a single resource, when others have been changed already, and
 from __future__ import annotations
 
 import base64
+import functools
 import json
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
@@ -22,8 +23,11 @@ from warren.components.shared.kubernetes.workload import INSTANCE
 from warren.components.state.export import ExportError, export_deployment
 from warren.components.state.ownership import is_own_resource, may_be_own
 from warren.components.state.resources import (
+    CLUSTER,
     ESTATE,
+    OWNED_DEFINITIONS,
     REGION,
+    SECRET,
     DeployedResources,
     ResourceKey,
     Urn,
@@ -61,6 +65,16 @@ class DeployedState:
     skips_lost: bool = False
     unchanged: Collection[str] = ()
 
+    @functools.cached_property
+    def owners(self) -> Sequence[tuple[str, Mapping[str, Any]]]:
+        """The key `owner` of each vhost's and link's document, after its region's instance label."""
+        return [
+            (read_property(outputs, "metadata", "labels", INSTANCE), document["owner"])
+            for urn, outputs in self.outputs.items()
+            if Urn.parse(urn).types[-2:] == (OWNED_DEFINITIONS, SECRET)
+            and (document := _decode_document(outputs))
+        ]
+
     def select_unchanged(self) -> DeployedState:
         """Returns the part of the state that this update is known not to change."""
         return DeployedState({urn: self.outputs[urn] for urn in self.unchanged})
@@ -71,7 +85,10 @@ class DeployedState:
         for urn, outputs in self.outputs.items():
             _, _, qualified, name = urn.split("::", 3)
             chain = qualified.split("$")
-            start = next((index for index, one in enumerate(chain) if one in types), None)
+            starts = [index for index, one in enumerate(chain) if one in types]
+            # A caller may make one cluster the parent of another.
+            innermost = [index for index in starts if chain[index] in (CLUSTER, ESTATE)][-1:]
+            start = next(iter(innermost or starts), None)
             if start is not None:
                 selected[ResourceKey(tuple(chain[start:]), name)] = outputs
         return selected
@@ -177,13 +194,16 @@ def export_state(stack: str) -> DeployedState:
 def read_deployed_definitions(deployed: DeployedResources) -> Iterator[Mapping[str, Any]]:
     """Yields the definitions document that each region was given last."""
     for outputs in deployed.values():
-        if read_property(outputs, "metadata", "name") != "rabbitmq-definitions":
-            continue
-        text = read_property(outputs, "stringData", _DEFINITIONS)
-        if text is None and (encoded := read_property(outputs, "data", _DEFINITIONS)):
-            text = base64.b64decode(encoded).decode()
-        if text:
-            yield json.loads(unpacked(text))
+        is_regions = read_property(outputs, "metadata", "name") == "rabbitmq-definitions"
+        if is_regions and (document := _decode_document(outputs)):
+            yield document
+
+
+def _decode_document(secret: Mapping[str, Any]) -> Mapping[str, Any]:
+    text = read_property(secret, "stringData", _DEFINITIONS)
+    if text is None and (encoded := read_property(secret, "data", _DEFINITIONS)):
+        text = base64.b64decode(encoded).decode()
+    return json.loads(unpacked(text)) if text else {}
 
 
 def read_deployed_revisions(instances: Collection[str]) -> list[Mapping[str, Any]]:

@@ -13,6 +13,10 @@ from warren.components.shared.names.cluster import REGION_MARKER
 
 NAMESPACE = "kubernetes:core/v1:Namespace"
 CONFIG_MAP = "kubernetes:core/v1:ConfigMap"
+SECRET = "kubernetes:core/v1:Secret"  # noqa: S105
+JOB = "kubernetes:batch/v1:Job"
+RELEASE = "kubernetes:helm.sh/v3:Release"
+OWNED_DEFINITIONS = "warren:topology:OwnedDefinitions"
 STATEFUL_SET = "kubernetes:apps/v1:StatefulSet"
 PROVIDER = "pulumi:providers:kubernetes"
 ESTATE = "warren:estate:Estate"

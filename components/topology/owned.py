@@ -6,6 +6,7 @@ deletes a resource, and Helm does: so a Helm release holds the Job that removes 
 
 from __future__ import annotations
 
+import functools
 import hashlib
 import json
 import os
@@ -22,6 +23,9 @@ from warren.components.rabbitmq.broker.names import BrokerNames
 from warren.components.rabbitmq.cluster_reference import ClusterFacts, ClusterReference
 from warren.components.shared.context import shorten_name
 from warren.components.shared.document_compression import pack_document
+from warren.components.state.deployed import read_state_once
+from warren.components.state.origin import get_running_origin
+from warren.components.state.resources import OWNED_DEFINITIONS
 from warren.components.topology.job import DOCUMENT_FILE, JOB, build_job_spec, mount_document
 
 _CHART = Path(__file__).parent / "removal_chart"
@@ -43,13 +47,18 @@ class OwnerName:
     kind: str
     parts: Sequence[str]
 
-    @property
+    @functools.cached_property
     def id(self) -> str:
-        """The name in the broker's record, and in refusals."""
-        parts = [pulumi.get_project(), pulumi.get_stack(), self.kind, *self.parts]
-        return shorten_name(
-            "/".join(parts), 200
-        )  # the record's name is an atom of up to 255 characters
+        """The name in the broker's record, and in refusals. It outlasts a rename of the stack."""
+        state = read_state_once()
+        for _, owner in state.owners if state else ():
+            if owner["id"] == self._format_id(owner["id"].split("/")[:2]):
+                return owner["id"]
+        return self._format_id(get_running_origin())
+
+    def _format_id(self, origin: Sequence[str]) -> str:
+        # The record's name is an atom of up to 255 characters.
+        return shorten_name("/".join([*origin, self.kind, *self.parts]), 200)
 
     @property
     def digest(self) -> str:
@@ -104,7 +113,7 @@ class OwnedDefinitions(pulumi.ComponentResource):
     def __init__(
         self, name: str, args: OwnedDefinitionsArgs, opts: pulumi.ResourceOptions | None = None
     ) -> None:
-        super().__init__("warren:topology:OwnedDefinitions", name, None, opts)
+        super().__init__(OWNED_DEFINITIONS, name, None, opts)
         self._args, facts = args, args.cluster.facts
         self._namespace = facts.apply(lambda known: known.context.namespace)
         self._labels = facts.apply(lambda known: JOB.labels(known.context, known.region))

@@ -131,7 +131,12 @@ class Cluster(ManagedCluster):
         super().__init__("warren:aws:Cluster", name, None, opts)
         settings = self._add_default_api(parsed)
         self._inside = use_callers_provider(self, settings.account, settings.region)
-        egress = self._create(build_cluster_context(), settings, _describe_network(parsed), given)
+        egress = self._create(
+            build_cluster_context(self.pulumi_resource_type, name),
+            settings,
+            _describe_network(parsed),
+            given,
+        )
         self.egress = join_ranges(egress)
         self.pods = join_ranges([settings.network.services])
         self.load_balancer_annotations = service_annotations(

@@ -137,7 +137,12 @@ class Cluster(ManagedCluster):
         api = parsed.api or Api.model_construct(public=False, authorized=[])
         settings: AksSettings = parsed.model_copy(update={"api": api})
         self._inside = use_callers_provider(self, settings)
-        egress = self._create(build_cluster_context(), settings, _describe_network(parsed), given)
+        egress = self._create(
+            build_cluster_context(self.pulumi_resource_type, name),
+            settings,
+            _describe_network(parsed),
+            given,
+        )
         self.egress = join_ranges(egress)
         self.pods = join_ranges([settings.network.services, settings.network.pods])
         self.load_balancer_annotations = service_annotations(self._tags, None)

@@ -16,6 +16,7 @@ from warren.components.settings.keywords.validation import (
 )
 from warren.components.settings.validation.model import Model
 from warren.components.shared.context import Context, shorten_name
+from warren.components.state.origin import find_cloud_origin
 
 _Model = TypeVar("_Model", bound=Model)
 
@@ -75,14 +76,14 @@ def _describe_missing(key: str) -> str:
     return f"missing, and no provider in opts has one; write {key}=..."
 
 
-def build_cluster_context() -> Context:
-    """Returns the context of a cluster outside an estate.
+def build_cluster_context(type_: str, name: str) -> Context:
+    """Returns the context of a cloud's `Cluster` or `Dns`, by its type token and name.
 
     Pulumi allows names of projects and stacks that no cloud takes, so they are reduced to DNS labels.
     """
     project, stack = (
-        re.sub(r"[^a-z0-9]+", "-", name.lower()).strip("-")
-        for name in (pulumi.get_project(), pulumi.get_stack())
+        re.sub(r"[^a-z0-9]+", "-", part.lower()).strip("-")
+        for part in find_cloud_origin(type_, name)
     )
     if not project[:1].isalpha():
         project = f"p{project}"

@@ -130,7 +130,10 @@ class Cluster(ManagedCluster):
         settings = cast("GkeSettings", parsed.model_copy(update={"api": api}))
         self._inside = use_callers_provider(self, settings.project)
         egress, pods = self._create(
-            build_cluster_context(), settings, _describe_network(parsed), given
+            build_cluster_context(self.pulumi_resource_type, name),
+            settings,
+            _describe_network(parsed),
+            given,
         )
         self.egress, self.pods = join_ranges(egress), join_ranges([pods])
         self.load_balancer_annotations = service_annotations(None)

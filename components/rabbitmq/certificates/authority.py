@@ -19,6 +19,7 @@ from warren.components.settings.validation.model import Finding, Model
 from warren.components.settings.values import duration_seconds
 from warren.components.shared.context import MAX_COMMON_NAME_LENGTH, shorten_name
 from warren.components.shared.inputs import as_input, mark_missing_as_unknown
+from warren.components.state.authorities import read_common_name
 from warren.components.state.identity import Identity, claim_identity, wants_safeguard
 from warren.components.state.resources import AUTHORITY, OWN_AUTHORITY, ROOT_CERTIFICATE
 
@@ -92,7 +93,8 @@ class CertificateAuthority(pulumi.ComponentResource):
             self.certificate = pulumi.Output.from_input(as_input(given.certificate))
             self.private_key = pulumi.Output.secret(private_key)
         else:
-            self.root = identity.name, args or build_authority_args(identity.name, given)
+            deployed = None if args else read_common_name(AUTHORITY, identity.name)
+            self.root = identity.name, args or build_authority_args(identity.name, given, deployed)
             self._create_root(*self.root)
         if args is None:
             protect = self.root is not None and wants_safeguard(opts)
@@ -119,10 +121,13 @@ class CertificateAuthority(pulumi.ComponentResource):
         self.private_key = pulumi.Output.secret(key.private_key_pem)
 
 
-def build_authority_args(name: str, given: AuthorityArguments) -> CertificateAuthorityArgs:
+def build_authority_args(
+    name: str, given: AuthorityArguments, deployed: str | None
+) -> CertificateAuthorityArgs:
+    """Returns a CA's arguments. `deployed` is its present common name, which outlasts a stack's rename."""
     default = f"{pulumi.get_project()} {pulumi.get_stack()} {name}"
     return CertificateAuthorityArgs(
-        given.common_name or shorten_name(default, MAX_COMMON_NAME_LENGTH),
+        given.common_name or deployed or shorten_name(default, MAX_COMMON_NAME_LENGTH),
         duration_seconds(given.validity) // 3600,
     )
 

@@ -134,3 +134,16 @@ def test_a_cluster_that_is_created_in_an_apply_is_not_taken_for_a_dropped_one():
 def test_the_error_of_a_program_is_not_hidden_by_the_clusters_that_it_has_not_reached():
     with pytest.raises(ZeroDivisionError):
         deploy(EAST + WEST, EAST + "1 / 0")
+
+
+def test_the_cluster_that_made_the_ca_can_be_removed_and_the_other_keeps_that_ca():
+    alone = 'cluster("west", on("west"), accept_loss=["region/east"])'
+    for programs in ([alone], [alone, alone]):
+        kept = deploy(EAST + WEST, *programs).list_inputs()
+        assert kept.items() <= deploy(EAST + WEST).list_inputs().items()
+        assert any(urn.endswith("SelfSignedCert::east-ca") for urn in kept)
+
+
+def test_two_clusters_cannot_both_have_one_ca_as_their_own():
+    with pytest.raises(RefusedError, match=r"pass authority=west\.authority to east"):
+        deploy(EAST + WEST, 'cluster("west", on("west"))\n' + EAST)

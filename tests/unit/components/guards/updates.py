@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from unittest import mock
 
+from pulumi.runtime import MockCallArgs
 from pulumi.runtime.proto import resource_pb2
 
 from tests.support.refactorings import PRELUDE
@@ -16,7 +17,7 @@ from warren.plan.sdk import program as runner
 from warren.plan.sdk.monitor import Monitor, Registration, RegistrationResult
 from warren.plan.sdk.structs import from_struct
 from warren.project.project import read_project
-from warren.testing.mocks import compute_own_outputs
+from warren.testing.mocks import Mocks
 
 
 @dataclass
@@ -37,13 +38,16 @@ class Update:
     warnings: list[str] = field(default_factory=list)
 
     def register(self, registration):
-        computed = compute_own_outputs(registration.type, registration.name)
-        outputs = {**registration.inputs, **computed} if registration.custom else {}
+        computed = Mocks().compute_outputs(registration.type, registration.name)
+        outputs = {**computed, **registration.inputs} if registration.custom else {}
         self.registered[registration.urn], self.outputs[registration.urn] = registration, outputs
         return RegistrationResult(registration.name, outputs)
 
-    def invoke(self, token, _arguments):
-        assert token == READ_STATE
+    def invoke(self, token, arguments):
+        if token == "pulumi:pulumi:getResource":
+            return {"state": self.outputs[arguments["urn"]]}
+        if token != READ_STATE:
+            return Mocks().call(MockCallArgs(token, arguments, ""))[0]
         return {"outputs": {urn: {"outputs": one} for urn, one in self.before.items()}}
 
     def list_inputs(self) -> dict:
@@ -51,7 +55,7 @@ class Update:
         custom = (item for item in self.registered.values() if item.custom)
         return {self.aliases.get(item.urn, item.urn): item.inputs for item in custom}
 
-    def run(self, text: str, *, dry_run: bool = False) -> Update:
+    def run(self, text: str, *, dry_run: bool = False, project="warren", stack="dev") -> Update:
         update = self
 
         class Recorder(Monitor):
@@ -74,10 +78,10 @@ class Update:
 
         with tempfile.TemporaryDirectory() as name, mock.patch.object(runner, "Monitor", Recorder):
             directory = Path(name)
-            (directory / "Pulumi.yaml").write_text("name: warren\nruntime: python\n")
-            (directory / "Pulumi.dev.yaml").write_text("config: {}\n")
+            (directory / "Pulumi.yaml").write_text(f"name: {project}\nruntime: python\n")
+            (directory / f"Pulumi.{stack}.yaml").write_text("config: {}\n")
             (directory / "__main__.py").write_text(PRELUDE + text)
-            ran = runner.run_program(read_project(directory, "dev"), self, dry_run=dry_run)
+            ran = runner.run_program(read_project(directory, stack), self, dry_run=dry_run)
         self.warnings = list(ran.warnings)
         return self
 
