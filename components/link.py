@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any, ClassVar, Unpack, cast
 
 import pulumi
 
+from warren.components.failover.agent import build_agent_configuration
 from warren.components.guards.protection import allow_renewals
 from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.regions.failover import Failover, describe_stand_in
@@ -18,12 +19,15 @@ from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.links import LinkBase
 from warren.components.settings.models.links.base import PRIMARY, enumerate_links
 from warren.components.settings.models.region import RegionBase
+from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.validation.model import Finding, Loc, Model
 from warren.components.settings.validation.open_ranges import list_uncovered_ranges
 from warren.components.shared.inputs import apply_inputs
 from warren.components.shared.sdk_internals import list_children
 from warren.components.state.claims import get_claims
 from warren.components.state.identity import claim_identity
+from warren.components.topology.owned import OwnedDefinitions, OwnedDefinitionsArgs, OwnerName
+from warren.components.topology.owner_revision import build_link_revision
 from warren.components.virtual_host import VirtualHost
 
 if TYPE_CHECKING:
@@ -78,10 +82,13 @@ class Link(pulumi.ComponentResource):
         super().__init__(token, identity.given_name, inputs, opts)
         vhost.links[name], vhost.roles = declared, roles or vhost.roles
         self.watched = [pair.watched for pair in pairs]
+        documents = {key: one for pair in pairs for key, one in pair.describe_candidates().items()}
+        revision = build_link_revision(f"{declared.kind}/{vhost.vhost}/{name}", documents)
         for pair, admitted in zip(pairs, admissions, strict=True):
             pair.source.additions.links.append(pair.watched)
             pair.target.additions.links.append(pair.watched)
-            pair.create(name, admitted, self)
+            pair.create(name, admitted, revision, self)
+        self._tell_primary(name, revision)
         get_claims().additions += list_children(self)
         for cluster in clusters.values():
             cluster.additions.warn_if_unwatched(self)
@@ -120,6 +127,27 @@ class Link(pulumi.ComponentResource):
         names = {f"links[{at}]": f"link '{one}'" for at, one in enumerate([*vhost.links, name])}
         settings = replace(parser, others=others, names=names | _KEY_NAMES).parse(arguments)
         return [link for at, link in enumerate_links(settings.links) if at == number]
+
+    def _tell_primary(self, name: str, revision: Mapping[str, Any]) -> None:
+        """Gives the primary the revision of a link from a lost member, which hears it there later."""
+        source = self._source
+        if (
+            isinstance(source, Failover)
+            or source.region not in source.context.lost
+            or source.region not in revision["regions"]
+        ):
+            return
+        primary = self._vhost.clusters.get(source.settings.dr.primary)
+        if isinstance(primary, RabbitMQCluster) and primary.region not in revision["regions"]:
+            args = OwnedDefinitionsArgs(
+                owner=OwnerName("notice", [revision["group"]]),
+                cluster=primary.as_reference,
+                document=pulumi.Output.from_input({"owner": {"revision": revision}}),
+                agent_configuration=build_agent_configuration(primary.region, Topology(), []),
+            )
+            OwnedDefinitions(
+                f"{name}-notice-{primary.region}", args, primary.as_reference.build_options(self)
+            )
 
     def _warn_of_fixed_source(self) -> None:
         source = self._source

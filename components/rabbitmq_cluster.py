@@ -27,7 +27,6 @@ from warren.components.regions.own_authority import create_own_authority
 from warren.components.regions.region import RegionComponent, RegionParts
 from warren.components.regions.running_context import build_context
 from warren.components.regions.shared_parts import SharedParts, encode_public_outputs
-from warren.components.regions.vhosts_and_links import Additions
 from warren.components.settings import Settings
 from warren.components.settings.keywords.as_stack_file import DEFAULT_DOMAIN, StackArguments
 from warren.components.settings.keywords.validation import validate_secret_names
@@ -228,7 +227,6 @@ class RabbitMQCluster(RegionComponent):
         self.as_reference.parts = list_children(self)
         # The encoded facts are unknown while an Output among the brokers' settings is.
         self.as_reference.facts = pulumi.Output.from_input(self.facts)
-        self.additions = Additions()
         names = ("host", "port", "server_name", "uri", "namespace")
         renamed = {} if self.is_in_estate else self._identity.outputs
         self.register_outputs({name: getattr(self, name) for name in names} | renamed)

@@ -10,12 +10,13 @@ from typing import TYPE_CHECKING, Any, ClassVar, Unpack, cast
 import pulumi
 
 from warren.components.failover.agent import build_agent_configuration
+from warren.components.guards.objects import build_object_options
 from warren.components.guards.protection import allow_renewals
-from warren.components.links import LinkContext, build_link_definitions
 from warren.components.rabbitmq.broker.names import BrokerNames
 from warren.components.rabbitmq.cluster_reference import ClusterFacts, ClusterReference
 from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.regions.omitted_standbys import OmittedMembers, warn_of_omitted_regions
+from warren.components.regions.vhost_document import build_vhost_document, describe_region
 from warren.components.settings.keywords.as_stack_file import StackArguments, describe_clusters
 from warren.components.settings.keywords.validation import (
     build_argument_error,
@@ -24,13 +25,12 @@ from warren.components.settings.keywords.validation import (
 from warren.components.settings.models.arguments import VirtualHostArguments
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.clouds.existing import ExistingRegion
-from warren.components.settings.models.dr import Dr
+from warren.components.settings.models.dr import Dr, list_exclusions
 from warren.components.settings.models.links import LinkBase
 from warren.components.settings.models.region import RegionBase
 from warren.components.settings.models.topology.topology import Topology, topology_in_region
 from warren.components.settings.models.topology.users import BUILT_IN_USERS
 from warren.components.settings.models.topology.vhost import Vhost
-from warren.components.settings.rules.disk_budget import default_backlog_bytes
 from warren.components.settings.rules.warnings import find_idle_producers, list_topology_warnings
 from warren.components.settings.validation.model import Finding, Loc, Model
 from warren.components.settings.validation.suggestions import describe_undeclared
@@ -40,11 +40,11 @@ from warren.components.shared.stack_outputs import parse_client_outputs
 from warren.components.state.claims import get_claims
 from warren.components.state.identity import claim_identity
 from warren.components.topology.declared import render_declared
-from warren.components.topology.definitions import build_definitions
 from warren.components.topology.given_passwords import check_passwords
 from warren.components.topology.owned import OwnedDefinitions, OwnedDefinitionsArgs, OwnerName
+from warren.components.topology.owner_revision import build_vhost_revision
 from warren.components.topology.user_secrets import UserSecretsArgs, build_secret_entries
-from warren.components.topology.users import Users, UsersArgs, add_builtin_users
+from warren.components.topology.users import Users, UsersArgs
 
 if TYPE_CHECKING:
     from warren.components.types import VirtualHostKeywords
@@ -168,8 +168,7 @@ class VirtualHost(pulumi.ComponentResource):
         entries = reference.facts.apply(
             lambda facts: self._build_credentials(user, reference, facts)
         )
-        # By the URN, which a preview knows: what uses the credentials comes after the user, and goes before.
-        applied = self._applied[reference.name].job.urn
+        applied = self._applied[reference.name].applied
         return pulumi.Output.secret(applied.apply(lambda _: entries))
 
     def _describe_arguments(self, name: str) -> StackArguments:
@@ -191,7 +190,7 @@ class VirtualHost(pulumi.ComponentResource):
 
         def parse_for_facts(facts: Mapping[str, ClusterFacts]) -> Topology:
             parser.refuse(_find_unreplicated(facts))
-            return parse({key: _describe_region(key, known) for key, known in facts.items()})
+            return parse({key: describe_region(key, known) for key, known in facts.items()})
 
         local = {key: one for key, one in self.clusters.items() if isinstance(one, RabbitMQCluster)}
         if len(local) == len(self.clusters):
@@ -249,12 +248,12 @@ class VirtualHost(pulumi.ComponentResource):
             cluster.additions.users |= set(topology.users)
             cluster.additions.warn_if_unwatched(self)
         known = pulumi.Output.all(reference.facts, self._users.shared, self._users.hashes, checked)
-        return OwnedDefinitions(
+        applied = OwnedDefinitions(
             name,
             OwnedDefinitionsArgs(
                 owner=OwnerName("vhost", [self.vhost]),
                 cluster=reference,
-                document=known.apply(lambda values: _build_document(topology, *values[:3])),
+                document=known.apply(lambda values: self._render_document(cluster, *values[:3])),
                 agent_configuration=build_agent_configuration(reference.name, topology, []),
                 always={
                     "operators": BUILT_IN_USERS,
@@ -265,8 +264,38 @@ class VirtualHost(pulumi.ComponentResource):
                     "force_destroy": [self.vhost] if forced else [],
                 },
             ),
-            reference.build_options(self),
+            reference.build_options(self).merge(build_object_options()),
         )
+        if isinstance(cluster, RabbitMQCluster):
+            cluster.additions.jobs.append(applied.job)
+        return applied
+
+    def _render_document(
+        self,
+        cluster: Cluster,
+        facts: ClusterFacts,
+        passwords: Mapping[str, str],
+        hashes: Mapping[str, str],
+    ) -> dict[str, Any]:
+        """Returns a cluster's definitions, with their revision if another of the clusters can replace it."""
+
+        def build(name: str) -> dict[str, Any]:
+            return build_vhost_document(
+                topology_in_region(self.topology, name), facts, passwords, hashes
+            )
+
+        own, candidates = _refer_to(cluster).name, self.clusters.keys() & {*facts.candidates}
+        if not candidates > {own}:
+            return build(own)
+        documents = {name: build(name) for name in candidates}
+        is_local = isinstance(cluster, RabbitMQCluster)
+        exclusions = list_exclusions(cluster.settings.dr, Topology()) if is_local else {}
+        excluded = [vhost for vhost, patterns in exclusions.items() if patterns is None]
+        group = f"{facts.context.prefix}vhost/{self.vhost}"
+        return {
+            **documents[own],
+            "owner": {"revision": build_vhost_revision(group, documents, excluded)},
+        }
 
     def _build_credentials(
         self, user: str, reference: ClusterReference, facts: ClusterFacts
@@ -348,34 +377,3 @@ def _find_unreplicated(facts: Mapping[str, ClusterFacts]) -> Iterator[Finding]:
                     "survive a failover; give its estate dr.replicate: queues"
                 ),
             )
-
-
-def _describe_region(name: str, facts: ClusterFacts) -> ExistingRegion:
-    """Returns a region with the cluster's brokers, for the rules. Its Service does not concern a vhost."""
-    service = facts.broker.service.model_copy(update={"type": "ClusterIP"})
-    broker = facts.broker.model_copy(update={"service": service})
-    return ExistingRegion.model_construct(cloud="existing", context=name, broker=broker)
-
-
-def _build_document(
-    topology: Topology, facts: ClusterFacts, passwords: Mapping[str, str], hashes: Mapping[str, str]
-) -> dict[str, Any]:
-    """Returns the vhost's definitions. The cluster's own users get permissions, and stay the cluster's."""
-    region = facts.region
-    links = LinkContext(
-        topology,
-        upstreams={},
-        cluster_names={region: facts.context.cluster_name(region)},
-        max_backlog_bytes=default_backlog_bytes(
-            {region: _describe_region(region, facts)}, [], topology
-        ),
-    )
-    document = build_definitions(
-        topology,
-        add_builtin_users(topology.users),
-        {**dict.fromkeys(BUILT_IN_USERS, ""), **passwords},
-        build_link_definitions(region, [], links),
-        hashes=hashes,
-    )
-    users = [user for user in document["users"] if user["name"] not in BUILT_IN_USERS]
-    return {**document, "users": users}

@@ -26,7 +26,9 @@ from warren.components.topology import (
 )
 
 
-def build_declared_fence(region: str, settings: Settings) -> DeclaredFence | None:
+def build_declared_fence(
+    region: str, settings: Settings, *, awaits_owners: bool = False
+) -> DeclaredFence | None:
     """Returns the declared roles for a region's agents; None without fencing."""
     dr = settings.dr
     if region not in fenced_regions(dr):
@@ -34,7 +36,7 @@ def build_declared_fence(region: str, settings: Settings) -> DeclaredFence | Non
     taken = dict.fromkeys(dr.lost, dr.primary) if dr.shape == "active-active" else None
     # A witness is never primary, and its applications go on whoever is.
     users = {} if region == dr.witness else fenced_users(settings.topology.users)
-    return DeclaredFence(dr.primary, dr.epoch, users, taken, dr.lost)
+    return DeclaredFence(dr.primary, dr.epoch, users, taken, dr.lost, awaits_owners)
 
 
 def build_fence_configuration(

@@ -91,7 +91,7 @@ def describe_promotion(
         return
     promotion = (
         f"warren:dr.primary: unless a command or an election has promoted {dr.primary} already, "
-        f"{dr.primary} replaces {primary}"
+        f"or has passed epoch {dr.epoch}, {dr.primary} replaces {primary}"
     )
     if primary in dr.lost:
         yield (

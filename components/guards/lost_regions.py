@@ -1,137 +1,173 @@
 """Keeps Pulumi out of the clusters of lost regions, and lets it change everything else.
 
 Such a region's Kubernetes provider gets a context that does not exist, so it connects to nothing, and
-`skip_update_unreachable`, so it reports existing objects as unchanged. It can neither create nor delete one.
-So a new object is registered as a read, which Pulumi replaces by a real one when the region is back; and one
-that the program no longer has stays registered until then.
+`skip_update_unreachable`, so it reports existing objects as unchanged. It can't create, update or delete one.
+So a new or unfinished object gets a placeholder, and one that the program no longer has stays registered.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+import shlex
+import sys
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import dataclass
+from typing import Any
+from weakref import WeakKeyDictionary
 
 import pulumi
 
-from warren.components.shared.engine_protocol import LOST_CONTEXT
-from warren.components.shared.kubernetes.workload import INSTANCE
-from warren.components.state.deployed import read_state_once
-from warren.components.state.ownership import STAND_IN
-from warren.components.state.resources import (
-    PROVIDER,
-    DeployedResources,
-    PlannedResource,
-    ResourceKey,
-    Urn,
-    read_property,
+from warren.components.guards.placeholders import (
+    ABSENT,
+    UNSETTLED,
+    describe_placeholder,
+    is_postponed,
+    read_placeholder,
 )
-
-POSTPONED = "warren.dev/postponed"
-"""The annotation of an object that is in the state only, since its region was lost when it was declared."""
-
-
-def is_postponed(outputs: Mapping[str, object]) -> bool:
-    """Returns whether a resource of the state stands for an object that was never created."""
-    return read_property(outputs, "metadata", "annotations", POSTPONED) == "true"
+from warren.components.shared.engine_protocol import LOST_CONTEXT
+from warren.components.shared.sdk_internals import wait_for_registrations
+from warren.components.state.claims import get_claims
+from warren.components.state.deployed import DeployedState
+from warren.components.state.ownership import STAND_IN
+from warren.components.state.resources import PROVIDER, Urn, read_instance
 
 
-def postpone_new_objects(provider: pulumi.ProviderResource | None) -> pulumi.ResourceOptions:
-    """Returns the options of what other components add to a lost region, such as a vhost's Job."""
-    state = read_state_once()
-    if state is None or state.skips_lost:
-        return pulumi.ResourceOptions()
-    urns = (Urn.parse(urn) for urn, outputs in state.outputs.items() if not is_postponed(outputs))
-    existing = {(urn.types[-1], urn.name) for urn in urns}
+@dataclass(frozen=True)
+class LostRegion:
+    """A region of `dr.lost`.
 
-    def postpone(
-        args: pulumi.ResourceTransformationArgs,
-    ) -> pulumi.ResourceTransformationResult | None:
-        is_new = args.type_.startswith("kubernetes:") and (args.type_, args.name) not in existing
-        return _register_as_read(args, provider) if is_new else None
+    Attributes:
+        name: its name in the state.
+        instance: its `cluster_name`.
+        is_given_up: whether its loss is accepted, so that the state forgets its objects.
+    """
 
-    return pulumi.ResourceOptions(transformations=[postpone])
+    name: str
+    instance: str
+    is_given_up: bool
+
+    def describe_object(
+        self, type_: str, name: str, urn: str | None, state: DeployedState
+    ) -> tuple[str, dict[str, Any]] | None:
+        """Returns an object's placeholder; None if the provider can skip it. A new object has no URN."""
+        if urn is None:
+            return describe_placeholder(type_, {"metadata": {"name": name}}, ABSENT)
+        outputs = state.outputs[urn]
+        kind = ABSENT if self.is_given_up else read_placeholder(outputs)
+        if kind is None and urn not in state.unfinished.unsettled:
+            return None
+        return describe_placeholder(type_, outputs, kind or UNSETTLED)
 
 
-def _register_as_read(
-    args: pulumi.ResourceTransformationArgs, provider: pulumi.ProviderResource | None
-) -> pulumi.ResourceTransformationResult:
-    metadata = {"name": args.name, "annotations": {POSTPONED: "true"}}
-    # The SDK gives a resource an Output only for the properties that it is registered with.
-    properties = {**dict.fromkeys(args.props), "metadata": metadata}
-    read = pulumi.ResourceOptions(parent=args.opts.parent, provider=provider, id=args.name)
-    return pulumi.ResourceTransformationResult(properties, read)
+_regions: WeakKeyDictionary[pulumi.Resource, LostRegion] = WeakKeyDictionary()
+
+
+def find_lost_region(provider: pulumi.ProviderResource | None) -> LostRegion | None:
+    return None if provider is None else _regions.get(provider)
+
+
+def build_skipping_options() -> pulumi.ResourceOptions:
+    """Returns the options of a lost region's object. Without them, the provider finds differences."""
+    return pulumi.ResourceOptions(ignore_changes=["*"])
 
 
 class LostRegions:
-    """Rewrites the registrations of resources in a stack's lost regions.
-
-    Args:
-        names: the regions of `dr.lost`, by their names in the state.
+    """The lost regions of one guard.
 
     Attributes:
-        providers: their Kubernetes providers so far, by region.
+        providers: their Kubernetes providers so far, by the regions' names in the state.
     """
 
-    def __init__(self, names: Collection[str]) -> None:
-        self._names = names
+    def __init__(self, regions: Sequence[LostRegion], state: DeployedState) -> None:
+        self._regions, self._state = {region.name: region for region in regions}, state
+        self._parents: dict[tuple[str, tuple[str, ...]], pulumi.Resource] = {}
         self.providers: dict[str, pulumi.ProviderResource] = {}
 
-    def transform(
-        self, args: pulumi.ResourceTransformationArgs, *, exists: bool
+    def disconnect_provider(
+        self, args: pulumi.ResourceTransformationArgs
     ) -> pulumi.ResourceTransformationResult | None:
-        """Returns how a resource of a lost region is registered; None if as the program says.
+        """Returns how a lost region's Kubernetes provider is registered; None for any other resource."""
+        region = self._regions.get(args.name.removesuffix(STAND_IN))
+        if (
+            args.type_ != PROVIDER
+            or region is None
+            or not isinstance(args.resource, pulumi.ProviderResource)
+        ):
+            return None
+        self.providers[region.name], _regions[args.resource] = args.resource, region
+        skipping = {"context": LOST_CONTEXT, "skip_update_unreachable": "true"}
+        return pulumi.ResourceTransformationResult({**args.props, **skipping}, args.opts)
+
+    def list_warnings(self) -> Iterator[str]:
+        """Yields what the update does with each region, and what may fail it nevertheless."""
+        unfinished = self._state.unfinished
+        for name in self.providers:
+            yield (
+                f"{name} is lost for good (accept_loss), so the state forgets its Kubernetes objects. "
+                f"The next update can remove {name}, or fill an empty cluster"
+                if self._regions[name].is_given_up
+                else f"{name} is lost, so its Kubernetes objects are skipped. Pulumi's warnings that its "
+                "cluster is unreachable, and to set up the provider, need no action"
+            )
+            if unfinished.failure:
+                yield (
+                    f"`pulumi stack export` has failed: {unfinished.failure}. If this update fails at an "
+                    f"object of {name}, put the backend's variables into the program's own environment"
+                )
+            if replaced := [urn for urn in self._list_objects(name) if urn in unfinished.deletions]:
+                flags = " ".join(f"--exclude {shlex.quote(urn)}" for urn in replaced)
+                yield (
+                    f"An earlier update has left old objects to be deleted in {name}. Pulumi tries that "
+                    f"last, and fails. Until {name} is back, add to `pulumi up`: {flags}"
+                )
+
+    def keep_removed(self, own: Collection[str]) -> None:
+        """Registers the objects in the lost regions that the program no longer has.
 
         Args:
-            exists: whether the stack has created it.
+            own: the URNs of the guard's component. Only the program's end shows which vhosts and links stay.
         """
-        if isinstance(args.resource, pulumi.ProviderResource):
-            region = args.name.removesuffix(STAND_IN)
-            if args.type_ != PROVIDER or region not in self._names:
-                return None
-            self.providers[region] = args.resource
-            skipping = {"context": LOST_CONTEXT, "skip_update_unreachable": "true"}
-            return pulumi.ResourceTransformationResult({**args.props, **skipping}, args.opts)
-        if exists or not args.type_.startswith("kubernetes:"):
-            return None
-        parent = args.opts.parent
-        provider = args.opts.provider or (parent and parent.get_provider(args.type_))
-        if not any(provider is one for one in self.providers.values()):
-            return None
-        return _register_as_read(args, provider)
 
-    def keep_removed(
-        self,
-        deployed: DeployedResources,
-        planned: Mapping[ResourceKey, PlannedResource],
-        instances: Mapping[str, str],
-    ) -> None:
-        """Registers the objects in lost regions that the program no longer has.
+        async def keep_additions() -> None:
+            await wait_for_registrations()
+            self._keep_objects(self._state.outputs)
 
-        Args:
-            deployed: the resources in the state.
-            planned: the resources of the program; parents that are registered here are added to it.
-            instances: the value of each region's instance label.
-        """
-        for region, provider in self.providers.items():
-            for key, outputs in deployed.items():
-                label = read_property(outputs, "metadata", "labels", INSTANCE)
-                if key not in planned and label == instances[region]:
-                    parent = _find_parent(key, region, deployed, planned)
-                    options = pulumi.ResourceOptions(parent=parent, provider=provider)
-                    pulumi.CustomResource(key.type, key.name, {}, options)
+        def end_program() -> None:
+            if sys.exception() is None and get_claims().refusal is None:
+                pulumi.Output.from_input(keep_additions())
 
+        if self.providers and not get_claims().call_at_end(end_program):
+            self._keep_objects(own)
 
-def _find_parent(
-    key: ResourceKey,
-    region: str,
-    deployed: DeployedResources,
-    planned: Mapping[ResourceKey, PlannedResource],
-) -> pulumi.Resource:
-    """Returns a parent for a removed resource. A URN has only the parents' types, so any component with
-    those types will do.
-    """
-    candidates = [other for other in (*planned, *deployed) if other.types == key.types[:-1]]
-    parent = min(candidates, key=lambda other: not other.name.startswith(region))
-    if parent in planned:
-        return planned[parent].resource
-    options = pulumi.ResourceOptions(parent=_find_parent(parent, region, deployed, planned))
-    return pulumi.ComponentResource(parent.type, parent.name, None, options)
+    def _list_objects(self, name: str) -> list[str]:
+        instance = self._regions[name].instance
+        return [
+            urn
+            for urn, outputs in self._state.outputs.items()
+            if read_instance(outputs) == instance
+        ]
+
+    def _keep_objects(self, urns: Collection[str]) -> None:
+        for name, provider in self.providers.items():
+            for text in self._list_objects(name):
+                urn = Urn.parse(text)
+                is_removed = text in urns and urn.short_key not in get_claims().objects
+                if not is_removed or is_postponed(self._state.outputs[text]):
+                    continue
+                placeholder = self._regions[name].describe_object(
+                    urn.types[-1], urn.name, text, self._state
+                )
+                id_, properties = placeholder or (None, {})
+                parent = self._create_parent(name, urn.types[:-1])
+                options = pulumi.ResourceOptions(parent=parent, provider=provider, id=id_)
+                pulumi.CustomResource(
+                    urn.types[-1], urn.name, properties, options.merge(build_skipping_options())
+                )
+
+    def _create_parent(self, region: str, types: tuple[str, ...]) -> pulumi.Resource | None:
+        """Returns a parent for removed objects. A URN has only the types of its parents."""
+        if types and (region, types) not in self._parents:
+            options = pulumi.ResourceOptions(parent=self._create_parent(region, types[:-1]))
+            self._parents[region, types] = pulumi.ComponentResource(
+                types[-1], f"(removed from {region})", None, options
+            )
+        return self._parents.get((region, types))

@@ -56,4 +56,9 @@ def _retain_namespace(key: ResourceKey, marker: PlannedResource) -> None:
         ignore_changes=["metadata"],
     )
     name = read_property(marker.inputs, "metadata", "namespace")
-    core.v1.Namespace(key.name, metadata=meta.v1.ObjectMetaArgs(name=name), opts=options)
+    labels = read_property(
+        marker.inputs, "metadata", "labels"
+    )  # which tell it from a caller's namespace
+    core.v1.Namespace(
+        key.name, metadata=meta.v1.ObjectMetaArgs(name=name, labels=labels), opts=options
+    )

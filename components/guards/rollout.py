@@ -89,7 +89,7 @@ class Rollout:
     ) -> pulumi.ResourceTransformationResult | None:
         """Returns options that make a resource wait for its region's turn; None if it need not wait."""
         region = parent.name.removeprefix(self._prefix)
-        if pulumi.runtime.is_dry_run() or region not in self.settings.regions:
+        if region not in self.settings.regions:
             return None
         if key.name.removeprefix(parent.name) in _RESTARTING.get((parent.type, key.type), ()):
             self._restarting[key] = region
@@ -141,7 +141,7 @@ class Rollout:
     async def _wait_for_turn(self, region: str) -> Sequence[pulumi.Resource]:
         await self._scheduled
         previous = self._previous.get(region)
-        if previous is None:
+        if previous is None or pulumi.runtime.is_dry_run():
             return []
         job = self._jobs.get(previous)
         status = (job or self._brokers[previous]).status

@@ -6,16 +6,19 @@ update. Pulumi replaces nothing when objects move to the stand-in or back, since
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from typing import Any
 
 import pulumi
 import pulumi_kubernetes as kubernetes
 
 from warren.components.shared.engine_protocol import LOST_CONTEXT
-from warren.components.state.deployed import DeployedState, read_state_once
+from warren.components.shared.sdk_internals import fetch_resource_state
+from warren.components.state.deployed import read_state_once
 from warren.components.state.ownership import STAND_IN
-from warren.components.state.resources import PROVIDER, ResourceKey, Urn
+from warren.components.state.resources import PROVIDER, ResourceKey
+
+_ACCESS = ("kubeconfig", "context", "cluster")
 
 
 def is_stand_in(key: ResourceKey) -> bool:
@@ -27,8 +30,8 @@ def choose_provider(
 ) -> tuple[pulumi.ProviderResource | None, Sequence[pulumi.Resource]]:
     """Returns the provider of a region that has the caller's, and what its objects have to wait for.
 
-    Pulumi deletes a replaced object by the provider that the object had before. So in the update that brings
-    a region back, the stand-in leads to the caller's cluster. The next update deletes the stand-in.
+    Pulumi deletes a replaced object by the provider that the object had before. So once the region is back,
+    the stand-in leads to the caller's cluster.
 
     Args:
         name: the region's name in the state.
@@ -39,26 +42,37 @@ def choose_provider(
         return given, ()
     name, opts = f"{name}{STAND_IN}", pulumi.ResourceOptions(parent=parent, protect=False)
     if is_lost:
+        opts.depends_on = given  # by which commands find the way to the region when it is back
         return kubernetes.Provider(
             name, kubeconfig="{}", context=LOST_CONTEXT, skip_update_unreachable=True, opts=opts
         ), ()
-    if _read_provider(state, name).get("context") != LOST_CONTEXT:
+    # It stays once it exists: its deletion would show as drift in the next preview.
+    if not any(key.type == PROVIDER and key.name == name for key in state.objects):
         return given, ()
-    access = _read_provider(state, given.pulumi_resource_name) if given else {}
-    kubeconfig, context, cluster = (
-        access.get(key) if given else pulumi.Config("kubernetes").get(key)
-        for key in ("kubeconfig", "context", "cluster")
+    return given, [copy_provider(name, given, opts)]
+
+
+def copy_provider(
+    name: str, given: pulumi.ProviderResource | None, opts: pulumi.ResourceOptions, **more: Any
+) -> pulumi.ProviderResource:
+    """Creates a provider for the cluster that another one leads to in this very run.
+
+    Args:
+        given: None for the default provider.
+        more: further arguments of the new provider.
+    """
+    settings: pulumi.Output[dict[str, Any]] = (
+        pulumi.Output.from_input({key: pulumi.Config("kubernetes").get(key) for key in _ACCESS})
+        if given is None
+        else given.urn.apply(_fetch_access)
     )
-    secret = None if kubeconfig is None else pulumi.Output.secret(kubeconfig)
-    return given, [
-        kubernetes.Provider(name, kubeconfig=secret, context=context, cluster=cluster, opts=opts)
-    ]
+    access: dict[str, Any] = {key: settings[key] for key in _ACCESS}
+    access["kubeconfig"] = settings["kubeconfig"].apply(
+        lambda text: text and pulumi.Output.secret(text)
+    )
+    return kubernetes.Provider(name, opts=opts, **access, **more)
 
 
-def _read_provider(state: DeployedState, name: str) -> Mapping[str, Any]:
-    """Returns the settings that a Kubernetes provider had in the last update; none of a new one."""
-    for text, outputs in state.outputs.items():
-        urn = Urn.parse(text)
-        if (urn.types[-1], urn.name) == (PROVIDER, name):
-            return outputs
-    return {}
+async def _fetch_access(urn: str) -> dict[str, Any]:
+    settings = await fetch_resource_state(urn)
+    return {key: settings.get(key) for key in _ACCESS}

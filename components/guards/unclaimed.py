@@ -9,6 +9,7 @@ import pulumi
 
 from warren.components.guards.acceptance import Acceptance, describe_unneeded
 from warren.components.guards.losses import is_broker
+from warren.components.guards.retirement import validate_removals
 from warren.components.shared.engine_protocol import SAFEGUARD
 from warren.components.state.claims import Claims, RefusedError, get_claims
 from warren.components.state.deployed import DeployedState
@@ -104,6 +105,9 @@ def check_unclaimed(state: DeployedState, claims: Claims, acceptance: Acceptance
         RefusedError: the update would delete brokers or a CA, and no `accept_loss` names them.
     """
     unclaimed = list(list_unclaimed(state, claims))
+    removed = [item.loss.removeprefix("region/") for item in unclaimed]
+    if errors := list(validate_removals(state, removed)):
+        raise RefusedError("\n".join([*errors, "Nothing was deleted."]))
     if refused := [item for item in unclaimed if item.loss not in claims.accepted]:
         raise RefusedError(_describe_refusal(refused, acceptance, claims))
     for item in unclaimed:

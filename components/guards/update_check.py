@@ -20,15 +20,18 @@ from warren.components.guards.authority import (
 )
 from warren.components.guards.lease import find_lease_losses, list_rekeyed_regions
 from warren.components.guards.losses import Loss, find_losses
-from warren.components.guards.lost_regions import LostRegions, is_postponed
+from warren.components.guards.lost_regions import LostRegion, LostRegions
 from warren.components.guards.members import (
     Membership,
     find_joining_losses,
     find_leaving_losses,
     validate_first_role,
 )
+from warren.components.guards.objects import transform_object
 from warren.components.guards.other_cluster import refuse_other_cluster
+from warren.components.guards.placeholders import is_postponed, read_placeholder
 from warren.components.guards.released_namespaces import keep_released_namespaces
+from warren.components.guards.retirement import list_removed_regions, validate_removals
 from warren.components.guards.rollout import SharedRollout, order_restarts
 from warren.components.guards.stand_in_provider import is_stand_in
 from warren.components.guards.unclaimed import list_unclaimed, select_own_resources
@@ -50,6 +53,7 @@ from warren.components.state.resources import (
     DeployedResources,
     PlannedResource,
     ResourceKey,
+    Urn,
     is_namespace_or_marker,
     read_property,
 )
@@ -92,8 +96,13 @@ class UpdateCheck:
         self._accepted = {*accepted, *settings.accept_loss}
         self.authority = owner.authority if owner else None
         self._context, self._settings, self._state, self._owner = context, settings, state, owner
-        lost = [context.resource_name(region) for region in settings.dr.lost]
-        self._lost = LostRegions(() if state.skips_lost else lost)
+        lost = [
+            LostRegion(name, context.cluster_name(region), f"region/{name}" in self._accepted)
+            for region in (() if state.skips_lost else settings.dr.lost)
+            for name in [context.resource_name(region)]
+        ]
+        self._lost = LostRegions(lost, state)
+        self._own: dict[str, Mapping[str, Any]] = {}
         self._keys: dict[int, ResourceKey] = {}
         self._planned: dict[ResourceKey, PlannedResource] = {}
         self._roots: set[str] = set()
@@ -120,10 +129,7 @@ class UpdateCheck:
         if args.type_ in ACCESS_TYPES:
             return correct_aliases(args, key, self._deployed)
         if parent is not None:
-            skipped = self._lost.transform(args, exists=key in self._deployed)
-            if is_namespace_or_marker(key.type, args.props) and key in self._deployed:
-                return skipped or self._keep_in_cluster(args, key)
-            return skipped or self._rollout.hold_resource(args, key, parent)
+            return self._lost.disconnect_provider(args) or self._transform_child(args, key, parent)
         self._roots.add(args.type_)
         self._claim_deployed(args)
         passed = pulumi.Output.from_input(self._wait_until_passed())
@@ -131,6 +137,18 @@ class UpdateCheck:
         return pulumi.ResourceTransformationResult(
             args.props, pulumi.ResourceOptions.merge(args.opts, waiting)
         )
+
+    def _transform_child(
+        self, args: pulumi.ResourceTransformationArgs, key: ResourceKey, parent: ResourceKey
+    ) -> pulumi.ResourceTransformationResult | None:
+        if result := transform_object(args):
+            args = pulumi.ResourceTransformationArgs(
+                args.resource, args.type_, args.name, result.props, result.opts
+            )
+        is_managed = key in self._deployed and read_placeholder(self._deployed[key]) is None
+        if is_managed and is_namespace_or_marker(key.type, args.props):
+            return self._keep_in_cluster(args, key) or result
+        return self._rollout.hold_resource(args, key, parent) or result
 
     def _keep_in_cluster(
         self, args: pulumi.ResourceTransformationArgs, key: ResourceKey
@@ -148,6 +166,7 @@ class UpdateCheck:
         """Takes the deployed resources of an outermost component as those to compare."""
         own = select_own_resources(self._state, root.type_, root.name, self._context.prefix)
         get_claims().urns.update(own.outputs)
+        self._own.update(own.outputs)
         below = own.select_below(self._roots).items()
         self._deployed = {
             **self._deployed,
@@ -181,6 +200,7 @@ class UpdateCheck:
         role = definitions.read_deployed_role(documents) if has_primary else None
         errors = [
             *self._validate_lost(),
+            *validate_removals(self._state, list_removed_regions(self._deployed, self._planned)),
             *(definitions.validate_epoch(role, settings.dr) if role else ()),
             *(validate_first_role(self._member, own, settings.dr) if self._member else ()),
         ]
@@ -199,7 +219,9 @@ class UpdateCheck:
             *self._find_definition_losses(list(read_deployed_definitions(reachable))),
         ]
         self._refuse_unaccepted(losses, self._accepted)
-        needed = {loss.name for loss in losses}
+        needed = {loss.name for loss in losses} | {
+            f"region/{name}" for name in self._lost.providers
+        }
         if self.authority is not None and self.authority.root is None:
             needed.add("ca")  # the certificate is compared once it is known
         claims = get_claims()
@@ -214,11 +236,9 @@ class UpdateCheck:
             ),
         ):
             pulumi.log.warn(self._name_arguments(text))
-        instances = {
-            self._context.resource_name(region): self._context.cluster_name(region)
-            for region in settings.dr.lost
-        }
-        self._lost.keep_removed(self._deployed, self._planned, instances)
+        for text in self._lost.list_warnings():
+            pulumi.log.warn(text)
+        self._lost.keep_removed(self._own)
         if self._member is None or self._member.is_last:
             self._order_restarts(documents, role, live_role)
 
@@ -273,7 +293,7 @@ class UpdateCheck:
         which only the state has.
         """
         types = (PROVIDER, NAMESPACE, STATEFUL_SET)
-        created = {key.name for key in self._deployed if key.type in types}
+        created = {urn.name for urn in map(Urn.parse, self._own) if urn.types[-1] in types}
         for region in sorted(self._lost.providers.keys() - created):
             yield (
                 f"warren:dr.lost: '{region}' was never deployed; remove it from this list, or from the "

@@ -42,8 +42,9 @@ class Failover:
     `primary`, `standby` and `lost`, raise `epoch`, and run `pulumi up`.
 
         dr = Failover(primary="east", standby=["west"], epoch=1)
-        east = RabbitMQCluster("east", failover=dr, opts=on_east, **common)
-        west = RabbitMQCluster("west", failover=dr, authority=east.authority, opts=on_west, **common)
+        ca = CertificateAuthority("ca")
+        east = RabbitMQCluster("east", failover=dr, authority=ca, opts=on_east, **common)
+        west = RabbitMQCluster("west", failover=dr, authority=ca, opts=on_west, **common)
 
     Raises:
         ArgumentError: the arguments are wrong, or the program ends without a member that is not in `peers`.

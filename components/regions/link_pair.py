@@ -100,17 +100,35 @@ class LinkPair:
                 ),
             )
 
-    def create(self, name: str, admitted: pulumi.Output[object], parent: pulumi.Resource) -> None:
+    def describe_candidates(self) -> dict[str, Any]:
+        """Returns the definitions of each end that can become primary, without addresses and sizes."""
+        source, sizes = self._link.from_, dict.fromkeys(self._stack.cluster_names, 1)
+        stack = replace(
+            self._stack, upstreams={source: Upstream((source,), 0, source)}, max_backlog_bytes=sizes
+        )
+        ends = (end for end in (self.source, self.target) if end.region in end.facts.candidates)
+        return {end.region: self._define_objects(end.region, stack) for end in ends}
+
+    def create(
+        self,
+        name: str,
+        admitted: pulumi.Output[object],
+        revision: Mapping[str, Any],
+        parent: pulumi.Resource,
+    ) -> None:
         """Creates the resources. The update ends when the link is running.
 
         Args:
             name: the link object's.
             admitted: fails if the source does not let the target in.
+            revision: that of all the link object's pairs.
         """
-        name = self._choose_name(name)
+        name, self._revision = self._choose_name(name), revision
         ready = [self._create_key(name, parent), *self._create_network_policy(name, parent)]
-        ready.append(self._add_definitions(name, self.source, admitted, parent, []))
-        self._add_definitions(name, self.target, admitted, parent, ready)
+        sending = self._add_definitions(name, self.source, admitted, parent, [])
+        receiving = self._add_definitions(name, self.target, admitted, parent, [*ready, sending])
+        for end in (self.source, self.target):
+            end.additions.jobs += [sending.job, receiving.job]
 
     def _choose_name(self, name: str) -> str:
         """Returns what the resources' names begin with.
@@ -210,19 +228,21 @@ class LinkPair:
         pattern = f"^{federation.upstream_queue_name('.+', cluster)}$"
         return {"fetched": {"vhost": self._link.vhost, "pattern": pattern}}
 
+    def _define_objects(self, region: str, stack: LinkContext) -> dict[str, Any]:
+        definitions = build_link_definitions(region, [self._link], stack)
+        return {key: list(items) for key in _SECTIONS if (items := getattr(definitions, key))}
+
     def _build_document(self, region: str, hosts: Sequence[str]) -> dict[str, Any]:
         link, broker = self._link, self.source.broker
         upstreams = {link.from_: Upstream(tuple(hosts), broker.port, broker.server_name)}
-        definitions = build_link_definitions(
-            region, [link], replace(self._stack, upstreams=upstreams)
-        )
-        document = {key: list(items) for key in _SECTIONS if (items := getattr(definitions, key))}
+        document = self._define_objects(region, replace(self._stack, upstreams=upstreams))
         linked = define_linked_parameter(region, link, self._stack)
         added = {"global_parameters": linked} if linked else {}
         owner = {
             "shared": {**self._select_shared(document), **added},
             "awaited": self._list_awaited(region),
             "links": [serialize_outputs(build_link_outputs(self.watched, link.vhost))],
+            **({"revision": self._revision} if region in self._revision["regions"] else {}),
         }
         return {**document, **added, "owner": owner}
 

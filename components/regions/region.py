@@ -22,8 +22,9 @@ from warren.components.failover.agent import (
     Agent,
     AgentArgs,
 )
+from warren.components.failover.promotion import Promotion, needs_promotion
 from warren.components.failover.replication_plugin import replication_plugin
-from warren.components.guards.lost_regions import postpone_new_objects
+from warren.components.guards.objects import build_object_options
 from warren.components.guards.stand_in_provider import choose_provider
 from warren.components.links import (
     list_linked_regions,
@@ -56,6 +57,7 @@ from warren.components.shared.inputs import as_input_map
 from warren.components.shared.stack_outputs import (
     RegionOutputs,
 )
+from warren.components.state.claims import get_claims
 
 
 @dataclass(frozen=True)
@@ -131,6 +133,7 @@ class RegionComponent(pulumi.ComponentResource):
         self, region: str, context: Context, spec: RegionBase, mesh: Mesh, cloud: Cloud
     ) -> None:
         self.region, self.context, self._spec, self.cloud = region, context, spec, cloud
+        self.additions = Additions()
         # A mapping, since it also applies to children of components.
         providers = {} if cloud.provider is None else {"kubernetes": cloud.provider}
         self.inside = pulumi.ResourceOptions(parent=self, providers=providers)
@@ -214,6 +217,16 @@ class RegionComponent(pulumi.ComponentResource):
         self.services = create_services(
             self.region, stack, peers, self.cloud, self.broker, self._in_namespace
         )
+        if needs_promotion(self.region, stack.settings.dr):
+            get_claims().create_last(lambda: self._create_promotion(stack.settings))
+
+    def _create_promotion(self, settings: Settings) -> None:
+        applied = self.services.topology.job
+        # As a Job's child it is not among the cluster's resources that `depends_on` waits for. A vhost may
+        # wait for those, and this waits for the vhosts.
+        opts = self.added_options.merge(pulumi.ResourceOptions(parent=applied))
+        after = [applied, *self.broker.ready, *self.additions.jobs]
+        Promotion(self.context.resource_name(self.region), self.context, settings, after, opts)
 
     @property
     def endpoint(self) -> Endpoint[pulumi.Input[str]]:
@@ -223,8 +236,7 @@ class RegionComponent(pulumi.ComponentResource):
     @property
     def added_options(self) -> pulumi.ResourceOptions:
         """The options that another component's objects need in this region."""
-        is_lost = self.region in self.context.lost
-        return postpone_new_objects(self.cloud.provider) if is_lost else pulumi.ResourceOptions()
+        return build_object_options()
 
     def address(self, naming: NamingBase) -> RegionAddress:
         """Returns the region's address, for the DNS zone."""

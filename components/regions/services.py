@@ -44,6 +44,7 @@ from warren.components.topology import (
     TopologyArgs,
     build_definitions,
 )
+from warren.components.topology.owner_revision import must_await_owners
 from warren.components.topology.revision import add_serial
 
 _Value = TypeVar("_Value")
@@ -137,6 +138,7 @@ def _render_definitions(
     deployed = read_deployed_revisions(
         {context.cluster_name(one) for one in stack.settings.regions}
     )
+    awaits_owners = must_await_owners(name, context, stack.settings.dr)
 
     def render(values: list[Any]) -> str:
         addresses, passwords, hashes, external = values
@@ -153,7 +155,7 @@ def _render_definitions(
             _select_users(stack.users.roles, name, stack),
             passwords,
             add_external_definitions(links, name, settings, external),
-            build_declared_fence(name, settings),
+            build_declared_fence(name, settings, awaits_owners=awaits_owners),
             hashes,
         )
         if stack.has_topology and (

@@ -18,12 +18,14 @@ class Additions:
         vhosts: by their names in RabbitMQ.
         users: the names of the vhosts' users.
         links: the links that begin or end in the cluster.
+        jobs: those that apply the vhosts here, and the links at both their ends.
         monitoring: the name of its `Monitoring`, once it has one.
     """
 
     vhosts: dict[str, Vhost] = field(default_factory=dict[str, Vhost])
     users: set[str] = field(default_factory=set[str])
     links: list[WatchedLink] = field(default_factory=list[WatchedLink])
+    jobs: list[pulumi.Resource] = field(default_factory=list[pulumi.Resource])
     monitoring: str | None = None
 
     def warn_if_unwatched(self, component: pulumi.Resource) -> None:

@@ -13,6 +13,7 @@ import pulumi
 
 from warren.components.settings import SettingsError
 from warren.components.shared import sdk_internals
+from warren.components.state.resources import ResourceKey
 
 if TYPE_CHECKING:
     from warren.components.state.identity import Identity
@@ -45,6 +46,8 @@ class Claims:
         protects_brokers: whether a cluster or an estate has a protected safeguard.
         namespaces: the cluster or estate that has a namespace, by Kubernetes cluster and name.
         authorities: the cluster that has a CA as its child, by the CA's name.
+        objects: the keys of the Kubernetes objects that the program has registered.
+        adopters: the providers that adopt objects, by name.
     """
 
     identities: dict[tuple[str, str], Identity] = field(default_factory=dict)
@@ -58,9 +61,12 @@ class Claims:
     protects_brokers: bool = False
     namespaces: dict[tuple[Hashable, str], str] = field(default_factory=dict)
     authorities: dict[str, str] = field(default_factory=dict[str, str])
+    objects: set[ResourceKey] = field(default_factory=set[ResourceKey])
+    adopters: dict[str, pulumi.ProviderResource] = field(default_factory=dict)
     _is_watching: bool = False
     _check: Callable[[], None] | None = None
     _endings: list[Callable[[], None]] = field(default_factory=list[Callable[[], None]])
+    _creations: list[Callable[[], object]] = field(default_factory=list[Callable[[], object]])
 
     @property
     def is_holding(self) -> bool:
@@ -93,6 +99,16 @@ class Claims:
             in an `apply` that runs after the end.
         """
         self._endings.append(ending)
+        return self._has_end()
+
+    def create_last(self, create: Callable[[], object]) -> None:
+        """Creates resources once the program has ended and passed its checks; at once without such an end."""
+        if self._has_end():
+            self._creations.append(create)
+        else:
+            create()
+
+    def _has_end(self) -> bool:
         self._watch_end()
         return self._is_watching and not sdk_internals.has_program_ended()
 
@@ -111,6 +127,8 @@ class Claims:
             ending()
         if sys.exception() is None and self.refusal is None:
             self._run_check()
+            for create in self._creations:
+                create()
         elif sys.exception() is None and self.refusal is not refused_before:
             raise cast("Exception", self.refusal)
 

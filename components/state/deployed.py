@@ -10,7 +10,7 @@ import base64
 import functools
 import json
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 import pulumi
@@ -33,12 +33,14 @@ from warren.components.state.resources import (
     Urn,
     read_property,
 )
+from warren.components.state.unfinished import Unfinished, guess_unfinished, parse_unfinished
 
 _DEFINITIONS = "definitions.json"
 _PROVIDERS = "pulumi:providers:"
 _CLOUDS = {f"warren:clouds:{name}Cloud" for name in ("Aws", "Azure", "Gcp")}
 """The components that had providers of their own in releases up to 0.5.0, if not below an estate."""
 _EXPORT_SECONDS = 300
+_UNFINISHED_SECONDS = 60
 _REASONS_TO_EXPORT = (
     # The function is built into the engine, but no part of its documented interface.
     "unrecognized function name",
@@ -59,11 +61,18 @@ class DeployedState:
         outputs: the outputs of each resource, by its URN.
         skips_lost: whether the engine leaves lost regions alone by itself, as the embedded one does.
         unchanged: the URNs of the resources that this update is known not to change.
+        unfinished: what earlier updates have left undone.
     """
 
     outputs: Mapping[str, Mapping[str, Any]]
     skips_lost: bool = False
     unchanged: Collection[str] = ()
+    unfinished: Unfinished = field(default_factory=Unfinished)
+
+    @functools.cached_property
+    def objects(self) -> Mapping[ResourceKey, str]:
+        """The URN of each resource, by its short key."""
+        return {Urn.parse(urn).short_key: urn for urn in self.outputs}
 
     @functools.cached_property
     def owners(self) -> Sequence[tuple[str, Mapping[str, Any]]]:
@@ -132,7 +141,17 @@ def read_state() -> DeployedState | None:
     if not sdk_internals.has_engine():
         return None
     stack = f"{pulumi.get_organization()}/{pulumi.get_project()}/{pulumi.get_stack()}"
-    return _ask_engine(stack)
+    if not sdk_internals.is_run_by_pulumi():
+        return _ask_engine(stack)
+    try:
+        # First, since the engine saves the state, and drops pending operations, once the SDK's loop runs.
+        deployment, failure = export_deployment(stack, _UNFINISHED_SECONDS, with_secrets=False), ""
+    except ExportError as error:
+        deployment, failure = {}, str(error) or "it gave no reason"
+    state = _ask_engine(stack) or export_state(stack)
+    if failure:
+        return replace(state, unfinished=guess_unfinished(state.outputs, failure))
+    return replace(state, unfinished=parse_unfinished(deployment, state.outputs))
 
 
 def _ask_engine(stack: str) -> DeployedState | None:
@@ -143,11 +162,11 @@ def _ask_engine(stack: str) -> DeployedState | None:
     except sdk_internals.InvokeError as error:
         if not any(reason in str(error) for reason in _REASONS_TO_EXPORT):
             raise
-        return export_state(stack)
+        return None
     if DOCUMENTS in answer:
         sdk_internals.get_run_values()[DOCUMENTS] = DeployedState(_decode_own(answer[DOCUMENTS]))
     if "outputs" not in answer:
-        return export_state(stack) if sdk_internals.is_run_by_pulumi() else None
+        return None
     outputs = _decode_own(answer["outputs"])
     unchanged = sdk_internals.decode_value(answer[UNCHANGED]) if UNCHANGED in answer else ()
     return DeployedState(outputs, SKIPS_LOST in answer, tuple(outputs.keys() & {*unchanged}))
@@ -206,13 +225,22 @@ def _decode_document(secret: Mapping[str, Any]) -> Mapping[str, Any]:
     return json.loads(unpacked(text)) if text else {}
 
 
-def read_deployed_revisions(instances: Collection[str]) -> list[Mapping[str, Any]]:
-    """Returns the key `revision` of the documents that these regions were given last."""
+def get_known_state() -> DeployedState:
+    """Returns the state if it has been read, or the part of it that a plan without guards is told."""
     values = sdk_internals.get_run_values()
-    state: DeployedState | None = values.get("state") or values.get(DOCUMENTS)
+    return values.get("state") or values.get(DOCUMENTS) or DeployedState({})
+
+
+def read_region_documents(instances: Collection[str]) -> list[Mapping[str, Any]]:
+    """Returns the documents that regions were given last, by the values of their instance labels."""
     own = {
         key: outputs
-        for key, outputs in (state.select_below({REGION}) if state else {}).items()
+        for key, outputs in get_known_state().select_below({REGION, CLUSTER}).items()
         if read_property(outputs, "metadata", "labels", INSTANCE) in instances
     }
-    return [one["revision"] for one in read_deployed_definitions(own) if "revision" in one]
+    return list(read_deployed_definitions(own))
+
+
+def read_deployed_revisions(instances: Collection[str]) -> list[Mapping[str, Any]]:
+    """Returns the key `revision` of those documents."""
+    return [one["revision"] for one in read_region_documents(instances) if "revision" in one]

@@ -90,11 +90,14 @@ def _read_labels(urn: Urn, outputs: Mapping[str, Any]) -> Iterator[tuple[str, Or
 
 
 def _read_tags(outputs: Mapping[str, Any]) -> Iterator[tuple[str, Origin]]:
-    """A caller's transformation may overwrite tags, so they count only where a name agrees with them."""
+    """A caller's transformation may overwrite tags, so they count only where a name agrees with them.
+
+    A zone is named after its domain, and has the region `global`.
+    """
     for tags in (read_fields(outputs.get(key)) for key in _TAGS):
         if tags.keys() >= {"project", "stack", "region"}:
             start = f"{tags['project']}-{tags['stack']}-"[:_UNSHORTENED]
-            if any(
+            if tags["region"] == "global" or any(
                 isinstance(value, str) and value.startswith(start) for value in outputs.values()
             ):
                 yield tags["region"], Origin(tags["project"], tags["stack"])

@@ -9,6 +9,7 @@ from typing import Any, NamedTuple, cast
 
 import pulumi
 
+from warren.components.shared.kubernetes.workload import INSTANCE
 from warren.components.shared.names.cluster import REGION_MARKER
 
 NAMESPACE = "kubernetes:core/v1:Namespace"
@@ -44,6 +45,11 @@ class Urn(NamedTuple):
     def parse(cls, text: str) -> Urn:
         stack, project, types, name = text.split("::", 3)
         return cls(f"{stack}::{project}", tuple(types.split("$")), name)
+
+    @property
+    def short_key(self) -> ResourceKey:
+        """The name with the own type and the parent's, which stay when a component gets another parent."""
+        return ResourceKey(self.types[-2:], self.name)
 
     def __str__(self) -> str:
         return f"{self.head}::{'$'.join(self.types)}::{self.name}"
@@ -93,6 +99,12 @@ def is_region_marker(type_: str, properties: object) -> bool:
 def is_namespace_or_marker(type_: str, properties: object) -> bool:
     """Returns whether a resource is the first of a region in its cluster, which is named like the region."""
     return type_ == NAMESPACE or is_region_marker(type_, properties)
+
+
+def read_instance(properties: object) -> str | None:
+    """Returns the `cluster_name` of the region that a Kubernetes object or an owner's Helm release is in."""
+    labeled = read_property(properties, "values", "spec", "template") or properties
+    return read_property(labeled, "metadata", "labels", INSTANCE)
 
 
 def read_property(value: object, *path: str | int) -> Any:

@@ -76,6 +76,7 @@ class DeclaredFence:
         taken: with active-active: the regions whose traffic was taken over, and by which region; None with
             active-passive.
         lost: the regions in `dr.lost`. A new primary does not wait for their messages.
+        awaits_owners: whether this new primary stays closed until the update has applied vhosts and links.
     """
 
     primary: str
@@ -83,6 +84,7 @@ class DeclaredFence:
     users: Mapping[str, User]
     taken: Mapping[str, str] | None = None
     lost: Sequence[str] = ()
+    awaits_owners: bool = False
 
 
 def build_definitions(
@@ -205,9 +207,10 @@ def _define_fence_parameter(
     limits |= {user["name"]: user["limits"] for user in links.fenced_users}
     role = {"primary": fence.primary} if fence.taken is None else {"taken": dict(fence.taken)}
     lost = {"lost": sorted(fence.lost)} if fence.lost else {}
+    held = {"awaits_owners": True} if fence.awaits_owners else {}
     return {
         "name": FENCE_PARAMETER,
-        "value": {**role, **lost, "epoch": fence.epoch, "users": limits},
+        "value": {**role, **lost, **held, "epoch": fence.epoch, "users": limits},
     }
 
 

@@ -34,6 +34,15 @@ def mount_document(secret: str) -> core.v1.VolumeArgs:
     return _mount_secret("document", secret, DOCUMENT_FILE)
 
 
+def mount_annotation(key: str) -> core.v1.VolumeArgs:
+    """Returns the volume of a document that is an annotation of the pod, and so needs no other object."""
+    field = core.v1.ObjectFieldSelectorArgs(field_path=f"metadata.annotations['{key}']")
+    file = core.v1.DownwardAPIVolumeFileArgs(path=DOCUMENT_FILE, field_ref=field)
+    return core.v1.VolumeArgs(
+        name="document", downward_api=core.v1.DownwardAPIVolumeSourceArgs(items=[file])
+    )
+
+
 def build_job_spec(
     settings: Broker,
     names: BrokerNames,
@@ -80,7 +89,7 @@ def _build_container(settings: Broker, names: BrokerNames) -> core.v1.ContainerA
             "/warren/tls/ca.crt",
             ADMIN,
         ],
-        env=JOB_ENV,
+        env={**JOB_ENV, "WARDEN_FAILURE_FILE": "/dev/termination-log"},
         mounts=[
             *(
                 core.v1.VolumeMountArgs(name=volume, mount_path=path, read_only=True)

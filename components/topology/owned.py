@@ -19,18 +19,28 @@ from typing import Any
 import pulumi
 from pulumi_kubernetes import batch, core, helm, meta
 
+from warren.components.rabbitmq.broker.job_pod import RETRIED
 from warren.components.rabbitmq.broker.names import BrokerNames
 from warren.components.rabbitmq.cluster_reference import ClusterFacts, ClusterReference
 from warren.components.shared.context import shorten_name
 from warren.components.shared.document_compression import pack_document
-from warren.components.state.deployed import read_state_once
+from warren.components.shared.inputs import drop_dependencies
+from warren.components.state.deployed import get_known_state
 from warren.components.state.origin import get_running_origin
-from warren.components.state.resources import OWNED_DEFINITIONS
-from warren.components.topology.job import DOCUMENT_FILE, JOB, build_job_spec, mount_document
+from warren.components.state.resources import JOB as JOB_TYPE
+from warren.components.state.resources import OWNED_DEFINITIONS, ResourceKey, read_property
+from warren.components.topology.job import (
+    DOCUMENT_FILE,
+    JOB,
+    build_job_spec,
+    mount_annotation,
+    mount_document,
+)
 
 _CHART = Path(__file__).parent / "removal_chart"
 _DIGEST = "warren.dev/digest"
 _REMOVAL = "warren.dev/removal"
+_DELETED_FIRST = "warren.dev/deleted-first"
 _LOG_SECONDS = 24 * 60 * 60
 """How long the Job that has removed an owner stays, for its log."""
 
@@ -40,7 +50,7 @@ class OwnerName:
     """Identifies an owner by what it is in RabbitMQ, so that a renamed component keeps its objects.
 
     Attributes:
-        kind: vhost, federation or shovel.
+        kind: vhost, federation or shovel; notice for an owner that has only a revision.
         parts: what tells it from others of its kind in the stack; the last one is the most readable.
     """
 
@@ -50,8 +60,7 @@ class OwnerName:
     @functools.cached_property
     def id(self) -> str:
         """The name in the broker's record, and in refusals. It outlasts a rename of the stack."""
-        state = read_state_once()
-        for _, owner in state.owners if state else ():
+        for _, owner in get_known_state().owners:
             if owner["id"] == self._format_id(owner["id"].split("/")[:2]):
                 return owner["id"]
         return self._format_id(get_running_origin())
@@ -84,6 +93,7 @@ class OwnedDefinitionsArgs:
     - `fetched`: `vhost` and `pattern` of the federation queues that go when no policy of the document
       matches them.
     - `regional`: whether other regions' stacks declare the same vhost, each with a record of its own.
+    - `revision`: in a region that can become primary, the result of `owner_revision.py`.
     - `force_destroy`: the vhosts to delete with all their messages.
 
     Attributes:
@@ -106,9 +116,12 @@ class OwnedDefinitions(pulumi.ComponentResource):
 
     Attributes:
         job: ends when the brokers have the definitions.
+        applied: resolves after the Job, also in a preview. A resource that uses it is deleted before the
+            definitions are removed, and is not replaced together with the Job.
     """
 
     job: batch.v1.Job
+    applied: pulumi.Output[object]
 
     def __init__(
         self, name: str, args: OwnedDefinitionsArgs, opts: pulumi.ResourceOptions | None = None
@@ -136,13 +149,15 @@ class OwnedDefinitions(pulumi.ComponentResource):
         )
         self.job = batch.v1.Job(
             _name_job(name, args.owner),
-            metadata=self._build_metadata(
-                # A Job that has failed runs again in the next update.
-                annotations={"pulumi.com/replaceUnready": "true"},
-            ),
+            metadata=self._build_metadata(annotations={**RETRIED, _DELETED_FIRST: "true"}),
             spec=pulumi.Output.all(facts, digest).apply(lambda known: self._build_spec(*known)),
-            opts=pulumi.ResourceOptions(parent=self, depends_on=[secret, removal]),
+            opts=pulumi.ResourceOptions(
+                parent=self,
+                depends_on=[secret, removal],
+                delete_before_replace=_can_delete_first(_name_job(name, args.owner)),
+            ),
         )
+        self.applied = pulumi.Output.all(removal.urn, drop_dependencies(self.job.urn))
         self._add_agent_configuration(name)
         self.register_outputs({})
 
@@ -155,17 +170,10 @@ class OwnedDefinitions(pulumi.ComponentResource):
         return spec
 
     def _create_removal(self, name: str, document: str) -> helm.v3.Release:
-        """Creates the release. Its Job has the document in an annotation, and so needs no other object."""
-        field_path = f"metadata.annotations['{_REMOVAL}']"
-        file = core.v1.DownwardAPIVolumeFileArgs(
-            path=DOCUMENT_FILE, field_ref=core.v1.ObjectFieldSelectorArgs(field_path=field_path)
-        )
-        volume = core.v1.VolumeArgs(
-            name="document", downward_api=core.v1.DownwardAPIVolumeSourceArgs(items=[file])
-        )
+        """Creates the release. Its Job needs no other object."""
 
         def build_values(facts: ClusterFacts) -> dict[str, Any]:
-            spec = _build_spec(facts, volume, {_REMOVAL: document})
+            spec = _build_spec(facts, mount_annotation(_REMOVAL), {_REMOVAL: document})
             spec.ttl_seconds_after_finished = _LOG_SECONDS
             return {"spec": spec}
 
@@ -210,12 +218,30 @@ def build_patch_metadata(
     owner: OwnerName, name: str, namespace: pulumi.Input[str], uid: pulumi.Output[str | None]
 ) -> meta.v1.ObjectMetaPatchArgs:
     """Returns the metadata of an owner's patch. With the object's UID, a replaced object is patched anew."""
-    annotations = {f"warren.dev/patch-{owner.digest}": uid.apply(lambda known: known or "")}
+    annotations = {
+        f"warren.dev/patch-{owner.digest}": uid.apply(lambda known: known or ""),
+        # Its keys are this owner's alone, but a killed update may have set them under another manager.
+        "pulumi.com/patchForce": "true",
+    }
     return meta.v1.ObjectMetaPatchArgs(name=name, namespace=namespace, annotations=annotations)
 
 
+def _can_delete_first(job: str) -> bool:
+    """Returns whether Pulumi may delete a Job before it creates the next.
+
+    Otherwise an update that fails leaves the old Job to be deleted by the caller's provider, which can't do
+    that once the region is lost. But up to 0.7.0 applications' Secrets depended on the Job, and Pulumi would
+    delete those with it.
+    """
+    state = get_known_state()
+    urn = state.objects.get(ResourceKey((OWNED_DEFINITIONS, JOB_TYPE), job))
+    return urn is None or bool(
+        read_property(state.outputs[urn], "metadata", "annotations", _DELETED_FIRST)
+    )
+
+
 def _name_job(name: str, owner: OwnerName) -> str:
-    """Returns a name from which Pulumi can make the Job's, so that a new Job can start beside the old one."""
+    """Returns a name from which Pulumi can make the Job's."""
     valid = re.sub("[^a-z0-9]+", "-", name.lower()).strip("-")
     return shorten_name(name if valid == name else f"{valid}-{owner.digest}".lstrip("-"), 54)
 

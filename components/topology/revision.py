@@ -50,7 +50,7 @@ def build_revision(
     shared = copyable[region].intersection(*copyable.values())
     shared -= _index_objects(_select_transient(documents[region]))
     regions = {
-        name: _compute_digest([sorted(own - shared), local_settings])
+        name: compute_json_digest([sorted(own - shared), local_settings])
         for name, own in objects.items()
     }
     local: dict[str, list[Definition]] = {}
@@ -58,8 +58,13 @@ def build_revision(
         item = json.loads(text)
         identity = {key: item[key] for key in _IDENTITY if key in item}
         local.setdefault(section, []).append(item if section == "bindings" else identity)
-    digest = _compute_digest([sorted(shared), regions])
+    digest = compute_json_digest([sorted(shared), regions])
     return {"digest": digest, "regions": regions, "region": region, "local": local}
+
+
+def has_local_objects(digest: str) -> bool:
+    """Returns whether an entry of a revision's `regions` stands for any object or setting."""
+    return digest != compute_json_digest([[], None])
 
 
 def add_serial(revision: dict[str, Any], deployed: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
@@ -82,7 +87,7 @@ def _index_objects(document: Document) -> _Objects:
     }
 
 
-def _compute_digest(value: object) -> str:
+def compute_json_digest(value: object) -> str:
     return hashlib.sha256(json.dumps(value, sort_keys=True).encode()).hexdigest()[:16]
 
 

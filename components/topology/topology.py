@@ -16,6 +16,7 @@ import pulumi
 from pulumi_kubernetes import batch, core, meta
 
 from warren.components.rabbitmq.broker.broker import Broker
+from warren.components.rabbitmq.broker.job_pod import RETRIED
 from warren.components.settings.models.broker.broker import Broker as BrokerSettings
 from warren.components.shared.client_settings import ClientOutputs
 from warren.components.shared.context import Context
@@ -74,11 +75,13 @@ class Topology(pulumi.ComponentResource):
     """The applied definitions.
 
     Attributes:
+        job: ends when the brokers have the definitions.
         digest: first half of the document's SHA-256; not secret.
         credentials: the content of each user's Secret, by user. Pods can only mount Secrets of their own
             namespace, so copy it to a Secret of type `CREDENTIALS` for an application in another one.
     """
 
+    job: batch.v1.Job
     digest: pulumi.Output[str]
     credentials: Mapping[str, Mapping[str, pulumi.Input[str]]]
 
@@ -113,7 +116,7 @@ class Topology(pulumi.ComponentResource):
             data=sources,
             opts=child,
         )
-        self._create_job(
+        self.job = self._create_job(
             name,
             pulumi.ResourceOptions(
                 parent=self,
@@ -156,8 +159,7 @@ class Topology(pulumi.ComponentResource):
             f"{name}-topology",
             metadata=self._build_metadata(
                 self.digest.apply(lambda digest: f"rabbitmq-topology-{digest}"),
-                # A Job that has failed runs again in the next update.
-                {"pulumi.com/replaceUnready": "true"},
+                RETRIED,
             ),
             spec=build_job_spec(
                 args.settings,

@@ -244,13 +244,19 @@ def test_a_dropped_stream_with_messages_is_not_deleted_in_the_standby(regions):
     wait_until_alike(regions)
 
 
-def apply_team(region: Region, **queue: Any) -> None:
-    settings = parse_stack({"team": {"queues": {"jobs": {"type": "quorum", **queue}}}}, {})
+def apply_team(region: Region, name="team", owner=(), **queue: Any) -> None:
+    settings = parse_stack({name: {"queues": {"jobs": {"type": "quorum", **queue}}}}, {})
     document = build_definitions(settings.topology, {}, {}, LinkDefinitions())
     document["permissions"] = [
-        {"user": "guest", "vhost": "team", "configure": ".*", "write": ".*", "read": ".*"}
+        {"user": "guest", "vhost": name, "configure": ".*", "write": ".*", "read": ".*"}
     ]
-    run_job(region, {**document, "owner": {"id": "shop/prod/vhost/team", "operators": ["guest"]}})
+    run_job(
+        region,
+        {
+            **document,
+            "owner": {"id": f"shop/prod/vhost/{name}", "operators": ["guest"], **dict(owner)},
+        },
+    )
 
 
 def read_team_record(region: Region) -> dict[str, Any] | None:
@@ -272,3 +278,36 @@ def test_a_teams_queue_policy_and_record_reach_a_standby_that_its_job_never_saw(
     regions.tell_role(standby)
     wait_until_followed(regions)
     assert read_team_record(standby) == written != read_team_record(primary)
+
+
+def describe_owner(group: str, serial: int, local: str = "") -> dict[str, Any]:
+    regions = dict.fromkeys(("east", "west"), local)
+    return {
+        "revision": {"group": group, "serial": serial, "digest": str(serial), "regions": regions}
+    }
+
+
+@pytest.mark.parametrize(
+    ("name", "old", "new"),
+    [
+        ("regional", {"regional": True}, {"regional": True}),
+        ("later", describe_owner("later", 0), describe_owner("later", 1)),
+    ],
+)
+def test_the_primary_does_not_undo_an_owners_update_of_the_standby(regions, name, old, new):
+    for region in regions.all:
+        apply_team(region, name, old, message_ttl="1h")
+    wait_until_followed(regions)
+    apply_team(regions.standby, name, new, message_ttl="2h")
+    for _ in range(2):  # the second comparison begins after the Job
+        wait_until_followed(regions)
+    policy = regions.standby.get("policies", name, "warren.queue.jobs")
+    assert policy["definition"] == {"message-ttl": 7_200_000}
+
+
+def test_a_standby_without_an_owners_link_is_outdated_until_that_owners_job_has_run(regions):
+    link = {"owner": {"id": "shop/prod/federation/orders", **describe_owner("orders", 0, "a link")}}
+    run_job(regions.primary, link)
+    regions.standby.wait_for_replica(regions.primary, lambda replica: replica["outdated"])
+    run_job(regions.standby, link)
+    assert regions.standby.replica(regions.primary)["outdated"] is False

@@ -13,7 +13,12 @@ from collections.abc import Sequence
 import pulumi
 from pulumi_kubernetes import batch, core, meta
 
-from warren.components.rabbitmq.broker.job_pod import JOB_ENV, build_job_container, build_job_pod
+from warren.components.rabbitmq.broker.job_pod import (
+    JOB_ENV,
+    RETRIED,
+    build_job_container,
+    build_job_pod,
+)
 from warren.components.rabbitmq.broker.names import DATA_DIRECTORY, BrokerNames
 from warren.components.rabbitmq.broker.pod_settings import apply_pod_settings
 from warren.components.rabbitmq.broker.source_plugin import config_map_name
@@ -118,6 +123,7 @@ def create_image_check_job(
             name=format_input("{}-{}", object_name, digest),
             namespace=names.namespace,
             labels=labels,
+            annotations=RETRIED,
         ),
         spec=batch.v1.JobSpecArgs(
             backoff_limit=1,

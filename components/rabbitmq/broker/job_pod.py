@@ -13,6 +13,9 @@ from warren.components.shared.kubernetes import container_security, pod_security
 
 JOB_ENV = {"HOME": "/tmp", "LANG": "C.UTF-8"}  # noqa: S108
 
+RETRIED = {"pulumi.com/replaceUnready": "true"}
+"""The annotation by which a Job that has failed runs again in the next update."""
+
 
 def build_job_pod(
     settings: Broker,

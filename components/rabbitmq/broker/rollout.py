@@ -15,7 +15,12 @@ from typing import Any, cast
 import pulumi
 from pulumi_kubernetes import apps, batch, core, meta, rbac
 
-from warren.components.rabbitmq.broker.job_pod import JOB_ENV, build_job_container, build_job_pod
+from warren.components.rabbitmq.broker.job_pod import (
+    JOB_ENV,
+    RETRIED,
+    build_job_container,
+    build_job_pod,
+)
 from warren.components.rabbitmq.broker.names import MAX_NODES, METRICS_PORT, BrokerNames
 from warren.components.rabbitmq.broker.pod_settings import apply_pod_settings
 from warren.components.rabbitmq.broker.stopping import compute_deregistration_seconds
@@ -79,8 +84,7 @@ def create_rollout_job(
             name=object_name,
             namespace=names.namespace,
             labels=labels,
-            # A Job that has failed runs again in the next update.
-            annotations={"pulumi.com/replaceUnready": "true"},
+            annotations=RETRIED,
         ),
         spec=batch.v1.JobSpecArgs(
             # A refusal is final, and an eviction of the Job's own pod is none.

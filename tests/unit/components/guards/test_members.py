@@ -52,14 +52,14 @@ def test_a_lost_members_objects_leave_the_callers_provider_and_new_ones_wait():
     assert set(update.read) == {"new-east"}
 
 
-def test_the_stand_in_can_delete_in_the_update_that_brings_its_region_back_and_then_goes():
+def test_the_stand_in_can_delete_in_the_update_that_brings_its_region_back_and_then_stays():
     programs = [write_members(roles) for roles in (ROLES, LOST, LOST.partition(", lost")[0])]
     back = deploy(*programs)
     (stand_in,) = [one for one in back.registered.values() if one.name == "east-while-lost"]
     assert "context" not in stand_in.inputs  # as the test's own provider
     assert "skipUpdateUnreachable" not in stand_in.inputs
     later = deploy(*programs, programs[-1])
-    assert select_custom(later).keys() == select_custom(deploy(programs[0])).keys()
+    assert select_custom(later).keys() == select_custom(back).keys()
 
 
 @pytest.mark.parametrize(

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from unittest import mock
 
-from pulumi.runtime import MockCallArgs
+from pulumi.runtime import MockCallArgs, MockResourceArgs
 from pulumi.runtime.proto import resource_pb2
 
 from tests.support.refactorings import PRELUDE
@@ -38,8 +38,12 @@ class Update:
     warnings: list[str] = field(default_factory=list)
 
     def register(self, registration):
-        computed = Mocks().compute_outputs(registration.type, registration.name)
-        outputs = {**computed, **registration.inputs} if registration.custom else {}
+        given = MockResourceArgs(
+            registration.type, registration.name, registration.inputs, custom=True
+        )
+        outputs = Mocks().new_resource(given)[1] if registration.custom else {}
+        if "name" in registration.inputs and registration.custom:
+            outputs["name"] = registration.inputs["name"]  # the mocks invent one
         self.registered[registration.urn], self.outputs[registration.urn] = registration, outputs
         return RegistrationResult(registration.name, outputs)
 
@@ -68,9 +72,9 @@ class Update:
 
             def ReadResource(self, request):  # noqa: N802
                 update.read.append(request.name)
-                return resource_pb2.ReadResourceResponse(
-                    urn=request.parent, properties=request.properties
-                )
+                urn = f"{request.parent.rpartition('::')[0]}${request.type}::{request.name}"
+                update.outputs[urn] = from_struct(request.properties)
+                return resource_pb2.ReadResourceResponse(urn=urn, properties=request.properties)
 
             def RegisterResourceOutputs(self, request):  # noqa: N802
                 update.outputs[request.urn] = from_struct(request.outputs)

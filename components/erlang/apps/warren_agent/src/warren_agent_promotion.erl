@@ -19,6 +19,7 @@
 %% Global parameters.
 -define(JOURNAL, warren_promotions).
 -define(REQUEST, warren_promotion_request).
+-define(UPDATE, warren_update).
 
 -spec start(warren_agent_worker:context()) -> state().
 start(_) -> #{}.
@@ -77,15 +78,25 @@ hold_for_restore(_, Verdict, _) -> {ok, Verdict}.
 -spec awaits_topology_job(broker(), warren_agent_role:role()) -> warren_agent_broker:answer(boolean()).
 awaits_topology_job(Broker, {Epoch, Primary}) ->
     maybe
-        true ?= is_binary(Primary) andalso warren_agent_replication:is_outdated() orelse {ok, false},
+        true ?= is_binary(Primary) orelse {ok, false},
+        {ok, Update} ?= warren_agent_parameter:read(Broker, ?UPDATE),
+        AwaitsOwners = awaits_owners(warren_agent_parameter:decode_json(Update), Epoch),
+        true ?= AwaitsOwners orelse warren_agent_replication:is_outdated() orelse {ok, false},
         {ok, #{declared := Declared}} ?= warren_agent_broker_store:read_declared(Broker),
         {ok, Text} ?= warren_agent_parameter:read(Broker, ?REQUEST),
         case {Declared, warren_agent_journal:decode_request(Text)} of
-            {{Applied, _}, _} when Applied >= Epoch -> {ok, false};
             {_, #{epoch := Epoch}} -> {ok, false};
+            {{Applied, _}, _} when Applied >= Epoch -> {ok, AwaitsOwners};
             _ -> {ok, true}
         end
     end.
+
+%% The jobs of vhosts and links come after the one that brings the roles (warren_topology_promotion).
+-spec awaits_owners(Update :: term(), non_neg_integer()) -> boolean().
+awaits_owners(#{<<"applied">> := Epoch}, Epoch) -> false;
+awaits_owners(#{<<"pending">> := Epoch, <<"held">> := IsHeld}, Epoch) ->
+    IsHeld =:= true orelse warren_agent_replication:lacks_owners();
+awaits_owners(_, _) -> false.
 
 -spec is_held_for_restore(broker(), non_neg_integer()) -> warren_agent_broker:answer(boolean()).
 is_held_for_restore(Broker, Epoch) ->

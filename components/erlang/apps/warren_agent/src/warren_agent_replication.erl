@@ -3,7 +3,7 @@
 
 -behaviour(warren_agent_worker).
 
--export([start/1, tick/2, last_report/0, awaits_definitions/2, is_outdated/0, fence_users/2]).
+-export([start/1, tick/2, last_report/0, awaits_definitions/2, is_outdated/0, lacks_owners/0, fence_users/2]).
 
 -export_type([report/0]).
 
@@ -40,6 +40,10 @@ awaits_definitions(Epoch, Now) ->
 %% Says whether another region has told of changes of the stack that this one lacks.
 -spec is_outdated() -> boolean().
 is_outdated() -> [Source || Source := #{outdated := true} <- maps:get(replicas, last_report())] =/= [].
+
+%% Says whether those changes are of a vhost or a link that has a job of its own.
+-spec lacks_owners() -> boolean().
+lacks_owners() -> [Source || Source := #{lacks_owners := true} <- maps:get(replicas, last_report())] =/= [].
 
 -spec tick(integer(), warren_agent_worker:context()) -> integer().
 tick(Last, #{broker := Broker, clock := Clock}) ->

@@ -15,6 +15,7 @@ broker(Table) ->
     warren_agent_fake:broker(
       #{{rabbit_db_rtparams, khepri_global_rp_path} => fun([Name]) -> Name end,
         {rabbit_khepri, get_store_id} => store,
+        {rabbit_runtime_parameters, value_global} => not_found,
         {rabbit_khepri, get} => fun([Name, _]) ->
                                         case held(Table, Name) of
                                             none -> {error, {khepri, node_not_found, #{}}};

@@ -161,6 +161,17 @@ an_outdated_region_that_the_stack_file_promotes_waits_for_its_topology_job_test(
     put({parameter, warren_promotion_request}, warren_agent_fake:document("promotion-request")),
     ?assert(opens(true, 1)).
 
+a_region_that_lacks_a_link_opens_only_when_the_update_has_applied_all_owners_test() ->
+    _ = begin_west(),
+    Opens = fun(Update) ->
+                    put({parameter, warren_update}, iolist_to_binary(json:encode(Update))),
+                    opens(false, 2)
+            end,
+    Held = #{pending => 2, held => true},
+    ?assertEqual([true, true, false], [Opens(Held#{held := false}), Opens(Held#{applied => 2}), Opens(Held)]),
+    put({parameter, warren_promotion_request}, warren_agent_fake:document("promotion-request")),
+    ?assert(Opens(Held)).
+
 only_the_active_agent_acts_test() ->
     State = begin_west(),
     warren_agent_fake:active(false),

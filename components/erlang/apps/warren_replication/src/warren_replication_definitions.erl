@@ -25,12 +25,13 @@
 -spec export(config()) -> none | export().
 export(#{region := Region} = Config) ->
     Revision = warren_replication_revision:read(),
+    Owners = warren_replication_owner_revisions:export(warren_replication_owner_revisions:read()),
     case read_declared(?KINDS) of
         none -> none;
         Declared ->
             Items = read_items(),
             Present = list_present(),
-            Records = maps:merge(warren_replication_owners:list(all, Config),
+            Records = maps:merge(maps:merge(Owners, warren_replication_owners:list(all, Config)),
                                  warren_replication_declared:export(Revision, Items, Present, Config)),
             #{serving => find_serving_epoch(Region),
               objects => maps:merge(select_followed(Present, Declared, Config), Records)}

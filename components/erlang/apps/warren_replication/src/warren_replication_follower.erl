@@ -91,7 +91,7 @@ find_followed(_, _) -> #{}.
 -spec find_task(binary(), warren_replication_status:directive()) -> task().
 find_task(Source, #{follow := Source, epoch := Epoch}) ->
     case warren_replication_store:query(get_definitions, [Source]) of
-        {#{serving := Epoch, objects := Objects}, Deleted} -> {follow, Objects, Deleted};
+        {#{serving := Epoch, objects := Objects}, Deleted} -> build_following(Objects, Deleted);
         _ -> none
     end;
 find_task(Source, #{adopt := Tokens, epoch := Epoch} = Directive) ->
@@ -103,9 +103,14 @@ find_task(Source, #{adopt := Tokens, epoch := Epoch} = Directive) ->
         false -> none;
         {#{served := Served, objects := Objects}, Deleted}
           when Served =:= Epoch - 1, not map_get(open, Directive) ->
-            {follow, Objects, Deleted};
+            build_following(Objects, Deleted);
         {#{objects := Objects}, _} -> {adopt, Objects, []}
     end.
+
+-spec build_following(objects(), Deleted :: [key()]) -> task().
+build_following(Objects, Deleted) ->
+    Kept = warren_replication_owner_revisions:list_kept(warren_replication_owner_revisions:read(), Objects),
+    {follow, maps:merge(Objects, maps:from_keys(Kept, declared)), Deleted -- Kept}.
 
 %% Returns when to try again.
 -spec carry_out(binary(), task(), config()) -> integer() | infinity.

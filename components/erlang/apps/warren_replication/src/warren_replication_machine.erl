@@ -8,7 +8,7 @@
 -export([init/1, apply/3, live_indexes/1, overview/1, version/0, which_module/1]).
 -export([summarize/1, list_queues/2, list_batches/4, get_definitions/2, list_taken/1]).
 -export([is_upgraded/1, get_checkpoint/2, describe_cursors/2, list_detached/2, list_work/3, list_claims/1,
-         list_unskipped/3, count_messages/3, find_definition/3]).
+         list_unskipped/3, count_messages/3, find_definition/3, find_served/2]).
 
 -export_type([state/0, command/0, key/0]).
 
@@ -201,9 +201,14 @@ find_definition(Source, Key, State) ->
 %% Returns a region's definitions with `served`, and the keys of those that it has deleted.
 -spec get_definitions(binary(), state()) -> {map(), [warren_replication_definitions:key()]}.
 get_definitions(Source, State) ->
-    Replica = find_replica(Source, State),
-    #{definitions := #{serving := Epoch} = Export, deleted := Deleted} = Replica,
-    {Export#{served => maps:get(served, Replica, Epoch)}, maps:keys(Deleted)}.
+    #{definitions := Export, deleted := Deleted} = find_replica(Source, State),
+    {Export#{served => find_served(Source, State)}, maps:keys(Deleted)}.
+
+%% Returns the last epoch at which a region was primary.
+-spec find_served(binary(), state()) -> none | integer().
+find_served(Source, State) ->
+    #{definitions := #{serving := Epoch}} = Replica = find_replica(Source, State),
+    maps:get(served, Replica, Epoch).
 
 %% Returns up to which index this region has restored other regions' queues.
 -spec list_taken(state()) -> #{here := last_indexes()}.

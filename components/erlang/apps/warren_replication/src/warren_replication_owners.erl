@@ -5,7 +5,7 @@
 %% what the owner declares in this region alone, so it is never replaced by a copy.
 -module(warren_replication_owners).
 
--export([list/2, put/2, delete/1]).
+-export([list/2, read_records/0, put/2, delete/1]).
 
 -define(PREFIX, "warren_owner.").
 -define(ACTOR, <<"warren">>).

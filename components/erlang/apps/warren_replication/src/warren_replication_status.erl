@@ -45,8 +45,10 @@ direct(Directive) ->
     Reports = #{Peer => (read_fields({replica, Peer}))#{errors => list_errors(Peer)} || Peer := _ <- Peers},
     Unreleased = read_fields(unreleased),
     Stored = warren_replication_store:query(summarize, []),
+    Ahead = warren_replication_owner_revisions:list_ahead(Config),
     #{now => os:system_time(millisecond), unreleased => Unreleased, synchronous => describe_confirms(Config),
-      replicas => #{Peer => describe_replica(Peer, maps:get(Peer, Stored, #{}), Reported)
+      replicas => #{Peer => describe_replica(Peer, maps:get(Peer, Stored, #{}), Reported,
+                                             lists:member(Peer, Ahead))
                     || Peer := Reported <- Reports}}.
 
 %% Without a synchronizer no confirm is released.
@@ -62,15 +64,17 @@ describe_confirms(#{synchronous := #{without_standby := Choice}}) ->
     end.
 
 %% blocked: how many of its messages can't be restored for now. outdated: whether this region lacks something
-%% that the stack has declared, by what it knows of that one.
--spec describe_replica(binary(), map(), map()) -> map().
-describe_replica(Peer, Stored, #{errors := Errors} = Reported) ->
+%% that the stack has declared, by what it knows of that one. lacks_owners: whether that is of a component.
+-spec describe_replica(binary(), map(), map(), boolean()) -> map().
+describe_replica(Peer, Stored, #{errors := Errors} = Reported, LacksOwners) ->
     Since = os:system_time(millisecond) - ?NOTICE_LASTS,
     Undecodable = #{messages => describe_undecodable(Names) || #{undecodable := [_ | _] = Names} <- [Stored]},
     Told = warren_replication_store:inspect(find_definition, [Peer, warren_replication_revision:key()]),
     (maps:merge_with(fun choose_later/3, maps:remove(undecodable, Stored), Reported))
         #{blocked => warren_replication_store:inspect(count_messages, [Peer, list_blocked(Peer)]),
-          outdated => warren_replication_revision:is_outdated(warren_replication_revision:read(), Told),
+          lacks_owners => LacksOwners,
+          outdated => LacksOwners
+              orelse warren_replication_revision:is_outdated(warren_replication_revision:read(), Told),
           errors := maps:merge(Errors, Undecodable),
           notices => [Notice || #{time := Time} = Notice <- maps:get(notices, Stored, []), Time > Since]}.
 

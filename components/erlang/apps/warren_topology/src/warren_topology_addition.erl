@@ -26,21 +26,30 @@ run(Client, #{<<"id">> := Id} = Owner, Own, Pause) ->
     Now = list_items(Own),
     Regional = #{regional => true || #{<<"regional">> := true} <- [Owner]},
     Claim = Regional#{claimed => Now -- list_items(Shared), shared => Shared},
-    Before = claim(Client, Id, Claim, Now),
+    Before = claim(Client, Owner, Claim, Now),
     lists:foreach(fun(Vhost) -> delete_vhost(Client, Vhost, Before) end,
                   maps:get(<<"force_destroy">>, Owner, [])),
     Kept = apply_until_stable(Client, Owner, Own, Before, Pause, ?PASSES),
-    warren_topology_owners:write(Client, Id, Claim#{known => lists:usort(Now ++ Kept)}),
+    Applied = maps:with([<<"serial">>, <<"regions">>], maps:get(<<"revision">>, Owner, #{})),
+    Record = add_revision(Claim#{known => lists:usort(Now ++ Kept)}, Owner, Applied),
+    warren_topology_owners:write(Client, Id, Record),
     warren_topology_link_states:await_running(Client, maps:get(<<"awaited">>, Owner, [])).
+
+%% Applied: the fields of the last revision that a job has finished here.
+-spec add_revision(map(), owner(), Applied :: map()) -> map().
+add_revision(Record, #{<<"revision">> := #{<<"group">> := Group, <<"serial">> := Serial}}, Applied) ->
+    Record#{revision => iolist_to_binary(json:encode(Applied#{<<"group">> => Group, <<"begun">> => Serial}))};
+add_revision(Record, _, _) -> Record.
 
 %% Returns what the owner declared before and nobody has claimed since. The claim is written before the others
 %% are read, so of two jobs that run at once, one sees the other.
--spec claim(client(), binary(), map(), [item()]) -> [item()].
-claim(Client, Id, #{claimed := Claimed, shared := Shared} = Claim, Now) ->
+-spec claim(client(), owner(), map(), [item()]) -> [item()].
+claim(Client, #{<<"id">> := Id} = Owner, #{claimed := Claimed, shared := Shared} = Claim, Now) ->
     #{known := Before} = Record = maps:get(Id, warren_topology_owners:read(Client),
                                            #{claimed => [], known => [], shared => #{}}),
     Known = lists:usort(Before ++ warren_topology_document:drop_shovel_items(Now)),
-    warren_topology_owners:write(Client, Id, Claim#{known => Known}),
+    Applied = json:decode(maps:get(revision, Record, <<"{}">>)),
+    warren_topology_owners:write(Client, Id, add_revision(Claim#{known => Known}, Owner, Applied)),
     Others = (read_others(Client, Id))#{?CLUSTER => read_cluster_record(Client)},
     try warren_topology_owners:refuse_claimed(Claimed ++ list_items(Shared), Others)
     catch

@@ -2,7 +2,7 @@
 -module(warren_topology_http).
 
 -export([connect/4, new_client/3, for_node/2, wait_until_up/1, pause/1]).
--export([get/2, delete/2, put/3, post/3, read/3, write/3, remove/2]).
+-export([get/2, get_page/3, delete/2, put/3, post/3, read/3, write/3, remove/2]).
 
 -export_type([client/0, answer/0, method/0, send/0]).
 
@@ -53,6 +53,13 @@ pause(#client{pause = Pause}) -> timer:sleep(Pause).
 
 -spec get(client(), iodata()) -> answer().
 get(Client, Path) -> request(Client, get, Path, <<>>, ?ATTEMPTS).
+
+%% Asks once for a page that the same service has on another port.
+-spec get_page(client(), inet:port_number(), string()) -> answer().
+get_page(#client{base = Base} = Client, Port, Path) ->
+    #{host := Host} = uri_string:parse(Base),
+    Other = lists:flatten(io_lib:format("https://~ts:~b", [Host, Port])),
+    request_once(Client#client{base = Other}, get, Path, <<>>).
 
 %% The object at a path, or Missing. Any other answer ends the job, here and below.
 -spec read(client(), iodata(), Missing) -> json:decode_value() | Missing.

@@ -17,7 +17,8 @@ await_running(Client, Probes) ->
 
 -spec should_run(warren_topology_http:client(), probe()) -> boolean().
 should_run(Client, #{<<"primary">> := Region}) ->
-    warren_topology_fenced_users:read_primary(Client) =:= Region;
+    warren_topology_fenced_users:read_primary(Client) =:= Region
+        andalso not warren_topology_promotion:is_pending(Client);
 should_run(_, _) -> true.
 
 -spec await_running(warren_topology_http:client(), probe(), pos_integer()) -> ok.

@@ -13,7 +13,10 @@
 -type document() :: warren_topology_document:document().
 %% claimed: what its document declares, without the shared objects. known: what it may have to delete.
 %% regional: other regions have owners of their own for the same objects, and need no copy of this record.
--type owner_record() :: #{claimed := [item()], known := [item()], shared := document(), regional => true}.
+%% revision: a JSON text, by which regions compare what they have of the owner
+%% (warren_replication_owner_revisions).
+-type owner_record() :: #{claimed := [item()], known := [item()], shared := document(), regional => true,
+                          revision => binary()}.
 %% By the owner's id.
 -type records() :: #{binary() => owner_record()}.
 
@@ -28,7 +31,9 @@ read(Client) ->
 -spec decode_record(binary(), json:decode_value()) -> owner_record().
 decode_record(_, #{<<"v">> := 1, <<"claimed">> := Claimed, <<"known">> := Known,
                    <<"shared">> := Shared} = Value) ->
-    (#{regional => true || #{<<"regional">> := true} <- [Value]})
+    Revision = #{revision => Text || #{<<"revision">> := Text} <- [Value],
+                                     not is_map_key(<<"copied">>, Value)},
+    (maps:merge(Revision, #{regional => true || #{<<"regional">> := true} <- [Value]}))
         #{claimed => warren_topology_declared:decode_items(Claimed),
           known => warren_topology_declared:decode_items(Known), shared => json:decode(Shared)};
 decode_record(Id, _) ->
@@ -37,7 +42,7 @@ decode_record(Id, _) ->
 
 %% An owner that has nothing left has no record.
 -spec write(warren_topology_http:client(), binary(), owner_record()) -> ok.
-write(Client, Id, #{known := [], claimed := []}) ->
+write(Client, Id, #{known := [], claimed := []} = Record) when not is_map_key(revision, Record) ->
     _ = warren_topology_http:remove(Client, record_path(Id)),
     ok;
 write(Client, Id, #{claimed := Claimed, known := Known, shared := Shared} = Record) ->

@@ -19,6 +19,8 @@ main([Base, DocumentFile, PasswordFile, CaFile, User]) ->
     catch
         throw:{failed, Why} ->
             warren_topology_log:info("FAILED: ~ts", [Why]),
+            %% Where the job's runner has this file, it shows that line alone, and not the end of the log.
+            _ = file:write_file(os:getenv("WARDEN_FAILURE_FILE", "/dev/null"), ["FAILED: ", Why]),
             halt(1)
     end;
 main(_) ->
@@ -31,9 +33,11 @@ main(_) ->
 run(Client, Body, Pause) ->
     Document = json:decode(Body),
     warren_topology_http:wait_until_up(Client),
-    case maps:take(<<"owner">>, Document) of
-        {Owner, Own} -> warren_topology_addition:run(Client, Owner, Own, Pause);
-        error -> apply_cluster_document(Client, Document, Body, Pause)
+    case Document of
+        #{<<"owner">> := Owner} ->
+            warren_topology_addition:run(Client, Owner, maps:remove(<<"owner">>, Document), Pause);
+        #{<<"promotion">> := Declared} -> warren_topology_promotion:complete(Client, Declared);
+        _ -> apply_cluster_document(Client, Document, Body, Pause)
     end,
     warren_topology_log:info("done", []).
 
@@ -46,6 +50,7 @@ apply_cluster_document(Client, Whole, Body, Pause) ->
     Owners = warren_topology_owners:read(Client),
     warren_topology_owners:refuse_claimed(Now, Owners),
     warren_topology_fenced_users:lift_tags(Client, Document),
+    warren_topology_promotion:announce(Client, Document),
     Begun = warren_topology_revision:begin_update(Client, Revision, Body, os:system_time(millisecond)),
     Before = warren_topology_declared:read(Client) -- warren_topology_owners:list_claimed(Owners),
     KeptBefore = warren_topology_kept:read(Client),

@@ -1,0 +1,146 @@
+"""Lets Pulumi create an object that may exist already: after a killed update, or in place of a placeholder.
+
+The caller's provider would refuse with "already exists". So a copy of that provider applies the object over
+whatever is there. That would not run a Job or install a Helm release again, so these get a new name.
+"""
+
+from __future__ import annotations
+
+import copy
+import re
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+import pulumi
+
+from warren.components.guards.placeholders import (
+    FIELD_MANAGER,
+    UNSETTLED,
+    is_postponed,
+    read_placeholder,
+)
+from warren.components.guards.stand_in_provider import copy_provider
+from warren.components.shared.sdk_internals import has_stack_resource
+from warren.components.state.claims import get_claims
+from warren.components.state.deployed import DeployedState
+from warren.components.state.resources import (
+    JOB,
+    PROVIDER,
+    RELEASE,
+    STATEFUL_SET,
+    ResourceKey,
+    read_fields,
+    read_instance,
+    read_property,
+)
+
+_ADOPTION = "warren:guards:Adoption"
+_MANAGER = "pulumi.com/patchFieldManager"
+
+
+def adopt_object(
+    args: pulumi.ResourceTransformationArgs,
+    key: ResourceKey,
+    provider: pulumi.ProviderResource | None,
+    state: DeployedState,
+) -> pulumi.ResourceTransformationResult | None:
+    """Returns how an object of a region that is not lost is registered; None if as the program says.
+
+    Whatever an adoption has added stays, so that the next preview is empty.
+    """
+    urn, attempts = state.objects.get(key), state.unfinished.creations.get(key, ())
+    deployed = state.outputs[urn] if urn else {}
+    is_created = urn is None or urn in state.unfinished.deleted or is_postponed(deployed)
+    may_exist = read_placeholder(deployed) == UNSETTLED or (is_created and bool(attempts))
+    if key.type == JOB and may_exist:
+        _warn_of_left_jobs(key.name, [deployed, *attempts])
+    if key.type in (JOB, RELEASE):
+        return _rename(args, [deployed, *attempts], may_exist=may_exist)
+    instance = next(filter(None, map(read_instance, [deployed, *attempts])), None)
+    if instance is None or key.type.endswith("Patch"):  # a patch is always applied
+        return None
+    # For another language, each component is a run of its own, and two would create the same provider.
+    name = instance if has_stack_resource() else f"{key.name}-{key.type.rpartition(':')[2]}"
+    if not may_exist and ResourceKey((_ADOPTION, PROVIDER), name) not in state.objects:
+        return None
+    adopter = _create_adopter(name, provider)
+    properties, options = _keep_manager(args.props, deployed), copy.copy(args.opts)
+    if may_exist:
+        options.provider, options.providers = adopter, None
+        # They are immutable, and `ignore_changes` has no effect on a creation.
+        if key.type == STATEFUL_SET and (
+            claims := read_property(deployed, "spec", "volumeClaimTemplates")
+        ):
+            properties["spec"] = _replace_fields(properties["spec"], volume_claim_templates=claims)
+    return pulumi.ResourceTransformationResult(properties, options)
+
+
+def _warn_of_left_jobs(resource: str, earlier: Sequence[Mapping[str, Any]]) -> None:
+    places = [read_fields(one.get("metadata")) for one in earlier]
+    if named := {
+        one["name"]: one["namespace"] for one in places if one.keys() >= {"name", "namespace"}
+    }:
+        pulumi.log.warn(
+            f"{resource}: an earlier update has left this Job unfinished, so a new Job runs. To delete the "
+            f"old one, run in its cluster: kubectl --namespace {min(named.values())} delete job "
+            f"--ignore-not-found {' '.join(named)}"
+        )
+
+
+def _create_adopter(name: str, provider: pulumi.ProviderResource | None) -> pulumi.ProviderResource:
+    adopters = get_claims().adopters
+    if name not in adopters:
+        child = pulumi.ResourceOptions(parent=pulumi.ComponentResource(_ADOPTION, name))
+        adopters[name] = copy_provider(
+            name,
+            provider,
+            child,
+            enable_server_side_apply=True,
+            enable_patch_force=True,
+            upsert_existing_objects=True,
+        )
+    return adopters[name]
+
+
+def _keep_manager(properties: pulumi.Inputs, deployed: Mapping[str, Any]) -> dict[str, Any]:
+    """A second manager of the same fields would make the next change a conflict."""
+    annotations = read_fields(read_property(deployed, "metadata", "annotations"))
+    manager = annotations.get(FIELD_MANAGER) or annotations.get(_MANAGER)
+    if manager is None or is_postponed(deployed):
+        return dict(properties)
+    declared = pulumi.Output.from_input(
+        read_fields(properties["metadata"]).get("annotations") or {}
+    )
+    joined = declared.apply(lambda known: {**known, _MANAGER: manager})
+    return {**properties, "metadata": _replace_fields(properties["metadata"], annotations=joined)}
+
+
+def _rename(
+    args: pulumi.ResourceTransformationArgs,
+    earlier: Sequence[Mapping[str, Any]],
+    *,
+    may_exist: bool,
+) -> pulumi.ResourceTransformationResult | None:
+    """Adds a number to the name. Pulumi itself gives another name to a Job that has none."""
+    names = [
+        name
+        for one in earlier
+        if (name := read_property(one, "metadata", "name") or one.get("name"))
+    ]
+    numbers = [int(found[1]) for name in names if (found := re.search(r"-r(\d+)$", name))]
+    number = max(numbers, default=0) + may_exist
+    named = args.props if args.type_ == RELEASE else args.props["metadata"]
+    if not number or (name := read_fields(named).get("name")) is None:
+        return None
+    renamed = _replace_fields(named, name=pulumi.Output.concat(name, f"-r{number}"))
+    properties = renamed if args.type_ == RELEASE else {**args.props, "metadata": renamed}
+    return pulumi.ResourceTransformationResult(properties, args.opts)
+
+
+def _replace_fields(value: object, **fields: object) -> Any:
+    """Returns a copy of a mapping or of an argument class."""
+    if isinstance(value, Mapping):
+        return {**value, **fields}
+    changed = copy.copy(value)
+    vars(changed).update(fields)
+    return changed

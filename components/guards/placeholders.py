@@ -1,0 +1,67 @@
+"""Resources that stand in the state for objects of a lost region. Pulumi only reads them.
+
+Pulumi never updates or deletes what a program reads, and creates the object when the program registers it
+again.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+import pulumi
+
+from warren.components.shared.kubernetes.workload import INSTANCE
+from warren.components.state.resources import RELEASE, read_fields, read_instance, read_property
+
+POSTPONED = "warren.dev/postponed"
+"""The annotation of a placeholder, with one of the two values below."""
+ABSENT = "true"
+"""The object was declared while its region was lost, or the region's loss was accepted."""
+UNSETTLED = "unsettled"
+"""An update has left the object unfinished, so it may or may not exist."""
+
+FIELD_MANAGER = "warren.dev/field-manager"
+"""The annotation of a placeholder with the name under which the provider has applied the object."""
+
+
+def read_placeholder(outputs: object) -> str | None:
+    """Returns `ABSENT` or `UNSETTLED`; None for an object that Pulumi manages."""
+    return read_property(outputs, "metadata", "annotations", POSTPONED)
+
+
+def is_postponed(outputs: object) -> bool:
+    """Returns whether a resource of the state stands for an object that does not exist."""
+    return read_placeholder(outputs) == ABSENT
+
+
+def describe_placeholder(
+    type_: str, deployed: Mapping[str, Any], kind: str
+) -> tuple[str, dict[str, Any]]:
+    """Returns the ID and the properties of a placeholder, with what the guards and other regions need.
+
+    Args:
+        deployed: the outputs in the state. With another ID than theirs, Pulumi would delete the object.
+    """
+    metadata = read_fields(deployed.get("metadata"))
+    place = deployed if type_ == RELEASE and not metadata else metadata
+    kept = {key: place[key] for key in ("namespace", "name", "uid", "labels") if place.get(key)}
+    if instance := read_instance(deployed):
+        kept.setdefault("labels", {INSTANCE: instance})
+    annotations = {
+        key: value
+        for key, value in read_fields(metadata.get("annotations")).items()
+        if key.startswith("warren")
+    }
+    if manager := deployed.get("__fieldManager"):
+        annotations[FIELD_MANAGER] = manager
+    properties: dict[str, Any] = {
+        "metadata": {**kept, "annotations": {**annotations, POSTPONED: kind}}
+    }
+    if type_.endswith(":Service"):  # for its address
+        properties |= {key: deployed.get(key) for key in ("spec", "status")}
+    elif kind == UNSETTLED:
+        properties |= {
+            key: pulumi.Output.secret(deployed[key]) for key in ("spec", "data") if key in deployed
+        }
+    return "/".join(kept[key] for key in ("namespace", "name") if key in kept), properties

@@ -1,0 +1,46 @@
+"""The definitions that a `VirtualHost` applies in one cluster."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from warren.components.links import LinkContext, build_link_definitions
+from warren.components.rabbitmq.cluster_reference import ClusterFacts
+from warren.components.settings.models.clouds.existing import ExistingRegion
+from warren.components.settings.models.topology.topology import Topology
+from warren.components.settings.models.topology.users import BUILT_IN_USERS
+from warren.components.settings.rules.disk_budget import default_backlog_bytes
+from warren.components.topology.definitions import build_definitions
+from warren.components.topology.users import add_builtin_users
+
+
+def describe_region(name: str, facts: ClusterFacts) -> ExistingRegion:
+    """Returns a region with the cluster's brokers, for the rules. Its Service does not concern a vhost."""
+    service = facts.broker.service.model_copy(update={"type": "ClusterIP"})
+    broker = facts.broker.model_copy(update={"service": service})
+    return ExistingRegion.model_construct(cloud="existing", context=name, broker=broker)
+
+
+def build_vhost_document(
+    topology: Topology, facts: ClusterFacts, passwords: Mapping[str, str], hashes: Mapping[str, str]
+) -> dict[str, Any]:
+    """Returns the vhost's definitions. The cluster's own users get permissions, and stay the cluster's."""
+    region = facts.region
+    links = LinkContext(
+        topology,
+        upstreams={},
+        cluster_names={region: facts.context.cluster_name(region)},
+        max_backlog_bytes=default_backlog_bytes(
+            {region: describe_region(region, facts)}, [], topology
+        ),
+    )
+    document = build_definitions(
+        topology,
+        add_builtin_users(topology.users),
+        {**dict.fromkeys(BUILT_IN_USERS, ""), **passwords},
+        build_link_definitions(region, [], links),
+        hashes=hashes,
+    )
+    users = [user for user in document["users"] if user["name"] not in BUILT_IN_USERS]
+    return {**document, "users": users}

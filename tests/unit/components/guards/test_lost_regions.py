@@ -1,0 +1,150 @@
+"""Nothing in a lost region's part of the state fails an update, and the region can return or go."""
+
+import json
+from dataclasses import replace
+from unittest import mock
+
+import pytest
+
+from tests.unit.components.guards.updates import Update, deploy
+from warren.components.guards.placeholders import is_postponed
+from warren.components.state import deployed
+from warren.components.state.resources import JOB, PROVIDER
+from warren.components.state.unfinished import parse_unfinished
+from warren.values import reveal_secrets, value_at
+
+PROGRAM = """
+dr = mq.Failover({roles})
+east = cluster("east", on("east"), failover=dr)
+west = cluster("west", on("west"), failover=dr, authority=east.authority)
+asia = cluster("asia", on("asia"), authority=west.authority)
+shop = mq.VirtualHost("shop", clusters=[east, west, asia], exchanges={{"orders": {{}}}},
+                      users={{"app": {{"role": "producer"}}}})
+"""
+LINK = 'mq.FederationLink("orders", source=dr, target=asia, vhost=shop, exchanges="^orders$")\n'
+FIRST = PROGRAM.format(roles='primary="east", standby=["west"]')
+LOST = PROGRAM.format(roles='primary="west", standby=["east"], epoch=2, lost=["east"]')
+BACK = PROGRAM.format(roles='primary="west", standby=["east"], epoch=2')
+FAILBACK = PROGRAM.format(roles='primary="east", standby=["west"], epoch=3')
+GIVEN_UP = LOST.replace('on("east"),', 'on("east"), accept_loss=["region/east"],')
+RETIRED = """
+dr = mq.Failover(primary="west", standby=["north"], epoch=2)
+west = cluster("west", on("west"), failover=dr, accept_loss=["region/east"])
+east = cluster("north", on("north"), failover=dr, authority=west.authority)
+""" + FIRST[FIRST.index("asia =") :]
+
+
+def run_after(before, program, **export):
+    """Runs a program on a state whose export has these keys."""
+    read, unfinished = deployed.read_state, parse_unfinished(export, {})
+    with mock.patch.object(deployed, "read_state", lambda: replace(read(), unfinished=unfinished)):
+        return Update(before.outputs).run(program)
+
+
+def find(update, kind, name):
+    (found,) = [
+        one for one in update.registered.values() if one.type.endswith(kind) and one.name == name
+    ]
+    return found
+
+
+def list_objects(update, provider):
+    return {
+        urn for urn, one in update.registered.items() if f"{PROVIDER}::{provider}" in one.provider
+    }
+
+
+@pytest.mark.parametrize("mark", ["initErrors", "pendingReplacement", "taint"])
+def test_the_provider_of_a_lost_region_is_not_asked_to_finish_an_object(mark):
+    objects = list_objects(deploy(FIRST), "east")
+    lost = run_after(deploy(FIRST), LOST, resources=[{"urn": urn, mark: True} for urn in objects])
+    assert objects
+    assert objects <= lost.outputs.keys() - lost.registered.keys()
+
+
+def test_unfinished_objects_are_adopted_when_their_region_is_back_and_then_stay_as_they_are():
+    job, brokers = (
+        find(deploy(FIRST), JOB, "east-topology"),
+        find(deploy(FIRST), ":StatefulSet", "east"),
+    )
+    failed = [{"urn": one.urn, "initErrors": ["cancelled"]} for one in (job, brokers)]
+    back = Update(run_after(deploy(FIRST), LOST, resources=failed).outputs).run(BACK)
+    assert "Adoption" in back.registered[brokers.urn].provider
+    assert back.registered[job.urn].inputs["metadata"]["name"].endswith("-r1")
+    assert f"--ignore-not-found {job.inputs['metadata']['name']}" in "".join(back.warnings)
+    again = Update(back.outputs).run(BACK)
+    assert again.registered[job.urn].inputs == back.registered[job.urn].inputs
+    assert again.registered[brokers.urn].provider == brokers.provider
+
+
+def test_a_link_that_is_removed_stays_in_the_lost_region_until_that_is_back():
+    # A real patch has the labels of its object among its outputs, and a mock has none.
+    objects = {urn for urn in list_objects(deploy(FIRST + LINK), "east") if "Patch::" not in urn}
+    assert objects <= deploy(FIRST + LINK, LOST).outputs.keys()
+    assert not any("FederationLink" in urn for urn in deploy(FIRST + LINK, LOST, BACK).outputs)
+
+
+def test_the_stand_in_of_a_region_that_is_back_has_the_context_of_a_renamed_provider():
+    renamed = 'kubernetes.Provider("first", context="of-east", opts=ResourceOptions(aliases=[Alias("east")]))'
+    back = deploy(FIRST, LOST, BACK.replace('on("east")', f"ResourceOptions(provider={renamed})"))
+    (stand_in,) = [
+        one for one in back.registered.values() if one.type == PROVIDER and "east" in one.name
+    ]
+    assert stand_in.inputs["context"] == "of-east"
+
+
+def test_a_failovers_preview_has_the_dependencies_of_its_update():
+    def list_dependencies(update):
+        return {urn: set(one.dependencies) for urn, one in update.registered.items()}
+
+    preview = Update(deploy(FIRST).outputs).run(LOST, dry_run=True)
+    assert list_dependencies(preview) == list_dependencies(deploy(FIRST, LOST))
+
+
+def test_every_job_runs_again_after_a_failure():
+    jobs = [one for one in deploy(FIRST, LOST).registered.values() if one.type == JOB]
+    assert {
+        value_at(one.inputs, "metadata", "annotations", "pulumi.com/replaceUnready") for one in jobs
+    } == {"true"}
+
+
+def test_no_replaced_job_waits_for_its_deletion_by_the_callers_provider():
+    jobs = [one for one in deploy(FIRST + LINK).registered.values() if one.type == JOB]
+    assert {one.delete_before_replace for one in jobs} == {True}
+
+
+def test_a_failover_ends_with_a_job_that_follows_those_of_the_new_primarys_owners():
+    lost = deploy(FIRST, LOST + LINK)
+    owners = {urn for urn in list_objects(lost, "west") if f"OwnedDefinitions${JOB}" in urn}
+    assert len(owners) == 2
+    assert owners <= set(find(lost, JOB, "west-promotion").dependencies)
+    assert not any("Promotion" in urn for urn in deploy(FIRST).registered)
+
+
+@pytest.mark.parametrize("link", ["", LINK], ids=["nothing", "a link"])
+def test_a_failback_waits_for_the_owners_if_the_region_has_missed_something(link):
+    failback = deploy(FIRST, LOST + link, FAILBACK + link)
+    inputs = [
+        reveal_secrets(failback.registered[urn].inputs) for urn in list_objects(failback, "east")
+    ]
+    documents = [value_at(one, "stringData", "definitions.json") for one in inputs]
+    assert ("awaits_owners" in json.dumps(documents)) == bool(link)
+
+
+def test_a_lost_region_is_not_removed_before_its_loss_is_accepted():
+    with pytest.raises(Exception, match="the-region-is-gone-for-good"):
+        deploy(FIRST, LOST, RETIRED)
+
+
+@pytest.mark.parametrize("ending", [RETIRED, BACK], ids=["retired", "refilled"])
+def test_a_region_that_is_given_up_leaves_its_ca_and_the_passwords(ending):
+    given_up, after = deploy(FIRST, LOST, GIVEN_UP), deploy(FIRST, LOST, GIVEN_UP, ending)
+    assert all(is_postponed(given_up.outputs[urn]) for urn in list_objects(deploy(FIRST), "east"))
+    kept = {
+        urn: inputs
+        for urn, inputs in deploy(FIRST).list_inputs().items()
+        if urn.endswith("::east-ca") or ("VirtualHost" in urn and "RandomPassword" in urn)
+    }
+    assert len(kept) >= 3
+    assert {urn: after.list_inputs().get(urn) for urn in kept} == kept
+    assert after.read == []
