@@ -198,7 +198,7 @@ def _build_outdated_error(to: str, lost: str) -> WarrenError:
     return WarrenError(
         f"{to} lacks changes of the stack that {lost} had, so it might not route what the applications "
         "publish.",
-        f"Fail over by the stack file, which applies the changes before {to} opens: {by_file}, then "
+        f"Fail over by an update, which applies the changes before {to} opens: {by_file}, then "
         f"{suggest_command('warren up')}. To open {to} without them, add --force. Nothing was changed.",
     )
 

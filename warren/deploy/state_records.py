@@ -10,6 +10,7 @@ from pathlib import Path
 
 from warren.clients.kubernetes import Cluster
 from warren.clients.stack.records import Record, has_context, parse_record, read_records
+from warren.components.shared.engine_protocol import LOST_CONTEXT
 from warren.components.shared.stack_outputs import OUTPUTS_KEY, OUTPUTS_SECRET, OutputsError
 from warren.errors import WarrenError
 from warren.plan.state import StateEntry
@@ -45,6 +46,10 @@ def list_state_records(entries: Sequence[StateEntry]) -> list[Record]:
 
 def _locate_by_provider(record: Record, providers: Mapping[str, StateEntry]) -> Record:
     provider = providers.get(record.provider)
+    if provider and provider.inputs.get("context") == LOST_CONTEXT:
+        # A stand-in leads nowhere, and depends on the caller's provider.
+        needed = (providers[urn] for urn in provider.dependencies if urn in providers)
+        provider = next((one for one in needed if one.type == provider.type), None)
     inputs = reveal_secrets(provider.inputs) if provider else {}
     context, kubeconfig = inputs.get("context") or "", inputs.get("kubeconfig") or None
     if not _lacks_context(record) or not (context or kubeconfig):

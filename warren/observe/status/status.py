@@ -4,6 +4,7 @@ block it."""
 from __future__ import annotations
 
 import concurrent.futures
+import math
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
@@ -21,7 +22,7 @@ from warren.project.suggestions import suggest_command
 from warren.recover.decision import unfinished
 from warren.recover.decision.program_roles import describe_program_change
 from warren.recover.decision.readiness import Readiness
-from warren.recover.decision.stack_file import compare_declared_roles
+from warren.recover.decision.stack_file import compare_declared_roles, compare_with_lost_primary
 from warren.recover.detection import roles
 from warren.recover.detection.agent_reports import States
 from warren.recover.detection.replicas import describe_notices
@@ -156,10 +157,21 @@ def assess_stack(
     }
     _flag_outdated_regions(outputs, regions, standbys, states)
     serving = [primary] if taken is None else [name for name in regions if name not in taken]
-    differs = None
+    differs, is_lost = None, taken is None and primary in regions and _is_lost(regions[primary])
+    living = {
+        name: standbys.get(name)
+        for name, one in regions.items()
+        if one.role == "standby" and one.fence
+    }
     if declared is not None:
         made = unfinished.find_command_of_epoch(journals, epoch)
-        differs = compare_declared_roles(declared, told, primary, epoch, promotion=made)
+        differs = (
+            compare_with_lost_primary(
+                declared, primary, epoch, _choose_successor(declared.primary, living)
+            )
+            if is_lost
+            else compare_declared_roles(declared, told, primary, epoch, promotion=made)
+        )
     status = StackStatus(
         stack,
         primary,
@@ -173,8 +185,16 @@ def assess_stack(
         notes=[
             *([differs.text] if differs is not None and not differs.wrong else []),
             *(text for journal in journals for text in unfinished.describe_gaps(journal, epoch)),
-            *_describe_program_roles(outputs, regions, primary, epoch),
-            *describe_notices(outputs.links, states),
+            *(
+                _describe_program_failover(outputs, primary, epoch, living)
+                if is_lost
+                else _describe_program_roles(outputs, regions, primary, epoch)
+            ),
+            *describe_notices(
+                outputs.links,
+                states,
+                unfinished.find_demotion_times(journals) | {primary: math.inf},
+            ),
             *unprotected.describe_unlinked_standbys(
                 (name for name, spec in outputs.regions.items() if spec.role == "standby"),
                 outputs.links,
@@ -190,6 +210,32 @@ def assess_stack(
     return add_synchronous_queues(status, states, declared.without_standby if declared else None)
 
 
+def _is_lost(region: RegionStatus) -> bool:
+    return region.lost or (region.trouble is not None and region.trouble.kind == "lost")
+
+
+def _choose_successor(declared: str, standbys: Mapping[str, Readiness | None]) -> str | None:
+    """Returns the declared primary if it is among these standbys, and else the one that would lose least."""
+
+    def rank_standby(name: str) -> tuple[bool, ...]:
+        ready = standbys[name]
+        return name == declared, bool(ready and ready.synchronous), bool(ready and ready.ready)
+
+    return max(sorted(standbys), key=rank_standby, default=None)
+
+
+def _describe_program_failover(
+    outputs: StackOutputs[str], lost: str, epoch: int, standbys: Mapping[str, Readiness | None]
+) -> list[str]:
+    """Says what a program of the user's own has to declare, to replace a lost primary."""
+    successor = _choose_successor(outputs.primary, standbys)
+    if not outputs.declared_by or successor is None:
+        return []
+    gone = {*outputs.lost, lost} - {successor}
+    change = describe_program_change(outputs, successor, max(epoch + 1, outputs.epoch), gone)
+    return [f"an update can fail over to {successor}. {change}"] if change else []
+
+
 def _describe_program_roles(
     outputs: StackOutputs[str], regions: Mapping[str, RegionStatus], primary: str, epoch: int
 ) -> list[str]:
@@ -197,10 +243,9 @@ def _describe_program_roles(
     if not outputs.declared_by or epoch < outputs.epoch:
         return []
     lost = {name for name in outputs.lost if name in regions and not regions[name].reachable}
-    replaced = regions[outputs.primary].trouble
-    if primary != outputs.primary and replaced and replaced.kind == "lost":
+    if primary != outputs.primary and _is_lost(regions[outputs.primary]):
         lost.add(outputs.primary)
-    change = describe_program_change(outputs, primary, epoch, lost)
+    change = describe_program_change(outputs, primary, epoch, lost - {primary})
     return (
         [f"the regions' roles differ from those of the program's last update. {change}"]
         if change
@@ -231,7 +276,7 @@ def _flag_outdated_regions(
     candidates = [name for name in regions if name in standbys or has_revision(name, states)]
     for name in candidates:
         if any(is_outdated(name, other, states) for other in regions if other != name):
-            text = describe_outdated(name, is_lost=name in outputs.lost)
+            text = describe_outdated(name, outputs)
             regions[name].problems.append(text)
             if (ready := standbys.get(name)) is not None:
                 reasons = [*ready.reasons, text]

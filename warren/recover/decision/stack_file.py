@@ -69,3 +69,18 @@ def compare_declared_roles(
     else:
         return None
     return RoleDifference(text, needs_action)
+
+
+def compare_with_lost_primary(
+    declared: DeclaredRoles, lost: str, epoch: int, successor: str | None
+) -> RoleDifference | None:
+    """Says how the file replaces the regions' primary; None if the file has their roles, or nobody can."""
+    if successor is None or (declared.primary, declared.epoch) == (lost, epoch):
+        return None
+    return RoleDifference(
+        f"{declared.file} says dr.primary {declared.primary}, dr.epoch {declared.epoch}, and the lost {lost} "
+        f"is primary at epoch {epoch}. To fail over, it needs dr.primary {successor}, dr.epoch "
+        f"{max(epoch + 1, declared.epoch)}, and {lost} in dr.standby and dr.lost. Then run "
+        f"{suggest_command('warren up')}",
+        wrong=True,
+    )

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import asdict, dataclass
+from datetime import datetime
 from typing import Any
 
 from warren.project.suggestions import suggest_command
@@ -74,6 +76,15 @@ def describe_gaps(entries: Sequence[Entry], epoch: int) -> list[str]:
         if entry.epoch == epoch
         for reason in entry.lacking
     ]
+
+
+def find_demotion_times(journals: Sequence[Sequence[Entry]]) -> dict[str, float]:
+    """Returns when each former primary was last replaced, in milliseconds since 1970."""
+    times: dict[str, float] = {}
+    for entry in merge_journals(journals):
+        with suppress(ValueError):
+            times[entry.lost] = datetime.fromisoformat(entry.began).timestamp() * 1000
+    return times
 
 
 def find_command_of_epoch(journals: Sequence[Sequence[Entry]], epoch: int) -> str | None:

@@ -99,16 +99,22 @@ class Replica:
 
 
 def describe_notices(
-    links: Iterable[LinkOutputs], states: Mapping[str, JsonMapping | None]
+    links: Iterable[LinkOutputs],
+    states: Mapping[str, JsonMapping | None],
+    served: Mapping[str, float],
 ) -> Iterator[str]:
-    """Yields sentences about what has happened to the stack's replicas within a day."""
+    """Yields sentences about what has happened to the stack's replicas within a day.
+
+    Args:
+        served: until when each region was the primary, whose definitions the others copy, in milliseconds.
+    """
     for link in links:
         if link.kind == REPLICATION:
             for notice in read_replica(states.get(link.to), link.from_).notices:
-                yield from _describe_notice(notice, link.from_, link.to)
+                yield from _describe_notice(notice, link.from_, link.to, served.get(link.to, 0))
 
 
-def _describe_notice(notice: JsonMapping, source: str, region: str) -> Iterator[str]:
+def _describe_notice(notice: JsonMapping, source: str, region: str, served: float) -> Iterator[str]:
     """Yields nothing for a kind that a later release has added."""
     count, when = notice.get("count", 0), format_clock_time(notice["time"])
     queue = f" (last queue: {notice['queue']})" if notice.get("queue") else ""
@@ -122,7 +128,7 @@ def _describe_notice(notice: JsonMapping, source: str, region: str) -> Iterator[
                 f"{count} messages of queues were only in the replica in {region}, and have been handed to "
                 "the serving region"
             )
-        if definitions := notice.get("definitions"):
+        if served < notice["time"] and (definitions := notice.get("definitions")):
             parts.append(
                 f"{definitions} definitions are now only in {region}; a switchover to it brings them back"
             )

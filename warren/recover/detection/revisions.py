@@ -48,9 +48,10 @@ def _lacks_local_objects(region: str, revision: JsonMapping) -> bool:
     return "regions" in revision and revision["regions"].get(region) != revision.get("applied")
 
 
-def describe_outdated(region: str, *, is_lost: bool) -> str:
+def describe_outdated(region: str, outputs: StackOutputs[str]) -> str:
     """Says that a region lacks changes of the stack, with the remedy."""
-    remedy = f"take {region} out of dr.lost, and " if is_lost else ""
+    key = "the Failover's lost" if outputs.declared_by == "Failover" else "dr.lost"
+    remedy = f"take {region} out of {key}, and " if region in outputs.lost else ""
     return (
         f"{region} lacks changes of the stack, so it might not route what the applications publish. "
         f"To apply them, {remedy}run {suggest_command('warren up')}"
@@ -62,4 +63,4 @@ def list_outdated_reasons(
 ) -> Iterator[str]:
     """Yields why a region must not replace another one, if it lacks changes of the stack."""
     if is_outdated(region, other, states):
-        yield describe_outdated(region, is_lost=region in outputs.lost)
+        yield describe_outdated(region, outputs)

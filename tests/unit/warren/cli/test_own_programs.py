@@ -20,6 +20,7 @@ from tests.unit.warren.recover.fake_stack import fake_stack
 from warren import testing
 from warren.cli.app import app
 from warren.clients.stack.records import Record, group_records, merge_records
+from warren.components.shared.engine_protocol import LOST_CONTEXT
 from warren.components.shared.stack_outputs import (
     OUTPUTS_KEY,
     OUTPUTS_SECRET,
@@ -320,3 +321,15 @@ def test_records_of_separate_stacks_give_the_newest_roles_and_each_regions_own_c
     merged = merge_records(group)
     assert (merged.primary, merged.lost) == ("west", ["east"])
     assert [region.context for region in merged.regions.values()] == ["one", "two"]
+
+
+def test_a_region_that_is_still_in_lost_is_reached_by_the_callers_provider(
+    clusters, state, tmp_path
+):
+    state[:] = [
+        replace(one, provider="stand-in") if one.provider == "east" else one for one in state
+    ]
+    state.append(
+        replace(make_entry(PROVIDER, "stand-in", {"context": LOST_CONTEXT}), dependencies=["east"])
+    )
+    assert read_status(tmp_path / "own")["verdict"] == "healthy"

@@ -48,6 +48,7 @@ def list_entries(resources: Sequence[Resource]) -> list[StateEntry]:
             inputs=item.get("inputs", {}),
             outputs=item.get("outputs", {}),
             provider=_read_provider(item),
+            dependencies=sorted(item.get("dependencies") or ()),
             intent="update" if item.get("initErrors") or item.get("pendingReplacement") else "",
         )
         for item in resources

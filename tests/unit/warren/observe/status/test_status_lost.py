@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from pathlib import Path
 from typing import Any
 
@@ -220,3 +220,44 @@ def test_a_broker_whose_node_is_away_is_named_and_not_awaited(estate, monkeypatc
         "rabbitmq-2 is on node node-2 in zone c, and that node is not ready",
     ]
     assert (found.verdict, found.transient_problems) == ("degraded", [])
+
+
+@pytest.mark.parametrize(
+    "primary", ["east", "west"], ids=["before the update", "after a passed epoch"]
+)
+@pytest.mark.parametrize(
+    ("declared_by", "advice"),
+    [
+        ("Failover", 'Failover(primary="west", standby=["east"], epoch=6, lost=["east"])'),
+        ("Estate", '{"primary": "west", "standby": ["east"], "epoch": 6, "lost": ["east"]}'),
+        ("", "it needs dr.primary west, dr.epoch 6, and east in dr.standby and dr.lost"),
+    ],
+)
+def test_a_lost_primary_is_never_advised(estate, monkeypatch, primary, declared_by, advice):
+    role = {
+        "epoch": 5,
+        "primary": "east",
+        "open": False,
+        "reachable": False,
+        "why": "",
+        "connections": 0,
+    }
+    told = {"active": True, "peers": {"east": False}, "role": role | {"peers": {}}}
+    monkeypatch.setattr(region_query.agent, "fetch_state", lambda *_: told)
+    gone = ["east"] if primary == "west" else []
+    known = replace(
+        parse_stack_outputs(estate.outputs()),
+        primary=primary,
+        epoch=4,
+        lost=gone,
+        declared_by=declared_by,
+    )
+    declared = (
+        None
+        if declared_by
+        else DeclaredRoles("Pulumi.dev.yaml", primary, 4, gone, own_traffic=False)
+    )
+    estate.east.close()
+    found = fetch_status("dev", known, Path(), declared)
+    (text,) = [text for text in (*found.general, *found.notes) if "epoch" in text]
+    assert advice in text

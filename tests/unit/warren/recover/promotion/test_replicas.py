@@ -209,8 +209,11 @@ def test_drops_from_before_a_promotion_are_not_counted_again(places):
 def test_a_notice_says_only_what_was_counted(notice, said):
     west, empty = Replicating("west"), {"count": 0, "definitions": 0, "queue": "v/q", "time": 1000}
     west.replica["notices"] = [empty | notice, empty | {"kind": "of a later release"}]
-    (sentence,) = describe_notices(LINKS, {"west": west.state})
+    (sentence,) = describe_notices(LINKS, {"west": west.state}, {"west": 500})
     assert sentence.endswith(said)
+    assert "switchover" not in "".join(
+        describe_notices(LINKS, {"west": west.state}, {"west": 1500})
+    )
 
 
 def test_a_failover_from_a_replica_says_nothing_of_copies(places):
