@@ -37,7 +37,7 @@ class Ledger:
 
 
 @contextlib.contextmanager
-def publish_all_along(users: dict[str, dict], exchange: str, key: str):
+def publish_all_along(users: dict[str, dict], exchange: str, key: str, prefix: str = "message"):
     """Publishes ten messages a second until the block ends."""
     ledger, stopped, numbers = Ledger(dict(users)), threading.Event(), itertools.count()
 
@@ -45,7 +45,7 @@ def publish_all_along(users: dict[str, dict], exchange: str, key: str):
         with open_channel(ledger.users[region], region) as channel:
             channel.confirm_delivery()
             while not stopped.wait(0.1):
-                body = f"message {next(numbers)}"
+                body = f"{prefix} {next(numbers)}"
                 channel.basic_publish(exchange, key, body, pika.BasicProperties(delivery_mode=2))
                 ledger.confirmed[body] = region
 

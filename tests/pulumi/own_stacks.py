@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import io
 import json
 import os
 import re
@@ -10,6 +11,7 @@ import shutil
 import ssl
 import subprocess
 import sys
+import tarfile
 from pathlib import Path
 
 import pika
@@ -30,10 +32,7 @@ class Site:
 
     def __init__(self, directory: Path, lab_kubeconfig: Path) -> None:
         self.directory, self._kubectl = directory, fetch_kubernetes(print) / "kubectl"
-        config = yaml.safe_load(lab_kubeconfig.read_text())
-        for context in config["contexts"]:
-            context["name"] = context["name"].removeprefix("lab-")
-        (directory / "kubeconfig").write_text(yaml.safe_dump(config))
+        self.copy_kubeconfig(lab_kubeconfig)
         (directory / "state").mkdir()
         self.environment = {
             **os.environ,
@@ -43,19 +42,38 @@ class Site:
             "PULUMI_SKIP_UPDATE_CHECK": "true",
         }
 
+    def copy_kubeconfig(self, lab_kubeconfig: Path) -> None:
+        config = yaml.safe_load(lab_kubeconfig.read_text())
+        for context in config["contexts"]:
+            context["name"] = context["name"].removeprefix("lab-")
+        (self.directory / "kubeconfig").write_text(yaml.safe_dump(config))
+
     def run(self, *command, cwd=None, fails=False) -> str:
-        """Returns what a command prints; of one that is to fail, also its errors."""
+        """Returns what a command prints; of one that is to fail, also its errors.
+
+        With `fails=None`, both ends will do.
+        """
         done = subprocess.run(
             command, cwd=cwd, env=self.environment, capture_output=True, text=True, check=False
         )
         said = done.stdout + done.stderr
         if command[0] == "pulumi" and "--json" not in command:
             print(f"$ {' '.join(command)}\n{said[-12000:]}", flush=True)
-        assert bool(done.returncode) == fails, said[-12000:]
+        assert fails in (None, bool(done.returncode)), said[-12000:]
         return said if fails else done.stdout
+
+    def export_release(self, commit: str) -> Path:
+        archive = subprocess.check_output(["git", "archive", commit], cwd=ROOT)
+        with tarfile.open(fileobj=io.BytesIO(archive)) as files:
+            files.extractall(self.directory / commit)  # noqa: S202 - this repository's own
+        return self.directory / commit
 
     def kubectl(self, context, *arguments, namespace="rabbitmq") -> str:
         return self.run(self._kubectl, "--context", context, "--namespace", namespace, *arguments)
+
+    def await_unschedulable(self, context, namespace="rabbitmq") -> None:
+        reasons = ("get", "pods", "-o", "jsonpath={..conditions[*].reason}")
+        poll_until(lambda: "Unschedulable" in self.kubectl(context, *reasons, namespace=namespace))
 
     def list_objects(self, context, *command) -> list[dict]:
         """Returns what a listing of rabbitmqctl has in a cluster."""
@@ -116,8 +134,10 @@ class OwnStack:
         assert destroyed == []
         self.up()
 
-    def warren(self, *arguments) -> str:
-        said = self.site.run(Path(sys.prefix, "bin", "warren"), *arguments, cwd=self.directory)
+    def warren(self, *arguments, fails=False) -> str:
+        said = self.site.run(
+            Path(sys.prefix, "bin", "warren"), *arguments, cwd=self.directory, fails=fails
+        )
         if "--json" not in arguments:
             print(f"$ warren {' '.join(arguments)}\n{said}", flush=True)
         return said

@@ -81,8 +81,8 @@ def test_a_regions_stack_fails_over_without_the_other_ones_backend(start_site):
     stack = OwnStack(site, "regions", has_stack=False)
     stack.write_text(page.REGION_STACK + EXPORT)
 
-    def run(script):
-        return site.run("bash", "-e", "-c", OWN_BACKENDS + script, cwd=stack.directory)
+    def run(script, *, fails=False):
+        return site.run("bash", "-e", "-c", OWN_BACKENDS + script, cwd=stack.directory, fails=fails)
 
     def read_user(region):
         printed = run(f"pulumi stack output --stack {region} credentials --show-secrets")
@@ -93,10 +93,15 @@ def test_a_regions_stack_fails_over_without_the_other_ones_backend(start_site):
     publish(east, "east", "", "orders.work", backlog)
     site.environment["PULUMI_BACKEND_URL"] = f"file://{stack.directory / 'west'}"
     await_replica(stack, len(backlog), "--stack", "west")
+    contexts = ("--context", "east=east", "--context", "west=west")
+    for region in ("west", "east"):
+        stack.warren("switchover", "--to", region, "--yes", *contexts)
+        await_replica(stack, len(backlog), *contexts)
 
     lab.cut("east")
     shutil.move(stack.directory / "east", site.directory / "away")
-    run(page.REGION_FAILOVER)
+    assert "to promote west, write epoch 4" in run(page.REGION_FAILOVER, fails=True)
+    run(page.REGION_FAILOVER.replace('"epoch": 2', '"epoch": 4'))
     consume(west, "west", "orders.work", backlog)
 
     # East returns, and somebody runs its stack with the old roles.
@@ -104,7 +109,7 @@ def test_a_regions_stack_fails_over_without_the_other_ones_backend(start_site):
     shutil.move(site.directory / "away", stack.directory / "east")
     stack.write_text(page.REGION_STACK.replace("queues={", 'queues={"later": {}, ') + EXPORT)
     run("pulumi up --stack east")
-    roles = '{"primary": "west", "standby": ["east"], "epoch": 2}'
+    roles = '{"primary": "west", "standby": ["east"], "epoch": 4}'
     run(f"pulumi config set --stack west dr '{roles}'\npulumi up --stack west")
     stack.await_healthy("--stack", "west")
     with (

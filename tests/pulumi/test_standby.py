@@ -1,9 +1,6 @@
 """The life of an own program under one ledger, with the real engine: from 0.6.0 to a failover, and back."""
 
-import io
 import re
-import subprocess
-import tarfile
 
 import pytest
 
@@ -11,7 +8,6 @@ from tests.pulumi.conftest import needs_pulumi, needs_root
 from tests.pulumi.ledger import publish_all_along
 from tests.pulumi.own_labs import start_site  # noqa: F401
 from tests.pulumi.own_stacks import OwnStack, consume, name_messages, publish
-from tests.support.paths import ROOT
 
 pytestmark = [pytest.mark.engine, needs_pulumi, needs_root]
 
@@ -62,13 +58,6 @@ AFTER_FAILOVER = 'primary="west", standby=["east"], epoch=2'
 AFTER_FAILBACK = 'primary="east", standby=["west"], epoch=3'
 
 
-def export_release(directory):
-    archive = subprocess.check_output(["git", "archive", RELEASE], cwd=ROOT)
-    with tarfile.open(fileobj=io.BytesIO(archive)) as files:
-        files.extractall(directory)  # noqa: S202 - this repository's own
-    return directory
-
-
 def test_a_running_cluster_gets_a_standby_and_a_link_and_fails_over_and_back(start_site):  # noqa: F811
     lab, site = start_site("east", "west", "asia")
     stack = OwnStack(site, "shop")
@@ -81,7 +70,7 @@ def test_a_running_cluster_gets_a_standby_and_a_link_and_fails_over_and_back(sta
     def list_revisions():
         return site.kubectl("east", "get", "controllerrevisions", "-o", "name").split()
 
-    stack.write_text(HEAD + ALONE + SHOP, export_release(site.directory / "release"))
+    stack.write_text(HEAD + ALONE + SHOP, site.export_release(RELEASE))
     stack.up()
     first = stack.read_outputs()["credentials"]["east"]
     assert "rabbitmq-estate" not in site.kubectl("east", "get", "secrets", "-o", "name")

@@ -1,0 +1,137 @@
+"""`pulumi up` fails over after switchovers and after a broken update, also where 0.7.0 could not."""
+
+import random
+
+import pika
+import pytest
+
+from tests.lab.waiting import poll_until
+from tests.pulumi.conftest import needs_pulumi, needs_root
+from tests.pulumi.interruptions import start_update
+from tests.pulumi.lives import lose_primary
+from tests.pulumi.own_labs import start_site  # noqa: F401
+from tests.pulumi.own_stacks import Site, name_messages
+from tests.pulumi.shop import Shop
+from tests.pulumi.small_team import UP, SmallTeam
+from tests.pulumi.team import STACK
+from tests.releases import COMMITS
+from warren.lab.api import Lab
+
+# ruff: noqa: F811, S311 - the fixture, and seeds
+pytestmark = [pytest.mark.engine, needs_pulumi, needs_root]
+
+TWO_SWITCHOVERS, AND_A_BROKEN_PRIMARY = 19, 5
+"""Seeds of lives."""
+
+
+@pytest.fixture
+def old_shop(start_site):
+    lab, site = start_site("east", "west", "asia")
+    return Shop(lab, site, site.export_release(COMMITS["0.7.0"]))
+
+
+def test_a_program_that_another_component_has_blocked_is_upgraded_and_fails_over_and_back(old_shop):
+    (shop := old_shop).deploy()
+    assert "unknown resource" in shop.stack.pulumi("preview", fails=True)
+    backlog = shop.publish_backlog()
+    with shop.keep_ledger():
+        shop.release = None
+        shop.update()
+        shop.stack.await_healthy()
+    shop.stack.assert_no_difference()
+
+    shop.switch_over()
+    shop.switch_over()
+    shop.break_primary()
+    assert "write epoch 4" in shop.fail_over()
+    shop.consume_backlog(backlog)
+    shop.stack.assert_no_difference()
+
+    shop.links.append("billing")
+    shop.update()
+    shop.lab.heal("east")
+    shop.promote_standby()
+    shop.assert_primary_open()
+    shop.assert_linked("billing")
+    shop.stack.await_healthy()
+
+
+def fail_back_after_a_new_link(shop):
+    shop.lab.cut("east")
+    shop.links = ["orders"]
+    shop.promote_standby("east")
+    shop.lab.heal("east")
+    poll_until(lambda: "east lacks changes" in shop.stack.warren("status", fails=None))
+    refusal = shop.stack.warren("failback", "--to", "east", "--yes", fails=True)
+    assert "take east out of the Failover's lost" in " ".join(refusal.split())
+    shop.bring_back()
+    shop.fail_back()
+    shop.assert_linked("orders")
+
+
+def test_no_failback_opens_a_region_without_the_federation_that_it_has_missed(start_site):
+    shop = Shop(*start_site("east", "west", "asia"))
+    shop.links = []
+    shop.deploy()
+    fail_back_after_a_new_link(shop)
+
+
+def test_lives_find_the_faults_of_0_7_0_and_the_upgrade_alone_ends_its_blocked_failover(old_shop):
+    shop, roles = old_shop, old_shop.roles
+    shop.has_resource_output, shop.links = False, []
+    shop.deploy()
+    with pytest.raises(pika.exceptions.AMQPConnectionError, match="NOT_ALLOWED"):
+        lose_primary(shop, random.Random(TWO_SWITCHOVERS))
+    shop.primary, shop.standby, shop.roles = "east", "west", roles | {"epoch": 3}
+    shop.lab.heal("east")
+    shop.update()
+
+    shop.epoch = 5
+    with pytest.raises(AssertionError, match="error: configured Kubernetes cluster is unreachable"):
+        lose_primary(shop, random.Random(AND_A_BROKEN_PRIMARY))
+    shop.release = None
+    shop.update()
+    poll_until(lambda: shop.read_status()["primary"] == "west")
+    shop.consume_backlog(name_messages("backlog 0") | name_messages("backlog 1"))
+    shop.stack.assert_no_difference()
+
+
+def test_a_stack_file_fails_over_after_two_switchovers_and_a_broken_update(
+    tmp_path_factory, tmp_path
+):
+    team = SmallTeam(tmp_path_factory.mktemp("team"), Lab(tmp_path_factory.mktemp("pair")))
+    team.file.write_text(team.file.read_text().replace("epoch: 1", "epoch: 3"))
+    team.environment["PULUMI_SKIP_CHECKPOINTS"] = "true"  # faster, and no update is killed
+    with team.running({"east": 1, "west": 1}):
+        site, warren = Site(tmp_path, team.lab.kubeconfig), f".venv/bin/warren {{}} --stack {STACK}"
+        for name in ("west", "east"):
+            poll_until(lambda name=name: team.status_now()["failover"].get(name, {}).get("ready"))
+            team.run(warren.format(f"switchover --to {name} --yes --keep-file"))
+        with (
+            team.change_config({"regions.east.broker.resources.cpu_request": "900000m"}),
+            start_update(team.directory, team.environment),
+        ):
+            site.await_unschedulable("east", "warren-walk")
+        team.lab.cut("east")
+        team.set_config(
+            {"dr.primary": "west", "dr.standby[0]": "east", "dr.epoch": 4, "dr.lost[0]": "east"}
+        )
+        assert "to promote west, write epoch 6" in team.run(UP, None)
+        assert "needs dr.primary west, dr.epoch 6" in " ".join(
+            team.run(warren.format("status"), None).split()
+        )
+        team.set_config({"dr.epoch": 6})
+        team.run(UP)
+        assert team.takes("west")
+        team.run("pulumi preview --expect-no-changes")
+
+        # East is gone for good.
+        team.set_config({"accept_loss[0]": "region/east"})
+        team.run(UP)
+        team.lab.kill("east")
+        team.lab.up(["north"])
+        text = team.file.read_text().replace("east", "north").replace("region/north", "region/east")
+        team.file.write_text(text)
+        team.run(f"pulumi config rm --path warren:dr.lost\n{UP}")
+        assert "HEALTHY" in team.run(warren.format("status --wait"))
+        assert team.takes("west")
