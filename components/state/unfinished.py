@@ -22,10 +22,10 @@ class Unfinished:
         failure: why the export could not be read. Then only failed Jobs are known.
     """
 
-    unsettled: Collection[str] = ()
-    deleted: Collection[str] = ()
+    unsettled: Collection[str] = frozenset()
+    deleted: Collection[str] = frozenset()
     creations: Mapping[ResourceKey, Sequence[Mapping[str, Any]]] = field(default_factory=dict)
-    deletions: Collection[str] = ()
+    deletions: Collection[str] = frozenset()
     failure: str = ""
 
 

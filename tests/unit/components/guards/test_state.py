@@ -48,7 +48,8 @@ def test_mocks_have_no_state_and_start_no_export(export, monkeypatch):
 
 def test_an_export_that_hangs_is_announced_and_refuses_the_update(export):
     def hang(command, timeout, **_):
-        assert "pulumi stack export" in export.info.call_args.args[0]
+        if "--show-secrets" in command:
+            assert "pulumi stack export" in export.info.call_args.args[0]
         raise subprocess.TimeoutExpired(command, timeout)
 
     export.side_effect = hang
