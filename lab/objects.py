@@ -58,6 +58,7 @@ def _storage_objects() -> list[dict[str, Any]]:
             "provisioner": "lab.warren.dev/local-path",
             "volumeBindingMode": "WaitForFirstConsumer",
             "reclaimPolicy": "Delete",
+            "allowVolumeExpansion": True,
         }
     ]
 

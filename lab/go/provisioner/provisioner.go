@@ -13,8 +13,9 @@ import (
 	core "k8s.io/api/core/v1"
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
-	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/sig-storage-lib-external-provisioner/v13/controller"
+
+	"warren/lab/follow"
 )
 
 // Name is what a storage class names as its provisioner.
@@ -68,17 +69,13 @@ func Command() *cobra.Command {
 		Use:   "provisioner",
 		Short: "Make volumes out of directories",
 		RunE: func(command *cobra.Command, _ []string) error {
-			config, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
+			client, factory, err := follow.Connect(kubeconfig)
 			if err != nil {
 				return err
 			}
-			client, err := kubernetes.NewForConfig(config)
-			if err != nil {
-				return err
-			}
-			controller.NewProvisionController(command.Context(), client, Name, directories{root, client},
+			go controller.NewProvisionController(command.Context(), client, Name, directories{root, client},
 				controller.LeaderElection(false)).Run(command.Context())
-			return nil
+			return resizeClaims(command.Context(), client, factory)
 		},
 	}
 	command.Flags().StringVar(&kubeconfig, "kubeconfig", "", "how to reach the region's API server")
