@@ -140,3 +140,18 @@ def test_a_worker_that_is_stopped_while_it_declares_leaves_no_queue_without_memb
     wait_for_value(
         lambda: [name for name in names if not pair.standby.evaluate(_HAS_LEADER, Name=name)], []
     )
+
+
+_READ_BOUNDS_WITHOUT_OFFSET = """
+Writer = warren_replication_osiris:find_writer(<<"/">>, <<"upgraded">>),
+#{shared := Shared} = osiris_util:get_reader_context(Writer),
+osiris_log_shared:set_committed_offset(Shared, -1),
+warren_replication_osiris:read_bounds(Writer)
+"""
+
+
+def test_a_stream_whose_members_lack_the_flags_of_4_3_does_not_seem_empty(pair):
+    pair.primary.declare("upgraded", queue_type="stream")
+    pair.primary.publish("upgraded", [b"entry"] * 100)
+    wait_for_value(lambda: pair.primary.count("upgraded"), 100)
+    assert pair.primary.evaluate(_READ_BOUNDS_WITHOUT_OFFSET) == [0, 100]

@@ -2,6 +2,8 @@
 -module(warren_replication_osiris).
 
 -export([find_writer/2, read_bounds/1, is_committed/1, read/3, find_chunk/2, write/3]).
+%% Called at the writer.
+-export([find_chunk_end/2]).
 
 -export_type([entry/0]).
 
@@ -25,8 +27,21 @@ find_writer(Vhost, Name) ->
 %% Returns the first offset, and the one after the last that is committed.
 -spec read_bounds(pid()) -> {non_neg_integer(), non_neg_integer()}.
 read_bounds(Writer) ->
-    #{first_chunk_id := First, committed_offset := Last} = osiris:get_stats(Writer),
-    {max(0, First), Last + 1}.
+    #{first_chunk_id := First, committed_chunk_id := Chunk, committed_offset := Last} =
+        osiris:get_stats(Writer),
+    %% Members that have started without the feature flags of 4.3 acknowledge chunks alone, and then the
+    %% offset is -1.
+    {max(0, First), case Last < Chunk of
+                        true -> erpc:call(node(Writer), ?MODULE, find_chunk_end, [Writer, Chunk], 5000);
+                        false -> Last + 1
+                    end}.
+
+-spec find_chunk_end(pid(), non_neg_integer()) -> non_neg_integer().
+find_chunk_end(Writer, Chunk) ->
+    {ok, #{chunk_id := Chunk, num_records := Count}, Log} =
+        osiris_log:read_header(open_log(Writer, Chunk, all)),
+    ok = osiris_log:close(Log),
+    Chunk + Count.
 
 %% Says whether a majority has all of the log. A new leader may know of less than the old one had committed.
 -spec is_committed(pid()) -> boolean().
@@ -42,9 +57,12 @@ read(_, {From, Until}, _) when From >= Until -> {[], From, none};
 read(Writer, {From, Until}, Budget) -> read_chunks(open_log(Writer, From), {From, Until}, Budget, {[], none}).
 
 -spec open_log(pid(), term()) -> term().
-open_log(Writer, Start) ->
+open_log(Writer, Start) -> open_log(Writer, Start, user_data).
+
+-spec open_log(pid(), term(), user_data | all) -> term().
+open_log(Writer, Start, Chunks) ->
     {ok, Log} = osiris:init_reader(Writer, Start, {{?MODULE, self()}, []},
-                                   #{transport => tcp, chunk_selector => user_data}),
+                                   #{transport => tcp, chunk_selector => Chunks}),
     Log.
 
 -spec read_chunks(term(), {non_neg_integer(), non_neg_integer()}, integer(), {[[entry()]], chunk()}) ->
