@@ -104,6 +104,12 @@ def convert_to_stack(
     shovel_safety.drop_unused_clusters(values, source.clusters, notes)
     notes.drop_changes_of_omitted()
     final = parse(values, stack)
+    if any(namespace == final.namespace for _, namespace in source.clusters.own.services):
+        notes.add_change(
+            ("namespace",),
+            f"the imported cluster is in the namespace {final.namespace} too. If a region is in its "
+            "Kubernetes cluster, write another warren:namespace before the first `up`",
+        )
     shovel_safety.note_unread_destinations(final, notes)
     outcome = "standby copies too" if final.dr.replicates_queues else "queues are not replicated"
     for obstacle in obstacles:

@@ -50,7 +50,7 @@ KNOWN_KEYS: KnownKeys = {
         ),
         "",
     ),
-    "persistence": mark_as_carried("enabled", "size", "storageClass"),
+    "persistence": mark_as_carried("enabled", "size", "storageClass", "storageClassName"),
     "nodeAffinityPreset": mark_as_carried("type", "key", "values"),
     "extraContainerPorts": services.PORT_KEYS,
     "imagePullSecrets": "",
@@ -97,7 +97,7 @@ TEMPLATED = (
 _SWITCHED_OFF = [(key, {"enabled": False}) for key in ("metrics", "ldap", "tls")]
 
 _STORAGE_CLASS_PATHS = (
-    *("persistence.storageClass", "storageClass"),
+    *("persistence.storageClass", "persistence.storageClassName", "storageClass"),
     *("global.storageClass", "global.defaultStorageClass"),
 )
 """The first one that has a value counts."""

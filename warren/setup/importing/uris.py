@@ -172,7 +172,10 @@ def _add_cluster(
     files = {key: query.pop(key) for key in _FILES if is_encrypted and key in query}
     cluster |= _convert_login(uri, has_certificate="certfile" in files, is_amqp_1_0=is_amqp_1_0)
     if is_encrypted and query.get("server_name_indication", "disable") != "disable":
-        cluster["server_name"] = query.pop("server_name_indication")
+        server_name = query.pop("server_name_indication")
+        # Such a name works around Erlang's check of wildcard certificates, which warren's links pass.
+        if server_name.lower() != f"*.{uri.host.partition('.')[2]}":
+            cluster["server_name"] = server_name
     if is_amqp_1_0 and is_encrypted and {*query.get("versions", "").split(",")} <= _TLS_VERSIONS:
         cluster["tls_versions"] = query.pop("versions").split(",")
     if not is_amqp_1_0 and re.fullmatch(r"[1-9][0-9]{0,3}", query.get("heartbeat", "")):
