@@ -5,6 +5,7 @@ Each cloud's records are in `components/clouds/<cloud>/dns_zone.py`.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
@@ -104,6 +105,8 @@ class DnsBase(pulumi.ComponentResource):
             parser.refuse([(("health_check", "kind"), text)])
         if naming.can_be_queried_directly() and not clusters:
             parser.refuse([("failover", "has no member in this program to run the name servers")])
+        if naming.can_be_queried_directly():
+            parser.refuse(_validate_server_labels(context, by_name))
         super().__init__(token, name, None, allow_renewals(opts))
         peers = {
             key: peer
@@ -143,6 +146,16 @@ class DnsBase(pulumi.ComponentResource):
 
         allowed = cluster.facts.broker.service.allowed_sources
         pulumi.Output.all(as_input_list(checkers), as_input_list(allowed)).apply(warn)
+
+
+def _validate_server_labels(context: Context, regions: Iterable[str]) -> Iterator[Finding]:
+    label = context.cluster_name(max(regions, key=len))
+    if not re.fullmatch(r"[-.\w]{1,63}", label, re.ASCII):
+        yield (
+            "name",
+            f"it is part of the Kubernetes label '{label}', which may have up to 63 letters, digits, '-', "
+            "'_' and '.'; write another name",
+        )
 
 
 def _add_members(

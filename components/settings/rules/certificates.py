@@ -80,3 +80,28 @@ def find_late_certificate_alert(settings: Settings) -> Iterator[Finding]:
 def validate_server_generations(settings: Settings) -> Iterator[Finding]:
     for name in sorted(set(settings.tls.server_generations) - set(settings.regions)):
         yield ("tls", "server_generations", name), f"there is no region '{name}'; remove the key"
+
+
+def list_certificate_warnings(settings: Settings) -> Iterator[str]:
+    """Yields what keeps applications from verifying a certificate of a public CA, which has no `ca`."""
+    for region, spec in settings.regions.items():
+        own = spec.broker.certificate
+        if own is None or own.ca is not None:
+            continue
+        key = (
+            "broker.certificate"
+            if own == settings.broker.certificate
+            else f"regions.{region}.broker.certificate"
+        )
+        if private := [
+            one for one in own.host_names(settings.domain) if one.endswith((".internal", ".local"))
+        ]:
+            yield (
+                f"{key}: no public CA signs a name under {private[0]}; write a `domain` or `names` of your "
+                "own, or the `ca` of a private issuer"
+            )
+        else:
+            yield (
+                f"{key}.ca: missing, so the `ca.crt` of users' Secrets does not verify `global-uri`; let "
+                "applications use the system's CAs for that, or write the root certificate of your CA here"
+            )

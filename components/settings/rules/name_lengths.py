@@ -35,6 +35,12 @@ def validate_name_lengths(
 ) -> Iterator[Finding]:
     """Reports names that Kubernetes, a CA, DNS or a broker would refuse. `stack` is "" if it is unknown."""
     yield from _validate_cloud_resource_names(settings, stack, project)
+    if not (project[:1].isalnum() and project[-1:].isalnum()):
+        yield (
+            (),
+            f"the project's name '{project}' becomes a Kubernetes label; "
+            "begin and end it with a letter or digit",
+        )
     record = settings.naming.record if settings.naming else "amqp"
     for loc, name in (
         *((("regions", name), name) for name in settings.regions),

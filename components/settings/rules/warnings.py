@@ -6,12 +6,13 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from warren.components.settings.models.links import LinkBase
 from warren.components.settings.models.stack import Settings
-from warren.components.settings.models.topology.exchanges import exchanges_in_use
+from warren.components.settings.models.topology.exchanges import exchanges_in_use, find_exchange
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.models.topology.vhost import Vhost
 from warren.components.settings.rabbitmq.arguments import QUEUE_ARGUMENTS
 from warren.components.settings.rules.automatic import list_automatic_failover_warnings
 from warren.components.settings.rules.backup import list_identity_warnings
+from warren.components.settings.rules.certificates import list_certificate_warnings
 from warren.components.settings.rules.converted_queues import list_quorum_default_warnings
 from warren.components.settings.rules.copies_hooks import import_copies_settings
 from warren.components.settings.rules.dns_names import list_name_server_warnings
@@ -43,6 +44,8 @@ def list_warnings(settings: Settings) -> list[str]:
         *_list_broker_warnings(settings),
         *list_unknown_argument_warnings(settings.topology.vhosts),
         *(f"topology.{text}" for text in _list_producer_warnings(settings.topology)),
+        *_list_binding_warnings(settings.topology),
+        *dict.fromkeys(list_certificate_warnings(settings)),
         *list_quorum_default_warnings(settings),
         *_list_backup_warnings(settings),
         *list_window_warnings(settings),
@@ -71,6 +74,7 @@ def list_topology_warnings(topology: Topology) -> list[str]:
         *list_unknown_argument_warnings(topology.vhosts),
         *list_user_warnings(topology.users),
         *_list_producer_warnings(topology),
+        *_list_binding_warnings(topology),
     ]
 
 
@@ -97,6 +101,22 @@ def find_idle_producers(topology: Topology) -> Iterator[Finding]:
 def _list_producer_warnings(topology: Topology) -> Iterator[str]:
     for loc, text in prefix_findings((), find_idle_producers(topology)):
         yield f"{format_key_path(loc)}: {text}"
+
+
+def _list_binding_warnings(topology: Topology) -> Iterator[str]:
+    for name, vhost in topology.vhosts.items():
+        for number, binding in enumerate(vhost.bindings):
+            exchange = find_exchange(vhost, binding.exchange)
+            if (
+                exchange
+                and exchange.type == "direct"
+                and "routing_key" not in binding.model_fields_set
+            ):
+                yield (
+                    f"topology.vhosts.{name}.bindings[{number}].routing_key: missing, and the direct "
+                    f"exchange {binding.exchange} takes the default '#' literally; write the key that "
+                    "publishers use"
+                )
 
 
 def _list_backup_warnings(settings: Settings) -> Iterator[str]:
