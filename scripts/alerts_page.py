@@ -17,7 +17,8 @@ against the cluster of the alert's label `region`. The label `peer` names the re
 link.
 
 A *critical* alert pages somebody, and a *warning* can wait for the next working day. Thresholds,
-severities and receivers are [settings](monitoring.md#configure-alerts)."""
+severities and receivers are [settings](monitoring.md#configure-alerts). In a program of components, a key
+under `dr` is an argument of `Failover`, and one under `tls` is in the argument `tls` of `RabbitMQCluster`."""
 
 
 def render_alerts_page() -> str:

@@ -266,6 +266,9 @@ jobs:
           exec python -m warren.deploy.pipeline run \
             pulumi up --stack "$STACK" --yes --non-interactive --color never --policy-pack policies \
             ${REFRESH:+"$REFRESH"}
+      - name: Repair drift in the brokers
+        if: inputs.command == 'up' && inputs.refresh != ''
+        run: python -m warren.deploy.pipeline repair-brokers
 
       - name: Look for drift
         id: drift
@@ -282,6 +285,9 @@ jobs:
                 "gh workflow run up.yaml --field refresh=true"
               exit 1
             }
+      - name: Compare the brokers with their declaration
+        if: always() && steps.drift.outcome != 'skipped'
+        run: python -m warren.deploy.pipeline check-brokers
       - name: Look for a stale lock
         # A preview takes no lock, and so meets none.
         if: always() && steps.drift.outcome != 'skipped'

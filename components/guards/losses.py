@@ -2,21 +2,26 @@
 
 from __future__ import annotations
 
+import operator
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
 import pulumi
 
-from warren.components.rabbitmq.broker.names import BROKER, SERIES_ANNOTATION
+from warren.components.rabbitmq.broker.names import BROKER, SERIES_ANNOTATION, STORAGE_ANNOTATION
 from warren.components.settings.models.clouds import registry
+from warren.components.settings.rabbitmq.images import find_oldest_upgradable_series
 from warren.components.settings.values import parse_quantity
 from warren.components.shared.kubernetes.workload import COMPONENT
 from warren.components.shared.names.cluster import read_cluster_domain
 from warren.components.state.resources import (
+    AUTOSCALER,
     CLUSTER,
+    JOB,
     NAMESPACE,
     OWN_AUTHORITY,
+    PASSWORD,
     PROVIDER,
     REGION,
     ROOT_CERTIFICATE,
@@ -30,8 +35,6 @@ from warren.components.state.resources import (
 
 _CLAIM = "kubernetes:core/v1:PersistentVolumeClaim"
 _CLASS = "kubernetes:storage.k8s.io/v1:StorageClass"
-_AUTOSCALER = "kubernetes:autoscaling/v2:HorizontalPodAutoscaler"
-_PASSWORD = "random:index/randomPassword:RandomPassword"  # noqa: S105
 LINK_CERTIFICATE = ("warren:links:LinkCertificates", "warren:certificates:Certificate")
 _REGIONS = {REGION, CLUSTER}
 
@@ -40,7 +43,7 @@ _IMMUTABLE = {
     NAMESPACE: _NAMES,
     STATEFUL_SET: (*_NAMES, "spec.serviceName", "spec.podManagementPolicy", "spec.selector"),
     _CLAIM: (*_NAMES, "spec.storageClassName", "spec.accessModes"),
-    _PASSWORD: ("length", "special"),
+    PASSWORD: ("length", "special"),
     "tls:index/privateKey:PrivateKey": ("algorithm", "ecdsaCurve"),
     ROOT_CERTIFICATE: (
         "validityPeriodHours",
@@ -68,8 +71,8 @@ class Loss:
     text: str
 
 
-def find_losses(deployed: DeployedResources, planned: _Plan, stack: str) -> Iterator[Loss]:
-    """Yields what would be deleted, replaced or set back; `stack` is for suggested commands."""
+def find_losses(deployed: DeployedResources, planned: _Plan) -> Iterator[Loss]:
+    """Yields what would be deleted, replaced or set back."""
     for key, outputs in sorted(deployed.items()):
         new = planned.get(key)
         if key.type in (NAMESPACE, PROVIDER) or is_broker(key, outputs):
@@ -78,14 +81,14 @@ def find_losses(deployed: DeployedResources, planned: _Plan, stack: str) -> Iter
             yield from _find_volume_loss(key, outputs, new)
         elif key.type == _CLASS and new is None:
             yield from _find_retained_disks(key, outputs)
-        elif key.type == _PASSWORD:
+        elif key.type == PASSWORD:
             yield from _find_password_loss(key, outputs, new)
         elif key.types[-2:-1] == (OWN_AUTHORITY,):
             yield from _find_authority_loss(key, outputs, new)
         elif key.types[-2:] == LINK_CERTIFICATE and new is None:
             yield from _find_link_certificate_loss(key, planned)
         if new is not None and is_broker(key, outputs):
-            yield from _find_broker_losses(key, deployed, planned, stack)
+            yield from _find_broker_losses(key, deployed, planned)
             yield from _find_storage_class_loss(key, deployed, planned)
 
 
@@ -109,7 +112,7 @@ def _describe_destruction(key: ResourceKey, outputs: _Outputs, new: PlannedResou
                 else " changes"
             )
             return f"replaced, since {path}{values}"
-    if "spec.volumeClaimTemplates" not in new.ignored and _describe_storage_change(outputs, new):
+    if "spec.volumeClaimTemplates" not in new.ignored and _has_other_storage(outputs, new):
         return "replaced, since its volume's class or size changes"
     return ""
 
@@ -129,19 +132,18 @@ def _has_changed(current: object, wanted: object) -> bool:
     return isinstance(wanted, str | int | list) and current != wanted
 
 
-def _describe_storage_change(outputs: _Outputs, new: PlannedResource) -> str:
-    """Returns how a StatefulSet's claim template changes; "" if it does not."""
+def _has_other_storage(outputs: _Outputs, new: PlannedResource) -> bool:
     current, wanted = (
         read_property(side, "spec", "volumeClaimTemplates", 0, "spec")
         for side in (outputs, new.inputs)
     )
     sizes = [read_property(one, "resources", "requests", "storage") for one in (current, wanted)]
     if None not in sizes and parse_quantity(sizes[0]) != parse_quantity(sizes[1]):
-        return f"size {sizes[0]}, not {sizes[1]}"
+        return True
     if isinstance(read_fields(wanted).get("storage_class_name"), pulumi.Output):
-        return ""  # the class is not known yet
+        return False  # the class is not known yet
     classes = [read_property(one, "storageClassName") or "default" for one in (current, wanted)]
-    return f"class {classes[0]}, not {classes[1]}" if classes[0] != classes[1] else ""
+    return classes[0] != classes[1]
 
 
 def _find_region_loss(
@@ -162,20 +164,22 @@ def _find_region_loss(
 
 
 def _find_broker_losses(
-    key: ResourceKey, deployed: DeployedResources, planned: _Plan, stack: str
+    key: ResourceKey, deployed: DeployedResources, planned: _Plan
 ) -> Iterator[Loss]:
     region, outputs, new = key.name, deployed[key], planned[key]
-    scaler = ResourceKey((*key.types[:-1], _AUTOSCALER), region)
-    current = _count_brokers(outputs, deployed.get(scaler))
-    wanted = _count_brokers(new.inputs, planned[scaler].inputs if scaler in planned else None)
-    if wanted < current:
+    current, wanted = _compare_broker_counts(key, deployed, planned)
+    is_prepared = ResourceKey((*key.types[:-1], JOB), f"{region}-prepare") in planned
+    if wanted < current and (wanted == 1 or not is_prepared):
+        danger = (
+            "Each message would then be on one disk, and classic queues of the other brokers would be gone. "
+            "Queue members move only if rabbitmq-0 is in sync, with a quorum and without an alarm"
+            if is_prepared
+            else "A failover moves no queue members off them: make this change after it"
+        )
         yield Loss(
             f"brokers/{region}",
-            f"{region}: {current} brokers would become {wanted} (broker.replicas, "
-            "broker.autoscaling). Queues "
-            "with most of their members on the removed ones would stop, and classic queues there would "
-            f"be gone. `warren scale --region {region} {max(wanted, 3)} --stack {stack}` moves the "
-            "members first",
+            f"{region}: {current} brokers would become {wanted} (broker.replicas, broker.autoscaling). "
+            f"{danger}",
         )
     series = [
         read_property(side, "metadata", "annotations", SERIES_ANNOTATION)
@@ -186,6 +190,14 @@ def _find_broker_losses(
             f"series/{region}",
             f"{region}: RabbitMQ {series[0]} is deployed, and {series[1]} can't read its data "
             "(broker.version). This stack file may be older than the last upgrade",
+        )
+    elif None not in series and _parse_series(series[0]) < _parse_series(
+        oldest := find_oldest_upgradable_series(series[1])
+    ):
+        yield Loss(
+            f"series/{region}",
+            f"{region}: RabbitMQ can't go from {series[0]} to {series[1]} in one update (broker.version, "
+            f"broker.image). Upgrade to {oldest} first",
         )
     domains = [
         read_cluster_domain(read_property(side, "metadata", "annotations"))
@@ -198,12 +210,32 @@ def _find_broker_losses(
             "(broker.cluster_domain), and the brokers would start without their queues and messages. Only "
             "brokers that have never started lose nothing",
         )
-    if change := _describe_storage_change(outputs, new):
+    yield from _find_unchanged_volumes(region, outputs, new)
+
+
+def _find_unchanged_volumes(region: str, outputs: _Outputs, new: PlannedResource) -> Iterator[Loss]:
+    """Yields the changes that only new volumes can get: a smaller size, and another class."""
+    declared = [
+        read_property(side, "metadata", "annotations", STORAGE_ANNOTATION)
+        for side in (outputs, new.inputs)
+    ]
+    if None in declared:
+        return
+    (size, _, class_), (new_size, _, new_class) = (text.partition(", ") for text in declared)
+    # Releases up to 0.7.0 may have deployed a larger size that no volume has.
+    claimed = read_property(
+        outputs, "spec", "volumeClaimTemplates", 0, "spec", "resources", "requests", "storage"
+    )
+    remedy = (
+        "Only new volumes get that (docs/maintenance.md#another-storage-class-or-smaller-volumes)"
+    )
+    if parse_quantity(new_size) < min(parse_quantity(size), parse_quantity(claimed or size)):
         yield Loss(
-            None,
-            f"{region}: the brokers' volumes have {change} (broker.storage). Pulumi leaves volumes as "
-            f"they are; `warren up --stack {stack}` grows them, and gives new ones the new class",
+            f"volume/{region}",
+            f"{region}: volumes can't shrink from {size} to {new_size} (broker.storage). {remedy}",
         )
+    elif new_class not in ("", class_):
+        yield Loss(None, f"{region}: the brokers' volumes can't change to {new_class}. {remedy}")
 
 
 def _find_storage_class_loss(
@@ -234,6 +266,25 @@ def _is_class_replaced(outputs: _Outputs, new: PlannedResource) -> bool:
     return _has_changed(
         outputs.get("reclaimPolicy"), read_property(new.inputs, "reclaimPolicy")
     ) or any(name not in wanted or _has_changed(current.get(name), wanted[name]) for name in names)
+
+
+def list_shrinking_regions(deployed: DeployedResources, planned: _Plan) -> Iterator[str]:
+    """Yields the regions that brokers leave. Only their Job can tell whether that loses messages."""
+    for key in deployed.keys() & planned.keys():
+        if is_broker(key, deployed[key]) and operator.gt(
+            *_compare_broker_counts(key, deployed, planned)
+        ):
+            yield key.name
+
+
+def _compare_broker_counts(
+    key: ResourceKey, deployed: DeployedResources, planned: _Plan
+) -> tuple[int, int]:
+    scaler = ResourceKey((*key.types[:-1], AUTOSCALER), key.name)
+    return (
+        _count_brokers(deployed[key], deployed.get(scaler)),
+        _count_brokers(planned[key].inputs, planned[scaler].inputs if scaler in planned else None),
+    )
 
 
 def _count_brokers(stateful_set: _Outputs, scaler: _Outputs | None) -> int:

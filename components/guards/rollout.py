@@ -17,6 +17,7 @@ from warren.components.settings import Settings
 from warren.components.settings.models.dr import Dr
 from warren.components.settings.rules.automatic import MIN_BROKERS
 from warren.components.state.resources import (
+    BROKERS,
     STATEFUL_SET,
     DeployedResources,
     PlannedResource,
@@ -31,16 +32,15 @@ if TYPE_CHECKING:
 RECONNECT_SECONDS = 60
 """The time for a load balancer to find a restarted broker, and for other regions' links to connect to it."""
 
-_BROKER = "warren:broker:Broker"
 _TOPOLOGY = "warren:topology:Topology"
 _CONFIG_MAP = "kubernetes:core/v1:ConfigMap"
 _JOB = "kubernetes:batch/v1:Job"
 
 _RESTARTING = {
-    (_BROKER, STATEFUL_SET): ("",),
-    (_BROKER, _JOB): ("-rollout",),
-    (_BROKER, _CONFIG_MAP): ("-config", "-plugin"),
-    (_BROKER, "kubernetes:core/v1:Secret"): ("-boot",),
+    (BROKERS, STATEFUL_SET): ("",),
+    (BROKERS, _JOB): ("-prepare", "-rollout"),
+    (BROKERS, _CONFIG_MAP): ("-config", "-plugin"),
+    (BROKERS, "kubernetes:core/v1:Secret"): ("-boot", "-cookie"),
     ("warren:warden:Warden", _CONFIG_MAP): ("-warden",),
 }
 """What restarts brokers or agents, or is read at their start: the ends of names, by parent and type. The
@@ -93,7 +93,7 @@ class Rollout:
             return None
         if key.name.removeprefix(parent.name) in _RESTARTING.get((parent.type, key.type), ()):
             self._restarting[key] = region
-            if key.type == _JOB:
+            if key.name == f"{parent.name}-rollout":
                 self._jobs[region] = cast("Job", args.resource)
         # The topology waits too, or applications would get a password long before their brokers know it.
         elif parent.type != _TOPOLOGY:
@@ -124,7 +124,7 @@ class Rollout:
         for key, region in self._restarting.items():
             if key.type == STATEFUL_SET and key in deployed and region in changing:
                 self._brokers[region] = cast("StatefulSet", planned[key].resource)
-            elif key.type == _JOB:
+            elif key.type == _JOB and key.name.endswith("-rollout"):
                 self._earlier_jobs[region] = read_property(deployed.get(key), "metadata", "uid")
         self._promoted = promoted if promoted in self._brokers else None
         running = [region for region in order if region in self._brokers]

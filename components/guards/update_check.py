@@ -19,7 +19,7 @@ from warren.components.guards.authority import (
     select_inherited_authority,
 )
 from warren.components.guards.lease import find_lease_losses, list_rekeyed_regions
-from warren.components.guards.losses import Loss, find_losses
+from warren.components.guards.losses import Loss, find_losses, list_shrinking_regions
 from warren.components.guards.lost_regions import LostRegion, LostRegions
 from warren.components.guards.members import (
     Membership,
@@ -213,7 +213,7 @@ class UpdateCheck:
             *find_lease_losses(
                 settings.dr, rekeyed, primary if live_role else None, pulumi.get_stack()
             ),
-            *find_losses(reachable, self._planned, pulumi.get_stack()),
+            *find_losses(reachable, self._planned),
             *find_authority_change(reachable, self._planned, self.authority, self._state),
             *find_untested_series(self._deployed, settings, self._context),
             *self._find_definition_losses(list(read_deployed_definitions(reachable))),
@@ -222,6 +222,9 @@ class UpdateCheck:
         needed = {loss.name for loss in losses} | {
             f"region/{name}" for name in self._lost.providers
         }
+        needed.update(
+            f"brokers/{name}" for name in list_shrinking_regions(reachable, self._planned)
+        )
         if self.authority is not None and self.authority.root is None:
             needed.add("ca")  # the certificate is compared once it is known
         claims = get_claims()
@@ -277,11 +280,15 @@ class UpdateCheck:
         return definitions.find_removed_vhosts(documents, settings)
 
     def _name_arguments(self, text: str) -> str:
-        """Returns a message with the arguments of a `Failover` in place of the stack file's keys."""
+        """Returns a message with a component's arguments in place of the stack file's keys."""
+        if self._owner is None:
+            return text
+        text = re.sub("(whole )?stack file", "program", text)
+        if self._owner.kind == "RabbitMQCluster":
+            text = re.sub(r"\bbroker\.(?=[a-z])", "", text)
         if self._member is None:
             return text
-        text = re.sub(r"(warren:)?(dr|tls(?=\.link_generations))\.", "Failover's ", text)
-        return re.sub("(whole )?stack file", "program", text)
+        return re.sub(r"(warren:)?(dr|tls(?=\.link_generations))\.", "Failover's ", text)
 
     def _choose_primary(self, role: tuple[int, str] | None) -> str:
         """Returns the primary after this update: the declared one only if its epoch is the highest."""

@@ -1,4 +1,4 @@
-"""An upper bound of the series in a region's Prometheus. It depends on what is declared, not on clients.
+"""An upper bound of the series in a region's Prometheus. Clients can't raise it.
 
 A lab test of the alerts compares it with the series of a running region.
 """
@@ -12,6 +12,11 @@ from warren.components.prometheus.scraping import list_scrape_jobs
 MAX_SERIES_INPUT = "mostSeries"
 """The input of a monitoring component that shows the bound in a plan."""
 
+MAX_CLIENT_QUEUES = 500
+"""The agent measures this many of the queues that are not declared (`warren_agent_client_queues.erl`)."""
+
+_CLIENT_QUEUE = 7
+"""Series of one such queue, the recorded ones included."""
 _BROKER = 550
 """Series on a broker's /metrics, which has totals only, however many objects there are."""
 _QUEUE = 6
@@ -35,4 +40,4 @@ def estimate_max_series(scope: RegionScope) -> int:
     measured = _MEASURED * (queues + len(scope.links))
     measured += _UNPROTECTED * len({link.target for link in scope.links} - {scope.region})
     recorded = sum(len(group.rules) for group in build_rules(scope)) + 3 * measured
-    return brokers * each + measured + recorded
+    return brokers * each + measured + recorded + _CLIENT_QUEUE * MAX_CLIENT_QUEUES

@@ -2,7 +2,7 @@
 
 RabbitMQ's /metrics has totals only. Single queues are on /metrics/detailed, by vhost and family
 (RabbitMQ, "Monitoring with Prometheus and Grafana"). Only declared queues and those of links are kept, so
-that clients can't add series.
+that clients can't add series without a limit. The agent measures other queues.
 """
 
 from __future__ import annotations

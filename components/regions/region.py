@@ -24,6 +24,7 @@ from warren.components.failover.agent import (
 )
 from warren.components.failover.promotion import Promotion, needs_promotion
 from warren.components.failover.replication_plugin import replication_plugin
+from warren.components.guards.maintenance import plan_maintenance
 from warren.components.guards.objects import build_object_options
 from warren.components.guards.stand_in_provider import choose_provider
 from warren.components.links import (
@@ -159,12 +160,15 @@ class RegionComponent(pulumi.ComponentResource):
             *health_checker_ranges(settings.naming),
             *(cloud.egress if can_allow_own_sources(settings, region) else ()),
         ]
+        maintenance, brokers = plan_maintenance(
+            region, context, settings.dr, spec.broker, cloud.storage_class
+        )
         self.agent = Agent(
             name,
             AgentArgs(
                 context=context,
                 region=region,
-                settings=spec.broker,
+                settings=brokers,
                 names=BrokerNames(context.namespace, spec.broker.cluster_domain),
                 configuration=stack.build_agent_configuration(region),
                 fenced=fenced,
@@ -177,7 +181,7 @@ class RegionComponent(pulumi.ComponentResource):
             BrokerArgs(
                 context=context,
                 region=region,
-                settings=spec.broker,
+                settings=brokers,
                 authority=stack.authority,
                 tls=settings.tls,
                 boot_definitions=stack.users.boot_definitions[region],
@@ -208,6 +212,8 @@ class RegionComponent(pulumi.ComponentResource):
                 fenced=fenced,
                 classic_queues=has_classic_queues(settings.topology, region),
                 plugin=plugin,
+                maintenance=maintenance,
+                accepts_broker_loss=f"brokers/{name}" in get_claims().accepted,
             ),
             self._in_namespace,
         )

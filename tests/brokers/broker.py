@@ -132,11 +132,11 @@ class Broker:
             os.kill(int(children[0]) if children else pid, signal.SIGKILL)
             self._process.wait()
 
-    def run_commands(self, script: str) -> None:
-        """Runs a shell script in which `rabbitmqctl` reaches this broker."""
+    def run_commands(self, script: str, stdin="") -> str:
+        """Runs a shell script in which `rabbitmqctl` reaches this broker, and returns its output."""
         variables = (f"RABBITMQ_NODENAME={self.node}", f"ERL_EPMD_PORT={self._epmd}")
         command = build_command(self.directory, *variables, "sh", "-ec", script)
-        subprocess.run(command, stdin=subprocess.DEVNULL, timeout=SECONDS, check=True)
+        return subprocess.check_output(command, input=stdin, text=True, timeout=SECONDS)
 
     def read_log(self) -> str:
         return (self.directory / "log").read_text(errors="replace")

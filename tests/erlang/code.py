@@ -8,6 +8,7 @@ from pathlib import Path
 
 from tests.erlang.toolchain import PLT, Erlang, Finished
 from warren.components.backup.backup import SHARED_MODULES
+from warren.components.rabbitmq.broker import maintenance
 from warren.components.shared.kubernetes import ERLANG, pack_erlang_program
 from warren.components.shared.kubernetes.erlang_program import list_copies_files
 
@@ -101,6 +102,11 @@ WATCHDOG = Application(
     APPS / "warren_watchdog", shared=[REPLICATION.folder / "src/warren_replication_alarms.erl"]
 )
 ROLLOUT = Application(APPS / "warren_rollout")
+CLUSTER = Application(APPS / "warren_cluster")
+MAINTENANCE = Application(
+    APPS / "warren_maintenance",
+    shared=[ROLLOUT.folder / "src" / name for name in maintenance.SHARED_MODULES],
+)
 DNS = Application(APPS / "warren_dns")
 
 

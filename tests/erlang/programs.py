@@ -7,7 +7,9 @@ import pytest
 from tests.erlang.code import (
     AGENT,
     BACKUP,
+    CLUSTER,
     DNS,
+    MAINTENANCE,
     REPLICATION,
     ROLLOUT,
     TOPOLOGY,
@@ -16,6 +18,8 @@ from tests.erlang.code import (
 
 PROGRAMS = {
     "backup": BACKUP,
+    "cluster": CLUSTER,
+    "maintenance": MAINTENANCE,
     "dns": DNS,
     "replication": REPLICATION,
     "rollout": ROLLOUT,

@@ -9,8 +9,10 @@ import pytest
 from tests.erlang.code import (
     AGENT,
     BACKUP,
+    CLUSTER,
     DIALYZER,
     DNS,
+    MAINTENANCE,
     REPLICATION,
     ROLLOUT,
     TOPOLOGY,
@@ -101,6 +103,7 @@ DEFECTS = {
 """By program: a module, a piece of its code, and a defect in its place that its tests must find."""
 
 IN_A_BROKER = {
+    *(f"warren_cluster_{name}" for name in ("secrets", "steps", "survey")),
     "warren_watchdog",
     "warren_replication",
     *(f"warren_replication_{name}" for name in ("alarms", "amqp", "catalog", "objects", "queues")),
@@ -127,6 +130,8 @@ IN_A_BROKER = {
     ("program", "tests"),
     [
         (BACKUP, 20),
+        (CLUSTER, 7),
+        (MAINTENANCE, 12),
         (DNS, 13),
         (REPLICATION, 40),
         (ROLLOUT, 28),
@@ -173,6 +178,8 @@ def test_every_module_has_tests(program: Application) -> None:
         "warren_agent_takeover",
         "warren_copies",
         *(f"warren_copies_{name}" for name in ("backup", "promotion", "scans")),
+        *(f"warren_maintenance_{name}" for name in ("members", "region", "template", "volumes")),
+        "warren_maintenance_exec",  # needs Kubernetes: `tests/pulumi/test_second_year.py`
         "warren_replication_clock",
         "warren_rollout_api",  # needs Kubernetes: `tests/pulumi/test_missing_broker.py`
         "warren_topology_log",
@@ -185,13 +192,15 @@ def test_every_module_has_tests(program: Application) -> None:
 def test_dialyzer_passes(erlang: Erlang, program: Application) -> None:
     # The toolchain has no RabbitMQ. test_broker_calls.py checks the calls to it.
     done = run_script(
-        erlang, program.files(), DIALYZER + " -Wno_unknown" * (program in (REPLICATION, WATCHDOG))
+        erlang,
+        program.files(),
+        DIALYZER + " -Wno_unknown" * (program in (CLUSTER, REPLICATION, WATCHDOG)),
     )
     assert done.code == 0, done.output
 
 
-@pytest.mark.parametrize("program", sorted(PROGRAMS.keys() - {"rollout"}))
-def test_only_the_job_that_deletes_pods_mentions_kubernetes(program: str) -> None:
+@pytest.mark.parametrize("program", sorted(PROGRAMS.keys() - {"maintenance", "rollout"}))
+def test_only_the_jobs_that_delete_pods_mention_kubernetes(program: str) -> None:
     for name, text in PROGRAMS[program].files().items():
         assert not re.search(r"kube|pod\b|configmap|serviceaccount", text, re.IGNORECASE), name
 

@@ -197,6 +197,15 @@ alerts:
         rabbitmq_detailed_queue_messages_ready queue=warren.tee.east.orders: 200000
       says: { 100001 messages are ready in queue work of vhost shop: queue=work }
       when: [4m]
+    - fires: { warren_client_queue_messages_ready queue=celery: 100001 }
+      quiet: { warren_client_queue_messages_ready queue=celery: 100000 }
+      says: { 100001 messages are ready in queue celery of vhost shop: queue=celery }
+      when: [4m]
+  QueuesUnwatched:
+    - fires: { warren_client_queues_capped: 1 }
+      quiet: { warren_client_queues_capped: 0 }
+      says: { "Applications have declared more than 500 queues, and only the 500 deepest are watched": "" }
+      when: [14m, 16m]
   QueueUnacknowledged:
     - fires: { rabbitmq_detailed_queue_messages_unacked queue=work: 10001 }
       quiet: { rabbitmq_detailed_queue_messages_unacked queue=work: 10000 }

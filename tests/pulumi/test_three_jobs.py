@@ -59,7 +59,7 @@ def test_the_workflow_previews_a_change_of_a_deployed_stack(team: Team) -> None:
     with team.change_config(changes):
         said = team.run_workflow("preview")
     assert "east-definitions" in said
-    assert "east: the brokers' volumes have size 1Gi, not 2Gi" in said
+    assert "east-prepare" in said
 
 
 def test_an_update_that_would_lose_messages_changes_nothing(team: Team) -> None:

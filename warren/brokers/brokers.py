@@ -6,10 +6,9 @@ import base64
 import json
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
-from importlib.resources import files
 from typing import Any
 
-from warren.brokers.checkpoints import Checkpoints
+from warren.brokers.checkpoints import STATEFUL_SET, Checkpoints
 from warren.brokers.cluster_state import ClusterState, join_first_reasons
 from warren.brokers.maintenance_lock import MaintenanceLock
 from warren.clients.kubernetes import Cluster
@@ -23,6 +22,7 @@ from warren.clients.stack.region import (
     read_secret,
 )
 from warren.clients.streams import exec_in_pod
+from warren.components.shared.cluster_program import read_call_script, read_cluster_sources
 from warren.components.shared.names.cluster import read_cluster_domain
 from warren.errors import WarrenError
 from warren.project.polling import poll, skip_repeats
@@ -34,11 +34,6 @@ RERUN_REMEDY = "Fix this, and run the command again to continue."
 _POLL_SECONDS = 2
 _ELECTION_SECONDS = 30
 _ANSWER = "answer: "
-# Few names, since a broker keeps each as an atom. +Q, since pods of earlier releases have no ERL_MAX_PORTS.
-_ERL = (
-    "exec erl +Q 1024 -noinput -boot no_dot_erlang -hidden -dist_listen false -start_epmd false "
-    '-name "warren-$(($$ % 1000))@${RABBITMQ_NODENAME#*@}" $RABBITMQ_CTL_ERL_ARGS "$@"'
-)
 
 
 @dataclass(frozen=True)
@@ -48,7 +43,6 @@ class Brokers:
     Attributes:
         timeout: Limit of each wait and command in seconds.
         lock: The region's maintenance lock, if the command holds it. Once it is lost, waits and changes fail.
-        saved_stateful_set: Stands in for the StatefulSet while that is deleted, to be created again.
     """
 
     region: str
@@ -57,7 +51,6 @@ class Brokers:
     progress: Progress
     timeout: float
     lock: MaintenanceLock | None = None
-    saved_stateful_set: dict[str, Any] | None = None
 
     @property
     def checkpoints(self) -> Checkpoints:
@@ -84,8 +77,10 @@ class Brokers:
         return f"rabbit@{broker}.rabbitmq-nodes.{self.namespace}.svc.{domain}"
 
     def fetch_stateful_set(self) -> dict[str, Any]:
-        """The live StatefulSet; a `WarrenError` if there is none."""
-        live = self.cluster.get(self.object_ref("StatefulSet")) or self.saved_stateful_set
+        """The live StatefulSet, or the one that a Job is creating again; a `WarrenError` if there is none."""
+        live = self.cluster.get(self.object_ref("StatefulSet")) or self.checkpoints.read(
+            STATEFUL_SET
+        )
         if live is None:
             raise WarrenError(
                 f"The brokers of {self.region} have no StatefulSet.",
@@ -157,14 +152,22 @@ class Brokers:
             f"{what} failed on {broker} of {self.region}: {reason}.", RERUN_REMEDY
         )
 
-    def evaluate_script(self, broker: str, script: str, argument: object = None) -> Any:
-        """Returns the value of a script of `erlang/` on a broker. The argument is data, never code."""
-        texts = (_read_script(script), json.dumps(argument))
-        packed = [base64.b64encode(text.encode()).decode() for text in texts]
+    def call_function(self, broker: str, module: str, function: str, *arguments: object) -> Any:
+        """Returns the value of a function of `warren_cluster_<module>.erl` in a broker."""
+        call = {
+            "sources": read_cluster_sources(),
+            "module": module,
+            "function": function,
+            "arguments": arguments,
+        }
         printed = self.run_command(
-            broker, "sh", "-c", _ERL, "erl", "-eval", _read_script("remote"), "-extra", *packed
+            broker, "sh", "-c", read_call_script(), stdin=f"{json.dumps(call)}\n"
         )
         return json.loads(base64.b64decode(printed.partition(_ANSWER)[2].split()[0]))
+
+    def repeat_step(self, broker: str, step: str, *arguments: object) -> None:
+        """Repeats a function of `warren_cluster_steps.erl` until it has nothing pending, as the Jobs do."""
+        self.wait_while_pending(lambda: self.call_function(broker, "steps", step, *arguments))
 
     def fetch_cluster_state(self) -> ClusterState:
         """Reads the cluster's state from the first broker that answers.
@@ -177,7 +180,9 @@ class Brokers:
         failure = SilentRegionError(f"No broker of {self.region} is ready.", RERUN_REMEDY)
         for broker in sorted(self.list_ready(), reverse=True):
             try:
-                return ClusterState.from_answer(self.evaluate_script(broker, "survey"))
+                return ClusterState.from_answer(
+                    self.call_function(broker, "survey", "survey_cluster")
+                )
             except SilentRegionError as error:
                 failure = error
         raise failure
@@ -218,10 +223,6 @@ class Brokers:
                 return
             report(f"waiting: {left}")
         raise WarrenError(f"{self.region}, after {self.timeout:.0f} s: {left}.", RERUN_REMEDY)
-
-
-def _read_script(script: str) -> str:
-    return (files("warren.brokers") / "erlang" / f"{script}.eval").read_text("utf-8")
 
 
 def has_annotation(live: dict[str, Any] | None, annotation: str) -> bool:

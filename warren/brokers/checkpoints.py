@@ -15,10 +15,9 @@ RESTART = "restart"
 """This checkpoint has the UID of each pod from before the restart."""
 FORGET = "forget"
 """This checkpoint has the `broker`, and the UID of its old `claim`."""
-SCALE = "scale"
-"""This checkpoint has the `count` of brokers to reach, and whether the region `shrinks`."""
 UPGRADE = "upgrade"
-"""This checkpoint has the `image`, the region's earlier `update_strategy`, and the earlier `values`."""
+"""This checkpoint has the `image`, and the stack file's earlier `values`. Up to 0.7.0 it also had the
+region's earlier `update_strategy`."""
 STATEFUL_SET = "statefulset"
 """This checkpoint is the StatefulSet with its new claim template."""
 

@@ -9,7 +9,6 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from warren.clients.agent import parse_pod_name
 from warren.project.listing import join_first
 
 
@@ -64,18 +63,18 @@ class ClusterState:
 
     @classmethod
     def from_answer(cls, answer: Mapping[str, Any]) -> ClusterState:
-        """Parses the answer of `survey.eval`."""
+        """Parses the answer of `warren_cluster_survey.erl`."""
         return cls(
-            _pod_names(answer["members"]),
-            {parse_pod_name(node): version for node, version in answer["running"].items()},
+            frozenset(answer["members"]),
+            answer["running"],
             [
                 QueueMembership(
-                    **item | {key: _pod_names(item[key]) for key in ("members", "synced")}
+                    **item | {key: frozenset(item[key]) for key in ("members", "synced")}
                 )
                 for item in answer["queues"]
             ],
-            _pod_names(answer["drained"]),
-            [(parse_pod_name(node), resource) for node, resource in answer["alarms"]],
+            frozenset(answer["drained"]),
+            [(broker, resource) for broker, resource in answer["alarms"]],
             answer["disabled_flags"],
         )
 
@@ -118,7 +117,3 @@ class ClusterState:
         for queue in self.replicated_queues:
             if len(queue.synced) * 2 <= len(queue.members):
                 yield f"{queue} has no quorum ({len(queue.synced)} of {len(queue.members)} members)"
-
-
-def _pod_names(nodes: Sequence[str]) -> frozenset[str]:
-    return frozenset(map(parse_pod_name, nodes))

@@ -130,12 +130,7 @@ def _open_stack(options: MaintenanceOptions, regions: Sequence[str]) -> Maintain
 
     directory = options.cwd.resolve()
     deployment = Deployment(
-        directory,
-        options.stack,
-        options.engine,
-        print_progress,
-        options.timeout,
-        options.command == "upgrade",
+        directory, options.stack, options.engine, print_progress, options.timeout
     )
     has_own_program = read_own_project(directory, options.stack) is not None
     if has_own_program:

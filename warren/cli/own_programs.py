@@ -25,7 +25,6 @@ def refuse_stack_file_command(command: str) -> None:
             name: f"{change} (for an Estate, the stack file's key of that name), and run `{up}`."
             for name, change in _CHANGES.items()
         },
-        "up": f"Run `{up}`, and then `{suggest_command('warren status --wait')}`.",
         "preview": f"Run `{suggest_command('pulumi preview')}`.",
         "down": f"Run `{suggest_command('pulumi destroy')}`; docs/components.md says how to lift the "
         "components' protection.",

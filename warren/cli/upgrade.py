@@ -37,7 +37,7 @@ def upgrade(
 ) -> None:
     """Upgrade RabbitMQ broker by broker, standbys first.
 
-    Checks versions, feature flags, alarms, quorum and the image before a broker restarts. Stops at the first
+    Checks versions, alarms, quorum and the image before a broker restarts. Stops at the first
     trouble, and says how to go back. Edits and deploys the stack.
     Exit codes: 0 success; 1 refused or failed; 2 invalid arguments; 3 not up; 130 interrupted: run it again.
     Example: warren upgrade --image rabbitmq:4.3.6-management

@@ -1,14 +1,13 @@
-"""Deploys a stack file: checks for losses, grows volumes, runs the engine and waits for health."""
+"""Deploys a stack file: checks for losses, runs the engine and waits for health."""
 
 from __future__ import annotations
 
 import atexit
 import gc
 from collections.abc import Collection, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from pathlib import Path
 
-from warren.brokers import volumes
 from warren.brokers.brokers import Brokers
 from warren.clients.stack.outputs import apply_declared_roles, parse_outputs_or_none
 from warren.clients.stack.region import ACCESS_ERRORS, open_cluster
@@ -18,6 +17,7 @@ from warren.deploy.engines import select
 from warren.deploy.engines.base import Engine, EngineOptions, EngineResult
 from warren.deploy.live_role import fetch_live_role
 from warren.deploy.losses import check_losses
+from warren.deploy.repair import BrokerRepair
 from warren.errors import WarrenError
 from warren.observe.status import reconcile, waiting
 from warren.observe.status.job_notes import read_job_notes
@@ -29,6 +29,7 @@ from warren.project.project import Project, read_project
 from warren.project.suggestions import suggest_command
 from warren.project.timing import Stopwatch
 from warren.recover.promotion import by_update
+from warren.values import Properties
 
 GC_THRESHOLDS = (50_000, 20, 20)
 """The arguments of `gc.set_threshold`: objects, and rounds of each generation."""
@@ -61,8 +62,7 @@ class Deployment:
 
     Attributes:
         engine: the `--engine` option.
-        timeout: the seconds that each volume may take to grow.
-        allows_downgrade: accept a lower series of RabbitMQ, by which a failed upgrade goes back.
+        timeout: the seconds that queues may take to get missing members.
     """
 
     directory: Path
@@ -70,7 +70,6 @@ class Deployment:
     engine: str
     progress: Progress
     timeout: float
-    allows_downgrade: bool = False
 
     def bring_up(
         self, watch: Stopwatch, *, wait: bool, rebuilt: bool, delete_messages_of: Collection[str]
@@ -91,34 +90,34 @@ class Deployment:
         checked = project.accept_losses(losses).add_live_role(role)
         engine = select.select_engine(checked, self.engine, options)
         with watch.measure_part("resources"):
-            result = self._update_resources(engine, project, before, declared)
+            result = self._run_engine(engine, project)
         notes = read_job_notes(result.changed, result.outputs, project.directory)
         for note in notes:
             self.progress(note)
         with watch.measure_part("health"):
             wait = wait and not self._report_degraded_promotion(result)
-            repairs, status = waiting.repair_and_wait(
-                project, result.outputs, self.progress, wait=wait
-            )
+            repairs, status = self._repair_and_wait(project, result.outputs, wait=wait)
         promotion = self._report_promotion(result, declared)
         region_to_cut = _choose_region_to_cut(project, status) if status else ""
         return UpReport(result, lab_changed, notes, repairs, status, promotion, region_to_cut)
 
-    def apply(self) -> None:
+    def apply(self, accepted: Collection[str] = ()) -> None:
         """Deploys the file of a running stack with the checks of `bring_up`, and does not wait for health."""
         _reduce_garbage_collection()
         project = self._read_project()
         declared = settings.validate_settings(project)
         before = parse_outputs_or_none(select.select_engine(project, self.engine).outputs())
         losses = check_losses(before, project, declared, ())
-        if self.allows_downgrade and before is not None:
-            losses += [f"series/{region}" for region in before.regions]
+        losses += accepted
         role = fetch_live_role(before, declared, self.directory)
         checked = project.accept_losses(losses).add_live_role(role)
         engine = select.select_engine(checked, self.engine)
-        result = self._update_resources(engine, project, before, declared)
+        result = self._run_engine(engine, project)
         if promotion := self._report_promotion(result, declared):
             self.progress(promotion)
+        # A failover's update postpones maintenance, and an accepted loss is part of the Jobs until the next.
+        if accepted or (promotion and read_lost_regions(project)):
+            self.apply()
 
     def read_outputs(self) -> StackOutputs[str]:
         """Returns the outputs of the last deployment, with the roles of the stack file."""
@@ -131,43 +130,26 @@ class Deployment:
             )
         return apply_declared_roles(outputs, read_declared_roles(project))
 
-    def list_changed_types(self) -> list[str]:
-        plan = select.select_engine(self._read_project(), self.engine).preview(self.progress)
-        return [step.type for step in plan.steps if step.op not in ("same", "kept")]
-
     def wait_until_healthy(self) -> None:
         """Repairs drift and waits for brokers and links; raises a `WarrenError` if they stay unhealthy."""
         project = self._read_project()
-        _, status = waiting.repair_and_wait(
-            project, select.read_stack_outputs(project, self.engine), self.progress
-        )
+        _, status = self._repair_and_wait(project, select.read_stack_outputs(project, self.engine))
         if status is not None and status.transient_problems:
             raise WarrenError(
                 f"The stack is not healthy: {'; '.join(status.transient_problems)}.",
                 f"See {suggest_command('warren status')}",
             )
 
+    def _repair_and_wait(
+        self, project: Project, exported: Properties, *, wait: bool = True
+    ) -> tuple[list[str], StackStatus | None]:
+        repair = BrokerRepair(self.directory, self.progress, self.timeout)
+        return waiting.repair_and_wait(
+            project, exported, self.progress, repair.repair_stack, wait=wait
+        )
+
     def _read_project(self) -> Project:
         return read_project(self.directory, self.stack)
-
-    def _update_resources(
-        self,
-        engine: Engine,
-        project: Project,
-        before: StackOutputs[str] | None,
-        declared: Settings | None,
-    ) -> EngineResult:
-        """Grows volumes, then runs the engine: new brokers and a higher disk_free_limit need the new size."""
-        grown: list[str] = []
-        if before and declared:
-            grown = volumes.reconcile_volumes(
-                project, before, declared, self.progress, self.timeout
-            )
-        result = self._run_engine(engine, project)
-        if not grown:
-            return result
-        counts = result.counts | {"update": result.counts.get("update", 0) + len(grown)}
-        return replace(result, counts=counts, changed=[*grown, *result.changed])
 
     def _run_engine(self, engine: Engine, project: Project) -> EngineResult:
         """If a topology job may have failed to log in, restores its user and runs the engine again."""

@@ -16,7 +16,7 @@ def check_losses(
     declared: Settings | None,
     delete_messages_of: Collection[str],
 ) -> list[str]:
-    """Refuses to delete regions and brokers whose queues still hold messages.
+    """Refuses to delete regions whose queues still hold messages.
 
     Returns:
         The losses that the program's guards may accept then: they can't ask the brokers.
@@ -31,14 +31,4 @@ def check_losses(
         if f"region/{region}" not in accepted
     ]
     removal.refuse_region_loss(outputs, gone, project.stack, project.directory)
-    checked = [*meant, *(f"region/{name}" for name in gone)]
-    if declared is None:
-        return checked
-    brokers = {
-        name: region.broker.max_replicas
-        for name, region in declared.regions.items()
-        if f"brokers/{name}" not in accepted and name not in declared.dr.lost
-    }
-    fewer = removal.find_scale_downs(outputs, brokers, project.directory)
-    removal.refuse_scale_down(outputs, fewer, project.stack, project.directory)
-    return [*checked, *(f"brokers/{name}" for name in brokers)]
+    return [*meant, *(f"region/{name}" for name in gone)]

@@ -8,7 +8,7 @@ from functools import partial
 from warren.brokers import members, rolling
 from warren.brokers.brokers import Brokers
 from warren.brokers.checkpoints import DAY, FORGET
-from warren.brokers.cluster_state import ClusterState, QueueMembership, broker_names
+from warren.brokers.cluster_state import ClusterState, broker_names
 from warren.brokers.refusal import refuse_if_any
 from warren.maintain import restart
 from warren.maintain.stack import MaintainedStack
@@ -48,7 +48,7 @@ def plan_forget(
         members.refuse_leaving(operation, state, staying, delete_classic=delete_classic)
         procedure.add(
             f"{region}: remove {broker} from its queues and from the cluster",
-            partial(members.remove_broker, brokers, broker, staying),
+            partial(members.remove_broker, brokers, broker, staying, delete_classic=delete_classic),
         )
         if broker not in everyone:
             return procedure
@@ -74,13 +74,8 @@ def _has_new_volume(brokers: Brokers, state: ClusterState, broker: str) -> bool:
 
 
 def _refill_queue_members(brokers: Brokers, onto: Sequence[str]) -> None:
-    members.add_queue_members(brokers, onto, _full_member_count)
+    brokers.repeat_step(onto[0], "grow_members", onto, 0)
     brokers.checkpoints.delete(FORGET)
-
-
-def _full_member_count(queue: QueueMembership) -> int:
-    """Returns how many members a queue should have. If it has an even number, one is missing."""
-    return queue.size or len(queue.members) | 1
 
 
 def _replace_volume(brokers: Brokers, broker: str, staying: Sequence[str]) -> None:

@@ -87,7 +87,7 @@ def settle_and_check_restart(
     refuse_if_any(
         what,
         (f"{name} has an old Erlang cookie" for name in list_brokers_with_old_cookie(brokers)),
-        f"Finish `{suggest_command('warren rotate cookie')}` first.",
+        f"Finish the rotation first: `{suggest_command('warren up')}`.",
     )
     return state
 

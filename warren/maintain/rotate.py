@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from functools import partial
 
 from warren.brokers.brokers import Brokers
-from warren.brokers.checkpoints import RESTART
 from warren.brokers.cluster_state import broker_names
 from warren.brokers.refusal import refuse_if_any
 from warren.clients.stack.region import ADMIN, LiveRegion, read_secret
@@ -121,79 +120,35 @@ def _reload_certificates(brokers: Brokers) -> None:
         ]
     )
     for broker in brokers.list_ready():
-        brokers.evaluate_script(broker, "certificates")
+        brokers.call_function(broker, "secrets", "reload_certificates")
 
 
 def plan_cookie_rotation(stack: MaintainedStack, regions: Sequence[str]) -> Procedure:
     """Plans a new Erlang cookie for regions; by default for all.
 
-    An interrupted rotation is finished first. That alone would not do: it may not have reached all regions,
-    and its cookie may have leaked since.
-
     Raises:
-        WarrenError: A broker is down, or would restart before the others have the new cookie.
+        WarrenError: A broker is down, and not for an interrupted rotation.
     """
-    region_brokers, procedure = (
-        [stack.connect_brokers(name) for name in stack.select_regions(regions)],
-        Procedure(),
-    )
-    unfinished = [brokers for brokers in region_brokers if list_brokers_with_old_cookie(brokers)]
-    for brokers in unfinished:
-        procedure.add(
-            f"{brokers.region}: finish an earlier rotation, so that all brokers have one cookie",
-            partial(_install_cookie, brokers),
-        )
-    if unfinished:
-        # Only now: a broker that has restarted meanwhile can't join before.
-        procedure.add(
-            "wait until all brokers are in sync",
-            partial(_wait_for_earlier_rotation, stack, region_brokers),
-        )
-    else:
-        for brokers in region_brokers:
-            troubles = brokers.wait_for_settled_state().describe_unreliable_brokers(
-                broker_names(brokers.fetch_replica_count())
-            )
+    names, procedure = stack.select_regions(regions), Procedure()
+    for brokers in map(stack.connect_brokers, names):
+        if not list_brokers_with_old_cookie(brokers):
+            everyone = broker_names(brokers.fetch_replica_count())
+            troubles = brokers.wait_for_settled_state().describe_unreliable_brokers(everyone)
             refuse_if_any(f"rotate the cookie of {brokers.region}", troubles)
-        _refuse_undeployed(stack, "Nothing was changed.")
     declared = stack.read_settings().regions
-    names = [brokers.region for brokers in region_brokers]
     edits: Edits = {
         broker_key(name, "cookie_generation"): declared[name].broker.cookie_generation + 1
         for name in names
     }
     stack.read_settings(edits)
     procedure.add(
-        f"deploy a new cookie of {', '.join(names)}", partial(stack.edit_and_deploy, edits)
+        f"deploy a new cookie to the running brokers of {', '.join(names)}",
+        partial(stack.edit_and_deploy, edits),
     )
-    for brokers in region_brokers:
-        procedure.add(
-            f"{brokers.region}: give the running brokers the new cookie",
-            partial(_install_cookie, brokers),
-        )
     procedure.notes.append(
         f"Connected Erlang nodes stay; after a leak, run `{suggest_command('warren restart')}` afterwards."
     )
     return procedure
-
-
-def _wait_for_earlier_rotation(stack: MaintainedStack, region_brokers: Sequence[Brokers]) -> None:
-    def find_troubles(brokers: Brokers) -> Iterable[str]:
-        return brokers.fetch_cluster_state().describe_unreliable_brokers(
-            broker_names(brokers.fetch_replica_count())
-        )
-
-    for brokers in region_brokers:
-        brokers.wait_while_pending(partial(find_troubles, brokers))
-    _refuse_undeployed(stack, "Then run this command again: no new cookie was deployed.")
-
-
-def _refuse_undeployed(stack: MaintainedStack, outcome: str) -> None:
-    if any(kind.endswith(":StatefulSet") for kind in stack.deployment.list_changed_types()):
-        raise WarrenError(
-            "Cannot rotate the cookie: the stack file has undeployed changes.",
-            f"Run `{suggest_command('warren up')}` first. {outcome}",
-        )
 
 
 def list_brokers_with_old_cookie(brokers: Brokers) -> list[str]:
@@ -215,20 +170,3 @@ def _list_brokers_with_stale_file(
             digest
         )
     ]
-
-
-def _install_cookie(brokers: Brokers) -> None:
-    new = read_secret(brokers.cluster, brokers.namespace, "rabbitmq-cookie", _COOKIE)
-    # The restart that follows a leak must reach all brokers, not the rest of an earlier one.
-    brokers.checkpoints.delete(RESTART)
-    for broker in list_brokers_with_old_cookie(brokers):
-        # By standard input: arguments are in process lists and audit logs.
-        write = f'umask 077; head -c {len(new)} > "$HOME/{_COOKIE}.new"'
-        brokers.run_command(broker, "sh", "-c", write, stdin=new)
-        if not brokers.evaluate_script(broker, "cookie"):
-            brokers.report_progress(
-                f"warning: no agent of {broker} has taken the cookie; run "
-                f"`{suggest_command(f'warren restart --region {brokers.region} --broker {broker}')}`"
-            )
-    brokers.report_progress("restarting shovels and federation links")
-    brokers.evaluate_script(brokers.list_ready()[0], "links")

@@ -1,24 +1,24 @@
-"""Adds and removes brokers of a region, with the members of its queues."""
+"""Edits a region's number of brokers or their storage. The update's Jobs move members and grow volumes."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import replace
 from functools import partial
 
-from warren.brokers import members, volumes
-from warren.brokers.brokers import Brokers
-from warren.brokers.checkpoints import SCALE, STATEFUL_SET
-from warren.brokers.cluster_state import ClusterState, QueueMembership, broker_names
+from warren.brokers import members
+from warren.brokers.brokers import Brokers, has_annotation
+from warren.brokers.cluster_state import ClusterState, broker_names
 from warren.brokers.refusal import refuse_if_any
+from warren.clients.kubernetes import ApiError
+from warren.clients.stack.region import explain_failure
 from warren.components.settings import Settings
 from warren.components.settings.models.broker.broker import choose_leader_locator
 from warren.components.settings.models.topology.topology import has_classic_queues
 from warren.components.settings.values import parse_quantity
 from warren.errors import WarrenError
 from warren.maintain.stack import MaintainedStack, broker_key
-from warren.project.procedure import Procedure
-from warren.project.stack_edit import Edits, Key
+from warren.project.procedure import Procedure, Step
+from warren.project.stack_edit import Key
 from warren.project.suggestions import suggest_command
 
 _MIN_BROKERS = 3
@@ -44,12 +44,6 @@ def plan_scaling(
         WarrenError: A value is invalid, or a quorum or messages are at risk.
     """
     brokers, procedure = stack.connect_brokers(*stack.select_regions([region])), Procedure()
-    if (saved := brokers.checkpoints.read(STATEFUL_SET)) is not None:
-        procedure.add(
-            f"{region}: finish updating the claim template of the StatefulSet",
-            partial(volumes.restore_stateful_set, brokers, saved),
-        )
-        brokers = replace(brokers, saved_stateful_set=saved)
     declared = stack.read_settings().regions[region].broker
     edits: dict[Key, str | int | None] = {
         broker_key(region, key): value
@@ -68,12 +62,49 @@ def plan_scaling(
         )
     if storage is not None:
         _refuse_size(brokers, declared.storage, storage)
-    if count is not None:
-        _add_broker_steps(stack, brokers, procedure, count, edits, delete_volumes, delete_classic)
-    if storage is not None and (count is None or not edits):
+    values = ", ".join(
+        f"{key}: {one}" for key, one in (("replicas", count), ("storage", storage)) if one
+    )
+    accepted = [f"brokers/{region}"] if delete_classic else []
+    deploy = Step(f"{region}: deploy {values}", partial(stack.edit_and_deploy, edits, accepted))
+    if count is None:
+        procedure.steps.append(deploy)
+        return procedure
+    state, operation = brokers.wait_for_settled_state(), f"scale {region} to {count}"
+    leaving = _check_leaving(operation, brokers, state, count, delete_classic=delete_classic)
+    if not delete_volumes:
+        _refuse_kept_volumes(operation, brokers, count)
+    if brokers.fetch_replica_count() == 1 < count:
+        procedure.notes.append(
+            "rabbitmq-0 restarts once before its queues have other members: they pause."
+        )
+    moves = (
+        f"move queue members off {', '.join(leaving)}"
+        if leaving
+        else "grow queues onto new brokers"
+    )
+    if leaving and declared.autoscaling:
+        procedure.steps.append(deploy)
         procedure.add(
-            f"{region}: grow the volumes to {storage}, one by one",
-            partial(stack.edit_and_deploy, edits),
+            f"{region}: {moves}",
+            partial(_remove_autoscaled, brokers, leaving, count, delete_classic=delete_classic),
+        )
+    else:
+        procedure.add(f"{deploy.description}, and {moves}", deploy.action)
+    unused = [
+        name
+        for name in broker_names(_MAX_BROKERS)[count:]
+        if brokers.cluster.get(brokers.claim_ref(name))
+    ]
+    if unused and delete_volumes:
+        members.refuse_foreign_volumes(operation, brokers, state, unused)
+        procedure.add(
+            f"{region}: delete the volumes of {', '.join(unused)}",
+            partial(_delete_volumes, brokers, unused),
+        )
+    elif unused:
+        procedure.notes.append(
+            f"The volumes of {', '.join(unused)} are kept; --delete-volumes deletes them."
         )
     return procedure
 
@@ -88,33 +119,28 @@ def _refuse_size(brokers: Brokers, declared: str, storage: str) -> None:
         raise WarrenError(
             f"--storage: volumes can't shrink to {storage}.", f"Write {declared} or more.", 2
         )
-    refuse_if_any(
-        f"grow the volumes of {brokers.region}",
-        volumes.list_expansion_refusals(brokers, storage),
-        volumes.advise_expansion(),
+    claim, patch = (
+        brokers.claim_ref(members.SEED),
+        {"spec": {"resources": {"requests": {"storage": storage}}}},
     )
+    try:
+        if storage != declared:
+            brokers.patch(claim, patch, "?dryRun=All")
+    except ApiError as error:
+        refuse_if_any(
+            f"grow the volumes of {brokers.region}",
+            [explain_failure(error)] if error.status == 403 else [],
+            "Set allowVolumeExpansion in the storage class, or raise the quota. If the class can't expand, "
+            f"replace the volumes: `{suggest_command('warren docs maintenance')}`.",
+        )
 
 
-def _add_broker_steps(
-    stack: MaintainedStack,
-    brokers: Brokers,
-    procedure: Procedure,
-    count: int,
-    edits: Edits,
-    delete_volumes: bool,
-    delete_classic: bool,
-) -> None:
-    region, present, state = (
-        brokers.region,
-        brokers.fetch_replica_count(),
-        brokers.wait_for_settled_state(),
-    )
-    staying, operation = broker_names(count), f"scale {region} to {count}"
-    earlier = brokers.checkpoints.read(SCALE) or {}
-    unfinished = earlier.get("count") == count
-    was_shrinking = unfinished and earlier["shrinks"]
-    leaving = sorted((state.members | {*broker_names(present)}) - {*staying}, reverse=True)
-    leaving.sort(key=lambda name: name in state.running)  # first those whose vote is missing anyway
+def _check_leaving(
+    operation: str, brokers: Brokers, state: ClusterState, count: int, *, delete_classic: bool
+) -> list[str]:
+    """Returns the brokers that leave. The Job would refuse the same, but only after the file is edited."""
+    present, staying = broker_names(brokers.fetch_replica_count()), broker_names(count)
+    leaving = sorted((state.members | {*present}) - {*staying}, reverse=True)
     if leaving:
         refuse_if_any(
             operation,
@@ -124,93 +150,45 @@ def _add_broker_steps(
         members.refuse_leaving(operation, state, staying, delete_classic=delete_classic)
         refuse_if_any(operation, state.describe_alarms())
     else:
-        _refuse_growing(operation, brokers, state, count)
-    if not delete_volumes:
-        volumes.refuse_forgotten(brokers, count)
-    elif old := volumes.list_added_on_forgotten_volumes(brokers, count):
-        _add_volume_deletion(procedure, brokers, old)
-    if present == 1 < count:
-        procedure.notes.append(
-            "rabbitmq-0 restarts once before its queues have other members: they pause."
-        )
+        refuse_if_any(operation, state.describe_missing_quorums())
+        if count > len(present):  # new brokers would join an empty seed
+            members.refuse_minority(operation, brokers.region, state, present)
+    return sorted(leaving, key=lambda name: name in state.running)  # first those without a vote
 
-    def add_deploy_step() -> None:
-        if (
-            edits
-            or unfinished
-            or stack.outputs.regions[region].replicas != count
-            or (present != count and not autoscaled)
-        ):
-            more = "".join(
-                f", storage: {size}" for key, size in edits.items() if key[-1] == "storage"
-            )
-            procedure.add(
-                f"{region}: deploy replicas: {count}{more}", partial(stack.edit_and_deploy, edits)
-            )
 
-    # The autoscaler would bring back brokers below its old minimum, and `up` leaves their number to it.
-    autoscaled = stack.read_settings().regions[region].broker.autoscaling is not None
-    if autoscaled:
-        add_deploy_step()
+def _refuse_kept_volumes(operation: str, brokers: Brokers, count: int) -> None:
+    refuse_if_any(
+        operation,
+        (
+            f"the volume of {name} was kept when it left the cluster"
+            for name in broker_names(count)[brokers.fetch_replica_count() :]
+            if has_annotation(
+                brokers.cluster.get(brokers.claim_ref(name)), members.FORGOTTEN_ANNOTATION
+            )
+        ),
+        "A broker can't join with it: run "
+        f"`{suggest_command(f'warren scale --region {brokers.region} {count} --delete-volumes')}`.",
+    )
+
+
+def _remove_autoscaled(
+    brokers: Brokers, leaving: Sequence[str], count: int, *, delete_classic: bool
+) -> None:
+    """Removes brokers that an autoscaler has added. No update does, since the settings allow them."""
     for name in leaving:
-        procedure.add(
-            f"{region}: move queue members off {name}, then drain and forget it",
-            partial(members.remove_broker, brokers, name, staying),
+        members.remove_broker(brokers, name, broker_names(count), delete_classic=delete_classic)
+    brokers.patch(brokers.object_ref("StatefulSet"), {"spec": {"replicas": count}}, "/scale")
+
+
+def _delete_volumes(brokers: Brokers, names: Sequence[str]) -> None:
+    if still := sorted(brokers.fetch_cluster_state().members.intersection(names)):
+        raise WarrenError(
+            f"{still[0]} of {brokers.region} is still a member of the cluster, so no volume was deleted.",
+            f"Run `{suggest_command(f'warren forget --region {brokers.region} {still[0]}')}` first.",
         )
-    if not autoscaled:
-        add_deploy_step()
-    elif present != count:
-        procedure.add(
-            f"{region}: scale the StatefulSet to {count}",
-            partial(
-                brokers.patch,
-                brokers.object_ref("StatefulSet"),
-                {"spec": {"replicas": count}},
-                "/scale",
-            ),
-        )
-
-    def member_count(queue: QueueMembership) -> int:
-        return queue.size or count
-
-    lacking = not was_shrinking and (
-        unfinished or any(members.list_missing_members(state, staying, member_count))
-    )
-    if not leaving and (present < count or lacking):
-        procedure.add(
-            f"{region}: grow quorum queues and streams onto all {count} brokers",
-            partial(members.add_queue_members, brokers, staying, member_count),
-        )
-        procedure.add(
-            f"{region}: rebalance queue leaders", partial(members.rebalance_leaders, brokers)
-        )
-    unused = [
-        name
-        for name in broker_names(_MAX_BROKERS)[count:]
-        if brokers.cluster.get(brokers.claim_ref(name))
-    ]
-    if unused and delete_volumes:
-        members.refuse_foreign_volumes(operation, brokers, state, unused)
-        _add_volume_deletion(procedure, brokers, unused)
-    elif unused:
-        procedure.notes.append(
-            f"The volumes of {', '.join(unused)} are kept; --delete-volumes deletes them."
-        )
-    checkpoint = {"count": count, "shrinks": was_shrinking or bool(leaving)}
-    procedure.enclose(
-        partial(brokers.checkpoints.write, SCALE, checkpoint),
-        partial(brokers.checkpoints.delete, SCALE),
-    )
-
-
-def _refuse_growing(operation: str, brokers: Brokers, state: ClusterState, count: int) -> None:
-    refuse_if_any(operation, state.describe_missing_quorums())
-    if count > (present := brokers.fetch_replica_count()):  # new brokers would join an empty seed
-        members.refuse_minority(operation, brokers.region, state, broker_names(present))
-
-
-def _add_volume_deletion(procedure: Procedure, brokers: Brokers, names: Sequence[str]) -> None:
-    procedure.add(
-        f"{brokers.region}: delete the volumes of {', '.join(names)}",
-        partial(volumes.delete_claims_and_wait, brokers, names),
+    claims = [brokers.claim_ref(name) for name in names]
+    for claim in claims:
+        brokers.cluster.delete(claim)
+    brokers.wait_while_pending(
+        lambda: [f"{claim} is being deleted" for claim in claims if brokers.cluster.get(claim)]
     )

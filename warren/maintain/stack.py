@@ -107,11 +107,12 @@ class MaintainedStack:
             )
         return checked_settings
 
-    def edit_and_deploy(self, edits: Edits) -> None:
+    def edit_and_deploy(self, edits: Edits, accepted: Sequence[str] = ()) -> None:
+        """Edits the stack file, and deploys it with further entries of `accept_loss`."""
         self.check_locks()
         self.read_settings(edits)
         stack_file.replace_file(self.file, apply_edits(self.read_text(), edits))
-        self.deployment.apply()
+        self.deployment.apply(accepted)
 
     def run_procedure(self, procedure: Procedure) -> None:
         """Runs each step while the locks are still held, then waits until the stack is healthy."""

@@ -1,9 +1,4 @@
-"""Upgrades RabbitMQ region by region and broker by broker.
-
-A region has `update_strategy: OnDelete` in the stack file until all its brokers run the new image. So
-Kubernetes restarts none on its own, and after a failure no `up` continues the rollout. The region's
-checkpoint tells that from an OnDelete that its owners have declared.
-"""
+"""Upgrades RabbitMQ by one edit and update for each region, whose Jobs restart the brokers."""
 
 from __future__ import annotations
 
@@ -15,7 +10,7 @@ from functools import partial
 
 import yaml
 
-from warren.brokers import rolling
+from warren.brokers import members, rolling
 from warren.brokers.brokers import Brokers
 from warren.brokers.checkpoints import UPGRADE
 from warren.brokers.cluster_state import ClusterState
@@ -27,7 +22,6 @@ from warren.components.settings.rabbitmq.images import (
 )
 from warren.components.settings.rabbitmq.tested_series import describe_untested, name_acceptance
 from warren.components.settings.rules.tested_series import list_untested_regions
-from warren.components.shared.update_strategy import read_update_strategy
 from warren.errors import WarrenError
 from warren.maintain import restart
 from warren.maintain.stack import MaintainedStack, broker_key
@@ -85,7 +79,7 @@ def plan_upgrade(
     )
     flagged: list[Brokers] = []
     region_brokers = {name: stack.connect_brokers(name) for name in names}
-    begun = {name for name in names if _is_unfinished(stack, region_brokers[name], target)}
+    begun = {name for name in names if _is_unfinished(region_brokers[name], target)}
     if begun:
         _refuse_earlier_file(stack, region_brokers.values(), target)
     for name, brokers in region_brokers.items():
@@ -107,12 +101,7 @@ def plan_upgrade(
                 f"upgrade the primary {name}", behind, "Upgrade standbys first, or add --force."
             )
         down = brokers.list_unavailable()
-        if unfinished and down and brokers.fetch_replica_count() == 1:
-            procedure.add(
-                f"{name}: start the only broker with {target.image}",
-                partial(_replace_only_brokers_image, brokers, target),
-            )
-        else:
+        if not (unfinished and down and brokers.fetch_replica_count() == 1):
             state = restart.settle_and_check_restart(
                 brokers, "upgrade", down[:1] if unfinished else ()
             )
@@ -124,13 +113,9 @@ def plan_upgrade(
             procedure.notes += restart.describe_interruptions(name, state)
         before = old[0] if old else was.image
         procedure.add(
-            f"{name}: check and deploy {target.image}, without a restart",
-            partial(_deploy_without_restart, stack, brokers, target),
-        )
-        procedure.add(
-            f"{name}: drain and restart the brokers one by one",
+            f"{name}: check and deploy {target.image}, which restarts the brokers one by one",
             partial(
-                _restart_outdated_brokers,
+                _upgrade_region,
                 stack,
                 brokers,
                 target,
@@ -153,7 +138,7 @@ def plan_upgrade(
     for brokers in flagged if enable_flags else ():
         procedure.add(
             f"{brokers.region}: enable all stable feature flags, which can't be undone",
-            partial(brokers.run_command, "rabbitmq-0", "rabbitmqctl", "enable_feature_flag", "all"),
+            partial(brokers.repeat_step, "rabbitmq-0", "enable_flags"),
         )
     return procedure
 
@@ -170,14 +155,13 @@ def _require_acceptance(
     )
 
 
-def _is_unfinished(stack: MaintainedStack, brokers: Brokers, target: UpgradeTarget) -> bool:
-    """Whether a run has begun this upgrade, or still holds the region for another one."""
+def _is_unfinished(brokers: Brokers, target: UpgradeTarget) -> bool:
+    """Returns whether a run has begun this upgrade, or has stopped in the middle of another one."""
     earlier = brokers.checkpoints.read(UPGRADE)
     if earlier is None:
         return False
-    declared = stack.read_settings().regions[brokers.region].broker.update_strategy
-    live = read_update_strategy(brokers.fetch_stateful_set())
-    return earlier["image"] == target.image or "OnDelete" in (declared, live)
+    is_stopped = len(_list_running_images(brokers)) > 1 or bool(brokers.list_unavailable())
+    return earlier["image"] == target.image or is_stopped
 
 
 def _refuse_earlier_file(
@@ -190,11 +174,11 @@ def _refuse_earlier_file(
         (
             f"brokers of {brokers.region} run {target.image}, and {stack.file.name} has {was.image}"
             for brokers in region_brokers
-            if (was := declared[brokers.region].broker).update_strategy != "OnDelete"
-            and target.image in _list_running_images(brokers) - {was.image}
+            if (was := declared[brokers.region].broker).image != target.image
+            and _read_template_image(brokers) == target.image
         ),
         "Use the stack file that the interrupted run has edited. Or give these regions the new "
-        "broker.image and broker.version, and `update_strategy: OnDelete` where old brokers are left.",
+        "broker.image and broker.version.",
     )
 
 
@@ -213,11 +197,6 @@ def describe_version_obstacles(
             yield f"RabbitMQ can't go from {text} to {target.series}; upgrade to {major}.{minor} first"
         elif release is not None and release < now and not allow_older_patch:
             yield f"{target.image} is older than {text}; add --force to go back to it"
-    if state.disabled_flags and all(_parse_version(text)[:2] < new for text in running):
-        yield (
-            f"feature flags are disabled ({', '.join(state.disabled_flags)}); to enable them, run this "
-            "command with the present image"
-        )
 
 
 def _parse_version(text: str) -> tuple[int, ...]:
@@ -231,6 +210,10 @@ def _list_running_images(brokers: Brokers) -> set[str]:
         for container in pod["spec"]["containers"]
         if container["name"] == "rabbitmq"
     }
+
+
+def _read_template_image(brokers: Brokers) -> str:
+    return brokers.fetch_stateful_set()["spec"]["template"]["spec"]["containers"][0]["image"]
 
 
 def _build_staging_edits(stack: MaintainedStack, region: str, target: UpgradeTarget) -> Edits:
@@ -249,7 +232,7 @@ def _build_fence_edits(stack: MaintainedStack, edits: Edits) -> Edits:
 
 def _build_image_edits(stack: MaintainedStack, region: str, target: UpgradeTarget) -> Edits:
     declared = stack.read_settings().regions[region].broker
-    values = {"image": target.image, "version": target.series, "update_strategy": "OnDelete"}
+    values = {"image": target.image, "version": target.series}
     return {
         broker_key(region, key): value
         for key, value in values.items()
@@ -257,15 +240,9 @@ def _build_image_edits(stack: MaintainedStack, region: str, target: UpgradeTarge
     }
 
 
-def _build_final_edits(
-    stack: MaintainedStack, region: str, target: UpgradeTarget, strategy: str | None
-) -> Edits:
-    """Returns the edits that restore a region's update strategy.
-
-    An image that all regions run by now becomes the common setting.
-    """
-    settings = stack.read_settings()
-    edits: dict[Key, str | None] = {broker_key(region, "update_strategy"): strategy}
+def _build_common_edits(stack: MaintainedStack, target: UpgradeTarget) -> Edits:
+    """Returns the edits by which an image that all regions run by now becomes the common setting."""
+    settings, edits = stack.read_settings(), dict[Key, str | None]()
     if all(item.broker.image == target.image for item in settings.regions.values()):
         for key, value in (("image", target.image), ("version", target.series)):
             if getattr(settings.broker, key) != value:
@@ -289,55 +266,61 @@ def _replace_only_brokers_image(brokers: Brokers, target: UpgradeTarget) -> None
     brokers.wait_while_pending(lambda: [] if brokers.list_ready() else ["rabbitmq-0 is starting"])
 
 
-def _deploy_without_restart(
-    stack: MaintainedStack, brokers: Brokers, target: UpgradeTarget
+def _upgrade_region(
+    stack: MaintainedStack, brokers: Brokers, target: UpgradeTarget, before: UpgradeTarget
 ) -> None:
-    """Deploys the image. Its Jobs show that it can be pulled, and has the functions that agents call."""
-    region, before = brokers.region, stack.read_text()
-    edits = _build_staging_edits(stack, region, target)
+    region, text = brokers.region, stack.read_text()
+    edits = dict(_build_staging_edits(stack, region, target))
+    earlier = (_is_unfinished(brokers, target) and brokers.checkpoints.read(UPGRADE)) or {}
+    if "update_strategy" in earlier:
+        edits[broker_key(region, "update_strategy")] = earlier["update_strategy"]
     undo = {key: stack.read_value(key) for key in edits}
-    earlier = brokers.checkpoints.read(UPGRADE) if _is_unfinished(stack, brokers, target) else None
-    is_untouched = earlier is None
-    if earlier is None:
-        checkpoint = {
-            "image": target.image,
-            "update_strategy": stack.read_value(broker_key(region, "update_strategy")),
-            "values": list(undo.items()),
-        }
-        brokers.checkpoints.write(UPGRADE, checkpoint)
-    elif earlier["image"] == target.image and target.image not in _list_running_images(brokers):
-        # The interrupted run has restarted no broker, so its edits are undone too.
+    if not earlier:
+        brokers.checkpoints.write(UPGRADE, {"image": target.image, "values": list(undo.items())})
+    elif earlier["image"] == target.image:
         undo |= {tuple(key): value for key, value in earlier["values"]}
-        is_untouched = True
+    has_no_rollout = stack.read_settings(edits).regions[region].broker.update_strategy == "OnDelete"
     try:
-        stack.edit_and_deploy(edits)
+        if has_no_rollout and brokers.fetch_replica_count() == 1 and brokers.list_unavailable():
+            _replace_only_brokers_image(brokers, target)
+        # The plan has refused a series below that of any running broker.
+        is_lower = _parse_version(target.series) < _parse_version(before.series)
+        stack.edit_and_deploy(edits, [f"series/{region}"] if is_lower or earlier else [])
+        if has_no_rollout:
+            _restart_outdated_brokers(brokers)
     except WarrenError as error:
         if error.exit_code == INTERRUPTED:
             raise
-        stack.check_locks()
-        # Only these keys: others may have written to the file meanwhile, such as a failover.
-        now = stack.read_text()
-        if (restored := apply_edits(now, undo)) != now:
-            stack.progress(f"{error.message.strip()} Undoing the edits of the stack file.")
-            if now == apply_edits(before, edits) and yaml.safe_load(restored) == yaml.safe_load(
-                before
-            ):
-                restored = before  # with its own quotes
-            stack_file.replace_file(stack.file, restored)
-            stack.deployment.apply()
-        if is_untouched:
+        if target.image in _list_running_images(brokers):
+            remedy = f"{error.remedy} {describe_rollback(region, target, before)}"
+            raise WarrenError(f"{error.message} No further broker was restarted.", remedy) from None
+        stack.progress(f"{error.message.strip()} Undoing the edits of the stack file.")
+        _undo_edits(stack, text, edits, undo)
+        stack.deployment.apply([f"series/{region}"])
+        if earlier.get("image") in (None, target.image):
             brokers.checkpoints.delete(UPGRADE)
-        if restored == now:
-            raise
         raise WarrenError(
             f"{target.image} was not deployed to {region}: {error.message}",
             "No broker was restarted there, and its settings are as before.",
         ) from None
+    if common := _build_common_edits(stack, target):
+        stack.edit_and_deploy(common)
+    stack.deployment.wait_until_healthy()
+    members.rebalance_leaders(brokers)
+    brokers.checkpoints.delete(UPGRADE)
 
 
-def _restart_outdated_brokers(
-    stack: MaintainedStack, brokers: Brokers, target: UpgradeTarget, before: UpgradeTarget
-) -> None:
+def _undo_edits(stack: MaintainedStack, before: str, edits: Edits, undo: Edits) -> None:
+    """Restores only these keys: others may have written to the file meanwhile, such as a failover."""
+    stack.check_locks()
+    now = stack.read_text()
+    restored = apply_edits(now, undo)
+    if now == apply_edits(before, edits) and yaml.safe_load(restored) == yaml.safe_load(before):
+        restored = before  # with its own quotes
+    stack_file.replace_file(stack.file, restored)
+
+
+def _restart_outdated_brokers(brokers: Brokers) -> None:
     def describe_controller_wait() -> list[str]:
         live = brokers.fetch_stateful_set()
         seen = live["status"].get("observedGeneration") == live["metadata"]["generation"]
@@ -351,17 +334,7 @@ def _restart_outdated_brokers(
         for name, pod in brokers.fetch_pods().items()
         if pod["metadata"]["labels"]["controller-revision-hash"] != revision or name not in ready
     ]
-    try:
-        rolling.restart_one_by_one(brokers, restart.sort_for_restart(brokers, due))
-    except WarrenError as error:
-        raise WarrenError(
-            f"{error.message} No further broker was restarted.",
-            f"{error.remedy} {describe_rollback(brokers.region, target, before)}",
-        ) from None
-    strategy = (brokers.checkpoints.read(UPGRADE) or {}).get("update_strategy")
-    stack.edit_and_deploy(_build_final_edits(stack, brokers.region, target, strategy))
-    stack.deployment.wait_until_healthy()
-    brokers.checkpoints.delete(UPGRADE)
+    rolling.restart_one_by_one(brokers, restart.sort_for_restart(brokers, due))
 
 
 def describe_rollback(region: str, target: UpgradeTarget, before: UpgradeTarget) -> str:

@@ -70,7 +70,11 @@ class PlanHandler:
             return {}
         if self._guarded:
             return describe_state(self._entries)
-        documents = {urn: one for urn, one in self._entries.items() if urn.endswith("-definitions")}
+        documents = {
+            urn: one
+            for urn, one in self._entries.items()
+            if urn.endswith("-definitions") or "warren:broker:Broker" in urn
+        }
         return {DOCUMENTS: describe_state(documents)["outputs"]}
 
 

@@ -91,8 +91,17 @@ def suggest_command(command: str) -> str:
     run = next(reversed(_runs), None)
     if run is None:
         return command
-    if run.has_own_program and command == "warren up":
-        command = "pulumi up"
+    return _complete_command(
+        run, "pulumi up" if run.has_own_program and command == "warren up" else command
+    )
+
+
+def suggest_repair() -> str:
+    """Returns `warren up` for any kind of project: Pulumi repairs nothing inside the brokers."""
+    return _complete_command(_runs[-1], "warren up") if _runs else "warren up"
+
+
+def _complete_command(run: CommandRun, command: str) -> str:
     words = shlex.split(command)
     present = {"--stack" if word == "-s" else word.partition("=")[0] for word in words}
     added = [

@@ -1,7 +1,8 @@
 """Lets the identities of `readers` read a cluster's objects, as a search for drift does.
 
 The clouds' own reading roles leave out Secrets, which a refresh reads. The role has no wildcard, since `get`
-on subresources such as `pods/exec` and `nodes/proxy` runs commands.
+on subresources such as `pods/exec` and `nodes/proxy` runs commands. Drift inside the brokers shows only in
+their management API, so the role may forward ports of the brokers' pods, and of no others.
 """
 
 from __future__ import annotations
@@ -13,6 +14,7 @@ from typing import Literal
 import pulumi
 from pulumi_kubernetes import meta, rbac
 
+from warren.components.rabbitmq.broker.api_job import BROKER_PODS, build_rule
 from warren.components.shared.context import Context
 from warren.components.shared.inputs import as_input
 from warren.components.shared.kubernetes import Workload
@@ -65,7 +67,8 @@ def grant_read_access(
                 api_groups=[group], resources=list(resources), verbs=["get", "list", "watch"]
             )
             for group, resources in _RESOURCES.items()
-        ],
+        ]
+        + [build_rule("pods/portforward", ["get", "create"], BROKER_PODS)],
         opts=opts,
     )
     rbac.v1.ClusterRoleBinding(

@@ -12,7 +12,10 @@ import pulumi
 from pulumi_kubernetes import core, meta
 
 from warren.components.failover.agent.container import build_agent_sidecar
-from warren.components.failover.agent.image_check import create_image_check_job
+from warren.components.failover.agent.image_check import (
+    create_image_check_job,
+    create_image_pull_job,
+)
 from warren.components.rabbitmq.broker.names import BROKER, BrokerNames
 from warren.components.rabbitmq.broker.source_plugin import create_plugin_config_map
 from warren.components.settings.models.broker.broker import Broker as BrokerSettings
@@ -107,6 +110,10 @@ class Agent(pulumi.ComponentResource):
                     args.plugin,
                     plugin_source,
                 )
+            )
+        else:
+            dependencies.append(
+                create_image_pull_job(name, args.context, args.region, args.settings, child)
             )
         sidecar = build_agent_sidecar(
             args.settings,

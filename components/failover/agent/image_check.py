@@ -3,7 +3,8 @@
 A Job in that image: `rabbitmq-server` finds RabbitMQ's modules in the image, and `warren_agent_rabbitmq.erl`
 checks them before RabbitMQ starts. The brokers depend on the Job, so if a function is missing, `up` fails
 with its name before any broker restarts. The Job's name depends on the image and the functions, so it runs
-once for each. Only for fenced regions: without fencing, an agent that lacks a function only measures less.
+once for each. Without fencing, an agent that lacks a function only measures less, so such a region checks
+only that the image can be pulled.
 """
 
 from __future__ import annotations
@@ -125,13 +126,43 @@ def create_image_check_job(
             labels=labels,
             annotations=RETRIED,
         ),
-        spec=batch.v1.JobSpecArgs(
-            backoff_limit=1,
-            active_deadline_seconds=600,
-            template=apply_pod_settings(settings.pods, template, erlang_image=settings.image),
-        ),
+        spec=_build_job_spec(settings, template),
         opts=pulumi.ResourceOptions.merge(
             opts,
             pulumi.ResourceOptions(depends_on=[code, *plugin_source], delete_before_replace=True),
         ),
+    )
+
+
+def create_image_pull_job(
+    name: str, context: Context, region: str, settings: Broker, opts: pulumi.ResourceOptions
+) -> batch.v1.Job:
+    """Creates a Job that fails for a mistyped image in ten minutes. The rollout would take over an hour."""
+    labels = CHECK.labels(context, region)
+    container = build_job_container(
+        "pull", settings, ["sh", "-c", "command -v rabbitmq-server"], {}, []
+    )
+    template = core.v1.PodTemplateSpecArgs(
+        metadata=meta.v1.ObjectMetaArgs(labels=labels), spec=build_job_pod(settings, container, [])
+    )
+    return batch.v1.Job(
+        f"{name}-image-pull",
+        metadata=meta.v1.ObjectMetaArgs(
+            name=f"{BrokerNames.name}-image-pull",
+            namespace=context.namespace,
+            labels=labels,
+            annotations=RETRIED,
+        ),
+        spec=_build_job_spec(settings, template),
+        opts=opts.merge(pulumi.ResourceOptions(delete_before_replace=True)),
+    )
+
+
+def _build_job_spec(
+    settings: Broker, template: core.v1.PodTemplateSpecArgs
+) -> batch.v1.JobSpecArgs:
+    return batch.v1.JobSpecArgs(
+        backoff_limit=1,
+        active_deadline_seconds=600,
+        template=apply_pod_settings(settings.pods, template, erlang_image=settings.image),
     )

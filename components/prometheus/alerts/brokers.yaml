@@ -93,7 +93,7 @@
   description: All publishers of the region are blocked until the broker's volume has free space again.
   remedy: Let consumers catch up, shorten the retention of streams, or enlarge the volume.
   runbook: |
-    The alarm's limit is `broker.configuration.disk_free_limit`. `warren scale --region east --storage 200Gi`
+    The alarm's limit is the brokers' `configuration.disk_free_limit`. Raise their `storage`, and run `pulumi up`: that
     [grows the volumes](maintenance.md#larger-volumes).
 
 - alert: MemoryHigh

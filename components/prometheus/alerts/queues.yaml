@@ -8,14 +8,18 @@
   expr: >-
     max by (vhost, queue) (rabbitmq_detailed_queue_messages_ready{job="warren-queues"})
     unless on (vhost, queue) rabbitmq_detailed_queue_info{job="warren-queues",queue_type="rabbit_stream_queue"}
+    or max by (vhost, queue) (warren_client_queue_messages_ready{job="warren-warden"})
 
 - record: warren:queue_messages_unacknowledged
   expr: >-
     max by (vhost, queue) (rabbitmq_detailed_queue_messages_unacked{job="warren-queues"})
     unless on (vhost, queue) rabbitmq_detailed_queue_info{job="warren-queues",queue_type="rabbit_stream_queue"}
+    or max by (vhost, queue) (warren_client_queue_messages_unacknowledged{job="warren-warden"})
 
 - record: warren:queue_oldest_message_age_seconds
-  expr: max by (vhost, queue) (warren_queue_oldest_message_age_seconds{job="warren-warden"})
+  expr: >-
+    max by (vhost, queue) (warren_queue_oldest_message_age_seconds{job="warren-warden"})
+    or max by (vhost, queue) (warren_client_queue_oldest_message_age_seconds{job="warren-warden"})
 
 # RabbitMQ counts a member whose process has ended as long as its broker runs; the agent does not.
 - record: warren:queue_members
@@ -67,6 +71,14 @@
     Dead-letter queues are left out. With the [replication](replication.md#what-a-promotion-restores), an old message
     makes a failover repeat no other message. With [standby copies](replay.md) alone, a failover repeats all later
     messages too.
+
+- alert: QueuesUnwatched
+  expr: max(warren_client_queues_capped{job="warren-warden"}) == 1
+  for: 15m
+  severity: warning
+  summary: Applications have declared more than 500 queues, and only the 500 deepest are watched
+  description: An old message in one of the other queues raises no alert, and the dashboards' sums leave them out.
+  remedy: Delete queues that nobody uses, or declare those that matter in their vhost's `queues`.
 
 - alert: QueueFilling
   if: has_max_length

@@ -98,8 +98,8 @@
         What the old primary confirmed last is missing until it is back: for as long as the replica was behind, and up
         to a lease's length more. Messages that are not replicated stay there.
       remedy: >-
-        Write that `dr.primary` and `dr.epoch` into the stack file, move the old primary to `dr.standby`, add it to
-        `dr.lost` if it is still away, and run `up`. The alert ends then. `warren history` has the promotion.
+        Write that `primary` and `epoch` into your roles (`dr`, or the `Failover`), move the old primary to `standby`, add
+        it to `lost` if it is still away, and run `up`. The alert ends then. `warren history` has the promotion.
 
     - alert: PrimaryStalled
       expr: avg_over_time(warren:primary_stalled[2m]) > 0.25
@@ -167,8 +167,8 @@
         If it is refusing, publishes to these queues are nacked. If it is alone, they are confirmed, and can be lost
         with the region.
       remedy: >-
-        Bring a standby back; `warren status` says what it lacks. To confirm without one, add it to `dr.lost`, set
-        `dr.synchronous.without_standby` to `continue`, and run `up`.
+        Bring a standby back; `warren status` says what it lacks. To confirm without one, add it to `lost` in your
+        roles (`dr`, or the `Failover`), set `synchronous.without_standby` to `continue`, and run `up`.
 
     - alert: QueuesNotSynchronous
       expr: >-

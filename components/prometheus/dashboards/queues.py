@@ -11,12 +11,12 @@ from warren.components.prometheus.dashboards.model import (
     Unit,
     stat_panel,
 )
-from warren.components.shared.names.prometheus import LINK_QUEUE_PATTERN, QUEUES_JOB
+from warren.components.shared.names.prometheus import AGENT_JOB, LINK_QUEUE_PATTERN, QUEUES_JOB
 
 _MAX_SERIES = 20
 """Maximum number of series in a panel."""
 _LEGEND = "{{queue}} of {{vhost}}"
-_DECLARED = f'{{queue!~"{LINK_QUEUE_PATTERN}"}}'
+_WITHOUT_LINKS = f'{{queue!~"{LINK_QUEUE_PATTERN}"}}'
 
 
 def _top_series_queries(expr: str) -> list[Query]:
@@ -25,37 +25,38 @@ def _top_series_queries(expr: str) -> list[Query]:
 
 _CONSUMERS = (
     "max by (vhost, queue) "
-    f'(rabbitmq_detailed_queue_consumers{{job="{QUEUES_JOB}",queue!~"{LINK_QUEUE_PATTERN}"}})'
+    f'(rabbitmq_detailed_queue_consumers{{job="{QUEUES_JOB}",queue!~"{LINK_QUEUE_PATTERN}"}} '
+    f'or warren_client_queue_consumers{{job="{AGENT_JOB}"}})'
 )
 
 QUEUES_ = Dashboard(
     "warren-queues",
     "RabbitMQ: queues",
-    "The declared queues of a region. Each panel shows the 20 largest values.",
+    "The queues of a region, without temporary ones. Each panel shows the 20 largest values.",
     [
         Row(
             "Now",
             [
                 stat_panel(
                     "Ready messages",
-                    Query(f"sum(warren:queue_messages_ready{_DECLARED})", "messages"),
-                    "In all declared queues, without streams.",
+                    Query(f"sum(warren:queue_messages_ready{_WITHOUT_LINKS})", "messages"),
+                    "In all watched queues, without streams.",
                 ),
                 stat_panel(
                     "Unacknowledged",
-                    Query(f"sum(warren:queue_messages_unacknowledged{_DECLARED})", "messages"),
+                    Query(f"sum(warren:queue_messages_unacknowledged{_WITHOUT_LINKS})", "messages"),
                     "Delivered to consumers, and not acknowledged yet.",
                 ),
                 stat_panel(
                     "Oldest message",
-                    Query(f"max(warren:queue_oldest_message_age_seconds{_DECLARED})", "age"),
+                    Query(f"max(warren:queue_oldest_message_age_seconds{_WITHOUT_LINKS})", "age"),
                     "Age of the oldest unacknowledged message in all quorum queues.",
                     unit=Unit.SECONDS,
                 ),
                 stat_panel(
                     "Queues without a consumer",
                     Query(f"count({_CONSUMERS} == 0) or vector(0)", "queues"),
-                    "Declared queues only.",
+                    "Watched queues only.",
                 ),
                 stat_panel(
                     "Dead letters",
@@ -79,18 +80,18 @@ QUEUES_ = Dashboard(
             [
                 Panel(
                     "Ready messages",
-                    _top_series_queries(f"warren:queue_messages_ready{_DECLARED}"),
+                    _top_series_queries(f"warren:queue_messages_ready{_WITHOUT_LINKS}"),
                     "Waiting for a consumer.",
                 ),
                 Panel(
                     "Age of the oldest message",
-                    _top_series_queries(f"warren:queue_oldest_message_age_seconds{_DECLARED}"),
+                    _top_series_queries(f"warren:queue_oldest_message_age_seconds{_WITHOUT_LINKS}"),
                     "Oldest unacknowledged message of each quorum queue.",
                     unit=Unit.SECONDS,
                 ),
                 Panel(
                     "Unacknowledged messages",
-                    _top_series_queries(f"warren:queue_messages_unacknowledged{_DECLARED}"),
+                    _top_series_queries(f"warren:queue_messages_unacknowledged{_WITHOUT_LINKS}"),
                     "Delivered to consumers, and not acknowledged yet.",
                 ),
                 Panel(
@@ -112,7 +113,7 @@ QUEUES_ = Dashboard(
                 Panel(
                     "Consumers",
                     _top_series_queries(_CONSUMERS),
-                    "Consumers of each declared queue.",
+                    "Consumers of each queue.",
                 ),
                 Panel(
                     "Online members",

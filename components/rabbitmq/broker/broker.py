@@ -15,6 +15,7 @@ from warren.components.rabbitmq.broker.arguments import BrokerArgs
 from warren.components.rabbitmq.broker.autoscaler import create_autoscaler
 from warren.components.rabbitmq.broker.distribution import Distribution, DistributionArgs
 from warren.components.rabbitmq.broker.ingress import ManagementIngress, ManagementIngressArgs
+from warren.components.rabbitmq.broker.maintenance import MaintenanceJobs
 from warren.components.rabbitmq.broker.names import AMQPS_PORT, BROKER, PRIMARY_PORT, BrokerNames
 from warren.components.rabbitmq.broker.network_policy import NetworkPolicies, NetworkPoliciesArgs
 from warren.components.rabbitmq.broker.own_certificate import create_own_certificate
@@ -98,7 +99,9 @@ class Broker(pulumi.ComponentResource):
         self.server_name = args.context.host(args.region)
         self._resolve_address(load_balancer)
         self.certificate = self._create_server_certificate(name)
-        config, certificate_checks = self._create_config_map(name, child)
+        certificate_checks = create_own_certificate(
+            name, args.context, args.region, args.settings, child
+        )
         mounted = self._create_secrets(name)
         self.links_secret = mounted[0]
         policy.v1.PodDisruptionBudget(
@@ -113,17 +116,21 @@ class Broker(pulumi.ComponentResource):
             *access,
             headless,
             *mounted,
-            *certificate_checks,
             *self._create_plugin_config_map(name),
             *args.volumes_after,
             *(item for companion in args.companions for item in companion.dependencies),
         ]
-        self.cluster = create_stateful_set(name, args, config, needed, self)
+        jobs = MaintenanceJobs(name, args, child) if args.maintenance == "jobs" else None
+        prepared = [jobs.create_job("prepare", needed)] if jobs else []
+        config, checked = self._create_config_map(name, [*certificate_checks, *prepared])
+        self.cluster = create_stateful_set(name, args, config, [*needed, *checked], self)
         if args.settings.update_strategy == "RollingUpdate":
             self.rollout = create_rollout_job(
                 name, args.context, args.region, args.settings, self.cluster, child
             )
         self.ready = [self.cluster, *([self.rollout] if self.rollout else [])]
+        if jobs:
+            jobs.create_job("grow", self.ready, *prepared)
         create_autoscaler(
             name, args.settings, self._build_metadata(names.name), self.cluster, child
         )
@@ -147,7 +154,7 @@ class Broker(pulumi.ComponentResource):
         args = self._args
         if not args.settings.network_policies:
             return
-        if args.settings.pods.security_context == "platform":
+        if args.settings.pods.security_context != "image":
             allow_openshift_dns(name, self.names.namespace, labels, child)
         logins = args.settings.authentication
         keeps_addresses = args.settings.service.external_traffic_policy == "Local"
@@ -241,9 +248,9 @@ class Broker(pulumi.ComponentResource):
         )
 
     def _create_config_map(
-        self, name: str, child: pulumi.ResourceOptions
+        self, name: str, checks: Sequence[pulumi.Resource]
     ) -> tuple[Mapping[str, str], list[pulumi.Resource]]:
-        """Creates the ConfigMap. Returns its files, and what brokers wait for with `broker.certificate`."""
+        """Creates the ConfigMap after `checks`. Returns its files, and what the brokers wait for."""
         args = self._args
         own_settings = args.settings.certificate
         files = configuration.render_config_files(
@@ -255,9 +262,6 @@ class Broker(pulumi.ComponentResource):
             classic_queues=args.classic_queues,
             own_plugins=[args.plugin.name] if args.plugin else (),
         )
-        certificate_checks = create_own_certificate(
-            name, args.context, args.region, args.settings, child
-        )
         config = core.v1.ConfigMap(
             f"{name}-config",
             metadata=self._build_metadata(
@@ -266,9 +270,9 @@ class Broker(pulumi.ComponentResource):
             ),
             data=files,
             # A broker that restarts during the check must not read the new files yet.
-            opts=pulumi.ResourceOptions(parent=self, depends_on=certificate_checks),
+            opts=pulumi.ResourceOptions(parent=self, depends_on=checks),
         )
-        return files, [config] if certificate_checks else []
+        return files, [config] if checks else []
 
     def _create_plugin_config_map(self, name: str) -> list[pulumi.Resource]:
         """Creates the copy of the source for pods that outlive an update (`source_plugin.py`)."""

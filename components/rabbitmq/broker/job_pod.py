@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
+import pulumi
 from pulumi_kubernetes import core
 
 from warren.components.rabbitmq.broker.names import USER_ID
@@ -34,7 +35,7 @@ def build_job_pod(
         image_pull_secrets=secrets or None,
         tolerations=build_tolerations(settings.placement.tolerations),
         containers=[container],
-        volumes=volumes,
+        volumes=volumes or None,
     )
 
 
@@ -44,7 +45,7 @@ def build_job_container(
     command: Sequence[str],
     env: Mapping[str, str],
     mounts: Sequence[core.v1.VolumeMountArgs],
-    args: Sequence[str] | None = None,
+    args: Sequence[pulumi.Input[str]] | None = None,
 ) -> core.v1.ContainerArgs:
     """Returns a small container in the brokers' image."""
     return core.v1.ContainerArgs(
@@ -53,12 +54,12 @@ def build_job_container(
         image_pull_policy=settings.image_pull_policy,
         command=command,
         args=args,
-        env=[core.v1.EnvVarArgs(name=key, value=value) for key, value in env.items()],
+        env=[core.v1.EnvVarArgs(name=key, value=value) for key, value in env.items()] or None,
         resources=core.v1.ResourceRequirementsArgs(
             requests={"cpu": "20m", "memory": "64Mi"}, limits={"memory": "256Mi"}
         ),
         security_context=container_security(),
         # Pulumi prints this message when the Job fails.
         termination_message_policy="FallbackToLogsOnError",
-        volume_mounts=mounts,
+        volume_mounts=mounts or None,
     )

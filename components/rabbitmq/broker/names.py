@@ -51,6 +51,9 @@ SERIES_ANNOTATION = "warren.dev/rabbitmq-series"
 STORAGE_ANNOTATION = "warren.dev/storage"
 """The StatefulSet's annotation with the declared size and class of volumes, such as "20Gi, class fast". A
 preview shows its change, although Pulumi ignores those of claim templates."""
+COOKIE_ANNOTATION = "warren.dev/cookie-generation"
+"""The StatefulSet's annotation with the generation of the cookie that the running brokers have. It is missing
+where maintenance may be left undone: after releases up to 0.7.0, and after a failover that postponed it."""
 
 MAX_NODES = 9
 """Certificates contain the names of this many nodes, so that a cluster can grow without new ones."""

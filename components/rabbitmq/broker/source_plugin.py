@@ -79,8 +79,7 @@ def plugins_mount(*, read_only: bool = True) -> core.v1.VolumeMountArgs:
 def plugin_volumes(names: BrokerNames, plugin: SourcePlugin) -> list[core.v1.VolumeArgs]:
     """Returns the volumes of the source and of the compiled plugin.
 
-    They are the same for both update strategies, or `warren upgrade`, which switches between the two, would
-    restart each broker twice.
+    They are the same for both update strategies, so that a change of the strategy restarts no broker.
     """
     sources = {
         "plugin-source": config_map_name(names, plugin),

@@ -9,7 +9,7 @@ from pulumi_kubernetes import apps, core, meta
 
 from warren.components.rabbitmq.broker import updates
 from warren.components.rabbitmq.broker.arguments import BrokerArgs
-from warren.components.rabbitmq.broker.names import BROKER, BrokerNames
+from warren.components.rabbitmq.broker.names import BROKER, COOKIE_ANNOTATION, BrokerNames
 from warren.components.rabbitmq.broker.pod import build_broker_pod
 from warren.components.rabbitmq.broker.secrets import (
     build_secret_conf,
@@ -36,11 +36,14 @@ def create_stateful_set(
         secret = pulumi.Output.concat(secret, build_secret_conf(args.logins))
     plugin = args.plugin.files if args.plugin else {}
     checksum = updates.compute_config_checksum(args.settings, {**files, **plugin}, secret)
+    annotations = updates.build_stateful_set_annotations(args.settings, args.storage_class)
+    if args.maintenance != "postponed":
+        annotations[COOKIE_ANNOTATION] = str(args.settings.cookie_generation)
     return apps.v1.StatefulSet(
         name,
         metadata=meta.v1.ObjectMetaArgs(
             name=names.name,
-            annotations=updates.build_stateful_set_annotations(args.settings, args.storage_class),
+            annotations=annotations,
             namespace=names.namespace,
             labels=labels,
         ),

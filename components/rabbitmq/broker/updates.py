@@ -74,7 +74,7 @@ def build_stateful_set_annotations(
 def list_ignored_properties(settings: Broker) -> list[str]:
     """Returns the StatefulSet's properties for `ignore_changes`.
 
-    Claim templates are immutable: Pulumi would delete the StatefulSet with all its pods. `warren up` changes
+    Claim templates are immutable: Pulumi would delete the StatefulSet with all its pods. A Job changes
     them, and the claims, while the brokers run.
     """
     return [*(AUTOSCALED_PROPERTIES if settings.autoscaling else ()), "spec.volumeClaimTemplates"]

@@ -67,3 +67,10 @@ def parse_image_release(image: str) -> tuple[int, ...] | None:
 def newest_upgrade_target(major: int, minor: int) -> tuple[int, int]:
     """Returns the newest series that one rolling upgrade reaches from this one."""
     return _DIRECT_UPGRADES.get((major, minor), (major, minor + 1))
+
+
+def find_oldest_upgradable_series(series: str) -> str:
+    """Returns the oldest series from which one rolling upgrade reaches this one."""
+    major, minor = (int(part) for part in series.split("."))
+    direct = [old for old, new in _DIRECT_UPGRADES.items() if new == (major, minor)]
+    return "{}.{}".format(*min([*direct, (major, minor - 1) if minor else (major - 1, 99)]))

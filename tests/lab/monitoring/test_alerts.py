@@ -64,10 +64,10 @@ FIRED = {
 """What is told of the faults, by its name and the region that tells it: its severity."""
 
 ABSENT_SERIES = re.compile(
-    "warren[_:](synchronous|automatic|election|primary_stalled|voter|backup|replica_notice)"
+    "warren[_:](synchronous|automatic|election|primary_stalled|voter|backup|replica_notice|client_queue_)"
 )
-"""Series of features and events that this stack lacks: synchronous queues, voters, backups, and a region
-that goes back in time."""
+"""Series of features and events that this stack lacks: synchronous queues, voters, backups, clients'
+queues, and a region that goes back in time."""
 
 
 class Watched(Roles):

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from concurrent.futures import ThreadPoolExecutor
-
 import pytest
 
 from tests.lab.maintenance.site import THREE, Site
@@ -17,29 +15,16 @@ from warren.maintain.restart import object_uid
 pytestmark = [pytest.mark.own_lab, pytest.mark.usefixtures("refusals_are_expected")]
 
 
-def test_volumes_grow_one_by_one_and_no_broker_restarts(site: Site, figures: list[str]) -> None:
-    """The lab's volumes are directories without a size, so the test answers as a storage driver would."""
+def test_volumes_grow_and_no_broker_restarts(site: Site, figures: list[str]) -> None:
     east, pods, command = site.east, site.pods(), ("scale", "east", "--storage", "2Gi")
-    assert "allowVolumeExpansion" in site.refused(*command)
     storage_class = ObjectRef("storage.k8s.io/v1", "StorageClass", "", STORAGE_CLASS)
+    east.patch(storage_class, {"allowVolumeExpansion": False})
+    assert "allowVolumeExpansion" in site.refused(*command)
     east.patch(storage_class, {"allowVolumeExpansion": True})
-
-    def growing() -> list[str]:
-        claims = {name: east.cluster.request("GET", east.claim_ref(name).path()) for name in THREE}
-        return [
-            name
-            for name, claim in claims.items()
-            if claim["spec"]["resources"]["requests"] != claim["status"]["capacity"]
-        ]
-
-    with lossless_traffic(site, "larger volumes", figures), ThreadPoolExecutor() as pool:
-        done = pool.submit(site.do, *command)
-        for name in THREE:
-            assert poll_until(lambda: growing() or (done.done() and done.result())) == [name]
-            east.patch(
-                east.claim_ref(name), {"status": {"capacity": {"storage": "2Gi"}}}, "/status"
-            )
-        done.result()
+    with lossless_traffic(site, "larger volumes", figures):
+        site.do(*command)
+    for name in THREE:
+        assert east.cluster.get(east.claim_ref(name))["status"]["capacity"] == {"storage": "2Gi"}
     live = east.fetch_stateful_set()
     assert (
         live["spec"]["volumeClaimTemplates"][0]["spec"]["resources"]["requests"]["storage"] == "2Gi"

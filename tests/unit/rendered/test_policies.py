@@ -85,6 +85,6 @@ def test_every_pod_has_the_brokers_tolerations() -> None:
         and step.name.startswith("north")
         for spec in [step.inputs["spec"]]
     }
-    assert len(found) == 7, found
+    assert len(found) == 8, found
     effect = {"operator": "Exists", "effect": "NoExecute", "tolerationSeconds": 60}
     assert all(item == [{"key": "brokers", **effect}] for item in found.values()), found

@@ -11,7 +11,7 @@ case "$*" in
 *check-sign-ins*) exit 0;;
 *pipeline\\ finish) [ -e "$RUNNER_TEMP/update.json" ] || exit 0;;
 esac
-[ "$2" != warren.deploy.pipeline ] || PYTHONPATH='{ROOT}' exec '{sys.executable}' "$@"
+[[ "$2" != warren.deploy.pipeline || "$3" = *-brokers ]] || PYTHONPATH='{ROOT}' exec '{sys.executable}' "$@"
 printf '%s\\n' "python$(printf ' <%s>' "$@")" >> "$(dirname "$0")/calls.log"
 case "$*" in
 "-m venv .venv") mkdir -p .venv/bin && touch .venv/bin/activate

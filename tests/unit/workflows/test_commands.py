@@ -106,6 +106,12 @@ def test_only_a_repair_of_drift_refreshes_its_preview_and_update(repository, inp
     calls = [line.split() for line in read_calls(repository) if line.startswith("pulumi ")]
     refreshes = {words[1]: "--refresh" in words for words in calls}
     assert refreshes == dict.fromkeys(("preview", "up"), bool(inputs))
+    assert ("<repair-brokers>" in str(read_calls(repository))) == bool(inputs)
+
+
+def test_drift_is_looked_for_in_the_brokers_too(repository):
+    repository.run_workflow("drift")
+    assert "python <-m> <warren.deploy.pipeline> <check-brokers>" in read_calls(repository)
 
 
 def test_scheduled_renewal_runs_nothing_else(repository):

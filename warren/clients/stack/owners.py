@@ -26,12 +26,14 @@ class Owner:
         document: its RabbitMQ definitions.
         shared: those of them that other owners may declare too, as a document.
         links: the links of a link object. Both of a link's regions have the link.
+        secret: the name of the Secret with the document, which its Job mounts.
     """
 
     id: str
     document: JsonMapping
     shared: JsonMapping
     links: Sequence[LinkOutputs]
+    secret: str = ""
 
 
 def read_owners(cluster: Cluster, namespace: str) -> list[Owner]:
@@ -53,6 +55,8 @@ def _parse_owner(secret: JsonMapping) -> Owner | None:
         document = json.loads(unpacked(text))
         owner = document.pop("owner")
         links = [parse_link_outputs(link, "owner.links") for link in owner.get("links", ())]
-        return Owner(owner["id"], document, owner.get("shared", {}), links)
+        return Owner(
+            owner["id"], document, owner.get("shared", {}), links, secret["metadata"]["name"]
+        )
     except (KeyError, ValueError, OSError, EOFError, zlib.error, OutputsError):
         return None

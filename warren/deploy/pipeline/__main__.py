@@ -9,6 +9,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from warren.deploy.pipeline.checks import check_sign_ins, check_update, choose_failover
+from warren.deploy.pipeline.drift import check_brokers, repair_brokers
 from warren.deploy.pipeline.github import annotate, write_output
 from warren.deploy.pipeline.locks import report_stale_lock
 from warren.deploy.pipeline.update import finish_update, run_update
@@ -23,6 +24,8 @@ def _build_parser() -> argparse.ArgumentParser:
     sign_ins = steps.add_parser("check-sign-ins")
     for key in _CLOUDS:
         sign_ins.add_argument(f"--{key}", default="")
+    steps.add_parser("check-brokers")
+    steps.add_parser("repair-brokers")
     steps.add_parser("check-lock")
     steps.add_parser("check-update").add_argument("--unlock", default="")
     failover = steps.add_parser("choose-failover")
@@ -41,6 +44,10 @@ def main(arguments: Sequence[str]) -> int:
         match given.step:
             case "check-sign-ins":
                 check_sign_ins(stack, {name: getattr(given, key) for key, name in _CLOUDS.items()})
+            case "check-brokers":
+                check_brokers(stack)
+            case "repair-brokers":
+                repair_brokers(stack)
             case "check-lock":
                 report_stale_lock(stack)
             case "check-update":

@@ -13,7 +13,7 @@ from warren.project.suggestions import suggest_command
 OLD_COOKIE = Check(
     "cookie",
     "warning",
-    lambda _: f"Run `{suggest_command('warren rotate cookie')}` before a broker restarts.",
+    lambda _: f"Run `{suggest_command('warren up')}` before a broker restarts.",
     "maintenance#rotate",
 )
 _FILE = ".erlang.cookie"

@@ -1,4 +1,4 @@
-"""Notes of the topology jobs, as on queues that they kept and connections that hang."""
+"""Notes of an update's Jobs, as on queues that they kept and connections that hang."""
 
 from __future__ import annotations
 
@@ -13,8 +13,8 @@ from warren.clients.stack.region import open_cluster
 from warren.components.shared.stack_outputs import StackOutputs
 from warren.values import Properties
 
-_JOB = re.compile(r"\S+ kubernetes:batch/v1:Job (.+)-topology")
-"""A changed topology job in the output of an engine."""
+_JOB = re.compile(r"\S+ kubernetes:batch/v1:Job (.+)-(topology|prepare|grow)")
+"""A changed Job in the output of an engine."""
 
 _NOTES = ("KEPT ", "NOTE: ")
 """Prefixes of notes in a job's log (`components/erlang/apps/warren_topology`)."""
@@ -28,22 +28,29 @@ def read_job_notes(changed: Sequence[str], outputs: Properties, directory: Path)
     Args:
         changed: the changes of a run, one line each.
     """
-    regions = [found[1] for line in changed if (found := _JOB.fullmatch(line))]
+    jobs = [found.groups() for line in changed if (found := _JOB.fullmatch(line))]
     known = parse_outputs_or_none(outputs)
     if known is None:
         return []
     return [
         f"{region}: {line}"
-        for region in sorted(regions)
+        for region, task in sorted(jobs)
         if region in known.regions
-        for line in _read_region_notes(region, known, directory)
+        for line in _read_region_notes(region, task, known, directory)
     ]
 
 
-def _read_region_notes(region: str, outputs: StackOutputs[str], directory: Path) -> Iterator[str]:
+def _read_region_notes(
+    region: str, task: str, outputs: StackOutputs[str], directory: Path
+) -> Iterator[str]:
     try:
         cluster = open_cluster(outputs, region, directory)
-        pods = list_pods(cluster, outputs.namespace, "app.kubernetes.io/component%3Dtopology")
+        selector = (
+            "app.kubernetes.io/component%3Dtopology"
+            if task == "topology"
+            else f"job-name%3Drabbitmq-{task}"
+        )
+        pods = list_pods(cluster, outputs.namespace, selector)
         if not pods:
             return
         newest = max(pods, key=lambda pod: pod["metadata"]["creationTimestamp"])

@@ -6,19 +6,19 @@ from collections.abc import Iterator, Sequence
 
 from warren.clients.stack.owners import Owner
 from warren.observe.status import drift
-from warren.project.suggestions import suggest_command
+from warren.project.suggestions import suggest_repair
 
 
 def describe_owned_drift(
     owners: Sequence[Owner], live: drift.Document, *, is_fenced: bool
-) -> Iterator[str]:
-    """Yields the differences, with the remedy."""
+) -> Iterator[tuple[str, str]]:
+    """Yields the Secret of each owner that differs, with the differences."""
     for owner in owners:
         found = drift.find_drift(_select_compared(owner, is_fenced=is_fenced), live)
         # The Job's own records are missing for the cluster, not for each owner.
         lines = drift.describe_drift([one for one in found if one.kind != "global_parameters"])
         if lines:
-            yield f"{owner.id}: {'; '.join(lines)}. {suggest_job_rerun()}"
+            yield owner.secret, f"{owner.id}: {'; '.join(lines)}"
 
 
 def _select_compared(owner: Owner, *, is_fenced: bool) -> drift.Document:
@@ -40,9 +40,5 @@ def _select_compared(owner: Owner, *, is_fenced: bool) -> drift.Document:
     }
 
 
-def suggest_job_rerun() -> str:
-    """Says how pulumi applies definitions again that have not changed."""
-    return (
-        "To repair that, delete the finished Job that applied them, and run "
-        f"`{suggest_command('pulumi up --refresh')}` for its stack."
-    )
+def advise_repair() -> str:
+    return f"To repair that, run `{suggest_repair()}`."

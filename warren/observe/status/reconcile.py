@@ -1,4 +1,4 @@
-"""Repairs drift in live brokers by running the region's topology job again.
+"""Repairs drift in live brokers by running the topology jobs of the region and its owners again.
 
 Runs a copy of the engine's job, which is left unchanged. The copy is owned by it, so that both are deleted
 together, and expires after a day. This works with both engines, which do not compare definitions in brokers.
@@ -26,10 +26,10 @@ from warren.clients.stack.workloads import Workload
 from warren.clients.streams import exec_in_pod
 from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
-from warren.observe.status.status_model import StackStatus
+from warren.observe.status.status_model import RegionStatus, StackStatus
 from warren.project.progress import Progress
-from warren.project.suggestions import suggest_command, suggest_kubectl
-from warren.values import Properties
+from warren.project.suggestions import suggest_command, suggest_kubectl, suggest_repair
+from warren.values import Properties, value_at
 
 JOB_TTL_SECONDS = 24 * 3600
 """Time until a finished copy of the job is deleted, with its log."""
@@ -49,8 +49,16 @@ def repair_drift(
         WarrenError: a region could not be repaired.
     """
     regions = {name: region for name, region in status.regions.items() if not region.separated}
-    names = [name for name, region in regions.items() if region.drift or region.removable]
-    lines = [f"{name}: {item}" for name in names for item in regions[name].drift]
+    names = [
+        name
+        for name, region in regions.items()
+        if region.drift or region.removable or region.owned_drift
+    ]
+    lines = [
+        f"{name}: {item}"
+        for name in names
+        for item in (*regions[name].drift, *regions[name].owned_drift.values())
+    ]
     for line in lines:
         progress(f"{line}; repairing it")
     for name in names:
@@ -58,7 +66,12 @@ def repair_drift(
             lines.append(f"{name}: {item} was kept, and was checked for removal again")
             progress(f"{name}: {item} was kept; checking whether it can go")
     with concurrent.futures.ThreadPoolExecutor(max(1, len(names))) as pool:
-        list(pool.map(lambda name: _repair_region(name, outputs, directory, progress), names))
+        list(
+            pool.map(
+                lambda name: _repair_region(name, regions[name], outputs, directory, progress),
+                names,
+            )
+        )
     return lines
 
 
@@ -86,7 +99,7 @@ def restore_administrators(
 
 
 def _repair_region(
-    name: str, outputs: StackOutputs[str], directory: Path, progress: Progress
+    name: str, status: RegionStatus, outputs: StackOutputs[str], directory: Path, progress: Progress
 ) -> None:
     try:
         region = _RegionRepair(name, outputs, directory, progress)
@@ -94,11 +107,17 @@ def _repair_region(
             return  # reported by status, and to be fixed first
         if not region.can_administrator_log_in():
             region.restore_administrator()
-        region.rerun_topology_job()
+        if status.drift or status.removable:
+            region.rerun_topology_job("rabbitmq-definitions")
+        # A link needs its vhost.
+        for secret in sorted(
+            status.owned_drift, key=lambda one: not one.startswith("rabbitmq-vhost-")
+        ):
+            region.rerun_topology_job(secret)
     except ACCESS_ERRORS as error:
         raise WarrenError(
             f"Cannot repair the definitions in the brokers of {name}: {explain_failure(error)}.",
-            f"Fix this, and run `{suggest_command('warren up')}` again.",
+            f"Fix this, and run `{suggest_repair()}` again.",
         ) from None
 
 
@@ -141,12 +160,12 @@ class _RegionRepair(RegionBrokers):
             raise WarrenError(
                 f"The user '{ADMIN}' is missing in {self.name}, and rabbitmqctl in "
                 f"{self.pods[0]} failed to restore it: {(done.stdout + done.stderr).strip()[-300:]}",
-                f"Check the broker's log, fix the cause, and run `{suggest_command('warren up')}` again.",
+                f"Check the broker's log, fix the cause, and run `{suggest_repair()}` again.",
             )
 
-    def rerun_topology_job(self) -> None:
-        """Runs the topology job again, and waits until it has finished."""
-        original = self._find_topology_job()
+    def rerun_topology_job(self, secret: str) -> None:
+        """Runs the job of the document in a Secret again, and waits until it has finished."""
+        original = self._find_topology_job(secret)
         copy = copy_job(original, time.strftime("%y%m%d%H%M%S", time.gmtime()))
         ref = ObjectRef("batch/v1", "Job", self.namespace, copy["metadata"]["name"])
         self._progress(f"{self.name}: running the topology job again, as {ref}")
@@ -158,21 +177,29 @@ class _RegionRepair(RegionBrokers):
             raise WarrenError(
                 f"{ref} in region {self.name} has not finished within {seconds:.0f} s.",
                 f"Check its pods ({suggest_kubectl(self.cluster, self.namespace, 'describe pods')}), "
-                f"fix the cause, and run `{suggest_command('warren up')}` again.",
+                f"fix the cause, and run `{suggest_repair()}` again.",
             )
         if outcome == "Failed":
             raise WarrenError(
                 f"{ref} in region {self.name} failed: {self._read_failure_reason(copy['metadata']['name'])}",
-                f"Fix this, and run `{suggest_command('warren up')}` again.",
+                f"Fix this, and run `{suggest_repair()}` again.",
             )
 
-    def _find_topology_job(self) -> dict[str, Any]:
+    def _find_topology_job(self, secret: str) -> dict[str, Any]:
         jobs = self.cluster.request(
             "GET",
             f"/apis/batch/v1/namespaces/{self.namespace}/jobs"
             "?labelSelector=app.kubernetes.io/component%3Dtopology",
         )["items"]
-        own = [job for job in jobs if not job["metadata"].get("ownerReferences")]
+        own = [
+            job
+            for job in jobs
+            if not job["metadata"].get("ownerReferences")
+            and any(
+                value_at(one, "secret", "secretName") == secret
+                for one in job["spec"]["template"]["spec"]["volumes"]
+            )
+        ]
         if not own:
             raise WarrenError(
                 f"The topology job of {self.name} is missing.",
@@ -210,7 +237,7 @@ def copy_job(job: Mapping[str, Any], suffix: str) -> dict[str, Any]:
         "apiVersion": "batch/v1",
         "kind": "Job",
         "metadata": {
-            "name": f"{metadata['name']}-{suffix}",
+            "name": f"{metadata['name'][: 62 - len(suffix)]}-{suffix}",
             "namespace": metadata["namespace"],
             "labels": dict(metadata.get("labels") or {}),
             "ownerReferences": [

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
 from typing import Any
 
 from warren.clients import agent
-from warren.clients.kubernetes import ApiError, Cluster
+from warren.clients.kubernetes import ApiError
 from warren.clients.objects import ObjectRef
 from warren.clients.rabbitmq import Login, Management, ManagementError
 from warren.clients.reasons import NoAccessError, UnansweredError, explain_status
@@ -24,12 +24,13 @@ from warren.clients.stack.region import (
 )
 from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
-from warren.observe.status import drift, parameters, placement, separation
+from warren.observe.status import capacity, drift, parameters, placement, separation
 from warren.observe.status import undeclared as kept
+from warren.observe.status.autoscaler import is_autoscaled, list_autoscaler_problems
 from warren.observe.status.certificates import fetch_certificates
 from warren.observe.status.copies_hooks import import_copies_status
 from warren.observe.status.links import Report
-from warren.observe.status.owned_drift import describe_owned_drift
+from warren.observe.status.owned_drift import advise_repair, describe_owned_drift
 from warren.observe.status.status_model import RegionStatus
 from warren.observe.status.unprotected import list_uncopied_queues
 from warren.project.suggestions import suggest_command, suggest_kubectl
@@ -38,9 +39,6 @@ from warren.recover.journal.entry import Entry
 from warren.recover.journal.journal import Journal, SilentJournalError
 
 LOST = "skipped, since it is in dr.lost"
-
-AUTOSCALED = "warren/autoscaled"
-"""The annotation of a StatefulSet with an autoscaler (`components/rabbitmq/broker/autoscaler.py`)."""
 
 _USER = "monitoring"
 
@@ -125,7 +123,7 @@ def query_region(name: str, outputs: StackOutputs[str], directory: Path) -> Regi
     try:
         live = cluster.get(ObjectRef("apps/v1", "StatefulSet", namespace, "rabbitmq"))
         pods = brokers.pods
-        unscaled = list(_list_autoscaler_problems(cluster, namespace, live)) if live else []
+        unscaled = list(list_autoscaler_problems(cluster, namespace, live)) if live else []
     except ApiError as error:
         region.problems.append(
             f"{cluster.description} {explain_status(error.status)}. {explain_status(error.status).remedy}"
@@ -139,7 +137,7 @@ def query_region(name: str, outputs: StackOutputs[str], directory: Path) -> Regi
         region.problems.append("its StatefulSet is missing")
         return answers
     region.nodes_ready = int((live.get("status") or {}).get("readyReplicas", 0))
-    if _is_autoscaled(live):
+    if is_autoscaled(live):
         replicas = int((live.get("spec") or {}).get("replicas", 0))
         region.nodes_wanted = max(region.nodes_wanted, replicas)
     region.placement = placement.fetch_placements(cluster, namespace)
@@ -155,6 +153,7 @@ def query_region(name: str, outputs: StackOutputs[str], directory: Path) -> Regi
     majority = placement.describe_zone_majority(cluster, region.placement, region.nodes_wanted)
     region.notes = [*region.notes, *unread, *majority]
     _add_certificates(brokers, live, region)
+    capacity.add_shortages(name, region, cluster, namespace, live)
     if region.fenced:
         with contextlib.suppress(SilentJournalError):
             answers.journal = Journal(
@@ -183,35 +182,6 @@ def _add_certificates(
             region.add_lasting_problem(item.problem)
     if unread:
         region.notes = [*region.notes, f"certificates not checked: cannot read {', '.join(unread)}"]
-
-
-def _is_autoscaled(brokers: Mapping[str, Any]) -> bool:
-    return AUTOSCALED in ((brokers.get("metadata") or {}).get("annotations") or {})
-
-
-def _list_autoscaler_problems(
-    cluster: Cluster, namespace: str, brokers: Mapping[str, Any]
-) -> Iterator[str]:
-    """Yields why the autoscaler would not add brokers under load."""
-    if not _is_autoscaled(brokers):
-        return
-    try:
-        live = cluster.get(
-            ObjectRef("autoscaling/v2", "HorizontalPodAutoscaler", namespace, "rabbitmq")
-        )
-    except ApiError as error:
-        yield f"cannot read its HorizontalPodAutoscaler: the API {explain_status(error.status)}"
-        return
-    if live is None:
-        yield "its HorizontalPodAutoscaler is missing, so no brokers are added under load"
-        return
-    for item in (live.get("status") or {}).get("conditions") or []:
-        if item["type"] == "ScalingActive" and item["status"] == "False":
-            yield (
-                f"its autoscaler has no metrics ({item.get('reason', 'no reason given')}), so no brokers are "
-                "added: check the cluster's metrics server "
-                f"({suggest_kubectl(cluster, namespace, 'top pods')})"
-            )
 
 
 def _query_pods(brokers: RegionBrokers, answers: RegionAnswers) -> None:
@@ -271,11 +241,19 @@ def _query_broker(brokers: RegionBrokers, login: Login, answers: RegionAnswers) 
                     administrator = management.as_user(ADMIN, answers.administrator_password)
                     if separation.is_separated(administrator, pods, region.nodes_wanted):
                         region.separated.append(pod)
-                        differing, region.drift = [], []
+                        differing, region.drift, region.owned_drift = [], [], {}
                         continue
                     answers.undeclared = kept.read_kept(
                         administrator, kubectl(f"exec {pod} -c rabbitmq --")
                     )
+                    # The list waits for brokers that are away.
+                    if 1 < region.nodes_wanted <= region.nodes_ready and not agent.list_brokers(
+                        answers.measured, "absent"
+                    ):
+                        queues = administrator.get(capacity.QUEUES) or ()
+                        region.short_queues = list(
+                            capacity.list_short_queues(queues, region.nodes_wanted)
+                        )
                 overview = management.get("/api/overview")
                 region.version = overview["rabbitmq_version"]
                 alarms = _list_alarms(management)
@@ -334,7 +312,11 @@ def _compare_definitions(
             management, wanted.document, is_open=None if role is None else role.open
         )
     if live is not None:
-        owned = describe_owned_drift(answers.owners, live, is_fenced=region.fenced)
+        region.compared = True
+        region.owned_drift = dict(
+            describe_owned_drift(answers.owners, live, is_fenced=region.fenced)
+        )
+        owned = (f"{text}. {advise_repair()}" for text in region.owned_drift.values())
         answers.stopped = [*answers.stopped, *owned]
     return drift.describe_drift(region.drift)
 

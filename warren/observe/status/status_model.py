@@ -52,6 +52,9 @@ class RegionStatus:
         silent: brokers that do not answer the others; nor are these.
         certificates: all that its pods have; those that end soon are also in `problems`.
         placement: the node and the zone of each broker that has a pod.
+        owned_drift: the differences of each `VirtualHost` and link object, by the name of its Secret.
+        short_queues: the queues that lack members.
+        compared: whether its definitions were compared with the declared ones.
     """
 
     reachable: bool
@@ -78,6 +81,9 @@ class RegionStatus:
     silent: list[str] = field(default_factory=list[str])
     certificates: list[CertificateStatus] = field(default_factory=list[CertificateStatus])
     placement: list[BrokerPlacement] = field(default_factory=list[BrokerPlacement])
+    owned_drift: dict[str, str] = field(default_factory=dict[str, str])
+    short_queues: list[str] = field(default_factory=list[str])
+    compared: bool = False
 
     def add_lasting_problem(self, text: str) -> None:
         """Adds a problem that waiting does not solve."""

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from warren.observe.status.copies_hooks import import_copies_status
 from warren.observe.status.links import LinkStatus
-from warren.observe.status.owned_drift import suggest_job_rerun
+from warren.observe.status.owned_drift import advise_repair
 from warren.observe.status.status_model import StackStatus
 from warren.observe.status.synchronous import format_synchronous_queues
 from warren.project.suggestions import suggest_command
@@ -143,7 +143,7 @@ def _suggest_own_repair(status: StackStatus) -> list[str]:
     """An update by pulumi compares nothing in the brokers, so a Job has to run again."""
     if not any(region.drift for region in status.regions.values()):
         return []
-    return ["", f"Definitions in the brokers differ from the declared ones. {suggest_job_rerun()}"]
+    return ["", f"Definitions in the brokers differ from the declared ones. {advise_repair()}"]
 
 
 def _format_stack(status: StackStatus, title: str) -> str:

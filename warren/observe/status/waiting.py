@@ -6,7 +6,8 @@ import time
 from collections.abc import Callable
 
 from warren.clients.stack.outputs import parse_outputs
-from warren.observe.status import link_repairs, reconcile
+from warren.components.shared.stack_outputs import StackOutputs
+from warren.observe.status import link_repairs
 from warren.observe.status.copies_hooks import import_copies_status
 from warren.observe.status.link_repairs import OrphanCloser
 from warren.observe.status.status import fetch_status
@@ -35,7 +36,12 @@ COPY_START_SECONDS = 20
 
 
 def repair_and_wait(
-    project: Project, exported: Properties, progress: Progress, *, wait: bool = True
+    project: Project,
+    exported: Properties,
+    progress: Progress,
+    repair: Callable[[StackStatus, StackOutputs[str]], list[str]],
+    *,
+    wait: bool = True,
 ) -> tuple[list[str], StackStatus | None]:
     """Repairs live brokers and links, and waits until the stack is healthy or the time is over.
 
@@ -53,7 +59,7 @@ def repair_and_wait(
         return fetch_status(project.stack, outputs, project.directory, declared, returned=False)
 
     status = query_status()
-    healed = reconcile.repair_drift(status, outputs, project.directory, progress)
+    healed = repair(status, outputs)
     relinked = link_repairs.restart_silent_links(status, outputs, project.directory, progress)
     repairs = [*healed, *relinked]
     if not wait:

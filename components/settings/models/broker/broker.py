@@ -98,7 +98,7 @@ class Broker(Model):
         description="Adds brokers under load. Without it their number is fixed.",
     )
     storage: Bytes = Field(
-        default="20Gi", description="Size of each broker's volume. `warren up` grows smaller ones."
+        default="20Gi", description="Size of each broker's volume. An update grows smaller ones."
     )
     resources: Resources = Field(
         default_factory=Resources, description="CPU and memory of each broker."
@@ -160,13 +160,12 @@ class Broker(Model):
     update_strategy: Literal["RollingUpdate", "OnDelete"] = Field(
         default="RollingUpdate",
         description="With OnDelete, `up` neither restarts brokers nor waits for them: they get changes by "
-        "`warren restart`. `warren upgrade` sets it for a region until that is upgraded.",
+        "`warren restart`.",
     )
     # Generations only count upwards; the maximum catches a mistyped one.
     cookie_generation: Annotated[int, Field(ge=1, le=9999)] = Field(
         default=1,
-        description="Generation of the Erlang cookie. Change it only by `warren rotate cookie`, which also "
-        "gives the new cookie to running brokers.",
+        description="Generation of the Erlang cookie. Raise it to give the running brokers a new one.",
     )
     liveness_probe: bool = Field(
         default=False,

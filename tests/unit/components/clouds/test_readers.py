@@ -131,12 +131,15 @@ def test_reading_policy_on_aws_reads_the_state_and_changes_nothing():
         ("gcp", ("User", READERS["gcp"])),
     ],
 )
-def test_readers_are_bound_to_a_role_that_only_reads(cloud, subject):
+def test_readers_may_only_read_and_reach_the_brokers_ports(cloud, subject):
     role, binding = (register(cloud).one(x).inputs for x in ("ClusterRole", "ClusterRoleBinding"))
     assert [(item["kind"], item["name"]) for item in binding["subjects"]] == [subject]
     assert binding["roleRef"]["name"] == role["metadata"]["name"]
-    assert {verb for rule in role["rules"] for verb in rule["verbs"]} == {"get", "list", "watch"}
-    assert not re.search(r"[*/]", json.dumps(role["rules"]))
+    *reading, forwarding = role["rules"]
+    assert {verb for rule in reading for verb in rule["verbs"]} == {"get", "list", "watch"}
+    assert not re.search(r"[*/]", json.dumps(reading))
+    assert forwarding["resources"] == ["pods/portforward"]
+    assert forwarding["resourceNames"] == [f"rabbitmq-{number}" for number in range(9)]
     assert plan(cloud, False).of("ClusterRole") == []
 
 

@@ -39,5 +39,5 @@ def test_comparison_names_each_disk_of_a_removed_region(deployed):
 )
 def test_preview_warns_only_of_disks_that_stay(deployed, change, count):
     (inputs,) = [item["inputs"] for item in deployed["resources"] if item["type"] == CLASS]
-    losses = find_losses({ResourceKey((CLASS,), "here"): inputs | change}, {}, "test")
+    losses = find_losses({ResourceKey((CLASS,), "here"): inputs | change}, {})
     assert [(loss.name, "billed" in loss.text) for loss in losses] == [(None, True)] * count

@@ -44,8 +44,13 @@ from warren.project.project import Project
 from warren.values import reveal_secrets
 
 KEYS = [name for name in list_keys() if not has_one_value(name)]
-SETBACKS = ("older than the last upgrade", "older than the last rotation", "would not be promoted")
-"""Refusals of a lower series or generation, and of another primary at the same epoch."""
+SETBACKS = (
+    "older than the last upgrade",
+    "older than the last rotation",
+    "would not be promoted",
+    "can't shrink",
+)
+"""Refusals of a lower series, generation or size, and of another primary at the same epoch."""
 
 
 @dataclass(frozen=True)
@@ -120,6 +125,8 @@ def find_destroyed(before: Json, after: Json, found: Comparison) -> dict[str, li
         f"{one.type.rpartition(':')[2]} {one.name} is {one.kind}": [one.urn]
         for one in found.differences
         if one.kind in ("removed", "replaced")
+        # Running brokers get a new cookie.
+        and not (one.kind == "replaced" and one.name.endswith("-cookie"))
         and (one.type in GUARDED or f"{AUTHORITY}${one.type}::" in one.urn)
     }
     for urn, vhost in set(_list_vhosts(before)) - set(_list_vhosts(after)):

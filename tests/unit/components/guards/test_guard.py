@@ -83,8 +83,7 @@ def test_intended_changes_pass_with_warnings(deployed_stack):
         }
     )
     for text in (
-        "east: the brokers' volumes have size 1Gi, not 2Gi",
-        "west: the brokers' volumes have class default, not fast",
+        "west: the brokers' volumes can't change to class fast",
         "password users-till would be deleted",
         "StatefulSet east-prometheus would be deleted. Its volume stays",
         "does not need 'ca'; remove it",

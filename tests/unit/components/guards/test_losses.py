@@ -26,7 +26,7 @@ def name_losses(
         key: PlannedResource(resource, inputs, ["parameters.tag"])
         for key, inputs in planned.items()
     }
-    return [loss.name for loss in find_losses(deployed, plan, "prod")]
+    return [loss.name for loss in find_losses(deployed, plan)]
 
 
 @pytest.mark.parametrize(

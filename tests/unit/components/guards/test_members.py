@@ -30,9 +30,11 @@ def select_custom(update):
 
 
 def test_a_cluster_that_joins_keeps_every_resource():
-    assert (
-        select_custom(deploy(ALONE)).keys() <= select_custom(deploy(ALONE, write_members())).keys()
+    gone = (
+        select_custom(deploy(ALONE)).keys() - select_custom(deploy(ALONE, write_members())).keys()
     )
+    # The image check takes its place.
+    assert [urn.rpartition("::")[2] for urn in gone] == ["east-image-pull"]
 
 
 def test_a_link_that_begins_to_follow_the_primary_keeps_its_resources():

@@ -68,7 +68,11 @@ def test_both_regions_have_brokers_and_their_topology(recording):
         ("kubernetes:apps/v1:StatefulSet", "warren:broker:Broker"),
         ("kubernetes:batch/v1:Job", "warren:topology:Topology"),
     ):
-        found = [item for item in recording.of(type_) if not item.name.endswith("-rollout")]
+        found = [
+            item
+            for item in recording.of(type_)
+            if not item.name.endswith(("-rollout", "-image-pull"))
+        ]
         assert [item.provider_name for item in found] == REGIONS
         for item in found:
             assert ancestors(item, recording) == [above, "warren:region:Region"]

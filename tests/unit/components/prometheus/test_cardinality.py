@@ -11,7 +11,7 @@ from warren.plan.monitoring import describe_series_limits
 def test_series_estimate_grows_with_brokers_queues_and_links() -> None:
     west = scope("west")
     most = estimate_max_series(west)
-    assert estimate_max_series(replace(west, brokers=[*west.brokers, "rabbitmq-3"])) > most * 1.25
+    assert estimate_max_series(replace(west, brokers=[*west.brokers, "rabbitmq-3"])) > most + 600
     assert estimate_max_series(replace(west, queues=[])) < most
     assert estimate_max_series(replace(west, links=[])) < most
 

@@ -161,7 +161,7 @@ def test_a_stopped_link_object_and_an_owners_missing_queue_are_problems(clusters
     assert {link["kind"]: link["state"] for link in status["links"]}["federation"] == "missing"
     (problem,) = status["regions"]["east"]["problems"]
     assert "vhost/shop: queue orders.work in vhost shop is missing" in problem
-    assert "pulumi up --refresh --stack live" in problem
+    assert "warren up --stack live" in problem
 
 
 @pytest.mark.parametrize("lack", ["context", 401, 403])
@@ -230,7 +230,6 @@ def test_client_has_a_vhosts_user_with_the_password_from_the_state(
 @pytest.mark.parametrize(
     ("command", "remedy"),
     [
-        ("up", "pulumi up --stack live"),
         ("preview", "pulumi preview --stack live"),
         ("down --yes", "pulumi destroy --stack live"),
         ("scale --region east 5", "`replicas`"),

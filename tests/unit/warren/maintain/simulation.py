@@ -13,8 +13,8 @@ import re
 from pathlib import Path
 from types import SimpleNamespace
 
-from warren.brokers import volumes
 from warren.brokers.cluster_state import broker_names
+from warren.brokers.members import FORGOTTEN_ANNOTATION
 from warren.clients.kubernetes import ApiError, Cluster
 from warren.clients.stack.region import SilentRegionError
 from warren.errors import WarrenError
@@ -35,10 +35,6 @@ def merge(target, patch):
             merge(target.setdefault(key, {}), value)
         else:
             target[key] = value
-
-
-def to_broker(node):
-    return node.partition("@")[2].partition(".")[0]
 
 
 class Api(Cluster):
@@ -131,18 +127,48 @@ class Region(Api):
             self.put(
                 STATEFUL_SET, {"metadata": metadata, "spec": {"volumeClaimTemplates": [claim]}}
             )
-        spec = {"replicas": broker.replicas, "updateStrategy": {"type": broker.update_strategy}}
+        self.prepare(broker)
+        spec = {
+            "replicas": broker.replicas,
+            "template": {"spec": {"containers": [{"image": broker.image}]}},
+        }
         status = {"observedGeneration": 1, "updateRevision": broker.image}
         merge(
             self.objects[STATEFUL_SET],
             {"metadata": {"generation": 1}, "spec": spec, "status": status},
         )
-        if broker.update_strategy != "OnDelete":
-            assert self.list_images() <= {broker.image}, "Kubernetes rolls the brokers unchecked"
         self.react()
+        self.pass_time()
+        for name, pod in sorted(self.select("pods").items(), reverse=True):
+            if pod["spec"]["containers"][0]["image"] != broker.image:
+                self.request("DELETE", f"pods/{name}", {})
+                self.pass_time()
+        self.grow_members(sorted(self.members))
 
-    def list_images(self):
-        return {pod["spec"]["containers"][0]["image"] for pod in self.select("pods").values()}
+    def prepare(self, broker):
+        """Has the result of the Job, whose own tests interrupt it."""
+        for one in self.brokers.values():
+            one["cookie"] = self.links_cookie = self.secrets[".erlang.cookie"]
+        templates = self.objects[STATEFUL_SET]["spec"]["volumeClaimTemplates"]
+        for claim in (*templates, *self.select("persistentvolumeclaims").values()):
+            claim["spec"]["resources"]["requests"]["storage"] = broker.storage
+        staying = broker_names(broker.replicas)
+        for name in sorted(self.members - {*staying}):
+            claim = self.objects[f"persistentvolumeclaims/data-{name}"]
+            claim["metadata"]["annotations"] = {FORGOTTEN_ANNOTATION: "true"}
+            self.remove_broker(name, staying)
+
+    def grow_members(self, onto):
+        for size, members in self.queues.values():
+            members.update(sorted({*onto} - members)[: max(0, (size or 9) - len(members))])
+
+    def remove_broker(self, name, staying):
+        if name in self.members:
+            for _, members in self.queues.values():
+                members.discard(name)
+            self.grow_members(staying)
+            self.set_state(name, "stopped")
+            self.members.remove(name)
 
     def react(self):
         if (live := self.objects.get(STATEFUL_SET)) is None:
@@ -198,7 +224,7 @@ class Region(Api):
         states = {name: self.brokers[name]["state"] for name in self.members}
         return {name for name, state in states.items() if state in ("running", "drained")}
 
-    def run_command(self, name, *command, stdin=""):
+    def run_command(self, name, *command):
         broker = self.brokers[name]
         if broker["state"] == "starting":
             raise SilentRegionError(f"{name} does not answer.", "")
@@ -206,55 +232,43 @@ class Region(Api):
             text = broker["cookie"] if "cookie" in command[-1] else self.secrets["tls.crt"]
             return hashlib.sha256(text.encode()).hexdigest()
         self.step(f"{name}: {' '.join(command)}")
-        states = {"drain": "drained", "stop_app": "stopped", "start_app": "running"}
+        states = {"stop_app": "stopped", "start_app": "running"}
         match command[1]:
             case verb if verb in states:
                 self.set_state(name, states[verb])
-            case "-c":
-                broker["next cookie"] = stdin
             case "join_cluster":
                 self.members.add(name)
-            case "forget_cluster_node":
-                self.members.remove(to_broker(command[2]))
-            case "rebalance":
-                self.is_balanced = self.list_running() == self.members
-            case "enable_feature_flag":
-                self.disabled_flags = []
         return ""
 
-    def evaluate_script(self, name, script, given=None):
-        if script == "survey":
+    def call_function(self, name, _module, function, *given):
+        if function == "survey_cluster":
             return self.survey(name)
-        self.step(f"{name}: {script}")
-        broker = self.brokers[name]
-        if script == "members":
-            for action, _, _, queue, node in given:
-                members = self.queues[queue][1]
-                (members.add if action == "add" else members.remove)(to_broker(node))
-            return []
-        if script == "cookie":
-            broker["cookie"] = broker.pop("next cookie")
-        elif script == "links":
-            self.links_cookie = broker["cookie"]
-        elif script == "certificates":
-            broker["certificate"] = self.secrets["tls.crt"]
-        return True
+        self.step(f"{name}: {function}")
+        match function:
+            case "grow_members":
+                self.grow_members(given[0])
+            case "remove_broker":
+                self.remove_broker(*given[:2])
+            case "rebalance_leaders":
+                self.is_balanced = self.list_running() == self.members
+            case "enable_flags":
+                self.disabled_flags = []
+            case "reload_certificates":
+                self.brokers[name]["certificate"] = self.secrets["tls.crt"]
+        return []
 
     def survey(self, asked):
-        def to_nodes(names):
-            return [f"rabbit@{name}." for name in names]
-
         is_alone = asked not in self.members
         running = {asked} if is_alone else self.list_running()
         queues = [
             {"vhost": "shop", "name": name, "type": "quorum", "size": size}
-            | {"members": to_nodes(members), "synced": to_nodes(members & running)}
+            | {"members": sorted(members), "synced": sorted(members & running)}
             for name, (size, members) in self.queues.items()
         ]
         return {
-            "members": to_nodes(running if is_alone else self.members),
-            "running": dict.fromkeys(to_nodes(running), "4.3.6"),
-            "drained": to_nodes(one for one in running if self.brokers[one]["state"] == "drained"),
+            "members": sorted(running if is_alone else self.members),
+            "running": dict.fromkeys(sorted(running), "4.3.6"),
+            "drained": sorted(one for one in running if self.brokers[one]["state"] == "drained"),
             "queues": [] if is_alone else queues,
             "alarms": [],
             "disabled_flags": self.disabled_flags,
@@ -308,24 +322,21 @@ class Simulation:
             regions=regions, primary="east", lost=[], namespace="rabbitmq", ca="ca", simulation=self
         )
 
-        def deploy():
+        def deploy(_accepted=()):
             self.step("deploy")
             settings = stack.read_settings()
-            volumes.reconcile_volumes(self, known, settings, self.said.append, 60)
             for name, region in self.regions.items():
                 self.step(f"deploy {name}")
-                region.deploy(settings)
                 if settings.regions[name].broker.image == self.broken_image:
                     raise WarrenError("The image can't be pulled.", "")
+                region.deploy(settings)
             self.step("write the outputs")
             self.replicas = {name: one.broker.replicas for name, one in settings.regions.items()}
 
         def settle():
             self.step("settle")
 
-        deployment = SimpleNamespace(
-            apply=deploy, list_changed_types=list, wait_until_healthy=settle
-        )
+        deployment = SimpleNamespace(apply=deploy, wait_until_healthy=settle)
         stack = MaintainedStack(self.directory, "dev", known, deployment, self.said.append, 60)
         return stack
 

@@ -8,7 +8,7 @@ from types import SimpleNamespace
 import pytest
 
 from tests.unit.warren.maintain.simulation import STACK, Killed, Simulation
-from warren.brokers import maintenance_lock, volumes
+from warren.brokers import maintenance_lock
 from warren.brokers.brokers import Brokers
 from warren.errors import WarrenError
 from warren.maintain import forget, restart, rotate, scale, upgrade
@@ -66,9 +66,8 @@ def simulate(tmp_path, monkeypatch):
     def find_cluster(known, name, _directory):
         return known.simulation.regions[name]
 
-    for module in ("maintain.stack", "brokers.volumes"):
-        monkeypatch.setattr(f"warren.{module}.open_cluster", find_cluster)
-    for name in ("run_command", "evaluate_script"):
+    monkeypatch.setattr("warren.maintain.stack.open_cluster", find_cluster)
+    for name in ("run_command", "call_function"):
         monkeypatch.setattr(
             Brokers, name, lambda self, *a, _name=name, **k: getattr(self.cluster, _name)(*a, **k)
         )
@@ -89,8 +88,7 @@ def simulate(tmp_path, monkeypatch):
     def start(text=STACK):
         simulation = Simulation(tmp_path, text)
         clock = SimpleNamespace(monotonic=time.monotonic, sleep=simulation.sleep)
-        for module in (polling, volumes):
-            monkeypatch.setattr(module, "time", clock)
+        monkeypatch.setattr(polling, "time", clock)
         return simulation
 
     return start
@@ -140,7 +138,7 @@ def test_a_killed_upgrade_to_a_broken_image_is_undone_by_the_next_run(simulate):
     plan, simulation = COMMANDS["upgrade"][1], simulate()
     wanted = simulation.describe()
     simulation.broken_image = NEW.image
-    kill(simulation, plan, 5)
+    kill(simulation, plan, 4)
     assert NEW.image in simulation.open_stack().read_text()
     with pytest.raises(WarrenError, match="its settings are as before"):
         simulation.run(plan)

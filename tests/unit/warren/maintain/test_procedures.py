@@ -9,7 +9,7 @@ from unittest.mock import Mock
 
 import pytest
 
-from warren.brokers import members, rolling, volumes
+from warren.brokers import members, rolling
 from warren.brokers.brokers import Brokers
 from warren.brokers.cluster_state import ClusterState, QueueMembership, broker_names
 from warren.clients.objects import ObjectRef
@@ -60,7 +60,7 @@ def east(monkeypatch: pytest.MonkeyPatch) -> Mock:
     }
     found.fetch_stateful_set.return_value = {
         "metadata": {"generation": 2},
-        "spec": {"updateStrategy": {"type": "RollingUpdate"}},
+        "spec": {"template": {"spec": {"containers": [{"image": OLD}]}}},
         "status": {"observedGeneration": 2, "updateRevision": "new"},
     }
     found.wait_while_pending = lambda pending: Brokers.wait_while_pending(found, pending)
@@ -81,9 +81,7 @@ def stack(tmp_path: Path, east: Mock) -> MaintainedStack:
     shutil.copy(ROOT / "Pulumi.yaml", tmp_path)
     shutil.copy(ROOT / "tests/lab/maintenance/stack.yaml", tmp_path / "Pulumi.dev.yaml")
     known = Mock(regions=dict.fromkeys(("east", "west"), Mock(replicas=5)), primary="east", lost=[])
-    return MaintainedStack(
-        tmp_path, "dev", known, Mock(apply=east.deploy, list_changed_types=list), print, 60
-    )
+    return MaintainedStack(tmp_path, "dev", known, Mock(apply=east.deploy), print, 60)
 
 
 def run(procedure: Procedure) -> None:
@@ -136,33 +134,6 @@ def test_a_queue_that_cannot_elect_a_leader_is_refused_at_once(
     ]
     with pytest.raises(WarrenError, match="shop/work has no quorum"):
         forget.plan_forget(stack, "east", "rabbitmq-4", delete_classic=False)
-
-
-def test_a_queue_gets_its_replacement_in_sync_before_it_loses_a_member(east: Mock) -> None:
-    states = [
-        queue("014"),
-        queue("014"),
-        queue("0124", "014"),
-        queue("0124"),
-        queue("0124"),
-        queue("012"),
-    ]
-    east.fetch_cluster_state.side_effect = [replace(WELL, queues=[state]) for state in states]
-    east.node_name, east.evaluate_script.return_value = str, []
-    members.remove_broker(east, "rabbitmq-4", FIVE[:3])
-    assert [
-        call.args[2] for call in east.evaluate_script.mock_calls if call.args[1] == "members"
-    ] == [
-        [["add", "quorum", "shop", "work", "rabbitmq-2"]],
-        [["remove", "quorum", "shop", "work", "rabbitmq-4"]],
-    ]
-    scripts = [call.args[1] for call in east.evaluate_script.mock_calls]
-    assert scripts == ["members", "clients", "leaders", "members"]
-    assert [call.args[2] for call in east.run_command.mock_calls] == [
-        "drain",
-        "stop_app",
-        "forget_cluster_node",
-    ]
 
 
 @pytest.mark.parametrize(
@@ -254,7 +225,7 @@ def test_wrong_arguments_are_refused(stack: MaintainedStack) -> None:
         ("4.2.9", "4.3.6", [], ""),
         ("4.0.5", "4.2", [], ""),
         ("4.3.5", "4.3.6", ["new"], ""),
-        ("4.2.9", "4.3.6", ["khepri_db"], "disabled (khepri_db)"),
+        ("4.2.9", "4.3.6", ["khepri_db"], ""),
         ("4.1.0", "4.3.6", [], "to 4.2 first"),
         ("4.0.5", "4.3.6", [], "to 4.2 first"),
         ("4.3.6", "4.2.9", [], "can't be downgraded"),
@@ -286,16 +257,20 @@ def test_an_alarm_refuses_an_upgrade(stack: MaintainedStack, east: Mock) -> None
         upgrade.plan_upgrade(stack, [], NEW)
 
 
-def test_upgrade_stops_at_the_first_alarm_and_can_be_rolled_back(
+def test_an_upgrade_that_stops_after_a_restart_can_be_rolled_back(
     stack: MaintainedStack, east: Mock
 ) -> None:
     before = stack.read_text()
-    east.fetch_cluster_state.side_effect = lambda: ALARMED if east.replaced else WELL
+
+    def stop_at_an_alarm(_accepted):
+        east.fetch_pods()["rabbitmq-4"]["spec"]["containers"][0]["image"] = NEW.image
+        raise WarrenError("rabbitmq-4 has an alarm.", "")
+
+    east.deploy.side_effect = stop_at_an_alarm
     with pytest.raises(WarrenError, match=f"To go back: .*upgrade --region east --image {OLD}$"):
         run(upgrade.plan_upgrade(stack, ["east"], NEW, force=True))
-    assert east.replaced == ["rabbitmq-4"]
-    assert stack.read_settings().regions["east"].broker.update_strategy == "OnDelete"
-    east.fetch_cluster_state.side_effect = None
+    east.deploy.side_effect = None
+    east.fetch_stateful_set()["spec"]["template"]["spec"]["containers"][0]["image"] = NEW.image
     run(upgrade.plan_upgrade(stack, ["east"], upgrade.UpgradeTarget.from_image(OLD, None)))
     assert stack.read_text() == before
 
@@ -312,10 +287,10 @@ def test_an_upgrade_leaves_fencing_as_it_is(stack, east, series, fence):
     # The replication of queues needs 4.3.
     stack.file.write_text(text.replace("replicate: queues", "replicate: exchanges"))
     deployed = []
-    east.deploy.side_effect = lambda: deployed.append(stack.read_settings().dr.fence)
+    east.deploy.side_effect = lambda _: deployed.append(stack.read_settings().dr.fence)
     procedure = upgrade.plan_upgrade(stack, [], NEW)
     run(procedure)
-    assert deployed == [fence] * 4
+    assert deployed == [fence] * 3
     assert ("dr.fence: false" in str(procedure.notes)) is not fence
     assert ("fence: false" in stack.read_text()) is not fence
 
@@ -335,7 +310,7 @@ def test_a_failed_upgrade_keeps_a_failover_that_came_between(
 ) -> None:
     wanted, deployed = edit_roles(stack.read_text(), "west", "east", 2), []
 
-    def deploy() -> None:
+    def deploy(_accepted) -> None:
         deployed.append(stack.read_text())
         if len(deployed) == 1:
             stack.file.write_text(edit_roles(stack.read_text(), "west", "east", 2))
@@ -366,15 +341,3 @@ def test_an_upgrade_that_was_ended_by_hand_skips_no_check_of_the_next(stack, eas
     east.checkpoints.write("upgrade", {"image": OLD, "update_strategy": None, "values": []})
     with pytest.raises(WarrenError, match="standbys first"):
         upgrade.plan_upgrade(stack, ["east"], NEW)
-
-
-def test_offline_resize_restarts_the_broker(east: Mock, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(volumes, "ONLINE_SECONDS", 0)
-    east.cluster.request = lambda *_: {
-        "status": {
-            "capacity": {"storage": "2Gi" if east.replaced else "1Gi"},
-            "conditions": [{"type": "FileSystemResizePending"}],
-        }
-    }
-    volumes.grow_and_remount_volume(east, "rabbitmq-2", "2Gi")
-    assert east.replaced == ["rabbitmq-2"]

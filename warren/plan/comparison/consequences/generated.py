@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from warren.plan.comparison.consequences.model import Consequence, ConsequenceRule, ResourceChange
-from warren.project.suggestions import suggest_command
 
 _ONE_FOR_ALL_REGIONS = ("users-admin", "users-monitoring")
 """Passwords of warren's own users in releases that used one for all regions."""
@@ -15,9 +14,7 @@ def _describe_password_change(change: ResourceChange) -> Iterator[Consequence]:
     if change.name.endswith("-cookie"):
         if change.kind == "replaced":
             yield Consequence(
-                "Brokers with the old and the new Erlang cookie can't form a cluster: "
-                f"`{suggest_command('warren rotate cookie')}` gives the new one to running brokers.",
-                is_dangerous=True,
+                "Running brokers get the new Erlang cookie, and their shovels and federation links reconnect."
             )
     elif change.name in _ONE_FOR_ALL_REGIONS and change.kind == "removed":
         user = change.name.removeprefix("users-")

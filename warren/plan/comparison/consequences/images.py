@@ -46,16 +46,15 @@ def describe_image_change(old: str, new: str) -> Consequence:
     if now[:2] > (major, minor):
         return Consequence(
             f"RabbitMQ skips a series, {change}, which a rolling upgrade does not support. Upgrade "
-            f"to {major}.{minor} first, and enable its feature flags.",
+            f"to {major}.{minor} first.",
             is_dangerous=True,
         )
     if now[:2] != was[:2]:
         # Release notes of 4.3.0.
-        first = f"upgrade to the latest patch release of {was[0]}.{was[1]} first, and "
+        first = f"Upgrade to the latest patch release of {was[0]}.{was[1]} first. "
         return Consequence(
-            f"RabbitMQ is upgraded, {change}: {first if was >= (4, 2) else ''}enable all feature "
-            "flags before (`warren upgrade` checks them). A downgrade is not possible. "
-            f"{RESTART}"
+            f"RabbitMQ is upgraded, {change}. {first if was >= (4, 2) else ''}The update enables the "
+            f"old series' feature flags. A downgrade is not possible. {RESTART}"
         )
     return Consequence(f"The image changes, {change}. {RESTART}")
 

@@ -67,23 +67,21 @@ def _describe_stateful_set_change(change: ResourceChange) -> Iterator[Consequenc
     elif _is_autoscaled(change.old):
         yield Consequence(
             f"The cluster is scaled to {wanted} brokers, and those that the autoscaler added are "
-            "removed. Quorum queues with a majority of their members on them become unavailable. "
-            "To avoid this, set replicas to the present number. "
+            "removed, after their queue members have moved. To keep them, set replicas to the present "
+            "number. "
             f"{_describe_claim_retention(retention, 'whenScaled')}",
             is_dangerous=True,
         )
     elif wanted < replicas:
-        unless = ", unless `warren scale` removes the brokers" if wanted > 1 else ""
         yield Consequence(
-            f"{replicas - wanted} of {replicas} brokers are removed. Quorum queues with a majority "
-            f"of their members on them become unavailable{unless}. "
+            f"{replicas - wanted} of {replicas} brokers are removed, after their queue members have "
+            "moved. Classic queues can't move. "
             f"{_describe_claim_retention(retention, 'whenScaled')}",
             is_dangerous=True,
         )
     elif wanted > replicas:
         yield Consequence(
-            f"{wanted - replicas} brokers are added. Existing quorum queues get no members there "
-            f"until you run `{suggest_command('warren scale --region REGION N')}`."
+            f"{wanted - replicas} brokers are added. Quorum queues and streams get members there."
         )
     if _has_retained_claims(change.old) and not _has_retained_claims(change.new):
         yield Consequence(
@@ -171,12 +169,12 @@ def _describe_claim_change(item: PropertyChange) -> str:
         )
     if item.path.endswith(".storage"):
         return (
-            f"`warren up` grows the volumes from {item.old} to {item.new} one by one, if their storage "
-            "class allows it. Plain `pulumi up` does not."
+            f"The update grows the volumes from {item.old} to {item.new} one by one, if their storage "
+            "class allows it."
         )
     return (
         "Existing PersistentVolumeClaims do not change: only those of new brokers get "
-        f"{item.path.rpartition('.')[2]} {item.new or '(the default)'}, after `warren up`."
+        f"{item.path.rpartition('.')[2]} {item.new or '(the default)'}."
     )
 
 
@@ -284,12 +282,27 @@ def _describe_disruption_budget_change(change: ResourceChange) -> Iterator[Conse
 
 def _describe_job_change(change: ResourceChange) -> Iterator[Consequence]:
     # The Job that checks the image touches no running broker, and the StatefulSet's change tells of restarts.
-    if change.kind == "replaced" and not change.name.endswith(("-image-check", "-rollout")):
+    if change.kind == "replaced" and not change.name.endswith(
+        ("-image-check", "-image-pull", "-rollout")
+    ):
         yield Consequence("The definitions are applied to the running brokers again.")
+
+
+def _describe_autoscaler_change(change: ResourceChange) -> Iterator[Consequence]:
+    if (
+        change.old
+        and change.new
+        and (most := change.new["spec"]["maxReplicas"]) < change.old["spec"]["maxReplicas"]
+    ):
+        yield Consequence(
+            f"Brokers beyond {most:.0f} are removed, after their queue members have moved.",
+            is_dangerous=True,
+        )
 
 
 KUBERNETES_RULES: Mapping[str, ConsequenceRule] = {
     "StatefulSet": _describe_stateful_set_change,
+    "HorizontalPodAutoscaler": _describe_autoscaler_change,
     "Namespace": _describe_namespace_change,
     "StorageClass": _describe_storage_class_change,
     "ConfigMap": describe_configuration_change,

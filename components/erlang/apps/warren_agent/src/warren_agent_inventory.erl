@@ -6,7 +6,7 @@
 
 -behaviour(warren_agent_worker).
 
--export([start/1, tick/2, current/0, summaries/1, received_summaries/0]).
+-export([start/1, tick/2, current/0, summaries/1, received_summaries/0, describe_queues/3]).
 
 -export_type([inventory/0, subject/0, described/0]).
 

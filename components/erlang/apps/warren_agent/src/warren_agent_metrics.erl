@@ -20,7 +20,7 @@
 render(Report) ->
     Families = fence_families(Report) ++ measurement_families(Report) ++ replica_families(Report)
         ++ synchronous_families(Report) ++ voter_families(Report) ++ agent_families(Report)
-        ++ placement_families(Report),
+        ++ placement_families(Report) ++ client_queue_families(Report),
     [format_family(Family) || {_, _, _, [_ | _]} = Family <- Families].
 
 -spec measurement_families(warren_agent_report:report()) -> [family()].
@@ -181,6 +181,23 @@ agent_families(#{node := #{active := Active, connected := Connected}, certificat
       [{[], Memory}]},
      {<<"warren_warden_cpu_seconds_total">>, counter, <<"Processor time that it has used.">>,
       [{[], Processor / 1000}]}].
+
+-spec client_queue_families(warren_agent_report:report()) -> [family()].
+client_queue_families(#{client_queues := #{rows := Rows, is_capped := IsCapped}}) ->
+    Samples = fun(Key) ->
+                  [{pick_labels([vhost, queue], Row), Value}
+                   || #{Key := Value} = Row <- Rows, is_number(Value)]
+              end,
+    [{<<"warren_client_queue_messages_ready">>, gauge,
+      <<"Ready messages of a queue that a client has declared.">>, Samples(ready)},
+     {<<"warren_client_queue_messages_unacknowledged">>, gauge, <<"Its unacknowledged messages.">>,
+      Samples(unacknowledged)},
+     {<<"warren_client_queue_consumers">>, gauge, <<"Its consumers.">>, Samples(consumers)},
+     {<<"warren_client_queue_oldest_message_age_seconds">>, gauge,
+      <<"Age of its oldest message, if it is a quorum queue.">>, Samples(age_seconds)},
+     {<<"warren_client_queues_capped">>, gauge, <<"Whether there are more such queues than are measured.">>,
+      [{[], to_number(IsCapped)}]}];
+client_queue_families(_) -> [].
 
 %% The value is a time, so that an alert can choose the last of the places that a broker has had.
 -spec placement_families(warren_agent_report:report()) -> [family()].

@@ -40,6 +40,7 @@ required_functions() ->
      {amqp_channel, subscribe, 3}, {amqp_channel, wait_for_confirms, 2},
      {amqp_connection, close, 1}, {amqp_connection, open_channel, 1}, {amqp_connection, start, 2},
      {amqp_uri, parse, 1},
+     {amqqueue, get_arguments, 1},
      {amqqueue, get_exclusive_owner, 1}, {amqqueue, get_pid, 1}, {amqqueue, get_type, 1},
      {amqqueue, get_type_state, 1}, {amqqueue, is_auto_delete, 1}, {amqqueue, is_durable, 1},
      {khepri, compare_and_swap, 4}, {khepri, create, 3},

@@ -24,6 +24,7 @@ collect(Name, Now) ->
           certificates => warren_agent_cache:get({measured, warren_agent_certificates}, []),
           sizes => warren_agent_copies:list_sizes(),
           members => warren_agent_worker:last_measurement(warren_agent_quorum_members, #{}),
+          client_queues => warren_agent_worker:last_measurement(warren_agent_client_queues, #{}),
           feeds => warren_agent_worker:last_measurement(warren_agent_link_bindings, []),
           drilled => warren_agent_worker:last_measurement(warren_agent_drills, unknown),
           backed_up => warren_agent_worker:last_measurement(warren_agent_backups, unknown),

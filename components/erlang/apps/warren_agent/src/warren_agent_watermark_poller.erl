@@ -3,7 +3,7 @@
 
 -behaviour(warren_agent_worker).
 
--export([start/1, tick/2, group_by_leader/2]).
+-export([start/1, tick/2, group_by_leader/2, query_oldest/3]).
 
 -type broker() :: warren_agent_broker:broker().
 -type queue() :: warren_agent_config:queue().

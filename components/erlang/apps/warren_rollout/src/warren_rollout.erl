@@ -16,6 +16,7 @@
                     fetch := fun(() -> {map(), [map()]}),
                     delete := fun((map()) -> boolean()),
                     survey := warren_rollout_choice:survey(),
+                    has_alarm := fun((broker()) -> boolean()),
                     now := fun(() -> integer()),
                     pause := fun(() -> ok),
                     log := fun((iodata()) -> ok)}.
@@ -49,12 +50,14 @@ start() ->
     ok = warren_rollout_api:select_address_family(),
     Log = fun(Text) -> io:format("~ts~n", [iolist_to_binary(Text)]) end,
     Survey = fun(Brokers) -> warren_rollout_metrics:survey_brokers(Brokers, list_to_integer(Port)) end,
+    HasAlarm = fun(Broker) -> warren_rollout_metrics:has_alarm(Broker, list_to_integer(Port)) end,
     {Result, Summary} =
         roll_out(#{name => Name,
                    namespace => Namespace,
                    fetch => fun() -> warren_rollout_api:fetch_workload(Namespace, Set) end,
                    delete => fun(Pod) -> warren_rollout_api:delete_pod(Namespace, Pod) end,
                    survey => Survey,
+                   has_alarm => HasAlarm,
                    now => fun() -> os:system_time(second) end,
                    pause => fun() -> timer:sleep(1000) end,
                    log => Log}),
@@ -90,12 +93,16 @@ take_step(#{name := Name, fetch := Fetch, now := Now} = Region, Progress) ->
     end.
 
 -spec advance_brokers([broker()], region(), progress()) -> progress() | outcome().
-advance_brokers(Brokers, #{name := Name, survey := Survey} = Region, Progress) ->
+advance_brokers(Brokers, #{name := Name, survey := Survey, has_alarm := HasAlarm} = Region, Progress) ->
     Replace = fun(Broker, Before) -> replace_pod(Broker, Region, Before) end,
     case warren_rollout_choice:choose_step(Brokers, Survey) of
         done -> {ok, ["The brokers of ", Name, " are up to date and ready."]};
         {repair, Stopped} -> lists:foldl(Replace, Progress, Stopped);
-        {restart, Broker} -> Replace(Broker, Progress);
+        {restart, Broker} ->
+            case warren_rollout_choice:list_alarmed_upgrades(Broker, Brokers, HasAlarm) of
+                [] -> Replace(Broker, Progress);
+                Alarmed -> wait_for_brokers(Alarmed, Brokers, Region, Progress)
+            end;
         {wait, Away} -> wait_for_brokers(Away, Brokers, Region, Progress)
     end.
 
@@ -120,7 +127,8 @@ wait_for_brokers(Away, Brokers, #{now := Now, survey := Survey} = Region,
                stuck => Time - maps:get({Name, stuck}, Since, Time)} || #{name := Name} <- Away],
     IsOverdue = lists:any(fun is_overdue/1, Waits),
     %% Others that are on their way get their time first, so that the result is about those that stay away.
-    AreLost = lists:all(fun is_lost/1, Waits),
+    AreLost = lists:all(fun is_lost/1, Waits)
+        andalso not warren_rollout_choice:are_joining(Away, Brokers, Survey),
     Due = [Name || #{name := Name, outdated := true} <- Brokers],
     case AreLost andalso warren_rollout_choice:can_end_without(Away, Brokers, Survey) of
         true -> {ok, ["No restart is due, and a majority is ready. Away: ", describe_brokers(Away), "."]};

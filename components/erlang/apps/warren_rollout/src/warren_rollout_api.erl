@@ -1,7 +1,7 @@
 %% The requests to the Kubernetes API, with the token of the pod's service account.
 -module(warren_rollout_api).
 
--export([select_address_family/0, fetch_workload/2, delete_pod/2]).
+-export([select_address_family/0, fetch_workload/2, delete_pod/2, send_request/3, describe_server/0]).
 
 -define(ACCOUNT, "/var/run/secrets/kubernetes.io/serviceaccount/").
 -define(TIMEOUT_MS, 15000).
@@ -39,21 +39,25 @@ fetch_object(Path) ->
         Refusal -> throw({api, Refusal})
     end.
 
--spec send_request(get | delete, iodata(), none | {string(), binary()}) -> {integer(), binary()}.
-send_request(Method, Path, Content) ->
+%% Returns the host, the port, the token and the options of TLS.
+-spec describe_server() -> {string(), inet:port_number(), binary(), list()}.
+describe_server() ->
     %% Kubernetes replaces the token while the pod runs.
     {ok, Token} = file:read_file(?ACCOUNT "token"),
-    Server = uri_string:recompose(#{scheme => "https", host => os:getenv("KUBERNETES_SERVICE_HOST"),
-                                    port => list_to_integer(os:getenv("KUBERNETES_SERVICE_PORT")),
-                                    path => ""}),
+    Tls = [{verify, verify_peer}, {cacertfile, ?ACCOUNT "ca.crt"},
+           {server_name_indication, "kubernetes.default.svc"}],
+    {os:getenv("KUBERNETES_SERVICE_HOST"), list_to_integer(os:getenv("KUBERNETES_SERVICE_PORT")), Token, Tls}.
+
+-spec send_request(get | delete | patch, iodata(), none | {string(), binary()}) -> {integer(), binary()}.
+send_request(Method, Path, Content) ->
+    {Host, Port, Token, Tls} = describe_server(),
+    Server = uri_string:recompose(#{scheme => "https", host => Host, port => Port, path => ""}),
     Url = unicode:characters_to_list([Server, Path]),
     Headers = [{"authorization", "Bearer " ++ binary_to_list(Token)}],
     Request = case Content of
                   none -> {Url, Headers};
                   {Type, Body} -> {Url, Headers, Type, Body}
               end,
-    Tls = [{verify, verify_peer}, {cacertfile, ?ACCOUNT "ca.crt"},
-           {server_name_indication, "kubernetes.default.svc"}],
     Options = [{body_format, binary}, {ipv6_host_with_brackets, true}],
     case httpc:request(Method, Request, [{ssl, Tls}, {timeout, ?TIMEOUT_MS}], Options) of
         {ok, {{_, Code, _}, _, Answer}} when is_binary(Answer) -> {Code, Answer};

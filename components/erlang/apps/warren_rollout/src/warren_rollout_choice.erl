@@ -1,7 +1,7 @@
 %% Chooses which brokers may get the new template now.
 -module(warren_rollout_choice).
 
--export([choose_step/2, can_end_without/3]).
+-export([choose_step/2, can_end_without/3, are_joining/3, list_alarmed_upgrades/3]).
 
 -export_type([survey/0]).
 
@@ -68,6 +68,24 @@ can_end_without(Away, Brokers, Survey) ->
     not lists:any(fun(#{outdated := Outdated}) -> Outdated end, Brokers)
         andalso 2 * length(Ready) > length(Brokers)
         andalso lists:all(fun(Count) -> is_integer(Count) andalso Count >= Stopped end, Survey(Ready)).
+
+%% Returns whether these brokers are new: they are stopped, and no other misses a member.
+-spec are_joining([broker()], [broker()], survey()) -> boolean().
+are_joining(Away, Brokers, Survey) ->
+    lists:all(fun(#{process := Process}) -> Process =:= stopped end, Away)
+        andalso lists:usort(Survey(Brokers -- list_unready(Brokers))) =:= [0].
+
+%% Returns the brokers with an alarm that already run the image which the next would get: it may be the cause.
+-spec list_alarmed_upgrades(broker(), [broker()], fun((broker()) -> boolean())) -> [broker()].
+list_alarmed_upgrades(Next, Brokers, HasAlarm) ->
+    [mark_stuck(Broker, <<"it has an alarm with the new image">>)
+     || #{outdated := false} = Broker <- Brokers, list_images(Broker) =/= list_images(Next),
+        HasAlarm(Broker)].
+
+-spec list_images(broker()) -> [binary()].
+list_images(#{pod := #{<<"spec">> := #{<<"containers">> := Containers}}}) ->
+    [Image || #{<<"name">> := <<"rabbitmq">>, <<"image">> := Image} <- Containers];
+list_images(_) -> [].
 
 -spec list_unready([broker()]) -> [broker()].
 list_unready(Brokers) -> [Broker || #{phase := Phase} = Broker <- Brokers, Phase =/= ready].

@@ -57,6 +57,7 @@ roll_out(States, Options) ->
     Region = #{name => "east", namespace => "shop", delete => Delete, log => fun(_) -> ok end,
                fetch => fun() -> {build_set(length(States)), build_pods(get(states))} end,
                survey => fun(Some) -> [maps:get(unreachable, Options, count_stopped()) || _ <- Some] end,
+               has_alarm => fun(_) -> true end,
                now => fun() -> get(time) end,
                pause => fun() -> put(time, get(time) + 1), ok end},
     {Result, Text} = warren_rollout:roll_out(maps:merge(Region, Options)),

@@ -70,3 +70,14 @@ a_status_from_before_the_change_does_not_end_the_job_test() ->
 an_unreachable_api_is_reported_with_the_way_around_it_test() ->
     {error, Text, [], _} = roll_out([?OLD], #{fetch => fun() -> throw({api, timeout}) end}),
     ?assertNotEqual(nomatch, string:find(Text, "broker.update_strategy: OnDelete")).
+
+added_brokers_have_time_to_get_new_nodes_test() ->
+    ?assertMatch({error, _, [], Seconds} when Seconds >= 300,
+                 roll_out([?OLD, {new, unscheduled}, {new, unscheduled}], #{unreachable => 0})).
+
+an_alarm_with_a_new_image_stops_the_rollout_test() ->
+    Pods = [(build_pod(Number, Age, ready))#{
+                <<"spec">> => #{<<"containers">> => [#{<<"name">> => <<"rabbitmq">>, <<"image">> => Age}]}}
+            || {Number, Age} <- [{0, old}, {1, old}, {2, new}]],
+    {error, Text, [], _} = roll_out([?OLD, ?OLD, ?NEW], #{fetch => fun() -> {build_set(3), Pods} end}),
+    ?assertNotEqual(nomatch, string:find(Text, "rabbitmq-2 (it has an alarm with the new image)")).

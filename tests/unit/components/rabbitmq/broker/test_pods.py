@@ -117,7 +117,7 @@ def test_pods_on_openshift_may_ask_its_dns(recording: Recording) -> None:
             spec["podSelector"]["matchLabels"].items()
             <= workload["template"]["metadata"]["labels"].items()
         )
-    assert not recording.of("NetworkPolicy", "west-openshift-dns")
+    assert recording.of("NetworkPolicy", "west-openshift-dns"), "it has IDs of its own"
 
 
 @pytest.mark.parametrize(

@@ -85,7 +85,7 @@ def test_a_cookie_that_a_rotation_has_not_reached_is_a_finding(monkeypatch):
     monkeypatch.setattr(cookies, "read_secret", lambda *_: "new")
     monkeypatch.setattr(cookies, "exec_in_pod", execute)
     assert cookies.compare_cookie(None, "", "new") is None
-    assert "warren rotate cookie" in cookies.compare_cookie(None, "", "old").remedy
+    assert "warren up" in cookies.compare_cookie(None, "", "old").remedy
     assert "HTTP 403" in cookies.compare_cookie(None, "", "forbidden")
 
 

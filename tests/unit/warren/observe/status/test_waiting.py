@@ -42,9 +42,10 @@ def _settled(world: World, monkeypatch: pytest.MonkeyPatch) -> StackStatus | Non
     monkeypatch.setattr(waiting, "fetch_status", world.status)
     monkeypatch.setattr(waiting, "parse_outputs", lambda *_: None)
     monkeypatch.setattr(waiting, "OrphanCloser", lambda *_: world)
-    monkeypatch.setattr(waiting.reconcile, "repair_drift", lambda *_: [])
     monkeypatch.setattr(waiting.link_repairs, "restart_silent_links", lambda *_: world.relinked)
-    _, status = waiting.repair_and_wait(Project(Path(), "warren", "dev", {}), {}, lambda _: None)
+    _, status = waiting.repair_and_wait(
+        Project(Path(), "warren", "dev", {}), {}, lambda _: None, lambda *_: []
+    )
     return status
 
 
