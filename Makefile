@@ -8,7 +8,7 @@ WARREN := $(VENV)/bin/warren
 STARTED := $(shell date +%s.%N)
 
 .PHONY: up down status test test-unit test-brokers-quick test-brokers test-walk test-lab test-lab-shared test-lab-own test-lab-area \
-	test-pulumi test-clouds soak bench bench-replication bench-synchronous bench-converted bench-links bench-automatic bench-lost-broker bench-nodes bench-failover lint docs venv lock clean
+	test-pulumi test-clouds soak bench bench-replication bench-synchronous bench-converted bench-links bench-automatic bench-lost-broker bench-nodes bench-failover bench-vhosts lint docs venv lock clean
 
 venv: $(VENV)/.made
 
@@ -125,6 +125,9 @@ bench-lost-broker: venv ## twelve losses of one broker beside plain RabbitMQ, an
 
 bench-nodes: venv ## the replacement of all nodes of a primary and of a standby, beside plain RabbitMQ, in a lab of its own (about 20 minutes)
 	@$(VENV)/bin/python -m benchmarks.node_upgrade
+
+bench-vhosts: venv ## 20 more vhosts, and a failover with them, with the real Pulumi in labs of their own (about 15 minutes)
+	@$(VENV)/bin/python -m benchmarks.vhosts
 
 bench-failover: venv ## ten failovers by chance at 1,000 msg/s, one by the workflow and two by pulumi up, in labs of their own (about 30 minutes; RUNS=3 for fewer)
 	@$(VENV)/bin/python -m benchmarks.failover --runs $(or $(RUNS),10)

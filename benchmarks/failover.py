@@ -82,7 +82,7 @@ class RegionPair:
     def __init__(self, directory: Path, replicas: int) -> None:
         self.directory = directory
         self._common = ("--stack", "dev", "--engine", "embedded", "--cwd", str(directory))
-        self.lab = Lab(directory / ".lab", _print_progress)
+        self.lab = Lab(directory / ".lab", print_progress)
         for name in ("__main__.py", "Pulumi.yaml"):
             shutil.copy(ROOT / name, directory)
         content = yaml.safe_load((STACKS / "Pulumi.dev.yaml").read_text("utf-8"))
@@ -93,7 +93,7 @@ class RegionPair:
         (directory / "Pulumi.dev.yaml").write_text(yaml.safe_dump(content), "utf-8")
         self.lab.up(REGIONS)
         self.lab.delay(*REGIONS, ROUND_TRIP_MS)
-        _print_progress("bringing the estate up")
+        print_progress("bringing the estate up")
         self.run_warren("up")
         shown = self.run_warren("outputs", "--json", "--show-secrets")
         self.outputs: StackOutputs[str] = parse_stack_outputs(json.loads(shown))
@@ -265,15 +265,15 @@ def measure_workflow() -> str:
     """Deploys a new project by its workflow, fails over by its workflow, and returns a line of times."""
     if shutil.which("pulumi") is None:
         return "by the workflow: not measured, there is no pulumi on PATH (pulumi.com/docs/install)"
-    with _lab_directory() as directory:
-        _print_progress("making a project with pulumi new")
-        repository, lab = Repository(directory), Lab(directory / ".lab", _print_progress)
+    with open_lab_directory() as directory:
+        print_progress("making a project with pulumi new")
+        repository, lab = Repository(directory), Lab(directory / ".lab", print_progress)
         repository.create_project()
         lab.up(REGIONS)
         lab.delay(*REGIONS, ROUND_TRIP_MS)
         repository.create_prod_on_lab(lab)
         repository.push()
-        _print_progress("running its workflows")
+        print_progress("running its workflows")
         repository.deploy()
         return measure_workflow_failover(repository, lab).describe()
 
@@ -287,9 +287,9 @@ def measure_own_programs() -> Iterator[str]:
         ("a stack for each region", 20, True),
         ("one program with its own providers", 35, False),
     ):
-        with _lab_directory() as directory:
-            _print_progress(f"deploying {layout}")
-            lab = Lab(directory / ".lab", _print_progress)
+        with open_lab_directory() as directory:
+            print_progress(f"deploying {layout}")
+            lab = Lab(directory / ".lab", print_progress)
             lab.up(REGIONS)
             lab.delay(*REGIONS, ROUND_TRIP_MS)
             measured = measure_up_failover(directory, lab, has_two_stacks=has_two_stacks)
@@ -297,18 +297,18 @@ def measure_own_programs() -> Iterator[str]:
 
 
 @contextmanager
-def _lab_directory() -> Generator[Path]:
+def open_lab_directory() -> Generator[Path]:
     directory = Path(tempfile.mkdtemp(prefix="warren-bench-"))
     try:
         with interrupt_as_error("Run it again; what there was is taken away."):
             yield directory
     finally:
-        _print_progress("taking the lab away")
-        Lab(directory / ".lab", _print_progress).down()
+        print_progress("taking the lab away")
+        Lab(directory / ".lab", print_progress).down()
         shutil.rmtree(directory, ignore_errors=True)
 
 
-def _print_progress(text: str) -> None:
+def print_progress(text: str) -> None:
     print(f"[{text}]", file=sys.stderr, flush=True)
 
 
@@ -350,7 +350,7 @@ def _measure_commands(options: argparse.Namespace) -> None:
         f"{options.rate} messages a second, a consumer that settles at once, seed {options.seed}"
     )
     runs: list[FailoverResult] = []
-    with _lab_directory() as directory:
+    with open_lab_directory() as directory:
         pair = RegionPair(directory, options.replicas)
         lost, to = REGIONS
         for number in range(options.runs):

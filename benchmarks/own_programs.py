@@ -1,4 +1,4 @@
-"""The time of a failover by plain `pulumi up`, in a program of the user's own."""
+"""A program of the user's own with the real Pulumi, and the time of its failover."""
 
 from __future__ import annotations
 
@@ -42,10 +42,15 @@ clusters = [
     )
     for name in names
 ]
+routes = {
+    "exchanges": {"orders": {"type": "fanout"}}, "queues": {"work": {}},
+    "bindings": [{"exchange": "orders", "queue": "work"}],
+}
+for name in config.get_object("teams", []):
+    mq.VirtualHost(name, clusters=clusters, users={name: {"role": "producer"}}, **routes)
 shop = mq.VirtualHost(
-    "shop", clusters=clusters, exchanges={"orders": {"type": "fanout"}}, queues={"work": {}},
-    bindings=[{"exchange": "orders", "queue": "work"}],
-    users={"shop": {"role": "producer"}}, passwords={"shop": "of the benchmark"},
+    "shop", clusters=clusters, users={"shop": {"role": "producer"}}, passwords={"shop": "of the benchmark"},
+    **routes,
 )
 pulumi.export("peers", {cluster.region: cluster.peer for cluster in clusters})
 pulumi.export("client", shop.credentials("shop", clusters[0])["client.json"])
@@ -79,14 +84,19 @@ class UpFailover:
         )
 
 
-class _Project:
-    """A project with the program, a backend in files, and a CA for all its stacks."""
+class OwnProject:
+    """A project with the program, a backend in files, and a CA for all its stacks.
 
-    def __init__(self, directory: Path, lab: Lab) -> None:
+    Args:
+        release: the checkout whose components the program uses; by default this one.
+    """
+
+    def __init__(self, directory: Path, lab: Lab, release: Path | None = None) -> None:
         self._directory = directory
         runtime = {"name": "python", "options": {"virtualenv": sys.prefix}}
         (directory / "Pulumi.yaml").write_text(yaml.safe_dump({"name": "shop", "runtime": runtime}))
-        (directory / "__main__.py").write_text(_PROGRAM)
+        first = f"import sys\nsys.path.insert(0, {str(release)!r})\n" if release else ""
+        (directory / "__main__.py").write_text(first + _PROGRAM)
         subprocess.run(_MAKE_CA.split(), cwd=directory, capture_output=True, check=True)
         self._environment = {
             **os.environ,
@@ -147,7 +157,7 @@ class _Project:
 
 def measure_up_failover(directory: Path, lab: Lab, *, has_two_stacks: bool) -> UpFailover:
     """Deploys a primary and a standby with one broker each, cuts the primary off, and fails over."""
-    project = _Project(directory, lab)
+    project = OwnProject(directory, lab)
     if has_two_stacks:
         for name in REGIONS:
             project.create_stack(name, [name])
@@ -156,6 +166,11 @@ def measure_up_failover(directory: Path, lab: Lab, *, has_two_stacks: bool) -> U
     else:
         project.create_stack("west", list(REGIONS))
         outputs = project.deploy("west")
+    return time_failover(project, lab, outputs)
+
+
+def time_failover(project: OwnProject, lab: Lab, outputs: dict[str, Any]) -> UpFailover:
+    """Cuts east off, and fails the deployed stack `west` over."""
     project.await_healthy("west")
     lab.cut("east")
     project.configure("west", dr=_FAILED_OVER)
