@@ -68,3 +68,23 @@ def test_messages_outlast_a_new_cookie_and_the_removal_of_their_first_broker(tmp
             broker.kill()
         assert call(last, "steps", "assess_cluster", ["east2"])["members"] == ["east2"]
         assert east.consume("wörk") == east.consume("narrow") == east.read_stream("log") == bodies
+
+
+def test_a_stream_grows_although_the_new_broker_has_started_a_second_coordinator(tmp_path):
+    with contextlib.closing(Cluster("east", tmp_path, 2, plain=True)) as east:
+        first, new = east.brokers
+        east.start()
+        first.wait_until_started()
+        east.declare("log", queue_type="stream")
+        east.publish("log", bodies := make_bodies("early", 100))
+        server = "{rabbit_stream_coordinator, node()}"
+        first.evaluate(f"ok = ra:stop_server(coordination, {server})")
+        east.wait_until_started()
+        new.evaluate(
+            "{ok, _, []} = ra:start_cluster(coordination, rabbit_stream_coordinator, "
+            f"{{module, rabbit_stream_coordinator, #{{}}}}, [{server}]), ok"
+        )
+        first.evaluate(f"ok = ra:restart_server(coordination, {server})")
+        wait_for_value(lambda: call(new, "steps", "grow_members", NAMES[:2], 3), [])
+        assert list_members(new) == {"log": NAMES[:2]}
+        assert east.read_stream("log") == bodies

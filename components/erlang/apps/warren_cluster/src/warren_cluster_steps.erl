@@ -23,8 +23,30 @@ grow_members(Onto, Least) ->
     Survey = warren_cluster_survey:survey_cluster(),
     maybe
         [] ?= warren_cluster_rules:describe_unreliable(Survey, Onto),
+        [] ?= remove_second_coordinators(),
         change_members(join, warren_cluster_rules:plan_growth(Survey, Onto, Least)) ++ follow_groups(Onto)
     end.
+
+%% New brokers start a coordinator of their own if a client asks for a stream while all members of the first
+%% one are down, as when a single broker restarts. RabbitMQ never joins the two.
+-spec remove_second_coordinators() -> [binary()].
+remove_second_coordinators() ->
+    Groups = lists:usort([{-Streams, lists:sort(Members)}
+                          || Node <- rabbit_nodes:list_running(),
+                             {ok, Members, Leader} <- [ra:members({rabbit_stream_coordinator, Node})],
+                             {ok, #{machine := #{num_streams := Streams}}, _}
+                                 <- [ra:member_overview(Leader)]]),
+    [remove_coordinator(-Count, Members)
+     || [{_, First} | Others] <- [Groups], {Count, Members} <- Others, Members -- First =:= Members].
+
+-spec remove_coordinator(integer(), [{atom(), node()}]) -> binary().
+remove_coordinator(0, Members) ->
+    _ = [ra:force_delete_server(coordination, Member) || Member <- Members],
+    <<"a second coordinator of streams, which had no stream, was removed">>;
+remove_coordinator(Streams, [{_, Node} | _]) ->
+    iolist_to_binary(io_lib:format("~b stream(s) have a second coordinator; connect to ~s, and delete those "
+                                   "that were declared while the other brokers were down",
+                                   [Streams, warren_cluster_survey:name_broker(Node)])).
 
 %% Each queue has its replacement in sync before it loses a member. This broker has to be one that stays.
 -spec remove_broker(binary(), [binary()], boolean()) -> [binary()].
