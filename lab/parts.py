@@ -13,7 +13,7 @@ import subprocess
 import tempfile
 import time
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from warren.lab import conda_forge, kubernetes_release, locks, previous_series, tmpfs
@@ -23,7 +23,6 @@ from warren.lab.images import (
     RABBITMQ,
     USER_HOOK,
     Distribution,
-    fits,
     mmdebstrap_command,
     package_versions,
     root_of_files,
@@ -32,6 +31,7 @@ from warren.lab.images import (
 from warren.lab.monitoring import HOOK, MONITORING, PACKAGES
 from warren.lab.previous_series import PREVIOUS_SERIES
 from warren.lab.restic import RESTIC
+from warren.lab.suites import accept_series, choose_suite
 
 SOURCE = Path(__file__).parent / "go"
 RECIPE = Path(__file__).parent / "images.py"
@@ -172,22 +172,31 @@ def build_rabbitmq_image(cache: Path, distribution: Distribution, progress: Prog
             hook = Path(work) / "user.sh"
             hook.write_text(USER_HOOK)
             hook.chmod(0o755)
-            root = Path(work) / "root.tar"
-            build_root_file_system(distribution, hook, root, log, progress)
-            versions = package_versions(root, ("rabbitmq-server", "erlang-base"))
-            version = versions.get("rabbitmq-server", "none")
-            if not fits(distribution, version):
-                raise LabError(
-                    f"Debian {distribution.suite} has RabbitMQ {version}, and the image of "
-                    f"{distribution.tag} wants {distribution.oldest} or a later one of its series.",
-                    "Use a mirror that has it, or a stack with an image of your own.",
+            built: dict[str, dict[str, str]] = {}
+
+            def build_suite(suite: str) -> str:
+                root = Path(work) / f"{suite}.tar"
+                build_root_file_system(
+                    replace(distribution, suite=suite), hook, root, log, progress
                 )
-            progress(f"RabbitMQ {version} from Debian {distribution.suite}")
+                built[suite] = package_versions(root, ("rabbitmq-server", "erlang-base"))
+                return built[suite].get("rabbitmq-server", "none")
+
+            chosen = choose_suite(distribution, build_suite)
+            root, versions = Path(work) / f"{chosen.suite}.tar", built[chosen.suite]
+            progress(f"RabbitMQ {versions['rabbitmq-server']} from Debian {chosen.suite}")
+            if chosen.tag != distribution.tag:
+                accept_series(root, chosen.tag)
+                progress(
+                    f"NOTE: no suite of Debian has RabbitMQ {distribution.tag}, so {name} has {chosen.tag}, "
+                    "with which warren is not tested. The image check decides whether the plugin can run "
+                    "there"
+                )
             labels = {
                 "org.opencontainers.image.title": "RabbitMQ from Debian packages",
                 "org.opencontainers.image.version": versions.get("rabbitmq-server", "unknown"),
                 "dev.warren.lab.erlang": versions.get("erlang-base", "unknown"),
-                "dev.warren.lab.suite": distribution.suite,
+                "dev.warren.lab.suite": chosen.suite,
             }
             wrap(name, root, target / "image.tar", ["rabbitmq-server"], labels)
 

@@ -32,6 +32,9 @@ PROGRAMS = {
 CNI_PLUGINS = (Path("/usr/lib/cni"), Path("/opt/cni/bin"))
 CNI_PACKAGE = "containernetworking-plugins"
 
+KEYRING = Path("/usr/share/keyrings/debian-archive-keyring.gpg")
+"""The keys of the images' packages, which Ubuntu lacks."""
+
 INSTALL_VARIABLE = "WARREN_LAB_INSTALL"
 """Environment variable; "no" keeps the lab from installing packages."""
 
@@ -52,6 +55,8 @@ def missing_packages() -> list[str]:
     packages = {package for program, package in PROGRAMS.items() if shutil.which(program) is None}
     if cni_directory() is None:
         packages.add(CNI_PACKAGE)
+    if not (KEYRING.exists() or KEYRING.with_suffix(".pgp").exists()):
+        packages.add(KEYRING.stem)
     return sorted(packages)
 
 
@@ -65,13 +70,13 @@ def check_and_install_prerequisites(state: Path, cache: Path, progress: Progress
         raise LabError(
             "The lab is made of network namespaces and cgroups, which only Linux has.",
             "Use a Linux machine or virtual machine, or name Kubernetes clusters of your own in "
-            "Pulumi.dev.yaml (README.md, 'On clusters of your own').",
+            "Pulumi.dev.yaml (docs/own-project.md, 'Your own clusters').",
         )
     if os.geteuid() != 0:
         raise LabError(
             "The lab makes network namespaces and mounts, and so needs root.",
             "Run it as root, or name Kubernetes clusters of your own in Pulumi.dev.yaml "
-            "(README.md, 'On clusters of your own').",
+            "(docs/own-project.md, 'Your own clusters').",
         )
     if not Path("/dev/net/tun").exists():
         raise LabError(

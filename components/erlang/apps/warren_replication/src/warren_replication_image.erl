@@ -15,7 +15,8 @@ check(Accepted) ->
         orelse refuse_image("keeps its publishers' queues in a form that the plugin does not know"),
     ok.
 
-%% A digest or a floating tag does not say which series an image has.
+%% A digest or a floating tag does not say which series an image has. An image's builder accepts an untested
+%% series by an empty file.
 -spec check_series([string()]) -> ok.
 check_series(Accepted) ->
     _ = application:load(rabbit),
@@ -24,6 +25,7 @@ check_series(Accepted) ->
         unknown -> io:format("not checked: the series of RabbitMQ ~ts~n", [Version]);
         Series ->
             lists:member(Series, Accepted)
+                orelse file:read_file("/etc/warren-untested-" ++ Series) =:= {ok, <<>>}
                 orelse refuse_image(["has RabbitMQ ", Version, ", which the plugin was never tested with, "
                                      "and which is not the series in broker.version"]),
             ok
