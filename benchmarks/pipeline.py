@@ -122,6 +122,17 @@ class Repository:
             "rm -r ../tool ../template ../wheel"
         )
 
+    def init_project(self, options: str) -> None:
+        """Runs `warren init` of a wheel of this checkout, and then removes that installation."""
+        wheel = build_wheel(self.base / "wheel")
+        _link_providers(self.base / "pulumi" / "plugins")
+        self.run(
+            "export PIP_COMPILE=false && python -m venv ../tool\n"
+            f"../tool/bin/pip install --quiet '{wheel}'\n"
+            f"../tool/bin/warren init {options}\n"
+            "rm -r ../tool ../wheel"
+        )
+
     def create_prod_on_lab(self, lab: Lab) -> None:
         """Fits the sample to the lab, which has images of its own and no KMS, and creates the stack."""
         file = self.project / "Pulumi.prod.yaml"

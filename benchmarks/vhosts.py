@@ -49,6 +49,8 @@ def time_added_vhosts(project: OwnProject) -> float:
 
 
 def compare_runs() -> None:
+    with deploy_pair(RELEASE) as (project, _, _):
+        before = time_added_vhosts(project)
     with deploy_pair() as (project, lab, outputs):
         added, many = time_added_vhosts(project), time_failover(project, lab, outputs).first_confirm
     with deploy_pair() as deployed:
@@ -58,8 +60,6 @@ def compare_runs() -> None:
         f"ratio {many / one:.2f} (aim: 1.2)",
         flush=True,
     )
-    with deploy_pair(RELEASE) as (project, _, _):
-        before = time_added_vhosts(project)
     print(
         f"adding {len(TEAMS)} vhosts: {added:.0f} s, and {before:.0f} s with {RELEASE}; "
         f"ratio {added / before:.2f} (aim: 0.4)"

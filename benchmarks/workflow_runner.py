@@ -19,7 +19,7 @@ from typing import Any
 
 import yaml
 
-from benchmarks.workflow_service import Context, Status, expand, is_due, serve_runs
+from benchmarks.workflow_service import Context, Status, expand, is_due, list_stacks, serve_runs
 
 _PRESENT = ("actions/setup-python", "pulumi/actions")
 """Actions that install what the runner's PATH has already."""
@@ -161,7 +161,7 @@ class Runner:
                     job, context | {"needs": needs}, "success" if is_ready else "failure"
                 ):
                     continue
-                for stack in job.get("strategy", {}).get("matrix", {}).get("stack", [""]):
+                for stack in list_stacks(job, context):
                     own = {"needs": needs, "matrix": {"stack": stack}}
                     status, outputs[key] = self._run_job(job, context | own, run)
                     if run.jobs.get(key, "success") == "success":

@@ -15,7 +15,9 @@ Status = Literal["success", "failure", "cancelled"]
 
 
 def evaluate(expression: str, context: Context) -> Any:
-    """Evaluates an expression of GitHub's that has no parentheses but those of its status functions."""
+    """Evaluates an expression of GitHub's that has no parentheses but those of functions."""
+    if whole := re.fullmatch(r" *fromJSON\((.*)\) *", expression):
+        return json.loads(evaluate(whole[1], context))
     for operator, wanted in (("||", True), ("&&", False)):
         left, found, right = expression.partition(operator)
         if found:
@@ -26,6 +28,8 @@ def evaluate(expression: str, context: Context) -> Any:
         if found:
             return (evaluate(left, context) == evaluate(right, context)) is wanted
     term = expression.strip()
+    if call := re.fullmatch(r"format\('(.*)', (.*)\)", term):
+        return call[1].format(evaluate(call[2], context))
     if term.startswith("'"):
         return term.strip("'")
     first, *keys = term.split(".")
@@ -41,6 +45,12 @@ def expand(values: Mapping[str, Any] | None, context: Context) -> dict[str, str]
         key: re.sub(r"\$\{\{(.*?)}}", lambda found: str(evaluate(found[1], context)), str(value))
         for key, value in (values or {}).items()
     }
+
+
+def list_stacks(job: Mapping[str, Any], context: Context) -> list[str]:
+    """Returns the stacks of a job's matrix; one empty name without a matrix."""
+    stacks = job.get("strategy", {}).get("matrix", {}).get("stack", [""])
+    return evaluate(stacks[3:-2], context) if isinstance(stacks, str) else stacks
 
 
 def is_due(item: Mapping[str, Any], context: Context, status: Status) -> bool:

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from warren.components.estate import Estate
+    from warren.components.external_broker import ExternalBroker
     from warren.components.link import FederationLink, ShovelLink
     from warren.components.monitoring import Monitoring
     from warren.components.rabbitmq.certificates import CertificateAuthority
@@ -25,6 +26,7 @@ __all__ = [
     "CertificateAuthority",
     "ClusterReference",
     "Estate",
+    "ExternalBroker",
     "Failover",
     "FederationLink",
     "Monitoring",
@@ -41,6 +43,7 @@ _MODULES = {
     "CertificateAuthority": "rabbitmq.certificates",
     "ClusterReference": "rabbitmq.cluster_reference",
     "Estate": "estate",
+    "ExternalBroker": "external_broker",
     "Failover": "regions.failover",
     "FederationLink": "link",
     "Monitoring": "monitoring",

@@ -15,6 +15,7 @@ import pulumi
 
 from warren.components.clouds import build_naming
 from warren.components.clouds.clusters.keywords import build_cluster_context, look_up_argument
+from warren.components.clouds.clusters.lookups import ANSWERS, Lookups
 from warren.components.clouds.dns import (
     HttpsAddress,
     NamingArgs,
@@ -29,6 +30,7 @@ from warren.components.clouds.dns import (
 from warren.components.guards.protection import allow_renewals
 from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.regions.failover import Failover, describe_stand_in
+from warren.components.settings import Settings
 from warren.components.settings.keywords.as_stack_file import (
     DEFAULT_DOMAIN,
     StackArguments,
@@ -36,15 +38,28 @@ from warren.components.settings.keywords.as_stack_file import (
 )
 from warren.components.settings.keywords.providers import refuse_provider_outputs
 from warren.components.settings.keywords.validation import refuse_arguments
+from warren.components.settings.models.clouds import registry
 from warren.components.settings.models.naming import NamingBase
+from warren.components.settings.models.peer_record import PeerRecord
+from warren.components.settings.rules.dns_names import (
+    list_name_server_warnings,
+    validate_name_server_load_balancers,
+)
 from warren.components.settings.validation.model import Finding, Loc, Model
 from warren.components.settings.validation.open_ranges import list_uncovered_ranges
 from warren.components.shared.context import Context
-from warren.components.shared.inputs import as_input_list
+from warren.components.shared.inputs import apply_inputs
 from warren.components.shared.providers import find_provider_in_options
+from warren.components.state.claims import get_declarations
 
 ProviderLookup = Callable[[pulumi.InvokeOutputOptions], pulumi.Output[Any]]
 """Asks the provider of these options for the value of an argument."""
+
+_KEY_NAMES = {
+    **{f"write naming.cloud: {one.key}": f"use {one.key}.Dns" for one in registry.list_clouds()},
+    "naming.": "",
+}
+"""What messages say in place of the stack file's keys."""
 
 
 class DnsBase(pulumi.ComponentResource):
@@ -84,8 +99,11 @@ class DnsBase(pulumi.ComponentResource):
             **{key: cluster.settings.regions[key] for key, cluster in by_name.items()},
         }
         asking = pulumi.InvokeOutputOptions(provider=find_provider_in_options(opts, self._PACKAGE))
+        kept = Lookups(token, name)
         looked_up = {
-            key: look_up_argument(component, name, key, partial(lookup, asking))
+            key: look_up_argument(
+                component, name, key, partial(kept.ask, key, partial(lookup, asking))
+            )
             for key, lookup in lookups.items()
             if arguments.get(key) is None
         }
@@ -97,7 +115,9 @@ class DnsBase(pulumi.ComponentResource):
             "naming": {"cloud": self.CLOUD},
         }
         places: dict[str, Loc] = {key: ("naming", key) for key in self.ARGUMENTS.model_fields}
-        parser = StackArguments(component, name, self.ARGUMENTS, places, others, ("naming",))
+        parser = StackArguments(
+            component, name, self.ARGUMENTS, places, others, ("naming",), names=_KEY_NAMES
+        )
         settings = parser.parse({**arguments, **looked_up})
         naming = cast("NamingBase", settings.naming)
         if naming.health_check.kind == "https" and failover is None:
@@ -123,29 +143,61 @@ class DnsBase(pulumi.ComponentResource):
                 },
             },
             order=order_regions(naming, settings.dr),
-            protect=False,
+            protect=any(region.protect for region in regions.values()),
             clusters={key: _describe_cluster(cluster) for key, cluster in by_name.items()},
             following=_build_following(failover, by_name, context)
             if failover and clusters
             else None,
         )
+        get_declarations().zones.append(naming)
         zone = build_naming(name, naming, args, pulumi.ResourceOptions(parent=self))
-        for cluster in clusters if len(regions) > 1 else ():
-            self._warn_of_blocked_checks(cluster, health_checker_ranges(naming))
+        if len(regions) > 1:
+            self._admit_checks(health_checker_ranges(naming), clusters, peers)
+        self._warn_of_name_servers(settings, clusters, parser)
         self.name, self.name_servers = pulumi.Output.from_input(zone.global_name), zone.name_servers
-        self.register_outputs({"name": self.name, "name_servers": self.name_servers})
+        self.register_outputs(
+            {"name": self.name, "name_servers": self.name_servers, ANSWERS: kept.answers}
+        )
 
-    def _warn_of_blocked_checks(self, cluster: RabbitMQCluster, checkers: Sequence[str]) -> None:
-        def warn(ranges: Sequence[Sequence[str]]) -> None:
-            if blocked := list_uncovered_ranges(*ranges):
+    def _admit_checks(
+        self,
+        checkers: Sequence[str],
+        clusters: Sequence[RabbitMQCluster],
+        peers: Mapping[str, PeerRecord],
+    ) -> None:
+        """Lets the health checks in, or warns of the clusters that would keep them out."""
+
+        def warn(region: str, wanted: Sequence[str], allowed: Sequence[str]) -> None:
+            if blocked := list_uncovered_ranges(wanted, allowed):
                 pulumi.log.warn(
-                    f"{cluster.region} does not let the health checks in, so the global name can't follow "
+                    f"{region} does not let the health checks in, so the global name can't follow "
                     f"an outage. Add these to its allowed_sources: {blocked}",
                     self,
                 )
 
-        allowed = cluster.facts.broker.service.allowed_sources
-        pulumi.Output.all(as_input_list(checkers), as_input_list(allowed)).apply(warn)
+        for cluster in clusters:
+            firewall = cluster.additions.firewall
+            if not (firewall and firewall.admit_ranges(checkers)):
+                apply_inputs(
+                    warn, cluster.region, [*checkers], cluster.facts.broker.service.allowed_sources
+                )
+        for name, peer in peers.items():
+            apply_inputs(
+                warn, f"By its record in peers, {name}", [*checkers], peer.allowed_sources or []
+            )
+
+    def _warn_of_name_servers(
+        self, settings: Settings, clusters: Sequence[RabbitMQCluster], parser: StackArguments
+    ) -> None:
+        """Warns of name servers that a cloud's cluster may not serve. With `kubernetes=`, more is refused."""
+        clouds = {
+            one.region: one.additions.cloud_region or settings.regions[one.region]
+            for one in clusters
+        }
+        settings = settings.model_copy(update={"regions": clouds})
+        obstacles = (text for _, text in validate_name_server_load_balancers(settings))
+        for text in (*obstacles, *list_name_server_warnings(settings)):
+            pulumi.log.warn(parser.rename_keys(text.removeprefix("naming.cloud: ")), self)
 
 
 def _validate_server_labels(context: Context, regions: Iterable[str]) -> Iterator[Finding]:

@@ -45,6 +45,7 @@ from warren.components.shared.stack_outputs import (
     StackOutputs,
     serialize_outputs,
 )
+from warren.components.state.claims import get_declarations
 from warren.components.state.deployed import keep_deployed_providers
 from warren.components.state.identity import claim_identity
 from warren.components.state.namespaces import claim_estate_namespaces
@@ -160,9 +161,12 @@ class Estate(pulumi.ComponentResource):
         refuse_arguments("Estate", name, taken)
         refuse_large(args.context, args.settings)
         self._args = args
+        get_declarations().add_settings(args.settings, args.context.prefix)
         owner, opts = Owner("Estate", name, args.authority), identity.extend_options(opts)
         with guard_component(owner, args.context, args.settings, opts) as guarded:
-            super().__init__(ESTATE, name, None, guarded)
+            # The policies read a stack file's key from the config.
+            is_marked = args.settings.production and self._declared_by
+            super().__init__(ESTATE, name, {"production": True} if is_marked else None, guarded)
             self._create_regions()
         self._publish_outputs()
 

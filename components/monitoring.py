@@ -18,6 +18,7 @@ from warren.components.settings.keywords.providers import refuse_provider_output
 from warren.components.settings.keywords.validation import refuse_arguments, validate_secret_names
 from warren.components.settings.models.arguments import MonitoringArguments
 from warren.components.settings.validation.model import Finding, Loc, Model
+from warren.components.state.claims import get_declarations
 from warren.components.virtual_host import VirtualHost
 
 if TYPE_CHECKING:
@@ -82,6 +83,7 @@ class Monitoring(pulumi.ComponentResource):
         super().__init__("warren:index:Monitoring", name, None, allow_renewals(opts))
         additions = cluster.additions
         additions.monitoring = name
+        get_declarations().remote_writes[region] = list(monitoring.list_remote_writes(region))
         chosen = additions.vhosts.keys() if vhosts is None else {vhost.vhost for vhost in vhosts}
         declared = {key: vhost for key, vhost in sorted(additions.vhosts.items()) if key in chosen}
         topology = own.topology.model_copy(update={"vhosts": declared})

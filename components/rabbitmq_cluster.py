@@ -2,40 +2,50 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, ClassVar, Unpack, cast
 
 import pulumi
 
-from warren.components.clouds.existing.given import GivenCluster, name_missing_context
+from warren.components.clouds import Cloud
+from warren.components.clouds.clusters.cluster_base import ManagedCluster
+from warren.components.clouds.clusters.host import get_hosts
+from warren.components.clouds.existing.given import GivenCluster
 from warren.components.guards import Owner, guard_component
 from warren.components.guards.stand_in_provider import choose_provider
 from warren.components.links import LinkCertificates, LinkCertificatesArgs
 from warren.components.rabbitmq.certificates import CertificateAuthority
-from warren.components.rabbitmq.certificates.authority import (
-    validate_authority,
-)
 from warren.components.rabbitmq.cluster_reference import (
     ClusterFacts,
     ClusterReference,
     FailoverKind,
 )
+from warren.components.regions.backups import create_backups, validate_password
+from warren.components.regions.cluster_arguments import (
+    describe_arguments,
+    validate_kubernetes,
+    validate_shape,
+)
 from warren.components.regions.failover import Failover
+from warren.components.regions.firewall import Firewall
+from warren.components.regions.hosting import Hosting
 from warren.components.regions.member import Member, describe_peer_record
 from warren.components.regions.own_authority import create_own_authority
 from warren.components.regions.region import RegionComponent, RegionParts
 from warren.components.regions.running_context import build_context
 from warren.components.regions.shared_parts import SharedParts, encode_public_outputs
+from warren.components.regions.vhosts_and_links import Additions
 from warren.components.settings import Settings
-from warren.components.settings.keywords.as_stack_file import DEFAULT_DOMAIN, StackArguments
+from warren.components.settings.keywords.as_stack_file import DEFAULT_DOMAIN
 from warren.components.settings.keywords.validation import validate_secret_names
 from warren.components.settings.models.arguments import ClusterArguments
-from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.clouds.existing import ExistingRegion
+from warren.components.settings.models.clouds.hosted import HostedRegion
 from warren.components.settings.models.fence import fenced_regions
+from warren.components.settings.models.region import RegionBase
 from warren.components.settings.rules.warnings import list_warnings
-from warren.components.settings.validation.model import Finding, Loc, Model
+from warren.components.settings.validation.model import Model
 from warren.components.shared.client_settings import ClientOutputs
 from warren.components.shared.context import Context
 from warren.components.shared.inputs import resolve_mapping
@@ -43,6 +53,7 @@ from warren.components.shared.kubernetes.uid import read_uid
 from warren.components.shared.providers import find_provider_in_options
 from warren.components.shared.sdk_internals import list_children
 from warren.components.shared.stack_outputs import serialize_outputs
+from warren.components.state.claims import get_declarations
 from warren.components.state.identity import claim_identity
 from warren.components.state.namespaces import claim_namespace
 from warren.components.state.resources import CLUSTER, CONFIG_MAP, NAMESPACE, REGION
@@ -55,7 +66,8 @@ if TYPE_CHECKING:
 class RabbitMQCluster(RegionComponent):
     """A RabbitMQ cluster in a namespace of its own, with TLS, network policies and an administrator.
 
-    It uses the Kubernetes provider of its options. It refuses an update that would lose its messages.
+    It runs in `kubernetes`, or where the provider of its options leads. It refuses an update that would lose
+    its messages.
 
         east = RabbitMQCluster("east", allowed_sources=["10.0.0.0/16"], opts=ResourceOptions(provider=mine))
 
@@ -92,9 +104,11 @@ class RabbitMQCluster(RegionComponent):
         self,
         name: str,
         *,
+        kubernetes: ManagedCluster | None = None,
         authority: CertificateAuthority | None = None,
         failover: Failover | None = None,
         logins: Mapping[str, pulumi.Input[str]] | None = None,
+        backup_password: pulumi.Input[str] | None = None,
         opts: pulumi.ResourceOptions | None = None,
         **arguments: Unpack[RabbitMQClusterKeywords],
     ) -> None:
@@ -103,12 +117,19 @@ class RabbitMQCluster(RegionComponent):
         Args:
             name: also the first label of its host name, and its region in metrics. Those keep their first
                 name if you rename the component with an alias.
+            kubernetes: an `aws.Cluster`, `azure.Cluster` or `gcp.Cluster`. The brokers get a storage class
+                and reserved addresses there, and their firewall lets in their links and a `Dns`' checks.
             authority: the CA of its certificates; by default one of its own, or the one that it has from a
                 removed cluster. Linked clusters need the same, and so do the members of a `Failover`.
             failover: makes it a primary, a standby or a witness, as the roles say of its name.
             logins: the secrets of `authentication`, by their keys in rabbitmq.conf.
+            backup_password: the password that encrypts the backups; the same for all members.
         """
-        self.failover = failover
+        self.failover, self._kubernetes, self._backup_password = (
+            failover,
+            kubernetes,
+            backup_password,
+        )
         try:
             self._create(name, authority, logins or {}, opts, arguments)
         except Exception as error:
@@ -127,12 +148,25 @@ class RabbitMQCluster(RegionComponent):
         first_child = CONFIG_MAP if arguments.get("existing_namespace") else NAMESPACE
         self._identity = identity = claim_identity(CLUSTER, name, opts, (first_child, ""))
         region = identity.name
-        parser = replace(_describe_arguments(region), name=name)
-        parser.refuse(_validate_shape(arguments, authority, self.failover))
-        own = parser.parse({key: value for key, value in arguments.items() if value is not None})
+        parser = replace(describe_arguments(region), name=name)
+        parser.refuse(validate_shape(arguments, authority, self.failover))
+        parser.refuse(validate_password(arguments, self._backup_password))
+        parser.refuse(validate_kubernetes(self._kubernetes, arguments, opts))
+        if self._kubernetes is not None:
+            opts = pulumi.ResourceOptions.merge(
+                opts, pulumi.ResourceOptions(providers=[self._kubernetes.provider])
+            )
+        provider = find_provider_in_options(opts, "kubernetes")
+        given = {key: value for key, value in arguments.items() if value is not None}
+        # The rules for backups depend on the cloud.
+        later = {"backup": given.pop("backup", None)} if self._kubernetes else {}
+        own = parser.parse(given)
+        host = get_hosts().get(provider)
+        hosting = host and Hosting(host, parser, own, is_member=self.failover is not None)
+        if hosting and self._kubernetes:
+            own, parser = hosting.parse_settings(later), hosting.parser
         needed = dict.fromkeys(own.login_secrets, "authentication.secrets lists it")
         parser.refuse(validate_secret_names("logins", logins, needed))
-        provider = find_provider_in_options(opts, "kubernetes")
         parser.refuse(claim_namespace(name, own.namespace, provider))
         member = self.failover and Member(self.failover, parser, identity, own, authority, opts)
         settings, context = (
@@ -143,15 +177,50 @@ class RabbitMQCluster(RegionComponent):
         with guard_component(owner, context, settings, opts) as guarded:
             super().__init__(CLUSTER, name, None, guarded)
             stack = self._create_own_stack(region, context, settings, authority, logins)
-            chosen = choose_provider(region, provider, self, is_lost=region in settings.dr.lost)
-            cloud = GivenCluster(cast("ExistingRegion", settings.regions[region]), *chosen)
-            self._create_region(
-                RegionParts(region, stack, cloud, member.describe_peers() if member else {}), member
-            )
-        for text in list_warnings(own):
-            pulumi.log.warn(text.removeprefix(f"regions.{region}.").removeprefix("broker."), self)
+            cloud, additions = self._choose_cloud(stack, provider, hosting)
+            peers = member.describe_peers() if member else {}
+            self._create_region(RegionParts(region, stack, cloud, peers, additions), member)
+        get_declarations().add_settings(own)
+        self._warn_of_settings(own, hosting)
         if member:
             member.complete(self)
+        self._stack = stack
+        if member is None or member.membership.is_last:
+            together = cast(
+                "list[RabbitMQCluster]", member.list_local_members() if member else [self]
+            )
+            create_backups([(one, one._stack) for one in together])
+
+    def _choose_cloud(
+        self, stack: SharedParts, provider: pulumi.ProviderResource | None, hosting: Hosting | None
+    ) -> tuple[Cloud, Additions]:
+        region, settings = self._identity.name, stack.settings
+        spec = settings.regions[region]
+        chosen = choose_provider(region, provider, self, is_lost=region in settings.dr.lost)
+        if hosting is None or not isinstance(spec, HostedRegion):
+            additions = Additions(cloud_region=hosting.describe_region() if hosting else None)
+            return GivenCluster(cast("ExistingRegion", spec), *chosen), additions
+        site = hosting.create_site(stack.context, spec, chosen, self)
+        members = self.failover.describe_regions if self.failover else dict[str, RegionBase]
+        return site, Additions(
+            firewall=Firewall(region, settings, hosting.parser, site.egress, members)
+        )
+
+    def _warn_of_settings(self, own: Settings, hosting: Hosting | None) -> None:
+        texts = [
+            *list_warnings(own),
+            *(hosting.list_warnings() if hosting and not self._kubernetes else ()),
+        ]
+        if own.backup and self.failover is None and own.backup.queue_pattern:
+            texts.append(
+                "backup: has no messages, since a standby backs those up; add one by `failover`, or write "
+                "queues: None in backup"
+            )
+        for text in texts:
+            if not text.startswith("backup.exchanges"):
+                pulumi.log.warn(
+                    text.removeprefix(f"regions.{self.region}.").removeprefix("broker."), self
+                )
 
     def _create_own_stack(
         self,
@@ -171,13 +240,23 @@ class RabbitMQCluster(RegionComponent):
             args = LinkCertificatesArgs(links, authority, settings.tls)
             certificates = LinkCertificates(f"{region}-links", args, child)
         secrets = {key: pulumi.Output.secret(value) for key, value in logins.items()}
+        password = (
+            None if self._backup_password is None else pulumi.Output.secret(self._backup_password)
+        )
         return SharedParts(
-            context, settings, authority, users, certificates, logins=secrets, has_topology=False
+            context,
+            settings,
+            authority,
+            users,
+            certificates,
+            logins=secrets,
+            backup_password=password,
+            has_topology=False,
         )
 
     def _create_region(self, parts: RegionParts, member: Member | None = None) -> None:
         region, stack, settings = parts.region, parts.stack, parts.stack.settings
-        spec = settings.regions[region]
+        spec, self.additions = settings.regions[region], parts.additions
         self._create_namespace(region, stack.context, spec, settings.mesh, parts.cloud)
         self._create_brokers(stack, parts.peers)
         peers = {**parts.peers, region: self.as_peer}
@@ -190,7 +269,8 @@ class RabbitMQCluster(RegionComponent):
                 member.describe_outputs(own) if member else {region: own},
                 "Failover" if member else "RabbitMQCluster",
             )
-            copy = encode_public_outputs(replace(outputs, client=client))
+            key = "warren:dr" if self.failover and self.failover.is_from_config else None
+            copy = encode_public_outputs(replace(outputs, client=client, roles_key=key))
             stack = replace(stack, outputs_copy=copy)
         self._create_services(stack, peers)
         self._publish_outputs(stack, client)
@@ -218,7 +298,7 @@ class RabbitMQCluster(RegionComponent):
                 serialize_outputs(replace(client, vhosts={})), sort_keys=True
             ),
         }
-        if isinstance(self.cloud, GivenCluster):
+        if isinstance(self.cloud, GivenCluster) or isinstance(self._spec, HostedRegion):
             # The caller's provider may replace the ConfigMap when it changes, without what others have added.
             entries["agent_config"] = self.agent.configuration.metadata.apply(read_uid)
         self.reference = resolve_mapping(entries)
@@ -247,51 +327,6 @@ class EstateRegion(RabbitMQCluster):
     def __init__(self, name: str, parts: RegionParts, opts: pulumi.ResourceOptions) -> None:
         RegionComponent.__init__(self, REGION, name, None, opts)
         self._create_region(parts)
-
-
-def _describe_arguments(name: str) -> StackArguments:
-    region: Loc = ("regions", name)
-    places: dict[str, Loc] = {
-        **{key: (*region, "broker", key) for key in Broker.model_fields},
-        **{
-            key: (*region, key)
-            for key in ("egress", "advertise", "management", "existing_namespace")
-        },
-        **{
-            key: (key,)
-            for key in ("domain", "namespace", "shared_namespace", "tls", "mesh", "accept_loss")
-        },
-        "allowed_sources": (*region, "broker", "service", "allowed_sources"),
-        "storage_class": (*region, "storage_class", "name"),
-        "password_generations": ("topology", "password_generations"),
-    }
-    others = {
-        "domain": DEFAULT_DOMAIN,
-        "regions": {name: {"cloud": "existing", "context": name_missing_context(name)}},
-        "dr": {"primary": name},
-        "topology": {"users": {}},
-    }
-    return StackArguments(
-        "RabbitMQCluster", name, ClusterArguments, places, others, (*region, "broker")
-    )
-
-
-def _validate_shape(
-    arguments: Mapping[str, Any], authority: object, failover: object
-) -> Iterator[Finding]:
-    service = arguments.get("service")
-    if (
-        "allowed_sources" in arguments
-        and isinstance(service, Mapping)
-        and "allowed_sources" in service
-    ):
-        yield (
-            ("service", "allowed_sources"),
-            "is also an argument of its own; write the ranges once",
-        )
-    yield from validate_authority(authority)
-    if not isinstance(failover, Failover | None):
-        yield "failover", 'should be a Failover, such as Failover(primary="east", standby=["west"])'
 
 
 def _name_failover(settings: Settings, region: str) -> FailoverKind:

@@ -31,6 +31,7 @@ class RabbitMQClusterKeywords(TypedDict, total=False):
     tls: TlsArgs
     mesh: MeshArgs
     accept_loss: Sequence[str]
+    backup: BackupArgs | None
     advertise: AdvertiseArgs | None
     management: ManagementIngressArgs | None
     existing_namespace: bool
@@ -76,6 +77,20 @@ class FailoverKeywords(TypedDict, total=False):
     peers: Mapping[str, PeerRecordArgs]
 
 
+class ExternalBrokerKeywords(TypedDict, total=False):
+    """Arguments of `ExternalBroker`."""
+
+    uri: Input[str] | None
+    ca: Input[str] | None
+    vhost: str | None
+    user: str | None
+    uris: Sequence[str]
+    server_name: str | None
+    heartbeat: int
+    addresses: Sequence[str]
+    namespace: str | None
+
+
 class VirtualHostKeywords(TypedDict, total=False):
     """Arguments of `VirtualHost`."""
 
@@ -86,6 +101,7 @@ class VirtualHostKeywords(TypedDict, total=False):
     description: str
     tags: Sequence[str]
     default_queue_type: Literal["quorum", "classic", "stream"]
+    convert_classic_queues: bool
     exchanges: Mapping[str, ExchangeArgs]
     queues: Mapping[str, QueueArgs]
     bindings: Sequence[BindingArgs]
@@ -759,6 +775,7 @@ class EksNetworkArgs(TypedDict, total=False):
 
     cidr: Input[str]
     services: Input[str]
+    security_group_rules: int
 
 
 class ExchangeArgs(TypedDict, total=False):
@@ -1122,6 +1139,7 @@ class PeerRecordArgs(TypedDict, total=False):
     ca_digest: str | None
     primary: str | None
     epoch: int
+    allowed_sources: Sequence[str] | None
 
 
 class PermissionArgs(TypedDict, total=False):

@@ -16,14 +16,16 @@ from warren.components.rabbitmq.broker.names import BrokerNames
 from warren.components.rabbitmq.cluster_reference import ClusterFacts, ClusterReference
 from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.regions.omitted_standbys import OmittedMembers, warn_of_omitted_regions
-from warren.components.regions.vhost_document import build_vhost_document, describe_region
+from warren.components.regions.vhost_document import (
+    add_conversion,
+    build_vhost_document,
+    describe_region,
+)
 from warren.components.settings.keywords.as_stack_file import StackArguments, describe_clusters
 from warren.components.settings.keywords.validation import (
     build_argument_error,
-    validate_secret_names,
 )
 from warren.components.settings.models.arguments import VirtualHostArguments
-from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.clouds.existing import ExistingRegion
 from warren.components.settings.models.dr import Dr, list_exclusions
 from warren.components.settings.models.links import LinkBase
@@ -45,13 +47,22 @@ from warren.components.topology.owned import OwnedDefinitions, OwnedDefinitionsA
 from warren.components.topology.owner_revision import build_vhost_revision
 from warren.components.topology.user_secrets import UserSecretsArgs, build_secret_entries
 from warren.components.topology.users import Users, UsersArgs
+from warren.components.vhost_arguments import (
+    Cluster,
+    find_unreplicated,
+    list_brokers,
+    mark_given_passwords,
+    refer_to,
+    validate_clusters,
+    validate_users,
+)
 
 if TYPE_CHECKING:
     from warren.components.types import VirtualHostKeywords
 
-Cluster = RabbitMQCluster | ClusterReference
 
 _TYPE = "warren:index:VirtualHost"
+_CONVERSION = "convert_classic_queues"
 
 
 class VirtualHost(pulumi.ComponentResource):
@@ -82,6 +93,7 @@ class VirtualHost(pulumi.ComponentResource):
         *,
         clusters: Sequence[RabbitMQCluster | ClusterReference],
         passwords: Mapping[str, pulumi.Input[str]] | None = None,
+        users_from: Mapping[str, VirtualHost] | None = None,
         opts: pulumi.ResourceOptions | None = None,
         **arguments: Unpack[VirtualHostKeywords],
     ) -> None:
@@ -92,14 +104,20 @@ class VirtualHost(pulumi.ComponentResource):
                 can become primary, except for a `Failover`'s `peers`.
             passwords: your own passwords, by user; the others are generated. A user with `password: hashed`
                 has its hash here.
+            users_from: the vhost that has declared a user first, by user. Such an entry of `users` adds only
+                rights, and the user keeps its password and limits.
         """
         identity = claim_identity(_TYPE, name, opts, ("warren:topology:Users", ""))
         self.vhost: str = arguments.get("vhost") or identity.name
         parser = self._describe_arguments(name)
-        parser.refuse(_validate_clusters(clusters))
-        self.clusters = {_refer_to(cluster).name: cluster for cluster in clusters}
-        keywords = _mark_given_passwords(arguments, passwords or {})
+        parser.refuse(validate_clusters(clusters))
+        self.clusters = {refer_to(cluster).name: cluster for cluster in clusters}
+        keywords = mark_given_passwords(arguments, passwords or {})
+        self._is_converting, self._lenders = bool(keywords.get(_CONVERSION)), users_from or {}
         self.topology, checked = self._parse(parser, keywords)
+        self._own_users = {
+            key: one for key, one in self.topology.users.items() if key not in self._lenders
+        }
         self.links: dict[str, LinkBase] = {}
         self.roles: Dr | None = None  # those that its links were validated with
         failovers = [getattr(cluster, "failover", None) for cluster in clusters]
@@ -107,7 +125,8 @@ class VirtualHost(pulumi.ComponentResource):
         self._elsewhere = omitted.elsewhere
         parser.refuse(
             [
-                *self._validate_users(passwords or {}),
+                *validate_users(self._own_users, passwords or {}, self._elsewhere),
+                *self._validate_lenders(),
                 *self._find_conflicts(),
                 *omitted.find_errors(),
             ]
@@ -115,16 +134,21 @@ class VirtualHost(pulumi.ComponentResource):
         # A deployed vhost serves its other users, so it only gets a warning.
         parser.refuse(() if identity.urns else find_idle_producers(self.topology))
         passwords = check_passwords(
-            "VirtualHost", name, passwords or {}, self.topology.users, _list_brokers(clusters)
+            "VirtualHost", name, passwords or {}, self.topology.users, list_brokers(clusters)
         )
         # The definitions are secret, so a preview shows what they are made from.
         declared = {"vhost": self.topology.vhosts[self.vhost], "users": self.topology.users}
-        inputs = {"declared": render_declared(declared)}
+        inputs = {
+            "declared": render_declared(declared),
+            **({_CONVERSION: True} if self._is_converting else {}),
+        }
+        if lent := [part for lender in self._lenders.values() for part in lender.parts]:
+            opts = pulumi.ResourceOptions.merge(opts, pulumi.ResourceOptions(depends_on=lent))
         super().__init__(_TYPE, name, inputs, identity.extend_options(allow_renewals(opts)))
         generations = self.topology.password_generations
         self._users = Users(
             identity.name,
-            UsersArgs(self.topology.users, [], passwords, generations),
+            UsersArgs(self._own_users, [], passwords, generations),
             pulumi.ResourceOptions(parent=self),
         )
         forced = bool(arguments.get("force_destroy"))
@@ -135,7 +159,7 @@ class VirtualHost(pulumi.ComponentResource):
         self.parts = list_children(self)
         get_claims().additions += self.parts
         others = (one for one, dr in zip(clusters, failovers, strict=True) if dr is None)
-        warn_of_omitted_regions([_refer_to(cluster).facts for cluster in others], self)
+        warn_of_omitted_regions([refer_to(cluster).facts for cluster in others], self)
         for text in list_topology_warnings(self.topology):
             pulumi.log.warn(text.removeprefix(f"topology.vhosts.{self.vhost}."), self)
         self.name = pulumi.Output.from_input(self.vhost)
@@ -157,7 +181,7 @@ class VirtualHost(pulumi.ComponentResource):
         Raises:
             ArgumentError: the vhost has no such user or cluster.
         """
-        reference = _refer_to(cluster)
+        reference = refer_to(cluster)
         for key, value, known in (
             ("user", user, self.topology.users),
             ("cluster", reference.name, self.clusters),
@@ -175,6 +199,7 @@ class VirtualHost(pulumi.ComponentResource):
         vhost = cast("object", self.vhost)  # not validated yet
         root: Loc = ("topology", "vhosts", vhost if isinstance(vhost, str) else name)
         places: dict[str, Loc] = {key: (*root, key) for key in Vhost.model_fields}
+        del places[_CONVERSION]  # its rule needs the roles, which the clusters' facts stand for
         places |= {key: ("topology", key) for key in ("users", "password_generations")}
         others = {"topology": {"vhosts": {root[-1]: {}}, "users": {}}}
         return StackArguments("VirtualHost", name, VirtualHostArguments, places, others, root)
@@ -189,7 +214,7 @@ class VirtualHost(pulumi.ComponentResource):
             return replace(parser, others=others, with_rules=with_rules).parse(arguments).topology
 
         def parse_for_facts(facts: Mapping[str, ClusterFacts]) -> Topology:
-            parser.refuse(_find_unreplicated(facts))
+            parser.refuse(find_unreplicated(facts, is_converting=self._is_converting))
             return parse({key: describe_region(key, known) for key, known in facts.items()})
 
         local = {key: one for key, one in self.clusters.items() if isinstance(one, RabbitMQCluster)}
@@ -199,32 +224,33 @@ class VirtualHost(pulumi.ComponentResource):
             ), pulumi.Output.from_input(None)
         unknown = ExistingRegion(cloud="existing", context="unknown")
         topology = parse(dict.fromkeys(self.clusters, unknown), with_rules=False)
-        facts = {key: _refer_to(cluster).facts for key, cluster in self.clusters.items()}
+        facts = {key: refer_to(cluster).facts for key, cluster in self.clusters.items()}
         return topology, pulumi.Output.all(**facts).apply(parse_for_facts)
 
-    def _validate_users(self, passwords: Mapping[str, object]) -> Iterator[Finding]:
-        users = self.topology.users
-        needed = {
-            key: f"users.{key}.password is '{user.password}'"
-            for key, user in users.items()
-            if user.password != "generated"  # noqa: S105
-        }
-        yield from validate_secret_names("passwords", passwords, needed)
-        for key, user in users.items():
-            if self._elsewhere and key not in needed:
+    def _validate_lenders(self) -> Iterator[Finding]:
+        for name, lender in cast("Mapping[str, object]", self._lenders).items():
+            loc, user = ("users_from", name), self.topology.users.get(name)
+            if user is None:
+                yield loc, "is not in users; write its role in this vhost there"
+            elif not isinstance(lender, VirtualHost) or name not in lender._own_users:
+                yield loc, f"should be the VirtualHost that has declared {name} first"
+            elif missing := sorted(self.clusters.keys() - lender.clusters.keys()):
                 yield (
-                    ("passwords", key),
-                    f"missing; the stack of {self._elsewhere[0]} would generate another password, and the "
-                    "primary's overwrites the standby's. Pass the same secret in all stacks; for a running "
-                    "vhost, the one that `credentials` returns",
+                    loc,
+                    f"{lender.vhost} is not in {missing[0]}, so neither is the user; add that cluster there",
                 )
-            if user.is_operator:
+            elif user.is_operator:
                 yield (
-                    ("users", key, "role"),
-                    (
-                        f"a user of role {user.role} is for the whole cluster; write producer, consumer or "
-                        "application, or use the cluster's own admin and monitoring"
-                    ),
+                    ("users", name, "role"),
+                    "is for the whole cluster; write producer, consumer or application",
+                )
+            elif (
+                user.model_fields_set - {"role", "vhosts", "permissions", "topics"}
+                or name in self.topology.password_generations
+            ):
+                yield (
+                    ("users", name),
+                    f"has its password, tags and limits from {lender.vhost}; write only its rights",
                 )
 
     def _find_conflicts(self) -> Iterator[Finding]:
@@ -235,25 +261,31 @@ class VirtualHost(pulumi.ComponentResource):
             own = cluster.settings.topology
             if self.vhost in (*own.vhosts, *cluster.additions.vhosts):
                 yield "vhost", f"'{self.vhost}' is already declared in {key}; write another name"
-            for user in sorted(self.topology.users.keys() & {*own.users, *cluster.additions.users}):
-                yield ("users", user), f"is already declared in {key}; write another name"
+            for user in sorted(self._own_users.keys() & {*own.users, *cluster.additions.users}):
+                yield (
+                    ("users", user),
+                    f"is already declared in {key}; write another name, or name its vhost in users_from",
+                )
 
     def _add_to_cluster(
         self, name: str, cluster: Cluster, checked: pulumi.Output[object], *, forced: bool
     ) -> OwnedDefinitions:
-        reference = _refer_to(cluster)
+        reference = refer_to(cluster)
         topology = topology_in_region(self.topology, reference.name)
         if isinstance(cluster, RabbitMQCluster):
             cluster.additions.vhosts |= topology.vhosts
             cluster.additions.users |= set(topology.users)
             cluster.additions.warn_if_unwatched(self)
         known = pulumi.Output.all(reference.facts, self._users.shared, self._users.hashes, checked)
+        document = known.apply(lambda values: self._render_document(cluster, *values[:3]))
+        if self._is_converting:
+            document = document.apply(lambda plain: add_conversion(plain, self.vhost))
         applied = OwnedDefinitions(
             name,
             OwnedDefinitionsArgs(
                 owner=OwnerName("vhost", [self.vhost]),
                 cluster=reference,
-                document=known.apply(lambda values: self._render_document(cluster, *values[:3])),
+                document=document,
                 agent_configuration=build_agent_configuration(reference.name, topology, []),
                 always={
                     "operators": BUILT_IN_USERS,
@@ -281,10 +313,10 @@ class VirtualHost(pulumi.ComponentResource):
 
         def build(name: str) -> dict[str, Any]:
             return build_vhost_document(
-                topology_in_region(self.topology, name), facts, passwords, hashes
+                topology_in_region(self.topology, name), facts, passwords, hashes, self._lenders
             )
 
-        own, candidates = _refer_to(cluster).name, self.clusters.keys() & {*facts.candidates}
+        own, candidates = refer_to(cluster).name, self.clusters.keys() & {*facts.candidates}
         if not candidates > {own}:
             return build(own)
         documents = {name: build(name) for name in candidates}
@@ -304,76 +336,20 @@ class VirtualHost(pulumi.ComponentResource):
             BrokerNames(facts.context.namespace),
             self.topology.vhosts_by_application_user(),
         )
-        certificate = facts.broker.certificate
+        certificate, users = facts.broker.certificate, self._lenders.get(user, self)._users
         args = UserSecretsArgs(
             namespace=names.namespace,
             labels={},
             host=f"{names.client_service}.{names.namespace}.svc",
             heartbeat=facts.broker.configuration.heartbeat,
-            passwords={key: value for key, value in self._users.shared.items() if key == user},
+            passwords={key: value for key, value in users.shared.items() if key == user},
             certificate_authority=reference.read("ca"),
             vhosts=(self.vhost,),
             applications=applications,
             client=reference.read("client").apply(
                 lambda client: parse_client_outputs({**json.loads(client), "vhosts": applications})
             ),
-            hashed=[user] if user in self._users.hashes else [],
+            hashed=[user] if user in users.hashes else [],
             global_ca=certificate.ca if certificate else None,
         )
         return pulumi.Output.from_input(cast("Mapping[str, str]", build_secret_entries(args)[user]))
-
-
-def _refer_to(cluster: Cluster) -> ClusterReference:
-    return cluster.as_reference if isinstance(cluster, RabbitMQCluster) else cluster
-
-
-def _list_brokers(clusters: Sequence[Cluster]) -> list[pulumi.Input[Broker]]:
-    return [
-        one.facts.broker
-        if isinstance(one, RabbitMQCluster)
-        else one.facts.apply(lambda x: x.broker)
-        for one in clusters
-    ]
-
-
-def _validate_clusters(clusters: object) -> Iterator[Finding]:
-    remedy = 'write a list of RabbitMQCluster, or ClusterReference("east", reference) for another stack\'s'
-    if not isinstance(clusters, list | tuple) or not clusters:
-        yield "clusters", f"has no cluster; {remedy}"
-        return
-    names: list[str] = []
-    for number, cluster in enumerate(cast("Sequence[object]", clusters)):
-        if not isinstance(cluster, Cluster):
-            yield ("clusters", number), f"is no cluster; {remedy}"
-        elif (name := _refer_to(cluster).name) in names:
-            yield ("clusters", number), f"'{name}' is listed twice; remove one"
-        else:
-            names.append(name)
-
-
-def _mark_given_passwords(
-    arguments: Mapping[str, Any], passwords: Mapping[str, object]
-) -> dict[str, Any]:
-    """Returns the arguments, in which a user that has a password says so."""
-    users = arguments.get("users")
-    if not isinstance(users, Mapping):
-        return dict(arguments)
-    marked = {
-        name: {"password": "given", **user}
-        if name in passwords and isinstance(user, Mapping)
-        else user
-        for name, user in cast("Mapping[str, Any]", users).items()
-    }
-    return {**arguments, "users": marked}
-
-
-def _find_unreplicated(facts: Mapping[str, ClusterFacts]) -> Iterator[Finding]:
-    for key, known in facts.items():
-        if known.failover == "copied":
-            yield (
-                "clusters",
-                (
-                    f"{key} is fenced and replicates no queues, so this vhost would neither be fenced nor "
-                    "survive a failover; give its estate dr.replicate: queues"
-                ),
-            )

@@ -52,6 +52,11 @@ def value_at(value: Any, path: str) -> Any:
     return value
 
 
+def is_production_estate(urn: str, inputs: Mapping[str, Any]) -> bool:
+    """Returns whether a resource is an `Estate` with `production=True`, which counts for its whole stack."""
+    return "warren:estate:Estate::" in urn and inputs.get("production") is True
+
+
 def is_monitoring(resource: RegisteredResource) -> bool:
     """Returns whether it belongs to monitoring, and so holds no messages."""
     labels = value_at(resource.inputs, "metadata.labels")

@@ -20,7 +20,7 @@ from pulumi_policy import (
 from pulumi_policy.proxy import UnknownValueError
 
 from warren.policies import secrets_provider
-from warren.policies.inputs import UNKNOWN, is_postponed
+from warren.policies.inputs import UNKNOWN, is_postponed, is_production_estate
 from warren.policies.model import Level, RegisteredResource, Rule, StackRule
 from warren.policies.rules import RULES, STACK_RULES
 
@@ -52,12 +52,14 @@ def build_policies(project: Path | None = None) -> list[Policy]:
     return [
         *(_build_resource_policy(rule, inputs_by_urn) for rule in RULES),
         *(_build_stack_policy(rule, inputs_by_urn) for rule in STACK_RULES),
-        _build_secrets_policy(project),
+        _build_secrets_policy(project, inputs_by_urn),
         _build_key_location_policy(project),
     ]
 
 
-def _build_secrets_policy(project: Path | None) -> Policy:
+def _build_secrets_policy(
+    project: Path | None, inputs_by_urn: Mapping[str, dict[str, Any]]
+) -> Policy:
     """Returns the policy on the stack's secrets provider. The engine does not pass it to a pack, so this
     reads the stack file of this project, and does nothing if there is none.
     """
@@ -69,7 +71,7 @@ def _build_secrets_policy(project: Path | None) -> Policy:
         if provider is None:
             return
         for violation in secrets_provider.check_secrets_provider(
-            provider, stack, production=_is_production()
+            provider, stack, production=_is_production(inputs_by_urn)
         ):
             report(f"{violation.urn}: {violation.message} {violation.remedy}")
 
@@ -103,7 +105,7 @@ def _build_resource_policy(rule: Rule, inputs_by_urn: dict[str, dict[str, Any]])
         resource = _convert_resource(args.urn, args.resource_type, args.name, args.props, args.opts)
         inputs_by_urn[resource.urn] = resource.inputs
         if rule.applies_to(resource.type) and not is_postponed(resource):
-            for message in rule.find(resource, _is_production()):
+            for message in rule.find(resource, _is_production(inputs_by_urn)):
                 report(f"{message}. {rule.remedy}")
 
     return ResourceValidationPolicy(
@@ -126,7 +128,7 @@ def _build_stack_policy(rule: StackRule, inputs_by_urn: Mapping[str, dict[str, A
             )
             for item in args.resources
         ]
-        for urn, message in rule.find(resources, _is_production()):
+        for urn, message in rule.find(resources, _is_production(inputs_by_urn)):
             report(f"{message}. {rule.remedy}", urn)
 
     return StackValidationPolicy(
@@ -169,6 +171,8 @@ def _read_item(holder: Any, key: Any) -> Any:
         return UNKNOWN
 
 
-def _is_production() -> bool:
-    """Returns the stack's `warren:production`; the engine passes its config to the pack (PULUMI_CONFIG)."""
-    return pulumi.Config("warren").get_bool("production") or False
+def _is_production(inputs_by_urn: Mapping[str, dict[str, Any]]) -> bool:
+    """The engine passes the stack's config to the pack (PULUMI_CONFIG), and an estate before its parts."""
+    return pulumi.Config("warren").get_bool("production") or any(
+        is_production_estate(*item) for item in [*inputs_by_urn.items()]
+    )

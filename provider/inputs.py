@@ -85,6 +85,9 @@ async def _find_components(value: Any, components: Mapping[str, pulumi.Resource]
     """Returns the component that a resource reference stands for, or a list of them."""
     if isinstance(value, list):
         return [await _find_components(item, components) for item in cast("list[Any]", value)]
+    if isinstance(value, dict):
+        entries = cast("dict[str, Any]", value).items()
+        return {key: await _find_components(item, components) for key, item in entries}
     urn = await value.urn.future() if isinstance(value, pulumi.Resource) else value
     # The component's own error says what belongs in the place of anything else.
     return components.get(urn, value) if isinstance(urn, str) else value

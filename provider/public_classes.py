@@ -19,8 +19,8 @@ CLASSES = (
 )
 """As programs write them, after `from warren.components import ...`."""
 
-VALUES = ("Failover",)
-"""The public classes that are no resources. Other languages pass their arguments as an object."""
+VALUES = ("Failover", "ExternalBroker")
+"""The public classes that are no resources. Other languages pass a `Failover`'s arguments as an object."""
 
 
 def import_component(name: str) -> Any:

@@ -26,6 +26,7 @@ jobs:
       pull-requests: write # the comment
     env:
       GH_TOKEN: ${{ github.token }}
+      STACKS: ${{ vars.STACKS }}
       REPO: ${{ github.repository }}
       HEAD: ${{ github.event.workflow_run.head_sha || github.event.pull_request.head.sha }}
       OWNER: ${{ github.event.workflow_run.head_repository.owner.login || github.repository_owner }}
@@ -59,18 +60,21 @@ jobs:
             printf 'Plans of %s ([run](%s): %s).\n\n' "$HEAD" "$RUN_URL" "$RESULT"
             # Files by known names only. A fork has no preview by the clouds: what is called so there
             # is made up.
-            names='plan-dev plan-prod'
+            read -r -a stacks <<< "$(printf '%s' "${STACKS:-dev prod}" | tr -s '[]",\r\n' ' ')"
+            names=("${stacks[@]/#/plan-}")
             if [ "$FORK" = true ]; then
               printf '> [!WARNING]\n> Unverified: the code of the fork itself made these plans, and could '
               printf 'have written anything here. Read the change, not this.\n\n'
             else
-              names="$names preview-prod"
+              names+=("${stacks[@]/#/preview-}")
             fi
-            for name in $names; do
+            limit=20000
+            [ -z "${STACKS:-}" ] || limit=$((60000 / ${#names[@]})) # a comment has 65,536 characters
+            for name in "${names[@]}"; do
               file="$RUNNER_TEMP/plans/$name.md"
               [ -f "$file" ] && [ ! -L "$file" ] || continue
               # '@' loses its power to call people.
-              text=$(head --bytes 20000 "$file" | iconv --from-code utf-8 --to-code utf-8 -c | sed 's/@/@\xe2\x80\x8b/g')
+              text=$(head --bytes "$limit" "$file" | iconv --from-code utf-8 --to-code utf-8 -c | sed 's/@/@\xe2\x80\x8b/g')
               if [ "$FORK" = true ]; then
                 # A fence that no line of the text can end: longer than any run of tildes in it.
                 fence=$(printf '%s\n~~~' "$text" | grep --only-matching '~*' | sort | tail --lines 1)~
@@ -79,7 +83,7 @@ jobs:
                 printf '%s' "$text"
               fi
               printf '\n\n'
-              [ "$(stat --format %s "$file")" -le 20000 ] || printf '… cut; the run has the whole.\n\n'
+              [ "$(stat --format %s "$file")" -le "$limit" ] || printf '… cut; the run has the whole.\n\n'
             done
           } > "$body"
           comment=$(gh api --paginate "repos/$REPO/issues/$number/comments" | jq --slurp --arg marker "$marker" \

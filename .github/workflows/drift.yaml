@@ -18,7 +18,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stack: [prod]
+        stack: ${{ fromJSON(vars.STACKS || '["prod"]') }}
     concurrency:
       group: drift-${{ matrix.stack }}
       cancel-in-progress: false

@@ -1,5 +1,6 @@
 # Started by hand when the primary is lost. It writes the new roles into the stack file and runs `pulumi up`,
-# or, if that would deploy more or meet a lock, runs `warren failover`. Then it pushes the stack file to a branch.
+# or, if that would deploy more or meet a lock, or the roles stand in the program, runs `warren failover`.
+# Then it pushes the stack file to a branch.
 # If it can't run, `warren docs disaster-recovery` has the ways that need neither GitHub nor Pulumi.
 name: failover
 
@@ -14,6 +15,10 @@ on:
         description: The lost primary
         type: string
         required: true
+      stack:
+        description: The stack; with a stack for each region, the survivor's
+        type: string
+        default: prod
       update:
         description: Fail over by an update in any case, which also deploys what is merged and not deployed
         type: boolean
@@ -31,7 +36,7 @@ jobs:
   failover:
     # Not the group of up.yaml, which a deployment holds while it waits for its approval.
     concurrency:
-      group: failover-prod
+      group: failover-${{ inputs.stack || 'prod' }}
       cancel-in-progress: false
     permissions:
       actions: read # to see which runs may hold Pulumi's lock
@@ -43,8 +48,8 @@ jobs:
       PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
       PULUMI_CONFIG_PASSPHRASE: ${{ secrets.PULUMI_CONFIG_PASSPHRASE }}
     with:
-      stack: prod
-      environment: prod
+      stack: ${{ inputs.stack || 'prod' }}
+      environment: ${{ inputs.stack || 'prod' }}
       runner: ${{ vars.RUNNER_FAILOVER || vars.RUNNER }}
       command: failover
       update: ${{ inputs.update && 'yes' || '' }}
@@ -77,7 +82,8 @@ jobs:
           RESULT: ${{ needs.failover.result }}
         run: |
           if git diff --quiet; then
-            echo "The stack file has not changed: there is nothing to propose."
+            echo "The stack file has not changed: there is nothing to propose. If the roles stand in your" \
+              "program, write those that the failover has printed."
             exit 0
           fi
           branch="failover/$GITHUB_RUN_ID-$GITHUB_RUN_ATTEMPT"

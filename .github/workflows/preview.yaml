@@ -42,7 +42,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stack: [dev, prod]
+        stack: ${{ fromJSON(vars.STACKS || '["dev", "prod"]') }}
     env:
       STACK: ${{ matrix.stack }}
       BASE: ${{ github.base_ref }}
@@ -92,19 +92,21 @@ jobs:
     env:
       GH_TOKEN: ${{ github.token }}
       REPO: ${{ github.repository }}
-      ENVIRONMENT: prod-preview
+      STACKS: ${{ vars.STACKS || '["prod"]' }}
     steps:
       - name: Look for reviewers
         id: reviewers
         run: |
-          reviewers=$(gh api "repos/$REPO/environments/$ENVIRONMENT" --jq \
-            '[.protection_rules[] | select(.type == "required_reviewers") | .reviewers[]] | length') || reviewers=0
-          if [ "${reviewers:-0}" -gt 0 ]; then
-            echo "exist=yes" >> "$GITHUB_OUTPUT"
-          else
-            echo "::notice::No required reviewers were found in $ENVIRONMENT, so the clouds' preview comes after" \
-              "the merge. Keep $ENVIRONMENT limited to main (warren docs pipeline)."
-          fi
+          for stack in ${STACKS//[][\",]/ }; do
+            reviewers=$(gh api "repos/$REPO/environments/$stack-preview" --jq \
+              '[.protection_rules[] | select(.type == "required_reviewers") | .reviewers[]] | length') || reviewers=0
+            if ! [ "${reviewers:-0}" -gt 0 ]; then
+              echo "::notice::No required reviewers were found in $stack-preview, so the clouds' preview comes after" \
+                "the merge. Keep $stack-preview limited to main (warren docs pipeline)."
+              exit 0
+            fi
+          done
+          echo "exist=yes" >> "$GITHUB_OUTPUT"
       - name: Refuse a runner that deploys
         if: steps.reviewers.outputs.exist == 'yes' && vars.RUNNER_PREVIEW != ''
         env:
@@ -136,7 +138,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stack: [prod]
+        stack: ${{ fromJSON(vars.STACKS || '["prod"]') }}
     uses: ./.github/workflows/pulumi.yaml # zizmor: ignore[self-repository] actionlint knows only ./
     secrets:
       KUBECONFIG_TEXT: ${{ secrets.KUBECONFIG_TEXT }}

@@ -282,7 +282,7 @@ jobs:
               printf '\n````text\n%s\n````\n' "$(head --bytes 50000 drift.txt)" >> "$GITHUB_STEP_SUMMARY"
               echo "::error::$STACK is not as its settings say; the job's summary shows where." \
                 "To preview the repair, with what is merged and not deployed:" \
-                "gh workflow run up.yaml --field refresh=true"
+                "gh workflow run up.yaml --field refresh=true --field stack=$STACK"
               exit 1
             }
       - name: Compare the brokers with their declaration
@@ -308,7 +308,11 @@ jobs:
           GH_TOKEN: ${{ github.token }}
           UNLOCK: ${{ inputs.unlock }}
           UPDATE: ${{ inputs.update }}
-        run: python -m warren.deploy.pipeline choose-failover --unlock="$UNLOCK" ${UPDATE:+--update}
+          TO: ${{ inputs.to }}
+          LOST: ${{ inputs.lost }}
+        run: |
+          python -m warren.deploy.pipeline choose-failover --to="$TO" --lost="$LOST" --unlock="$UNLOCK" \
+            ${UPDATE:+--update}
       - name: Fail over by the command
         id: command
         if: steps.choice.outputs.way == 'command'

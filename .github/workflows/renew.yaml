@@ -18,7 +18,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stack: [prod]
+        stack: ${{ fromJSON(vars.STACKS || '["prod"]') }}
     concurrency:
       group: renew-${{ matrix.stack }}
       cancel-in-progress: false

@@ -11,6 +11,10 @@ on:
         description: The head of main, to deploy it; empty for a preview alone
         type: string
         default: ""
+      stack:
+        description: The stack
+        type: string
+        default: prod
       refresh:
         description: Read the resources first, and so repair drift
         type: boolean
@@ -52,6 +56,10 @@ jobs:
 
   preview:
     needs: test
+    strategy:
+      fail-fast: false
+      matrix: # after a merge, all stacks
+        stack: ${{ fromJSON(inputs.stack && format('["{0}"]', inputs.stack) || vars.STACKS || '["prod"]') }}
     permissions:
       actions: read # to see which runs may hold Pulumi's lock
       contents: read
@@ -62,8 +70,8 @@ jobs:
       PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
       PULUMI_CONFIG_PASSPHRASE: ${{ secrets.PULUMI_CONFIG_PASSPHRASE }}
     with:
-      stack: prod
-      environment: prod-read
+      stack: ${{ matrix.stack }}
+      environment: ${{ matrix.stack }}-read
       runner: ${{ vars.RUNNER }}
       command: preview
       refresh: ${{ inputs.refresh && 'yes' || '' }}
@@ -79,16 +87,21 @@ jobs:
       - name: Give the command that deploys
         env:
           REFRESH: ${{ inputs.refresh && ' --field refresh=true' || '' }}
+          STACKS: ${{ inputs.stack || vars.STACKS || 'prod' }}
         run: |
-          printf 'Nothing was deployed. To deploy this preview:\n\n    gh workflow run up.yaml --field commit=%s%s\n' \
-            "${GITHUB_SHA:0:12}" "$REFRESH" | tee --append "$GITHUB_STEP_SUMMARY"
+          for stack in ${STACKS//[][\",]/ }; do
+            [ "$stack" = prod ] && named='' || named=" --field stack=$stack"
+            printf 'Nothing was deployed. To deploy the preview of %s:\n\n    gh workflow run up.yaml --field commit=%s%s\n' \
+              "$stack" "${GITHUB_SHA:0:12}" "$named$REFRESH" | tee --append "$GITHUB_STEP_SUMMARY"
+          done
 
   prod:
+    name: ${{ inputs.stack || 'prod' }}
     needs: preview
     if: inputs.commit != ''
     # One at a time, and never stopped half way; of those that wait, the newest goes.
     concurrency:
-      group: up-prod
+      group: up-${{ inputs.stack || 'prod' }}
       cancel-in-progress: false
     permissions:
       actions: read # to see which runs may hold Pulumi's lock
@@ -100,8 +113,8 @@ jobs:
       PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
       PULUMI_CONFIG_PASSPHRASE: ${{ secrets.PULUMI_CONFIG_PASSPHRASE }}
     with:
-      stack: prod
-      environment: prod
+      stack: ${{ inputs.stack || 'prod' }}
+      environment: ${{ inputs.stack || 'prod' }}
       runner: ${{ vars.RUNNER }}
       command: up
       unlock: ${{ inputs.unlock }}

@@ -32,6 +32,7 @@ class Cloud(Protocol):
         kubeconfig: path or content; None for the user's default. It has no token, but is secret if warren
             created the cluster.
         kube_context: the cluster's context in the kubeconfig.
+        after: what all objects in the cluster have to wait for.
     """
 
     provider: pulumi.ProviderResource | None
@@ -44,6 +45,7 @@ class Cloud(Protocol):
     fixed_annotations: Sequence[str]
     kubeconfig: pulumi.Input[str] | None
     kube_context: pulumi.Input[str]
+    after: Sequence[pulumi.Resource] = ()
 
 
 class CloudModule(Protocol):

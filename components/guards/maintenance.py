@@ -23,14 +23,15 @@ from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.dr import Dr
 from warren.components.settings.values import parse_quantity
 from warren.components.shared.context import Context
-from warren.components.state.deployed import get_known_state, read_region_documents
+from warren.components.state.deployed import (
+    read_broker_part,
+    read_region_documents,
+)
 from warren.components.state.resources import (
     AUTOSCALER,
-    BROKERS,
     JOB,
     PASSWORD,
     STATEFUL_SET,
-    ResourceKey,
     read_property,
 )
 
@@ -40,8 +41,8 @@ def plan_maintenance(
 ) -> tuple[Maintenance, Broker]:
     """Returns what to do, and the settings to deploy. A failover keeps those whose change takes time."""
     name = context.resource_name(region)
-    jobs = [_read_outputs(JOB, f"{name}-{phase}") for phase in ("prepare", "grow")]
-    brokers = _DeployedBrokers(name, _read_outputs(STATEFUL_SET, name))
+    jobs = [read_broker_part(JOB, f"{name}-{phase}") for phase in ("prepare", "grow")]
+    brokers = _DeployedBrokers(name, read_broker_part(STATEFUL_SET, name))
     if region in dr.lost or "spec" not in brokers.stateful_set:
         return "jobs" if any(jobs) else "none", settings
     is_unfinished = any(jobs) and not all(read_property(job, "status", "succeeded") for job in jobs)
@@ -64,11 +65,6 @@ def _is_failover(region: str, context: Context, dr: Dr) -> bool:
     return bool(dr.lost) and epoch is not None and dr.epoch > epoch
 
 
-def _read_outputs(type_: str, name: str) -> Mapping[str, Any]:
-    state = get_known_state()
-    return state.outputs.get(state.objects.get(ResourceKey((BROKERS, type_), name), ""), {})
-
-
 @dataclass(frozen=True)
 class _DeployedBrokers:
     name: str
@@ -76,7 +72,7 @@ class _DeployedBrokers:
 
     def differs_from(self, settings: Broker, storage_class: pulumi.Input[str] | None) -> bool:
         count, cookie = self._read_spec("replicas"), self._read_annotation(COOKIE_ANNOTATION)
-        scaler = read_property(_read_outputs(AUTOSCALER, self.name), "spec")
+        scaler = read_property(read_broker_part(AUTOSCALER, self.name), "spec")
         least, most = (
             read_property(scaler, key) or count for key in ("minReplicas", "maxReplicas")
         )
@@ -103,7 +99,7 @@ class _DeployedBrokers:
 
     def hold_settings(self, settings: Broker) -> Broker:
         generation = read_property(
-            _read_outputs(PASSWORD, f"{self.name}-cookie"), "keepers", "generation"
+            read_broker_part(PASSWORD, f"{self.name}-cookie"), "keepers", "generation"
         )
         held: dict[str, object] = {
             "storage": self._read_storage(),

@@ -150,7 +150,7 @@ class Rollout:
             raise pulumi.RunError(
                 f"The brokers of {previous} did not become ready, so the regions after it were not "
                 f"restarted. Undo the change or repair {previous}; to go on without it, add it to "
-                "warren:dr.lost."
+                "`lost` of the roles (warren:dr, or the Failover)."
             )
         if job is not None and self._are_small_voters(previous, region):
             has_run = await job.metadata.uid.future() != self._earlier_jobs[previous]

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Literal
@@ -39,6 +38,7 @@ from warren.components.guards.untested_series import find_untested_series
 from warren.components.rabbitmq.certificates import CertificateAuthority
 from warren.components.settings import Settings
 from warren.components.settings.models.fence import fenced_regions
+from warren.components.shared.argument_names import name_arguments
 from warren.components.shared.context import Context
 from warren.components.shared.kubernetes.workload import INSTANCE
 from warren.components.state.claims import RefusedError, get_claims
@@ -280,15 +280,7 @@ class UpdateCheck:
         return definitions.find_removed_vhosts(documents, settings)
 
     def _name_arguments(self, text: str) -> str:
-        """Returns a message with a component's arguments in place of the stack file's keys."""
-        if self._owner is None:
-            return text
-        text = re.sub("(whole )?stack file", "program", text)
-        if self._owner.kind == "RabbitMQCluster":
-            text = re.sub(r"\bbroker\.(?=[a-z])", "", text)
-        if self._member is None:
-            return text
-        return re.sub(r"(warren:)?(dr|tls(?=\.link_generations))\.", "Failover's ", text)
+        return name_arguments(text, self._owner.kind if self._owner else None)
 
     def _choose_primary(self, role: tuple[int, str] | None) -> str:
         """Returns the primary after this update: the declared one only if its epoch is the highest."""

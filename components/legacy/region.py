@@ -13,6 +13,7 @@ from warren.components.guards.protection import allow_renewals
 from warren.components.regions.peer import Peer, describe_peer
 from warren.components.regions.region import RegionComponent
 from warren.components.regions.shared_parts import SharedParts
+from warren.components.regions.vhosts_and_links import Additions
 from warren.components.settings import Settings, SettingsError
 from warren.components.settings.load import complete_settings
 from warren.components.settings.models.mesh import Mesh
@@ -44,6 +45,7 @@ class Region(RegionComponent):
                 "RabbitMQCluster"
             )
         super().__init__(REGION, name, None, allow_renewals(opts))
+        self.additions = Additions()
         context = keep_deployed_providers(args.context, opts)
         # Not a child of the region: another parent would change the URNs of all its resources.
         cloud = build_cloud(name, context, args.settings, opts)

@@ -39,11 +39,13 @@ class ExternalParameters:
         clusters: the external clusters, by name.
         passwords: the passwords for those clusters that have a user.
         broker: the settings of the region's brokers.
+        has_shovel_user: whether the region has `SHOVEL_USER`.
     """
 
     clusters: Mapping[str, External]
     passwords: Mapping[str, str]
     broker: Broker
+    has_shovel_user: bool = True
 
     def define(self, vhost: str, name: str, item: VhostShovel | VhostUpstream) -> Definition:
         """Returns the parameter of a vhost's shovel or upstream."""
@@ -63,7 +65,9 @@ class ExternalParameters:
 
     def _build_shovel(self, vhost: str, shovel: VhostShovel) -> Definition:
         # A closed region must not take messages that the primary's consumers wait for.
-        local = fenced_local_uri if shovel.has_external_source else local_uri
+        local = (
+            fenced_local_uri if shovel.has_external_source and self.has_shovel_user else local_uri
+        )
 
         def build_end(side: str, end: ShovelEnd) -> Definition:
             if end.external is not None and end.address is not None:

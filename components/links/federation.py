@@ -114,15 +114,7 @@ def describe_monitoring(link: FederationLink, stack: LinkContext) -> LinkMonitor
             for exchange in federated
         ),
         states=tuple(
-            LinkStateProbe(
-                region=link.to,
-                path=UPSTREAM.status_path,
-                match={"upstream": link.from_, "vhost": link.vhost, "exchange": exchange},
-                field="status",
-                good="running",
-                thing=_exchange_label(exchange),
-            )
-            for exchange in watched
+            build_state_probe(link.to, link.vhost, link.from_, exchange) for exchange in watched
         ),
         feeds=tuple(
             RequiredBinding(
@@ -147,6 +139,17 @@ def describe_monitoring(link: FederationLink, stack: LinkContext) -> LinkMonitor
         )
         if _has_heartbeats(link)
         else (),
+    )
+
+
+def build_state_probe(region: str, vhost: str, upstream: str, exchange: str) -> LinkStateProbe:
+    return LinkStateProbe(
+        region=region,
+        path=UPSTREAM.status_path,
+        match={"upstream": upstream, "vhost": vhost, "exchange": exchange},
+        field="status",
+        good="running",
+        thing=_exchange_label(exchange),
     )
 
 
@@ -269,15 +272,12 @@ def _define_upstream_sets(
         (vhost, sources, _upstream_set_name(exchange, sources, stack))
         for (vhost, exchange), sources in _sources_by_exchange(incoming, stack.topology).items()
     }
-    return [
-        {
-            "vhost": vhost,
-            "component": "federation-upstream-set",
-            "name": name,
-            "value": [{"upstream": source} for source in sources],
-        }
-        for vhost, sources, name in sorted(wanted)
-    ]
+    return [define_upstream_set(vhost, name, sources) for vhost, sources, name in sorted(wanted)]
+
+
+def define_upstream_set(vhost: str, name: str, upstreams: Sequence[str]) -> Definition:
+    members = [{"upstream": upstream} for upstream in upstreams]
+    return {"vhost": vhost, "component": "federation-upstream-set", "name": name, "value": members}
 
 
 def select_shared_objects(

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from typing import TYPE_CHECKING, Any, ClassVar, Unpack, cast
+from typing import TYPE_CHECKING, Any, ClassVar, Self, Unpack, cast
 
 import pulumi
 
@@ -24,6 +24,7 @@ from warren.components.settings.models.peer_record import PeerRecord
 from warren.components.settings.models.region import Advertise, RegionBase
 from warren.components.settings.validation.model import Finding, Loc, Model
 from warren.components.settings.validation.suggestions import describe_undeclared
+from warren.components.state.claims import get_declarations
 
 if TYPE_CHECKING:
     from warren.components.types import FailoverKeywords
@@ -39,7 +40,8 @@ class Failover:
     """A primary and its standbys: replicated queues, fencing, and failover. This is not a resource.
 
     Pass it to each member. A cluster that is running joins with one rolling restart. To fail over, change
-    `primary`, `standby` and `lost`, raise `epoch`, and run `pulumi up`.
+    `primary`, `standby` and `lost`, raise `epoch`, and run `pulumi up`. `Failover.from_config()` reads the
+    arguments from `warren:dr` in the stack's config, where `warren failover` and the workflows write them.
 
         dr = Failover(primary="east", standby=["west"], epoch=1)
         ca = CertificateAuthority("ca")
@@ -51,6 +53,8 @@ class Failover:
     """
 
     ARGUMENTS: ClassVar[type[Model]] = FailoverArguments
+
+    is_from_config = False
 
     def __init__(self, **arguments: Unpack[FailoverKeywords]) -> None:
         """Validates the roles."""
@@ -65,6 +69,25 @@ class Failover:
         self._names = [given.primary, *given.standby, *filter(None, [witness])]
         refuse_arguments("Failover", "", self._validate_names(given.standby))
         self.dr = self._parse_roles(values)
+        get_declarations().has_lost_region |= bool(self.dr.lost)
+
+    @classmethod
+    def from_config(cls, **arguments: Any) -> Self:
+        """Reads the arguments from `warren:dr` of the stack's config, where commands write new roles.
+
+        Args:
+            arguments: further ones, such as `exclude` or `peers`; no roles.
+        """
+        section: object = pulumi.Config("warren").get_object("dr")
+        refuse_arguments("Failover.from_config", "", _validate_config(section, arguments))
+        given = {
+            key: one
+            for key, one in cast("dict[str, Any]", section).items()
+            if SHAPE.get(key) != one
+        }
+        failover = cls(**given, **arguments)
+        failover.is_from_config = True
+        return failover
 
     @property
     def missing(self) -> list[str]:
@@ -129,6 +152,19 @@ def describe_stand_in(
         broker=cast("Any", {"service": {"type": "ClusterIP"}}),
     )
     return region if model is None else region.model_copy(update={"broker": model.broker})
+
+
+def _validate_config(section: object, arguments: Mapping[str, Any]) -> Iterator[Finding]:
+    file = f"Pulumi.{pulumi.get_stack()}.yaml"
+    if not isinstance(section, dict):
+        yield (
+            (),
+            f"{file} lacks the roles; write under config: warren:dr: {{primary: east, standby: [west]}}",
+        )
+        return
+    for key in arguments:
+        if key in ("primary", "standby", "epoch", "lost") or key in section:
+            yield key, f"belongs to warren:dr in {file}; remove it from the program"
 
 
 def _validate_shape(arguments: Mapping[str, Any]) -> Iterator[Finding]:

@@ -8,7 +8,6 @@ from dataclasses import asdict, replace
 from typing import Any
 
 import pulumi
-from pulumi_kubernetes import core, meta
 
 from warren.components.failover.agent import build_agent_configuration
 from warren.components.links import federation
@@ -17,8 +16,8 @@ from warren.components.links.contract import LinkContext, Upstream
 from warren.components.links.following import define_linked_parameter
 from warren.components.links.stack import build_link_outputs
 from warren.components.rabbitmq.broker.configuration import link_file_path
-from warren.components.rabbitmq.broker.names import BROKER
 from warren.components.rabbitmq.certificates import Certificate, CertificateArgs
+from warren.components.regions.link_access import add_link_files, allow_link_egress
 from warren.components.regions.region import RegionComponent
 from warren.components.settings.models.links import LinkBase, ShovelLink
 from warren.components.settings.models.links.base import PARKING_QUEUE
@@ -27,18 +26,12 @@ from warren.components.settings.rules.disk_budget import default_backlog_bytes
 from warren.components.settings.validation.model import Finding
 from warren.components.settings.values import duration_seconds
 from warren.components.shared.context import MAX_COMMON_NAME_LENGTH
-from warren.components.shared.kubernetes import (
-    NetworkPolicyArgs,
-    create_network_policy,
-    encode_secret_data,
-)
 from warren.components.shared.kubernetes.network_rules import (
     METADATA_SERVICE,
     allow_to,
     select_ip_blocks,
     select_ports,
 )
-from warren.components.shared.kubernetes.uid import read_uid
 from warren.components.shared.link_monitoring import WatchedLink
 from warren.components.shared.stack_outputs import serialize_outputs
 from warren.components.state.deployed import read_state_once
@@ -47,7 +40,6 @@ from warren.components.topology.owned import (
     OwnedDefinitions,
     OwnedDefinitionsArgs,
     OwnerName,
-    build_patch_metadata,
 )
 
 _SECTIONS = ("users", "permissions", "exchanges", "queues", "bindings", "parameters", "policies")
@@ -163,31 +155,13 @@ class LinkPair:
             pulumi.ResourceOptions(parent=parent),
         )
         files = {f"{stem}.crt": certificate.certificate, f"{stem}.key": certificate.private_key}
-        uid = target.broker.links_secret.metadata.apply(read_uid)
-        return core.v1.SecretPatch(
-            f"{name}-key",
-            metadata=build_patch_metadata(
-                self._owner, f"{target.broker.names.name}-links", target.context.namespace, uid
-            ),
-            data=encode_secret_data(files),
-            opts=target.as_reference.build_options(parent).merge(
-                pulumi.ResourceOptions(deleted_with=target)
-            ),
-        )
+        return add_link_files(name, self._owner, target, files, parent)
 
     def _create_network_policy(self, name: str, parent: pulumi.Resource) -> list[pulumi.Resource]:
-        target, source = self.target, self.source.as_peer
-        if not target.facts.broker.network_policies:
-            return []
+        source = self.source.as_peer
         peers = select_ip_blocks(source.load_balancer_ranges, without=[METADATA_SERVICE])
-        policy = NetworkPolicyArgs(
-            self._owner.object_name,
-            target.context.namespace,
-            BROKER.labels(target.context, target.region),
-            meta.v1.LabelSelectorArgs(match_labels=BROKER.selector()),
-            egress=[allow_to(peers, select_ports(source.port))],
-        )
-        return [create_network_policy(name, policy, target.as_reference.build_options(parent))]
+        rule = allow_to(peers, select_ports(source.port))
+        return allow_link_egress(name, self._owner, self.target, rule, parent)
 
     def _add_definitions(
         self,

@@ -20,6 +20,7 @@ from warren.components.settings import Settings
 from warren.components.settings.keywords.as_stack_file import StackArguments
 from warren.components.settings.models.region import PRIMARY_PORT
 from warren.components.settings.rules.automatic import list_automatic_failover_warnings
+from warren.components.settings.rules.maintenance_windows import list_window_warnings
 from warren.components.settings.rules.synchronous import list_synchronous_warnings
 from warren.components.shared.inputs import as_input_list
 from warren.components.shared.stack_outputs import RegionOutputs
@@ -94,6 +95,8 @@ class Member:
             if record := self._peers.get(name):
                 outputs[name] = replace(
                     own,
+                    cloud="existing",
+                    kubeconfig=None,
                     role=self.settings.dr.role(name),
                     context=name_missing_context(name),
                     cluster_name=record.cluster_name,
@@ -107,6 +110,10 @@ class Member:
                 outputs[name] = self._members.get_outputs(name)
         return outputs
 
+    def list_local_members(self) -> list[RegionComponent]:
+        """Returns the created members that this one does not know by their records, itself last."""
+        return [one for name, one in self._failover.clusters.items() if name not in self._peers]
+
     def complete(self, cluster: RegionComponent) -> None:
         """Adds the created cluster to its `Failover`."""
         settings, region = self.settings, self._region
@@ -115,7 +122,7 @@ class Member:
             # The cluster's own CA is its child, so the cluster can't wait for this check.
             pulumi.Output.from_input(self._check_authority(cluster.authority))
         if self.membership.is_last:
-            _warn(list_automatic_failover_warnings(settings))
+            _warn([*list_automatic_failover_warnings(settings), *list_window_warnings(settings)])
             get_claims().call_at_end(lambda: _warn_of_synchronous_queues(cluster))
         self._members.add(region, cluster.as_peer, cluster.outputs(settings.dr.role(region)))
 
@@ -128,7 +135,9 @@ class Member:
 
 def _warn(texts: Iterable[str]) -> None:
     for text in texts:
-        pulumi.log.warn(f"Failover: {text.replace('dr.', '').replace('broker.', '')}")
+        pulumi.log.warn(
+            f"Failover: {text.replace('dr.', '').replace('broker.', '').removeprefix('regions.')}"
+        )
 
 
 def _warn_of_synchronous_queues(cluster: RegionComponent) -> None:
@@ -150,6 +159,7 @@ def describe_peer_record(
         "port": broker.port,
         "primary_port": PRIMARY_PORT if spec.advertise is None else spec.advertise.primary_port,
         "egress": as_input_list(cluster.cloud.egress),
+        "allowed_sources": as_input_list(cluster.admitted),
         "replicas": spec.broker.replicas,
         "domain": settings.domain,
         "namespace": settings.namespace,

@@ -9,6 +9,7 @@ from dataclasses import replace
 import pulumi
 
 from warren.components.rabbitmq.certificates import CertificateAuthority
+from warren.components.regions.backups import assume_storage
 from warren.components.regions.failover import Failover
 from warren.components.settings import Settings
 from warren.components.settings.keywords.as_stack_file import StackArguments
@@ -49,6 +50,13 @@ def validate_member(
             if theirs not in (None, getattr(own, key)):
                 yield key, f"the member {name} has '{theirs}', and all members need the same"
     yield from _validate_authority(failover, identity, authority)
+    for name, cluster in list(failover.clusters.items())[:1]:
+        if (own.backup is None) != (cluster.settings.backup is None):
+            yield (
+                "backup",
+                f"only one of {name} and {region} has it, and the messages of a primary are backed up by its "
+                "standby; pass backup and backup_password to all members",
+            )
     yield from _find_contradictions(failover, peers)
     awaited = opts.depends_on if opts else None
     for name, cluster in failover.clusters.items():
@@ -122,7 +130,11 @@ def add_members(failover: Failover, parser: StackArguments, own: Settings) -> Se
     }
     stand_ins = [("regions", name) for name in regions.keys() - {region, *failover.clusters}]
     names = {"dr.": "the Failover's ", "; write it under warren:broker": "; give all members one"}
-    return replace(parser, others=values, names=names, unreported=stand_ins).parse({})
+    if own.backup is not None:
+        values["backup"] = assume_storage(own.backup, region, regions)
+    return replace(
+        parser, others=values, names={**names, **parser.names}, unreported=stand_ins
+    ).parse({})
 
 
 def compute_ca_digest(certificate: str) -> str:

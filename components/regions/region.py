@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 import pulumi
 
@@ -18,6 +18,7 @@ from warren.components.clouds.dns import (
     record_type,
 )
 from warren.components.clouds.existing.given import GivenCluster
+from warren.components.clouds.region_base import CloudSite
 from warren.components.failover.agent import (
     Agent,
     AgentArgs,
@@ -68,12 +69,14 @@ class RegionParts:
     Attributes:
         cloud: its Kubernetes cluster.
         peers: the other regions, by name.
+        additions: empty so far.
     """
 
     region: str
     stack: SharedParts
     cloud: Cloud
     peers: Mapping[str, Peer]
+    additions: Additions = field(default_factory=Additions)
 
 
 def build_region_cloud(
@@ -134,11 +137,10 @@ class RegionComponent(pulumi.ComponentResource):
         self, region: str, context: Context, spec: RegionBase, mesh: Mesh, cloud: Cloud
     ) -> None:
         self.region, self.context, self._spec, self.cloud = region, context, spec, cloud
-        self.additions = Additions()
         # A mapping, since it also applies to children of components.
         providers = {} if cloud.provider is None else {"kubernetes": cloud.provider}
         self.inside = pulumi.ResourceOptions(parent=self, providers=providers)
-        after = list(cloud.after) if isinstance(cloud, GivenCluster) else []
+        after = list(cloud.after) if isinstance(cloud, GivenCluster | CloudSite) else []
         own = pulumi.ResourceOptions(parent=self, provider=cloud.provider, depends_on=after or None)
         self._namespace = create_namespace_or_marker(region, context, spec, mesh, own)
         # Children of a component wait for its dependencies too.
@@ -158,8 +160,11 @@ class RegionComponent(pulumi.ComponentResource):
             *spec.broker.service.allowed_sources,
             *(range_ for peer in linked for range_ in peer.egress),
             *health_checker_ranges(settings.naming),
-            *(cloud.egress if can_allow_own_sources(settings, region) else ()),
         ]
+        if firewall := self.additions.firewall:
+            self.admitted = [*self.admitted, firewall.sources]
+        elif can_allow_own_sources(settings, region):
+            self.admitted = [*self.admitted, *cloud.egress]
         maintenance, brokers = plan_maintenance(
             region, context, settings.dr, spec.broker, cloud.storage_class
         )

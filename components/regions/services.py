@@ -90,7 +90,8 @@ def create_services(
         ),
         opts,
     )
-    if (backup := stack.build_backup_args(region)) is not None:
+    # A `RabbitMQCluster` gets its backups later, by `create_backups`.
+    if stack.has_topology and (backup := stack.build_backup_args(region)) is not None:
         Backup(name, backup, opts.merge(pulumi.ResourceOptions(depends_on=[topology])))
     if settings.monitoring.kind != "none":
         links, authority = stack.watched_links, stack.authority

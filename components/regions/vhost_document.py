@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from typing import Any
 
 from warren.components.links import LinkContext, build_link_definitions
@@ -23,10 +23,14 @@ def describe_region(name: str, facts: ClusterFacts) -> ExistingRegion:
 
 
 def build_vhost_document(
-    topology: Topology, facts: ClusterFacts, passwords: Mapping[str, str], hashes: Mapping[str, str]
+    topology: Topology,
+    facts: ClusterFacts,
+    passwords: Mapping[str, str],
+    hashes: Mapping[str, str],
+    borrowed: Collection[str] = (),
 ) -> dict[str, Any]:
-    """Returns the vhost's definitions. The cluster's own users get permissions, and stay the cluster's."""
-    region = facts.region
+    """Returns the vhost's definitions. The cluster's users and the `borrowed` ones get only permissions."""
+    region, others = facts.region, (*BUILT_IN_USERS, *borrowed)
     links = LinkContext(
         topology,
         upstreams={},
@@ -38,9 +42,15 @@ def build_vhost_document(
     document = build_definitions(
         topology,
         add_builtin_users(topology.users),
-        {**dict.fromkeys(BUILT_IN_USERS, ""), **passwords},
+        {**dict.fromkeys(others, ""), **passwords},
         build_link_definitions(region, [], links),
         hashes=hashes,
     )
-    users = [user for user in document["users"] if user["name"] not in BUILT_IN_USERS]
+    users = [user for user in document["users"] if user["name"] not in others]
     return {**document, "users": users}
+
+
+def add_conversion(document: Mapping[str, Any], vhost: str) -> dict[str, Any]:
+    """Returns the document with the vhost in a list that all share, for `warren_replication_config.erl`."""
+    shared = {"global_parameters": [{"name": "warren_converting", "value": [vhost]}]}
+    return {**document, **shared, "owner": {**document.get("owner", {}), "shared": shared}}

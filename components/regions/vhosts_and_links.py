@@ -6,6 +6,8 @@ from dataclasses import dataclass, field
 
 import pulumi
 
+from warren.components.regions.firewall import Firewall
+from warren.components.settings.models.region import RegionBase
 from warren.components.settings.models.topology.vhost import Vhost
 from warren.components.shared.link_monitoring import WatchedLink
 
@@ -20,6 +22,8 @@ class Additions:
         links: the links that begin or end in the cluster.
         jobs: those that apply the vhosts here, and the links at both their ends.
         monitoring: the name of its `Monitoring`, once it has one.
+        firewall: lets further ranges in, if the cluster has `kubernetes=`.
+        cloud_region: its settings in a cloud's `Cluster` of which it has only the provider.
     """
 
     vhosts: dict[str, Vhost] = field(default_factory=dict[str, Vhost])
@@ -27,6 +31,8 @@ class Additions:
     links: list[WatchedLink] = field(default_factory=list[WatchedLink])
     jobs: list[pulumi.Resource] = field(default_factory=list[pulumi.Resource])
     monitoring: str | None = None
+    firewall: Firewall | None = None
+    cloud_region: RegionBase | None = None
 
     def warn_if_unwatched(self, component: pulumi.Resource) -> None:
         """Warns of a vhost or a link that comes after the cluster's monitoring, which has no rules for it."""

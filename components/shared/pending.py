@@ -7,9 +7,10 @@ Such a setting holds a `Pending`: a valid stand-in for the rules, with the Outpu
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import Any, Self
+from typing import Any, Self, cast
 
 from pydantic import GetCoreSchemaHandler, GetJsonSchemaHandler, ValidatorFunctionWrapHandler
 from pydantic_core import core_schema
@@ -51,6 +52,10 @@ class Pending(str):
 
 SCHEMA_KEY = "x-accepts-output"
 """Marks a setting that may be an Output, in JSON schemas."""
+
+_PLACEHOLDER = re.compile(
+    r"^certPem of |\((address|certPem) of [^)]+\)|^given when the stack is brought up$"
+)
 
 MAX_ITEMS = 16
 """The most stand-ins for one list."""
@@ -103,3 +108,10 @@ class AcceptsListOutput(AcceptsOutput):
             Pending(self.stand_in(value.number * MAX_ITEMS + position), value.source, position)
             for position in range(self.length or 1)
         ]
+
+
+def is_placeholder(value: object) -> bool:
+    """Returns whether a plan or the mocks have made up a value or an item of it, such as an address."""
+    if isinstance(value, list):
+        return any(map(is_placeholder, cast("list[object]", value)))
+    return isinstance(value, str) and _PLACEHOLDER.search(value) is not None

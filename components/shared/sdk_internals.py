@@ -165,6 +165,12 @@ def is_registering_transform() -> bool:
     return any(frame.f_code.co_name in names for frame, _ in traceback.walk_stack(None))
 
 
+def is_invoking() -> bool:
+    """Returns whether the program waits for a provider's function."""
+    frames = (frame for frame, _ in traceback.walk_stack(None))
+    return any(frame.f_globals.get("__name__") == "pulumi.runtime.invoke" for frame in frames)
+
+
 async def wait_for_registrations() -> None:
     """Waits until the engine has answered for all resources, also those that an `apply` creates."""
     wrapper = _import_name("runtime.rpc_manager", "RPCManager")().do_rpc("", asyncio.sleep).__code__

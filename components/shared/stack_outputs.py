@@ -116,6 +116,7 @@ class StackOutputs(Generic[Text]):
             and in the regions' copies, so that a new version alone changes no resource.
         declared_by: the class that has the roles in a program of the user's own: Estate, RabbitMQCluster or
             Failover. None for a stack file, and in the outputs of older releases.
+        roles_key: the key of the stack's config with the roles of `Failover.from_config`; otherwise None.
     """
 
     domain: str
@@ -132,6 +133,7 @@ class StackOutputs(Generic[Text]):
     lost: Sequence[str] = ()
     version: str | None = None
     declared_by: str | None = None
+    roles_key: str | None = None
 
     def password(self: StackOutputs[str], region: str, user: str) -> str:
         """Returns the password of one of warren's own users in a region."""
@@ -144,7 +146,7 @@ _OUTPUT_CLASSES = (
 )
 
 
-_OMITTED_IF_NONE = {"protocols", "global_ca", "version", "declared_by"}
+_OMITTED_IF_NONE = {"protocols", "global_ca", "version", "declared_by", "roles_key"}
 """Fields that are not exported without a value."""
 
 

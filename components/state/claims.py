@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any, cast
 import pulumi
 
 from warren.components.settings import SettingsError
+from warren.components.settings.declarations import DECLARATIONS, Declarations
 from warren.components.shared import sdk_internals
 from warren.components.state.resources import ResourceKey
 
@@ -146,3 +147,8 @@ class Claims:
 def get_claims() -> Claims:
     """Returns the claims of the running program."""
     return sdk_internals.get_run_values().setdefault("claims", Claims())
+
+
+def get_declarations() -> Declarations:
+    """Returns what the running program has declared so far."""
+    return sdk_internals.get_run_values().setdefault(DECLARATIONS, Declarations())

@@ -23,6 +23,7 @@ from warren.components.shared.kubernetes.workload import INSTANCE
 from warren.components.state.export import ExportError, export_deployment
 from warren.components.state.ownership import is_own_resource, may_be_own
 from warren.components.state.resources import (
+    BROKERS,
     CLUSTER,
     ESTATE,
     OWNED_DEFINITIONS,
@@ -229,6 +230,12 @@ def get_known_state() -> DeployedState:
     """Returns the state if it has been read, or the part of it that a plan without guards is told."""
     values = sdk_internals.get_run_values()
     return values.get("state") or values.get(DOCUMENTS) or DeployedState({})
+
+
+def read_broker_part(type_: str, name: str) -> Mapping[str, Any]:
+    """Returns the deployed outputs of a child of a region's `Broker`; none if the state lacks it."""
+    state = get_known_state()
+    return state.outputs.get(state.objects.get(ResourceKey((BROKERS, type_), name), ""), {})
 
 
 def read_region_documents(instances: Collection[str]) -> list[Mapping[str, Any]]:

@@ -64,6 +64,8 @@ def find_cloud_origin(type_: str, name: str) -> Origin:
 
 def _is_of_cloud_component(urn: Urn) -> bool:
     public = [type_ for type_ in urn.types if is_public_type(type_)]
+    if any(type_.startswith("warren:clouds:") and type_.endswith("Site") for type_ in urn.types):
+        return True  # it has the tags of its `Cluster`
     return bool(public) and public[-1].endswith((":Cluster", ":Dns", ":StorageClass"))
 
 

@@ -37,7 +37,7 @@ config:
     - { kind: federation, from: shanghai, to: beijing, vhost: orders, exchanges: ^orders$ }
   warren:monitoring:
     kind: own # a Prometheus and an Alertmanager in each region: docs/monitoring.md
-    prometheus: { image: "registry.example.cn/prom/prometheus:v3.5.3@sha256:0000000000000000000000000000000000000000000000000000000000000000" }
+    prometheus: { image: "registry.example.cn/prom/prometheus:v3.13.7@sha256:0000000000000000000000000000000000000000000000000000000000000000" }
     alertmanager: { image: "registry.example.cn/prom/alertmanager:v0.33.1@sha256:0000000000000000000000000000000000000000000000000000000000000000" }
     image_pull_secrets: [registry]
     receivers:

@@ -21,10 +21,9 @@ shop = VirtualHost(
     passwords={"worker": config.require_secret("password")},
 )
 
-# The brokers' network policies let in the pods of namespaces with this label.
-namespace = core.v1.Namespace(
-    "orders", metadata={"labels": {"warren/client": "true"}}, opts=on_cluster
-)
+# The brokers' network policies let in the pods of namespaces with the first label.
+labels = {"warren/client": "true", "pod-security.kubernetes.io/enforce": "restricted"}
+namespace = core.v1.Namespace("orders", metadata={"labels": labels}, opts=on_cluster)
 secret = core.v1.Secret(
     "rabbitmq",
     metadata={"namespace": namespace.metadata.name},
@@ -35,6 +34,15 @@ container: core.v1.ContainerArgsDict = {
     "name": "worker",
     "image": config.require("image"),
     "volume_mounts": [{"name": "rabbitmq", "mount_path": "/bindings/rabbitmq"}],
+    "resources": {"requests": {"cpu": "10m", "memory": "64Mi"}, "limits": {"memory": "64Mi"}},
+    "security_context": {
+        "run_as_user": 65534,
+        "run_as_non_root": True,
+        "allow_privilege_escalation": False,
+        "read_only_root_filesystem": True,
+        "capabilities": {"drop": ["ALL"]},
+        "seccomp_profile": {"type": "RuntimeDefault"},
+    },
 }
 apps.v1.Deployment(
     "worker",

@@ -11,10 +11,15 @@ assumed = Provider(
     assume_roles=[{"role_arn": "arn:aws:iam::123456789012:role/deploy"}],
 )
 mine = pulumi.ResourceOptions(providers=[assumed])
+tags = {"project": "platform", "stack": pulumi.get_stack(), "region": "east"}
 
-vpc = ec2.Vpc("platform", cidr_block="10.40.0.0/16", enable_dns_hostnames=True, opts=mine)
+vpc = ec2.Vpc(
+    "platform", cidr_block="10.40.0.0/16", enable_dns_hostnames=True, tags=tags, opts=mine
+)
 gateway = ec2.InternetGateway("platform", vpc_id=vpc.id, opts=mine)
-nat = ec2.NatGateway("platform", vpc_id=gateway.vpc_id, availability_mode="regional", opts=mine)
+nat = ec2.NatGateway(
+    "platform", vpc_id=gateway.vpc_id, availability_mode="regional", tags=tags, opts=mine
+)
 route = ec2.Route(
     "platform",
     route_table_id=vpc.main_route_table_id,
@@ -28,6 +33,7 @@ subnets = [
         vpc_id=vpc.id,
         cidr_block=f"10.40.{zone * 32}.0/19",
         availability_zone_id=f"use2-az{zone}",
+        tags=tags,
         opts=mine,
     )
     for zone in (1, 2, 3)

@@ -9,13 +9,15 @@ provider = Provider(
     "platform", subscription_id="00000000-0000-4000-8000-000000000001", location="westeurope"
 )
 mine = pulumi.ResourceOptions(providers=[provider])
+tags = {"project": "platform", "stack": pulumi.get_stack(), "region": "west"}
 
-group = resources.ResourceGroup("platform", opts=mine).name
+group = resources.ResourceGroup("platform", tags=tags, opts=mine).name
 address = network.PublicIPAddress(
     "platform",
     resource_group_name=group,
     sku={"name": "Standard"},
     public_ip_allocation_method="Static",
+    tags=tags,
     opts=mine,
 )
 nat = network.NatGateway(
@@ -23,12 +25,14 @@ nat = network.NatGateway(
     resource_group_name=group,
     sku={"name": "Standard"},
     public_ip_addresses=[{"id": address.id}],
+    tags=tags,
     opts=mine,
 )
 spoke = network.VirtualNetwork(
     "platform",
     resource_group_name=group,
     address_space={"address_prefixes": ["10.50.0.0/16"]},
+    tags=tags,
     opts=pulumi.ResourceOptions(providers=[provider], ignore_changes=["subnets"]),
 )
 subnet = network.Subnet(

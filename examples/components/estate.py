@@ -11,6 +11,7 @@ ROLE = f"arn:aws:iam::{ACCOUNT}:role/deploy"
 
 assumed = Provider("platform", region="us-east-2", assume_roles=[{"role_arn": ROLE}])
 network = pulumi.StackReference("acme/network/prod")
+tags = {"project": "platform", "stack": pulumi.get_stack(), "region": "global"}
 
 
 def describe_region(location: str) -> AwsRegionArgs:
@@ -36,7 +37,7 @@ def describe_region(location: str) -> AwsRegionArgs:
 
 for name in ("orders", "payments"):
     domain = f"{name}.mq.example.com"
-    zone = route53.Zone(name, name=domain, opts=pulumi.ResourceOptions(provider=assumed))
+    zone = route53.Zone(name, name=domain, tags=tags, opts=pulumi.ResourceOptions(provider=assumed))
     estate = Estate(
         name,
         domain=domain,

@@ -31,7 +31,7 @@ config:
     eun1: { <<: *region, region: eu-north-1, network: { cidr: 10.52.0.0/16 } }
   warren:monitoring:
     kind: own # a Prometheus and an Alertmanager in each region: docs/monitoring.md
-    prometheus: { image: "prom/prometheus:v3.5.3@sha256:0000000000000000000000000000000000000000000000000000000000000000" }
+    prometheus: { image: "prom/prometheus:v3.13.7@sha256:0000000000000000000000000000000000000000000000000000000000000000" }
     alertmanager: { image: "prom/alertmanager:v0.33.1@sha256:0000000000000000000000000000000000000000000000000000000000000000" }
     receivers:
       - { name: oncall, kind: webhook, url: "https://alerts.example.com/rabbitmq" }

@@ -185,7 +185,7 @@ RULES = (
         "tagged",
         "mandatory",
         "Resources are tagged with their project, stack and region.",
-        "Add the tags of the component's context.",
+        "Add the tags project, stack and region.",
         tuple(_LABELLED),
         _check_tags,
     ),

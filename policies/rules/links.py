@@ -14,6 +14,7 @@ from warren.components.settings.models.links.base import PARKING_QUEUE
 from warren.components.settings.models.links.federation import UNFETCHED_POLICY
 from warren.components.settings.models.links.users import parse_downstream_region, parse_link_user
 from warren.components.shared.names.external import (
+    LINK_PREFIX,
     MIGRATION_UPSTREAM,
     OWN_PARAMETERS_KEY,
     SHOVEL_USER,
@@ -57,6 +58,7 @@ def _list_non_link_parameters(text: dict[str, Any]) -> list[dict[str, Any]]:
         entry
         for entry in as_mappings(text.get("parameters"))
         if entry.get("name") == MIGRATION_UPSTREAM
+        or str(entry.get("name")).startswith(LINK_PREFIX)
         or {key: entry.get(key) for key in ("vhost", "component", "name")} in declared
     ]
 
@@ -179,7 +181,10 @@ def _find_exposed_queues(
 def _is_link_queue_of(user: str, queue: str) -> bool:
     """Returns whether a queue belongs to a link of this user's region."""
     region = parse_downstream_region(user)
-    return region is not None and queue.startswith(registry.readable_queue_prefixes(region))
+    return region is not None and (
+        queue == f"warren.role.to.{region}"
+        or queue.startswith(registry.readable_queue_prefixes(region))
+    )
 
 
 def _find_consumed_queues(

@@ -21,6 +21,8 @@ from warren.policies.model import Findings, RegisteredResource, StackRule
 
 _STATEFUL = "kubernetes:apps/v1:StatefulSet"
 _BUDGET = "kubernetes:policy/v1:PodDisruptionBudget"
+_OF_A_MEMBER = "warren:index:RabbitMQCluster$warren:links:LinkCertificates"
+"""Only a member of a `Failover` has these, also if its standby is in another stack."""
 
 
 def find_broker_stateful_sets(resources: Sequence[RegisteredResource]) -> list[RegisteredResource]:
@@ -41,6 +43,8 @@ def _component_label(resource: RegisteredResource) -> Any:
 
 
 def _check_standby(resources: Sequence[RegisteredResource], production: bool) -> Findings:
+    if any(_OF_A_MEMBER in item.urn for item in resources):
+        return
     stateful_sets = find_broker_stateful_sets(resources)
     if production and len(stateful_sets) == 1:
         yield stateful_sets[0].urn, "there is only one region, and no standby to take over"
@@ -154,7 +158,7 @@ RULES = (
         "standby-in-production",
         "mandatory",
         "Production has a standby region with a link from the primary.",
-        "Declare a second region, add it to dr.standby, and add a link to it.",
+        "Declare a second region, add it to dr.standby, and add a link to it. For components: a Failover.",
         _check_standby,
     ),
     StackRule(

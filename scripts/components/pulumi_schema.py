@@ -27,6 +27,7 @@ from warren.components.shared.stack_outputs import LinkOutputs, RegionOutputs
 
 _STRING: Json = {"type": "string"}
 _PYTHON_ONLY = {
+    "ManagedCluster",
     "Providers",
     "kubernetes.Provider",
     "pulumi.ProviderResource",
@@ -59,7 +60,7 @@ def render_pulumi_schema() -> str:
     types |= {
         one.name: _convert_model(one.name, {**one.settings, "description": _summarize(one)})
         for one in components
-        if one.name in VALUES
+        if one.name == "Failover"
     }
     components = [one for one in components if one.name in CLASSES]
     schema = {
@@ -117,7 +118,7 @@ def _convert_members(members: Mapping[str, Entry]) -> dict[str, Json]:
 def _convert_annotation(text: str) -> Json:
     """Converts a Python annotation. An unknown one raises a KeyError, so that none becomes `Any`."""
     # A link that follows the primary needs all members' objects.
-    text = text.removesuffix(" | Failover")
+    text = text.removesuffix(" | ExternalBroker").removesuffix(" | Failover")
     outer, inner = re.fullmatch(r"([^\[]+)(?:\[(.*)\])?", text).groups()  # pyright: ignore[reportOptionalMemberAccess]
     if outer in ("pulumi.Input", "pulumi.Output"):
         return _convert_annotation(inner)

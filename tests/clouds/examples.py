@@ -7,6 +7,7 @@ import pulumi
 
 from tests.clouds.translation import Referring, digest
 from tests.support.cloud_regions import REGIONS
+from tests.support.example_programs import read_stack_file
 from tests.support.paths import ROOT
 from tests.support.recorder import IDENTITIES
 from warren.plan.sdk.monitor import RegistrationResult
@@ -78,4 +79,11 @@ class SignedIn(Referring):
 def copy_example(name, directory):
     """Returns a project in `directory` whose program is the example."""
     shutil.copy(ROOT / "examples" / "components" / f"{name}.py", directory / "__main__.py")
+    if name == "three_clouds":
+        return Project(
+            directory,
+            "shop",
+            "test",
+            read_stack_file(ROOT / "examples/components" / name)["config"],
+        )
     return Project(directory, "example", "test", {})

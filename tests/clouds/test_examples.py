@@ -37,6 +37,7 @@ def list_class_parameters(cloud, directory, schemas):
         ("cluster_aws", "aws_eks_cluster", 1),
         ("cluster_gcp", "google_container_cluster", 1),
         ("estate", "aws_eks_cluster", 4),
+        ("three_clouds", "aws_eks_cluster", 1),
     ],
 )
 def test_the_providers_plan_the_example(
@@ -44,17 +45,20 @@ def test_the_providers_plan_the_example(
 ):
     monkeypatch.setattr(pulumi, "StackReference", NetworkStack)
     project = copy_example(name, tmp_path)
-    resources = translate(project, schemas, SignedIn(project, schemas))
+    handler = SignedIn(project, schemas)
+    if name == "three_clouds":
+        handler.default_providers = {
+            "aws": {"region": "us-east-1"},
+            "gcp": {"project": "example-messaging"},
+        }
+    resources = translate(project, schemas, handler)
     assert sum(address.startswith(f"{type_}.") for address in resources) == clusters
     assert_all_are_created(make_tofu(name), resources)
 
 
-def test_azures_models_accept_the_cluster_example(schemas, tmp_path):
-    own = [
-        x
-        for x in register("cluster_azure", tmp_path, schemas)
-        if x.type.startswith("azure-native:")
-    ]
+@pytest.mark.parametrize("name", ["cluster_azure", "three_clouds"])
+def test_azures_models_accept_the_cluster_example(name, schemas, tmp_path):
+    own = [x for x in register(name, tmp_path, schemas) if x.type.startswith("azure-native:")]
     assert [x.inputs["location"] for x in own if x.type.endswith(":ManagedCluster")] == [
         "westeurope"
     ]

@@ -15,6 +15,7 @@ from tests.clouds.emulator import (
 )
 from tests.clouds.stacks import find_stacks
 from tests.clouds.translation import Referring
+from warren.components.settings.declarations import Declarations
 from warren.plan.aws_policy import build_aws_policy
 from warren.project.settings import validate_settings
 
@@ -136,7 +137,9 @@ def list_arns(lifecycle, stack):
 def read_policy(stack, *, read_only=False):
     """The statements that `warren aws-policy` prints."""
     settings = validate_settings(STACKS[stack])
-    policy = build_aws_policy(settings, "warren", stack, MOTOS_ACCOUNT, read_only=read_only)
+    policy = build_aws_policy(
+        Declarations().add_settings(settings), "warren", stack, MOTOS_ACCOUNT, read_only=read_only
+    )
     return policy["Statement"]
 
 

@@ -75,7 +75,7 @@ class Referring(PlaceholderHandler):
     def __init__(self, project, schemas):
         super().__init__({})
         self._project, self._schemas = project, schemas
-        self.lookups = []
+        self.lookups, self.default_providers = [], {}
 
     def register(self, registration):
         item, seed = registration, digest(registration.urn)
@@ -120,20 +120,21 @@ def translate(project, schemas, handler=None):
     for urn, address in addresses.items():
         item, type_ = by_urn[urn], address.partition(".")[0]
         assert not has_marker(item.inputs, "unknown"), f"{urn}: an input has no value"
-        assert item.provider, f"{urn} has the default provider"
+        default = handler.default_providers.get(item.type.partition(":")[0])
+        assert item.provider or default, f"{urn} has the default provider"
         block = schemas[type_]["block"]
         arguments = _convert_block(reveal_secrets(item.inputs), block, type_)
         name = NAMES.get(type_, "name")
         attribute = block["attributes"].get(name, {})
         if attribute.get("optional") or attribute.get("required"):
             arguments.setdefault(name, f"{item.name}-{digest(urn)[:7]}")
-        settings = by_urn[item.provider].inputs
+        settings = by_urn[item.provider].inputs if item.provider else default
         resources[address] = Resource(
             urn,
             arguments,
             {key: settings[key] for key in ("project", "region") if key in settings},
             [addresses[other] for other in item.dependencies if other in addresses],
-            [_snake(path) for path in item.ignore_changes],
+            [{"routes": "route"}.get(path, _snake(path)) for path in item.ignore_changes],
             item.retain_on_delete,
             {_snake(key): json.loads(settings[key]) for key in CHECKS if key in settings},
         )

@@ -7,6 +7,7 @@ import functools
 import sys
 from types import SimpleNamespace
 
+import pulumi
 import pulumi_kubernetes as kubernetes
 import pulumi_random
 
@@ -57,7 +58,20 @@ def make_storage_class(name, *, iops, opts, **_):
     return SimpleNamespace(name=made.metadata.name)
 
 
+def fit_hosted_clusters(create=mq.RabbitMQCluster.__init__):
+    def create_in_lab(self, name, *, kubernetes=None, **arguments):
+        if kubernetes:
+            opts = arguments["opts"] = pulumi.ResourceOptions(providers=[kubernetes.provider])
+            arguments["storage_class"] = make_storage_class(
+                "warren-brokers", iops=3000, opts=opts
+            ).name
+        create(self, name, **arguments)
+
+    mq.RabbitMQCluster.__init__ = create_in_lab
+
+
 def fit_to_lab():
+    fit_hosted_clusters()
     add_defaults(mq.RabbitMQCluster, **BROKER)
     add_defaults(coredns.Dns, image="lab.local/coredns:1", image_pull_policy="Never", replicas=1)
     add_defaults(mq.Monitoring, prometheus=SERVER, alertmanager=SERVER, image_pull_policy="Never")

@@ -10,6 +10,7 @@ import pika
 from tests.lab.messaging import Lost
 from tests.lab.waiting import poll_until
 from tests.pulumi.own_stacks import open_channel
+from tests.support.patience import PATIENCE
 
 
 @dataclass
@@ -63,4 +64,4 @@ def publish_all_along(users: dict[str, dict], exchange: str, key: str, prefix: s
         yield ledger
     finally:
         stopped.set()
-        thread.join()
+        thread.join(PATIENCE)  # an alarm blocks a publisher

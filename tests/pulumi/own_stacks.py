@@ -145,6 +145,10 @@ class OwnStack:
     def await_healthy(self, *arguments) -> None:
         assert "HEALTHY" in self.warren("status", "--wait", *arguments)
 
+    def await_replica(self, count, *arguments) -> None:
+        self.await_healthy(*arguments)
+        await_replicated(lambda: self.warren("status", "--json", *arguments), count)
+
     def assert_no_difference(self) -> None:
         self.pulumi("preview", "--expect-no-changes", "--diff")
 
@@ -200,6 +204,16 @@ def consume(credentials: dict, region: str, queue: str, bodies: set[str]) -> Non
         return not missing
 
     poll_until(has_all, lambda: f"{queue} in {region} lacks {len(missing)}: {sorted(missing)[:20]}")
+
+
+def await_replicated(print_status, count: int) -> None:
+    """Waits until the standby's replica has so many messages, by the text of `warren status --json`."""
+
+    def count_replicated():
+        (standby,) = json.loads(print_status())["failover"].values()
+        return standby["replica"]["messages"]
+
+    poll_until(lambda: count_replicated() >= count, count_replicated)
 
 
 def name_messages(prefix: str) -> set[str]:

@@ -28,17 +28,6 @@ export PASSWORD='of both stacks' PULUMI_SKIP_CONFIRMATIONS=true
 """
 
 
-def await_replica(stack, count, *arguments):
-    """Waits until the standby's replica has so many messages."""
-
-    def count_replicated():
-        (standby,) = json.loads(stack.warren("status", "--json", *arguments))["failover"].values()
-        return standby["replica"]["messages"]
-
-    stack.await_healthy(*arguments)
-    poll_until(lambda: count_replicated() >= count, count_replicated)
-
-
 def test_the_stack_that_grows_is_healthy_at_each_step_and_fails_over(start_site):
     lab, site = start_site("east", "west", "asia", images=[MONITORING])
     stack = OwnStack(site, "shop")
@@ -57,7 +46,7 @@ def test_the_stack_that_grows_is_healthy_at_each_step_and_fails_over(start_site)
             publish(users["asia"]["shop"], "asia", "billing", "", new)
     resolver = dns.resolver.Resolver(configure=False)
     resolver.nameservers = stack.read_outputs()["name_servers"]
-    await_replica(stack, len(orders) + len(bills))
+    stack.await_replica(len(orders) + len(bills))
 
     lab.cut("east")
     assert 'Failover(primary="west", standby=["east"], epoch=2, lost=["east"])' in stack.warren(
@@ -92,11 +81,11 @@ def test_a_regions_stack_fails_over_without_the_other_ones_backend(start_site):
     east, west, backlog = read_user("east"), read_user("west"), name_messages("order")
     publish(east, "east", "", "orders.work", backlog)
     site.environment["PULUMI_BACKEND_URL"] = f"file://{stack.directory / 'west'}"
-    await_replica(stack, len(backlog), "--stack", "west")
+    stack.await_replica(len(backlog), "--stack", "west")
     contexts = ("--context", "east=east", "--context", "west=west")
     for region in ("west", "east"):
         stack.warren("switchover", "--to", region, "--yes", *contexts)
-        await_replica(stack, len(backlog), *contexts)
+        stack.await_replica(len(backlog), *contexts)
 
     lab.cut("east")
     shutil.move(stack.directory / "east", site.directory / "away")
@@ -119,7 +108,7 @@ def test_a_regions_stack_fails_over_without_the_other_ones_backend(start_site):
         pass
     publish(west, "west", "", "orders.work", later := name_messages("later"))
 
-    await_replica(stack, len(later), "--stack", "west")
+    stack.await_replica(len(later), "--stack", "west")
     lab.cut("west")
     stack.warren("failover", "--to", "east", "--lost", "west", "--yes", "--context", "east=east")
     consume(east, "east", "orders.work", later)

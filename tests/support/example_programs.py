@@ -2,6 +2,8 @@
 
 from pathlib import Path
 
+import yaml
+
 from warren import testing
 
 CONFIG = {"password": "my own secret", "image": "worker:1", "platform": "acme/platform/prod"}
@@ -49,10 +51,25 @@ def list_examples(folder: Path) -> list[Path]:
     )
 
 
+def read_stack_file(file: Path) -> dict:
+    """Returns a stack file for an example in the project `shop`, with its secrets encrypted."""
+    if file.stem == "three_clouds":
+        document = yaml.safe_load(file.with_suffix(".yaml").read_text("utf-8"))
+    else:
+        document = {"config": {f"shop:{key}": one for key, one in (CONFIG | REGION_CONFIG).items()}}
+    secrets = ("password", "caKey", "key", "partnerPassword")
+    document["config"] |= {f"shop:{key}": {"secure": "v1:AAAA"} for key in secrets}
+    return document
+
+
 def run_example(file: Path, *, preview=False) -> testing.Stack:
     stacks = {"acme/network/prod": NETWORK}
     if file.stem == "team_stack":
         stacks[CONFIG["platform"]] = testing.run_program(file.with_stem("platform_stack")).outputs
+    if file.stem == "three_clouds":
+        return testing.run_program(
+            file, preview=preview, config=read_stack_file(file)["config"], project="shop"
+        )
     if file.stem == "region_stack":
         config = CONFIG | REGION_CONFIG
         return testing.run_program(file, preview=preview, config=config, stack="west")

@@ -10,8 +10,6 @@ from typing import Annotated
 import typer
 
 from warren.cli.common import Cwd, StackName, exit_with_error
-from warren.project.project import read_project
-from warren.project.settings import validate_settings
 
 _BUCKET = r"(?:s3://)?([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])(?:[/?].*)?"
 _KEY = r"arn:[a-z-]+:kms:[a-z0-9-]+:[0-9]{12}:key/[A-Za-z0-9-]+"
@@ -57,6 +55,7 @@ def aws_policy(
     warren aws-policy --stack prod --state-bucket shop-state > policy.json
     """
     from warren.plan import aws_policy as policies
+    from warren.plan.declarations import read_clouds
 
     if boundary and (read_only or state_bucket or state_key):
         exit_with_error("--boundary takes neither --read-only nor the state. Leave those out.", 2)
@@ -69,13 +68,7 @@ def aws_policy(
         exit_with_error(
             "--state-key: write the key's ARN, not an alias: aws kms describe-key shows it.", 2
         )
-    project = read_project(cwd.resolve(), stack)
-    settings = validate_settings(project)
-    if settings is None:
-        exit_with_error(
-            f"{project.unreadable_keys[0]} is encrypted, so the settings can't be read. Decrypt it.",
-            2,
-        )
+    project, settings = read_clouds(cwd.resolve(), stack, "aws")
     account = _select_account(policies.list_accounts(settings), account, stack)
     if boundary and not policies.select_regions(settings, account):
         exit_with_error(

@@ -3,6 +3,9 @@
 from __future__ import annotations
 
 from pathlib import Path
+from typing import Annotated
+
+import typer
 
 from warren.cli import new_project
 from warren.cli.common import Cwd, StackName, print_progress, print_result
@@ -22,6 +25,10 @@ from warren.project.suggestions import suggest_command
 
 def init(
     cloud: Cloud = "existing",
+    components: Annotated[
+        bool,
+        typer.Option("--components", help="Write a program of components, which you then edit."),
+    ] = False,
     region: RegionContexts = None,
     allow: AllowedSources = None,
     domain: Domain = DOMAIN,
@@ -46,6 +53,7 @@ def init(
     from warren.setup.new_project import project
     from warren.setup.new_project.contexts import choose_contexts
     from warren.setup.new_project.files import STACKS, build_project_files, check_cloud
+    from warren.setup.new_project.own_program import use_components
     from warren.setup.new_project.requirements import find_origin
     from warren.setup.new_project.stack import (
         NewStackOptions,
@@ -59,7 +67,8 @@ def init(
     has_options = any((region, allow, kubeconfig, image, service_type, domain != DOMAIN))
     if cloud != "existing" and (has_options or stack not in STACKS):
         raise WarrenError(
-            f"--cloud {cloud} writes samples of the stacks dev and prod, and takes no option but --cwd.",
+            f"--cloud {cloud} writes samples of the stacks dev and prod, and takes no option but --cwd and "
+            "--components.",
             "Leave out the other options, and edit the stack files afterwards.",
             2,
         )
@@ -75,6 +84,9 @@ def init(
         files[file.name] = stack_text.format_stack_file(values, remarks, schema).encode()
         samples = [name for name in samples if name != file.name]
         notes = [f"  {format_key_path(loc)}: {text}" for loc in remarks for text in remarks[loc]]
+    if components:
+        files = use_components(files, cloud)
+    files, bootstrap = project.place_bootstrap(directory, files, cloud)
     written = project.write_named_project(directory, files, cloud)
     new_project.print_written_files(written)
     for name in filter(written.get, samples):
@@ -89,8 +101,13 @@ def init(
         return
     if notes:
         print_result("\n".join([f"In {file.name}:", *notes]))
-    if cloud == "existing":
+    if cloud == "existing" and components:
+        print_result(
+            f"Next: {suggest_command('warren plan')}, then {suggest_command('pulumi up')}, which offers to "
+            "create the stack."
+        )
+    elif cloud == "existing":
         new_project.print_next_commands()
     else:
         page = suggest_command("warren docs clouds")
-        print_result(f"Next: follow 'First deployment' in `{page}`, which runs bootstrap/.")
+        print_result(f"Next: follow 'First deployment' in `{page}`, which runs {bootstrap}/.")

@@ -28,8 +28,6 @@ def refuse_stack_file_command(command: str) -> None:
         "preview": f"Run `{suggest_command('pulumi preview')}`.",
         "down": f"Run `{suggest_command('pulumi destroy')}`; docs/components.md says how to lift the "
         "components' protection.",
-        "aws-policy": "Write your regions into the stack file of a new project "
-        f"(`{suggest_command('warren init --help')}`), and run the command there.",
     }
     if command in remedies:
         raise WarrenError(

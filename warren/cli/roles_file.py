@@ -46,7 +46,9 @@ def locate_roles(
     directory: Path, stack: str, access: Access, outputs: StackOutputs[str]
 ) -> RolesPlace:
     """Returns where a stack's roles are declared."""
-    return outputs if outputs.declared_by else find_stack_file(directory, stack, access, outputs)
+    return find_stack_file(directory, stack, access, outputs) or (
+        outputs if outputs.declared_by else None
+    )
 
 
 def write_roles(

@@ -76,15 +76,17 @@ def load_program(
         program = _load_stack_file_program(directory, stack, engine, access, regions, skipped)
     # Up to 0.6.0 only an Estate had a record, which does not say who declares it.
     stacks = [
-        replace(one, declared_by=one.declared_by or "Estate")
-        if own
-        else apply_declared_roles(
-            one, load_declared_roles(find_stack_file(directory, stack, access, one))
-        )
+        replace(one, declared_by=one.declared_by or "Estate") if own else one
         for one in program.stacks
     ]
-    if any(one.declared_by for one in stacks):
-        mark_own_program()
+    stacks = [
+        apply_declared_roles(
+            one, load_declared_roles(find_stack_file(directory, stack, access, one))
+        )
+        for one in stacks
+    ]
+    if classes := {one.declared_by for one in stacks if one.declared_by}:
+        mark_own_program("Estate" if "Estate" in classes else min(classes))
     return replace(program, stacks=stacks)
 
 
@@ -157,13 +159,15 @@ def find_stack_file(
     directory: Path, stack: str, access: Access, outputs: StackOutputs[str]
 ) -> Path | None:
     """Returns the file that declares a stack's roles; None if a program does, or the file is not here."""
-    if access.break_glass is not None or outputs.declared_by:
+    if access.break_glass is not None or (outputs.declared_by and not outputs.roles_key):
         return None
     if access.contexts:
         # The contexts may lead to production, while --stack has its default.
         project = _read_project_or_none(directory, stack)
-        primary = outputs.regions[outputs.primary].cluster_name
-        if project is None or primary != f"{project.name}-{stack}-{outputs.primary}":
+        if project is None or all(
+            region.cluster_name != f"{project.name}-{stack}-{name}"
+            for name, region in outputs.regions.items()
+        ):
             return None
     return directory / f"Pulumi.{stack}.yaml"
 

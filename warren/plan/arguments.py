@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from typing import Any, Literal, cast
 
 import pulumi
+from pydantic.alias_generators import to_camel
 
 from warren.plan.model import Step
 from warren.plan.sdk.annotations import (
@@ -204,7 +205,13 @@ def _decode_provider_value(value: Any, declared: Property | None) -> Any:
     if str in _union_members(declared.hint):
         return value
     try:
-        return json.loads(text)
+        # The SDK leaves the keys of a provider's dictionaries as the program wrote them.
+        return json.loads(
+            text,
+            object_pairs_hook=lambda pairs: {
+                to_camel(key) if "_" in key else key: one for key, one in pairs
+            },
+        )
     except ValueError:
         return value
 

@@ -7,7 +7,7 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from warren.components.settings import Settings
+from warren.components.settings.declarations import Declarations
 from warren.components.settings.models.backup import plan_buckets
 from warren.components.settings.models.clouds.aws import AwsNaming, AwsRegion
 from warren.components.settings.models.clouds.aws.facts import arn_partition
@@ -26,14 +26,14 @@ _READING_ACTION = re.compile(r"\w+:(Describe|Get|List)|kms:Decrypt")
 _NETWORK_ACTION = re.compile(r"ec2:.*(Vpc|Subnet|Route|Gateway|FlowLogs)")
 
 
-def list_accounts(settings: Settings) -> list[str]:
+def list_accounts(settings: Declarations) -> list[str]:
     """Returns the AWS accounts of a stack's regions and of its DNS zone."""
-    parts = (*settings.regions.values(), settings.naming)
+    parts = (*settings.regions.values(), *settings.zones)
     return sorted({part.account for part in parts if isinstance(part, AwsRegion | AwsNaming)})
 
 
 def build_aws_policy(
-    settings: Settings,
+    settings: Declarations,
     project: str,
     stack: str,
     account: str,
@@ -59,7 +59,9 @@ def build_aws_policy(
     values = [
         own | state for own in _list_values(settings, project, stack, regions) or [_NO_REGION]
     ]
-    has_names = isinstance(settings.naming, AwsNaming) and settings.naming.account == account
+    has_names = any(
+        isinstance(zone, AwsNaming) and zone.account == account for zone in settings.zones
+    )
     has_networks = any(region.network.existing is None for region in regions.values())
 
     def is_needed(action: str) -> bool:
@@ -84,7 +86,7 @@ def build_aws_policy(
     return {"Version": template["Version"], "Statement": statements}
 
 
-def build_boundary(settings: Settings, project: str, stack: str, account: str) -> Policy:
+def build_boundary(settings: Declarations, project: str, stack: str, account: str) -> Policy:
     """Returns a permissions boundary that allows what the stack's own roles in one account do."""
     values = _list_values(settings, project, stack, select_regions(settings, account))
     # A region restores from the buckets of its peers, also of those in other accounts.
@@ -98,7 +100,7 @@ def build_boundary(settings: Settings, project: str, stack: str, account: str) -
     return {"Version": template["Version"], "Statement": list(filter(None, statements))}
 
 
-def select_regions(settings: Settings, account: str) -> dict[str, AwsRegion]:
+def select_regions(settings: Declarations, account: str) -> dict[str, AwsRegion]:
     """Returns the stack's regions in one account."""
     return {
         name: region
@@ -107,14 +109,14 @@ def select_regions(settings: Settings, account: str) -> dict[str, AwsRegion]:
     }
 
 
-def list_unbounded_regions(settings: Settings, account: str) -> list[str]:
+def list_unbounded_regions(settings: Declarations, account: str) -> list[str]:
     """Returns the regions without `permissions_boundary`, whose roles may be given any right."""
     regions = select_regions(settings, account)
     return [name for name, region in regions.items() if region.permissions_boundary is None]
 
 
 def _list_values(
-    settings: Settings, project: str, stack: str, regions: Mapping[str, AwsRegion]
+    settings: Declarations, project: str, stack: str, regions: Mapping[str, AwsRegion]
 ) -> list[dict[str, str]]:
     """Returns each region's values for the templates' placeholders."""
     backups = {
@@ -124,7 +126,7 @@ def _list_values(
     metrics = {
         name: {"METRICS_ROLE": f"{name}-metrics"}
         for name in regions
-        for server in settings.monitoring.list_remote_writes(name)
+        for server in settings.remote_writes.get(name, ())
         if server.sigv4 is not None and server.sigv4.role_arn is None
     }
     return [

@@ -10,6 +10,7 @@ from warren import policies
 from warren.plan import arguments
 from warren.plan.model import Plan, Step
 from warren.policies import find_violations, resource_from_registration, secrets_provider
+from warren.policies.inputs import is_production_estate
 from warren.project.listing import join_first
 from warren.project.project import Project
 
@@ -74,9 +75,12 @@ class PolicyReport:
 def check_plan(plan: Plan, project: Project) -> PolicyReport:
     """Checks a plan, except for resources that would be deleted."""
     steps = [step for step in plan.steps if step.op != "delete"]
-    report = check_steps(steps, production=project.is_production)
+    production = project.is_production or any(
+        is_production_estate(one.urn, one.inputs) for one in steps
+    )
+    report = check_steps(steps, production=production)
     secrets_violations = secrets_provider.check_secrets_provider(
-        project.secrets_provider, project.stack, production=project.is_production
+        project.secrets_provider, project.stack, production=production
     )
     secrets_violations += secrets_provider.check_key_location(
         project.secrets_provider, project.stack, project.section("regions"), project.section("dr")

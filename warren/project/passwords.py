@@ -4,6 +4,7 @@ environment, for the embedded engine, which cannot decrypt pulumi's."""
 from __future__ import annotations
 
 import base64
+import json
 import re
 from collections.abc import Mapping
 from typing import Any, cast
@@ -111,6 +112,31 @@ def read_secrets(
         key = f"{OWN}:{prefix}{_user_names(name)[1]}"
         found[key] = value or choose_placeholder(key)
     return found
+
+
+def list_own_placeholders(project: Project) -> dict[str, str]:
+    """Returns what a plan has in place of the secrets that a program of the user's own reads."""
+    config = {**project.config, **{key: {"secure": ""} for key in project.encrypted}}
+    plain = {key: replace_encrypted(key, value) for key, value in config.items()}
+    return {
+        key if ":" in key else f"{project.name}:{key}": value
+        if isinstance(value, str)
+        else json.dumps(value)
+        for key, value in plain.items()
+        if value != config[key] and not key.startswith(f"{OWN}:")
+    }
+
+
+def replace_encrypted(key: str, value: object) -> object:
+    """Returns a config key's value with a placeholder for each encrypted part."""
+    if isinstance(value, list):
+        return [replace_encrypted(key, item) for item in cast("list[object]", value)]
+    if not isinstance(value, dict):
+        return value
+    fields = cast("dict[str, object]", value)
+    if set(fields) == {"secure"}:
+        return choose_placeholder(key)
+    return {name: replace_encrypted(key, item) for name, item in fields.items()}
 
 
 def choose_placeholder(key: str) -> str:

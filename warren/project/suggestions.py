@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Protocol
 
+from warren.components.shared.argument_names import name_arguments
 from warren.lab import COMMAND as LAB_COMMAND
 
 CARRIED = ("--stack", "--cwd", "--engine", "--break-glass", "--kubeconfig", "--namespace")
@@ -38,13 +39,13 @@ class CommandRun:
         options: its values of those in `CARRIED`.
         accepted: the options of each of warren's commands.
         contexts: its values of `--context`.
-        has_own_program: whether the stack is of a program of the user's own, which only pulumi deploys.
+        declared_by: the class that declares the stack in a program of the user's own; None for a stack file.
     """
 
     options: Mapping[str, str]
     accepted: Mapping[str, Collection[str]]
     contexts: Sequence[str] = ()
-    has_own_program: bool = False
+    declared_by: str | None = None
 
 
 class KubernetesContext(Protocol):
@@ -68,10 +69,15 @@ def record_run(run: CommandRun) -> Generator[None]:
         _runs.remove(run)
 
 
-def mark_own_program() -> None:
-    """Has the run suggest pulumi for deployments from now on."""
+def mark_own_program(declared_by: str) -> None:
+    """Has the run suggest pulumi for deployments from now on, and name this class's arguments."""
     for run in _runs:
-        run.has_own_program = True
+        run.declared_by = declared_by
+
+
+def name_settings(text: str) -> str:
+    """Returns a text with a stack file's keys as the run's project has them."""
+    return name_arguments(text, _runs[-1].declared_by if _runs else None)
 
 
 def is_option_accepted(command: str, option: str) -> bool:
@@ -92,7 +98,7 @@ def suggest_command(command: str) -> str:
     if run is None:
         return command
     return _complete_command(
-        run, "pulumi up" if run.has_own_program and command == "warren up" else command
+        run, "pulumi up" if run.declared_by and command == "warren up" else command
     )
 
 

@@ -19,7 +19,7 @@ from pulumi.runtime import rpc
 from pulumi.runtime.mocks import MockMonitor
 
 from warren.components.shared.document_compression import unpacked
-from warren.project.passwords import choose_placeholder
+from warren.project.passwords import replace_encrypted
 from warren.testing.mocks import Mocks
 
 UNKNOWN = "(known after up)"
@@ -130,7 +130,7 @@ def run_program(
     given = {
         key if ":" in key else f"{project}:{key}": value for key, value in (config or {}).items()
     }
-    plain = {key: _replace_encrypted(key, value) for key, value in given.items()}
+    plain = {key: replace_encrypted(key, value) for key, value in given.items()}
     secret_keys = [key for key in given if plain[key] != given[key]]
     values = {
         key: value if isinstance(value, str) else json.dumps(value) for key, value in plain.items()
@@ -163,18 +163,6 @@ def run_program(
     with concurrent.futures.ThreadPoolExecutor(1) as thread:
         thread.submit(contextvars.Context().run, run_in_own_loop).result()
     return Stack(monitor.registered, outputs)
-
-
-def _replace_encrypted(key: str, value: object) -> object:
-    """Returns a config value with placeholders for its encrypted parts, which only Pulumi can decrypt."""
-    if isinstance(value, list):
-        return [_replace_encrypted(key, item) for item in cast("list[object]", value)]
-    if not isinstance(value, dict):
-        return value
-    fields = cast("dict[str, object]", value)
-    if set(fields) == {"secure"}:
-        return choose_placeholder(key)
-    return {name: _replace_encrypted(key, item) for name, item in fields.items()}
 
 
 def _run_file(file: Path) -> None:

@@ -5,11 +5,12 @@ from __future__ import annotations
 import pulumi
 
 from warren.components.clouds.aws.region import AwsCloud, AwsCloudArgs
+from warren.components.clouds.aws.region import AwsSite as Site
 from warren.components.clouds.dns.contract import Naming, NamingArgs
 from warren.components.settings.models.clouds.aws import AwsNaming, AwsRegion
 from warren.components.shared.context import Context
 
-__all__ = ["AwsCloud", "AwsCloudArgs", "build_dns_zone", "build_region"]
+__all__ = ["AwsCloud", "AwsCloudArgs", "Site", "build_dns_zone", "build_region"]
 
 
 def build_region(

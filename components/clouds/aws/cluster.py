@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import TYPE_CHECKING, Any, ClassVar, Unpack, cast
+from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple, Unpack, cast
 
 import pulumi
 import pulumi_kubernetes as kubernetes
@@ -25,6 +25,7 @@ from warren.components.clouds.clusters.keywords import (
     build_cluster_context,
     parse_cluster_arguments,
 )
+from warren.components.clouds.clusters.lookups import Ask, Lookups
 from warren.components.clouds.clusters.readers import READERS, Readers
 from warren.components.settings.keywords.providers import refuse_provider_outputs
 from warren.components.settings.models.clouds.aws.arguments import AwsClusterArguments
@@ -48,6 +49,14 @@ from warren.components.shared.providers import find_provider_in_options
 
 if TYPE_CHECKING:
     from warren.components.types import AwsClusterKeywords
+
+
+class EksParts(NamedTuple):
+    """What the brokers' resources in AWS refer to."""
+
+    cluster: eks.Cluster
+    arn: pulumi.Input[str]
+    volume_key: pulumi.Output[str]
 
 
 class Cluster(ManagedCluster):
@@ -127,10 +136,13 @@ class Cluster(ManagedCluster):
     ) -> None:
         refuse_provider_outputs(self._CLASS_NAME, name, opts)
         given = find_provider_in_options(opts, PACKAGE)
-        parsed = _parse_arguments(name, arguments, pulumi.InvokeOutputOptions(provider=given))
+        self._lookups = Lookups("warren:aws:Cluster", name)
+        parsed = _parse_arguments(
+            name, arguments, pulumi.InvokeOutputOptions(provider=given), self._ask
+        )
         super().__init__("warren:aws:Cluster", name, None, opts)
         settings = self._add_default_api(parsed)
-        self._inside = use_callers_provider(self, settings.account, settings.region)
+        self._inside = use_callers_provider(self, settings.account, settings.region, ask=self._ask)
         egress = self._create(
             build_cluster_context(self.pulumi_resource_type, name),
             settings,
@@ -142,6 +154,7 @@ class Cluster(ManagedCluster):
         self.load_balancer_annotations = service_annotations(
             self._tags, None, parsed.public_subnet_ids or ()
         )
+        self._offer_hosting(settings, _describe_network(parsed), given, self._parts, egress)
         self._offer_resources(parsed)
 
     def _offer_resources(self, parsed: AwsClusterArguments) -> None:
@@ -175,13 +188,13 @@ class Cluster(ManagedCluster):
         """Returns the settings with `api`; by default a private endpoint that the existing VPC reaches."""
         if parsed.api:
             return parsed
-        vpc = ec2.get_vpc_output(
-            id=as_input(parsed.vpc_id),
-            region=as_input(parsed.region),
-            opts=pulumi.InvokeOutputOptions(parent=self),
+        vpc, region = as_input(parsed.vpc_id), as_input(parsed.region)
+        opts = pulumi.InvokeOutputOptions(parent=self)
+        found = self._ask(
+            "api", lambda: ec2.get_vpc_output(id=vpc, region=region, opts=opts).cidr_block
         )
         # An offline plan gets no answer.
-        cidr = Pending("stand-in", vpc.cidr_block.apply(lambda known: known or pulumi.UNKNOWN))
+        cidr = Pending("stand-in", found.apply(lambda known: known or pulumi.UNKNOWN))
         return parsed.model_copy(
             update={"api": Api.model_construct(public=False, authorized=[cidr])}
         )
@@ -204,12 +217,12 @@ class Cluster(ManagedCluster):
         """
         name, inside = self.pulumi_resource_name, self._inside
         account, region = as_input(settings.account), as_input(settings.region)
-        self._boundary = boundary = as_input(settings.permissions_boundary)
+        boundary = as_input(settings.permissions_boundary)
         own_tags = context.tags(name)
         self._tags = tags = {**as_input_map(settings.tags), **own_tags}
         self.cluster_name = cluster_name = context.physical_name(name, CLUSTER_NAME_LIMIT)
         partition = apply_inputs(partition_of, region)
-        self._cluster_arn = cluster_arn = format_input(
+        cluster_arn = format_input(
             "arn:{}:eks:{}:{}:cluster/{}", partition, region, account, cluster_name
         )
         keys = AwsKeys(
@@ -228,7 +241,12 @@ class Cluster(ManagedCluster):
             network = AwsExistingVpc(
                 name,
                 AwsExistingVpcArgs(
-                    existing, region, own_tags, self._refuse_network, lost=name in context.lost
+                    existing,
+                    region,
+                    own_tags,
+                    self._refuse_network,
+                    name in context.lost,
+                    self._ask,
                 ),
                 inside,
             )
@@ -312,6 +330,7 @@ class Cluster(ManagedCluster):
                 node_labels=own_tags,
                 # Also in the surviving regions, whose promotion would wait for an upgrade.
                 keeps_addons=bool(context.lost),
+                ask=self._ask,
                 tags=tags,
                 keeps_version=not settings.has_pinned_kubernetes_version(),
             ),
@@ -319,13 +338,14 @@ class Cluster(ManagedCluster):
         )
         self._network, self._node_role = network, identity.nodes
         self._cluster, self.volume_key = cluster, keys.volumes.arn
+        self._parts = EksParts(cluster.cluster, cluster_arn, self.volume_key)
         readers = Readers("Group", [READERS] if settings.readers else [])
         self._connect_cluster(context, cluster.kubeconfig, [*cluster.access, *nodes.ready], readers)
         return egress
 
 
 def _parse_arguments(
-    name: str, arguments: Mapping[str, Any], lookup: pulumi.InvokeOutputOptions
+    name: str, arguments: Mapping[str, Any], lookup: pulumi.InvokeOutputOptions, ask: Ask
 ) -> AwsClusterArguments:
     def look_up_admin() -> pulumi.Output[str]:
         # The caller's own ARN names a session, and lacks the role's path.
@@ -342,7 +362,7 @@ def _parse_arguments(
         "admins": look_up_admin,
     }
     return parse_cluster_arguments(
-        "aws.Cluster", name, AwsClusterArguments, arguments, lookups, lists=["admins"]
+        "aws.Cluster", name, AwsClusterArguments, arguments, lookups, ask, lists=["admins"]
     )
 
 

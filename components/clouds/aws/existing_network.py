@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
+from typing import Any
 
 import pulumi
 from pulumi_aws import ec2
 
+from warren.components.clouds.clusters.lookups import Ask, ask_cloud
 from warren.components.clouds.clusters.network_checks import (
     OWN_NETWORK,
     RefuseNetwork,
@@ -38,6 +40,7 @@ class AwsExistingVpcArgs:
     own_tags: Mapping[str, str]
     refuse: RefuseNetwork
     lost: bool = False
+    ask: Ask = ask_cloud
 
 
 class AwsExistingVpc(pulumi.ComponentResource):
@@ -57,18 +60,22 @@ class AwsExistingVpc(pulumi.ComponentResource):
         super().__init__("warren:clouds:AwsExistingVpc", name, None, opts)
         settings, lookup = args.settings, pulumi.InvokeOutputOptions(parent=self)
         ids = [*settings.private_subnets, *(settings.public_subnets or ())]
+
+        def look_up() -> pulumi.Output[list[Any]]:
+            vpc = ec2.get_vpc_output(id=as_input(settings.vpc), region=args.region, opts=lookup)
+            subnets = (
+                ec2.get_subnet_output(id=as_input(item), region=args.region, opts=lookup)
+                for item in ids
+            )
+            found = pulumi.Output.all(resolve_model(settings), vpc, *subnets)
+            return found.apply(
+                lambda known: [known[1].cidr_block, [*_validate_network(args.own_tags, *known)]]
+            )
+
         findings = None
         if not args.lost:
-            vpc = ec2.get_vpc_output(id=as_input(settings.vpc), region=args.region, opts=lookup)
-            self.cidr = vpc.cidr_block
-            findings = pulumi.Output.all(
-                resolve_model(settings),
-                vpc,
-                *(
-                    ec2.get_subnet_output(id=as_input(item), region=args.region, opts=lookup)
-                    for item in ids
-                ),
-            ).apply(lambda known: [*_validate_network(args.own_tags, *known)])
+            answer = args.ask("network", look_up)
+            self.cidr, findings = answer[0], answer[1]
         self.subnets = [
             require_valid_network(args.refuse, findings, item) for item in settings.private_subnets
         ]

@@ -10,11 +10,13 @@ import json
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from functools import partial
 
 import pulumi
 import pulumi_random as random
 from pulumi_aws import ec2, eks
 
+from warren.components.clouds.clusters.lookups import Ask, ask_cloud
 from warren.components.state.deployed import read_state_once
 
 _ADDONS = ("eks-pod-identity-agent", "kube-proxy", "vpc-cni", "coredns", "aws-ebs-csi-driver")
@@ -61,6 +63,7 @@ class AwsNodePoolsArgs:
     release_version: str | None = None
     node_labels: Mapping[str, str] | None = None
     keeps_addons: bool = False
+    ask: Ask = ask_cloud
 
 
 class AwsNodePools(pulumi.ComponentResource):
@@ -156,7 +159,10 @@ class AwsNodePools(pulumi.ComponentResource):
         return random.RandomString(
             pin,
             length=1,
-            keepers={addon: self._look_up_addon_version(addon) for addon in addons},
+            keepers={
+                addon: args.ask(f"{pin}-{addon}", partial(self._look_up_addon_version, addon))
+                for addon in addons
+            },
             opts=pulumi.ResourceOptions(parent=self, ignore_changes=["keepers"]),
         ).keepers
 

@@ -12,8 +12,10 @@ from pulumi_aws import Provider, get_caller_identity_output
 from warren.components.clouds.clusters.given_provider import (
     ProviderSettings,
     build_pinned_options,
+    read_provider_settings,
     warn_of_other_login,
 )
+from warren.components.clouds.clusters.lookups import Ask, ask_cloud
 from warren.components.shared.context import Context
 from warren.components.shared.inputs import (
     apply_inputs,
@@ -58,7 +60,12 @@ def choose_provider(
 
 
 def use_callers_provider(
-    component: pulumi.ComponentResource, account: str, region: str, *, lost: bool = False
+    component: pulumi.ComponentResource,
+    account: str,
+    region: str,
+    *,
+    lost: bool = False,
+    ask: Ask = ask_cloud,
 ) -> pulumi.ResourceOptions:
     """Returns options that put children into `region`, and fail if the provider has another account.
 
@@ -75,9 +82,30 @@ def use_callers_provider(
 
     check = None
     if not lost:
-        caller = get_caller_identity_output(opts=pulumi.InvokeOutputOptions(parent=component))
-        check = pulumi.Output.from_input(apply_inputs(require_account, caller.account_id, account))
+        opts = pulumi.InvokeOutputOptions(parent=component)
+        caller = ask("login", lambda: get_caller_identity_output(opts=opts).account_id)
+        check = pulumi.Output.from_input(apply_inputs(require_account, caller, account))
     return build_pinned_options(component, PACKAGE, {"region": region}, check)
+
+
+def warn_of_sign_in(title: str, given: pulumi.ProviderResource | None) -> None:
+    """Warns of a provider that calls STS when it starts; None stands for the default provider."""
+    keys = ("skipCredentialsValidation", "skipRequestingAccountId")
+    remedy = (
+        "Give it skip_credentials_validation=True and skip_requesting_account_id=True"
+        if given
+        else f"Set aws:{keys[0]} and aws:{keys[1]} to true in the stack's config"
+    )
+
+    def warn(settings: ProviderSettings) -> None:
+        if settings and any(str(settings.get(key)).lower() != "true" for key in keys):
+            pulumi.log.warn(
+                f"The provider of {title} signs in at AWS when it starts, so no update could fail over while "
+                f"its region is lost. {remedy}; warren checks the account itself"
+            )
+
+    default = {key: pulumi.Config(PACKAGE).get(key) for key in keys}
+    pulumi.Output.from_input(read_provider_settings(given) if given else default).apply(warn)
 
 
 def build_login(

@@ -5,11 +5,12 @@ from __future__ import annotations
 import pulumi
 
 from warren.components.clouds.azure.region import AzureCloud, AzureCloudArgs
+from warren.components.clouds.azure.region import AzureSite as Site
 from warren.components.clouds.dns.contract import Naming, NamingArgs
 from warren.components.settings.models.clouds.azure import AzureNaming, AzureRegion
 from warren.components.shared.context import Context
 
-__all__ = ["AzureCloud", "AzureCloudArgs", "build_dns_zone", "build_region"]
+__all__ = ["AzureCloud", "AzureCloudArgs", "Site", "build_dns_zone", "build_region"]
 
 
 def build_region(

@@ -21,6 +21,7 @@ from warren.components.clouds.azure.names import (
 )
 from warren.components.clouds.azure.network import AzureNetwork, AzureNetworkArgs
 from warren.components.clouds.azure.node_pools import AzureNodePools, AzureNodePoolsArgs
+from warren.components.clouds.azure.parts import AksParts
 from warren.components.clouds.azure.provider import PACKAGE, use_callers_provider
 from warren.components.clouds.clusters.cluster_base import ManagedCluster, join_ranges
 from warren.components.clouds.clusters.given_provider import (
@@ -31,6 +32,7 @@ from warren.components.clouds.clusters.keywords import (
     build_cluster_context,
     parse_cluster_arguments,
 )
+from warren.components.clouds.clusters.lookups import Ask, Lookups
 from warren.components.clouds.clusters.readers import Readers
 from warren.components.settings.keywords.providers import refuse_provider_outputs
 from warren.components.settings.models.clouds.azure.arguments import (
@@ -52,7 +54,10 @@ from warren.components.shared.inputs import (
     derive_setting,
     format_input,
 )
+from warren.components.shared.pending import is_placeholder
 from warren.components.shared.providers import find_provider_in_options
+from warren.components.state.claims import get_declarations
+from warren.components.state.later_lines import GrowingList
 
 if TYPE_CHECKING:
     from warren.components.types import AzureClusterKeywords
@@ -62,8 +67,9 @@ class Cluster(ManagedCluster):
     """An AKS cluster in three zones, with private nodes, the disk driver and keys of its own.
 
     It is in a new virtual network, or with `subnet_ids` in yours. A new network lets the internet reach load
-    balancers at `network.public_ports` only. Subscription, tenant and location are those of the Azure
-    provider, unless you name them. The machine that deploys needs `kubelogin` on its PATH.
+    balancers only at `network.public_ports`, and at the ports of a `RabbitMQCluster` with `kubernetes=`.
+    Subscription, tenant and location are those of the Azure provider, unless you name them. The machine that
+    deploys needs `kubelogin` on its PATH.
 
     Example:
         cluster = azure.Cluster(
@@ -132,11 +138,13 @@ class Cluster(ManagedCluster):
     ) -> None:
         refuse_provider_outputs(self._CLASS_NAME, name, opts)
         given = find_provider_in_options(opts, PACKAGE)
-        parsed = _parse_arguments(name, arguments, given)
+        self._lookups = Lookups("warren:azure:Cluster", name)
+        parsed = _parse_arguments(name, arguments, given, self._ask)
         super().__init__("warren:azure:Cluster", name, None, opts)
         api = parsed.api or Api.model_construct(public=False, authorized=[])
         settings: AksSettings = parsed.model_copy(update={"api": api})
-        self._inside = use_callers_provider(self, settings)
+        self._inside = use_callers_provider(self, settings, ask=self._ask)
+        self._broker_ports = None if parsed.subnet_ids else GrowingList()
         egress = self._create(
             build_cluster_context(self.pulumi_resource_type, name),
             settings,
@@ -147,13 +155,14 @@ class Cluster(ManagedCluster):
         self.pods = join_ranges([settings.network.services, settings.network.pods])
         self.load_balancer_annotations = service_annotations(self._tags, None)
         self.aks_cluster = cluster = self._cluster.cluster
+        self._offer_hosting(settings, _describe_network(parsed), given, self._parts, egress)
         self._register_attributes(
             resource_group=self.resource_group,
             node_resource_group=cluster.node_resource_group,
             virtual_network_id=self._network.network_id,
             virtual_network_name=self._network.network_name,
             subnet_ids=self._subnets,
-            cluster_principal_id=self._principal,
+            cluster_principal_id=self._parts.identity.cluster.principal_id,
             kubelet_principal_id=cluster.identity_profile.apply(
                 lambda found: getattr((found or {}).get("kubeletidentity"), "object_id", None)
             ),
@@ -234,6 +243,7 @@ class Cluster(ManagedCluster):
                     own_tags=own_tags,
                     refuse=self._refuse_network,
                     lost=name in context.lost,
+                    ask=self._ask,
                 ),
                 inside,
             )
@@ -250,6 +260,7 @@ class Cluster(ManagedCluster):
                     cidr=settings.network.cidr,
                     public_ports=settings.network.public_ports,
                     ports_rule=self._PORTS_RULE,
+                    broker_ports=self._broker_ports,
                     identity=identity,
                     owner=owner,
                     watcher_group=as_input(settings.network.network_watcher_group),
@@ -298,12 +309,13 @@ class Cluster(ManagedCluster):
                 admin_groups=settings.admin_groups,
                 readers=settings.readers,
                 subscription=subscription,
-                is_any_region_lost=bool(context.lost),
+                is_any_region_lost=bool(context.lost) or get_declarations().has_lost_region,
                 login=settings.login,
                 provider=read_provider_settings(
                     None if "login" in settings.model_fields_set else given
                 ),
                 lost=name in context.lost,
+                ask=self._ask,
                 environment=apply_inputs(kubelogin_environment, location),
                 nodes=settings.nodes,
                 log_retention_days=settings.log_retention_days,
@@ -328,7 +340,7 @@ class Cluster(ManagedCluster):
             inside,
         )
         self._network, self._subnets = network, subnets
-        self._principal = identity.cluster.principal_id
+        self._parts = AksParts(cluster.cluster, identity, group.name, keys.disks.id)
         self._cluster, self.volume_key, self.resource_group = cluster, keys.disks.id, group.name
         self._connect_cluster(
             context, cluster.kubeconfig, nodes.pools, Readers("Group", settings.readers)
@@ -337,7 +349,7 @@ class Cluster(ManagedCluster):
 
 
 def _parse_arguments(
-    name: str, arguments: Mapping[str, Any], given: pulumi.ProviderResource | None
+    name: str, arguments: Mapping[str, Any], given: pulumi.ProviderResource | None, ask: Ask
 ) -> AzureClusterArguments:
     def look_up(key: str) -> pulumi.Output[str]:
         client = authorization.get_client_config_output(
@@ -355,7 +367,9 @@ def _parse_arguments(
         "tenant": partial(look_up, "tenant_id"),
         "location": partial(read_location, given) if given else None,
     }
-    return parse_cluster_arguments("azure.Cluster", name, AzureClusterArguments, arguments, lookups)
+    return parse_cluster_arguments(
+        "azure.Cluster", name, AzureClusterArguments, arguments, lookups, ask
+    )
 
 
 def _describe_network(arguments: AzureClusterArguments) -> AzureExistingNetwork | None:
@@ -376,4 +390,4 @@ def _describe_network(arguments: AzureClusterArguments) -> AzureExistingNetwork 
 
 def _list_public_ranges(ranges: list[str]) -> list[str]:
     """Returns the ranges that AKS accepts as authorized ranges of its API."""
-    return [cidr for cidr in ranges if not is_private(cidr)]
+    return [cidr for cidr in ranges if is_placeholder(cidr) or not is_private(cidr)]

@@ -34,6 +34,7 @@ from warren.components.clouds.clusters.given_provider import (
     ProviderSettings,
 )
 from warren.components.clouds.clusters.kubeconfig import render_kubeconfig
+from warren.components.clouds.clusters.lookups import Ask, ask_cloud
 from warren.components.settings.models.clouds.azure.existing_network import Outbound
 from warren.components.settings.models.clouds.azure.region import AzureNodes
 from warren.components.settings.models.clouds.base import Maintenance
@@ -119,6 +120,7 @@ class AzureControlPlaneArgs:
     outbound_type: Outbound = "userAssignedNATGateway"
     lost: bool = False
     is_any_region_lost: bool = False
+    ask: Ask = ask_cloud
     provider: pulumi.Input[ProviderSettings] = field(default_factory=dict[str, str])
 
 
@@ -268,9 +270,9 @@ class AzureControlPlane(pulumi.ComponentResource):
         """Returns the API's CA. The cluster has no such output, so it is read from the user credentials,
         which hold no token while local accounts are off.
         """
-        api_ca = pulumi.Output.from_input("")
-        if not args.lost:
-            api_ca = aks.list_managed_cluster_user_credentials_output(
+
+        def look_up() -> pulumi.Output[str]:
+            return aks.list_managed_cluster_user_credentials_output(
                 resource_group_name=args.resource_group,
                 resource_name=self.cluster.name,
                 opts=pulumi.InvokeOutputOptions(parent=self, depends_on=[self.cluster]),
@@ -279,6 +281,8 @@ class AzureControlPlane(pulumi.ComponentResource):
                     resolved.kubeconfigs[0]["value"] if resolved.kubeconfigs else ""
                 )
             )
+
+        api_ca = pulumi.Output.from_input("") if args.lost else args.ask("api_ca", look_up)
         # Keeps the last answer in the state: a failback connects to a region that is still in dr.lost.
         last_api_ca = random.RandomString(
             f"{name}-api-ca",

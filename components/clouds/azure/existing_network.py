@@ -15,6 +15,7 @@ from warren.components.clouds.azure.identity import AzureIdentity
 from warren.components.clouds.azure.names import NETWORK_CONTRIBUTOR
 from warren.components.clouds.azure.network import ZONES
 from warren.components.clouds.clusters.cluster_base import label_items
+from warren.components.clouds.clusters.lookups import Ask, ask_cloud
 from warren.components.clouds.clusters.network_checks import (
     OWN_NETWORK,
     RefuseNetwork,
@@ -49,6 +50,7 @@ class AzureExistingVnetArgs:
     own_tags: Mapping[str, str]
     refuse: RefuseNetwork
     lost: bool = False
+    ask: Ask = ask_cloud
 
 
 class AzureExistingVnet(pulumi.ComponentResource):
@@ -69,16 +71,18 @@ class AzureExistingVnet(pulumi.ComponentResource):
     ) -> None:
         super().__init__("warren:clouds:AzureExistingVnet", name, None, opts)
         settings, identity = args.settings, args.identity
-        findings = None
-        if not args.lost:
+
+        def look_up() -> pulumi.Output[list[Finding]]:
             found = network.get_virtual_network_output(
                 resource_group_name=as_input(settings.resource_group),
                 virtual_network_name=as_input(settings.virtual_network),
                 opts=pulumi.InvokeOutputOptions(parent=self),
             )
-            findings = pulumi.Output.all(resolve_model(settings), args.location, found).apply(
+            return pulumi.Output.all(resolve_model(settings), args.location, found).apply(
                 lambda known: [*_validate_network(args.own_tags, *known)]
             )
+
+        findings = None if args.lost else args.ask("network", look_up)
         network_id = format_input(
             "/subscriptions/{}/resourceGroups/{}/providers/Microsoft.Network/virtualNetworks/{}",
             args.subscription,

@@ -23,6 +23,8 @@ from warren.components.shared.inputs import (
     apply_inputs,
     as_input,
 )
+from warren.components.state.deployed import get_known_state
+from warren.components.state.later_lines import GrowingList, compute_at_end
 
 ZONES = ("1", "2", "3")
 NAT_IDLE_MINUTES = 10
@@ -35,6 +37,7 @@ class AzureNetworkArgs:
 
     Attributes:
         public_ports: TCP ports let through from the Internet to load balancers.
+        broker_ports: further ports, which later lines of the program add.
         ports_rule: the name of the security rule that opens them, and what it calls them.
         owner: the strings from which the globally unique name of the flow logs' storage account is
             derived.
@@ -53,6 +56,7 @@ class AzureNetworkArgs:
     log_retention_days: int
     tags: Mapping[str, pulumi.Input[str]]
     private_api: bool = False
+    broker_ports: GrowingList[int] | None = None
 
 
 class AzureNetwork(pulumi.ComponentResource):
@@ -169,49 +173,40 @@ class AzureNetwork(pulumi.ComponentResource):
         both. This one keeps other Services closed, whatever they request.
         """
         args = self._args
-        opening = network.SecurityRuleArgs(
-            name=args.ports_rule[0],
-            description=f"{args.ports_rule[1]}; allowed sources are decided by the service",
-            priority=100,
-            direction=network.SecurityRuleDirection.INBOUND,
-            access=network.SecurityRuleAccess.ALLOW,
-            protocol=network.SecurityRuleProtocol.TCP,
-            source_address_prefix="Internet",
-            source_port_range="*",
-            destination_address_prefix="*",
-            destination_port_ranges=[str(port) for port in args.public_ports],
-        )
+        rules = [
+            *_open_ports(*args.ports_rule, 100, args.public_ports),
+            network.SecurityRuleArgs(
+                name="health-probes",
+                # Probes come from the public address 168.63.129.16. Without this rule the last one may
+                # drop them, and the load balancer would consider every node down.
+                description="The load balancer's health probes",
+                priority=110,
+                direction=network.SecurityRuleDirection.INBOUND,
+                access=network.SecurityRuleAccess.ALLOW,
+                protocol=network.SecurityRuleProtocol.TCP,
+                source_address_prefix="AzureLoadBalancer",
+                source_port_range="*",
+                destination_address_prefix="*",
+                destination_port_range="*",
+            ),
+            network.SecurityRuleArgs(
+                name="nothing-else",
+                priority=4000,
+                direction=network.SecurityRuleDirection.INBOUND,
+                access=network.SecurityRuleAccess.DENY,
+                protocol=network.SecurityRuleProtocol.ASTERISK,
+                source_address_prefix="Internet",
+                source_port_range="*",
+                destination_address_prefix="*",
+                destination_port_range="*",
+            ),
+        ]
         return network.NetworkSecurityGroup(
             name,
             resource_group_name=args.resource_group,
-            security_rules=[
-                *([opening] if args.public_ports else []),
-                network.SecurityRuleArgs(
-                    name="health-probes",
-                    # Probes come from the public address 168.63.129.16. Without this rule the last one may
-                    # drop them, and the load balancer would consider every node down.
-                    description="The load balancer's health probes",
-                    priority=110,
-                    direction=network.SecurityRuleDirection.INBOUND,
-                    access=network.SecurityRuleAccess.ALLOW,
-                    protocol=network.SecurityRuleProtocol.TCP,
-                    source_address_prefix="AzureLoadBalancer",
-                    source_port_range="*",
-                    destination_address_prefix="*",
-                    destination_port_range="*",
-                ),
-                network.SecurityRuleArgs(
-                    name="nothing-else",
-                    priority=4000,
-                    direction=network.SecurityRuleDirection.INBOUND,
-                    access=network.SecurityRuleAccess.DENY,
-                    protocol=network.SecurityRuleProtocol.ASTERISK,
-                    source_address_prefix="Internet",
-                    source_port_range="*",
-                    destination_address_prefix="*",
-                    destination_port_range="*",
-                ),
-            ],
+            security_rules=_add_broker_ports(name, rules, args.broker_ports)
+            if args.broker_ports
+            else rules,
             tags=dict(args.tags),
             opts=self._child,
         )
@@ -263,3 +258,38 @@ class AzureNetwork(pulumi.ComponentResource):
             tags=dict(args.tags),
             opts=pulumi.ResourceOptions(parent=self, depends_on=[grant]),
         )
+
+
+def _open_ports(
+    name: str, title: str, priority: int, ports: Sequence[int]
+) -> list[network.SecurityRuleArgs]:
+    rule = network.SecurityRuleArgs(
+        name=name,
+        description=f"{title}; allowed sources are decided by the service",
+        priority=priority,
+        direction=network.SecurityRuleDirection.INBOUND,
+        access=network.SecurityRuleAccess.ALLOW,
+        protocol=network.SecurityRuleProtocol.TCP,
+        source_address_prefix="Internet",
+        source_port_range="*",
+        destination_address_prefix="*",
+        destination_port_ranges=[str(port) for port in ports],
+    )
+    return [rule] if ports else []
+
+
+def _add_broker_ports(
+    name: str, rules: Sequence[network.SecurityRuleArgs], ports: GrowingList[int]
+) -> pulumi.Output[list[network.SecurityRuleArgs]]:
+    """Returns the rules with one for the brokers. Each update of the group would delete a separate rule."""
+    state = get_known_state()
+    group = (
+        one for urn, one in state.outputs.items() if urn.endswith(f":NetworkSecurityGroup::{name}")
+    )
+    is_open = any(
+        rule.get("name") == "brokers" for one in group for rule in one.get("securityRules") or ()
+    )
+    return compute_at_end(
+        lambda: [*rules, *_open_ports("brokers", "RabbitMQ", 101, sorted(ports.take_items()))],
+        is_patient=is_open,
+    )

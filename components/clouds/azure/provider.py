@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 import pulumi
 from pulumi_azure_native import Provider, authorization
 
@@ -10,6 +12,7 @@ from warren.components.clouds.clusters.given_provider import (
     build_pinned_options,
     warn_of_other_login,
 )
+from warren.components.clouds.clusters.lookups import Ask, ask_cloud
 from warren.components.settings.models.clouds.azure import AzureNaming
 from warren.components.settings.models.clouds.azure.facts import azure_environment
 from warren.components.settings.models.clouds.azure.region import AksSettings
@@ -61,7 +64,11 @@ def choose_provider(
 
 
 def use_callers_provider(
-    component: pulumi.ComponentResource, settings: AksSettings | AzureNaming, *, lost: bool = False
+    component: pulumi.ComponentResource,
+    settings: AksSettings | AzureNaming,
+    *,
+    lost: bool = False,
+    ask: Ask = ask_cloud,
 ) -> pulumi.ResourceOptions:
     """Returns options that put children into the settings' location, and fail if the provider has another
     subscription or tenant.
@@ -70,12 +77,10 @@ def use_callers_provider(
         lost: whether the region is unavailable. A lookup would fail the whole `up`, so there is none.
     """
 
-    def require_owner(
-        client: authorization.GetClientConfigResult, subscription: str, tenant: str
-    ) -> None:
+    def require_owner(client: Sequence[str | None], subscription: str, tenant: str) -> None:
         for key, signed_in, wanted in (
-            ("subscription", client.subscription_id, subscription),
-            ("tenant", client.tenant_id, tenant),
+            ("subscription", client[0], subscription),
+            ("tenant", client[1], tenant),
         ):
             if signed_in and signed_in.lower() != wanted:
                 raise pulumi.RunError(
@@ -84,11 +89,15 @@ def use_callers_provider(
                     f"`{key}`."
                 )
 
-    check = None
-    if not lost:
-        client = authorization.get_client_config_output(
+    def look_up() -> pulumi.Output[list[str]]:
+        found = authorization.get_client_config_output(
             opts=pulumi.InvokeOutputOptions(parent=component)
         )
+        return found.apply(lambda known: [known.subscription_id, known.tenant_id])
+
+    check = None
+    if not lost:
+        client = ask("login", look_up)
         check = pulumi.Output.from_input(
             apply_inputs(require_owner, client, settings.subscription, settings.tenant)
         )

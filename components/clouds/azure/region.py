@@ -15,18 +15,19 @@ from warren.components.clouds.azure.cluster import Cluster
 from warren.components.clouds.azure.identity import AzureIdentity
 from warren.components.clouds.azure.load_balancer import service_annotations
 from warren.components.clouds.azure.metrics_writer import AzureMetricsWriter, AzureMetricsWriterArgs
+from warren.components.clouds.azure.parts import AksParts
 from warren.components.clouds.azure.provider import choose_provider
 from warren.components.clouds.azure.reserved_addresses import (
     AzureReservedAddresses,
     AzureReservedAddressesArgs,
 )
 from warren.components.clouds.azure.storage_class import list_ignored_parameters, storage_class_spec
-from warren.components.clouds.region_base import ManagedCloud
+from warren.components.clouds.region_base import CloudSite, ManagedCloud
 from warren.components.settings.models.backup import PlannedBucket
 from warren.components.settings.models.clouds.azure import AzureRegion
-from warren.components.settings.models.clouds.load_balancer import needs_reserved_address
 from warren.components.settings.models.remote_write import RemoteWrite
 from warren.components.shared.context import Context
+from warren.components.shared.inputs import as_input
 
 
 @dataclass(frozen=True)
@@ -35,39 +36,39 @@ class AzureCloudArgs:
     settings: AzureRegion
 
 
-class AzureCloud(ManagedCloud, Cluster):
-    """An `azure.Cluster` with the brokers' storage class, load balancer address and bucket."""
+class AzureSite(CloudSite):
+    """The brokers' storage class, load balancer addresses and identities."""
 
-    egress: Sequence[pulumi.Input[str]]
+    _TYPE = "warren:clouds:AzureSite"
 
-    _PORTS_RULE = ("brokers", "AMQPS")
+    _settings: AzureRegion
+    _parts: AksParts
+    _reserved: AzureReservedAddresses | None = None
 
-    def __init__(
-        self, name: str, args: AzureCloudArgs, opts: pulumi.ResourceOptions | None = None
-    ) -> None:
-        pulumi.ComponentResource.__init__(self, "warren:clouds:AzureCloud", name, None, opts)
-        self._settings = settings = args.settings
-        self._reserved: AzureReservedAddresses | None = None
-        self._inside, given = choose_provider(self, args.context, settings)
-        self.egress = self._create(args.context, settings, settings.network.existing, given)
-        disks_group = self.resource_group if settings.storage.resource_group == "region" else None
-        self._finish_region(
-            args.context,
-            storage_class_spec(settings.storage, self.volume_key, self._tags, disks_group),
+    def _equip_region(self, context: Context) -> None:
+        settings = self._settings
+        disks_group = self._parts.group if settings.storage.resource_group == "region" else None
+        self._create_class(
+            context,
+            storage_class_spec(settings.storage, self._parts.volume_key, self._tags, disks_group),
             list_ignored_parameters(settings),
         )
         self.addresses = [self._reserved.ip] if self._reserved else []
         self.service_annotations = service_annotations(
             self._tags, (self._reserved.group, self._reserved.address) if self._reserved else None
         )
-        self._namespace = args.context.namespace
 
-    def _reserve_addresses(self, identity: AzureIdentity) -> Sequence[pulumi.Resource]:
+    def _reserve_addresses(
+        self, identity: AzureIdentity | None = None
+    ) -> Sequence[pulumi.Resource]:
         settings = self._settings
-        if not needs_reserved_address(settings.broker.service):
+        if not settings.reserves_addresses():
             return ()
         args = AzureReservedAddressesArgs(
-            location=settings.location, identity=identity, protect=settings.protect, tags=self._tags
+            location=as_input(settings.location),
+            identity=identity or self._parts.identity,
+            protect=settings.protect,
+            tags=self._tags,
         )
         self._reserved = AzureReservedAddresses(self.pulumi_resource_name, args, self._inside)
         return [self._reserved.ready, self._reserved.resource]
@@ -77,8 +78,8 @@ class AzureCloud(ManagedCloud, Cluster):
         args = AzureBackupBucketArgs(
             bucket,
             subscription=self._settings.subscription,
-            resource_group=self.resource_group,
-            cluster=self._cluster.cluster,
+            resource_group=self._parts.group,
+            cluster=self._parts.cluster,
             namespace=self._namespace,
             protect=self._settings.protect,
             tags=self._tags,
@@ -92,10 +93,27 @@ class AzureCloud(ManagedCloud, Cluster):
         rules = (item.azuread.data_collection_rule for item in servers if item.azuread is not None)
         args = AzureMetricsWriterArgs(
             [rule for rule in rules if rule is not None],
-            resource_group=self.resource_group,
-            cluster=self._cluster.cluster,
+            resource_group=self._parts.group,
+            cluster=self._parts.cluster,
             namespace=self._namespace,
             tags=self._tags,
         )
         writer = AzureMetricsWriter(self.pulumi_resource_name, args, self._inside)
         return writer.client_id, writer.ready
+
+
+class AzureCloud(AzureSite, ManagedCloud, Cluster):
+    """An `azure.Cluster` with the brokers' storage class, load balancer address and bucket."""
+
+    egress: Sequence[pulumi.Input[str]]
+
+    _PORTS_RULE = ("brokers", "AMQPS")
+
+    def __init__(
+        self, name: str, args: AzureCloudArgs, opts: pulumi.ResourceOptions | None = None
+    ) -> None:
+        pulumi.ComponentResource.__init__(self, "warren:clouds:AzureCloud", name, None, opts)
+        self._settings = settings = args.settings
+        self._inside, given = choose_provider(self, args.context, settings)
+        self.egress = self._create(args.context, settings, settings.network.existing, given)
+        self._finish_region(args.context)

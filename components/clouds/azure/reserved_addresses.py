@@ -25,7 +25,7 @@ class AzureReservedAddressesArgs:
         identity: the region's identities, of which the control plane's uses the address.
     """
 
-    location: str
+    location: pulumi.Input[str]
     identity: AzureIdentity
     protect: bool
     tags: Mapping[str, pulumi.Input[str]]

@@ -8,13 +8,19 @@ from typing import Any, ClassVar
 import pulumi
 import pulumi_kubernetes as kubernetes
 
+from warren.components.clouds.clusters.host import Host, get_hosts
+from warren.components.clouds.clusters.lookups import ANSWERS, Lookup, Lookups
 from warren.components.clouds.clusters.provider import create_kubernetes_provider
 from warren.components.clouds.clusters.readers import Readers, grant_read_access
 from warren.components.settings.keywords.validation import refuse_arguments
+from warren.components.settings.models.clouds.base import ClusterSettings
+from warren.components.settings.models.clouds.existing_network import ExistingNetwork
 from warren.components.settings.validation.model import Finding
 from warren.components.shared.context import Context
 from warren.components.shared.inputs import as_input_list, join_lists
 from warren.components.shared.pending import Pending
+from warren.components.state.claims import get_declarations
+from warren.components.state.later_lines import GrowingList
 
 
 class ManagedCluster(pulumi.ComponentResource):
@@ -32,6 +38,40 @@ class ManagedCluster(pulumi.ComponentResource):
     provider: kubernetes.Provider
     kubeconfig: pulumi.Output[str]
     cluster_name: str
+    _inside: pulumi.ResourceOptions
+    _tags: Mapping[str, pulumi.Input[str]]
+    _lookups: Lookups | None = None
+    _broker_ports: GrowingList[int] | None = None
+
+    def _ask(self, key: str, lookup: Lookup) -> pulumi.Output[Any]:
+        return self._lookups.ask(key, lookup) if self._lookups else lookup()
+
+    def _offer_hosting(
+        self,
+        settings: ClusterSettings,
+        existing: ExistingNetwork | None,
+        given: pulumi.ProviderResource | None,
+        parts: object,
+        egress: Sequence[pulumi.Input[str]],
+        pods: Sequence[str] = (),
+    ) -> None:
+        """Lets `RabbitMQCluster` take this cluster. `given` is the caller's provider of the cloud."""
+        get_hosts()[self.provider] = host = Host(
+            cloud=self._CLASS_NAME.partition(".")[0],
+            title=f"{self._CLASS_NAME}({self.pulumi_resource_name!r})",
+            settings=settings,
+            existing=existing,
+            arguments=self._NETWORK_ARGUMENTS,
+            inside=self._inside.merge(pulumi.ResourceOptions(providers=[given] if given else None)),
+            kubeconfig=self.kubeconfig,
+            cluster_name=self.cluster_name,
+            egress=egress,
+            pods=pods,
+            tags=self._tags,
+            parts=parts,
+            ports=self._broker_ports,
+        )
+        get_declarations().regions[self.pulumi_resource_name] = host.describe_region({}, {})
 
     def _connect_cluster(
         self,
@@ -71,7 +111,8 @@ class ManagedCluster(pulumi.ComponentResource):
         vars(self).update({name: pulumi.Output.from_input(one) for name, one in more.items()})
         common = ("provider", "kubeconfig", "cluster_name", "egress", "pods", "volume_key")
         names = (*common, "load_balancer_annotations", *more)
-        self.register_outputs({name: getattr(self, name) for name in names})
+        answers = {ANSWERS: self._lookups.answers} if self._lookups else {}
+        self.register_outputs({name: getattr(self, name) for name in names} | answers)
 
 
 def join_ranges(ranges: Sequence[pulumi.Input[str]]) -> pulumi.Output[Sequence[str]]:

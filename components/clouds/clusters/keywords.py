@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Collection, Mapping
+from functools import partial
 from typing import Any, TypeVar
 
 import pulumi
 
+from warren.components.clouds.clusters.lookups import Ask, Lookup
 from warren.components.settings.keywords.validation import (
     find_unknown_arguments,
     parse_arguments,
@@ -23,9 +25,6 @@ _Model = TypeVar("_Model", bound=Model)
 _NAME = r"[a-z]([-a-z0-9]{0,38}[a-z0-9])?"
 _MAX_LABEL_LENGTH = 63
 
-Lookup = Callable[[], pulumi.Output[Any]]
-"""Asks the provider for the value of an argument."""
-
 
 def parse_cluster_arguments(
     component: str,
@@ -33,6 +32,7 @@ def parse_cluster_arguments(
     model: type[_Model],
     arguments: Mapping[str, Any],
     lookups: Mapping[str, Lookup | None],
+    ask: Ask,
     lists: Collection[str] = (),
 ) -> _Model:
     """Validates a cluster's name and arguments. None stands for an argument that is left out.
@@ -55,7 +55,7 @@ def parse_cluster_arguments(
     refuse_arguments(component, name, findings)
     for key, lookup in missing.items():
         if lookup:
-            value = look_up_argument(component, name, key, lookup)
+            value = look_up_argument(component, name, key, partial(ask, key, lookup))
             values[key] = [value] if key in lists else value
     return parse_arguments(component, name, values, validate_by_model(model))
 

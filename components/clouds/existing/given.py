@@ -12,11 +12,7 @@ from warren.components.shared.inputs import as_input, drop_dependencies
 
 
 class GivenCluster(Cloud):
-    """The cluster of the caller's provider. This is not a resource, and creates none.
-
-    Attributes:
-        after: what all objects in the cluster have to wait for.
-    """
+    """The cluster of the caller's provider. This is not a resource, and creates none."""
 
     def __init__(
         self,

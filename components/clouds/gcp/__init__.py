@@ -6,10 +6,11 @@ import pulumi
 
 from warren.components.clouds.dns.contract import Naming, NamingArgs
 from warren.components.clouds.gcp.region import GcpCloud, GcpCloudArgs
+from warren.components.clouds.gcp.region import GcpSite as Site
 from warren.components.settings.models.clouds.gcp import GcpNaming, GcpRegion
 from warren.components.shared.context import Context
 
-__all__ = ["GcpCloud", "GcpCloudArgs", "build_dns_zone", "build_region"]
+__all__ = ["GcpCloud", "GcpCloudArgs", "Site", "build_dns_zone", "build_region"]
 
 
 def build_region(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Any, ClassVar, Unpack, cast
+from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple, Unpack, cast
 
 import pulumi
 import pulumi_kubernetes as kubernetes
@@ -19,6 +19,7 @@ from warren.components.clouds.clusters.keywords import (
     build_cluster_context,
     parse_cluster_arguments,
 )
+from warren.components.clouds.clusters.lookups import Ask, Lookups
 from warren.components.clouds.clusters.readers import Readers
 from warren.components.clouds.gcp.control_plane import GcpControlPlane, GcpControlPlaneArgs
 from warren.components.clouds.gcp.existing_network import GcpExistingVpc, GcpExistingVpcArgs
@@ -55,6 +56,13 @@ if TYPE_CHECKING:
 
 BUCKET_LIMIT = 90
 """The longest name of a log bucket (100), less room for a suffix."""
+
+
+class GkeParts(NamedTuple):
+    """What the brokers' resources in Google Cloud refer to."""
+
+    cluster: container.Cluster
+    volume_key: pulumi.Output[str]
 
 
 class Cluster(ManagedCluster):
@@ -123,7 +131,8 @@ class Cluster(ManagedCluster):
     ) -> None:
         refuse_provider_outputs(self._CLASS_NAME, name, opts)
         given = find_provider_in_options(opts, PACKAGE)
-        parsed = _parse_arguments(name, arguments, given)
+        self._lookups = Lookups("warren:gcp:Cluster", name)
+        parsed = _parse_arguments(name, arguments, given, self._ask)
         super().__init__("warren:gcp:Cluster", name, None, opts)
         # GKE always lets the nodes' subnet connect to the private endpoint.
         api = parsed.api or Api.model_construct(public=False, authorized=[])
@@ -138,6 +147,7 @@ class Cluster(ManagedCluster):
         self.egress, self.pods = join_ranges(egress), join_ranges([pods])
         self.load_balancer_annotations = service_annotations(None)
         self.gke_cluster = cluster = self._cluster.cluster
+        self._offer_hosting(settings, _describe_network(parsed), given, self._parts, egress, [pods])
         self._register_attributes(
             vpc_id=self._attachment.network,
             subnet_id=self._attachment.subnet,
@@ -170,7 +180,7 @@ class Cluster(ManagedCluster):
             _list_zones(settings),
         )
         own_labels = context.tags(name)
-        self._labels = labels = {**as_input_map(settings.tags), **own_labels}
+        self._tags = labels = {**as_input_map(settings.tags), **own_labels}
         self.cluster_name = cluster_name = context.physical_name(name, CLUSTER_NAME_LIMIT)
         keys = GcpKeys(
             name,
@@ -197,7 +207,7 @@ class Cluster(ManagedCluster):
             network = GcpExistingVpc(
                 name,
                 GcpExistingVpcArgs(
-                    existing, project, region, self._refuse_network, lost=name in context.lost
+                    existing, project, region, self._refuse_network, name in context.lost, self._ask
                 ),
                 inside,
             )
@@ -278,6 +288,7 @@ class Cluster(ManagedCluster):
         )
         self._attachment, self._node_account = network.attachment, identity.nodes.email
         self._cluster, self.volume_key = cluster, keys.volumes.id
+        self._parts = GkeParts(cluster.cluster, self.volume_key)
         self._connect_cluster(
             context, cluster.kubeconfig, nodes.pools, Readers("User", settings.readers)
         )
@@ -285,7 +296,7 @@ class Cluster(ManagedCluster):
 
 
 def _parse_arguments(
-    name: str, arguments: Mapping[str, Any], given: pulumi.ProviderResource | None
+    name: str, arguments: Mapping[str, Any], given: pulumi.ProviderResource | None, ask: Ask
 ) -> GcpClusterArguments:
     def look_up_project() -> pulumi.Output[organizations.GetProjectResult]:
         return organizations.get_project_output(
@@ -297,7 +308,9 @@ def _parse_arguments(
         "project_number": lambda: look_up_project().number,
         "region": partial(read_provider_setting, given, "region") if given else None,
     }
-    return parse_cluster_arguments("gcp.Cluster", name, GcpClusterArguments, arguments, lookups)
+    return parse_cluster_arguments(
+        "gcp.Cluster", name, GcpClusterArguments, arguments, lookups, ask
+    )
 
 
 def _describe_network(arguments: GcpClusterArguments) -> GcpExistingNetwork | None:

@@ -5,6 +5,7 @@ It creates nothing, also no IAM bindings in the host project of a Shared VPC.
 
 from __future__ import annotations
 
+import functools
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -12,6 +13,7 @@ from dataclasses import dataclass
 import pulumi
 from pulumi_gcp import compute
 
+from warren.components.clouds.clusters.lookups import Ask, ask_cloud
 from warren.components.clouds.clusters.network_checks import (
     OWN_NETWORK,
     RefuseNetwork,
@@ -45,6 +47,7 @@ class GcpExistingVpcArgs:
     region: pulumi.Input[str]
     refuse: RefuseNetwork
     lost: bool = False
+    ask: Ask = ask_cloud
 
 
 class GcpExistingVpc(pulumi.ComponentResource):
@@ -65,22 +68,31 @@ class GcpExistingVpc(pulumi.ComponentResource):
         settings = args.settings
         project = as_input(settings.host_project or args.project)
         findings, self.pods = None, settings.pods_cidr
-        if not args.lost:
-            found = compute.get_subnetwork_output(
+
+        @functools.cache
+        def look_up() -> pulumi.Output[compute.GetSubnetworkResult]:
+            return compute.get_subnetwork_output(
                 name=as_input(settings.subnet),
                 project=project,
                 region=args.region,
                 opts=pulumi.InvokeOutputOptions(parent=self),
             )
+
+        def validate() -> pulumi.Output[list[Finding]]:
             # A network that the program itself creates has generated names too.
             is_own = is_known(settings.vpc) and _is_created_by_warren(name, settings)
-            findings = pulumi.Output.all(resolve_model(settings), found).apply(
+            return pulumi.Output.all(resolve_model(settings), look_up()).apply(
                 lambda known: [*_validate_network(*known, is_own=is_own)]
             )
-            if not self.pods:
-                self.pods = Pending(
-                    "stand-in", apply_inputs(_find_range, found, settings.pods_range)
-                )
+
+        def find_pods() -> pulumi.Output[object]:
+            return pulumi.Output.from_input(
+                apply_inputs(_find_range, look_up(), settings.pods_range)
+            )
+
+        if not args.lost:
+            findings = args.ask("network", validate)
+            self.pods = self.pods or Pending("stand-in", args.ask("pods", find_pods))
         subnet = format_input(
             "projects/{}/regions/{}/subnetworks/{}", project, args.region, settings.subnet
         )

@@ -125,7 +125,7 @@
   description: At a vhost's limit RabbitMQ refuses further connections, those of links too.
   remedy: Look at who opens them. Raise the limit if they are meant.
   runbook: |
-    The limits are `topology.limits.vhosts.max_connections` and a vhost's own `limits`. The share that raises the alert
+    The limit is in a vhost's `limits`, or in a stack file's `topology.limits.vhosts`. The share that raises the alert
     is `thresholds.connections`. If a vhost has no limit, which is the default, there is no such alert.
 
 - alert: ConnectionChurn

@@ -28,6 +28,9 @@ from warren.components.shared.kubernetes.network_rules import API_PORTS, Egress,
 
 BROKER_PODS = [f"{BrokerNames.name}-{ordinal}" for ordinal in range(MAX_NODES)]
 
+_CPU = "100m"
+"""On a busy node, the request decides how long the compiler takes. A region runs one such Job at a time."""
+
 
 def build_rule(
     resource: str, verbs: Sequence[str], names: Sequence[str] | None = None
@@ -163,7 +166,7 @@ class ApiProgram:
             core.v1.VolumeMountArgs(name="tmp", mount_path="/tmp"),  # noqa: S108
         ]
         container = build_job_container(
-            component, self.settings, ["sh", "-c", script, "sh"], JOB_ENV, mounts, arguments
+            component, self.settings, ["sh", "-c", script, "sh"], JOB_ENV, mounts, arguments, _CPU
         )
         code = core.v1.ConfigMapVolumeSourceArgs(name=self._object_name)
         volumes = [

@@ -46,8 +46,9 @@ def build_job_container(
     env: Mapping[str, str],
     mounts: Sequence[core.v1.VolumeMountArgs],
     args: Sequence[pulumi.Input[str]] | None = None,
+    cpu: str = "20m",
 ) -> core.v1.ContainerArgs:
-    """Returns a small container in the brokers' image."""
+    """Returns a small container in the brokers' image, which requests `cpu`."""
     return core.v1.ContainerArgs(
         name=name,
         image=settings.image,
@@ -56,7 +57,7 @@ def build_job_container(
         args=args,
         env=[core.v1.EnvVarArgs(name=key, value=value) for key, value in env.items()] or None,
         resources=core.v1.ResourceRequirementsArgs(
-            requests={"cpu": "20m", "memory": "64Mi"}, limits={"memory": "256Mi"}
+            requests={"cpu": cpu, "memory": "64Mi"}, limits={"memory": "256Mi"}
         ),
         security_context=container_security(),
         # Pulumi prints this message when the Job fails.

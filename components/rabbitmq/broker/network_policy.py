@@ -172,10 +172,7 @@ def _build_broker_policy(args: NetworkPoliciesArgs) -> NetworkPolicyArgs:
                 select_ip_blocks(servers, without=[METADATA_SERVICE]), select_ports(*login_ports)
             )
         )
-    for cluster in args.external:
-        inside = [] if cluster.namespace is None else [select_namespace(cluster.namespace)]
-        peers = [*select_ip_blocks(cluster.egress_ranges, without=[METADATA_SERVICE]), *inside]
-        egress.append(allow_to(peers, select_ports(*cluster.ports)))
+    egress += map(allow_to_external, args.external)
     if args.kubernetes_api:
         egress.append(allow_kubernetes_api())
     return NetworkPolicyArgs(
@@ -215,6 +212,12 @@ def _build_resolvers_policy(args: NetworkPoliciesArgs) -> NetworkPolicyArgs:
         meta.v1.LabelSelectorArgs(match_labels=args.part_of_labels),
         egress=[allow_dns(select_ip_blocks(args.resolvers))],
     )
+
+
+def allow_to_external(cluster: External) -> Egress:
+    inside = [] if cluster.namespace is None else [select_namespace(cluster.namespace)]
+    peers = [*select_ip_blocks(cluster.egress_ranges, without=[METADATA_SERVICE]), *inside]
+    return allow_to(peers, select_ports(*cluster.ports))
 
 
 def allow_to_brokers(in_namespace: str | None = None, extra_ports: Sequence[int] = ()) -> Egress:

@@ -74,6 +74,13 @@ class StackArguments:
         """Raises an `ArgumentError` if there are findings."""
         refuse_arguments(self.component, self.name, findings)
 
+    def refuse_keys(self, loc: Loc, findings: Iterable[Finding]) -> None:
+        """Refuses findings about the keys below `loc`, in the words of the arguments."""
+        self.refuse(
+            (self._locate(at), self.rename_keys(text))
+            for at, text in prefix_findings(loc, findings)
+        )
+
     def _validate(self, arguments: Mapping[str, Any]) -> tuple[Settings, Iterable[Finding]]:
         values: Any = self.others
         # The outer ones first, since an argument may be a key inside another one.
@@ -91,7 +98,7 @@ class StackArguments:
             *_find_plaintext_secrets(arguments),
             *self._validate_unplaced(arguments),
             *(
-                (self._locate(loc), self._rename(text))
+                (self._locate(loc), self.rename_keys(text))
                 for loc, text in prefix_findings((), findings)
                 if not any(loc[: len(path)] == path for path in self.unreported)
             ),
@@ -114,9 +121,9 @@ class StackArguments:
         shorter = min(len(loc), len(self.root))
         if loc[:shorter] == self.root[:shorter]:
             return loc[shorter:]
-        return (self._rename(format_key_path(loc)),)
+        return (self.rename_keys(format_key_path(loc)),)
 
-    def _rename(self, text: str) -> str:
+    def rename_keys(self, text: str) -> str:
         for path, name in self.names.items():
             text = text.replace(path, name)
         return text

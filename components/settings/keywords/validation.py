@@ -25,7 +25,7 @@ from warren.components.settings.validation.model import (
     prefix_findings,
 )
 from warren.components.settings.validation.suggestions import suggest_similar
-from warren.components.shared.pending import Unresolved
+from warren.components.shared.pending import Unresolved, is_placeholder
 
 _Parsed = TypeVar("_Parsed")
 _Model = TypeVar("_Model", bound=Model)
@@ -147,6 +147,8 @@ class _Arguments(Generic[_Parsed]):
     def _accept_value(self, loc: Loc, unresolved: Unresolved, value: Any) -> Any:
         if self._values is None:
             return value  # the arguments were refused already
+        if is_placeholder(value):
+            return value
         if value is None:
             self._refuse([(loc, "its Output has no value; check the resource that it comes from")])
         elif unresolved.length is not None and len(value) != unresolved.length:

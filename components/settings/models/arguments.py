@@ -10,9 +10,11 @@ from typing import Annotated, Any, Literal, cast
 
 from pydantic import Field, create_model
 
+from warren.components.settings.models.backup import Backup
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.clouds.existing.region import ExistingRegion
 from warren.components.settings.models.dr import Dr
+from warren.components.settings.models.external import AmqpUri, External
 from warren.components.settings.models.links import FederationLink, ShovelLink
 from warren.components.settings.models.links.shovel import ShovelDestination, ShovelSource
 from warren.components.settings.models.monitoring import Monitoring
@@ -86,7 +88,8 @@ ClusterArguments = create_model(
     storage_class=_define_field(
         TextInput | None,
         None,
-        "StorageClass of the brokers' volumes; the cluster's default one if left out.",
+        "StorageClass of the brokers' volumes; by default one for the cloud of `kubernetes`, or else the "
+        "cluster's default one.",
     ),
     allowed_sources=_define_field(
         CidrInputs,
@@ -101,6 +104,12 @@ ClusterArguments = create_model(
         "checks beforehand that its source lets them in.",
     ),
     **take_fields(Settings, "namespace", "shared_namespace", "tls", "mesh", "accept_loss"),
+    backup=_define_field(
+        Backup | None,
+        None,
+        "Scheduled backups, with `backup_password`. All members of a `Failover` need them. A cluster without "
+        "a standby backs up its definitions alone.",
+    ),
     **take_fields(ExistingRegion, "advertise", "management", "existing_namespace"),
     **take_fields(Topology, "password_generations"),
     **take_fields_except(Broker),
@@ -128,7 +137,7 @@ VirtualHostArguments = create_model(
     users=_define_field(
         dict[ObjectName, User],
         {},
-        "Users with the role producer, consumer or application, by name. A user belongs to one VirtualHost.",
+        "Users with the role producer, consumer or application, by name.",
     ),
     force_destroy=_define_field(
         bool,
@@ -137,7 +146,7 @@ VirtualHostArguments = create_model(
         "deletion.",
     ),
     **take_fields(Topology, "password_generations"),
-    **take_fields_except(Vhost, "shovels", "upstreams", "convert_classic_queues"),
+    **take_fields_except(Vhost, "shovels", "upstreams"),
 )
 
 _KEY_GENERATION = _define_field(
@@ -163,6 +172,30 @@ ShovelLinkArguments = create_model(
     **{f"source_{key}": one for key, one in take_fields_except(ShovelSource).items()},
     **{f"destination_{key}": one for key, one in take_fields_except(ShovelDestination).items()},
     **take_fields_except(ShovelLink, *_ENDS, "name_", "source", "destination"),
+)
+
+_ExternalUri = cast("Any", Annotated[AmqpUri, AcceptsOutput("amqps://output-{}.invalid".format)])
+_ExternalCa = cast("Any", Annotated[CaCertificates, AcceptsOutput(make_stand_in_name)])
+
+ExternalBrokerArguments = create_model(
+    "ExternalBrokerArguments",
+    __base__=Model,
+    __doc__="Arguments of `ExternalBroker`.",
+    uri=_define_field(
+        _ExternalUri | None,
+        None,
+        "Scheme, host and port, such as amqps://rabbit.example.com:5671.",
+    ),
+    ca=_define_field(
+        _ExternalCa | None,
+        None,
+        "CA certificates (PEM) that sign its certificate; the public ones by default.",
+    ),
+    vhost=_define_field(
+        ObjectName | None, None, "Its vhost; by default the name of each link's own."
+    ),
+    user=_define_field(ObjectName | None, None, "The user that links log in as, with `password`."),
+    **take_fields(External, "uris", "server_name", "heartbeat", "addresses", "namespace"),
 )
 
 MonitoringArguments = create_model(

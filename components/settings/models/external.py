@@ -52,7 +52,7 @@ def _require_uri_format(pattern: str, expected: str) -> AfterValidator:
     return AfterValidator(check)
 
 
-_AmqpUri = Annotated[
+AmqpUri = Annotated[
     str,
     _require_uri_format(
         f"amqps?://{_HOST}/?",
@@ -65,11 +65,11 @@ _AmqpUri = Annotated[
 class External(Model):
     """A RabbitMQ cluster outside the stack. The stack's brokers connect to it, never the other way round."""
 
-    uri: _AmqpUri | None = Field(
+    uri: AmqpUri | None = Field(
         default=None,
         description="Its address as brokers reach it: amqps://host:port, or amqp:// without TLS.",
     )
-    uris: list[_AmqpUri] = Field(
+    uris: list[AmqpUri] = Field(
         default_factory=list[str],
         description="In place of `uri`: the addresses of several of its brokers. Each connection takes one "
         "at random. Shovels of AMQP 1.0 only use the first.",

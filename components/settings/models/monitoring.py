@@ -128,7 +128,7 @@ class MonitoringResources(Model):
 class Prometheus(Model):
     """The Prometheus of each region, for kind own."""
 
-    image: Image = Field(default="prom/prometheus:v3.5.3", description="Prometheus 3 or later.")
+    image: Image = Field(default="prom/prometheus:v3.13.7", description="Prometheus 3 or later.")
     retention: Duration = Field(default="15d", description="How long metrics are kept.")
     storage: Bytes = Field(
         default="20Gi",

@@ -52,3 +52,7 @@ class PeerRecord(Model):
     epoch: Annotated[int, Field(ge=0)] = Field(
         default=0, description="The epoch of that role; 0 for a cluster without a `Failover`."
     )
+    allowed_sources: list[Cidr] | None = Field(
+        default=None,
+        description="The address ranges that its load balancer lets in, for a `Dns` elsewhere.",
+    )

@@ -6,6 +6,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from warren.components.settings.models.clouds.hosted import HostedRegion
 from warren.components.settings.models.links.base import enumerate_links
 from warren.components.settings.models.stack import Settings
 from warren.components.settings.rabbitmq.names import (
@@ -113,7 +114,10 @@ def _validate_cloud_resource_names(
 ) -> Iterator[Finding]:
     """Reports names of stack and project that can't be part of a cloud resource's name."""
     on_clouds = [
-        name for name, region in settings.regions.items() if region.cloud_location() is not None
+        name
+        for name, region in settings.regions.items()
+        # A `Cluster` makes valid names of any project's and stack's.
+        if region.cloud_location() is not None and not isinstance(region, HostedRegion)
     ]
     for whose, name, form in (
         ("stack", stack, r"[a-z0-9]([-a-z0-9]*[a-z0-9])?"),

@@ -6,6 +6,7 @@ from __future__ import annotations
 import ipaddress
 from collections.abc import Iterable, Iterator
 
+from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.broker.broker import enabled_protocol_ports as more_ports
 from warren.components.settings.models.fence import fenced_regions
 from warren.components.settings.models.naming import health_checker_ranges
@@ -96,38 +97,44 @@ def validate_source_range_counts(settings: Settings) -> Iterator[Finding]:
     """Reports regions with more source ranges than their cloud supports."""
     for name, region in settings.regions.items():
         if region.broker.service.type == "LoadBalancer":
-            yield from prefix_findings(("regions", name), _validate_firewall_rules(settings, name))
+            yield from prefix_findings(("regions", name), validate_firewall(settings, name))
 
 
 def can_allow_own_sources(settings: Settings, name: str) -> bool:
     """Returns whether a region's pods arrive from its egress ranges, and its firewall has room for those."""
     own = settings.regions[name].count_own_sources()
-    return own > 0 and not any(_validate_firewall_rules(settings, name, own))
+    return own > 0 and not any(validate_firewall(settings, name, own))
 
 
 def list_own_source_warnings(settings: Settings) -> Iterator[str]:
     """Yields warnings about regions whose firewall has no room for their own pods."""
     for name, region in settings.regions.items():
         own = region.count_own_sources()
-        for _, text in _validate_firewall_rules(settings, name, own) if own else ():
+        for _, text in validate_firewall(settings, name, own) if own else ():
             yield (
                 f"regions.{name}.broker.service.allowed_sources: pods of this cluster can't connect by the "
                 f"load balancer or the global name. With their NAT addresses, {text}"
             )
 
 
-def _validate_firewall_rules(settings: Settings, name: str, more: int = 0) -> Iterator[Finding]:
+def validate_firewall(settings: Settings, name: str, more: int = 0) -> Iterator[Finding]:
+    """Reports what a region's cloud would refuse, with `more` source ranges than the settings show."""
     region = settings.regions[name]
     service = region.broker.service
     linked = sum(peer.count_egress_ranges() for peer in _list_linked_regions(settings, name))
     ranges = len(service.allowed_sources) + linked + len(health_checker_ranges(settings.naming))
-    ports = [
-        AMQPS_PORT,
-        *([PRIMARY_PORT] if name in fenced_regions(settings.dr) else []),
-        *more_ports(region.broker).values(),
-        *(item.port for item in service.extra_ports.values()),
-    ]
+    ports = list_public_ports(region.broker, is_fenced=name in fenced_regions(settings.dr))
     return region.validate_firewall_rules(ranges + more, ports)
+
+
+def list_public_ports(broker: Broker, *, is_fenced: bool) -> list[int]:
+    """Returns the ports of the brokers' load balancer."""
+    return [
+        AMQPS_PORT,
+        *([PRIMARY_PORT] if is_fenced else []),
+        *more_ports(broker).values(),
+        *(item.port for item in broker.service.extra_ports.values()),
+    ]
 
 
 def _has_overlap(one: str, other: str) -> bool:

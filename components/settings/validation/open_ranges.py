@@ -5,6 +5,8 @@ from __future__ import annotations
 import ipaddress
 from collections.abc import Iterable
 
+from warren.components.shared.pending import is_placeholder
+
 EVERYWHERE = ("0.0.0.0/0", "::/0")
 
 PUBLIC_FRACTION = 0.5
@@ -55,7 +57,8 @@ def shortest_prefix_length(ranges: Iterable[str]) -> int:
 
 def list_uncovered_ranges(ranges: Iterable[str], allowed: Iterable[str]) -> list[str]:
     """Returns the ranges that have an address outside all the allowed ones."""
-    networks = [ipaddress.ip_network(item) for item in allowed]
+    ranges = [item for item in ranges if not is_placeholder(item)]
+    networks = [ipaddress.ip_network(item) for item in allowed if not is_placeholder(item)]
     joined = [
         *ipaddress.collapse_addresses(item for item in networks if item.version == 4),
         *ipaddress.collapse_addresses(item for item in networks if item.version == 6),

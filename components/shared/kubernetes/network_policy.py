@@ -29,7 +29,7 @@ class NetworkPolicyArgs:
     labels: Mapping[str, str]
     pods: meta.v1.LabelSelectorArgs
     ingress: Sequence[Ingress] | None = None
-    egress: Sequence[Egress] | None = None
+    egress: Sequence[pulumi.Input[Egress]] | None = None
 
 
 def create_network_policy(

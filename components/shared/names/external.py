@@ -8,6 +8,9 @@ OWN_PARAMETERS_KEY = "warren_parameters"
 """Global parameter with a region's own shovels and upstreams: `{"primary": the region that fetches from
 external clusters until the next `up`, or "", "declared": [{"vhost", "component", "name"}]}`."""
 
+LINK_PREFIX = "warren.external."
+"""Begins the name of a link object's shovel or upstream with an `ExternalBroker`."""
+
 CERTIFICATE_SUFFIX = ".pem"
 """Ends the key of the stack's secret with a client certificate: `warren:external-<name>.pem`."""
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import itertools
 import math
+import os
 import threading
 import time
 from collections import defaultdict
@@ -22,8 +23,8 @@ from tests.lab.messaging import EXCHANGE, QUEUE
 from tests.lab.waiting import poll_until
 from tests.support.patience import PATIENCE
 
-RATE = 1000
-"""Messages a second of all publishers."""
+RATE = int(os.environ.get("WARREN_RATE") or 1000)
+"""Messages a second of all publishers. A rate that fills the processors makes each restart take minutes."""
 
 EXCHANGES = (EXCHANGE, "local", "local", "local")
 """Of each publisher. A stack with standby copies has one of the first only: two cores can't copy `RATE`."""

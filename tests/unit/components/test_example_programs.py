@@ -42,8 +42,8 @@ def test_a_preview_has_the_resources_of_the_update(file):
 
 @pytest.mark.parametrize("file", PROGRAMS, ids=lambda file: file.stem)
 def test_no_resource_goes_to_the_ambient_login(file):
-    # This example leaves AWS to the stack's default provider.
-    packages = "kubernetes:" if file.stem == "application" else NEEDING_LOGIN
+    # These examples leave the clouds to the stack's default providers.
+    packages = "kubernetes:" if file.stem in ("application", "three_clouds") else NEEDING_LOGIN
     owned = [item for item in run(file.stem).resources if item.type.startswith(packages)]
     assert owned
     assert [item.name for item in owned if not item.provider] == []

@@ -35,7 +35,7 @@ def test_the_readmes_program_runs():
         ("ONE_CLUSTER", {"RabbitMQCluster", "VirtualHost"}),
         ("LINKED", {"FederationLink", "ShovelLink"}),
         ("STANDBY", {"LinkCertificates", "FederationLink", "Dns", "Monitoring"}),
-        ("CLOUD_CLUSTER", {"Cluster", "StorageClass"}),
+        ("CLOUD_CLUSTER", {"Cluster", "StorageClass", "Eip"}),
     ],
 )
 def test_a_program_of_the_components_page_registers_its_classes(program, classes):
@@ -75,7 +75,7 @@ from warren.components import *
 from warren.components import aws, azure, coredns, gcp
 
 config = pulumi.Config()
-root_pem = config.require("root")
+root_pem, secret = config.require("root"), "a password"
 mine = my_provider = east_provider = pulumi_kubernetes.Provider("mine", context="east")
 west_provider = pulumi_kubernetes.Provider("theirs", context="west")
 on_east, on_west = (ResourceOptions(provider=one) for one in (east_provider, west_provider))
@@ -91,7 +91,8 @@ east, west = (
     for name, provider in (("one", east_provider), ("two", west_provider))
 )
 shop = VirtualHost(
-    "market", clusters=[east, west], exchanges={"orders": {}, "billing": {}}, queues={"invoices": {}}
+    "market", clusters=[east, west], exchanges={"orders": {}, "billing": {}},
+    queues={"invoices": {}, "outbox": {"delivery_limit": -1}},
 )
 """
 NETWORKS = {
@@ -153,5 +154,5 @@ def test_an_example_of_the_reference_registers_its_class(block):
         config={"root": certificate(), "caKey": "key", "slackUrl": "https://slack.test/hook"},
         preview=".Cluster(" in block or "StorageClass(" in block,
     )
-    name = re.search(r'[A-Z]\w+\(\s*"([\w/]+)"', block)[1]
+    name = re.search(r'\b(?!ExternalBroker)[A-Z]\w+\(\s*"([\w/]+)"', block)[1]
     assert name in {item.name for item in stack.resources}

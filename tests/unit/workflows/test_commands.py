@@ -134,3 +134,25 @@ def test_secrets_reach_the_command_but_not_the_installation(repository):
     assert drift.environment["PULUMI_CONFIG_PASSPHRASE"] == "of the team"
     assert "PULUMI_ACCESS_TOKEN" not in drift.environment
     assert "of the team" not in run.find_step("Install what the program needs").environment.values()
+
+
+def test_roles_in_a_programs_code_are_failed_over_by_the_command(repository):
+    (repository.project / "Pulumi.yaml").write_text("name: mq\nruntime: python\n")
+    (repository.project / "__main__.py").write_text("import warren.components as mq\n")
+    repository.push()
+    run = repository.run_workflow("failover", to="west", lost="east")
+    assert "The roles stand in the program" in run.find_step("Choose how to fail over").output
+    assert read_calls(repository)[0].endswith("<--lost=east> <--yes>")
+
+
+def test_a_merge_previews_each_stack_and_a_person_deploys_one(repository):
+    runner = repository.runner
+    runner.variables["STACKS"] = '["staging", "prod"]'
+    runner.environments |= dict.fromkeys(("staging", "staging-read"), runner.environments["prod"])
+    (repository.project / "Pulumi.staging.yaml").write_text("config: {}\n")
+    repository.push()
+    merged = repository.run_workflow("up")
+    assert merged.labels.keys() == {"staging-read", "prod-read"}
+    assert "--field stack=staging" in merged.find_step("Give the command that deploys").output
+    assert repository.deploy(stack="staging").labels.keys() == {"staging-read", "staging"}
+    assert read_calls(repository)[-2].startswith("pulumi up --stack staging")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import re
 import subprocess
@@ -239,7 +240,7 @@ def _shell(folder: Path, script: str, gh: str, **environment: str) -> int:
     return subprocess.run(command, env=values, check=False, timeout=PATIENCE).returncode
 
 
-def comment(folder: Path, plans: dict[str, str], *, fork: bool) -> str:
+def comment(folder: Path, plans: dict[str, str], *, fork: bool, **variables: str) -> str:
     """What the commenting job posts for these files, by its own script."""
     (folder / "plans").mkdir()
     for name, text in plans.items():
@@ -254,7 +255,7 @@ def comment(folder: Path, plans: dict[str, str], *, fork: bool) -> str:
     )
     script = next(step["run"] for step in steps(FOLDER / "comment.yaml") if "run" in step)
     told = {"HEAD": "abc", "OWNER": "o", "BRANCH": "b", "RUN_URL": "u", "RESULT": "success"}
-    assert _shell(folder, script, gh, FORK=str(fork).lower(), **told) == 0
+    assert _shell(folder, script, gh, FORK=str(fork).lower(), **told, **variables) == 0
     return body.read_text("utf-8")
 
 
@@ -288,13 +289,22 @@ def test_the_commenting_job_runs_nothing_of_the_pull_request() -> None:
     ]
 
 
-def test_the_comment_holds_every_plan() -> None:
+def list_default_stacks(job):
+    return re.findall(r'"(\w+)"', job.get("strategy", {}).get("matrix", {}).get("stack", ""))
+
+
+@pytest.mark.parametrize("stacks", [[], ["staging", "prod"]])
+def test_the_comment_holds_every_plan(tmp_path, stacks) -> None:
     found = dict(jobs(FOLDER / "preview.yaml"))
-    plans = [f"plan-{stack}" for stack in found["plan"]["strategy"]["matrix"]["stack"]]
-    previews = [f"preview-{stack}" for stack in found["preview"]["strategy"]["matrix"]["stack"]]
-    commands = "\n".join(str(step.get("run", "")) for step in steps(FOLDER / "comment.yaml"))
-    assert f"names='{' '.join(plans)}'" in commands
-    assert f'names="$names {" ".join(previews)}"' in commands
+    names = [
+        f"{job}-{stack}"
+        for job in ("plan", "preview")
+        for stack in stacks or list_default_stacks(found[job])
+    ]
+    plans = {name: f"## {name}" for name in names}
+    text = comment(tmp_path, plans, fork=False, STACKS=json.dumps(stacks) if stacks else "")
+    assert "plan-prod" in names
+    assert re.findall(r"^## (p\w+-\w+)", text, re.M) == names
 
 
 def test_up_waits_for_tests_preview_and_approval() -> None:
@@ -302,7 +312,7 @@ def test_up_waits_for_tests_preview_and_approval() -> None:
     assert found["preview"]["needs"] == "test"
     assert "sudo" not in str(found["test"]["steps"]), "a deployment would wait for a lab"
     assert found["prod"]["needs"] == "preview"
-    assert found["prod"]["with"]["environment"] == "prod"
+    assert found["prod"]["with"]["environment"] == "${{ inputs.stack || 'prod' }}"
     assert found["prod"]["concurrency"]["cancel-in-progress"] is False
     job = dict(jobs(FOLDER / "pulumi.yaml"))["pulumi"]
     assert job["environment"] == "${{ inputs.environment }}"
@@ -328,7 +338,7 @@ def test_a_sign_in_that_hangs_is_given_up() -> None:
 def test_planned_stacks_exist() -> None:
     for name in ("preview", "up", "drift", "renew"):
         for _, job in jobs(FOLDER / f"{name}.yaml"):
-            for stack in job.get("strategy", {}).get("matrix", {}).get("stack", []):
+            for stack in list_default_stacks(job):
                 assert (ROOT / f"Pulumi.{stack}.yaml").is_file()
 
 

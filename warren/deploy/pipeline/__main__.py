@@ -29,7 +29,8 @@ def _build_parser() -> argparse.ArgumentParser:
     steps.add_parser("check-lock")
     steps.add_parser("check-update").add_argument("--unlock", default="")
     failover = steps.add_parser("choose-failover")
-    failover.add_argument("--unlock", default="")
+    for option in ("--unlock", "--to", "--lost"):
+        failover.add_argument(option, default="")
     failover.add_argument("--update", action="store_true")
     steps.add_parser("run").add_argument("command", nargs=argparse.REMAINDER)
     steps.add_parser("finish")
@@ -53,7 +54,10 @@ def main(arguments: Sequence[str]) -> int:
             case "check-update":
                 check_update(stack, given.unlock)
             case "choose-failover":
-                write_output("way", choose_failover(stack, given.unlock, must_update=given.update))
+                way = choose_failover(
+                    stack, given.unlock, must_update=given.update, to=given.to, lost=given.lost
+                )
+                write_output("way", way)
             case "run":
                 return run_update(given.command, directory)
             case _:

@@ -10,10 +10,12 @@ from typing import Literal
 
 import yaml
 
+from warren.deploy.outputs import load_outputs
 from warren.deploy.pipeline.github import annotate, fetch_subject
 from warren.deploy.pipeline.locks import LockHeldError, build_stale_error, settle_lock
 from warren.deploy.pipeline.state import read_deployed_commit
 from warren.errors import WarrenError
+from warren.project.own_program import read_own_project
 from warren.values import value_at
 
 
@@ -35,7 +37,9 @@ def check_update(stack: str, unlock: str) -> None:
         raise build_stale_error(stack, lock, "up")
 
 
-def choose_failover(stack: str, unlock: str, *, must_update: bool) -> Literal["update", "command"]:
+def choose_failover(
+    stack: str, unlock: str, *, must_update: bool, to: str = "", lost: str = ""
+) -> Literal["update", "command"]:
     """Chooses an update only if it would deploy nothing but the roles, or if the operator asks for one.
 
     Raises:
@@ -44,15 +48,30 @@ def choose_failover(stack: str, unlock: str, *, must_update: bool) -> Literal["u
     try:
         if lock := settle_lock(stack, unlock):
             raise build_stale_error(stack, lock, "failover")
-        if must_update or read_deployed_commit(stack) == _run_git("rev-parse", "HEAD").strip():
+        if must_update:
             return "update"
-        reason = "The head of main is not known to be deployed."
+        if read_deployed_commit(stack) != _run_git("rev-parse", "HEAD").strip():
+            reason = "The head of main is not known to be deployed."
+        elif _has_roles_in_code(stack, to, lost):
+            reason = "The roles stand in the program, where only a person can change them."
+        else:
+            return "update"
     except WarrenError as error:
         if must_update or isinstance(error, LockHeldError):
             raise
         reason = error.message
     annotate("notice", f"{reason} So the command fails over, which changes only the roles.")
     return "command"
+
+
+def _has_roles_in_code(stack: str, to: str, lost: str) -> bool:
+    """Asks the surviving region, since a program need not read the `warren:dr` that its config has."""
+    project = read_own_project(Path.cwd(), stack)
+    if project is None:
+        return False
+    if project.section("dr") is None:
+        return True
+    return not load_outputs(Path.cwd(), stack, "auto", regions=[to], skipped=[lost]).roles_key
 
 
 def check_sign_ins(stack: str, outcomes: Mapping[str, str]) -> None:
@@ -75,9 +94,18 @@ def check_sign_ins(stack: str, outcomes: Mapping[str, str]) -> None:
         f"The sign-in to {' and '.join(failed)} failed; its step has the cloud's answer.",
         f"Check the environment's variables, and that the role trusts {subject}{session}.",
     )
-    if not _read_dr(Path(f"Pulumi.{stack}.yaml").read_text("utf-8"), "lost"):
+    if not _has_lost_region(stack):
         raise error
-    annotate("warning", f"{error} The job goes on, since dr.lost names a region.")
+    annotate("warning", f"{error} The job goes on, since the roles name a lost region.")
+
+
+def _has_lost_region(stack: str) -> bool:
+    project = read_own_project(Path.cwd(), stack)
+    if project is None or project.section("dr") is not None:
+        return bool(_read_dr(Path(f"Pulumi.{stack}.yaml").read_text("utf-8"), "lost"))
+    from warren.plan.declarations import read_declarations  # it loads Pulumi's SDK
+
+    return read_declarations(project).has_lost_region
 
 
 def _read_epoch(stack: str, commit: str) -> int:

@@ -21,7 +21,7 @@ def check_brokers(stack: str) -> None:
     if found := [f"{name}: {text}" for name, one in regions.items() for text in _list_drift(one)]:
         raise WarrenError(
             f"The brokers of {stack} are not as declared: {join_first(found, separator='; ')}.",
-            "To repair that: gh workflow run up.yaml --field refresh=true",
+            f"To repair that: gh workflow run up.yaml --field refresh=true --field stack={stack}",
         )
     unread = {name: str(error) for name, error in program.unread.items()}
     unread |= {name: "; ".join(one.problems) for name, one in regions.items() if not one.compared}

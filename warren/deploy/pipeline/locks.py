@@ -66,5 +66,5 @@ def build_stale_error(stack: str, lock: Lock, workflow: str) -> WarrenError:
     return WarrenError(
         f"Stack '{stack}' is {lock.describe()}, and no run in progress holds the lock. Every update fails.",
         "Make sure that nobody runs pulumi on a machine of their own. Then start the workflow "
-        f"{workflow} with the further argument --field unlock={lock.name}",
+        f"{workflow} for {stack} with the further argument --field unlock={lock.name}",
     )

@@ -70,7 +70,8 @@ class BackupStorage:
                 self._progress(error.message)
         if self._near.storage[region]["volume"] and region != self._near.region:
             raise WarrenError(
-                f"The backups of {region} are on a volume there, and the region is gone.",
+                f"The backups of {region} are on a volume there, or in a bucket that only its own stack "
+                "knows, and the region is gone.",
                 "Other regions have its messages: restore them with --no-definitions.",
             )
         readers: Sequence[str] | None = self._near.storage[region].get("readers")

@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import asdict, dataclass
 from typing import Any, Literal
 
-from warren.project.suggestions import suggest_command
+from warren.project.suggestions import name_settings, suggest_command
 
 Severity = Literal["critical", "warning"]
 
@@ -39,7 +39,7 @@ class Finding:
     @property
     def remedy(self) -> str:
         remedy = self.check.remedy
-        return remedy if isinstance(remedy, str) else remedy(self.kubectl)
+        return name_settings(remedy) if isinstance(remedy, str) else remedy(self.kubectl)
 
     def to_json(self) -> dict[str, str]:
         """Returns the fields of the finding and of its check."""

@@ -13,7 +13,7 @@ from warren.clients.kubernetes import ApiError, Cluster
 from warren.clients.objects import ObjectRef
 from warren.components.shared.names.backup import BACKUP_OBJECT_NAME
 from warren.project.certificates import parse_certificates
-from warren.project.suggestions import suggest_command
+from warren.project.suggestions import name_settings, suggest_command
 from warren.values import mapping_at, value_at
 
 _LINKS = "rabbitmq-links"
@@ -141,7 +141,11 @@ def _assess_file(file: _File, content: str) -> CertificateStatus | None:
     first, problem = ending or certificates[0], ""
     if ending is not None:
         verb = "expired" if ending.not_after <= datetime.now(UTC) else "expires"
-        remedy = f"run {suggest_command('warren renew')}" if file.remedy == _RENEW else file.remedy
+        remedy = (
+            f"run {suggest_command('warren renew')}"
+            if file.remedy == _RENEW
+            else name_settings(file.remedy)
+        )
         subject = f" ({ending.subject})" if len(certificates) > 1 else ""
         problem = (
             f"certificate `{file.name}`{subject} {verb} on {ending.not_after:%Y-%m-%d at %H:%M} UTC: "

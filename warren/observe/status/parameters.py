@@ -7,7 +7,11 @@ from collections.abc import Sequence
 
 from warren.clients.rabbitmq import Management
 from warren.components.shared.json_types import JsonMapping
-from warren.components.shared.names.external import MIGRATION_UPSTREAM, OWN_PARAMETERS_KEY
+from warren.components.shared.names.external import (
+    LINK_PREFIX,
+    MIGRATION_UPSTREAM,
+    OWN_PARAMETERS_KEY,
+)
 from warren.components.shared.names.link_templates import is_template, name_running_component
 from warren.observe.status.links import describe_stray_link
 
@@ -68,11 +72,12 @@ def _translate_reason(reason: str) -> str:
 
 
 def list_stopped_links(
-    management: Management, document: JsonMapping, *, is_open: bool | None
+    management: Management, document: JsonMapping, *owned: JsonMapping, is_open: bool | None
 ) -> list[str]:
     """Describes the shovels and upstreams that do not run, or run in a closed region; also a migration's.
 
     Args:
+        owned: the documents of the region's link objects.
         is_open: whether the region should run those that follow the primary; None if unknown.
 
     Raises:
@@ -81,6 +86,12 @@ def list_stopped_links(
     declared: Sequence[JsonMapping] = [
         *get_declared_parameter(document, OWN_PARAMETERS_KEY).get("declared", ()),
         *(item for item in document.get("parameters") or () if item["name"] == MIGRATION_UPSTREAM),
+        *(
+            item
+            for one in owned
+            for item in one.get("parameters", ())
+            if item["name"].startswith(LINK_PREFIX)
+        ),
     ]
     declared = [x for x in declared if is_open is not None or not is_template(x["component"])]
     if not declared:

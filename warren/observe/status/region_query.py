@@ -309,7 +309,10 @@ def _compare_definitions(
     if not region.drift:
         role = roles.parse_role(answers.measured)
         answers.stopped = parameters.list_stopped_links(
-            management, wanted.document, is_open=None if role is None else role.open
+            management,
+            wanted.document,
+            *(owner.document for owner in answers.owners),
+            is_open=None if role is None else role.open,
         )
     if live is not None:
         region.compared = True

@@ -102,6 +102,7 @@ class Monitor:
         self.refusals: list[WarrenError] = []
         self.registrations: dict[str, Registration] = {}
         self.outputs: Properties = {}
+        self.is_preview = False
         self.warnings: list[str] = []
 
     def Log(self, request: Any) -> Any:  # noqa: N802
@@ -165,7 +166,14 @@ class Monitor:
         return resource_pb2.ResourceInvokeResponse(**fields)
 
     def ReadResource(self, request: Any) -> Any:  # noqa: N802
-        """Refuses to read an existing resource, which needs a provider."""
+        """Refuses to read an existing resource, which needs a provider. A plan knows no other stack."""
+        if self.is_preview and request.type == "pulumi:pulumi:StackReference":
+            self.warnings.append(
+                f"the plan does not read the stack {request.name}, nor show what depends on it"
+            )
+            return resource_pb2.ReadResourceResponse(
+                urn=f"urn:pulumi:::::{request.type}::{request.name}"
+            )
         raise self._record_refusal(
             f"The program reads an existing {request.type} ('{request.name}').",
             "Only the pulumi CLI can do that; install it and use --engine pulumi.",

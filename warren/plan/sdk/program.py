@@ -13,6 +13,7 @@ import warnings
 from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
+from typing import Any
 
 import pulumi.runtime
 
@@ -34,6 +35,7 @@ class ProgramRun:
     registrations: Sequence[Registration]
     outputs: Properties
     warnings: Sequence[str] = ()
+    declarations: Any = None
 
 
 def run_program(project: Project, handler: Handler, *, dry_run: bool) -> ProgramRun:
@@ -55,6 +57,7 @@ def run_program(project: Project, handler: Handler, *, dry_run: bool) -> Program
             f"{program} does not exist.", "Give --cwd the directory with the program.", exit_code=2
         )
     monitor = Monitor(handler, project.name, project.stack)
+    monitor.is_preview = dry_run
     # A context of its own: the SDK keeps its settings in context variables.
     try:
         contextvars.copy_context().run(_run_in_event_loop, project, monitor, dry_run)
@@ -67,7 +70,11 @@ def run_program(project: Project, handler: Handler, *, dry_run: bool) -> Program
         if (fault := _locate_user_fault(error, project.directory)) is not None:
             blame_program(error, fault)
         raise
-    return ProgramRun(list(monitor.registrations.values()), monitor.outputs, monitor.warnings)
+    # By plain names, since the components may be those of an earlier release.
+    declarations = vars(monitor).get("_warren", {}).get("declarations")
+    return ProgramRun(
+        list(monitor.registrations.values()), monitor.outputs, monitor.warnings, declarations
+    )
 
 
 def _explain_load_error(error: SyntaxError | ImportError, program: Path) -> WarrenError:
@@ -145,6 +152,8 @@ def _run_in_event_loop(project: Project, monitor: Monitor, dry_run: bool) -> Non
     try:
         direct.connect_monitor(monitor, project, dry_run=dry_run)
         secrets = passwords.read_secrets(project, os.environ, needed=not dry_run)
+        if dry_run:
+            secrets = {**passwords.list_own_placeholders(project), **secrets}
         pulumi.runtime.set_all_config({**project.runtime_config(), **secrets}, list(secrets))
         loop.run_until_complete(
             pulumi.runtime.run_in_stack(

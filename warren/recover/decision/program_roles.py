@@ -24,6 +24,11 @@ def describe_program_change(
     if not lost and not outputs.lost:
         del roles["lost"]
     up = suggest_command("pulumi up")
+    if outputs.roles_key:
+        return (
+            f"Write these roles into the stack's config, keep the other keys, and run `{up}`:\n"
+            f"  {outputs.roles_key}: {json.dumps(roles)}"
+        )
     if outputs.declared_by == "Failover":
         arguments = ", ".join(f"{key}={json.dumps(value)}" for key, value in roles.items())
         return (

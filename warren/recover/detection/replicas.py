@@ -9,6 +9,7 @@ from typing import Any, cast
 from warren.components.shared.json_types import JsonMapping
 from warren.components.shared.link_monitoring import REPLICATION
 from warren.components.shared.stack_outputs import LinkOutputs
+from warren.project.suggestions import name_settings
 from warren.recover.detection.agent_reports import format_clock_time
 
 BEHIND_SECONDS = 10.0
@@ -78,8 +79,10 @@ class Replica:
         """Yields those of its gaps that waiting does not close."""
         if "streams" in self.errors:
             yield (
-                f"streams of {source} have entries that can't be replicated: {self.errors['streams']}. "
-                "List them in dr.exclude, or see docs/replication.md#streams"
+                name_settings(
+                    f"streams of {source} have entries that can't be replicated: {self.errors['streams']}. "
+                    "List them in dr.exclude, or see docs/replication.md#streams"
+                )
             )
         if "messages" in self.errors:
             yield self.errors["messages"]

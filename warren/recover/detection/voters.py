@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from warren.project.suggestions import suggest_command
+from warren.project.suggestions import name_settings, suggest_command
 from warren.recover.detection.agent_reports import States
 
 
@@ -109,7 +109,7 @@ def _describe_obstacle(voter: Voter, primary: str, silent: str) -> str:
     if _is_stalled(voter):
         switchover = suggest_command("warren switchover --to REGION --dry-run")
         by_hand = f"To see whether a standby can take over without a loss: {switchover}"
-    return {
+    reasons = {
         "alarm": "it is not replaced, since it or the standby has had a memory or disk alarm, and load "
         f"follows the clients. Let consumers catch up, or give the brokers more room. {by_hand}",
         "paused": f"the automatic failover is paused by {voter.paused_by}. To resume it: "
@@ -124,7 +124,8 @@ def _describe_obstacle(voter: Voter, primary: str, silent: str) -> str:
         f"messages (dr.synchronous). {by_hand}",
         "outdated": "a standby lacks changes of the stack, and no other can be promoted. A failover by the "
         f"stack file applies them first. {by_hand}",
-    }.get(voter.obstacle or "", "the election is not decided yet")
+    }
+    return name_settings(reasons.get(voter.obstacle or "", "the election is not decided yet"))
 
 
 def summarize_voters(voters: Mapping[str, Voter]) -> str:

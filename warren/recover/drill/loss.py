@@ -13,7 +13,7 @@ from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
 from warren.project.polling import poll
 from warren.project.progress import Progress
-from warren.project.suggestions import suggest_command
+from warren.project.suggestions import name_settings, suggest_command
 from warren.recover.detection.synchronous import parse_synchronous_report
 from warren.recover.detection.voters import Voter, parse_voter, summarize_voters
 from warren.recover.drill.drill import (
@@ -43,7 +43,9 @@ def find_standby(outputs: StackOutputs[str], directory: Path) -> str:
     for name, region in outputs.regions.items():
         if region.role in ("primary", "standby") and name not in (primary, *outputs.lost):
             return name
-    raise WarrenError(f"No standby could replace {primary}.", "Add one to dr.standby.", 2)
+    raise WarrenError(
+        name_settings(f"No standby could replace {primary}."), "Add one to dr.standby.", 2
+    )
 
 
 def require_armed_voter(outputs: StackOutputs[str], name: str, directory: Path) -> Voter:
@@ -56,7 +58,7 @@ def require_armed_voter(outputs: StackOutputs[str], name: str, directory: Path) 
     if voter is None:
         raise WarrenError(
             f"{name} reports no automatic failover, so nothing would replace the primary.",
-            "Write dr.automatic (docs/automatic-failover.md), or leave out --lose.",
+            name_settings("Write dr.automatic (docs/automatic-failover.md), or leave out --lose."),
             2,
         )
     is_loss_held_down = voter.suspicion is None and voter.held_down_seconds > 0

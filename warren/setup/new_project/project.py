@@ -72,6 +72,14 @@ def write_named_project(directory: Path, files: Files, cloud: str = "existing") 
         return _write_missing_files(directory, files)
 
 
+def place_bootstrap(directory: Path, files: Files, cloud: str) -> tuple[Files, str]:
+    """Returns the files and the bootstrap's folder, which is another one if the usual has another cloud's."""
+    present = directory / "bootstrap" / "__main__.py"
+    is_taken = present.is_file() and f"pulumi_{cloud}".encode() not in present.read_bytes()
+    folder = f"bootstrap-{cloud}" if is_taken else "bootstrap"
+    return {re.sub("^bootstrap/", f"{folder}/", name): text for name, text in files.items()}, folder
+
+
 def write_template(directory: Path, cloud: str, origin: Origin) -> None:
     """Writes a template for `pulumi new`.
 

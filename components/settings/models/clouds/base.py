@@ -137,9 +137,11 @@ class CloudRegion(ClusterSettings, RegionBase):
     def has_new_network(self) -> bool:
         return not self.existing_ranges()
 
+    def reserves_addresses(self) -> bool:
+        return needs_reserved_address(self.broker.service)
+
     def count_reserved_addresses(self) -> int:
-        own = self.advertise is None and needs_reserved_address(self.broker.service)
-        return self.reserved if own else 0
+        return self.reserved if self.advertise is None and self.reserves_addresses() else 0
 
     def find_errors(self) -> Iterator[Finding]:
         """Also checks that the brokers fit on the nodes."""

@@ -22,7 +22,7 @@ def link_user_name(pair: str, generation: int) -> str:
 
 def parse_downstream_region(user: str) -> str | None:
     """Returns the region from which a link's user logs in; None for other users."""
-    match = re.fullmatch(rf"{USER}[^.:]+\.([^.:]+):[0-9]+", user)
+    match = re.fullmatch(rf"{USER}[^.:]+\.([^.:]+):[0-9]+(:[0-9a-f]+)?", user)
     return match[1] if match else None
 
 
@@ -37,5 +37,8 @@ def certificate_file_stem(pair: str, generation: int) -> str:
 def parse_link_user(uri: str) -> str | None:
     """Returns the user that a link's URI logs in as, read from its certificate's file name; None for other
     URIs."""
-    match = re.search(r"[?&]certfile=[^&]*/([^/&]+)\.([0-9]+)\.crt(&|$)", uri)
-    return link_user_name(match[1], int(match[2])) if match else None
+    match = re.search(r"[?&]certfile=[^&]*/([^/&]+?)\.([0-9]+)(\.[0-9a-f]+)?\.crt(&|$)", uri)
+    if match is None:
+        return None
+    owner = (match[3] or "").replace(".", ":")
+    return link_user_name(match[1], int(match[2])) + owner

@@ -12,6 +12,7 @@ from tests.unit.components.clouds.buckets import MANAGED, PLACES, parse_pair, re
 from warren.components.clouds.azure import names
 from warren.components.program import build
 from warren.components.settings import parse
+from warren.components.settings.declarations import Declarations
 from warren.components.settings.models.backup import plan_buckets
 from warren.components.settings.models.clouds import registry
 from warren.components.settings.rules.warnings import list_warnings
@@ -169,7 +170,9 @@ def test_bucket_names_never_change_between_releases_and_differ_between_stacks():
 
 def test_printed_policy_allows_this_accounts_bucket_and_no_deletion():
     settings = parse_pair("aws")
-    policy = build_aws_policy(settings, "warren", "test", "123456789012")
+    policy = build_aws_policy(
+        Declarations().add_settings(settings), "warren", "test", "123456789012"
+    )
     (statement,) = (item for item in policy["Statement"] if item["Sid"] == "BackupBuckets")
     assert statement["Resource"] == [f"arn:aws:s3:::{name_buckets(settings)[0]}"]
     assert "s3:DeleteBucket" not in statement["Action"]

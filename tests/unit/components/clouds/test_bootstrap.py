@@ -128,7 +128,7 @@ def test_commands_give_each_environment_its_role_and_the_workflows_variables(
 
 def test_the_script_limits_each_environment_of_the_workflows_to_main():
     text = "".join(file.read_text("utf-8") for file in (ROOT / ".github" / "workflows").iterdir())
-    used = re.findall(r"environment: (?:prod|\$\{\{ matrix.stack \}\})(\S*)", text)
+    used = re.findall(r"environment: \$\{\{ \w+\.stack [^}]*\}\}(\S*)", text)
     assert {f"prod{suffix}" for suffix in used} == ROLES.keys()
     section = read_section("docs/pipeline.md", "Set up")
     assert re.findall(r"^\| `(prod[\w-]*)` \|[^|]*\| `main`", section, re.M) == list(ROLES)
@@ -293,3 +293,14 @@ def test_a_stack_file_that_does_not_fit_is_refused(cloud, path, value, message, 
 def test_a_repository_without_ids_or_with_a_wildcard_is_refused(cloud, repository, tmp_path):
     with pytest.raises(pulumi.RunError, match="pulumi config set repository"):
         run_bootstrap(write_new_project(tmp_path, cloud), repository=repository)
+
+
+@pytest.mark.parametrize("cloud", CLOUDS)
+def test_a_second_clouds_bootstrap_leaves_state_and_key_to_the_first(cloud, tmp_path):
+    folder = write_new_project(
+        tmp_path, cloud, lambda file: file.update(secretsprovider="other://key")
+    )
+    made = run_bootstrap(folder, state="elsewhere")
+    assert [one.type for one in made.resources if one.name.endswith("state")] == []
+    assert "--env prod-read" in made.outputs["commands"]
+    assert "PULUMI_BACKEND_URL" not in made.outputs["commands"]

@@ -18,6 +18,7 @@ from tests.support.paths import ROOT
 from tests.unit.components.clouds.buckets import MANAGED, register_pair
 from tests.unit.components.clouds.plans import plan
 from warren.components.settings import parse
+from warren.components.settings.declarations import Declarations
 from warren.plan.aws_policy import build_aws_policy
 
 ACCOUNT = region("aws")["account"]
@@ -119,7 +120,9 @@ def policy():
     bounded = region("aws", permissions_boundary=f"arn:aws:iam::{ACCOUNT}:policy/boundary")
     here = parse(values({"here": bounded}, naming=naming, backup={"to": MANAGED}))
     state = {"state_bucket": "state", "state_key": f"arn:aws:kms:us-east-1:{ACCOUNT}:key/1"}
-    return build_aws_policy(here, "warren", "test", ACCOUNT, **state)["Statement"]
+    return build_aws_policy(Declarations().add_settings(here), "warren", "test", ACCOUNT, **state)[
+        "Statement"
+    ]
 
 
 def actions(statement):

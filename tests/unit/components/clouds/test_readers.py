@@ -21,6 +21,7 @@ from tests.support.stack_files import registered
 from tests.unit.components.clouds.buckets import register_pair
 from tests.unit.components.clouds.plans import PACKAGES, plan
 from warren.components.clouds import build_cloud
+from warren.components.settings.declarations import Declarations
 from warren.plan.aws_policy import build_aws_policy
 
 FACTS = yaml.safe_load(Path(__file__).with_name("reading.yaml").read_text("utf-8"))
@@ -72,7 +73,12 @@ def _read_tokens(target, attributes):
 
 def list_aws_actions(**state):
     policy = build_aws_policy(
-        settings("aws"), "warren", "test", "123456789012", read_only=True, **state
+        Declarations().add_settings(settings("aws")),
+        "warren",
+        "test",
+        "123456789012",
+        read_only=True,
+        **state,
     )
     return [action for statement in policy["Statement"] for action in statement["Action"]]
 

@@ -79,5 +79,5 @@ def test_an_sdk_that_ends_programs_in_another_way_fails_the_update(monkeypatch):
 
 def test_no_other_module_of_the_components_uses_the_sdks_internals():
     internal = re.compile(r"from pulumi\.\w|pulumi\.runtime\.(?!is_dry_run)|pulumi\._")
-    files = (ROOT / "components").rglob("*.py")
+    files = (one for one in (ROOT / "components").rglob("*.py") if one.stem != "sdk_internals")
     assert [file.name for file in files if internal.search(file.read_text())] == []

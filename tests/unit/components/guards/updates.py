@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import functools
+import json
 import tempfile
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -12,12 +13,14 @@ from pulumi.runtime import MockCallArgs, MockResourceArgs
 from pulumi.runtime.proto import resource_pb2
 
 from tests.support.refactorings import PRELUDE
+from warren.components.shared.document_compression import unpacked
 from warren.components.shared.engine_protocol import READ_STATE
 from warren.plan.sdk import program as runner
 from warren.plan.sdk.monitor import Monitor, Registration, RegistrationResult
 from warren.plan.sdk.structs import from_struct
 from warren.project.project import read_project
 from warren.testing.mocks import Mocks
+from warren.values import reveal_secrets
 
 
 @dataclass
@@ -28,6 +31,7 @@ class Update:
         before: the outputs that the last update has left, by URN.
         aliases: the deployed URN that each resource names as an alias.
         read: the names of the resources that were only read.
+        asked: the providers' functions that were called.
     """
 
     before: dict = field(default_factory=dict)
@@ -35,6 +39,7 @@ class Update:
     outputs: dict = field(default_factory=dict)
     aliases: dict[str, str] = field(default_factory=dict)
     read: list[str] = field(default_factory=list)
+    asked: list[str] = field(default_factory=list)
     warnings: list[str] = field(default_factory=list)
 
     def register(self, registration):
@@ -45,21 +50,37 @@ class Update:
         if "name" in registration.inputs and registration.custom:
             outputs["name"] = registration.inputs["name"]  # the mocks invent one
         self.registered[registration.urn], self.outputs[registration.urn] = registration, outputs
-        return RegistrationResult(registration.name, outputs)
+        return RegistrationResult(Mocks().make_id(registration.type, registration.name), outputs)
 
     def invoke(self, token, arguments):
         if token == "pulumi:pulumi:getResource":
             return {"state": self.outputs[arguments["urn"]]}
         if token != READ_STATE:
+            self.asked.append(token)
             return Mocks().call(MockCallArgs(token, arguments, ""))[0]
         return {"outputs": {urn: {"outputs": one} for urn, one in self.before.items()}}
+
+    def find_inputs(self, kind: str, name: str) -> dict:
+        (found,) = (
+            one
+            for urn, one in self.registered.items()
+            if urn.endswith(f":{kind}::{name}") and one.custom
+        )
+        return reveal_secrets(found.inputs)
+
+    def read_document(self, secret: str) -> dict:
+        return json.loads(
+            unpacked(self.find_inputs("Secret", secret)["stringData"]["definitions.json"])
+        )
 
     def list_inputs(self) -> dict:
         """Returns the inputs of the providers' resources, by the URNs that they had before."""
         custom = (item for item in self.registered.values() if item.custom)
         return {self.aliases.get(item.urn, item.urn): item.inputs for item in custom}
 
-    def run(self, text: str, *, dry_run: bool = False, project="warren", stack="dev") -> Update:
+    def run(
+        self, text: str, *, dry_run: bool = False, project="warren", stack="dev", config=None
+    ) -> Update:
         update = self
 
         class Recorder(Monitor):
@@ -83,7 +104,7 @@ class Update:
         with tempfile.TemporaryDirectory() as name, mock.patch.object(runner, "Monitor", Recorder):
             directory = Path(name)
             (directory / "Pulumi.yaml").write_text(f"name: {project}\nruntime: python\n")
-            (directory / f"Pulumi.{stack}.yaml").write_text("config: {}\n")
+            (directory / f"Pulumi.{stack}.yaml").write_text(json.dumps({"config": config or {}}))
             (directory / "__main__.py").write_text(PRELUDE + text)
             ran = runner.run_program(read_project(directory, stack), self, dry_run=dry_run)
         self.warnings = list(ran.warnings)

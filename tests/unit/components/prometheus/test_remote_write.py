@@ -8,6 +8,7 @@ import yaml
 from tests.support.cloud_regions import errors, region, values
 from tests.unit.components.prometheus.stacks import registered
 from warren.components.settings import parse
+from warren.components.settings.declarations import Declarations
 from warren.components.settings.rules.warnings import list_warnings
 from warren.plan.aws_policy import build_aws_policy
 
@@ -71,7 +72,9 @@ def test_on_aws_prometheus_gets_a_role_for_its_workspace_alone() -> None:
     assert association.inputs["serviceAccount"] == read_pod(recording)["spec"]["serviceAccountName"]
     assert association.urn in recording.one("ServiceAccount", "here-prometheus").depends_on
     assert list_egress(recording) == {("0.0.0.0/0", 443), ("169.254.170.23/32", 80)}
-    deployer = build_aws_policy(settings, "warren", "prod", region("aws")["account"])
+    deployer = build_aws_policy(
+        Declarations().add_settings(settings), "warren", "prod", region("aws")["account"]
+    )
     assert str(deployer).count("role/here-metrics-*") == 2  # to create it, and to pass it
 
 

@@ -95,7 +95,7 @@ def test_every_container_has_the_requests_and_limits_that_a_quota_demands():
     for name, size in sizes.items():
         assert {"cpu", "memory"} <= size["requests"].keys() & size["limits"].keys(), name
     limits = {name: sizes[name]["limits"]["cpu"] for name in ("rabbitmq", "rollout", "coredns")}
-    assert limits == {"rabbitmq": "2", "rollout": "30m", "coredns": "50m"}
+    assert limits == {"rabbitmq": "2", "rollout": "100m", "coredns": "50m"}
 
 
 def test_the_brokers_cpu_limit_alone_warns_of_a_quota():

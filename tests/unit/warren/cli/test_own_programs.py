@@ -234,7 +234,6 @@ def test_client_has_a_vhosts_user_with_the_password_from_the_state(
         ("down --yes", "pulumi destroy --stack live"),
         ("scale --region east 5", "`replicas`"),
         ("rotate cookie", "`cookie_generation`"),
-        ("aws-policy", "stack file of a new project"),
     ],
 )
 def test_a_command_for_stack_files_says_what_to_do_instead(state, tmp_path, command, remedy):

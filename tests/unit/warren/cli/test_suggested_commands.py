@@ -56,6 +56,7 @@ WRITTEN = (
         "setup/new_project/region.py",
     ),
     *("setup/importing/operator_cluster_keys.py", "setup/new_project/requirements.py"),
+    "setup/new_project/template/bootstrap/aws.py",
     "setup/new_project/template/bootstrap/azure.py",
     "setup/new_project/template/bootstrap/pipeline.py",
 )

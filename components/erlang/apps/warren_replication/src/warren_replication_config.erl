@@ -1,10 +1,11 @@
 %% The plugin's configuration: the global parameter `warren_replication`, a JSON text of version 1 that
-%% components/links/replication.py writes. Links of other owners add their queues by `warren_linked`.
+%% components/links/replication.py writes. Links of other owners add their queues by `warren_linked`,
+%% and their vhosts ask for the conversion by `warren_converting`.
 -module(warren_replication_config).
 
 -export([read/0, decode/1, add_linked/2, is_vhost_included/2, is_queue_included/3, is_ordered/2,
          is_backed_up/2, is_reserved/1, read_text/0, is_synchronous/2, is_selected/3, is_linked/3,
-         is_name_included/3]).
+         is_name_included/3, is_converting/2]).
 
 -export_type([config/0]).
 
@@ -34,6 +35,14 @@ add_linked(not_found, Config) -> Config;
 add_linked(Entries, #{linked := Linked} = Config) ->
     Added = maps:groups_from_list(fun hd/1, fun lists:last/1, lists:map(fun json:decode/1, Entries)),
     Config#{linked := maps:merge_with(fun(_, Own, More) -> Own ++ More end, Linked, Added)}.
+
+%% `warren_converting` is no part of the configuration, whose change restarts the replication.
+-spec is_converting(binary(), config()) -> boolean().
+is_converting(Vhost, #{converting := Vhosts}) ->
+    case rabbit_runtime_parameters:value_global(warren_converting) of
+        [_ | _] = Added -> lists:member(Vhost, Added ++ Vhosts);
+        _ -> lists:member(Vhost, Vhosts)
+    end.
 
 -spec read_text() -> not_found | binary().
 read_text() -> rabbit_runtime_parameters:value_global(warren_replication).

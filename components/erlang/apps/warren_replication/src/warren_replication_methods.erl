@@ -143,8 +143,8 @@ is_converting(Intent, Vhost, Name) ->
         _ when Intent =:= untyped, Default =:= rabbit_stream_queue -> false;
         _ when Intent =:= untyped, Default =:= rabbit_quorum_queue ->
             Name =:= <<>> orelse not warren_replication_config:is_reserved(Name);
-        #{converting := Vhosts} = Config ->
-            lists:member(Vhost, Vhosts)
+        Config ->
+            warren_replication_config:is_converting(Vhost, Config)
                 andalso warren_replication_config:is_queue_included(Vhost, Name, Config)
     end.
 

@@ -89,7 +89,7 @@ take_step(#{name := Name, fetch := Fetch, now := Now} = Region, Progress) ->
             throw({api, "the StatefulSet's controller has not seen the change"});
         _ ->
             %% This job has outlived an interrupted update, and a later one leaves the restarts to a person.
-            {error, ["broker.update_strategy of ", Name, " is no longer RollingUpdate."]}
+            {error, ["update_strategy of ", Name, " is no longer RollingUpdate."]}
     end.
 
 -spec advance_brokers([broker()], region(), progress()) -> progress() | outcome().
@@ -167,7 +167,7 @@ wait_for_api(Reason, #{name := Name, now := Now} = Region, #{since := Before} = 
     case Now() - Began >= ?API of
         true ->
             {error, ["The Kubernetes API of ", Name, " does not serve this Job: ", Text, ". Let its pod "
-                     "reach the API, and run `up` again; or set broker.update_strategy: OnDelete, and "
+                     "reach the API, and run `up` again; or set update_strategy: OnDelete, and "
                      "restart the brokers by `warren restart`."]};
         false ->
             log_change(["waiting for Kubernetes: ", Text], Region, Progress#{since := #{api => Began}})

@@ -69,7 +69,7 @@ a_status_from_before_the_change_does_not_end_the_job_test() ->
 
 an_unreachable_api_is_reported_with_the_way_around_it_test() ->
     {error, Text, [], _} = roll_out([?OLD], #{fetch => fun() -> throw({api, timeout}) end}),
-    ?assertNotEqual(nomatch, string:find(Text, "broker.update_strategy: OnDelete")).
+    ?assertNotEqual(nomatch, string:find(Text, "update_strategy: OnDelete")).
 
 added_brokers_have_time_to_get_new_nodes_test() ->
     ?assertMatch({error, _, [], Seconds} when Seconds >= 300,

@@ -65,7 +65,7 @@ choose_stage(<<"permissions">>, #{<<"user">> := User}, Clients, _) when is_map_k
     admissions;
 %% They tell a closed region which queues other regions' links may not consume.
 choose_stage(<<"global_parameters">>, #{<<"name">> := Name}, _, _)
-  when Name =:= <<"warren_replication">>; Name =:= <<"warren_linked">> ->
+  when Name =:= <<"warren_replication">>; Name =:= <<"warren_linked">>; Name =:= <<"warren_converting">> ->
     diversions;
 choose_stage(<<"global_parameters">>, _, _, _) -> admissions;
 choose_stage(_, _, _, _) -> routes.

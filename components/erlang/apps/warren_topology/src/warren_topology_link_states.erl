@@ -30,9 +30,10 @@ await_running(Client, #{<<"path">> := Path, <<"match">> := Match, <<"field">> :=
     case lists:any(fun(Report) -> lists:member(maps:get(Field, Report, none), Good) end, Reports) of
         true -> warren_topology_log:info("the link of ~ts is running", [Thing]);
         false when Attempts =:= 1 ->
-            warren_topology_log:fail(
-              "the link of ~ts does not run (~ts). Check that the source's allowed_sources has the addresses "
-              "from which this cluster connects, and run up again.", [Thing, describe(Field, Reports)]);
+            Usual = "Check that the source's allowed_sources has the addresses from which this cluster "
+                    "connects",
+            warren_topology_log:fail("the link of ~ts does not run (~ts). ~ts, and run up again.",
+                                     [Thing, describe(Field, Reports), maps:get(<<"remedy">>, Probe, Usual)]);
         false ->
             warren_topology_http:pause(Client),
             await_running(Client, Probe, Attempts - 1)

@@ -78,7 +78,7 @@ refuse_claimed(Items, Others) ->
     end.
 
 %% Returns the document with what other owners share of these items. An upstream set gets the members of all,
-%% and so does the list of linked queues. Pure.
+%% and so do the lists of linked queues and of converting vhosts. Pure.
 -spec add_shared(document(), [item()], records()) -> document().
 add_shared(Document, Items, Others) ->
     Shared = [{Section, Object}
@@ -97,7 +97,8 @@ merge_object(Section, Object, Present) ->
         {[], _} -> Present ++ [Object];
         {[#{<<"value">> := Members} = Set], Rest}
           when map_get(<<"component">>, Set) =:= <<"federation-upstream-set">>;
-               map_get(<<"name">>, Set) =:= <<"warren_linked">> ->
+               map_get(<<"name">>, Set) =:= <<"warren_linked">>;
+               map_get(<<"name">>, Set) =:= <<"warren_converting">> ->
             Rest ++ [Set#{<<"value">> := lists:usort(Members ++ maps:get(<<"value">>, Object))}];
         _ -> Present
     end.

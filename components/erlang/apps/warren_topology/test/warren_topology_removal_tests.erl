@@ -44,7 +44,7 @@ named(Name) ->
     {warren_topology_removal:remove(Client, {<<"queues">>, list_to_binary(Path)}),
      length(warren_topology_fake:changed(Log))}.
 
-kept_stream_logs_the_delete_command_test() ->
+stream_with_messages_is_kept_test() ->
     Held = <<"{\"type\":\"stream\",\"messages\":7}">>,
     ?assertEqual({kept, []}, queue(Held, {204, <<>>})).
 

@@ -105,16 +105,16 @@ class EksNetwork(Model):
         default="172.20.0.0/16",
         description="Address range of Kubernetes Services, used inside the cluster only.",
     )
-
-
-class AwsNetwork(EksNetwork):
-    """Address ranges of an AWS region."""
-
     security_group_rules: Annotated[int, Field(ge=RULES_QUOTA, le=1000)] = Field(
         default=RULES_QUOTA,
         description="The account's quota of inbound rules per security group (L-0EA8095F). Each source "
         "range of the brokers' load balancer needs two, or three with dr.fence.",
     )
+
+
+class AwsNetwork(EksNetwork):
+    """Address ranges of an AWS region."""
+
     existing: AwsExistingNetwork | None = Field(
         default=None,
         description="An existing VPC to use instead of a new one. "

@@ -83,7 +83,7 @@ class GcpExistingNetwork(ExistingNetwork):
         upgrades."""
         nodes = ZONES * (per_zone + 1)
         needed = 32 - (nodes * NODE_RANGE - 1).bit_length()
-        if ipaddress.IPv4Network(self.pods_cidr).prefixlen > needed:
+        if self.pods_cidr and ipaddress.IPv4Network(self.pods_cidr).prefixlen > needed:
             yield (
                 "pods_cidr",
                 f"{self.pods_cidr} is too small for the {nodes} nodes during an upgrade; use a "

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 from pathlib import Path
 
 import pytest
@@ -82,3 +83,8 @@ def test_error_in_warrens_code_is_reported_as_internal(
     (tmp_path / "__main__.py").write_text(program)
     found = _said(tmp_path, monkeypatch, capsys)
     assert "internal error in broken.py, line 3" in found
+
+
+@pytest.fixture(autouse=True)
+def forget_other_programs_worker(monkeypatch):
+    monkeypatch.delitem(sys.modules, "worker", raising=False)

@@ -18,9 +18,12 @@ GITHUB = pipeline.ISSUER.removeprefix("https://")
 
 repository = pipeline.read_repository()
 regions = pipeline.read_regions("aws", "account")
-alias, location = pipeline.parse_secrets_provider("awskms://alias/<name>?region=<region>")
+key_place = pipeline.parse_secrets_provider("awskms://alias/<name>?region=<region>")
+location = key_place[1] if key_place else pulumi.Config().get("location") or "ca-central-1"
 pipeline.require_other_location(
-    location, [x["region"] for x in regions.values()], "secretsprovider"
+    location,
+    [x["region"] for x in regions.values()],
+    "secretsprovider" if key_place else "pulumi config set location",
 )
 account = next(iter(regions.values()))["account"]
 iam = f"arn:aws:iam::{account}"
@@ -66,29 +69,34 @@ provider = aws.Provider("aws", region=location, allowed_account_ids=[account])
 opts = pulumi.ResourceOptions(provider=provider)
 protected = pulumi.ResourceOptions(provider=provider, protect=True)
 
-# The state and its key. A new bucket is private and encrypted.
-bucket = aws.s3.Bucket("state", bucket=f"warren-state-{account}-{location}", opts=protected)
-objects = [bucket.arn, pulumi.Output.concat(bucket.arn, "/*")]
-aws.s3.BucketVersioning(
-    "state", bucket=bucket.bucket, versioning_configuration={"status": "Enabled"}, opts=opts
-)
-aws.s3.BucketLifecycleConfiguration(
-    "state",
-    bucket=bucket.bucket,
-    rules=[
-        {
-            "id": "old-versions",
-            "status": "Enabled",
-            "filter": {"prefix": ""},
-            "noncurrent_version_expiration": {"noncurrent_days": 90},
-        }
-    ],
-    opts=opts,
-)
-key = aws.kms.Key(
-    "state", description="Secrets of Pulumi's state", enable_key_rotation=True, opts=protected
-)
-aws.kms.Alias("state", name=f"alias/{alias}", target_key_id=key.key_id, opts=protected)
+
+def create_state(alias: str) -> tuple[aws.s3.Bucket, aws.kms.Key]:
+    """Creates the state's bucket and its key. A new bucket is private and encrypted."""
+    bucket = aws.s3.Bucket("state", bucket=f"warren-state-{account}-{location}", opts=protected)
+    aws.s3.BucketVersioning(
+        "state", bucket=bucket.bucket, versioning_configuration={"status": "Enabled"}, opts=opts
+    )
+    aws.s3.BucketLifecycleConfiguration(
+        "state",
+        bucket=bucket.bucket,
+        rules=[
+            {
+                "id": "old-versions",
+                "status": "Enabled",
+                "filter": {"prefix": ""},
+                "noncurrent_version_expiration": {"noncurrent_days": 90},
+            }
+        ],
+        opts=opts,
+    )
+    key = aws.kms.Key(
+        "state", description="Secrets of Pulumi's state", enable_key_rotation=True, opts=protected
+    )
+    aws.kms.Alias("state", name=f"alias/{alias}", target_key_id=key.key_id, opts=protected)
+    return bucket, key
+
+
+state = create_state(key_place[0]) if key_place else None
 
 # An account has one provider for GitHub. If yours has it: pulumi config set has_github_provider true
 trusted: pulumi.Input[str] = f"{iam}:oidc-provider/{GITHUB}"
@@ -132,20 +140,23 @@ for name, environments in pipeline.ENVIRONMENTS.items():
             [*on_bucket, "s3:DeleteObject", "s3:PutObject"],
             [*on_key, "kms:Encrypt"],
         )
-    aws.iam.RolePolicy(
-        f"{name}-state",
-        role=role.name,
-        policy=render_policy(
-            {"Effect": "Allow", "Action": on_bucket, "Resource": objects},
-            {"Effect": "Allow", "Action": on_key, "Resource": [key.arn]},
-        ),
-        opts=opts,
-    )
+    if state:
+        bucket, key = state
+        objects = [bucket.arn, pulumi.Output.concat(bucket.arn, "/*")]
+        aws.iam.RolePolicy(
+            f"{name}-state",
+            role=role.name,
+            policy=render_policy(
+                {"Effect": "Allow", "Action": on_bucket, "Resource": objects},
+                {"Effect": "Allow", "Action": on_key, "Resource": [key.arn]},
+            ),
+            opts=opts,
+        )
     for number, part in enumerate(policies[name], start=1):
         own = f"{name}-{number}"
         policy = aws.iam.Policy(own, name=f"warren-{own}", policy=json.dumps(part), opts=opts)
         aws.iam.RolePolicyAttachment(own, role=role.name, policy_arn=policy.arn, opts=opts)
     variables[name] = {"AWS_ROLE": role.arn, "AWS_REGION": location}
 
-backend = pulumi.Output.concat("s3://", bucket.bucket, "?region=", location)
+backend = state and pulumi.Output.concat("s3://", state[0].bucket, "?region=", location)
 pipeline.export_commands(repository, backend, variables)

@@ -50,9 +50,7 @@ ASSIGNED_BY_THE_STACK = (
 
 repository = pipeline.read_repository()
 regions = pipeline.read_regions("azure", "subscription")
-vault_name, key_name = pipeline.parse_secrets_provider(
-    "azurekeyvault://<vault>.vault.azure.net/keys/<key>"
-)
+key_place = pipeline.parse_secrets_provider("azurekeyvault://<vault>.vault.azure.net/keys/<key>")
 location = pulumi.Config().get("location") or "centralus"  # one with availability zones
 pipeline.require_other_location(
     location, [x["location"] for x in regions.values()], "pulumi config set location"
@@ -71,76 +69,85 @@ provider = Provider("azure", subscription_id=subscription, tenant_id=tenant, loc
 opts = pulumi.ResourceOptions(provider=provider)
 protected = pulumi.ResourceOptions(provider=provider, protect=True)
 
-# The state and its key.
 group = resources.ResourceGroup("bootstrap", resource_group_name="warren-bootstrap", opts=protected)
 account_name = f"warrenstate{hashlib.sha256(subscription.encode()).hexdigest()[:13]}"
-account = storage.StorageAccount(
-    "state",
-    resource_group_name=group.name,
-    account_name=account_name,
-    kind="StorageV2",
-    sku={"name": "Standard_ZRS"},
-    minimum_tls_version="TLS1_2",
-    allow_blob_public_access=False,
-    allow_shared_key_access=False,
-    opts=protected,
-)
-storage.BlobServiceProperties(
-    "state",
-    resource_group_name=group.name,
-    account_name=account.name,
-    blob_services_name="default",
-    is_versioning_enabled=True,
-    delete_retention_policy={"enabled": True, "days": 90},
-    container_delete_retention_policy={"enabled": True, "days": 90},
-    opts=opts,
-)
-storage.ManagementPolicy(
-    "state",
-    resource_group_name=group.name,
-    account_name=account.name,
-    management_policy_name="default",
-    policy={
-        "rules": [
-            {
-                "name": "oldversions",
-                "type": "Lifecycle",
-                "definition": {
-                    "filters": {"blob_types": ["blockBlob"]},
-                    "actions": {"version": {"delete": {"days_after_creation_greater_than": 90}}},
-                },
-            }
-        ]
-    },
-    opts=opts,
-)
-container = storage.BlobContainer(
-    "state",
-    resource_group_name=group.name,
-    account_name=account.name,
-    container_name="state",
-    opts=protected,
-)
-vault = keyvault.Vault(
-    "state",
-    resource_group_name=group.name,
-    vault_name=vault_name,
-    properties={
-        "tenant_id": tenant,
-        "sku": {"family": "A", "name": keyvault.SkuName.STANDARD},
-        "enable_rbac_authorization": True,
-        "enable_purge_protection": True,
-    },
-    opts=protected,
-)
-keyvault.Key(
-    "state",
-    resource_group_name=group.name,
-    vault_name=vault.name,
-    key_name=key_name,
-    properties={"kty": "RSA", "key_size": 3072, "key_ops": ["encrypt", "decrypt"]},
-    opts=protected,
-)
+
+
+def create_state(vault_name: str, key_name: str) -> tuple[storage.BlobContainer, keyvault.Vault]:
+    """Creates the state's storage and its key."""
+    account = storage.StorageAccount(
+        "state",
+        resource_group_name=group.name,
+        account_name=account_name,
+        kind="StorageV2",
+        sku={"name": "Standard_ZRS"},
+        minimum_tls_version="TLS1_2",
+        allow_blob_public_access=False,
+        allow_shared_key_access=False,
+        opts=protected,
+    )
+    storage.BlobServiceProperties(
+        "state",
+        resource_group_name=group.name,
+        account_name=account.name,
+        blob_services_name="default",
+        is_versioning_enabled=True,
+        delete_retention_policy={"enabled": True, "days": 90},
+        container_delete_retention_policy={"enabled": True, "days": 90},
+        opts=opts,
+    )
+    storage.ManagementPolicy(
+        "state",
+        resource_group_name=group.name,
+        account_name=account.name,
+        management_policy_name="default",
+        policy={
+            "rules": [
+                {
+                    "name": "oldversions",
+                    "type": "Lifecycle",
+                    "definition": {
+                        "filters": {"blob_types": ["blockBlob"]},
+                        "actions": {
+                            "version": {"delete": {"days_after_creation_greater_than": 90}}
+                        },
+                    },
+                }
+            ]
+        },
+        opts=opts,
+    )
+    container = storage.BlobContainer(
+        "state",
+        resource_group_name=group.name,
+        account_name=account.name,
+        container_name="state",
+        opts=protected,
+    )
+    vault = keyvault.Vault(
+        "state",
+        resource_group_name=group.name,
+        vault_name=vault_name,
+        properties={
+            "tenant_id": tenant,
+            "sku": {"family": "A", "name": keyvault.SkuName.STANDARD},
+            "enable_rbac_authorization": True,
+            "enable_purge_protection": True,
+        },
+        opts=protected,
+    )
+    keyvault.Key(
+        "state",
+        resource_group_name=group.name,
+        vault_name=vault.name,
+        key_name=key_name,
+        properties={"kty": "RSA", "key_size": 3072, "key_ops": ["encrypt", "decrypt"]},
+        opts=protected,
+    )
+    return container, vault
+
+
+state = create_state(*key_place) if key_place else None
 
 
 def assign_role(
@@ -169,9 +176,11 @@ def assign_role(
 
 
 def grant_state(name: str, principal: pulumi.Input[str]) -> None:
-    on_state = "Blob Data Reader" if name == "read" else "Blob Data Contributor"
-    assign_role(name, principal, on_state, container.id)
-    assign_role(name, principal, "Crypto User", vault.id)
+    if state:
+        container, vault = state
+        on_state = "Blob Data Reader" if name == "read" else "Blob Data Contributor"
+        assign_role(name, principal, on_state, container.id)
+        assign_role(name, principal, "Crypto User", vault.id)
 
 
 grant_state("operators", admins)  # not even an Owner may read blobs or use keys
@@ -211,5 +220,5 @@ for name, environments in pipeline.ENVIRONMENTS.items():
         "AZURE_SUBSCRIPTION": subscription,
     }
 
-backend = f"azblob://state?storage_account={account_name}"
+backend = state and f"azblob://state?storage_account={account_name}"
 pipeline.export_commands(repository, backend, variables, memberships)

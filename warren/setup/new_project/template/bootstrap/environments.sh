@@ -1,8 +1,9 @@
-# Creates the workflows' environments in this repository, each for the branch main alone: sh environments.sh
+# Creates the workflows' environments in this repository, each for the branch main alone: sh environments.sh [STACK]
 # Run it before the roles trust them. An environment that GitHub creates by itself is open to every branch.
 set -eu
 
-for environment in prod prod-renew prod-read prod-preview; do
+stack=${1:-prod}
+for environment in "$stack" "$stack-renew" "$stack-read" "$stack-preview"; do
   path="repos/{owner}/{repo}/environments/$environment"
   gh api --silent --method PUT "$path" \
     -F 'deployment_branch_policy[protected_branches]=false' \

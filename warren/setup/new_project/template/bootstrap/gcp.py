@@ -25,12 +25,13 @@ NODES_ROLE = "roles/container.defaultNodeServiceAccount"
 repository = pipeline.read_repository()
 regions = pipeline.read_regions("gcp", "project")
 project = next(iter(regions.values()))["project"]
-location, ring_name, key_name = pipeline.parse_secrets_provider(
+key_place = pipeline.parse_secrets_provider(
     f"gcpkms://projects/{project}/locations/<region>/keyRings/<ring>/cryptoKeys/<key>"
 )
-pipeline.require_other_location(
-    location, [x["region"] for x in regions.values()], "secretsprovider"
-)
+if key_place:
+    pipeline.require_other_location(
+        key_place[0], [x["region"] for x in regions.values()], "secretsprovider"
+    )
 pipeline.require_settings(regions, "readers", f"warren-read@{project}.iam.gserviceaccount.com")
 
 provider = gcp.Provider("gcp", project=project)
@@ -46,23 +47,35 @@ apis = [
 opts = pulumi.ResourceOptions(provider=provider, depends_on=apis)
 protected = pulumi.ResourceOptions(provider=provider, depends_on=apis, protect=True)
 
-# The state and its key.
-bucket = gcp.storage.Bucket(
-    "state",
-    name=f"{project}-warren-state",
-    location=location.upper(),
-    uniform_bucket_level_access=True,
-    public_access_prevention="enforced",
-    versioning={"enabled": True},
-    lifecycle_rules=[
-        {"action": {"type": "Delete"}, "condition": {"days_since_noncurrent_time": 90}}
-    ],
-    opts=protected,
-)
-ring = gcp.kms.KeyRing("state", name=ring_name, location=location, opts=protected)
-key = gcp.kms.CryptoKey(
-    "state", name=key_name, key_ring=ring.id, rotation_period=f"{365 * 24 * 3600}s", opts=protected
-)
+
+def create_state(
+    location: str, ring_name: str, key_name: str
+) -> tuple[gcp.storage.Bucket, gcp.kms.CryptoKey]:
+    """Creates the state's storage and its key."""
+    bucket = gcp.storage.Bucket(
+        "state",
+        name=f"{project}-warren-state",
+        location=location.upper(),
+        uniform_bucket_level_access=True,
+        public_access_prevention="enforced",
+        versioning={"enabled": True},
+        lifecycle_rules=[
+            {"action": {"type": "Delete"}, "condition": {"days_since_noncurrent_time": 90}}
+        ],
+        opts=protected,
+    )
+    ring = gcp.kms.KeyRing("state", name=ring_name, location=location, opts=protected)
+    key = gcp.kms.CryptoKey(
+        "state",
+        name=key_name,
+        key_ring=ring.id,
+        rotation_period=f"{365 * 24 * 3600}s",
+        opts=protected,
+    )
+    return bucket, key
+
+
+state = create_state(*key_place) if key_place else None
 
 # The repository's ID is in every token, whichever form its subject has.
 pool = gcp.iam.WorkloadIdentityPool("github", workload_identity_pool_id="warren-github", opts=opts)
@@ -112,8 +125,16 @@ for name, environments in pipeline.ENVIRONMENTS.items():
     on_bucket, on_key = "roles/storage.objectUser", "roles/cloudkms.cryptoKeyEncrypterDecrypter"
     if name == "read":
         on_bucket, on_key = "roles/storage.objectViewer", "roles/cloudkms.cryptoKeyDecrypter"
-    gcp.storage.BucketIAMMember(name, bucket=bucket.name, role=on_bucket, member=member, opts=opts)
-    gcp.kms.CryptoKeyIAMMember(name, crypto_key_id=key.id, role=on_key, member=member, opts=opts)
+    if state:
+        bucket, key = state
+        gcp.storage.BucketIAMMember(
+            name, bucket=bucket.name, role=on_bucket, member=member, opts=opts
+        )
+        gcp.kms.CryptoKeyIAMMember(
+            name, crypto_key_id=key.id, role=on_key, member=member, opts=opts
+        )
     variables[name] = {"GCP_PROVIDER": github.name, "GCP_ACCOUNT": account.email}
 
-pipeline.export_commands(repository, pulumi.Output.concat("gs://", bucket.name), variables)
+pipeline.export_commands(
+    repository, state and pulumi.Output.concat("gs://", state[0].name), variables
+)

@@ -17,7 +17,7 @@
     replicate: queues
   warren:monitoring: # add receivers and a dead man's switch: warren docs monitoring
     kind: own
-    prometheus: { image: "prom/prometheus:v3.5.3@sha256:0000000000000000000000000000000000000000000000000000000000000000" }
+    prometheus: { image: "prom/prometheus:v3.13.7@sha256:0000000000000000000000000000000000000000000000000000000000000000" }
     alertmanager: { image: "prom/alertmanager:v0.33.1@sha256:0000000000000000000000000000000000000000000000000000000000000000" }
   warren:topology:
     vhosts:

@@ -1,0 +1,76 @@
+"""`ExternalBroker`: a broker that the program does not deploy, as the end of a link."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from typing import TYPE_CHECKING, Any, ClassVar, Unpack
+
+import pulumi
+
+from warren.components.settings.keywords.validation import (
+    find_unknown_arguments,
+    parse_arguments,
+    refuse_arguments,
+    validate_by_model,
+)
+from warren.components.settings.models.arguments import ExternalBrokerArguments
+from warren.components.settings.models.external import External
+from warren.components.settings.validation.model import Finding, Model
+
+if TYPE_CHECKING:
+    from warren.components.types import ExternalBrokerKeywords
+
+
+class ExternalBroker:
+    """A partner's broker, a hosted one, or another stack's cluster. This is not a resource.
+
+    Your cluster runs the link, and connects by AMQP 0-9-1. warren declares no user, queue or exchange there.
+
+        partner = ExternalBroker("partner", uri="amqps://mq.example.net", user="shop", password=secret)
+        ShovelLink("out", source=east, target=partner, vhost=shop, mode="move", source_queue="outbox")
+
+    Raises:
+        ArgumentError: the arguments are wrong.
+    """
+
+    ARGUMENTS: ClassVar[type[Model]] = ExternalBrokerArguments
+
+    def __init__(
+        self,
+        name: str,
+        *,
+        password: pulumi.Input[str] | None = None,
+        client_certificate: pulumi.Input[str] | None = None,
+        **arguments: Unpack[ExternalBrokerKeywords],
+    ) -> None:
+        """Validates the address and the login.
+
+        Args:
+            password: that of `user`.
+            client_certificate: a certificate and its private key (PEM). Without `user`, links log in by it.
+        """
+        self.name, self.password, self.client_certificate = name, password, client_certificate
+        known = [*self.ARGUMENTS.model_fields, "password", "client_certificate"]
+        refuse_arguments("ExternalBroker", name, find_unknown_arguments(arguments, known))
+        self.vhost = arguments.get("vhost")
+        self.settings = parse_arguments("ExternalBroker", name, arguments, self._validate)
+
+    def _validate(self, values: Mapping[str, Any]) -> tuple[External, Iterable[Finding]]:
+        given, findings = validate_by_model(ExternalBrokerArguments)(values)
+        settings = External.model_construct(
+            None,
+            **{key: one for key, one in given if key != "vhost"},
+            client_certificate=self.client_certificate is not None,
+        )
+        return settings, [*findings] or self._validate_login(settings)
+
+    def _validate_login(self, settings: External) -> Iterator[Finding]:
+        for key, text in settings.find_errors():
+            yield key, text.replace("client_certificate: true", "pass client_certificate")
+        if settings.user is not None and self.password in (None, ""):
+            yield (
+                "password",
+                f"missing; pass that of {settings.user}, such as config.require_secret(...)",
+            )
+        elif settings.user is None and self.password is not None:
+            yield "password", "has no effect without user; write the user"

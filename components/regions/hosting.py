@@ -1,0 +1,170 @@
+"""A `RabbitMQCluster` in a cloud's `Cluster`: the cloud's rules, firewall, addresses and volumes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from typing import Any, cast
+
+import pulumi
+
+from warren.components.clouds.clusters.host import Host
+from warren.components.clouds.contract import import_cloud_module
+from warren.components.clouds.existing.given import read_storage_class
+from warren.components.clouds.region_base import CloudSite
+from warren.components.guards.placeholders import is_postponed
+from warren.components.settings import Settings
+from warren.components.settings.keywords.as_stack_file import StackArguments
+from warren.components.settings.keywords.validation import ArgumentError, validate_by_model
+from warren.components.settings.models.clouds import registry
+from warren.components.settings.models.clouds.existing import ExistingRegion
+from warren.components.settings.models.clouds.hosted import HostedRegion
+from warren.components.settings.models.clouds.load_balancer import is_public_load_balancer
+from warren.components.settings.rules.ranges import list_public_ports
+from warren.components.shared.context import Context
+from warren.components.state.deployed import get_known_state, read_broker_part
+from warren.components.state.resources import (
+    STATEFUL_SET,
+    Urn,
+    read_fields,
+    read_property,
+)
+
+_SERVICE = "kubernetes:core/v1:Service"
+_INGRESS_PORT = 443
+
+
+class Hosting:
+    """The brokers of one region in a host.
+
+    Args:
+        own: their settings as a cluster by itself, on any Kubernetes.
+
+    Attributes:
+        parser: that of their arguments, which also names the host's.
+    """
+
+    def __init__(
+        self, host: Host, parser: StackArguments, own: Settings, *, is_member: bool
+    ) -> None:
+        self._host, self._own, self._region = host, own, own.dr.primary
+        self._given = given = cast("ExistingRegion", own.regions[self._region])
+        self._site = cast("type[CloudSite]", vars(import_cloud_module(host.cloud))["Site"])
+        self._ports = list_public_ports(given.broker, is_fenced=is_member)
+        self._service = read_broker_part(_SERVICE, f"{self._region}-amqps")
+        names = {
+            f"regions.{self._region}.advertise": "advertise",
+            f"regions.{self._region}.": f"{host.title}: ",
+            **{f"network.existing.{key}": name for key, name in host.arguments.items()},
+            "network.existing.": "",
+            "under network.existing": "as the clusters' subnets",
+            "as network.": f"in {host.title}, as network.",
+            "broker.": "",
+        }
+        self.parser = replace(parser, names={**parser.names, **names})
+        if is_member:
+            self._site.warn_of_provider(host)
+
+    def parse_settings(self, more: Mapping[str, Any]) -> Settings:
+        """Returns the settings with a region of the cloud and `more` arguments, after that cloud's rules."""
+        own = self._own
+        values = {key: getattr(own, key) for key in own.model_fields_set - {"links", "broker"}}
+        region = self.describe_region()
+        region, findings = validate_by_model(type(region))(cast("Any", region))
+        self.parser.refuse_keys(("regions", self._region), findings)
+        values["regions"] = {self._region: region}
+        return replace(self.parser, others=values).parse(more)
+
+    def describe_region(self) -> HostedRegion:
+        keys = ("broker", "advertise", "management", "existing_namespace")
+        values = {
+            **self._site.choose_defaults(self._host),
+            **{key: getattr(self._given, key) for key in keys},
+            "keeps_address": self._has_unreserved_address(),
+        }
+        ports = {"public_ports": [*self._ports, _INGRESS_PORT]} if self._host.ports else {}
+        return self._host.describe_region(values, ports)
+
+    def create_site(
+        self,
+        context: Context,
+        settings: HostedRegion,
+        provider: tuple[pulumi.ProviderResource | None, Sequence[pulumi.Resource]],
+        parent: pulumi.Resource,
+    ) -> CloudSite:
+        """Opens the firewall and creates the cloud's resources. Running brokers keep address and class."""
+        host = self._host
+        if host.ports and (late := host.ports.add_items(self._list_closed_ports())):
+            text = "is complete already, since the program has registered a transform or waited"
+            self.parser.refuse(
+                [
+                    (
+                        "kubernetes",
+                        f"the firewall of {host.title} {text}; add {late} to its network.public_ports",
+                    )
+                ]
+            )
+        site = self._site(self._region, context, settings, host, provider, parent)
+        site.storage_class = read_storage_class(self._given) or self._choose_class(
+            site.storage_class
+        )
+        if settings.keeps_address and not is_postponed(self._service):
+            # Another annotation may take another load balancer.
+            present = read_fields(read_property(self._service, "metadata", "annotations"))
+            site.service_annotations = {
+                key: value for key, value in site.service_annotations.items() if key in present
+            }
+            site.fixed_annotations = ()
+        return site
+
+    def list_warnings(self) -> Iterator[str]:
+        """Yields what would not work for brokers that have only the host's provider."""
+        host, remedy = self._host, f"Pass {self._host.title} as kubernetes="
+        if closed := self._list_closed_ports():
+            yield (
+                f"the security group of {host.title} keeps applications and other clusters out of the ports "
+                f"{closed}. {remedy}, or add them to its network.public_ports"
+            )
+        if self._given.storage_class.name is None:
+            yield (
+                f"storage_class: missing, and the default class of {host.title}, if it has one, deletes a "
+                f"volume with its claim. {remedy}, or name a {host.cloud}.StorageClass"
+            )
+        try:
+            spec = self.parse_settings({}).regions[self._region]
+        except ArgumentError as error:
+            yield from (line.strip() for line in str(error).splitlines()[1:])
+        else:
+            if spec.broker.placement != self._given.broker.placement:
+                yield f"placement.tolerations: the brokers can't run on the nodes of {host.title}. {remedy}"
+
+    def _list_closed_ports(self) -> list[int]:
+        if self._host.ports is None:
+            return []
+        given, opened = self._given, vars(self._host.settings)["network"].public_ports
+        needed = [
+            *(self._ports if is_public_load_balancer(given.broker.service) else ()),
+            *([_INGRESS_PORT] if given.management else ()),
+        ]
+        return [port for port in needed if port not in opened]
+
+    def _has_unreserved_address(self) -> bool:
+        reserved = (
+            urn
+            for urn in map(Urn.parse, get_known_state().outputs)
+            if urn.types[-1] in registry.address_types()
+            and urn.name.startswith(f"{self._region}-entry")
+        )
+        return read_property(self._service, "spec", "type") == "LoadBalancer" and not any(reserved)
+
+    def _choose_class(self, own: pulumi.Input[str] | None) -> pulumi.Input[str] | None:
+        brokers = read_broker_part(STATEFUL_SET, self._region)
+        if not (claim := read_property(brokers, "spec", "volumeClaimTemplates", 0, "spec")):
+            return own
+        if (deployed := claim.get("storageClassName")) not in (None, own):
+            text = (
+                f"missing, and the running brokers have the class {deployed}; keep that class and argument. "
+                f'For new volumes of the cloud\'s class, write storage_class="{own}"'
+            )
+            self.parser.refuse([("storage_class", text)])
+        return deployed

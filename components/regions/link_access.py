@@ -1,0 +1,59 @@
+"""What the brokers that run a link need to connect: its files, and a way out of their namespace."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+import pulumi
+from pulumi_kubernetes import core, meta
+
+from warren.components.rabbitmq.broker.names import BROKER
+from warren.components.regions.region import RegionComponent
+from warren.components.shared.kubernetes import (
+    NetworkPolicyArgs,
+    create_network_policy,
+    encode_secret_data,
+)
+from warren.components.shared.kubernetes.network_rules import Egress
+from warren.components.shared.kubernetes.uid import read_uid
+from warren.components.topology.owned import OwnerName, build_patch_metadata
+
+
+def add_link_files(
+    name: str,
+    owner: OwnerName,
+    cluster: RegionComponent,
+    files: Mapping[str, pulumi.Input[str]],
+    parent: pulumi.Resource,
+) -> pulumi.Resource:
+    """Adds certificates and keys to a Secret that the brokers have mounted."""
+    uid = cluster.broker.links_secret.metadata.apply(read_uid)
+    return core.v1.SecretPatch(
+        f"{name}-key",
+        metadata=build_patch_metadata(
+            owner, f"{cluster.broker.names.name}-links", cluster.context.namespace, uid
+        ),
+        data=encode_secret_data(files),
+        opts=cluster.as_reference.build_options(parent).merge(
+            pulumi.ResourceOptions(deleted_with=cluster)
+        ),
+    )
+
+
+def allow_link_egress(
+    name: str,
+    owner: OwnerName,
+    cluster: RegionComponent,
+    rule: pulumi.Input[Egress],
+    parent: pulumi.Resource,
+) -> list[pulumi.Resource]:
+    if not cluster.facts.broker.network_policies:
+        return []
+    policy = NetworkPolicyArgs(
+        owner.object_name,
+        cluster.context.namespace,
+        BROKER.labels(cluster.context, cluster.region),
+        meta.v1.LabelSelectorArgs(match_labels=BROKER.selector()),
+        egress=[rule],
+    )
+    return [create_network_policy(name, policy, cluster.as_reference.build_options(parent))]

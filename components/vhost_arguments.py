@@ -1,0 +1,110 @@
+"""The clusters and users that a `VirtualHost` is given, and what may be wrong with them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any, cast
+
+import pulumi
+
+from warren.components.rabbitmq.cluster_reference import ClusterFacts, ClusterReference
+from warren.components.rabbitmq_cluster import RabbitMQCluster
+from warren.components.settings.keywords.validation import (
+    validate_secret_names,
+)
+from warren.components.settings.models.broker.broker import Broker
+from warren.components.settings.models.topology.users import User
+from warren.components.settings.validation.model import Finding
+
+Cluster = RabbitMQCluster | ClusterReference
+
+
+def refer_to(cluster: Cluster) -> ClusterReference:
+    return cluster.as_reference if isinstance(cluster, RabbitMQCluster) else cluster
+
+
+def list_brokers(clusters: Sequence[Cluster]) -> list[pulumi.Input[Broker]]:
+    return [
+        one.facts.broker
+        if isinstance(one, RabbitMQCluster)
+        else one.facts.apply(lambda x: x.broker)
+        for one in clusters
+    ]
+
+
+def validate_clusters(clusters: object) -> Iterator[Finding]:
+    remedy = 'write a list of RabbitMQCluster, or ClusterReference("east", reference) for another stack\'s'
+    if not isinstance(clusters, list | tuple) or not clusters:
+        yield "clusters", f"has no cluster; {remedy}"
+        return
+    names: list[str] = []
+    for number, cluster in enumerate(cast("Sequence[object]", clusters)):
+        if not isinstance(cluster, Cluster):
+            yield ("clusters", number), f"is no cluster; {remedy}"
+        elif (name := refer_to(cluster).name) in names:
+            yield ("clusters", number), f"'{name}' is listed twice; remove one"
+        else:
+            names.append(name)
+
+
+def mark_given_passwords(
+    arguments: Mapping[str, Any], passwords: Mapping[str, object]
+) -> dict[str, Any]:
+    """Returns the arguments, in which a user that has a password says so."""
+    users = arguments.get("users")
+    if not isinstance(users, Mapping):
+        return dict(arguments)
+    marked = {
+        name: {"password": "given", **user}
+        if name in passwords and isinstance(user, Mapping)
+        else user
+        for name, user in cast("Mapping[str, Any]", users).items()
+    }
+    return {**arguments, "users": marked}
+
+
+def find_unreplicated(
+    facts: Mapping[str, ClusterFacts], *, is_converting: bool
+) -> Iterator[Finding]:
+    if is_converting and all(known.failover != "replicated" for known in facts.values()):
+        yield (
+            "convert_classic_queues",
+            "needs the plugin that replicates queues; give the cluster a standby by `failover`, or remove it",
+        )
+    for key, known in facts.items():
+        if known.failover == "copied":
+            yield (
+                "clusters",
+                (
+                    f"{key} is fenced and replicates no queues, so this vhost would neither be fenced nor "
+                    "survive a failover; give its estate dr.replicate: queues"
+                ),
+            )
+
+
+def validate_users(
+    users: Mapping[str, User], passwords: Mapping[str, object], elsewhere: Sequence[str]
+) -> Iterator[Finding]:
+    """`elsewhere` names the members of the vhost's `Failover` that other stacks deploy."""
+    needed = {
+        key: f"users.{key}.password is '{user.password}'"
+        for key, user in users.items()
+        if user.password != "generated"  # noqa: S105
+    }
+    yield from validate_secret_names("passwords", passwords, needed)
+    for key, user in users.items():
+        if elsewhere and key not in needed:
+            yield (
+                ("passwords", key),
+                f"missing; the stack of {elsewhere[0]} would generate another password, and the "
+                "primary's overwrites the standby's. Pass the same secret in all stacks; for a running "
+                "vhost, the one that `credentials` returns",
+            )
+        if user.is_operator:
+            yield (
+                ("users", key, "role"),
+                (
+                    f"a user of role {user.role} is for the whole cluster; write producer, consumer or "
+                    "application, or use the cluster's own admin and monitoring"
+                ),
+            )

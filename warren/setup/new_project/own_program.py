@@ -1,0 +1,75 @@
+"""Turns the files of a new project into those of a program of components, which deploys the same."""
+
+from __future__ import annotations
+
+import json
+import re
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+from warren.components.settings.load import merge_common_broker
+from warren.setup.new_project.files import Files
+
+_TEMPLATE = Path(__file__).parent / "template" / "components"
+_HEADING = """\
+# __main__.py passes these to the components: mq:brokers and a region's `brokers` to RabbitMQCluster, and its
+# `cluster` to clusters.py. Write your own accounts, address ranges and digests in place of any sample's.
+"""
+
+
+def use_components(files: Files, cloud: str) -> Files:
+    stacks = [name for name in files if re.fullmatch(r"Pulumi\..+\.yaml", name)]
+    return {
+        **files,
+        **{name: _convert_stack_file(files[name]) for name in stacks},
+        "__main__.py": (_TEMPLATE / "__main__.py").read_bytes(),
+        "clusters.py": (
+            _TEMPLATE / f"{'clusters' if cloud == 'existing' else cloud}.py"
+        ).read_bytes(),
+    }
+
+
+def _convert_stack_file(text: bytes) -> bytes:
+    document = yaml.safe_load(text)
+    config = document["config"]
+    values = {
+        key.removeprefix("warren:"): config.pop(key)
+        for key in [*config]
+        if key.startswith("warren:")
+    }
+    if values.get("production"):
+        config["warren:production"] = True
+    if standby := values["dr"].get("standby"):
+        config["warren:dr"] = {"primary": values["dr"]["primary"], "standby": standby, "epoch": 1}
+    regions = merge_common_broker(values)["regions"]
+    config["mq:regions"] = {
+        name: _convert_region(one, values["broker"]) for name, one in regions.items()
+    }
+    config["mq:brokers"] = {
+        key: values[key] for key in ("domain", "namespace") if key in values
+    } | values["broker"]
+    if "naming" in values:
+        config["mq:dns"] = {key: value for key, value in values["naming"].items() if key != "cloud"}
+    if "monitoring" in values:
+        config["mq:monitoring"] = values["monitoring"]
+    plain = json.loads(
+        json.dumps(document)
+    )  # YAML would write a value that stands twice as an alias
+    return (_HEADING + yaml.safe_dump(plain, sort_keys=False, width=200)).encode()
+
+
+def _convert_region(region: dict[str, Any], common: dict[str, Any]) -> dict[str, Any]:
+    del region["cloud"]
+    brokers = {
+        key: value for key, value in region.pop("broker").items() if value != common.get(key)
+    }
+    brokers |= {
+        key: region.pop(key)
+        for key in ("advertise", "egress", "existing_namespace")
+        if key in region
+    }
+    if "storage_class" in region:
+        brokers["storage_class"] = region.pop("storage_class")["name"]
+    return {"cluster": region, **({"brokers": brokers} if brokers else {})}

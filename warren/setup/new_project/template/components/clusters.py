@@ -1,0 +1,17 @@
+"""The Kubernetes clusters, which exist already, and the name servers in them."""
+
+from typing import Any
+
+import pulumi
+from pulumi_kubernetes import Provider
+
+from warren.components import coredns
+
+
+def place_brokers(name: str, *, protect: bool | None = None, **access: Any) -> dict[str, Any]:
+    """Returns the arguments that put a `RabbitMQCluster` into a context of the kubeconfig."""
+    return {"opts": pulumi.ResourceOptions(provider=Provider(name, **access), protect=protect)}
+
+
+def create_dns(**arguments: Any) -> None:
+    coredns.Dns("names", **arguments)
