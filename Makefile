@@ -7,7 +7,7 @@ WARREN := $(VENV)/bin/warren
 # `warren up` tells how long the whole took, what came before it included.
 STARTED := $(shell date +%s.%N)
 
-.PHONY: up down status test test-unit test-brokers-quick test-brokers test-walk test-lab test-lab-shared test-lab-own test-lab-area \
+.PHONY: up down status test test-all test-unit test-tools test-smoke test-brokers-quick test-brokers test-walk test-lab test-lab-shared test-lab-own test-lab-area \
 	test-pulumi test-clouds soak bench bench-replication bench-synchronous bench-converted bench-links bench-automatic bench-lost-broker bench-nodes bench-failover bench-vhosts lint docs venv lock clean
 
 venv: $(VENV)/.made
@@ -29,6 +29,7 @@ down: venv ## take the stack and its lab away
 # they are imported, it reads them once. The clouds' SDKs and all else don't fit into its heap together.
 TYPED = $(shell find -L __main__.py benchmarks examples provider scripts warren -name '.*' -prune -o -name '*.py' -print)
 WITH_CLOUD_SDKS = $(filter examples/components/% warren/setup/new_project/template/bootstrap/% \
+	warren/setup/new_project/template/components/% \
 	$(foreach cloud,aws azure gcp,warren/components/$(cloud).py warren/components/clouds/$(cloud)/%),$(TYPED))
 
 lint: venv docs ## format, lint, layers, types, links of the docs
@@ -45,16 +46,32 @@ docs: venv ## the documentation as a site, in build/site
 
 PYTEST := $(VENV)/bin/python -m pytest
 
-test: venv ## lint, the tests without a lab, replication and each kind of link on bare brokers, and one walk through the product on a lab
-	@$(VENV)/bin/python -m scripts.stages --jobs 2 --alone test-unit --alone test-walk lint test-unit test-brokers-quick test-walk
+STAGES := $(VENV)/bin/python -m scripts.stages --jobs 2 --alone test-unit --alone test-tools --alone test-walk
+FIRST_TIER := lint test-unit test-smoke
 
-test-unit: venv ## the tests without a lab
-	@$(PYTEST) tests --ignore tests/lab --ignore tests/brokers --ignore tests/clouds -m "not soak and not engine" --numprocesses auto --dist worksteal
+test: venv ## lint, the Python tests, and links and a failover on bare brokers
+	@$(STAGES) $(FIRST_TIER)
 
-# Histories beside plain RabbitMQ, federation and shovels, changes under a ledger, and a synchronous queue through a failover.
-test-brokers-quick: venv
-	@$(PYTEST) -m "not soak" tests/brokers/oracle tests/brokers/links tests/brokers/changes \
+test-all: venv ## also Erlang, Spin, alerts, packaging, releases, more bare brokers, and a walk through the product on a lab
+	@$(STAGES) $(FIRST_TIER) test-tools test-brokers-quick test-walk
+
+# These need a toolchain, or git's history.
+WITH_TOOLS := tests/erlang tests/monitoring tests/releases tests/unit/installing tests/unit/benchmarks
+IN_PARALLEL := -m "not soak and not engine" --numprocesses auto --dist worksteal
+
+test-unit: venv ## the Python tests
+	@$(PYTEST) tests $(addprefix --ignore ,tests/lab tests/brokers tests/clouds $(WITH_TOOLS)) $(IN_PARALLEL)
+
+test-tools: venv
+	@$(PYTEST) $(WITH_TOOLS) $(IN_PARALLEL)
+
+test-smoke: venv
+	@$(PYTEST) -m "not soak" tests/brokers/links/test_links.py \
 		tests/brokers/test_synchronous.py::test_no_confirmed_message_is_lost_with_the_primarys_disks
+
+# Histories beside plain RabbitMQ, links through a failover, and changes under a ledger.
+test-brokers-quick: venv
+	@$(PYTEST) -m "not soak" tests/brokers/oracle tests/brokers/links tests/brokers/changes --ignore tests/brokers/links/test_links.py
 
 test-brokers: venv ## the plugin and the links in bare brokers on loopback, without Kubernetes
 	@$(PYTEST) tests/brokers -m "not soak"

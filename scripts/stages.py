@@ -9,10 +9,13 @@ All are run, whatever fails: one after another, or `--jobs` at a time. Exit code
 from __future__ import annotations
 
 import argparse
+import os
 import subprocess
 import sys
+import tempfile
 import threading
 import time
+from collections import Counter
 from collections.abc import Callable
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass
@@ -119,10 +122,15 @@ def main() -> int:
         return all(stage.passed for stage in stages)
 
     try:
-        whole = measure_stage("all", run_all)
+        with tempfile.NamedTemporaryFile("r", encoding="utf-8") as reasons:
+            os.environ["WARREN_SKIPPED"] = reasons.name  # for tests/support/skipped.py
+            whole = measure_stage("all", run_all)
+            skipped = Counter(reasons.read().splitlines())
     except KeyboardInterrupt:
         return 130
     print(format_summary([*stages, whole]), flush=True)
+    for reason, count in skipped.most_common():
+        print(f"{count} skipped: {reason}")
     return 0 if whole.passed else 1
 
 

@@ -13,7 +13,7 @@ from tests.support.patience import UNIT_PATIENCE
 
 UNIT_TESTS = Path(__file__).parent / "unit"
 
-pytest_plugins = ["tests.support.default_run", "tests.support.overhead"]
+pytest_plugins = ["tests.support.default_run", "tests.support.overhead", "tests.support.skipped"]
 
 # A busy machine is no fault, and what is tried is the same each time; `make soak` looks further.
 hypothesis.settings.register_profile("warren", deadline=None, derandomize=True)

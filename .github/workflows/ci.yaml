@@ -1,4 +1,4 @@
-# Everything that can be tested without a cloud: `make test` with its lab, and a plain `pytest`.
+# Everything that can be tested without a cloud: `make test-all`, a plain `pytest`, and the README's program.
 # On main it runs beside up.yaml, which does not wait for it.
 name: ci
 
@@ -15,9 +15,70 @@ concurrency:
 
 jobs:
   test:
-    name: test
+    name: make ${{ matrix.target }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 60
+    permissions:
+      contents: read
+    strategy:
+      fail-fast: false
+      matrix:
+        target: [test, test-tools, test-brokers-quick, test-walk] # together, test-all
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          fetch-depth: 0 # an earlier release's own code is run
+          persist-credentials: false
+      - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
+        with:
+          python-version: "3.12"
+      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+        with:
+          go-version-file: warren/observe/load/go/go.mod # the lab alone does with an older Go
+          cache: false
+      - name: Install the keys of the images' packages
+        run: sudo apt-get update && sudo apt-get install --yes debian-archive-keyring
+      # Brokers need root file systems, network namespaces and control groups, which only root may make.
+      - run: sudo env "PATH=$PATH" CI=true 'WARREN_REQUIRE=root|\bgo\b' make "$TARGET"
+        env:
+          TARGET: ${{ matrix.target }}
+
+  pytest:
+    name: pytest on ${{ matrix.system }}, Python ${{ matrix.python }}, ${{ matrix.sdk }} SDK
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 30
+    permissions:
+      contents: read
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { system: ubuntu-24.04, python: "3.11", sdk: lowest-direct }
+          - { system: ubuntu-24.04, python: "3.x", sdk: highest }
+          - { system: macos-15, python: "3.12", sdk: pinned }
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
+        with:
+          python-version: ${{ matrix.python }}
+      - run: python -m venv .venv && .venv/bin/pip install -r requirements.txt
+      - name: Take another of the allowed versions of Pulumi's SDK
+        if: matrix.sdk != 'pinned'
+        env:
+          RESOLUTION: ${{ matrix.sdk }}
+        run: |
+          .venv/bin/pip install "$(grep --only-matching 'uv==[0-9.]*' pyproject.toml)"
+          .venv/bin/uv pip install --no-config --upgrade-package pulumi --resolution "$RESOLUTION" \
+            "$(grep --only-matching 'pulumi>=[^"]*' pyproject.toml)"
+      - name: Test without root
+        run: source .venv/bin/activate && pytest
+
+  readme:
+    name: the README with Pulumi's CLI
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
     permissions:
       contents: read
     steps:
@@ -31,28 +92,9 @@ jobs:
         with:
           go-version-file: warren/observe/load/go/go.mod # the lab alone does with an older Go
           cache: false
-      # The lab makes network namespaces and control groups, which only root may.
-      - run: sudo env "PATH=$PATH" CI=true bash .ci/run
-
-  pytest:
-    name: pytest on ${{ matrix.system }}
-    runs-on: ${{ matrix.system }}
-    timeout-minutes: 20
-    permissions:
-      contents: read
-    strategy:
-      fail-fast: false
-      matrix:
-        system: [ubuntu-24.04, macos-15]
-    steps:
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      - name: Install the Pulumi CLI
+        uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
         with:
-          persist-credentials: false
-      - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
-        with:
-          python-version: "3.12"
-      - name: Test without root, in a new environment
-        run: |
-          python -m venv .venv
-          source .venv/bin/activate
-          pip install -r requirements.txt && pytest
+          pulumi-version: 3.272.0
+      - run: make venv
+      - run: sudo env "PATH=$PATH" WARREN_REQUIRE=. .venv/bin/python -m pytest tests/pulumi/test_readme.py

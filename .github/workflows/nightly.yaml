@@ -37,10 +37,15 @@ jobs:
         uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
         with:
           pulumi-version: 3.272.0
+      - name: Install the frameworks' PHP, and the keys of the images' packages
+        run: |
+          sudo apt-get update
+          sudo apt-get install --yes debian-archive-keyring php-cli php-amqp php-symfony-amqp-messenger \
+            php-symfony-event-dispatcher
       - name: Test
         run: >-
           sudo env "PATH=$PATH" PULUMI_SKIP_UPDATE_CHECK=true "WARREN_DRILL_REPORT=$WARREN_DRILL_REPORT"
-          make test-lab
+          'WARREN_REQUIRE=root|pulumi|frameworks' make test-lab
         env:
           WARREN_DRILL_REPORT: ${{ github.workspace }}/drill.html
       - name: End the lab

@@ -22,6 +22,7 @@ jobs:
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
+          fetch-depth: 0 # an earlier release's own code is run
           persist-credentials: false
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
@@ -30,8 +31,10 @@ jobs:
         with:
           go-version-file: warren/observe/load/go/go.mod # the lab alone does with an older Go
           cache: false
+      - name: Install the keys of the images' packages
+        run: sudo apt-get update && sudo apt-get install --yes debian-archive-keyring
       - name: Soak
-        run: sudo env "PATH=$PATH" make soak
+        run: sudo env "PATH=$PATH" WARREN_REQUIRE=root make soak
       - name: End the lab
         if: always()
         run: sudo env "PATH=$PATH" .venv/bin/python -m lab down

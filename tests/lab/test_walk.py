@@ -1,4 +1,4 @@
-"""One walk through the product on real brokers, which `make test` takes: from `up` to `down`, by the commands
+"""One walk through the product on real brokers, for `make test-all`: from `up` to `down`, by the commands
 that the README tells.
 
 The tests build on one another, in their order. What each step has besides is tried by `make test-lab`.

@@ -89,3 +89,20 @@ def test_durations_are_formatted_in_minutes_and_seconds() -> None:
         "lint  passed in 40 s",
         "all   passed in 1 min 10 s (the machine's processors: 1 min 45 s)",
     ]
+
+
+@pytest.mark.parametrize(("required", "code"), [("pulumi", 0), ("root|pulumi", 1)])
+def test_skipped_tests_are_named_last_and_fail_where_required(
+    tmp_path, monkeypatch, required, code
+):
+    monkeypatch.setenv("WARREN_REQUIRE", required)
+    monkeypatch.setenv("PYTEST_DISABLE_PLUGIN_AUTOLOAD", "1")
+    (tmp_path / "test_a.py").write_text(
+        "import pytest\ndef test_a(): pytest.skip('skipped: needs root')"
+    )
+    (tmp_path / "GNUmakefile").write_text(
+        f"a:\n\t@'{sys.executable}' -m pytest -p tests.support.skipped\n"
+    )
+    process = started(tmp_path, "a")
+    assert process.communicate(timeout=PATIENCE)[0].splitlines()[-1] == "1 skipped: needs root"
+    assert process.returncode == code
