@@ -13,7 +13,7 @@ theme:
     - { media: "(prefers-color-scheme: dark)", scheme: slate }
 
 plugins: [search]
-hooks: [scripts/mkdocs_hooks.py] # they also make the menu, of the table of pages in README.md
+hooks: [scripts/mkdocs_hooks.py] # they also make the menu, of the table of pages in docs/README.md
 
 validation:
   omitted_files: warn

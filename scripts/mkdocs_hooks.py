@@ -9,13 +9,13 @@ from typing import Any
 ROOT = Path(__file__).parents[1]
 REPOSITORY_LINK = re.compile(r"\[(?P<text>[^]]+)\]\(\.\./(?P<path>[^)#]+)[^)]*\)")
 PLACEHOLDER = re.compile(r"<(domain|location|name|record|region|series)>")
-INDEX_ROW = re.compile(r"^\| ([\w ]+) \| (\[.*\(docs/.*) \|$", re.MULTILINE)
-PAGE_LINK = re.compile(r"\[([^]]+)\]\(docs/([\w-]+\.md)\)")
+INDEX_ROW = re.compile(r"^\| ([\w ]+) \| (\[[^]]+\]\(\w.*) \|$", re.MULTILINE)
+PAGE_LINK = re.compile(r"\[([^]]+)\]\(([\w-]+\.md)\)")
 
 
 def on_config(config: dict[str, Any]) -> None:
-    """Makes the site's menu of the README's table of pages. The strict build reports a page that it lacks."""
-    index = (ROOT / "README.md").read_text("utf-8").partition("\n## Documentation\n")[2]
+    """Makes the site's menu of the overview's table. The strict build reports a page that it lacks."""
+    index = (ROOT / "docs" / "README.md").read_text("utf-8")
     config["nav"] = [
         {"Overview": "README.md"},
         *(

@@ -1,4 +1,4 @@
-"""The pictures of README.md, made of what the program itself says and draws.
+"""The pictures of the docs, made of what the program itself says and draws.
 
     python -m scripts.pictures status                       what `warren status` tells of the stack dev
     python -m scripts.pictures page estate.html dashboard   the beginning of a page, light and dark
@@ -26,7 +26,7 @@ from warren.cli.terminal import wrap_and_colour
 
 FOLDER = Path(__file__).resolve().parents[1] / "docs" / "pictures"
 WIDTH, HEIGHT = 1000, 800
-"""Pixels of a page that are shown: as wide as README.md is read."""
+"""Pixels of a page that are shown: as wide as the manual is read."""
 BROWSERS = ("chromium", "chromium-browser", "google-chrome")
 """Chromium's names on different systems."""
 SCHEMES = {"dark": 0, "light": 1}

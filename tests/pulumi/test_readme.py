@@ -1,4 +1,4 @@
-"""The README's first stack file and its three jobs run as written, with the real `pulumi` on a lab."""
+"""The README's program, stack file and three jobs run as written, with the real `pulumi` on a lab."""
 
 from __future__ import annotations
 
@@ -10,6 +10,8 @@ import pytest
 import yaml
 
 from tests.pulumi.conftest import REGIONS, needs_pulumi, needs_root
+from tests.pulumi.own_labs import start_site  # noqa: F401
+from tests.pulumi.own_stacks import OwnStack
 from tests.pulumi.team import Team, list_preview_lines
 from tests.support.dev import config_without_monitoring
 from tests.support.pages import read_blocks
@@ -70,3 +72,10 @@ def test_readme_deploys_previews_and_fails_over(team: Team) -> None:
     consumed = team.run(f"{CLIENT} consume --settings consumer.json --count 3")
     assert f"connected to {team.outputs.regions['west'].host}" in consumed
     assert re.findall(r"^\S+ message (\d)$", consumed, re.M) == ["1", "2", "3"]
+
+
+def test_the_readmes_program_is_healthy(start_site):  # noqa: F811
+    stack = OwnStack(start_site("east", "west")[1], "shop")
+    stack.write_text(*read_blocks("README.md", "python"))
+    stack.up()
+    stack.await_healthy()

@@ -1,4 +1,4 @@
-"""What the README shows is what the program says."""
+"""What the README and the page on changes show is what the program says."""
 
 from __future__ import annotations
 
@@ -8,12 +8,10 @@ import subprocess
 import sys
 from pathlib import Path
 
-import yaml
-
 from tests.support.pages import read_blocks
 
 ROOT = Path(__file__).parents[3]
-README = (ROOT / "README.md").read_text("utf-8")
+CHANGES = (ROOT / "docs" / "changes.md").read_text("utf-8")
 
 
 def plain(text: str) -> list[str]:
@@ -23,7 +21,7 @@ def plain(text: str) -> list[str]:
 
 
 def test_the_comment_shown_is_the_golden_one() -> None:
-    match = re.search(r"<!-- golden: (\S+) -->\n(.*?)<!-- end -->", README, re.S)
+    match = re.search(r"<!-- golden: (\S+) -->\n(.*?)<!-- end -->", CHANGES, re.S)
     assert match
     golden = plain((ROOT / "tests/golden/against" / f"{match[1]}.md").read_text("utf-8"))
     shown = plain(match[2])
@@ -47,10 +45,3 @@ def plan_stack(directory: Path, stack_file: str) -> str:
 
 def test_the_first_stack_file_plans_with_a_name_for_applications(tmp_path: Path) -> None:
     assert "amqp.rabbit.example.com" in plan_stack(tmp_path, read_blocks("README.md", "yaml")[0])
-
-
-def test_the_links_plan_in_the_first_stack_file(tmp_path: Path) -> None:
-    first, links = (yaml.safe_load(block)["config"] for block in read_blocks("README.md", "yaml"))
-    plan = plan_stack(tmp_path, yaml.safe_dump({"config": first | links}))
-    for pair in ("east.asia", "west.asia", "asia.east", "asia.west"):
-        assert f"link:{pair}:1" in plan
