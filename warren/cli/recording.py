@@ -43,7 +43,9 @@ class RecordingCommand(TyperCommand):
         }
         has_own_program = self._detect_own_program(ctx)
         contexts = ctx.params.get("contexts") or ()
-        with record_run(CommandRun(self._read_options(ctx), accepted, contexts, has_own_program)):
+        # Until the stack's outputs name the class, only the words that fit every program are used.
+        declared_by = "Estate" if has_own_program else None
+        with record_run(CommandRun(self._read_options(ctx), accepted, contexts, declared_by)):
             if has_own_program:
                 refuse_stack_file_command(self.name or "")
             return super().invoke(ctx)
