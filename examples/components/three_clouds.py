@@ -11,7 +11,7 @@ aks = azure.Cluster("weu", location="westeurope", **config.require_object("azure
 gke = gcp.Cluster("ane1", region="asia-northeast1", **config.require_object("gcp"))
 
 dr, ca = mq.Failover.from_config(), mq.CertificateAuthority("ca")
-common = {"authority": ca, "domain": "mq.example.com", **config.require_object("brokers")}
+common = config.require_object("brokers") | {"authority": ca, "domain": "mq.example.com"}
 saved = {"backup": config.require_object("backup"), "backup_password": config.require_secret("key")}
 use1 = mq.RabbitMQCluster("use1", kubernetes=eks, failover=dr, **common | saved)
 weu = mq.RabbitMQCluster("weu", kubernetes=aks, failover=dr, **common | saved)
