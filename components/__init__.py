@@ -12,12 +12,12 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from warren.components.estate import Estate
     from warren.components.external_broker import ExternalBroker
+    from warren.components.failover.failover import Failover
     from warren.components.link import FederationLink, ShovelLink
     from warren.components.monitoring import Monitoring
     from warren.components.rabbitmq.certificates import CertificateAuthority
     from warren.components.rabbitmq.cluster_reference import ClusterReference
     from warren.components.rabbitmq_cluster import RabbitMQCluster
-    from warren.components.regions.failover import Failover
     from warren.components.settings.keywords.validation import ArgumentError
     from warren.components.virtual_host import VirtualHost
 
@@ -44,7 +44,7 @@ _MODULES = {
     "ClusterReference": "rabbitmq.cluster_reference",
     "Estate": "estate",
     "ExternalBroker": "external_broker",
-    "Failover": "regions.failover",
+    "Failover": "failover.failover",
     "FederationLink": "link",
     "Monitoring": "monitoring",
     "RabbitMQCluster": "rabbitmq_cluster",

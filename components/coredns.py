@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, ClassVar, Unpack
 import pulumi
 
 from warren.components.dns import DnsBase
+from warren.components.failover.failover import Failover
 from warren.components.rabbitmq_cluster import RabbitMQCluster
-from warren.components.regions.failover import Failover
 from warren.components.settings.models.arguments import derive_dns_arguments
 from warren.components.settings.models.clouds.coredns import CorednsNaming
 from warren.components.settings.validation.model import Model

@@ -27,9 +27,9 @@ from warren.components.clouds.dns import (
     order_regions,
     record_type,
 )
+from warren.components.failover.failover import Failover, describe_stand_in
 from warren.components.guards.protection import allow_renewals
-from warren.components.rabbitmq_cluster import RabbitMQCluster
-from warren.components.regions.failover import Failover, describe_stand_in
+from warren.components.rabbitmq_cluster import EstateRegion, RabbitMQCluster
 from warren.components.settings import Settings
 from warren.components.settings.keywords.as_stack_file import (
     DEFAULT_DOMAIN,
@@ -283,7 +283,7 @@ def _validate_clusters(clusters: object, failover: Failover | None) -> Iterator[
         loc = ("clusters", number)
         if not isinstance(cluster, RabbitMQCluster):
             yield loc, "should be a RabbitMQCluster of this program"
-        elif cluster.is_in_estate:
+        elif isinstance(cluster, EstateRegion):
             yield loc, f"{cluster.region} is a region of an Estate; write the estate's `naming`"
         elif cluster.failover is not None and failover is None:
             yield (

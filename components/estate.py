@@ -13,6 +13,7 @@ from warren.components import __version__
 from warren.components.backup import create_buckets
 from warren.components.clouds import Cloud, build_naming
 from warren.components.clouds.dns import Naming, NamingArgs, PrimaryFollowing, order_regions
+from warren.components.failover.failover import Failover
 from warren.components.guards import Owner, Protection, guard_component
 from warren.components.links import LinkCertificates, LinkCertificatesArgs
 from warren.components.rabbitmq.certificates import CertificateAuthority, CertificateAuthorityArgs
@@ -26,7 +27,6 @@ from warren.components.regions.estate_settings import (
     Secrets,
     parse_estate_arguments,
 )
-from warren.components.regions.failover import Failover
 from warren.components.regions.peer import describe_peer
 from warren.components.regions.region import RegionParts, build_region_cloud
 from warren.components.regions.running_context import build_context

@@ -9,7 +9,7 @@ from typing import Any, cast
 import pulumi
 
 from warren.components.external_broker import ExternalBroker
-from warren.components.failover.agent import build_agent_configuration
+from warren.components.failover.failover import describe_stand_in
 from warren.components.links import federation
 from warren.components.links.external_parameters import ExternalParameters
 from warren.components.links.objects import FEDERATION_POLICY_PREFIX, define_federation_policy
@@ -21,9 +21,9 @@ from warren.components.rabbitmq.broker.names import (
 )
 from warren.components.rabbitmq.broker.network_policy import allow_to_external
 from warren.components.rabbitmq_cluster import RabbitMQCluster
-from warren.components.regions.failover import describe_stand_in
 from warren.components.regions.link_access import add_link_files, allow_link_egress
 from warren.components.regions.vhost_document import describe_region
+from warren.components.roles.agent import build_agent_configuration
 from warren.components.settings import Settings
 from warren.components.settings.keywords.as_stack_file import StackArguments, describe_clusters
 from warren.components.settings.models.external import External

@@ -10,7 +10,7 @@ import pulumi
 
 from warren.components.external_broker import ExternalBroker
 from warren.components.external_link import ExternalLink
-from warren.components.failover.agent import build_agent_configuration
+from warren.components.failover.failover import Failover
 from warren.components.guards.protection import allow_renewals
 from warren.components.link_ends import (
     End,
@@ -23,8 +23,8 @@ from warren.components.link_ends import (
     validate_roles,
 )
 from warren.components.rabbitmq_cluster import RabbitMQCluster
-from warren.components.regions.failover import Failover
 from warren.components.regions.link_pair import LinkPair
+from warren.components.roles.agent import build_agent_configuration
 from warren.components.settings.keywords.as_stack_file import StackArguments, describe_clusters
 from warren.components.settings.models.arguments import FederationLinkArguments, ShovelLinkArguments
 from warren.components.settings.models.dr import Dr
@@ -46,6 +46,7 @@ if TYPE_CHECKING:
 
 _KEY_NAMES = {
     "write to: primary": "pass the Failover as the target",
+    "topology.users.": "the VirtualHost's users.",
     "dr.exclude": "the Failover's exclude",
     "dr.replicate": "the replication",
 }
@@ -75,6 +76,7 @@ class Link(pulumi.ComponentResource):
             self.ARGUMENTS,
             self._place(root),
             root=root,
+            names=_KEY_NAMES,
         )
         parser.refuse(validate_ends(source, target, vhost))
         self._vhost = vhost

@@ -8,8 +8,8 @@ from typing import cast
 import pulumi
 
 from warren.components.external_broker import ExternalBroker
-from warren.components.rabbitmq_cluster import RabbitMQCluster
-from warren.components.regions.failover import Failover, describe_stand_in
+from warren.components.failover.failover import Failover, describe_stand_in
+from warren.components.rabbitmq_cluster import EstateRegion, RabbitMQCluster
 from warren.components.regions.link_pair import LinkPair
 from warren.components.settings.keywords.as_stack_file import StackArguments
 from warren.components.settings.models.dr import Dr
@@ -77,7 +77,7 @@ def describe_region(name: str, cluster: object) -> RegionBase:
     if not isinstance(cluster, RabbitMQCluster):
         return describe_stand_in(name)
     spec = cluster.settings.regions[name]
-    if not cluster.is_in_estate:
+    if not isinstance(cluster, EstateRegion):
         return spec
     # The estate has checked its cloud and its load balancer.
     service = describe_stand_in(name).broker.service
@@ -96,7 +96,7 @@ def check_admission(pair: LinkPair, parser: StackArguments) -> pulumi.Output[obj
     ):
         return pulumi.Output.from_input(None)
     owner = f"RabbitMQCluster({source.region!r})"
-    if cast("RabbitMQCluster", source).is_in_estate:
+    if isinstance(source, EstateRegion):
         owner = f"the estate's region {source.region}"
 
     def check(allowed: Sequence[str], egress: Sequence[str]) -> None:
@@ -167,11 +167,15 @@ def _validate_end(key: str, end: object) -> Iterator[Finding]:
 def _describe_other_authority(source: RabbitMQCluster, target: RabbitMQCluster) -> str:
     # A running cluster has to keep its CA, which its clients trust.
     kept, other = sorted(
-        (source, target), key=lambda one: not (one.is_deployed or one.is_in_estate)
+        (source, target), key=lambda one: not (one.is_deployed or isinstance(one, EstateRegion))
     )
-    variable = "estate" if kept.is_in_estate else kept.pulumi_resource_name.replace("-", "_")
+    variable = (
+        "estate" if isinstance(kept, EstateRegion) else kept.pulumi_resource_name.replace("-", "_")
+    )
     taker = f"RabbitMQCluster({other.pulumi_resource_name!r})"
-    advice = f"pass authority={variable}.authority to {'the other Estate' if other.is_in_estate else taker}"
+    if isinstance(other, EstateRegion):
+        taker = "the other Estate"
+    advice = f"pass authority={variable}.authority to {taker}"
     if other.is_deployed:
         advice += f". The clients of {other.region} then need the CA certificate of {kept.region}"
     return f"{target.region} and {source.region} have different CAs; {advice}"

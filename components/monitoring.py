@@ -12,7 +12,7 @@ from warren.components.link import Link
 from warren.components.prometheus import configuration as prometheus
 from warren.components.prometheus.build import build_monitoring
 from warren.components.prometheus.contract import build_monitoring_args
-from warren.components.rabbitmq_cluster import RabbitMQCluster
+from warren.components.rabbitmq_cluster import EstateRegion, RabbitMQCluster
 from warren.components.settings.keywords.as_stack_file import StackArguments, describe_clusters
 from warren.components.settings.keywords.providers import refuse_provider_outputs
 from warren.components.settings.keywords.validation import refuse_arguments, validate_secret_names
@@ -115,7 +115,7 @@ class Monitoring(pulumi.ComponentResource):
 def _validate_cluster(cluster: object) -> Iterator[Finding]:
     if not isinstance(cluster, RabbitMQCluster):
         yield "cluster", "should be a RabbitMQCluster of this program"
-    elif cluster.is_in_estate:
+    elif isinstance(cluster, EstateRegion):
         yield (
             "cluster",
             f"{cluster.region} is a region of an Estate; write the estate's `monitoring`",

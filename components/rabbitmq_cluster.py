@@ -12,6 +12,13 @@ from warren.components.clouds import Cloud
 from warren.components.clouds.clusters.cluster_base import ManagedCluster
 from warren.components.clouds.clusters.host import get_hosts
 from warren.components.clouds.existing.given import GivenCluster
+from warren.components.cluster_arguments import (
+    describe_arguments,
+    validate_kubernetes,
+    validate_shape,
+)
+from warren.components.failover.failover import Failover
+from warren.components.failover.member import Member, describe_peer_record
 from warren.components.guards import Owner, guard_component
 from warren.components.guards.stand_in_provider import choose_provider
 from warren.components.links import LinkCertificates, LinkCertificatesArgs
@@ -22,16 +29,10 @@ from warren.components.rabbitmq.cluster_reference import (
     FailoverKind,
 )
 from warren.components.regions.backups import create_backups, validate_password
-from warren.components.regions.cluster_arguments import (
-    describe_arguments,
-    validate_kubernetes,
-    validate_shape,
-)
-from warren.components.regions.failover import Failover
 from warren.components.regions.firewall import Firewall
 from warren.components.regions.hosting import Hosting
-from warren.components.regions.member import Member, describe_peer_record
 from warren.components.regions.own_authority import create_own_authority
+from warren.components.regions.peer import Peer
 from warren.components.regions.region import RegionComponent, RegionParts
 from warren.components.regions.running_context import build_context
 from warren.components.regions.shared_parts import SharedParts, encode_public_outputs
@@ -125,26 +126,23 @@ class RabbitMQCluster(RegionComponent):
             logins: the secrets of `authentication`, by their keys in rabbitmq.conf.
             backup_password: the password that encrypts the backups; the same for all members.
         """
-        self.failover, self._kubernetes, self._backup_password = (
-            failover,
-            kubernetes,
-            backup_password,
-        )
+        self.failover, self._kubernetes, self._given_authority = failover, kubernetes, authority
+        self._logins, self._backup_password = logins or {}, backup_password
+        self._arguments: Mapping[str, Any] = arguments
         try:
-            self._create(name, authority, logins or {}, opts, arguments)
+            self._create(name, opts)
         except Exception as error:
             if isinstance(failover, Failover):
                 failover.abandon(error)
             raise
 
-    def _create(
-        self,
-        name: str,
-        authority: CertificateAuthority | None,
-        logins: Mapping[str, pulumi.Input[str]],
-        opts: pulumi.ResourceOptions | None,
-        arguments: Mapping[str, Any],
+    def _register_component(
+        self, type_: str, name: str, opts: pulumi.ResourceOptions | None
     ) -> None:
+        super().__init__(type_, name, None, opts)
+
+    def _create(self, name: str, opts: pulumi.ResourceOptions | None) -> None:
+        arguments, authority, logins = self._arguments, self._given_authority, self._logins
         first_child = CONFIG_MAP if arguments.get("existing_namespace") else NAMESPACE
         self._identity = identity = claim_identity(CLUSTER, name, opts, (first_child, ""))
         region = identity.name
@@ -175,11 +173,14 @@ class RabbitMQCluster(RegionComponent):
         owner = Owner("RabbitMQCluster", name, authority, member and member.membership)
         opts = identity.extend_options(member.options if member else opts)
         with guard_component(owner, context, settings, opts) as guarded:
-            super().__init__(CLUSTER, name, None, guarded)
+            self._register_component(CLUSTER, name, guarded)
             stack = self._create_own_stack(region, context, settings, authority, logins)
             cloud, additions = self._choose_cloud(stack, provider, hosting)
             peers = member.describe_peers() if member else {}
-            self._create_region(RegionParts(region, stack, cloud, peers, additions), member)
+            self._member = member
+            self._create_region(
+                RegionParts(region, stack, cloud, peers, additions), identity.outputs
+            )
         get_declarations().add_settings(own)
         self._warn_of_settings(own, hosting)
         if member:
@@ -254,26 +255,33 @@ class RabbitMQCluster(RegionComponent):
             has_topology=False,
         )
 
-    def _create_region(self, parts: RegionParts, member: Member | None = None) -> None:
+    def _create_region(self, parts: RegionParts, renamed: Mapping[str, Any]) -> None:
         region, stack, settings = parts.region, parts.stack, parts.stack.settings
         spec, self.additions = settings.regions[region], parts.additions
         self._create_namespace(region, stack.context, spec, settings.mesh, parts.cloud)
         self._create_brokers(stack, parts.peers)
         peers = {**parts.peers, region: self.as_peer}
-        client = stack.build_client_outputs(peers)
-        if not self.is_in_estate:
-            if settings.domain == DEFAULT_DOMAIN and client.global_ca is None:
-                client = replace(client, global_=peers[settings.dr.primary].endpoint)
-            own = self.outputs(settings.dr.role(region))
-            outputs = stack.build_public_outputs(
-                member.describe_outputs(own) if member else {region: own},
-                "Failover" if member else "RabbitMQCluster",
-            )
-            key = "warren:dr" if self.failover and self.failover.is_from_config else None
-            copy = encode_public_outputs(replace(outputs, client=client, roles_key=key))
-            stack = replace(stack, outputs_copy=copy)
+        stack, client = self._add_outputs_copy(stack, peers)
         self._create_services(stack, peers)
         self._publish_outputs(stack, client)
+        names = ("host", "port", "server_name", "uri", "namespace")
+        self.register_outputs({**{name: getattr(self, name) for name in names}, **renamed})
+
+    def _add_outputs_copy(
+        self, stack: SharedParts, peers: Mapping[str, Peer]
+    ) -> tuple[SharedParts, ClientOutputs[pulumi.Input[str]]]:
+        """Returns the parts with the outputs that commands read from the cluster, and those for clients."""
+        settings, member, client = stack.settings, self._member, stack.build_client_outputs(peers)
+        if settings.domain == DEFAULT_DOMAIN and client.global_ca is None:
+            client = replace(client, global_=peers[settings.dr.primary].endpoint)
+        own = self.outputs(settings.dr.role(self.region))
+        outputs = stack.build_public_outputs(
+            member.describe_outputs(own) if member else {self.region: own},
+            "Failover" if member else "RabbitMQCluster",
+        )
+        key = "warren:dr" if self.failover and self.failover.is_from_config else None
+        copy = encode_public_outputs(replace(outputs, client=client, roles_key=key))
+        return replace(stack, outputs_copy=copy), client
 
     def _publish_outputs(
         self, stack: SharedParts, client: ClientOutputs[pulumi.Input[str]]
@@ -307,26 +315,33 @@ class RabbitMQCluster(RegionComponent):
         self.as_reference.parts = list_children(self)
         # The encoded facts are unknown while an Output among the brokers' settings is.
         self.as_reference.facts = pulumi.Output.from_input(self.facts)
-        names = ("host", "port", "server_name", "uri", "namespace")
-        renamed = {} if self.is_in_estate else self._identity.outputs
-        self.register_outputs({name: getattr(self, name) for name in names} | renamed)
 
     @property
     def is_deployed(self) -> bool:
         """Whether the stack's state has this cluster as a component of its own."""
-        return not self.is_in_estate and bool(self._identity.urns)
-
-    @property
-    def is_in_estate(self) -> bool:
-        return self.pulumi_resource_type == REGION
+        return bool(self._identity.urns)
 
 
 class EstateRegion(RabbitMQCluster):
     """A region of an estate, which has validated and guards it. It keeps the type that its URNs have."""
 
     def __init__(self, name: str, parts: RegionParts, opts: pulumi.ResourceOptions) -> None:
-        RegionComponent.__init__(self, REGION, name, None, opts)
-        self._create_region(parts)
+        self._parts = parts
+        super().__init__(name, opts=opts)
+
+    def _create(self, name: str, opts: pulumi.ResourceOptions | None) -> None:
+        self._register_component(REGION, name, opts)
+        self._create_region(self._parts, {})
+
+    def _add_outputs_copy(
+        self, stack: SharedParts, peers: Mapping[str, Peer]
+    ) -> tuple[SharedParts, ClientOutputs[pulumi.Input[str]]]:
+        """The estate's parts have the copy already."""
+        return stack, stack.build_client_outputs(peers)
+
+    @property
+    def is_deployed(self) -> bool:
+        return False
 
 
 def _name_failover(settings: Settings, region: str) -> FailoverKind:

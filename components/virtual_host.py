@@ -9,18 +9,18 @@ from typing import TYPE_CHECKING, Any, ClassVar, Unpack, cast
 
 import pulumi
 
-from warren.components.failover.agent import build_agent_configuration
+from warren.components.failover.omitted_standbys import OmittedMembers, warn_of_omitted_regions
 from warren.components.guards.objects import build_object_options
 from warren.components.guards.protection import allow_renewals
 from warren.components.rabbitmq.broker.names import BrokerNames
 from warren.components.rabbitmq.cluster_reference import ClusterFacts, ClusterReference
 from warren.components.rabbitmq_cluster import RabbitMQCluster
-from warren.components.regions.omitted_standbys import OmittedMembers, warn_of_omitted_regions
 from warren.components.regions.vhost_document import (
     add_conversion,
     build_vhost_document,
     describe_region,
 )
+from warren.components.roles.agent import build_agent_configuration
 from warren.components.settings.keywords.as_stack_file import StackArguments, describe_clusters
 from warren.components.settings.keywords.validation import (
     build_argument_error,

@@ -25,5 +25,5 @@ class CopiesBackupHooks(Protocol):
         ...
 
 
-def import_copies_backup() -> CopiesBackupHooks | None:
+def import_copies_backup() -> CopiesBackupHooks:
     return import_copies_hooks(COPIES_COMPONENTS, "backup")

@@ -22,5 +22,5 @@ class CopiesMonitoringHooks(Protocol):
         ...
 
 
-def import_copies_monitoring() -> CopiesMonitoringHooks | None:
+def import_copies_monitoring() -> CopiesMonitoringHooks:
     return import_copies_hooks(COPIES_COMPONENTS, "monitoring")

@@ -29,8 +29,8 @@ def build_rules(scope: RegionScope) -> Sequence[RuleGroup]:
         **compute_broker_values(scope),
         **compute_queue_values(scope),
         **compute_link_values(scope),
-        "legacy_link_rules": list(copies.build_link_alerts(scope)) if copies else [],
-        "legacy_standby_rules": list(copies.build_standby_alerts(scope)) if copies else [],
+        "legacy_link_rules": list(copies.build_link_alerts(scope)),
+        "legacy_standby_rules": list(copies.build_standby_alerts(scope)),
     }
     return [
         RuleGroup(

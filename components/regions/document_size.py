@@ -9,12 +9,12 @@ import json
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from warren.components.failover.agent import build_agent_configuration
-from warren.components.failover.fence import build_declared_fence
-from warren.components.failover.revision import build_region_revision
 from warren.components.links import Upstream, build_link_definitions, list_upstream_regions
 from warren.components.links.external import add_external_definitions
 from warren.components.links.stack import build_link_context, list_watched_links
+from warren.components.roles.agent import build_agent_configuration
+from warren.components.roles.fence import build_declared_fence
+from warren.components.roles.revision import build_region_revision
 from warren.components.settings import Settings
 from warren.components.settings.errors import PREFIX, build_settings_error
 from warren.components.settings.models.topology.topology import topology_in_region

@@ -9,7 +9,6 @@ from typing import Any
 
 import pulumi
 
-from warren.components.failover.agent import build_agent_configuration
 from warren.components.links import federation
 from warren.components.links.assemble import build_link_definitions, describe_link_monitoring
 from warren.components.links.contract import LinkContext, Upstream
@@ -19,6 +18,7 @@ from warren.components.rabbitmq.broker.configuration import link_file_path
 from warren.components.rabbitmq.certificates import Certificate, CertificateArgs
 from warren.components.regions.link_access import add_link_files, allow_link_egress
 from warren.components.regions.region import RegionComponent
+from warren.components.roles.agent import build_agent_configuration
 from warren.components.settings.models.links import LinkBase, ShovelLink
 from warren.components.settings.models.links.base import PARKING_QUEUE
 from warren.components.settings.models.topology.topology import Topology

@@ -19,12 +19,6 @@ from warren.components.clouds.dns import (
 )
 from warren.components.clouds.existing.given import GivenCluster
 from warren.components.clouds.region_base import CloudSite
-from warren.components.failover.agent import (
-    Agent,
-    AgentArgs,
-)
-from warren.components.failover.promotion import Promotion, needs_promotion
-from warren.components.failover.replication_plugin import replication_plugin
 from warren.components.guards.maintenance import plan_maintenance
 from warren.components.guards.objects import build_object_options
 from warren.components.guards.stand_in_provider import choose_provider
@@ -40,6 +34,12 @@ from warren.components.regions.peer import Peer, describe_peer, list_ports
 from warren.components.regions.services import RegionServices, create_services
 from warren.components.regions.shared_parts import SharedParts
 from warren.components.regions.vhosts_and_links import Additions
+from warren.components.roles.agent import (
+    Agent,
+    AgentArgs,
+)
+from warren.components.roles.promotion import Promotion, needs_promotion
+from warren.components.roles.replication_plugin import replication_plugin
 from warren.components.settings import Settings
 from warren.components.settings.models.clouds.existing import ExistingRegion
 from warren.components.settings.models.fence import (

@@ -12,8 +12,6 @@ from pulumi_kubernetes import core, meta
 
 from warren.components.backup import Backup
 from warren.components.clouds import Cloud
-from warren.components.failover.fence import build_declared_fence
-from warren.components.failover.revision import build_region_revision
 from warren.components.links import (
     Upstream,
     build_link_definitions,
@@ -27,6 +25,8 @@ from warren.components.rabbitmq.broker import Broker
 from warren.components.rabbitmq.mesh import IstioMesh, IstioMeshArgs
 from warren.components.regions.peer import Peer
 from warren.components.regions.shared_parts import SharedParts
+from warren.components.roles.fence import build_declared_fence
+from warren.components.roles.revision import build_region_revision
 from warren.components.settings.models.topology.topology import (
     topology_in_region,
 )

@@ -11,18 +11,18 @@ import pulumi
 
 from warren.components.backup import BackupArgs, ManagedBucket
 from warren.components.backup.copies_hooks import import_copies_backup
-from warren.components.failover.agent import (
-    build_agent_configuration,
-    certificate_files,
-)
-from warren.components.failover.agent.configuration import import_copies_agent
-from warren.components.failover.fence import build_fence_configuration, list_observed_queues
 from warren.components.links import (
     LinkCertificates,
 )
 from warren.components.links.stack import build_link_outputs, list_watched_links
 from warren.components.rabbitmq.certificates import Certificate, CertificateAuthority
 from warren.components.regions.peer import Peer
+from warren.components.roles.agent import (
+    build_agent_configuration,
+    certificate_files,
+)
+from warren.components.roles.agent.configuration import import_copies_agent
+from warren.components.roles.fence import build_fence_configuration, list_observed_queues
 from warren.components.settings import Settings, SettingsError
 from warren.components.settings.models.dr import list_exclusions
 from warren.components.settings.models.links.replication import ReplicationLink
@@ -106,7 +106,7 @@ class SharedParts:
             ),
             build_fence_configuration(region, settings, self.users.roles),
             backup=settings.backup is not None,
-            left_out=copies.list_left_out(region, topology, settings.dr, links) if copies else [],
+            left_out=copies.list_left_out(region, topology, settings.dr, links),
             expiring=list_expiring_queues(region, topology),
             exclusions=list_exclusions(settings.dr, settings.topology),
             observed=list_observed_queues(region, settings),
@@ -125,9 +125,7 @@ class SharedParts:
             if isinstance(link, ReplicationLink) and link.backed_up is not None
         }
         copies = import_copies_backup()
-        pairs = (
-            replicas | copies.list_region_pairs(backup, self.watched_links) if copies else replicas
-        )
+        pairs = replicas | copies.list_region_pairs(backup, self.watched_links)
         agent = self.build_agent_configuration(region)
         return BackupArgs(
             context=self.context,
@@ -135,7 +133,7 @@ class SharedParts:
             settings=backup,
             broker=settings.regions[region].broker,
             password=self.backup_password,
-            copies=copies.select_copies(region, backup, agent) if copies else [],
+            copies=copies.select_copies(region, backup, agent),
             sources={
                 name: sorted(source for target, source in pairs if target == name)
                 for name in settings.regions

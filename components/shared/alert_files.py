@@ -12,8 +12,6 @@ from typing import Any
 
 import yaml
 
-from warren.components.shared.standby_copies import has_copies_code
-
 Entry = Mapping[str, Any]
 
 GROUPS = ("brokers", "queues", "links", "roles")
@@ -31,8 +29,7 @@ def list_entries() -> Iterator[Entry]:
     """Yields the entries of all groups and of the standby copies, also those in blocks."""
     for group in GROUPS:
         yield from _flatten_blocks(read_group(group))
-    if has_copies_code():
-        yield from _read_file("legacy/copies/alerts.yaml")
+    yield from _read_file("legacy/copies/alerts.yaml")
 
 
 def list_alerts() -> dict[str, Entry]:

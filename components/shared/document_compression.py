@@ -13,7 +13,7 @@ MAX_OBJECT_BYTES = 2**20
 (`ValidateConfigMap` holds it to the same)."""
 
 MAX_AGENT_CONFIGURATION_BYTES = 8 * 2**20
-"""Bytes before packing that an agent's memory limit allows (`components/failover/agent/container.py`)."""
+"""Bytes before packing that an agent's memory limit allows (`components/roles/agent/container.py`)."""
 
 
 def pack_document(document: str) -> str:

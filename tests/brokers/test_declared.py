@@ -11,8 +11,8 @@ from tests.brokers.links.linked import CONTEXT
 from tests.brokers.regions import Region, run_regions
 from tests.brokers.waiting import wait_for_value, wait_until
 from tests.erlang.code import TOPOLOGY
-from warren.components.failover.fence import build_declared_fence
-from warren.components.failover.revision import build_region_revision
+from warren.components.roles.fence import build_declared_fence
+from warren.components.roles.revision import build_region_revision
 from warren.components.settings import parse
 from warren.components.settings.models.topology.topology import topology_in_region
 from warren.components.topology.definitions import LinkDefinitions, build_definitions

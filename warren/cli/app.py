@@ -107,9 +107,8 @@ for _heading, _commands in GROUPS.items():
     for _command in _commands:
         _add_command(_command, _heading)
 # `--help` knows no stack, so it lists only what applies to all.
-if _copies := import_copies_hooks(COPIES_COMMANDS, "commands"):
-    for _command in _copies.COMMANDS:
-        _add_command(_command, None)
+for _command in import_copies_hooks(COPIES_COMMANDS, "commands").COMMANDS:
+    _add_command(_command, None)
 
 
 def _settings_error_text(error: Exception) -> str | None:

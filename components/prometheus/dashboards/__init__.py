@@ -27,7 +27,7 @@ def list_dashboards(link_kinds: frozenset[str] | None = None) -> list[Dashboard]
     Standby copies add their `PANELS` to the first rows.
     """
     copies = import_copies_hooks(COPIES_COMPONENTS, "dashboards")
-    has_copies = copies and (link_kinds is None or copies.LINK_KIND in link_kinds)
+    has_copies = link_kinds is None or copies.LINK_KIND in link_kinds
     dashboards: list[Dashboard] = []
     for item in (OVERVIEW, CLUSTER, QUEUES_, LINKS, RECOVERY):
         first, *others = item.rows

@@ -34,7 +34,7 @@ class CopiesSettingsHooks(Protocol):
         ...
 
 
-def import_copies_settings() -> CopiesSettingsHooks | None:
+def import_copies_settings() -> CopiesSettingsHooks:
     return import_copies_hooks(COPIES_COMPONENTS, "settings")
 
 
@@ -42,4 +42,4 @@ def list_copies_warnings(settings: Settings, values: Mapping[str, Any]) -> list[
     """Returns the warning for a stack with standby copies; `values` are its settings as they were given."""
     copies, dr = import_copies_settings(), settings.dr
     is_default = dr.replicate is None or add_default_replication(values) is not None
-    return list(copies.list_caveats(dr, settings.links, is_default=is_default)) if copies else []
+    return list(copies.list_caveats(dr, settings.links, is_default=is_default))

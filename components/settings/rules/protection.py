@@ -143,32 +143,26 @@ class CopiesProtectionHooks(Protocol):
         ...
 
 
-def _import_copies_protection() -> CopiesProtectionHooks | None:
+def _import_copies_protection() -> CopiesProtectionHooks:
     return import_copies_hooks(COPIES_COMPONENTS, "protection")
 
 
-def _list_copied_regions(links: Sequence[LinkBase]) -> set[str]:
-    copies = _import_copies_protection()
-    return copies.list_sources(links) if copies else set()
-
-
 def _find_texts(cause: Cause) -> tuple[str, str]:
-    copies = _import_copies_protection()
-    return _TEXTS[cause] if cause in _TEXTS or copies is None else copies.TEXTS[cause]
+    return _TEXTS.get(cause) or _import_copies_protection().TEXTS[cause]
 
 
 def _find_gaps(dr: Dr, name: str, vhost: Vhost, links: Sequence[LinkBase]) -> Iterator[Gap]:
     if dr.replicates_queues:
         yield from _find_unreplicated(dr, name, vhost)
-    elif copies := _import_copies_protection():
-        yield from copies.find_gaps(dr, name, vhost, links)
+    else:
+        yield from _import_copies_protection().find_gaps(dr, name, vhost, links)
 
 
 def judge_protection(dr: Dr, links: Sequence[LinkBase], topology: Topology) -> Protection:
     """Judges each queue of the regions that applications publish in. `links` includes those of the shape."""
     sources = {dr.primary}
     if dr.shape == "active-active":
-        sources |= {*dr.candidates, *_list_copied_regions(links)}
+        sources |= {*dr.candidates, *_import_copies_protection().list_sources(links)}
     judged: dict[str, set[str]] = {name: set() for name in topology.vhosts}
     groups: dict[tuple[str, Cause, bool], tuple[set[str], set[str]]] = {}
     for source in sorted(sources):
@@ -199,7 +193,7 @@ def list_protection_warnings(
     A stack that asks for no protection gets no warning about its queues, nor does any about temporary queues
     or those in `dr.exclude`.
     """
-    if dr.shape != "none" or _list_copied_regions(links):
+    if dr.shape != "none" or _import_copies_protection().list_sources(links):
         key = "links" if dr.shape == "none" else "dr.copies" if dr.copies else "dr.shape"
         key = "dr.replicate" if dr.replicates_queues else key
         for gap in judge_protection(dr, links, topology).gaps:

@@ -122,10 +122,9 @@ def _add_derived_settings(settings: Settings) -> Settings:
     for number, link in enumerate_links(settings.links):
         if has_primary_end(settings, link) or any(links.validate_link(settings, number, link)):
             raise InvalidValueError("links")
-    copies = import_copies_settings()
     all_links = [
         *settings.links,
-        *(copies.make_links(settings) if copies else ()),
+        *import_copies_settings().make_links(settings),
         *make_replication_links(settings.dr, settings.backup),
         *make_witness_links(settings.dr),
     ]
@@ -141,8 +140,7 @@ def _add_derived_settings(settings: Settings) -> Settings:
 
 
 def _validate_copies(settings: Settings) -> Iterator[Finding]:
-    if copies := import_copies_settings():
-        yield from chain_findings(*(rule(settings) for rule in copies.RULES))
+    yield from chain_findings(*(rule(settings) for rule in import_copies_settings().RULES))
 
 
 def _validate_lab_monitoring_image(settings: Settings) -> Iterator[Finding]:

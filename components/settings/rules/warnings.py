@@ -128,8 +128,7 @@ def _list_backup_warnings(settings: Settings) -> Iterator[str]:
     if backup.exchanges is None or (settings.dr.replicates_queues and backup.queue_pattern):
         return
 
-    copies = import_copies_settings()
-    if copies is None or not copies.has_backed_up_messages(settings, backup):
+    if not import_copies_settings().has_backed_up_messages(settings, backup):
         remedy = "backup.queues" if settings.dr.replicates_queues else "dr.shape"
         yield (
             "backup.exchanges: matches no exchange that a standby keeps, so backups have no messages; "

@@ -97,6 +97,13 @@ BACKUP = 'backup={"to": {"volume": {"claim": "a"}}}'
             RUNNING + 'mq.VirtualHost("b", clusters=clusters, users_from={"app": shop})',
             "users_from.app: is not in users",
         ),
+        (
+            RUNNING.replace(
+                'role="producer"', 'role="application", permissions={"shop": {"read": ".*"}}'
+            )
+            + 'mq.FederationLink("a", source=partner, target=dr, vhost=shop, exchanges="orders")',
+            "the VirtualHost's users.app.permissions.shop.read: '.*' also matches",
+        ),
         ('mq.ExternalBroker("a", uri="amqps://a.test", user="u")', "password: missing"),
         (
             'mq.ExternalBroker("a", uri="amqps://a.test/v")',

@@ -172,7 +172,7 @@ def _add_saved_messages(
         return
     snapshot = next(item for item in repository.snapshots if item.time >= time)
     copies = import_copies_hooks(COPIES_COMMANDS, "backup.messages")
-    if copies and copies.add_saved_messages(found, repository, snapshot, wanted):
+    if copies.add_saved_messages(found, repository, snapshot, wanted):
         return
     if repository.read_manifest(snapshot).get("replicas"):
         raise WarrenError(

@@ -49,5 +49,5 @@ class CopiesStatusHooks(Protocol):
         ...
 
 
-def import_copies_status() -> CopiesStatusHooks | None:
+def import_copies_status() -> CopiesStatusHooks:
     return import_copies_hooks(COPIES_COMMANDS, "status")

@@ -146,8 +146,7 @@ def assess_link(
     lag = agent_reports.read_link_lag(spec.name, spec.from_, spec.to, states or {})
     if lag is not None:
         status.lag_seconds, status.lag_at_least = lag.seconds, lag.at_least
-    copies = import_copies_status()
-    details, lacking = copies.inspect_link(spec, depths, states or {}) if copies else ((), {})
+    details, lacking = import_copies_status().inspect_link(spec, depths, states or {})
     status.copies += details
     if lacking and status.state == "running":
         status.state = "incomplete"

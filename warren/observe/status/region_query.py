@@ -353,8 +353,8 @@ def _add_link_answers(
         for item in watch.backlog
         if item.region == name
     }
-    if copies := import_copies_status():
-        asked.update(*(copies.list_counted_queues(watch, name) for watch in watched))
+    copies = import_copies_status()
+    asked.update(*(copies.list_counted_queues(watch, name) for watch in watched))
     for vhost, queue in asked:
         if counts:
             answer = management.get(api_path("queues", vhost, queue))

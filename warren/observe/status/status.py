@@ -360,11 +360,10 @@ def _flag_unreplicated_regions(
     outputs: StackOutputs[str], primary: str, found: Mapping[str, RegionAnswers]
 ) -> set[str]:
     """Finds regions that are back with undelivered messages, and adds that to their problems."""
-    copies = import_copies_status()
-    if copies is None or primary not in found:
+    if primary not in found:
         return set()
     left: set[str] = set()
-    problems = copies.describe_undelivered_regions(
+    problems = import_copies_status().describe_undelivered_regions(
         primary, outputs.links, found[primary].journal, found[primary].measured
     )
     for name, problem in problems.items():

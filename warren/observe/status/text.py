@@ -106,8 +106,7 @@ def _describe_silent_primary(status: StackStatus) -> Iterator[str]:
                 f"confirmed until {format_clock_time(ready.copied_until)}, and that were not acknowledged."
             )
 
-        if copies := import_copies_status():
-            yield from copies.describe_completeness(name, status.primary, ready)
+        yield from import_copies_status().describe_completeness(name, status.primary, ready)
 
 
 def _describe_unfinished_promotion(status: StackStatus) -> list[str]:

@@ -112,8 +112,7 @@ def wait_until_healthy(
 
 def _list_starting_links(status: StackStatus) -> list[str]:
     """Returns the links whose copies may be too new to be judged. Those of lost regions get no heartbeats."""
-    if (copies := import_copies_status()) is None:
-        return []
+    copies = import_copies_status()
     found = {
         name
         for region in status.regions.values()

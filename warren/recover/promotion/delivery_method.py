@@ -127,7 +127,7 @@ class DeliveryMethod:
 def list_delivery_methods() -> list[DeliveryMethod]:
     """Returns all methods in the order in which they are preferred, with the replication last."""
     copies = import_copies_hooks(COPIES_COMMANDS, "delivery_method")
-    return [copies.REPLAY, DeliveryMethod()] if copies else [DeliveryMethod()]
+    return [copies.REPLAY, DeliveryMethod()]
 
 
 def find_delivery_method(name: str) -> DeliveryMethod:

@@ -94,7 +94,7 @@ def choose_dr_settings(settings: Settings, notes: Notes, *, replicated: bool) ->
         WarrenError: there are more quorum queues than an agent can watch; exit code 2.
     """
     vhosts = settings.topology.vhosts
-    # Estimates, a little too high, of what components/failover/agent/configuration.py writes. A plan has the
+    # Estimates, a little too high, of what components/roles/agent/configuration.py writes. A plan has the
     # exact check, but takes longer than the whole import.
     sizes = [
         30 + len(name) + len(key)
@@ -113,7 +113,7 @@ def choose_dr_settings(settings: Settings, notes: Notes, *, replicated: bool) ->
         return dict(_REPLICATED)
     largest = _max_agent_configuration_bytes(settings, 3 * len(settings.dr.standby))
     copies = import_copies_hooks(COPIES_COMMANDS, "importing")
-    if copies is None or not copies.check_size(settings, largest - size, notes):
+    if not copies.check_size(settings, largest - size, notes):
         return {"shape": "none"}
     return {
         "shape": "active-passive",

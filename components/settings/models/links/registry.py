@@ -118,8 +118,8 @@ _WITNESS = LinkKind("witness", WitnessLink, "warren.components.links.witness")
 def _load_kinds() -> dict[str, LinkKind]:
     """Returns the registry. It is made on first use, since the standby copies import this module."""
     kinds = list(_KINDS)
-    if copies := import_copies_hooks(COPIES_COMPONENTS, "link_kind"):
-        kinds.insert(1, copies.KIND)  # its place in the schema and in errors
+    copies = import_copies_hooks(COPIES_COMPONENTS, "link_kind")
+    kinds.insert(1, copies.KIND)  # its place in the schema and in errors
     return {kind.key: kind for kind in kinds}
 
 

@@ -86,6 +86,6 @@ def validate_permissions(permissions: Mapping[str, Permission]) -> Iterator[Find
                     f"'{pattern}' also matches '{name}', a queue of a link, whose messages the user "
                     "could take or forge; write a narrower pattern, such as "
                     "^(orders|orders[.].*)$, or, for applications that invent names, all but the "
-                    f"links' queues: {ALL_BUT_LINK_OBJECTS}. With dr.replicate: queues and no other links, "
+                    f"links' queues: {ALL_BUT_LINK_OBJECTS}. With replication as the only link, "
                     "any pattern is fine",
                 )

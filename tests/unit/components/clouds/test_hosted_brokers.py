@@ -19,10 +19,10 @@ common = {"authority": mq.CertificateAuthority("ca"), "domain": "mq.example.com"
 def host(cloud, name="east", **more):
     return cloud.Cluster(name, api={"authorized": ["203.0.113.0/26"]}, **PLACES[cloud], **more)
 
-def hosted(name, k8s, **more):
+def host_brokers(name, k8s, **more):
     return mq.RabbitMQCluster(name, kubernetes=k8s, **common | more)
 
-def by_provider(name, k8s, **more):
+def host_by_provider(name, k8s, **more):
     return mq.RabbitMQCluster(
         name, egress=k8s.egress, service={"annotations": k8s.load_balancer_annotations},
         opts=ResourceOptions(providers=[k8s.provider]), **common | more,
@@ -43,7 +43,7 @@ mq.FederationLink("orders", source=east, target=west, vhost=shop, exchanges="^or
 """
 
 
-@pytest.mark.parametrize("way", ["hosted", "by_provider"])
+@pytest.mark.parametrize("way", ["host_brokers", "host_by_provider"])
 @pytest.mark.parametrize(("lost", "other"), [("aws", "azure"), ("azure", "gcp"), ("gcp", "azure")])
 def test_a_failover_neither_asks_nor_changes_a_cloud(lost, other, way):
     def write(roles):
@@ -84,7 +84,7 @@ def test_the_cloud_is_asked_again_while_no_region_is_lost():
 def test_running_brokers_keep_their_address_and_class(cloud):
     old, new = (
         f'{HEAD}{way}("east", host({cloud}), storage_class="fast")'
-        for way in ("by_provider", "hosted")
+        for way in ("host_by_provider", "host_brokers")
     )
     before, after = deploy(old), deploy(old, new)
     assert before.registered.keys() < after.registered.keys()
@@ -98,7 +98,7 @@ def test_running_brokers_keep_their_address_and_class(cloud):
 
 @pytest.mark.parametrize("cloud", CLOUDS)
 def test_the_second_update_keeps_the_reserved_address(cloud):
-    text = f'{HEAD}hosted("east", host({cloud}))'
+    text = f'{HEAD}host_brokers("east", host({cloud}))'
     assert any("-entry" in urn for urn in deploy(text).registered)
     assert deploy(text, text).list_inputs() == deploy(text).list_inputs()
 
@@ -106,8 +106,8 @@ def test_the_second_update_keeps_the_reserved_address(cloud):
 def test_running_brokers_cannot_drop_their_class():
     with pytest.raises(ArgumentError, match="the running brokers have the class fast"):
         deploy(
-            HEAD + 'by_provider("east", host(gcp), storage_class="fast")',
-            HEAD + 'hosted("east", host(gcp))',
+            HEAD + 'host_by_provider("east", host(gcp), storage_class="fast")',
+            HEAD + 'host_brokers("east", host(gcp))',
         )
 
 
@@ -122,7 +122,7 @@ def test_running_brokers_cannot_drop_their_class():
     ],
 )
 def test_a_cluster_in_the_callers_network_lets_a_link_in(network):
-    text = f'{HEAD}east = hosted("east", host({network}, egress=["198.51.100.1/32"])){LINK}'
+    text = f'{HEAD}east = host_brokers("east", host({network}, egress=["198.51.100.1/32"])){LINK}'
     service = Update().run(text, dry_run=True).find_inputs("Service", "east-amqps")
     assert service["spec"]["loadBalancerSourceRanges"] == ["10.0.0.0/8", "192.0.2.0/28"]
 
@@ -131,20 +131,23 @@ def test_a_cluster_in_the_callers_network_lets_a_link_in(network):
     ("program", "text"),
     [
         (
-            'by_provider("east", host(azure))',
+            'host_by_provider("east", host(azure))',
             "out of the ports [5671]. Pass azure.Cluster('east') as kubernetes=",
         ),
         (
-            'by_provider("east", host(gcp), replicas=5)',
+            'host_by_provider("east", host(gcp), replicas=5)',
             "gcp.Cluster('east'): nodes.per_zone: 5 brokers need",
         ),
         (
-            'coredns.Dns("names", clusters=[by_provider("east", host(aws))])',
+            'coredns.Dns("names", clusters=[host_by_provider("east", host(aws))])',
             "UDP and TCP; use aws.Dns",
         ),
         (
             PAIR.format(
-                lost="aws", other="azure", way="hosted", roles='primary="east", standby=["west"]'
+                lost="aws",
+                other="azure",
+                way="host_brokers",
+                roles='primary="east", standby=["west"]',
             ),
             "Set aws:skipCredentialsValidation",
         ),
@@ -157,14 +160,14 @@ def test_what_would_not_work_gets_a_warning(program, text):
 @pytest.mark.parametrize(
     ("program", "text"),
     [
-        ('hosted("east", provider("east"))', "kubernetes: should be an aws.Cluster"),
+        ('host_brokers("east", provider("east"))', "kubernetes: should be an aws.Cluster"),
         (
-            'hosted("east", host(gcp), opts=on("other"))',
+            'host_brokers("east", host(gcp), opts=on("other"))',
             "opts: has the provider of another cluster",
         ),
-        ('hosted("east", host(gcp), egress=SOURCES)', "egress: is that of `kubernetes`"),
+        ('host_brokers("east", host(gcp), egress=SOURCES)', "egress: is that of `kubernetes`"),
         (
-            'east = hosted("east", host(aws), allowed_sources=[f"10.0.{x}.0/24" for x in range(28)])'
+            'east = host_brokers("east", host(aws), allowed_sources=[f"10.0.{x}.0/24" for x in range(28)])'
             + LINK,
             "write it in aws.Cluster('east'), as network.security_group_rules",
         ),
@@ -176,7 +179,7 @@ def test_bad_arguments_are_refused_in_the_preview(program, text):
 
 
 def test_a_program_that_fails_after_its_cluster_closes_no_port():
-    update = Update(deploy(HEAD + 'hosted("east", host(azure))').outputs)
+    update = Update(deploy(HEAD + 'host_brokers("east", host(azure))').outputs)
     with pytest.raises(Exception, match="division by zero"):
         update.run(HEAD + "host(azure); 1 / 0")
     assert not [urn for urn in update.registered if ":NetworkSecurityGroup::" in urn]

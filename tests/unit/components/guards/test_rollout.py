@@ -16,9 +16,9 @@ from tests.support.patience import PATIENCE
 from tests.support.projects import ignore_progress
 from tests.unit.components.guards.deployed import ReadyServer, Stack
 from warren.clients.objects import ObjectRef
-from warren.components.failover import replication_plugin
-from warren.components.failover.agent import agent
 from warren.components.guards import RefusedError, rollout
+from warren.components.roles import replication_plugin
+from warren.components.roles.agent import agent
 from warren.deploy.engines.embedded import objects
 from warren.deploy.engines.embedded.engine import EmbeddedEngine
 from warren.errors import WarrenError

@@ -32,7 +32,7 @@ is_pending(Client) ->
         _ -> false
     end.
 
-%% Declared: as `components/failover/promotion.py` writes it. Roles that an earlier update has declared may
+%% Declared: as `components/roles/promotion.py` writes it. Roles that an earlier update has declared may
 %% have been overtaken by a command or a vote. That fails the job only if the present primary is lost.
 -spec complete(client(), Declared :: fields()) -> ok.
 complete(Client, #{<<"epoch">> := Epoch, <<"lost">> := Lost} = Declared) ->

@@ -7,10 +7,10 @@ import pytest
 from tests.support.recorder import record
 from tests.unit.warren.setup.importing.command import FILES
 from tests.unit.warren.setup.importing.conversion import QUEUE, TARGET, converted
-from warren.components.failover.agent import agent
 from warren.components.links.external import add_external_definitions
 from warren.components.program import build
 from warren.components.rabbitmq.broker import names
+from warren.components.roles.agent import agent
 from warren.components.settings import parse
 from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.broker.placement import PREFERRED, REQUIRED, ZONE

@@ -11,13 +11,13 @@ from typing import Any
 import pulumi
 from pulumi_kubernetes import core, meta
 
-from warren.components.failover.agent.container import build_agent_sidecar
-from warren.components.failover.agent.image_check import (
+from warren.components.rabbitmq.broker.names import BROKER, BrokerNames
+from warren.components.rabbitmq.broker.source_plugin import create_plugin_config_map
+from warren.components.roles.agent.container import build_agent_sidecar
+from warren.components.roles.agent.image_check import (
     create_image_check_job,
     create_image_pull_job,
 )
-from warren.components.rabbitmq.broker.names import BROKER, BrokerNames
-from warren.components.rabbitmq.broker.source_plugin import create_plugin_config_map
 from warren.components.settings.models.broker.broker import Broker as BrokerSettings
 from warren.components.shared.context import Context
 from warren.components.shared.document_compression import MAX_OBJECT_BYTES, pack_document

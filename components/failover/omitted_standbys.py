@@ -6,8 +6,8 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 
 import pulumi
 
+from warren.components.failover.failover import Failover
 from warren.components.rabbitmq.cluster_reference import ClusterFacts
-from warren.components.regions.failover import Failover
 from warren.components.settings.models.dr import list_exclusions
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.validation.model import Finding

@@ -5,8 +5,8 @@ import json
 
 from tests.support.dev_values import stack_with_shape
 from tests.support.recorder import record
-from warren.components.failover.replication_plugin import replication_plugin
 from warren.components.program import build
+from warren.components.roles.replication_plugin import replication_plugin
 from warren.components.settings import parse
 
 CONFIG_MAP = "kubernetes:core/v1:ConfigMap"

@@ -95,7 +95,7 @@ class CopiesAgentHooks(Protocol):
         ...
 
 
-def import_copies_agent() -> CopiesAgentHooks | None:
+def import_copies_agent() -> CopiesAgentHooks:
     return import_copies_hooks(COPIES_COMPONENTS, "agent")
 
 
@@ -174,7 +174,7 @@ def build_agent_configuration(
             for beat in link.watch.beats
             if region in (beat.source, beat.target)
         ],
-        "copies": copies.serialize_links(region, topology, region_links) if copies else [],
+        "copies": copies.serialize_links(region, topology, region_links),
         "certificates": [
             {"name": name, "file": file} for name, file in sorted((certificates or {}).items())
         ],

@@ -8,9 +8,9 @@ import pytest
 from tests.support.cloud_regions import region, values
 from tests.support.erlang_programs import read_packed_modules
 from tests.support.recorder import record, secret_content
-from warren.components.failover.agent import build_agent_configuration
-from warren.components.failover.agent.configuration import FenceConfiguration
 from warren.components.program import build
+from warren.components.roles.agent import build_agent_configuration
+from warren.components.roles.agent.configuration import FenceConfiguration
 from warren.components.settings import parse
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.shared.kubernetes import pack_erlang_program

@@ -9,10 +9,10 @@ from typing import Any
 import pulumi
 
 from warren.components.clouds.existing.given import GivenCluster, name_missing_context
+from warren.components.failover import member_rules
+from warren.components.failover.failover import Failover, describe_stand_in
 from warren.components.guards.members import Membership
 from warren.components.rabbitmq.certificates import CertificateAuthority
-from warren.components.regions import member_rules
-from warren.components.regions.failover import Failover, describe_stand_in
 from warren.components.regions.peer import Peer, describe_peer
 from warren.components.regions.region import RegionComponent
 from warren.components.regions.running_context import build_context

@@ -10,10 +10,10 @@ import pulumi
 from warren.components.clouds.clusters.cluster_base import ManagedCluster
 from warren.components.clouds.clusters.host import get_hosts
 from warren.components.clouds.existing.given import name_missing_context
+from warren.components.failover.failover import Failover
 from warren.components.rabbitmq.certificates.authority import (
     validate_authority,
 )
-from warren.components.regions.failover import Failover
 from warren.components.settings.keywords.as_stack_file import DEFAULT_DOMAIN, StackArguments
 from warren.components.settings.models.arguments import ClusterArguments
 from warren.components.settings.models.broker.broker import Broker

@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from tests.support.dev_values import stack_with_shape
-from warren.components.failover.revision import build_region_revision
+from warren.components.roles.revision import build_region_revision
 from warren.components.settings import parse
 from warren.components.settings.load import complete_settings
 from warren.components.shared.context import Context

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, ClassVar, Self, Unpack, cast
 import pulumi
 
 from warren.components.clouds.existing.given import name_missing_context
-from warren.components.regions.members import Members
+from warren.components.failover.members import Members
 from warren.components.regions.region import RegionComponent
 from warren.components.settings.keywords.as_stack_file import DEFAULT_DOMAIN, StackArguments
 from warren.components.settings.keywords.validation import (

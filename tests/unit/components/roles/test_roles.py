@@ -7,8 +7,8 @@ import pytest
 
 from tests.support.dev_values import stack_with_shape
 from tests.support.recorder import record
-from warren.components.failover.fence import build_declared_fence
 from warren.components.program import build
+from warren.components.roles.fence import build_declared_fence
 from warren.components.settings import parse
 from warren.components.topology.definitions import (
     FENCE_PARAMETER,

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from warren.components.failover.agent import (
+from warren.components.links.roles import PROBE_QUEUE, incoming_role_queue, outgoing_role_queue
+from warren.components.roles.agent import (
     FenceConfiguration,
 )
-from warren.components.links.roles import PROBE_QUEUE, incoming_role_queue, outgoing_role_queue
 from warren.components.settings import Settings
 from warren.components.settings.models.fence import (
     build_fence,

@@ -8,9 +8,9 @@ from dataclasses import replace
 
 import pulumi
 
+from warren.components.failover.failover import Failover
 from warren.components.rabbitmq.certificates import CertificateAuthority
 from warren.components.regions.backups import assume_storage
-from warren.components.regions.failover import Failover
 from warren.components.settings import Settings
 from warren.components.settings.keywords.as_stack_file import StackArguments
 from warren.components.settings.models.fence import MIN_FENCING_SERIES
