@@ -15,18 +15,18 @@ STACKS = ROOT / "tests" / "stacks"
 
 CLOUD_REGIONS: dict[str, tuple[str, ...]] = {
     "aws": (
-        *("us-east-1", "us-west-2", "eu-west-1", "eu-central-1"),
-        *("ap-south-1", "ap-southeast-1", "ca-central-1", "sa-east-1"),
+        "us-east-1", "us-west-2", "eu-west-1", "eu-central-1",
+        "ap-south-1", "ap-southeast-1", "ca-central-1", "sa-east-1",
     ),
     "azure": (
-        *("westeurope", "northeurope", "eastus", "westus2"),
-        *("uksouth", "francecentral", "japaneast", "southeastasia"),
+        "westeurope", "northeurope", "eastus", "westus2",
+        "uksouth", "francecentral", "japaneast", "southeastasia",
     ),
     "gcp": (
-        *("asia-northeast1", "us-east1", "us-central1", "us-west1"),
-        *("europe-west1", "europe-west3", "europe-north1", "asia-south1"),
+        "asia-northeast1", "us-east1", "us-central1", "us-west1",
+        "europe-west1", "europe-west3", "europe-north1", "asia-south1",
     ),
-}
+}  # fmt: skip
 MAX_REGIONS = 3 * len(CLOUD_REGIONS["aws"])
 
 

@@ -12,9 +12,9 @@ VARIABLES = {"RABBITMQ_SCHEDULER_BIND_TYPE": "db"}
 """The values in RabbitMQ's start script of the variables with which warren tunes the Erlang VM."""
 
 REQUIRED_KEY_PREFIXES = (
-    *("cluster_name", "cluster_formation.", "definitions.", "log.", "auth_mechanisms."),
-    *("listeners.", "ssl_", "management.ssl.", "prometheus.ssl."),
-)
+    "cluster_name", "cluster_formation.", "definitions.", "log.", "auth_mechanisms.",
+    "listeners.", "ssl_", "management.ssl.", "prometheus.ssl.",
+)  # fmt: skip
 """Beginnings of the keys that make a cluster with TLS and users. Every other key counts as tuning."""
 
 

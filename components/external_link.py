@@ -40,8 +40,13 @@ from warren.components.topology.owner_revision import build_link_revision
 from warren.components.virtual_host import VirtualHost
 
 _OF_SHOVELS = (
-    *("source_queue", "source_exchange", "destination_queue", "destination_exchange"),
-    *("destination_routing_key", "prefetch", "reconnect_delay"),
+    "source_queue",
+    "source_exchange",
+    "destination_queue",
+    "destination_exchange",
+    "destination_routing_key",
+    "prefetch",
+    "reconnect_delay",
 )
 _OF_UPSTREAMS = ("exchanges", "prefetch", "reconnect_delay", "max_hops", "message_ttl")
 

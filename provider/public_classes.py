@@ -8,15 +8,15 @@ from typing import Any
 from warren.components.settings.models.clouds import registry
 
 CLASSES = (
-    *("CertificateAuthority", "RabbitMQCluster", "VirtualHost", "FederationLink", "ShovelLink"),
-    *("Monitoring", "Estate", "coredns.Dns"),
+    "CertificateAuthority", "RabbitMQCluster", "VirtualHost", "FederationLink", "ShovelLink",
+    "Monitoring", "Estate", "coredns.Dns",
     *(
         f"{cloud.key}.{name}"
         for cloud in registry.list_clouds()
         if "cluster" in cloud.holding.values()
         for name in ("Cluster", "StorageClass", "Dns")
     ),
-)
+)  # fmt: skip
 """As programs write them, after `from warren.components import ...`."""
 
 VALUES = ("Failover", "ExternalBroker")

@@ -60,9 +60,9 @@ def _generate_panel_schemas(directory: Path, panel: str) -> dict[str, Any]:
 def _generate_schema(directory: Path, file: str, type_: str) -> dict[str, Any]:
     output = _run(
         directory,
-        *("node", "node_modules/ts-json-schema-generator/bin/ts-json-schema-generator.js"),
-        *("--path", file, "--type", type_, "--no-type-check", "--jsDoc", "none"),
-    )
+        "node", "node_modules/ts-json-schema-generator/bin/ts-json-schema-generator.js",
+        "--path", file, "--type", type_, "--no-type-check", "--jsDoc", "none",
+    )  # fmt: skip
     return cast("dict[str, Any]", json.loads(output))
 
 

@@ -36,8 +36,14 @@ _THEME = TerminalTheme(
     (22, 27, 34),
     (230, 237, 243),
     [
-        *((72, 79, 88), (255, 123, 114), (63, 185, 80), (210, 153, 34)),
-        *((88, 166, 255), (188, 140, 255), (57, 197, 207), (177, 186, 196)),
+        (72, 79, 88),
+        (255, 123, 114),
+        (63, 185, 80),
+        (210, 153, 34),
+        (88, 166, 255),
+        (188, 140, 255),
+        (57, 197, 207),
+        (177, 186, 196),
     ],
 )
 _SVG = """\
@@ -75,14 +81,14 @@ def run_browser(page: Path, *options: str) -> str:
     with tempfile.TemporaryDirectory() as profile:
         command = [
             executable,
-            *("--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-sync"),
-            *("--disable-background-networking", "--disable-component-update", "--hide-scrollbars"),
+            "--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-sync",
+            "--disable-background-networking", "--disable-component-update", "--hide-scrollbars",
             # It does not start as root otherwise.
             *(["--no-sandbox"] if os.geteuid() == 0 else []),
             f"--user-data-dir={profile}",
             *options,
             page.resolve().as_uri(),
-        ]
+        ]  # fmt: skip
         return subprocess.run(
             command, check=True, capture_output=True, text=True, timeout=120
         ).stdout

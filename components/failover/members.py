@@ -88,9 +88,14 @@ class Members:
             self._missing.remove(name)
             endpoint = peer.endpoint
             values = (
-                *(as_input_list(peer.egress), as_input_list(peer.load_balancer_ranges)),
-                *(endpoint.host, endpoint.port, endpoint.heartbeat, endpoint.protocols),
-                *(peer.hosts, serialize_outputs(outputs)),
+                as_input_list(peer.egress),
+                as_input_list(peer.load_balancer_ranges),
+                endpoint.host,
+                endpoint.port,
+                endpoint.heartbeat,
+                endpoint.protocols,
+                peer.hosts,
+                serialize_outputs(outputs),
             )
             for key, value in zip(_FIELDS, values, strict=True):
                 self._later.resolve(self._fields[name][key], value)

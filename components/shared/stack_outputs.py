@@ -141,8 +141,14 @@ class StackOutputs(Generic[Text]):
 
 
 _OUTPUT_CLASSES = (
-    *(RegionOutputs, LinkOutputs, NamesOutputs, StackOutputs),
-    *(ClientOutputs, Endpoint, Retry, Publish),
+    RegionOutputs,
+    LinkOutputs,
+    NamesOutputs,
+    StackOutputs,
+    ClientOutputs,
+    Endpoint,
+    Retry,
+    Publish,
 )
 
 

@@ -57,7 +57,9 @@ class Publisher:
         advice = self._settings.publish
         outbox = Outbox(messages, int(advice["in_flight"]), float(advice["confirm_timeout"]))
         until_done(
-            *(lambda: self._attempt(outbox), self._backoff, Lost),
+            lambda: self._attempt(outbox),
+            self._backoff,
+            Lost,
             say=self._say,
             sleep=self._name.pause,
         )

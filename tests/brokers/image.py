@@ -43,10 +43,10 @@ def build_command(directory: Path, *command: str) -> list[str]:
     """Returns a command that runs in the image with a directory as /mnt. All its processes end with it."""
     enter = 'mount --bind "$1" "$0/mnt"; mount -t proc proc "$0/proc"; shift; exec chroot "$0" "$@"'
     return [
-        *("unshare", "--mount", "--pid", "--kill-child", "sh", "-ec", enter),
-        *(str(unpack_image()), str(directory), "/usr/bin/env", "-i", "--chdir=/mnt"),
-        *("HOME=/mnt", "LANG=C.UTF-8", f"PATH={PATH}", *command),
-    ]
+        "unshare", "--mount", "--pid", "--kill-child", "sh", "-ec", enter,
+        str(unpack_image()), str(directory), "/usr/bin/env", "-i", "--chdir=/mnt",
+        "HOME=/mnt", "LANG=C.UTF-8", f"PATH={PATH}", *command,
+    ]  # fmt: skip
 
 
 @functools.cache

@@ -89,10 +89,17 @@ def test_old_converted_queues_are_upgraded_and_failed_over(tmp_path):
             declare_all(client)
             # The old plugin has left the priority 2, which a quorum queue ranks below none.
             assert [body.decode() for body, _ in client.drain()] == [
-                *("old None", "new 0", "new None", "new 9", "old 2")
+                "old None",
+                "new 0",
+                "new None",
+                "new 9",
+                "old 2",
             ]
             assert client.drain("urgent") == [
-                *((b"new 9", 9), (b"old 2", 2), (b"old None", None)),
-                *((b"new 0", 0), (b"new None", None)),
+                (b"new 9", 9),
+                (b"old 2", 2),
+                (b"old None", None),
+                (b"new 0", 0),
+                (b"new None", None),
             ]
             assert sorted(client.drain("held")) == [(b"job", None), (b"task", None)]

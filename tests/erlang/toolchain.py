@@ -35,22 +35,46 @@ PACKAGES = (
 of alerts, `prometheus-alertmanager` has amtool; the others what the name says."""
 
 PLT_MODULES = (
-    *("application", "base64", "binary", "calendar", "code", "compile", "crypto", "erlang"),
-    *("erpc", "erts_internal", "ets", "file", "filelib", "filename", "gen", "gen_server"),
-    *("gen_tcp", "httpc", "inet", "init", "io", "io_lib", "json", "lists"),
-    *(
-        "logger",
-        "maps",
-        "net_kernel",
-        "os",
-        "persistent_term",
-        "proc_lib",
-        "public_key",
-        "rand",
-        "re",
-        "ssl",
-    ),
-    *("string", "supervisor", "timer", "unicode", "uri_string", "zlib"),
+    "application",
+    "base64",
+    "binary",
+    "calendar",
+    "code",
+    "compile",
+    "crypto",
+    "erlang",
+    "erpc",
+    "erts_internal",
+    "ets",
+    "file",
+    "filelib",
+    "filename",
+    "gen",
+    "gen_server",
+    "gen_tcp",
+    "httpc",
+    "inet",
+    "init",
+    "io",
+    "io_lib",
+    "json",
+    "lists",
+    "logger",
+    "maps",
+    "net_kernel",
+    "os",
+    "persistent_term",
+    "proc_lib",
+    "public_key",
+    "rand",
+    "re",
+    "ssl",
+    "string",
+    "supervisor",
+    "timer",
+    "unicode",
+    "uri_string",
+    "zlib",
 )
 """Modules whose types dialyzer knows: those that the code calls. It says when one is missing here.
 All modules of their applications would take it two minutes instead of one."""
@@ -113,18 +137,18 @@ class Workspace:
         """Runs a shell script there."""
         done = subprocess.run(
             [
-                *("chroot", str(self.root), "/usr/bin/env", "-i"),
-                *("HOME=/tmp", "LANG=C.UTF-8", "PATH=/usr/bin:/bin"),
+                "chroot", str(self.root), "/usr/bin/env", "-i",
+                "HOME=/tmp", "LANG=C.UTF-8", "PATH=/usr/bin:/bin",
                 # Idle schedulers sleep instead of spinning.
                 "ERL_FLAGS=+sbwt none +sbwtdcpu none +sbwtdio none",
-                *("sh", "-ec", f"cd {self.directory}; {script}", "sh", *arguments),
+                "sh", "-ec", f"cd {self.directory}; {script}", "sh", *arguments,
             ],
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
             text=True,
             timeout=timeout,
             check=False,
-        )
+        )  # fmt: skip
         return Finished(done.returncode, done.stdout)
 
 

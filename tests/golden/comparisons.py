@@ -18,9 +18,9 @@ from warren.plan.comparison.text import render_markdown, render_text
 ANSWERS = HERE / "against"
 
 IN_FULL = (
-    *("no-change", "fewer-brokers", "other-machines", "other-primary", "other-ranges"),
-    *("protection-off", "queue-limit", "removed-queue", "removed-vhost"),
-)
+    "no-change", "fewer-brokers", "other-machines", "other-primary", "other-ranges",
+    "protection-off", "queue-limit", "removed-queue", "removed-vhost",
+)  # fmt: skip
 """Cases whose files have each resource's details, and Markdown too. The others end before the details."""
 
 _CONFIGURATION = ("-config", "-orders")

@@ -37,8 +37,10 @@ DRY_RUN = "dry-run"
 """Namespace of what the API server only checks; pods are held to `restricted` there."""
 UNDONE = [
     "vhost/trading",
-    *("secret/links-east.west", "secret/users-consumer"),
-    *("secret/users-monitoring@east", "secret/users-monitoring@west"),
+    "secret/links-east.west",
+    "secret/users-consumer",
+    "secret/users-monitoring@east",
+    "secret/users-monitoring@west",
 ]
 """What tests add or rotate, and take back by an `up` of the tests' stack."""
 

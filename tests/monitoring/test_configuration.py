@@ -104,7 +104,11 @@ def running(tools, url):
     with tools.workspace({"alertmanager.yaml": text}) as space:
         process = subprocess.Popen(
             [
-                *("chroot", str(space.root), "/usr/bin/env", "-i", "PATH=/usr/bin:/bin"),
+                "chroot",
+                str(space.root),
+                "/usr/bin/env",
+                "-i",
+                "PATH=/usr/bin:/bin",
                 "prometheus-alertmanager",
                 f"--config.file={space.directory}/alertmanager.yaml",
                 f"--storage.path={space.directory}/data",

@@ -36,14 +36,12 @@ def run_prometheus(space, name: str, port: int, *flags: str):
     with (space.path / f"{name}.log").open("w") as log:
         process = subprocess.Popen(
             [
-                *(
-                    "chroot",
-                    str(space.root),
-                    "/usr/bin/env",
-                    "-i",
-                    "PATH=/usr/bin:/bin",
-                    "prometheus",
-                ),
+                "chroot",
+                str(space.root),
+                "/usr/bin/env",
+                "-i",
+                "PATH=/usr/bin:/bin",
+                "prometheus",
                 f"--config.file={space.directory}/{name}.yaml",
                 f"--storage.tsdb.path={space.directory}/{name}",
                 f"--web.listen-address=127.0.0.1:{port}",

@@ -167,7 +167,10 @@ def open_channel(credentials: dict, region: str):
     tls = pika.SSLOptions(ssl.create_default_context(cadata=client["ca"]), endpoint["server_name"])
     login = pika.PlainCredentials(client["user"], client["password"])
     parameters = pika.ConnectionParameters(
-        *(endpoint["host"], endpoint["port"], client["virtual_host"], login),
+        endpoint["host"],
+        endpoint["port"],
+        client["virtual_host"],
+        login,
         ssl_options=tls,
         heartbeat=5,
         socket_timeout=3,

@@ -27,8 +27,10 @@ from warren.project.project import Project, read_project
 from warren.values import UNKNOWN_TEXT, mask_secrets, reveal_secrets
 
 HOLDS = (
-    *("kubernetes:apps/v1:StatefulSet", "kubernetes:core/v1:Namespace"),
-    *("kubernetes:core/v1:PersistentVolumeClaim", "kubernetes:storage.k8s.io/v1:StorageClass"),
+    "kubernetes:apps/v1:StatefulSet",
+    "kubernetes:core/v1:Namespace",
+    "kubernetes:core/v1:PersistentVolumeClaim",
+    "kubernetes:storage.k8s.io/v1:StorageClass",
     "tls:index/selfSignedCert:SelfSignedCert",
 )
 """What holds messages, or what all clients trust, on every cloud."""

@@ -19,14 +19,19 @@ PREFIX = "accepted"
 """Begins the names of all scratch vhosts and users."""
 
 _EDGES = [
-    *(-2, -1, 0, 1, 2, 15, 16, 99, 255, 256, 2**31, 2**32 - 1, 2**32, 2**63 - 1, 1.5, True, False),
-    *("", "5", "7D", "1Y", "15s", "drop-head", "reject-publish", "reject-publish-dlx", "lazy"),
-    *("default", "at-most-once", "at-least-once", "client-local", "balanced", "all", "failed"),
-    *("returned", "disabled", "b" * 255, "orders", "amq.fanout", "é"),
-]
+    -2, -1, 0, 1, 2, 15, 16, 99, 255, 256, 2**31, 2**32 - 1, 2**32, 2**63 - 1, 1.5, True, False,
+    "", "5", "7D", "1Y", "15s", "drop-head", "reject-publish", "reject-publish-dlx", "lazy",
+    "default", "at-most-once", "at-least-once", "client-local", "balanced", "all", "failed",
+    "returned", "disabled", "b" * 255, "orders", "amq.fanout", "é",
+]  # fmt: skip
 _KINDS = ("quorum", "classic", "stream")
 _EXCHANGES = (
-    *("direct", "fanout", "topic", "headers", "x-consistent-hash", "x-local-random"),
+    "direct",
+    "fanout",
+    "topic",
+    "headers",
+    "x-consistent-hash",
+    "x-local-random",
     "x-modulus-hash",
 )
 

@@ -98,11 +98,11 @@ class Recording:
         """All of it as the plan of a new stack has it."""
         return [
             Step(
-                *("create", x.urn, x.type, x.name, "", x.custom, x.inputs),
+                "create", x.urn, x.type, x.name, "", x.custom, x.inputs,
                 provider=x.provider.rpartition("::")[0],
             )
             for x in self.resources
-        ]
+        ]  # fmt: skip
 
     def by_urn(self) -> dict[str, Recorded]:
         return {item.urn: item for item in self.resources}

@@ -13,8 +13,11 @@ from warren.errors import WarrenError
 from warren.project.suggestions import suggest_kubectl
 
 _FATAL_WAITING_REASONS = (
-    *("CrashLoopBackOff", "CreateContainerConfigError"),
-    *("ErrImageNeverPull", "ImagePullBackOff", "InvalidImageName"),
+    "CrashLoopBackOff",
+    "CreateContainerConfigError",
+    "ErrImageNeverPull",
+    "ImagePullBackOff",
+    "InvalidImageName",
 )
 
 

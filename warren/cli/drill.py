@@ -158,7 +158,9 @@ def drill(
     if outcome.epoch:
         changed = write_roles(
             locate_roles(directory, stack, access, outputs),
-            *(outcome.primary, "", outcome.epoch),
+            outcome.primary,
+            "",
+            outcome.epoch,
             keep=keep_file,
             there=preflight.source,
         )

@@ -13,9 +13,9 @@ OF_A_STACK = ("config", "environment", "secretsprovider", "encryptedkey", "encry
 """Of `Pulumi.<stack>.yaml` (Pulumi, sdk/go/common/workspace/project.go, `ProjectStack`)."""
 
 OF_A_PROJECT = (
-    *("name", "runtime", "main", "description", "author", "website", "license", "config"),
-    *("stackConfigDir", "template", "backend", "options", "plugins", "packages"),
-)
+    "name", "runtime", "main", "description", "author", "website", "license", "config",
+    "stackConfigDir", "template", "backend", "options", "plugins", "packages",
+)  # fmt: skip
 """Of `Pulumi.yaml` (the same file, `Project`)."""
 
 _FREE = "x-"

@@ -207,12 +207,12 @@ class AwsControlPlane(pulumi.ComponentResource):
             certificate_authority=ca or "",
             command="aws",
             arguments=[
-                *("eks", "get-token", "--output", "json"),
-                *("--cluster-name", cluster_name, "--region", region),
+                "eks", "get-token", "--output", "json",
+                "--cluster-name", cluster_name, "--region", region,
                 *login,
             ],
             environment=environment,
-        )
+        )  # fmt: skip
 
     def _allow_api_access(self, name: str, cidr: str, args: AwsControlPlaneArgs) -> pulumi.Resource:
         """Lets a range reach the private API endpoint. By default its security group allows only nodes

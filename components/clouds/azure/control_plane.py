@@ -310,12 +310,12 @@ class AzureControlPlane(pulumi.ComponentResource):
                 certificate_authority=ca,
                 command="kubelogin",
                 arguments=[
-                    *("get-token", "--login", method),
-                    *("--server-id", ENTRA_SERVER, "--tenant-id", tenant),
-                    *("--environment", environment),
+                    "get-token", "--login", method,
+                    "--server-id", ENTRA_SERVER, "--tenant-id", tenant,
+                    "--environment", environment,
                     *more,
                 ],
-            )
+            )  # fmt: skip
 
         host_name = self.cluster.fqdn if args.public else self.cluster.private_fqdn
         ca = self._look_up_api_ca(name, args)

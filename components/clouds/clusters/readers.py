@@ -26,8 +26,15 @@ _ACCESS = Workload("rabbitmq", "readers")
 _RBAC = "rbac.authorization.k8s.io"
 _RESOURCES: Mapping[str, Sequence[str]] = {
     "": (
-        *("configmaps", "endpoints", "events", "namespaces", "persistentvolumeclaims"),
-        *("pods", "secrets", "serviceaccounts", "services"),
+        "configmaps",
+        "endpoints",
+        "events",
+        "namespaces",
+        "persistentvolumeclaims",
+        "pods",
+        "secrets",
+        "serviceaccounts",
+        "services",
     ),
     "apps": ("deployments", "replicasets", "statefulsets"),
     "autoscaling": ("horizontalpodautoscalers",),

@@ -117,12 +117,12 @@ QUEUE_ARGUMENTS: Mapping[str, KeySpec] = {
 
 
 _KEYS_LIKE_ARGUMENTS = (
-    *("dead-letter-exchange", "dead-letter-routing-key", "dead-letter-strategy", "max-length"),
-    *("max-length-bytes", "max-in-memory-length", "max-in-memory-bytes", "queue-mode"),
-    *("queue-version", "overflow", "delivery-limit", "consumer-disconnected-timeout", "max-age"),
-    *("stream-max-segment-size-bytes", "stream-filter-size-bytes", "queue-leader-locator"),
-    *("delayed-retry-type", "delayed-retry-min", "delayed-retry-max"),
-)
+    "dead-letter-exchange", "dead-letter-routing-key", "dead-letter-strategy", "max-length",
+    "max-length-bytes", "max-in-memory-length", "max-in-memory-bytes", "queue-mode",
+    "queue-version", "overflow", "delivery-limit", "consumer-disconnected-timeout", "max-age",
+    "stream-max-segment-size-bytes", "stream-filter-size-bytes", "queue-leader-locator",
+    "delayed-retry-type", "delayed-retry-min", "delayed-retry-max",
+)  # fmt: skip
 """Keys of policies that have the values, queue types and series of the argument with `x-`."""
 
 POLICY_KEYS: Mapping[str, KeySpec] = {

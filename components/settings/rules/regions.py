@@ -68,12 +68,12 @@ def _normalize_kubeconfig_path(given: str | None) -> str:
 
 WELL_KNOWN_NAMESPACES = frozenset(
     {
-        *("argocd", "calico-apiserver", "cert-manager", "default", "external-dns", "ingress-nginx"),
-        *("istio-ingress", "karpenter", "linkerd", "linkerd-viz", "local-path-storage", "logging"),
-        *("monitoring", "observability", "prometheus", "rook-ceph", "tigera-operator", "traefik"),
-        *("vault", "velero"),
+        "argocd", "calico-apiserver", "cert-manager", "default", "external-dns", "ingress-nginx",
+        "istio-ingress", "karpenter", "linkerd", "linkerd-viz", "local-path-storage", "logging",
+        "monitoring", "observability", "prometheus", "rook-ceph", "tigera-operator", "traefik",
+        "vault", "velero",
     }
-)
+)  # fmt: skip
 """Default namespaces of common tools."""
 
 

@@ -126,7 +126,9 @@ class Definitions:
 
     def _replace_exchange(self) -> list[Step]:
         return self._replace_object(
-            *("exchanges", self.vhost, self.exchange),
+            "exchanges",
+            self.vhost,
+            self.exchange,
             type=self.dice.choice(_EXCHANGE_TYPES),
             durable=self.dice.is_hit(0.7),
             auto_delete=self.dice.is_hit(0.3),

@@ -68,10 +68,10 @@ POLICIES: dict[str, Cases] = {
 }
 
 _OPERATOR_KEYS = {
-    *("expires", "message-ttl", "overflow", "delivery-limit", "queue-version", "target-group-size"),
-    *("max-length", "max-length-bytes", "max-in-memory-length", "max-in-memory-bytes"),
-    *("delayed-retry-type", "delayed-retry-min", "delayed-retry-max"),
-}
+    "expires", "message-ttl", "overflow", "delivery-limit", "queue-version", "target-group-size",
+    "max-length", "max-length-bytes", "max-in-memory-length", "max-in-memory-bytes",
+    "delayed-retry-type", "delayed-retry-min", "delayed-retry-max",
+}  # fmt: skip
 OPERATOR_POLICIES: dict[str, Cases] = {
     kind: {key: values for key, values in cases.items() if key in _OPERATOR_KEYS}
     for kind, cases in POLICIES.items()

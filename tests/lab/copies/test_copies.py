@@ -245,7 +245,12 @@ def test_copy_gap_keeps_status_degraded_after_the_cause_is_gone(unfenced_stack: 
         _ctl(
             unfenced_stack,
             "east",
-            *("set_policy", "-p", VHOST, "test", f"^{OUTBOUND_QUEUE}$", bound),
+            "set_policy",
+            "-p",
+            VHOST,
+            "test",
+            f"^{OUTBOUND_QUEUE}$",
+            bound,
             "--priority",
             "200",
         )

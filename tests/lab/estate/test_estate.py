@@ -263,9 +263,9 @@ def test_removing_an_upstream_from_a_set_leaves_no_stale_status(
             ctl("set_parameter", *vhost, "federation-upstream", "nowhere", nowhere)
             ctl("set_parameter", *vhost, "federation-upstream-set", "both", both)
             ctl(
-                *("set_policy", *vhost, "--apply-to", "exchanges", "--priority", "100"),
-                *("warren.federation.orders", "^(orders)$", federated),
-            )
+                "set_policy", *vhost, "--apply-to", "exchanges", "--priority", "100",
+                "warren.federation.orders", "^(orders)$", federated,
+            )  # fmt: skip
             poll_until(
                 lambda: {("east", "running"), ("nowhere", "error")} <= set(_reports(drained_stack)),
                 lambda: _reports(drained_stack),

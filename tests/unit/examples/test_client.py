@@ -268,7 +268,8 @@ def test_silent_region_is_left_when_the_name_moves(
     with socket.create_server(("127.0.0.1", 0)) as silent, _server(["10.0.0.2"]) as server:
         options = pika.SSLOptions(ssl.create_default_context(), "broker")
         dialled = pika.ConnectionParameters(
-            *("127.0.0.1", silent.getsockname()[1]),
+            "127.0.0.1",
+            silent.getsockname()[1],
             ssl_options=options,
             socket_timeout=PATIENCE,
             stack_timeout=PATIENCE,
@@ -346,7 +347,8 @@ def test_a_server_that_is_too_slow_is_a_lost_connection(
     """Seen on a busy machine: what pika says of its own time limit is none of its AMQP errors."""
     with socket.create_server(("127.0.0.1", 0)) as silent:
         given = pika.ConnectionParameters(
-            *("127.0.0.1", silent.getsockname()[1]),
+            "127.0.0.1",
+            silent.getsockname()[1],
             ssl_options=pika.SSLOptions(ssl.create_default_context(), "broker"),
             stack_timeout=0.2,
         )

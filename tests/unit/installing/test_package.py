@@ -90,7 +90,9 @@ def run_plan(python, project, *arguments):
 def test_the_wheel_has_one_package(wheel):
     names = zipfile.ZipFile(wheel).namelist()
     assert {name.partition("/")[0] for name in names} == {
-        *("warren", "warren-old-imports.pth", f"warren-{__version__}.dist-info")
+        "warren",
+        "warren-old-imports.pth",
+        f"warren-{__version__}.dist-info",
     }
 
 
@@ -162,7 +164,11 @@ def test_a_releases_workflow_runs_the_runner_check_by_its_old_path(python, tmp_p
 def test_the_wheel_has_the_template_and_puts_itself_into_it(python, wheel, tmp_path):
     ran(python, "-m", "warren", "template", "--cloud", "aws", "--to", tmp_path, cwd=tmp_path)
     assert {file.name for file in (tmp_path / "bootstrap").iterdir()} == {
-        *(".gitignore", "Pulumi.yaml", "__main__.py", "environments.sh", "pipeline.py")
+        ".gitignore",
+        "Pulumi.yaml",
+        "__main__.py",
+        "environments.sh",
+        "pipeline.py",
     }
     assert "warren/docs/aws-boundary.json" in zipfile.ZipFile(wheel).namelist()
     assert (tmp_path / "wheels" / wheel.name).read_bytes() == wheel.read_bytes()

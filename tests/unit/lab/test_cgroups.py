@@ -87,8 +87,11 @@ def test_a_v1_cpuset_is_not_left_empty(tmp_path: Path) -> None:
 
 def test_members_of_a_region_are_those_of_its_groups_in_every_hierarchy(tmp_path: Path) -> None:
     for group, pid in (
-        *(("memory/warren-x-east/kubepods/pod1", 11), ("pids/warren-x-east/kubepods/pod1", 12)),
-        *(("memory/warren-x-west", 13), ("memory", 1), ("pids", 1)),
+        ("memory/warren-x-east/kubepods/pod1", 11),
+        ("pids/warren-x-east/kubepods/pod1", 12),
+        ("memory/warren-x-west", 13),
+        ("memory", 1),
+        ("pids", 1),
     ):
         (tmp_path / group).mkdir(parents=True, exist_ok=True)
         (tmp_path / group / "cgroup.procs").write_text(f"{pid}\n")

@@ -54,8 +54,12 @@ def test_the_rabbitmq_user_is_the_official_images():
 @pytest.mark.parametrize(
     ("version", "right"),
     [
-        *(("4.3.5-1", True), ("4.3.12~rc1-2", True), ("4.3.4-1", False)),
-        *(("4.4.0-1", False), ("3.13.7-1", False), ("none", False)),
+        ("4.3.5-1", True),
+        ("4.3.12~rc1-2", True),
+        ("4.3.4-1", False),
+        ("4.4.0-1", False),
+        ("3.13.7-1", False),
+        ("none", False),
     ],
 )
 def test_package_version_must_match_the_series_and_minimum(version, right):

@@ -147,11 +147,15 @@ def test_certificates_are_reused_after_a_restart(tmp_path):
     ("version", "kind", "metadata", "path"),
     [
         (
-            *("apps/v1", "Deployment", {"name": "coredns", "namespace": "kube-system"}),
+            "apps/v1",
+            "Deployment",
+            {"name": "coredns", "namespace": "kube-system"},
             "/apis/apps/v1/namespaces/kube-system/deployments/coredns",
         ),
         (
-            *("storage.k8s.io/v1", "StorageClass", {"name": "a"}),
+            "storage.k8s.io/v1",
+            "StorageClass",
+            {"name": "a"},
             "/apis/storage.k8s.io/v1/storageclasses/a",
         ),
         ("v1", "Namespace", {"name": "lab:b"}, "/api/v1/namespaces/lab%3Ab"),

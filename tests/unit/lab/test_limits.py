@@ -197,8 +197,13 @@ def test_volumes_are_on_disk_by_default(machine: Machine, mounts: Mounts) -> Non
 @pytest.mark.parametrize(
     ("was", "asked", "refused"),
     [
-        *((None, 512, "disk"), (512, 0, "512 MiB"), (512, 1024, "512 MiB")),
-        *((None, 0, ""), (512, 512, ""), (512, None, ""), (None, None, "")),
+        (None, 512, "disk"),
+        (512, 0, "512 MiB"),
+        (512, 1024, "512 MiB"),
+        (None, 0, ""),
+        (512, 512, ""),
+        (512, None, ""),
+        (None, None, ""),
     ],
 )
 def test_changing_the_volume_medium_of_a_running_lab_is_refused(machine, was, asked, refused):

@@ -64,7 +64,10 @@ def test_pack_runs_the_stack_rules(analyzer, monkeypatch):
         for kind, inputs in ((SET, workload()), ("kubernetes:core/v1:Secret", secret))
     ]
     assert whole(analyzer, resources) == {
-        *("standby-in-production", "disruption-budget", "stateful-protected", "upstream-safe"),
+        "standby-in-production",
+        "disruption-budget",
+        "stateful-protected",
+        "upstream-safe",
     }
 
 

@@ -117,7 +117,8 @@ OF = dict.fromkeys(("copies", "outbound queues", "backlogs"), "backlog-bounded")
         ("upstream-safe", "parameters.0.value.resource-cleanup-mode", ["default"]),
         ("upstream-safe", "parameters.0.value.ack-mode", ["no-ack"]),
         (
-            *("upstream-safe", "parameters.0.value.uri"),
+            "upstream-safe",
+            "parameters.0.value.uri",
             [
                 "amqp://198.51.100.1:5672/orders",
                 "amqps://198.51.100.1:5671/orders?verify=verify_none",

@@ -222,12 +222,10 @@ class Drill:
         """
         options, began = self._options, time.monotonic()
         client_settings = build_client_document(
-            *(
-                self._client,
-                options.place.user,
-                self._outputs.users[options.place.user],
-                self._outputs.ca,
-            ),
+            self._client,
+            options.place.user,
+            self._outputs.users[options.place.user],
+            self._outputs.ca,
             vhost=options.place.vhost,
         )
         regions = [client_settings["regions"][name] for name in (preflight.source, options.to)]

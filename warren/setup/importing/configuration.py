@@ -63,17 +63,25 @@ _LEFT_OUT_REASONS: Mapping[str, str] = {
     "loopback_users": "no user of the stack is kept to localhost",
     **dict.fromkeys(
         (
-            *("stream.advertised_host", "stream.advertised_tls_host"),
-            *("stream.advertised_port", "stream.advertised_tls_port"),
+            "stream.advertised_host",
+            "stream.advertised_tls_host",
+            "stream.advertised_port",
+            "stream.advertised_tls_port",
         ),
         "it would send the stream clients of all regions to the old cluster's address. Clients outside "
         "Kubernetes need their load balancer mode: docs/rabbitmq.md#mqtt-stomp-and-streams",
     ),
     **dict.fromkeys(
         (
-            *("mqtt.allow_anonymous", "anonymous_login_user", "anonymous_login_pass"),
-            *("mqtt.default_user", "mqtt.default_pass", "amqp1_0.default_user"),
-            *("stomp.default_user", "stomp.default_pass", "stomp.implicit_connect"),
+            "mqtt.allow_anonymous",
+            "anonymous_login_user",
+            "anonymous_login_pass",
+            "mqtt.default_user",
+            "mqtt.default_pass",
+            "amqp1_0.default_user",
+            "stomp.default_user",
+            "stomp.default_pass",
+            "stomp.implicit_connect",
         ),
         "RabbitMQ logs anonymous clients in as guest or with a password in rabbitmq.conf, and the stack "
         "has neither. Give those clients a user under topology.users: "

@@ -22,13 +22,18 @@ from warren.setup.importing.users import Credential, convert_limits, convert_use
 from warren.values import mapping_at
 
 SECTIONS = (
-    *("vhosts", "users", "permissions", "topic_permissions", "parameters", "global_parameters"),
-    *("policies", "queues", "exchanges", "bindings"),
-)
+    "vhosts", "users", "permissions", "topic_permissions", "parameters", "global_parameters",
+    "policies", "queues", "exchanges", "bindings",
+)  # fmt: skip
 
 _VHOST_SECTIONS = (
-    *("exchanges", "queues", "bindings", "policies", "parameters"),
-    *("permissions", "topic_permissions"),
+    "exchanges",
+    "queues",
+    "bindings",
+    "policies",
+    "parameters",
+    "permissions",
+    "topic_permissions",
 )
 """The sections whose items are in a vhost."""
 

@@ -40,13 +40,35 @@ _MIRROR = (
 KNOWN_KEYS: KnownKeys = {
     **dict.fromkeys(
         (
-            *("replicaCount", "auth", "resources", "service", "nodeSelector"),
-            *("tolerations", "priorityClassName", "plugins", "extraPlugins", "configuration"),
-            *("extraConfiguration", "memoryHighWatermark", "extraSecrets", "storageClass"),
-            *("commonAnnotations", "podAnnotations", "commonLabels", "podLabels", "extraEnvVars"),
-            *("podSecurityContext", "containerSecurityContext", "ingress"),
-            *("affinity", "topologySpreadConstraints", "podAffinityPreset"),
-            *("podAntiAffinityPreset", "loadDefinition", "definitions", "queue_leader_locator"),
+            "replicaCount",
+            "auth",
+            "resources",
+            "service",
+            "nodeSelector",
+            "tolerations",
+            "priorityClassName",
+            "plugins",
+            "extraPlugins",
+            "configuration",
+            "extraConfiguration",
+            "memoryHighWatermark",
+            "extraSecrets",
+            "storageClass",
+            "commonAnnotations",
+            "podAnnotations",
+            "commonLabels",
+            "podLabels",
+            "extraEnvVars",
+            "podSecurityContext",
+            "containerSecurityContext",
+            "ingress",
+            "affinity",
+            "topologySpreadConstraints",
+            "podAffinityPreset",
+            "podAntiAffinityPreset",
+            "loadDefinition",
+            "definitions",
+            "queue_leader_locator",
         ),
         "",
     ),
@@ -88,17 +110,20 @@ KNOWN_KEYS: KnownKeys = {
 
 
 TEMPLATED = (
-    *("configuration", "extraConfiguration", "extraSecrets", "definitions", "loadDefinition"),
-    *("affinity", "topologySpreadConstraints", "extraEnvVars", "username", "password"),
-    *("commonAnnotations", "podAnnotations", "commonLabels", "podLabels"),
-)
+    "configuration", "extraConfiguration", "extraSecrets", "definitions", "loadDefinition",
+    "affinity", "topologySpreadConstraints", "extraEnvVars", "username", "password",
+    "commonAnnotations", "podAnnotations", "commonLabels", "podLabels",
+)  # fmt: skip
 """Keys whose placeholders are handled where they are converted."""
 
 _SWITCHED_OFF = [(key, {"enabled": False}) for key in ("metrics", "ldap", "tls")]
 
 _STORAGE_CLASS_PATHS = (
-    *("persistence.storageClass", "persistence.storageClassName", "storageClass"),
-    *("global.storageClass", "global.defaultStorageClass"),
+    "persistence.storageClass",
+    "persistence.storageClassName",
+    "storageClass",
+    "global.storageClass",
+    "global.defaultStorageClass",
 )
 """The first one that has a value counts."""
 

@@ -31,8 +31,14 @@ CONTAINER_KEYS: KnownKeys = {
     **dict.fromkeys(("volumeMounts", "volumeDevices"), _NO_FILES),
     **dict.fromkeys(
         (
-            *("resizePolicy", "restartPolicy", "restartPolicyRules", "stdin", "stdinOnce", "tty"),
-            *("terminationMessagePath", "terminationMessagePolicy"),
+            "resizePolicy",
+            "restartPolicy",
+            "restartPolicyRules",
+            "stdin",
+            "stdinOnce",
+            "tty",
+            "terminationMessagePath",
+            "terminationMessagePolicy",
         ),
         _DEFAULT,
     ),
@@ -67,8 +73,14 @@ _POD_KEYS: KnownKeys = {
     "enableServiceLinks": "warren sets the brokers' environment; for more, write broker.pods.env",
     **dict.fromkeys(
         (
-            *("hostUsers", "os", "overhead", "resourceClaims", "runtimeClassName"),
-            *("schedulerName", "schedulingGates", "schedulingGroup"),
+            "hostUsers",
+            "os",
+            "overhead",
+            "resourceClaims",
+            "runtimeClassName",
+            "schedulerName",
+            "schedulingGates",
+            "schedulingGroup",
         ),
         _DEFAULT,
     ),

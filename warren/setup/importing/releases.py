@@ -24,8 +24,12 @@ from warren.values import mapping_at
 
 _RABBITMQ_CHART_KEYS = frozenset(
     (
-        *("extraPlugins", "additionalPlugins", "communityPlugins"),
-        *("memoryHighWatermark", "loadDefinition", "peerDiscoveryK8sPlugin"),
+        "extraPlugins",
+        "additionalPlugins",
+        "communityPlugins",
+        "memoryHighWatermark",
+        "loadDefinition",
+        "peerDiscoveryK8sPlugin",
     )
 )
 """Keys that hardly any other chart has."""
@@ -68,7 +72,7 @@ _TOOL_KEYS: KnownKeys = {
         "template": {**mark_as_carried("metadata"), "spec": _ARGO_KEYS},
     },
     "helmCharts": mark_as_carried(
-        *("name", "releaseName", "repo", "valuesFile", "additionalValuesFiles", "valuesInline")
+        "name", "releaseName", "repo", "valuesFile", "additionalValuesFiles", "valuesInline"
     ),
     "releases": mark_as_carried("name", "chart", "installed", "values", "secrets", "set"),
 }

@@ -41,8 +41,11 @@ _KEYS: KnownKeys = {
     ),
     **dict.fromkeys(
         (
-            *("allocateLoadBalancerNodePorts", "internalTrafficPolicy", "trafficDistribution"),
-            *("sessionAffinity", "sessionAffinityConfig"),
+            "allocateLoadBalancerNodePorts",
+            "internalTrafficPolicy",
+            "trafficDistribution",
+            "sessionAffinity",
+            "sessionAffinityConfig",
         ),
         "warren's Services keep Kubernetes' default",
     ),

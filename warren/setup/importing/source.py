@@ -17,9 +17,9 @@ from warren.setup.importing.notes import Notes
 from warren.setup.importing.validation import validate_item
 
 _METADATA_KEYS = (
-    *("rabbit_version", "rabbitmq_version", "product_name", "product_version", "explanation"),
-    *("rabbitmq_definition_format", "original_cluster_name", "original_vhost_name"),
-)
+    "rabbit_version", "rabbitmq_version", "product_name", "product_version", "explanation",
+    "rabbitmq_definition_format", "original_cluster_name", "original_vhost_name",
+)  # fmt: skip
 """Keys that describe an export."""
 
 _GLOBAL_SECTIONS = ("vhosts", "users", "global_parameters")

@@ -17,10 +17,10 @@ _REQUIRED_KEYS: Mapping[str, tuple[str, ...]] = {
 """Keys that the items of a section must have; `name` in other sections."""
 
 _TEXTS = (
-    *("name", "vhost", "user", "type", "component", "pattern", "apply-to", "source", "destination"),
-    *("destination_type", "routing_key", "exchange", "configure", "write", "read", "password_hash"),
-    *("description", "default_queue_type"),
-)
+    "name", "vhost", "user", "type", "component", "pattern", "apply-to", "source", "destination",
+    "destination_type", "routing_key", "exchange", "configure", "write", "read", "password_hash",
+    "description", "default_queue_type",
+)  # fmt: skip
 
 _TYPES: Mapping[str, tuple[tuple[type, ...], str]] = {
     **dict.fromkeys(_TEXTS, ((str,), "a string")),

@@ -36,9 +36,9 @@ AMQP_1_0_SECTIONS = ("properties", "application_properties", "message_annotation
 
 # Those that RabbitMQ can set from a text (`amqp10_msg:set_properties`). Any other crashes the shovel.
 _AMQP_1_0_PROPERTIES = (
-    *("message_id", "user_id", "to", "subject", "reply_to", "correlation_id"),
-    *("content_type", "content_encoding", "group_id", "reply_to_group_id"),
-)
+    "message_id", "user_id", "to", "subject", "reply_to", "correlation_id",
+    "content_type", "content_encoding", "group_id", "reply_to_group_id",
+)  # fmt: skip
 
 
 def _require_delay(value: str) -> str:

@@ -123,13 +123,15 @@ AKS = {"kubernetes": "1.36", "nodes": {"system_machine_type": "Standard_D4s_v5"}
         ("aws", {}, ("version",), ("version",)),
         ("aws", {"kubernetes": "1.36"}, (), ()),
         (
-            *("azure", {}),
+            "azure",
+            {},
             ("kubernetesVersion", "agentPoolProfiles[0].vmSize"),
             ("orchestratorVersion",),
         ),
         ("azure", AKS, (), ()),
         (
-            *("azure", {**AKS, "upgrade_channel": "stable"}),
+            "azure",
+            {**AKS, "upgrade_channel": "stable"},
             ("kubernetesVersion",),
             ("orchestratorVersion",),
         ),

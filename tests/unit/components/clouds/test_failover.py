@@ -86,7 +86,9 @@ def versions():
 def test_failover_changes_only_roles_and_the_lost_providers(versions):
     differences = compare_descriptions("test", "main", *versions).differences
     assert {item.name for item in differences} == {
-        *("east", "names", "west-promotion"),
+        "east",
+        "names",
+        "west-promotion",
         *(f"{name}-{part}" for name in ("east", "west") for part in ("definitions", "topology")),
     }
 

@@ -22,29 +22,29 @@ STACKS = [
 ]
 
 ODD = [
-    *("", "~", "0x10", "010", "1e9", ".inf", "-1", "yes", "2026-01-01", "1:30", "*a", "&a b"),
-    *("!!binary aGk=", "!x y", "[", "{a: b}", "[[]]", "'", "\t", "\x00", "\ud7ff", "é", "<<: 1"),
-    *("99999999999999999999", "10.0.0.0/99", "::/0", "../..", "{{}}", "%s", "a" * 300),
-    *("\ud800", "a\udfffb"),
-]
+    "", "~", "0x10", "010", "1e9", ".inf", "-1", "yes", "2026-01-01", "1:30", "*a", "&a b",
+    "!!binary aGk=", "!x y", "[", "{a: b}", "[[]]", "'", "\t", "\x00", "\ud7ff", "é", "<<: 1",
+    "99999999999999999999", "10.0.0.0/99", "::/0", "../..", "{{}}", "%s", "a" * 300,
+    "\ud800", "a\udfffb",
+]  # fmt: skip
 
 ESCAPES = [
-    *(r"\ud800", r"\udfff", r"\ud83d\ude00", r"\0", r"\U0011ffff", r"\Uffffffff", r"\x85"),
-    *(r"\e[31m", r"\u202e", r"\N", r"\q", r"\u12", r"\n"),
-]
+    r"\ud800", r"\udfff", r"\ud83d\ude00", r"\0", r"\U0011ffff", r"\Uffffffff", r"\x85",
+    r"\e[31m", r"\u202e", r"\N", r"\q", r"\u12", r"\n",
+]  # fmt: skip
 """Between double quotes YAML makes a character of each, if it can."""
 
 PATTERNS = st.sampled_from(
     [
-        *("a{99999999999}", "a{0,300}", "(a{255}){255}", "((a{99}){99}){99}", "{", "a{,3}"),
-        *("(a){e}", "(?:" * 300, "(" * 21 + ")" * 21, "(?:" * 300 + "a" + ")*" * 300),
-        *("(a|b)" * 200, "a?" * 500, "^(a|aa)+$", "^(a+)+$", "(.*)*b", "(a|a)*c", "((a*)*)*$"),
-        *("(?=(a+)+$)", "(a?){99}a{99}$", "[[o]rders]", "[[:alpha:]]", "[a&&b]", "[a--b]", "[]"),
-        *("[^", "[\\", "[z-a]", r"\p{L}", r"\u0061", "(?x) a # (", "(?#", "(?P<n>a)(?P=n)"),
-        *("(?(1)a|b)", "(?<=a*)b", r"(a)\2", "a++", "(?>a)", "(?R)", "^orders$", "orders", ".*"),
-        *("^$", "(?i)ORDERS", "^(orders|a+b)$", "^[a-z.]{1,255}$", "\x00", "é"),
+        "a{99999999999}", "a{0,300}", "(a{255}){255}", "((a{99}){99}){99}", "{", "a{,3}",
+        "(a){e}", "(?:" * 300, "(" * 21 + ")" * 21, "(?:" * 300 + "a" + ")*" * 300,
+        "(a|b)" * 200, "a?" * 500, "^(a|aa)+$", "^(a+)+$", "(.*)*b", "(a|a)*c", "((a*)*)*$",
+        "(?=(a+)+$)", "(a?){99}a{99}$", "[[o]rders]", "[[:alpha:]]", "[a&&b]", "[a--b]", "[]",
+        "[^", "[\\", "[z-a]", r"\p{L}", r"\u0061", "(?x) a # (", "(?#", "(?P<n>a)(?P=n)",
+        "(?(1)a|b)", "(?<=a*)b", r"(a)\2", "a++", "(?>a)", "(?R)", "^orders$", "orders", ".*",
+        "^$", "(?i)ORDERS", "^(orders|a+b)$", "^[a-z.]{1,255}$", "\x00", "é",
     ]
-) | st.text("()[]{}|*+?\\^$.:<=!#&~-,aox019", max_size=20)
+) | st.text("()[]{}|*+?\\^$.:<=!#&~-,aox019", max_size=20)  # fmt: skip
 """Hostile ones, some that are right, and any that are made of what means something in them."""
 
 NAMES = ["orders", "a" * 80 + "b", "a" * 60, "a.b", "aaab"]
@@ -62,10 +62,10 @@ VALUES = st.recursive(
 )
 
 CLOSE: list[Any] = [
-    *(0, 1, 2, 3, 5, 7, 60, 255, 5671, True, False, "1s", "5m", "24h", "30d", "64Mi", "2Gi"),
-    *("20Gi", "Retain", "Delete", "classic", "quorum", "stream", "topic", "fanout", "direct", "a"),
-    *("b.c", "10.9.0.0/16", "192.0.2.0/24", "^orders$", "east", "one", {}, []),
-]
+    0, 1, 2, 3, 5, 7, 60, 255, 5671, True, False, "1s", "5m", "24h", "30d", "64Mi", "2Gi",
+    "20Gi", "Retain", "Delete", "classic", "quorum", "stream", "topic", "fanout", "direct", "a",
+    "b.c", "10.9.0.0/16", "192.0.2.0/24", "^orders$", "east", "one", {}, [],
+]  # fmt: skip
 """Values that often fit where they come to stand."""
 
 

@@ -65,7 +65,9 @@ def test_declared_copy_overrides_the_generated_one() -> None:
     values["links"] = [{**own, "max_age": "2h"}, {**own, "kind": "federation"}]
     links = parse(values).links
     assert [link.name for link in links] == [
-        *("east.west:shop:copy", "east.west:shop", "west.east:shop:copy")
+        "east.west:shop:copy",
+        "east.west:shop",
+        "west.east:shop:copy",
     ]
     assert links[0].model_dump()["max_age"] == "2h"
 

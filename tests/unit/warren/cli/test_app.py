@@ -26,22 +26,25 @@ from warren.project.project import read_project
 
 ROOT = Path(__file__).parents[4]
 COMMANDS = (
-    *(
-        "init",
-        "template",
-        "workflows",
-        "docs",
-        "up",
-        "preview",
-        "plan",
-        "down",
-        "status",
-        "outputs",
-        "client",
-        "replay",
-        "leftovers",
-    ),
-    *("failover", "switchover", "failback", "drill", "history", "disconnect"),
+    "init",
+    "template",
+    "workflows",
+    "docs",
+    "up",
+    "preview",
+    "plan",
+    "down",
+    "status",
+    "outputs",
+    "client",
+    "replay",
+    "leftovers",
+    "failover",
+    "switchover",
+    "failback",
+    "drill",
+    "history",
+    "disconnect",
 )
 
 

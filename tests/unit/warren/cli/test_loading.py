@@ -12,14 +12,19 @@ from tests.support.patience import PATIENCE
 from tests.unit.warren.cli.deployed import write_deployed_project
 
 LIGHT = [
-    *("warren.cli.status", "warren.cli.outputs", "warren.cli.client", "warren.cli.app"),
-    *("warren.cli.failover", "warren.cli.switchover", "warren.cli.history"),
-    *("warren.cli.failback", "warren.cli.drill", "warren.cli.dashboard"),
-    *(
-        "warren.legacy.copies.commands.replay",
-        "warren.legacy.copies.commands.leftovers",
-        "warren.cli.disconnect",
-    ),
+    "warren.cli.status",
+    "warren.cli.outputs",
+    "warren.cli.client",
+    "warren.cli.app",
+    "warren.cli.failover",
+    "warren.cli.switchover",
+    "warren.cli.history",
+    "warren.cli.failback",
+    "warren.cli.drill",
+    "warren.cli.dashboard",
+    "warren.legacy.copies.commands.replay",
+    "warren.legacy.copies.commands.leftovers",
+    "warren.cli.disconnect",
     "warren.observe.status.status",
 ]
 
@@ -52,11 +57,11 @@ def loaded(script: str, argument: str) -> list[str]:
 def heavy(modules: list[str]) -> list[str]:
     """Modules that have no business in a command that only looks."""
     small = (
-        *("client_settings", "converted_queues", "document_compression", "durations", "quantities"),
-        *("engine_protocol", "json_types", "link_monitoring", "stack_outputs", "standby_copies"),
-        *("names", "names.backup", "names.external", "names.link_templates"),
+        "client_settings", "converted_queues", "document_compression", "durations", "quantities",
+        "engine_protocol", "json_types", "link_monitoring", "stack_outputs", "standby_copies",
+        "names", "names.backup", "names.external", "names.link_templates",
         "argument_names",
-    )
+    )  # fmt: skip
     allowed = {
         "warren.components",
         "warren.components.shared",
@@ -115,9 +120,9 @@ def test_querying_a_stack_imports_no_sdk(tmp_path: Path) -> None:
     assert "warren.clients.streams" in found, "it asked the brokers, too"
     assert heavy(found) == []
     assert packages(found) <= {
-        *("annotated_doc", "annotated_types", "pydantic", "pydantic_core", "shellingham", "typer"),
-        *("typing_extensions", "typing_inspection", "urllib3", "websocket", "yaml"),
-    }
+        "annotated_doc", "annotated_types", "pydantic", "pydantic_core", "shellingham", "typer",
+        "typing_extensions", "typing_inspection", "urllib3", "websocket", "yaml",
+    }  # fmt: skip
 
 
 def test_import_check_detects_heavy_modules() -> None:

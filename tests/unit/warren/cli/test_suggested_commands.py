@@ -27,35 +27,32 @@ COMMAND = re.compile(
 
 
 MENTIONING = (
-    *("cli/app.py", "cli/backup.py", "plan/comparison/consequences/images.py"),
-    *(
-        "plan/comparison/consequences/kubernetes.py",
-        "plan/comparison/text.py",
-        "setup/importing/files.py",
-    ),
-    *(
-        "setup/importing/operator_users.py",
-        "observe/load/scratch.py",
-        "recover/decision/unfinished.py",
-    ),
+    "cli/app.py",
+    "cli/backup.py",
+    "plan/comparison/consequences/images.py",
+    "plan/comparison/consequences/kubernetes.py",
+    "plan/comparison/text.py",
+    "setup/importing/files.py",
+    "setup/importing/operator_users.py",
+    "observe/load/scratch.py",
+    "recover/decision/unfinished.py",
     "setup/new_project/contexts.py",
 )
 """Their texts name a command without suggesting it for an estate."""
 
 WRITTEN = (
-    *(
-        "setup/importing/configuration.py",
-        "setup/importing/definitions.py",
-        "setup/importing/external.py",
-    ),
-    *("setup/importing/helm.py", "setup/importing/queues.py", "setup/importing/secrets_file.py"),
-    *(
-        "setup/importing/standby.py",
-        "setup/importing/users.py",
-        "setup/new_project/project.py",
-        "setup/new_project/region.py",
-    ),
-    *("setup/importing/operator_cluster_keys.py", "setup/new_project/requirements.py"),
+    "setup/importing/configuration.py",
+    "setup/importing/definitions.py",
+    "setup/importing/external.py",
+    "setup/importing/helm.py",
+    "setup/importing/queues.py",
+    "setup/importing/secrets_file.py",
+    "setup/importing/standby.py",
+    "setup/importing/users.py",
+    "setup/new_project/project.py",
+    "setup/new_project/region.py",
+    "setup/importing/operator_cluster_keys.py",
+    "setup/new_project/requirements.py",
     "setup/new_project/template/bootstrap/aws.py",
     "setup/new_project/template/bootstrap/azure.py",
     "setup/new_project/template/bootstrap/pipeline.py",

@@ -29,11 +29,11 @@ def copied(source: str, target: str, **exchanges: Sequence[str]) -> LinkOutputs:
     """The link by which one region keeps copies of another one's exchanges, each with its queues."""
     copies = tuple(
         CopiedExchange(
-            *(source, target, "shop", name, f"tee.{name}", f"stream.{name}", f"holes.{name}"),
-            *(3600, tuple(queues)),
+            source, target, "shop", name, f"tee.{name}", f"stream.{name}", f"holes.{name}",
+            3600, tuple(queues),
         )
         for name, queues in exchanges.items()
-    )
+    )  # fmt: skip
     name = f"{source}.{target}:shop:copy"
     return LinkOutputs(
         name, "copy", source, target, "shop", LinkMonitoring("exchanges", copies=copies)

@@ -69,11 +69,11 @@ class Clusters:
         with ThreadPoolExecutor(len(resolved)) as pool:
             futures = [
                 pool.submit(
-                    *(self.connect, item.urn, item.inputs),
-                    *(
-                        stored_identity(entries.get(item.urn)),
-                        _add_lost_region_hint(item.urn, progress),
-                    ),
+                    self.connect,
+                    item.urn,
+                    item.inputs,
+                    stored_identity(entries.get(item.urn)),
+                    _add_lost_region_hint(item.urn, progress),
                 )
                 for item in resolved
             ]

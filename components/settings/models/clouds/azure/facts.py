@@ -11,23 +11,23 @@ from warren.components.settings.models.clouds.registry import LoadBalancerFacts
 from warren.components.settings.models.clouds.versions import KubernetesVersions
 
 ZONAL_LOCATIONS: tuple[str, ...] = (
-    *("australiaeast", "austriaeast", "belgiumcentral", "brazilsouth", "canadacentral"),
-    *("centralindia", "centralus", "chilecentral", "chinanorth3", "eastasia", "eastus", "eastus2"),
-    *("francecentral", "germanywestcentral", "indonesiacentral", "israelcentral", "italynorth"),
-    *("japaneast", "japanwest", "koreacentral", "malaysiawest", "mexicocentral", "newzealandnorth"),
-    *("northeurope", "norwayeast", "polandcentral", "qatarcentral", "southafricanorth"),
-    *("southcentralus", "southeastasia", "spaincentral", "swedencentral", "switzerlandnorth"),
-    *("uaenorth", "uksouth", "usgovvirginia", "westeurope", "westus2", "westus3"),
-)
+    "australiaeast", "austriaeast", "belgiumcentral", "brazilsouth", "canadacentral",
+    "centralindia", "centralus", "chilecentral", "chinanorth3", "eastasia", "eastus", "eastus2",
+    "francecentral", "germanywestcentral", "indonesiacentral", "israelcentral", "italynorth",
+    "japaneast", "japanwest", "koreacentral", "malaysiawest", "mexicocentral", "newzealandnorth",
+    "northeurope", "norwayeast", "polandcentral", "qatarcentral", "southafricanorth",
+    "southcentralus", "southeastasia", "spaincentral", "swedencentral", "switzerlandnorth",
+    "uaenorth", "uksouth", "usgovvirginia", "westeurope", "westus2", "westus3",
+)  # fmt: skip
 
 LOCATIONS_WITHOUT_ZONES: tuple[str, ...] = (
-    *("australiacentral", "australiacentral2", "australiasoutheast", "brazilsoutheast"),
-    *("canadaeast", "chinaeast", "chinaeast2", "chinaeast3", "chinanorth", "chinanorth2"),
-    *("francesouth", "germanynorth", "jioindiacentral", "jioindiawest", "koreasouth"),
-    *("northcentralus", "norwaywest", "southafricawest", "southindia", "swedensouth"),
-    *("switzerlandwest", "uaecentral", "ukwest", "usgovarizona", "usgovtexas", "westcentralus"),
-    *("westindia", "westus"),
-)
+    "australiacentral", "australiacentral2", "australiasoutheast", "brazilsoutheast",
+    "canadaeast", "chinaeast", "chinaeast2", "chinaeast3", "chinanorth", "chinanorth2",
+    "francesouth", "germanynorth", "jioindiacentral", "jioindiawest", "koreasouth",
+    "northcentralus", "norwaywest", "southafricawest", "southindia", "swedensouth",
+    "switzerlandwest", "uaecentral", "ukwest", "usgovarizona", "usgovtexas", "westcentralus",
+    "westindia", "westus",
+)  # fmt: skip
 
 
 def is_azure_location(name: str) -> bool:

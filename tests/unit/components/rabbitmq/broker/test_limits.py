@@ -42,7 +42,12 @@ def test_every_container_of_the_brokers_image_limits_erlangs_ports() -> None:
                     key = item.document["kind"], container["name"]
                     limits.setdefault(key, set()).add(env.get("ERL_MAX_PORTS"))
     assert {name for _, name in limits} >= {
-        *("rabbitmq", "warden", "check", "reconcile", "follower", "backup")
+        "rabbitmq",
+        "warden",
+        "check",
+        "reconcile",
+        "follower",
+        "backup",
     }
     assert limits == {key: {"65536"} for key in limits}
 

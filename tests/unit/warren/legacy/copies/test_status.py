@@ -123,7 +123,10 @@ def test_queues_without_a_copy_are_named() -> None:
     document = {
         "queues": [
             queue("work", **{"x-dead-letter-exchange": "dead"}),
-            *(queue("jobs"), queue("log", "stream"), queue("rejected"), queue("warren.tee.x")),
+            queue("jobs"),
+            queue("log", "stream"),
+            queue("rejected"),
+            queue("warren.tee.x"),
         ],
         "bindings": [binding("orders", "work"), binding("dead", "rejected")],
     }

@@ -36,7 +36,8 @@ def test_disconnect_closes_only_the_users_connections(brokers: dict[str, Any]) -
     brokers["east"].connections = connected(*many) + connected("w", user="worker")
     brokers["west"].connections = connected("hangs", "other")
     assert run_disconnect("--user", "producer", "--dry-run") == (
-        *(0, ["east: 9 open", "north: 0 open", "west: 2 open"]),
+        0,
+        ["east: 9 open", "north: 0 open", "west: 2 open"],
     )
     assert brokers["east"].deleted == []
     assert run_disconnect("--user", "producer") == (

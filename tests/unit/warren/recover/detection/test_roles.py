@@ -188,7 +188,9 @@ def test_replaced_region_follows_primary_and_takeovers() -> None:
     ]
     # Who is closed replaces nobody, and is replaced already.
     assert [find_replaced_region(name, "west", {"east": "west"}, regions) for name in regions] == [
-        *("", "north", "west")
+        "",
+        "north",
+        "west",
     ]
     assert find_replaced_region("west", "west", {"east": "west"}, ["east", "west"]) == ""
 

@@ -133,7 +133,9 @@ def test_a_stopped_drill_names_the_primary_and_can_be_resumed(
     places["east"].outbound_depths = [9]
     found, _ = _run_drill()
     assert (found.verdict, found.unfinished_target, found.primary, found.epoch) == (
-        *("stopped", "west", "west"),
+        "stopped",
+        "west",
+        "west",
         2,
     )
     assert "west has not received 9 messages of east" in found.stopped
@@ -294,8 +296,8 @@ def test_the_verdict_is_the_exit_code(
     monkeypatch.setattr(
         importlib.import_module("warren.cli.drill"), "load_outputs", lambda *_: KNOWN
     )
-    where = [*("drill", "--to", "west"), *("--exchange", "orders", "--queue", "work")]
-    how = [*("--seconds", "0", "--max-pause", limit, "--cwd", str(tmp_path)), "--yes", "--json"]
+    where = ["drill", "--to", "west", "--exchange", "orders", "--queue", "work"]
+    how = ["--seconds", "0", "--max-pause", limit, "--cwd", str(tmp_path), "--yes", "--json"]
     done = CliRunner().invoke(app, [*where, *how])
     assert done.exit_code == code, done.output
     assert json.loads(done.stdout)["verdict"] == ("failed" if code else "passed")

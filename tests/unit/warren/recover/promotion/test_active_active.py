@@ -104,7 +104,12 @@ def test_failback_returns_the_regions_traffic(places: dict[str, Place]) -> None:
     assert places["east"].parameters["warren_role"] == {"epoch": 3, "taken": {"north": "west"}}
     assert places["west"].puts == ["warren_replay_east"], "it goes on as it is"
     assert steps_of(places["east"]) == [
-        *("tail carried", "tail replayed", "returned set aside", "epoch", "open", "serves")
+        "tail carried",
+        "tail replayed",
+        "returned set aside",
+        "epoch",
+        "open",
+        "serves",
     ]
     assert not result.journal_errors
     assert Failback(BOTH, "east", Path()).run_preflight().done

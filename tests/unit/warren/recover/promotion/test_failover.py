@@ -295,8 +295,11 @@ def test_a_region_without_the_lost_ones_messages_is_not_promoted(monkeypatch) ->
 @pytest.mark.parametrize(
     ("to", "lost", "without"),
     [
-        *(("east", "east", []), ("west", "east", ["west"])),
-        *(("nowhere", "east", []), ("west", "nowhere", []), ("west", "east", ["nowhere"])),
+        ("east", "east", []),
+        ("west", "east", ["west"]),
+        ("nowhere", "east", []),
+        ("west", "nowhere", []),
+        ("west", "east", ["nowhere"]),
     ],
 )
 def test_invalid_regions_are_refused(

@@ -31,14 +31,10 @@ def _make_entry(
 
 def test_counts_of_an_earlier_releases_journal_are_read_from_its_steps() -> None:
     steps = (
-        *(
-            StepRecord("tail replayed", 1, "2 messages replayed in west"),
-            StepRecord("open", 2, "it is open"),
-        ),
-        *(
-            StepRecord("tail replayed", 3, "3 messages replayed in west"),
-            StepRecord("replayed", 4, "44 messages replayed"),
-        ),
+        StepRecord("tail replayed", 1, "2 messages replayed in west"),
+        StepRecord("open", 2, "it is open"),
+        StepRecord("tail replayed", 3, "3 messages replayed in west"),
+        StepRecord("replayed", 4, "44 messages replayed"),
         StepRecord("replayed", 5, "45 messages replayed"),
     )
     (stored,) = json.loads(

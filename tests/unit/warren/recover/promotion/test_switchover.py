@@ -22,7 +22,7 @@ from warren.recover.promotion.switchover import Switchover
 from warren.recover.promotion.switchover_steps import SwitchoverResult
 from warren.recover.promotion.text import format_switchover_plan, format_switchover_result
 
-ALL = [*("epoch", "closed", "open", "serves", "drained", "replay ordered", "replayed", "set aside")]
+ALL = ["epoch", "closed", "open", "serves", "drained", "replay ordered", "replayed", "set aside"]
 
 
 @pytest.fixture

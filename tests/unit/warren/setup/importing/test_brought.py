@@ -102,9 +102,15 @@ def test_only_the_lines_of_a_template_that_cant_be_rendered_are_left_out(write):
 @pytest.mark.parametrize(
     "placeholder",
     [
-        *("{{ .Values.other }}", "${RABBITMQ_PASSWORD}", "$RABBITMQ_PASSWORD", "<password>"),
-        *("<path:secret/data/mq#password>", "ref+vault://secret/mq#/password", "#{Password}#"),
-        *("vault:secret/data/mq#password", "ENC[AES256_GCM,data:abc=,type:str]"),
+        "{{ .Values.other }}",
+        "${RABBITMQ_PASSWORD}",
+        "$RABBITMQ_PASSWORD",
+        "<password>",
+        "<path:secret/data/mq#password>",
+        "ref+vault://secret/mq#/password",
+        "#{Password}#",
+        "vault:secret/data/mq#password",
+        "ENC[AES256_GCM,data:abc=,type:str]",
     ],
 )
 def test_a_placeholder_becomes_no_name_and_no_password(write, placeholder):

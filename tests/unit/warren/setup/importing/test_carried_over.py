@@ -114,8 +114,10 @@ def test_a_large_agent_configuration_is_packed_and_gets_memory(built):
         names.EPMD_PORT,
         names.DISTRIBUTION_PORT,
         names.MANAGEMENT_PORT,
-        *(35672, 35682),  # the first and last port of CLI tools such as rabbitmqctl
-        *(6000, 6500),  # the first and last port of streams' members
+        35672,
+        35682,  # the first and last port of CLI tools such as rabbitmqctl
+        6000,
+        6500,  # the first and last port of streams' members
     ],
 )
 def test_extra_port_to_an_internal_listener_is_refused(port):

@@ -52,8 +52,11 @@ def test_init_and_the_template_have_the_same_files(tmp_path):
     project, template = read_files(tmp_path / "mq"), read_files(tmp_path / "t")
     assert project.keys() - template.keys() == {".warren/.gitignore"}
     assert {name for name in template if template[name] != project[name]} == {
-        *("Pulumi.yaml", "README.md", "policies/PulumiPolicy.yaml"),  # name and environment
-        *("Pulumi.dev.yaml", "Pulumi.prod.yaml"),  # the schema's path
+        "Pulumi.yaml",
+        "README.md",
+        "policies/PulumiPolicy.yaml",  # name and environment
+        "Pulumi.dev.yaml",
+        "Pulumi.prod.yaml",  # the schema's path
     }
     assert not any("${PROJECT}" in text for text in project.values())
 

@@ -33,19 +33,15 @@ ON_SUBSCRIPTION = {
     "read": ("Reader",),
 }
 ASSIGNED_BY_THE_STACK = (
-    *(
-        "AKS Cluster User",
-        "Blob Data Contributor",
-        "Blob Data Reader",
-        "Crypto Service Encryption User",
-    ),
-    *(
-        "Crypto User",
-        "Metrics Publisher",
-        "Network Contributor",
-        "Reader",
-        "Virtual Machine Contributor",
-    ),
+    "AKS Cluster User",
+    "Blob Data Contributor",
+    "Blob Data Reader",
+    "Crypto Service Encryption User",
+    "Crypto User",
+    "Metrics Publisher",
+    "Network Contributor",
+    "Reader",
+    "Virtual Machine Contributor",
 )
 
 repository = pipeline.read_repository()

@@ -5,21 +5,21 @@ import pulumi
 import pulumi_gcp as gcp
 
 APIS = (
-    *("cloudkms", "cloudresourcemanager", "compute", "container", "dns"),
-    *("iam", "iamcredentials", "logging", "storage", "sts"),
-)
+    "cloudkms", "cloudresourcemanager", "compute", "container", "dns",
+    "iam", "iamcredentials", "logging", "storage", "sts",
+)  # fmt: skip
 ROLES = {
     "deploy": (
-        *("cloudkms.admin", "compute.networkAdmin", "compute.securityAdmin", "container.admin"),
-        *("dns.admin", "iam.serviceAccountAdmin", "iam.serviceAccountUser", "logging.configWriter"),
+        "cloudkms.admin", "compute.networkAdmin", "compute.securityAdmin", "container.admin",
+        "dns.admin", "iam.serviceAccountAdmin", "iam.serviceAccountUser", "logging.configWriter",
         "storage.admin",
     ),
     "renew": ("container.developer",),  # the objects in the clusters, not the clusters
     "read": (
-        *("cloudkms.viewer", "compute.networkViewer", "container.clusterViewer", "dns.reader"),
-        *("iam.securityReviewer", "logging.viewer", "storage.bucketViewer"),
+        "cloudkms.viewer", "compute.networkViewer", "container.clusterViewer", "dns.reader",
+        "iam.securityReviewer", "logging.viewer", "storage.bucketViewer",
     ),
-}
+}  # fmt: skip
 NODES_ROLE = "roles/container.defaultNodeServiceAccount"
 
 repository = pipeline.read_repository()
