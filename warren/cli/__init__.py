@@ -14,6 +14,8 @@ def main() -> None:
     try:
         from warren.cli.app import run
 
+        if interrupted.is_set():  # a library that was loading has caught it
+            signal.raise_signal(signal.SIGINT)
         run(interrupted)
     except KeyboardInterrupt:
         # Also while modules are loaded, which takes as long as a plan of a small stack.

@@ -1,12 +1,9 @@
 """What the command as a whole does: version, help, suggestions, interruption, faults, terminals."""
 
 import importlib
-import os
-import signal
 import subprocess
 import sys
 import threading
-import time
 from pathlib import Path
 
 import pytest
@@ -122,21 +119,31 @@ def test_interrupt_exits_with_130_even_if_masked_by_another_error(program):
     assert (done.returncode, done.stderr) == (130, INTERRUPTED)
 
 
-@pytest.mark.parametrize("wait", [0.05, 0.3, 0.8])
-def test_interrupt_during_imports_prints_no_traceback(wait: float) -> None:
-    process = subprocess.Popen(
-        [sys.executable, "-c", "from warren.cli import main\nprint('in', flush=True)\nmain()",
-         "plan", "--stack", "prod"],
-        cwd=PROJECT, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
-    )  # fmt: skip
-    assert process.stdout is not None
-    assert process.stdout.readline() == "in\n"
-    time.sleep(wait)
-    os.kill(process.pid, signal.SIGINT)
-    _, errors = process.communicate(timeout=PATIENCE)
-    assert process.returncode == 130
-    assert "Traceback" not in errors
-    assert INTERRUPTED in errors
+AT_IMPORT = """
+import contextlib, signal, sys
+from warren.cli import main
+
+def interrupt(event, arguments):
+    if event == "import" and arguments[0] == {module!r}:
+        with contextlib.suppress({caught}):
+            signal.raise_signal(signal.SIGINT)
+
+sys.addaudithook(interrupt)
+main()
+"""
+
+
+@pytest.mark.parametrize(
+    ("module", "caught"), [("typer", ""), ("typer", "BaseException"), ("pulumi", "")]
+)
+def test_interrupt_during_imports_prints_no_traceback(module, caught) -> None:
+    command = [sys.executable, "-c", AT_IMPORT.format(module=module, caught=caught), "plan"]
+    done = subprocess.run(
+        command, cwd=PROJECT, capture_output=True, text=True, timeout=PATIENCE, check=False
+    )
+    assert done.returncode == 130
+    assert "Traceback" not in done.stderr
+    assert INTERRUPTED in done.stderr
 
 
 @pytest.fixture
