@@ -42,7 +42,7 @@ def _replication() -> Any:
     exclude = [{"vhost": "private"}, {"vhost": "shop", "queues": "^local[.]"}]
     values["dr"] |= {"replicate": "queues", "exclude": exclude}
     stack = record(lambda: build(parse(values, "dev")))
-    secret = stack.one("kubernetes:core/v1:Secret", "west-definitions").inputs["stringData"]
+    secret = stack.find_one("kubernetes:core/v1:Secret", "west-definitions").inputs["stringData"]
     parameters = json.loads(secret["definitions.json"])["global_parameters"]
     return json.loads(
         next(one["value"] for one in parameters if one["name"] == "warren_replication")
@@ -61,10 +61,12 @@ def documents() -> dict[str, Any]:
         _federation("east", "west", "news"), _federation("west", "east", "audit")
     )
     maps = {
-        region: dev.one("kubernetes:core/v1:ConfigMap", f"{region}-warden-orders").inputs["data"]
+        region: dev.find_one("kubernetes:core/v1:ConfigMap", f"{region}-warden-orders").inputs[
+            "data"
+        ]
         for region in ("east", "west")
     }
-    secret = linked.one("kubernetes:core/v1:Secret", "east-definitions").inputs["stringData"]
+    secret = linked.find_one("kubernetes:core/v1:Secret", "east-definitions").inputs["stringData"]
     definitions = json.loads(secret["definitions.json"])
     del definitions["revision"]  # as the Job does before it applies the document
     marks = {"orders.work": 1795578919137, "orders.audit": None}

@@ -1,13 +1,8 @@
-"""Records what a program registers, options included, without an engine, a provider or a network.
-
-The SDK's mock monitor passes resource options over (protect, retainOnDelete, ...), so this one
-keeps the whole request. It answers with what the clouds would: identifiers, addresses,
-certificates.
-"""
+"""Extends `warren.testing` by all options of a resource, and by what is secret in its inputs."""
 
 import base64
 import json
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from typing import Any
 
 import pulumi
@@ -17,19 +12,19 @@ from pulumi.runtime.proto import resource_pb2
 from warren.components.shared.engine_protocol import READ_STATE
 from warren.plan.model import Step
 from warren.testing.mocks import IDENTITIES, Mocks
+from warren.testing.run import Resource, Stack, unwrap_values
 
 PROJECT, STACK = "warren", "test"
-UNKNOWN = "(known after up)"
 SECRET = "(secret)"
 
 
 @dataclass(frozen=True)
-class Recorded:
+class Recorded(Resource):
     """One registration.
 
     Attributes:
-        inputs: as the engine gets them; unknown values are `UNKNOWN`, secrets are laid bare.
-        seen: the same, with `SECRET` in the place of secrets: what logs and previews show.
+        provider_reference: the URN and ID of its provider.
+        seen: the inputs, with `SECRET` in the place of secrets: what logs and previews show.
         replace_on: inputs whose change makes it anew, whatever its provider could do in place.
         delete_before_replace: whether the old one goes first.
         on_error: names of the hooks that may have a failed operation tried again.
@@ -40,12 +35,9 @@ class Recorded:
         hidden: the properties whose changes a preview does not print.
     """
 
-    type: str
-    name: str
     urn: str
     parent: str
-    provider: str
-    protect: bool
+    provider_reference: str
     retain: bool
     ignored: tuple[str, ...]
     replace_on: tuple[str, ...]
@@ -54,37 +46,17 @@ class Recorded:
     before: tuple[str, ...]
     deleted_with: str
     depends_on: tuple[str, ...]
-    inputs: dict[str, Any]
     seen: dict[str, Any]
     secrets: frozenset[str]
     custom: bool
     aliases: tuple[str, ...] = ()
     hidden: tuple[str, ...] = ()
 
-    @property
-    def provider_name(self) -> str:
-        """Logical name of the provider that manages it."""
-        return self.provider.rsplit("::", 2)[-2] if "::" in self.provider else ""
 
-
-@dataclass
-class Recording:
-    resources: list[Recorded] = field(default_factory=list)
-
-    def of(self, type_: str, name: str | None = None) -> list[Recorded]:
-        """Registrations of a type, or of what ends so (`Secret`), in order of their names."""
-        found = [item for item in self.resources if f":{item.type}".endswith(f":{type_}")]
-        return sorted((x for x in found if name in (None, x.name)), key=lambda item: item.name)
-
-    def one(self, type_: str, name: str | None = None) -> Recorded:
-        """The one registration of a type (and name)."""
-        found = self.of(type_, name)
-        assert len(found) == 1, f"{len(found)} of {type_} {name or ''}"
-        return found[0]
-
+class Recording(Stack):
     def definitions(self, region: str):
         """What a region's brokers import."""
-        secret = self.one("Secret", f"{region}-definitions")
+        secret = self.find_one("Secret", f"{region}-definitions")
         assert "stringData" in secret.secrets
         return parse_json_document(secret.inputs["stringData"]["definitions.json"])
 
@@ -99,7 +71,7 @@ class Recording:
         return [
             Step(
                 "create", x.urn, x.type, x.name, "", x.custom, x.inputs,
-                provider=x.provider.rpartition("::")[0],
+                provider=x.provider_reference.rpartition("::")[0],
             )
             for x in self.resources
         ]  # fmt: skip
@@ -111,7 +83,7 @@ class Recording:
 class Monitor(mocks.MockMonitor):
     def __init__(self, *, preview: bool, lookup=None) -> None:
         super().__init__(Answers(preview=preview, lookup=lookup))
-        self.recording = Recording()
+        self.recording = Recording([], {})
 
     def RegisterResource(self, request: Any) -> Any:  # noqa: N802 - the SDK's name
         urn = self.make_urn(request.parent, request.type, request.name)
@@ -132,7 +104,8 @@ class Monitor(mocks.MockMonitor):
                     name=request.name,
                     urn=response.urn,
                     parent=request.parent,
-                    provider=request.provider,
+                    provider=request.provider and request.provider.split("::")[-2],
+                    provider_reference=request.provider,
                     protect=request.protect,
                     retain=request.retainOnDelete,
                     ignored=tuple(request.ignoreChanges),
@@ -142,8 +115,8 @@ class Monitor(mocks.MockMonitor):
                     before=(*request.hooks.before_create, *request.hooks.before_update),
                     deleted_with=request.deletedWith,
                     depends_on=tuple(request.dependencies),
-                    inputs=_unwrap_secrets(raw),
-                    seen=_unwrap_secrets(raw, SECRET),
+                    inputs=unwrap_values(raw),
+                    seen=unwrap_values(raw, SECRET),
                     secrets=frozenset(
                         key for key, value in raw.items() if rpc.is_rpc_secret(value)
                     ),
@@ -214,14 +187,3 @@ def _to_wire_format(value: Any) -> Any:
     if isinstance(value, dict):
         return {key: _to_wire_format(item) for key, item in value.items()}
     return [_to_wire_format(item) for item in value] if isinstance(value, list) else value
-
-
-def _unwrap_secrets(value: Any, hidden: str | None = None) -> Any:
-    """Secrets laid bare, or with something in their place."""
-    if isinstance(value, pulumi.output.Unknown):
-        return UNKNOWN
-    if rpc.is_rpc_secret(value):
-        return hidden or _unwrap_secrets(rpc.unwrap_rpc_secret(value))
-    if isinstance(value, dict):
-        return {key: _unwrap_secrets(item, hidden) for key, item in value.items()}
-    return [_unwrap_secrets(item, hidden) for item in value] if isinstance(value, list) else value

@@ -187,7 +187,7 @@ class _Monitor(MockMonitor):
 
     def RegisterResource(self, request: Any) -> Any:  # noqa: N802 - the SDK's name
         if request.type != "pulumi:pulumi:Stack":
-            inputs = _reveal(rpc.deserialize_properties(request.object, keep_unknowns=True))
+            inputs = unwrap_values(rpc.deserialize_properties(request.object, keep_unknowns=True))
             provider = request.provider.split("::")[-2] if request.provider else ""
             self.registered.append(
                 Resource(request.type, request.name, inputs, provider, request.protect)
@@ -195,13 +195,18 @@ class _Monitor(MockMonitor):
         return super().RegisterResource(request)
 
 
-def _reveal(value: Any) -> Any:
+def unwrap_values(value: Any, mask: str | None = None) -> Any:
+    """Returns the SDK's values as plain ones. `mask` stands for each secret, if it is given."""
     if isinstance(value, Unknown):
         return UNKNOWN
     if rpc.is_rpc_secret(value):
-        return _reveal(rpc.unwrap_rpc_secret(value))
+        return mask or unwrap_values(rpc.unwrap_rpc_secret(value))
     if isinstance(value, dict):
-        return {key: _reveal(item) for key, item in cast("dict[str, Any]", value).items()}
+        return {
+            key: unwrap_values(item, mask) for key, item in cast("dict[str, Any]", value).items()
+        }
     return (
-        [_reveal(item) for item in cast("list[Any]", value)] if isinstance(value, list) else value
+        [unwrap_values(item, mask) for item in cast("list[Any]", value)]
+        if isinstance(value, list)
+        else value
     )

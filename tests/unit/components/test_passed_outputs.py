@@ -151,9 +151,9 @@ def test_brokers_do_not_depend_on_a_secret_whose_replacement_would_delete_them()
         )
 
     recording = record(program)
-    brokers = recording.one("StatefulSet")
+    brokers = recording.find_one("StatefulSet")
     assert '"own-tls"' in json.dumps(brokers.inputs)
-    assert recording.one("Secret", "own-tls").urn not in brokers.depends_on
+    assert recording.find_one("Secret", "own-tls").urn not in brokers.depends_on
 
 
 def test_an_image_of_another_series_is_refused_once_it_is_known():

@@ -42,8 +42,8 @@ def test_inputs_of_the_readmes_stack_stay_under_680_kb() -> None:
 
 def test_each_program_is_stored_once_in_a_region() -> None:
     stored = Counter(
-        (item.provider_name, key.partition("-")[0])
-        for item in record_readme_stack().of("ConfigMap")
+        (item.provider, key.partition("-")[0])
+        for item in record_readme_stack().find("ConfigMap")
         for key in item.inputs["data"]
         if key.endswith(ARCHIVE_SUFFIX)
     )
@@ -60,7 +60,9 @@ def test_one_more_queue_is_one_visible_line_with_its_name_and_arguments() -> Non
         if "invoices" in json.dumps(item.seen) and item.hidden != ('data["orders.json"]',)
     ]
     assert [item.type for item in showing] == ["warren:topology:Declared"]
-    texts = (stack.one("Declared").seen["declared"] for stack in (record_readme_stack(), after))
+    texts = (
+        stack.find_one("Declared").seen["declared"] for stack in (record_readme_stack(), after)
+    )
     changed = [line for line in difflib.ndiff(*map(str.splitlines, texts)) if line[0] != " "]
     assert changed == [f'+ {path} {{"max_length": 5000, "type": "quorum"}}']
 

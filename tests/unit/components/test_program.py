@@ -40,17 +40,17 @@ def test_resources_have_a_parent_a_provider_and_their_namespace_dependency(recor
     objects = [item for item in recording.custom() if item.type.startswith("kubernetes:")]
     assert len(objects) > 30
     for item in objects:
-        assert item.provider_name == item.name.split("-")[0], item.urn
+        assert item.provider == item.name.split("-")[0], item.urn
         if "namespace" in item.inputs.get("metadata", {}):
             assert "kubernetes:core/v1:Namespace" in before(item.urn, set()), item.urn
 
 
 def pod(recording, region="east"):
-    return recording.one("StatefulSet", region).inputs["spec"]["template"]["spec"]
+    return recording.find_one("StatefulSet", region).inputs["spec"]["template"]["spec"]
 
 
 def test_pods_cannot_write_to_themselves_and_only_the_rollout_asks_kubernetes(recording):
-    jobs = [job.inputs["spec"]["template"]["spec"] for job in recording.of("Job")]
+    jobs = [job.inputs["spec"]["template"]["spec"] for job in recording.find("Job")]
     assert len(jobs) == 6
     for spec in (*jobs, *(pod(recording, region) for region in REGIONS)):
         assert spec["securityContext"]["runAsUser"] == 999
@@ -61,7 +61,7 @@ def test_pods_cannot_write_to_themselves_and_only_the_rollout_asks_kubernetes(re
 
 
 def test_brokers_start_together_stop_one_by_one_and_keep_their_disks(recording):
-    spec = recording.one("StatefulSet", "east").inputs["spec"]
+    spec = recording.find_one("StatefulSet", "east").inputs["spec"]
     assert spec["podManagementPolicy"] == "Parallel"
     kept = {"whenDeleted": "Retain", "whenScaled": "Retain"}
     assert spec["persistentVolumeClaimRetentionPolicy"] == kept
@@ -75,12 +75,12 @@ def test_brokers_start_together_stop_one_by_one_and_keep_their_disks(recording):
     assert container["readinessProbe"]["tcpSocket"] == {"port": "amqps"}
     assert container["startupProbe"]["failureThreshold"] * 2 >= 600
     assert "livenessProbe" not in container
-    budget = recording.one("PodDisruptionBudget", "east").inputs["spec"]
+    budget = recording.find_one("PodDisruptionBudget", "east").inputs["spec"]
     assert budget["maxUnavailable"] == 1
 
 
 def test_only_amqps_primary_and_dns_ports_are_exposed_to_allowed_sources(recording):
-    services = {item.name: item.inputs["spec"] for item in recording.of("Service")}
+    services = {item.name: item.inputs["spec"] for item in recording.find("Service")}
     outside = {name: x for name, x in services.items() if x.get("type") == "LoadBalancer"}
     ports = {name: {port["port"] for port in spec["ports"]} for name, spec in outside.items()}
     entry, names = {5671, 15682}, {53}
@@ -95,7 +95,7 @@ def test_only_amqps_primary_and_dns_ports_are_exposed_to_allowed_sources(recordi
 
 
 def test_every_kubernetes_secret_is_marked_also_before_its_values_are_known(recording):
-    kept = recording.of("Secret")
+    kept = recording.find("Secret")
     assert len(kept) == 22
     # East dials nobody: the CA certificate alone is in `east-links`, which is public.
     open_ = [item.name for item in kept if not {"data", "stringData"} & item.secrets]
@@ -107,7 +107,7 @@ def test_nodes_are_kept_apart_by_host_and_zone(recording):
     spec = pod(recording)
     (term,) = spec["affinity"]["podAntiAffinity"]["preferredDuringSchedulingIgnoredDuringExecution"]
     assert term["podAffinityTerm"]["topologyKey"] == "kubernetes.io/hostname"
-    workload = recording.one("StatefulSet", "east").inputs["spec"]
+    workload = recording.find_one("StatefulSet", "east").inputs["spec"]
     labels = workload["template"]["metadata"]["labels"]
     # A selector of fewer labels would keep away from other pods too, or from none; one more, from none.
     selected = term["podAffinityTerm"]["labelSelector"]["matchLabels"]
@@ -121,16 +121,16 @@ def test_nodes_are_kept_apart_by_host_and_zone(recording):
 
 def test_certificates_have_the_expected_names_and_key_usages() -> None:
     recording = record_dev_program(False)
-    server = recording.one("CertRequest", "east-server").inputs
+    server = recording.find_one("CertRequest", "east-server").inputs
     wanted = {"east.rabbit.lab", "amqp.rabbit.lab", "rabbitmq.rabbitmq.svc"}
     assert wanted <= set(server["dnsNames"])
     assert len(server["ipAddresses"]) == 1, "the load balancer's own"
-    for item in recording.of("CertRequest"):
+    for item in recording.find("CertRequest"):
         # RabbitMQ logs whoever shows it in as the user of that name: no user may be called so.
         user = {item.inputs["subject"]["commonName"]: {"role": "producer"}}
         with pytest.raises(SettingsError, match=r"reserved|could log in as this user"):
             parse(values() | {"topology": {**values()["topology"], "users": user}}, "dev")
-    signed = {x.name: set(x.inputs["allowedUses"]) for x in recording.of("LocallySignedCert")}
+    signed = {x.name: set(x.inputs["allowedUses"]) for x in recording.find("LocallySignedCert")}
     assert {"server_auth", "client_auth"} <= signed["east-server"]
     links = [uses for name, uses in signed.items() if name.startswith("links-")]
     assert len(links) == 2, "each region keeps a copy of the other"
@@ -144,13 +144,13 @@ def test_each_region_has_its_own_distribution_ca() -> None:
     recording = record_dev_program(False)
     signers = {}
     for name in ("ca", *(f"{region}-distribution-ca" for region in REGIONS)):
-        own = recording.one("SelfSignedCert", name)
+        own = recording.find_one("SelfSignedCert", name)
         assert own.inputs["isCaCertificate"] is True
         signers[own.inputs["privateKeyPem"], compute_own_outputs(own.type, name)["certPem"]] = name
     assert len(signers) == 3, "each has a key and a certificate of its own"
     by = {
         item.name: signers[item.inputs["caPrivateKeyPem"], item.inputs["caCertPem"]]
-        for item in recording.of("LocallySignedCert")
+        for item in recording.find("LocallySignedCert")
     }
     for region in REGIONS:
         assert by.pop(f"{region}-distribution") == f"{region}-distribution-ca"
@@ -160,14 +160,14 @@ def test_each_region_has_its_own_distribution_ca() -> None:
 
 
 def distributed(recording):
-    secret = recording.one("Secret", "east-distribution").inputs
+    secret = recording.find_one("Secret", "east-distribution").inputs
     assert secret["metadata"]["name"] == "rabbitmq-distribution"
     return secret["stringData"]
 
 
 def test_nodes_trust_what_is_in_the_distributions_secret(recording):
     for region in REGIONS:
-        config = recording.one("ConfigMap", f"{region}-config").inputs["data"]
+        config = recording.find_one("ConfigMap", f"{region}-config").inputs["data"]
         spec = pod(recording, region)
         (volume,) = [item for item in spec["volumes"] if item["name"] == "distribution"]
         assert volume["secret"]["secretName"] == "rabbitmq-distribution"
@@ -183,7 +183,7 @@ def test_nodes_trust_what_is_in_the_distributions_secret(recording):
         "tls.crt": "certPem of east-distribution",
         "tls.key": f"{PRIVATE_KEY} of east-distribution",
     }
-    names = recording.one("CertRequest", "east-distribution").inputs["dnsNames"]
+    names = recording.find_one("CertRequest", "east-distribution").inputs["dnsNames"]
     nodes = {f"rabbitmq-{node}.rabbitmq-nodes.rabbitmq.svc.cluster.local" for node in range(9)}
     assert nodes <= set(names)
 
@@ -201,7 +201,8 @@ def test_nodes_of_an_earlier_release_and_todays_join_while_both_cas_are_trusted(
         "tls.key": f"{PRIVATE_KEY} of east-server",
     }
     old, new = (
-        x.one("ConfigMap", "east-config").inputs["data"] for x in (both, record_dev_program(False))
+        x.find_one("ConfigMap", "east-config").inputs["data"]
+        for x in (both, record_dev_program(False))
     )
     assert old == new
 
@@ -209,13 +210,13 @@ def test_nodes_of_an_earlier_release_and_todays_join_while_both_cas_are_trusted(
 def test_the_nodes_certificate_serves_both_ends_and_is_renewed(recording):
     """A node that joins shows it too; one that is never renewed ends the cluster when it expires."""
     for region in REGIONS:
-        own = recording.one("LocallySignedCert", f"{region}-distribution").inputs
+        own = recording.find_one("LocallySignedCert", f"{region}-distribution").inputs
         assert {"server_auth", "client_auth"} <= set(own["allowedUses"])
         assert (own["validityPeriodHours"], own["earlyRenewalHours"]) == (365 * 24, 90 * 24)
 
 
 def test_only_declared_traffic_is_let_in_and_out(recording):
-    found = {item.name: item.inputs["spec"] for item in recording.of("NetworkPolicy")}
+    found = {item.name: item.inputs["spec"] for item in recording.find("NetworkPolicy")}
     suffixes = ("default-deny", "brokers", "tools", "names", "rollout")
     assert found.keys() == {f"{region}-{suffix}" for region in REGIONS for suffix in suffixes}
     for region in REGIONS:
@@ -224,19 +225,19 @@ def test_only_declared_traffic_is_let_in_and_out(recording):
         assert clients["from"][0] == {"ipBlock": inside}, "a pod is no client by its address"
         dialled = found[f"{region}-brokers"]["egress"][-1]
         assert [port["port"] for port in dialled["ports"]] == [5671]
-        entry = recording.one("Service", f"{region}-amqps").inputs["spec"]
+        entry = recording.find_one("Service", f"{region}-amqps").inputs["spec"]
         assert entry["externalTrafficPolicy"] == "Local", "or no address matches"
 
 
 def test_cluster_names_differ_or_regions_would_share_an_upstream_queue(recording):
     for region in REGIONS:
-        text = recording.one("ConfigMap", f"{region}-config").inputs["data"]["rabbitmq.conf"]
+        text = recording.find_one("ConfigMap", f"{region}-config").inputs["data"]["rabbitmq.conf"]
         assert f"cluster_name = warren-test-{region}" in text.splitlines()
 
 
 def test_break_glass_secret_describes_the_stack_without_passwords() -> None:
     for region in REGIONS:
-        kept = record_dev_program(False).one("Secret", f"{region}-estate").inputs["stringData"]
+        kept = record_dev_program(False).find_one("Secret", f"{region}-estate").inputs["stringData"]
         known = decode_outputs_copy(kept["estate.json.gz.base64"])
         assert set(known.regions) == set(REGIONS)
         assert known.links

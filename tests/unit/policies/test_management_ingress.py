@@ -28,7 +28,7 @@ def test_an_ingress_of_a_controller_that_ignores_the_ranges_is_a_violation(keys,
     settings = parse(values).regions["east"].management
     labels = {"app.kubernetes.io/component": "broker"}
     args = ManagementIngressArgs(BrokerNames("rabbitmq", "rabbitmq"), labels, settings)
-    ingress = record(lambda: ManagementIngress("east", args)).one(INGRESS)
+    ingress = record(lambda: ManagementIngress("east", args)).find_one(INGRESS)
     resource = policies.RegisteredResource("urn", INGRESS, "east", inputs=ingress.inputs)
     found = policies.find_violations([resource], False)
     assert [item.rule for item in found if item.level == "mandatory"] == violated

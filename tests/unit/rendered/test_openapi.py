@@ -10,11 +10,12 @@ import functools
 import pytest
 from kubernetes_validate import utils
 
-from tests.support import recorder, stack_files
+from tests.support import stack_files
 from tests.support.changes import MISSING, copy_with_value
 from tests.support.openapi import faults
 from tests.support.samples import mark_others_as_soak
 from tests.unit.rendered.manifests import VARIANTS, Manifest, fill_unknowns, manifests, versions
+from warren import testing
 from warren.values import UNKNOWN
 
 
@@ -49,11 +50,11 @@ def test_planned_objects_are_valid(stack: str) -> None:
 def test_objects_with_every_value_known_are_valid(stack: str) -> None:
     """The same after `up`, where addresses and Secrets have values and need no stand-ins."""
     found = [
-        Manifest(item.provider_name, item.urn, item.inputs)
+        Manifest(item.provider, item.urn, item.inputs)
         for item in stack_files.registered(stack, preview=False).custom()
         if item.type.startswith("kubernetes:")
     ]
-    assert recorder.UNKNOWN not in str([item.document for item in found])
+    assert testing.UNKNOWN not in str([item.document for item in found])
     assert all_faults(stack, found) == []
 
 

@@ -39,37 +39,39 @@ def recording():
 
 
 def test_each_region_backs_up_the_others_messages_under_its_own_identity(recording):
-    files = recording.one("ConfigMap", "west-backup").inputs["data"]
+    files = recording.find_one("ConfigMap", "west-backup").inputs["data"]
     assert [copy["stream"] for copy in json.loads(files["backup.json"])["copies"]] == [
         "warren.copy.east.orders"
     ]
     assert "warren_copies_backup.erl" in read_packed_modules(files)
     assert json.loads(files["storage.json"])["east"]["sources"] == ["west"]
     east, west = (
-        recording.one("CronJob", f"{name}-backup").inputs["spec"] for name in ("east", "west")
+        recording.find_one("CronJob", f"{name}-backup").inputs["spec"] for name in ("east", "west")
     )
     assert (west["suspend"], west["concurrencyPolicy"]) == (False, "Forbid")
     pod = west["jobTemplate"]["spec"]["template"]
     assert pod["metadata"]["labels"]["azure.workload.identity/use"] == "true"
-    account = recording.one("ServiceAccount", "west-backup").inputs["metadata"]
+    account = recording.find_one("ServiceAccount", "west-backup").inputs["metadata"]
     assert account["name"] == pod["spec"]["serviceAccountName"]
     assert account["annotations"] == {"azure.workload.identity/client-id": CLIENT}
     assert "'claimName': 'backups'" in str(east)
-    assert recording.of("NetworkPolicy", "west-backup")
-    assert not recording.of("NetworkPolicy", "east-backup")
+    assert recording.find("NetworkPolicy", "west-backup")
+    assert not recording.find("NetworkPolicy", "east-backup")
     assert not [item.name for item in recording.custom() if "hunter2" in str(item.seen)]
 
 
 def test_comparison_warns_of_backups_that_can_no_longer_be_restored(recording):
     def list_dangers(kind, type_, after):
-        before = recording.one(type_, "west-backup")
+        before = recording.find_one(type_, "west-backup")
         change = ResourceChange(
             kind, before.type, "", {"inputs": before.inputs}, {"inputs": after}, []
         )
         return [item.text for item in list_consequences(change) if item.is_dangerous]
 
     less = built({"warren:backup-password": "hunter2"}, keep="1d", exchanges=None)
-    assert list_dangers("changed", "ConfigMap", less.one("ConfigMap", "west-backup").inputs) == [
+    assert list_dangers(
+        "changed", "ConfigMap", less.find_one("ConfigMap", "west-backup").inputs
+    ) == [
         "The next backup deletes those older than the new limit.",
         "Messages of orders are no longer backed up from a standby copy.",
         "Restores no longer find the backups in the old storage.",

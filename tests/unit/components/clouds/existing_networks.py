@@ -74,7 +74,7 @@ def estate():
 
 
 def find_load_balancer(name):
-    services = [item for item in estate().of("Service") if item.provider_name == name]
+    services = [item for item in estate().find("Service") if item.provider == name]
     return next(item for item in services if item.inputs["spec"].get("type") == "LoadBalancer")
 
 

@@ -83,7 +83,7 @@ def create_cluster(cloud, name="here", opts=None, **arguments):
 
 def read_login(recording):
     """Returns the `exec` of the only cluster's kubeconfig."""
-    kubeconfig = recording.one("pulumi:providers:kubernetes").inputs["kubeconfig"]
+    kubeconfig = recording.find_one("pulumi:providers:kubernetes").inputs["kubeconfig"]
     return json.loads(kubeconfig)["users"][0]["user"]["exec"]
 
 

@@ -26,7 +26,7 @@ def register(*admins, guarded=False):
             build_cloud("here", CONTEXT, stack.regions["here"], options)
 
     recording = record(program, preview=True)
-    return [item for type_ in TYPES for item in recording.of(type_)]
+    return [item for type_ in TYPES for item in recording.find(type_)]
 
 
 @cache

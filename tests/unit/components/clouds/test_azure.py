@@ -16,7 +16,7 @@ def test_each_role_assignment_is_scoped_to_one_resource():
             item.inputs["roleDefinitionId"].rsplit("/", 1)[1],
             item.inputs["scope"],
         )
-        for item in plan("azure", False).of("azure-native:authorization:RoleAssignment")
+        for item in plan("azure", False).find("azure-native:authorization:RoleAssignment")
     }
     control_plane, disks = "here-control-plane", names.KEY_VAULT_CRYPTO_SERVICE_ENCRYPTION_USER
     assert grants == {
@@ -49,7 +49,7 @@ def test_vault_names_have_a_random_suffix():
     ]
     assert len(set(found)) == 4
     assert all(len(name) == 24 and name.isalnum() for name in found)
-    (suffix,) = (x.inputs for x in plan("azure", False).of("RandomString") if "vaults" in x.name)
+    (suffix,) = (x.inputs for x in plan("azure", False).find("RandomString") if "vaults" in x.name)
     assert (suffix["special"], suffix["upper"]) == (False, False)
 
 
@@ -77,7 +77,7 @@ def test_empty_credentials_give_an_empty_certificate_authority():
 
 def test_vault_names_and_disk_key_version_are_ignored_on_update():
     recording = plan("azure", False)
-    vaults = recording.of("azure-native:keyvault:Vault")
+    vaults = recording.find("azure-native:keyvault:Vault")
     assert [vault.ignored for vault in vaults] == [("vaultName",)] * 2
-    disks = recording.one("azure-native:compute:DiskEncryptionSet")
+    disks = recording.find_one("azure-native:compute:DiskEncryptionSet")
     assert (disks.protect, disks.ignored) == (True, ("activeKey.keyUrl",))

@@ -22,16 +22,16 @@ def describe_class(group):
         storage = {"resource_group": "nodes" if group == "earlier" else group}
         spec = settings("azure", storage=storage).regions["here"]
         recording = record(lambda: build_cloud("here", CONTEXT, spec))
-    item = recording.one("StorageClass")
+    item = recording.find_one("StorageClass")
     return {"urn": item.urn, "name": item.name, "inputs": item.inputs, "ignored": item.ignored}
 
 
 def test_disks_are_created_in_the_retained_group_where_the_driver_has_rights():
     recording = plan("azure", False)
-    group = recording.one("ResourceGroup", "here")
+    group = recording.find_one("ResourceGroup", "here")
     assert group.retain
     assert describe_class(None)["inputs"]["parameters"]["resourceGroup"] == group.name
-    grant = recording.one("RoleAssignment", "here-disks-group").inputs
+    grant = recording.find_one("RoleAssignment", "here-disks-group").inputs
     assert (grant["scope"], grant["principalId"]) == ("here-id", "here-control-plane-principal")
     assert grant["roleDefinitionId"].endswith(VIRTUAL_MACHINE_CONTRIBUTOR)
 
@@ -39,14 +39,14 @@ def test_disks_are_created_in_the_retained_group_where_the_driver_has_rights():
 @pytest.mark.parametrize("protect", [True, False])
 def test_disk_encryption_resources_are_retained_with_the_disks(protect):
     recording = plan("azure", False) if protect else plan("azure", False, protect=False)
-    encryption = recording.one("DiskEncryptionSet")
+    encryption = recording.find_one("DiskEncryptionSet")
     needed = [
         encryption,
-        recording.one("UserAssignedIdentity", "here-disks"),
-        recording.one("RoleAssignment", "here-volumes-key"),
+        recording.find_one("UserAssignedIdentity", "here-disks"),
+        recording.find_one("RoleAssignment", "here-volumes-key"),
     ]
     assert {item.retain for item in needed} == {protect}
-    assert encryption.deleted_with == recording.one("ResourceGroup", "here").urn
+    assert encryption.deleted_with == recording.find_one("ResourceGroup", "here").urn
 
 
 def test_existing_class_is_replaced_only_when_the_key_is_written():

@@ -63,25 +63,27 @@ def test_destroy_keeps_the_bucket_and_removes_identity_and_rights(cloud, retaine
     resources = select_backup(register_pair(cloud))
     assert sorted(x.type.rpartition(":")[2] for x in resources if x.retain) == retained.split()
     assert all(item.protect for item in resources if item.type in registry.data_holding_types())
-    assert {item.provider_name for item in resources} == {"here"}
+    assert {item.provider for item in resources} == {"here"}
 
 
 def test_buckets_have_versioning_and_are_in_the_other_region():
     aws, azure, gcp = map(register_pair, CLOUDS)
     assert {x.inputs["region"] for x in select_backup(aws) if ":s3/" in x.type} == {"eu-north-1"}
-    versioning = aws.one("BucketVersioning", "here-backup").inputs["versioningConfiguration"]
+    versioning = aws.find_one("BucketVersioning", "here-backup").inputs["versioningConfiguration"]
     assert versioning == {"status": "Enabled"}
     for type_ in ("ResourceGroup", "StorageAccount"):
-        assert azure.one(type_, "here-backup").inputs["location"] == "northeurope"
-    assert azure.one("BlobServiceProperties", "here-backup").inputs["isVersioningEnabled"]
-    bucket = gcp.one("Bucket", "here-backup").inputs
+        assert azure.find_one(type_, "here-backup").inputs["location"] == "northeurope"
+    assert azure.find_one("BlobServiceProperties", "here-backup").inputs["isVersioningEnabled"]
+    bucket = gcp.find_one("Bucket", "here-backup").inputs
     assert (bucket["location"], bucket["versioning"]) == ("EUROPE-WEST1", {"enabled": True})
 
 
 def test_aws_role_writes_its_own_bucket_and_only_reads_the_others():
     recording = register_pair("aws")
     own, other = (f"arn:aws:s3:::{name}" for name in name_buckets(parse_pair("aws")))
-    rights = json.loads(recording.one("RolePolicy", "here-backup").inputs["policy"])["Statement"]
+    rights = json.loads(recording.find_one("RolePolicy", "here-backup").inputs["policy"])[
+        "Statement"
+    ]
     allowed = {action: item["Resource"] for item in rights for action in item["Action"]}
     assert allowed == {
         "s3:GetBucketLocation": [own, other],
@@ -91,10 +93,10 @@ def test_aws_role_writes_its_own_bucket_and_only_reads_the_others():
         "s3:DeleteObject": [f"{own}/*"],
         "s3:PutObject": [f"{own}/*"],
     }
-    _, consent = json.loads(recording.one("BucketPolicy", "there-backup").inputs["policy"])[
+    _, consent = json.loads(recording.find_one("BucketPolicy", "there-backup").inputs["policy"])[
         "Statement"
     ]
-    association = recording.one("PodIdentityAssociation", "here-backup").inputs
+    association = recording.find_one("PodIdentityAssociation", "here-backup").inputs
     assert consent["Principal"] == {"AWS": [association["roleArn"]]}
     assert consent["Action"] == ["s3:GetBucketLocation", "s3:ListBucket", "s3:GetObject"]
     assert (association["namespace"], association["serviceAccount"]) == (
@@ -113,7 +115,7 @@ def test_azure_identity_writes_its_own_container_and_only_reads_the_others():
     assert all(
         x["scope"].endswith(f"/{own}/blobServices/default/containers/backups") for x in grants
     )
-    credential = recording.one("FederatedIdentityCredential", "here-backup").inputs
+    credential = recording.find_one("FederatedIdentityCredential", "here-backup").inputs
     assert credential["issuer"] == "https://here.issuer.test/"
     assert credential["subject"] == "system:serviceaccount:rabbitmq:rabbitmq-backup"
 
@@ -131,7 +133,7 @@ def test_google_service_account_writes_its_own_bucket_and_only_reads_the_others(
 def test_each_regions_job_uses_its_bucket_after_it_has_the_rights(estate):
     recording, buckets = estate
     repositories = json.loads(
-        recording.one("ConfigMap", "aws-backup").inputs["data"]["storage.json"]
+        recording.find_one("ConfigMap", "aws-backup").inputs["data"]["storage.json"]
     )
     assert {
         name: one["environment"]["RESTIC_REPOSITORY"] for name, one in repositories.items()
@@ -141,15 +143,15 @@ def test_each_regions_job_uses_its_bucket_after_it_has_the_rights(estate):
         "gcp": f"gs:{buckets['gcp']}:/warren-test-gcp",
     }
     assert repositories["azure"]["environment"]["AZURE_ACCOUNT_NAME"] == buckets["azure"]
-    account = recording.one("ServiceAccount", "azure-backup").inputs["metadata"]
+    account = recording.find_one("ServiceAccount", "azure-backup").inputs["metadata"]
     assert account["annotations"] == {"azure.workload.identity/client-id": "azure-backup-client"}
     for cloud, type_ in zip(
         CLOUDS, ("RolePolicy", "RoleAssignment", "BucketIAMMember"), strict=True
     ):
         assert repositories[cloud]["readers"] == [cloud]
-        rights = {x.urn for x in recording.of(type_) if x.name.startswith(f"{cloud}-backup")}
+        rights = {x.urn for x in recording.find(type_) if x.name.startswith(f"{cloud}-backup")}
         assert rights
-        assert rights <= set(recording.one("CronJob", f"{cloud}-backup").depends_on)
+        assert rights <= set(recording.find_one("CronJob", f"{cloud}-backup").depends_on)
 
 
 def test_existing_buckets_are_not_created_again(estate):

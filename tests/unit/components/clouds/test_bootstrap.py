@@ -199,7 +199,7 @@ def test_roles_on_google_cloud_allow_an_update_and_a_renewal(bootstrap):
 
 def test_deploying_on_google_cloud_grants_only_the_stacks_role_on_the_project(bootstrap):
     (granted,) = {
-        x.inputs["role"] for x in register_pair("gcp").of("gcp:projects/iAMMember:IAMMember")
+        x.inputs["role"] for x in register_pair("gcp").find("gcp:projects/iAMMember:IAMMember")
     }
     (admin,) = [
         x.inputs for x in bootstrap("gcp").resources if "IamAdmin" in x.inputs.get("role", "")

@@ -30,14 +30,14 @@ def name_by_coredns(cloud, **service):
 
 
 def test_eks_updates_one_node_group_after_another(on_eks):
-    groups = on_eks.of("NodeGroup")
+    groups = on_eks.find("NodeGroup")
     assert [first.urn in second.depends_on for first, second in pairwise(groups)] == [True, True]
 
 
 def test_pods_on_eks_may_connect_from_their_own_nat_addresses(on_eks):
-    gateways = {item.inputs["allocationId"] for item in on_eks.of("NatGateway")}
-    ranges = on_eks.one("Service", "here-amqps").inputs["spec"]["loadBalancerSourceRanges"]
-    rule = on_eks.one("NetworkPolicy", "here-brokers").inputs["spec"]["ingress"][1]
+    gateways = {item.inputs["allocationId"] for item in on_eks.find("NatGateway")}
+    ranges = on_eks.find_one("Service", "here-amqps").inputs["spec"]["loadBalancerSourceRanges"]
+    rule = on_eks.find_one("NetworkPolicy", "here-brokers").inputs["spec"]["ingress"][1]
     assert (ranges[0], len(set(ranges[1:]))) == ("198.51.100.0/24", len(gateways))
     assert [peer["ipBlock"]["cidr"] for peer in rule["from"] if "ipBlock" in peer] == ranges
 

@@ -94,7 +94,7 @@ def test_sdk_api_version_still_requires_the_aks_version_cap() -> None:
 def test_clusters_are_checked_and_wait_for_rights_before_they_are_made(cloud, preview):
     checks = ("here-cluster-checks",) * 2  # and changed
     wanted = {"aws": checks, "azure": ("here-aks-checks",) * 2, "gcp": ("here-rights-known",)}
-    assert plan(cloud, preview).one(CLUSTERS[cloud]).before == wanted[cloud]
+    assert plan(cloud, preview).find_one(CLUSTERS[cloud]).before == wanted[cloud]
 
 
 class Hook:

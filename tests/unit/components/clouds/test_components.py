@@ -10,7 +10,6 @@ import pulumi_kubernetes as kubernetes
 import pytest
 
 from tests.support.cloud_regions import CLOUDS, SDKS
-from tests.support.recorder import UNKNOWN
 from tests.support.stack_files import ROOT
 from tests.unit.components.clouds.existing_networks import AWS, FOUND, GCP
 from tests.unit.components.clouds.plans import (
@@ -34,6 +33,7 @@ from tests.unit.components.clouds.programs import (
     run,
 )
 from warren.components.settings import SettingsError
+from warren.testing import UNKNOWN
 from warren.testing.mocks import IDENTITIES
 
 each_cloud = pytest.mark.parametrize("cloud", CLOUDS)
@@ -87,12 +87,12 @@ def test_the_example_has_two_classes_on_its_own_provider(cloud, preview):
     recording = run_example(f"storage_classes_{cloud}", preview)
     classes = list(recording.custom())
     assert sorted(x.inputs["metadata"]["name"] for x in classes) == ["economy", "fast"]
-    assert {x.provider_name for x in classes} == {"shop"}
-    assert len(recording.of(f"warren:{cloud}:StorageClass")) == 2
-    fast = recording.one(CLASS, "fast").inputs
+    assert {x.provider for x in classes} == {"shop"}
+    assert len(recording.find(f"warren:{cloud}:StorageClass")) == 2
+    fast = recording.find_one(CLASS, "fast").inputs
     assert "16000" in fast["parameters"].values()
-    assert fast["provisioner"] == plan(cloud, True).one("StorageClass").inputs["provisioner"]
-    economy = recording.one(CLASS, "economy").inputs
+    assert fast["provisioner"] == plan(cloud, True).find_one("StorageClass").inputs["provisioner"]
+    economy = recording.find_one(CLASS, "economy").inputs
     assert all(economy["parameters"].values())
     assert (economy["reclaimPolicy"], fast["reclaimPolicy"]) == ("Delete", "Retain")
 
@@ -100,9 +100,9 @@ def test_the_example_has_two_classes_on_its_own_provider(cloud, preview):
 @everywhere
 def test_the_example_has_a_cluster_in_its_own_network_by_its_own_provider(cloud, preview):
     recording = run_example(f"cluster_{cloud}", preview)
-    assert {x.provider_name for x in of_cloud(recording, cloud)} == {"platform"}
-    assert [x.name for type_ in NETWORK_TYPES for x in recording.of(type_)] == ["platform"]
-    inputs = json.dumps(recording.one(CLUSTERS[cloud]).inputs)
+    assert {x.provider for x in of_cloud(recording, cloud)} == {"platform"}
+    assert [x.name for type_ in NETWORK_TYPES for x in recording.find(type_)] == ["platform"]
+    inputs = json.dumps(recording.find_one(CLUSTERS[cloud]).inputs)
     subnet = {"aws": AWS["private_subnets"][0], "azure": VIRTUAL_NETWORK, "gcp": "subnetworks/b"}
     assert (subnet[cloud] in inputs) != preview
     if not preview:
@@ -117,7 +117,7 @@ def test_a_cluster_has_nothing_of_rabbitmq(cloud):
     assert [
         x for x in ("rabbitmq", "broker", "amqp", "5671", "kubernetes:storage") if x in text
     ] == []
-    assert len(recording.of(ADDRESSES[cloud])) == len(attributes["egress"])
+    assert len(recording.find(ADDRESSES[cloud])) == len(attributes["egress"])
 
 
 @each_cloud
@@ -151,23 +151,23 @@ def test_every_documented_attribute_has_a_value(cloud):
     ],
 )
 def test_what_is_left_out_comes_from_the_provider(cloud, type_, key, value):
-    found = [x for x in run_cluster(cloud)[0].of(type_) if x.custom]
+    found = [x for x in run_cluster(cloud)[0].find(type_) if x.custom]
     assert found[0].inputs[key] == value
 
 
 def test_writing_the_default_admin_out_keeps_its_access_entry():
-    default = run_cluster("aws")[0].one("AccessEntry")
+    default = run_cluster("aws")[0].find_one("AccessEntry")
     admins = [default.inputs["principalArn"]]
     written = run(lambda: create_cluster("aws", admins=admins), preview=True).recording
-    assert written.one("AccessEntry").aliases == (default.name,)
+    assert written.find_one("AccessEntry").aliases == (default.name,)
 
 
 def test_a_cluster_in_my_network_has_a_private_api_by_default():
     eks, aks, gke = (run_cluster(cloud, own_network=True)[0] for cloud in CLOUDS)
-    assert eks.one(CLUSTERS["aws"]).inputs["vpcConfig"]["endpointPublicAccess"] is False
-    assert eks.one("SecurityGroupIngressRule").inputs["cidrIpv4"] == AWS["cidr"]
-    assert aks.one(CLUSTERS["azure"]).inputs["apiServerAccessProfile"]["enablePrivateCluster"]
-    assert gke.one(CLUSTERS["gcp"]).inputs["privateClusterConfig"]["enablePrivateEndpoint"]
+    assert eks.find_one(CLUSTERS["aws"]).inputs["vpcConfig"]["endpointPublicAccess"] is False
+    assert eks.find_one("SecurityGroupIngressRule").inputs["cidrIpv4"] == AWS["cidr"]
+    assert aks.find_one(CLUSTERS["azure"]).inputs["apiServerAccessProfile"]["enablePrivateCluster"]
+    assert gke.find_one(CLUSTERS["gcp"]).inputs["privateClusterConfig"]["enablePrivateEndpoint"]
 
 
 def test_the_pods_range_of_my_gke_network_is_looked_up():
@@ -179,7 +179,7 @@ def test_an_offline_plan_without_answers_leaves_the_providers_values_unknown(clo
     for token in IDENTITIES:
         monkeypatch.setitem(IDENTITIES, token, {"id": ""})
     recording = run(lambda: create_cluster(cloud), preview=True).recording
-    assert UNKNOWN in json.dumps(recording.one(CLUSTERS[cloud]).inputs)
+    assert UNKNOWN in json.dumps(recording.find_one(CLUSTERS[cloud]).inputs)
 
 
 def test_clusters_of_one_name_or_cloud_share_a_program():
@@ -192,7 +192,7 @@ def test_clusters_of_one_name_or_cloud_share_a_program():
     recording = run(program, preview=True, project="9_Lives.App").recording
     custom = [(x.type, x.name) for x in recording.custom()]
     assert len(set(custom)) == len(custom)
-    clusters = [x for type_ in CLUSTERS.values() for x in recording.of(type_)]
+    clusters = [x for type_ in CLUSTERS.values() for x in recording.find(type_)]
     names = {x.inputs.get("name") or x.inputs["resourceName"] for x in clusters}
     assert names == {"p9-lives-app-test-one", "p9-lives-app-test-two"}
     hooks = [hook for x in clusters for hook in {*x.before, *x.on_error}]
@@ -210,8 +210,8 @@ def test_a_storage_class_takes_the_clusters_key_and_its_name_carries_the_depende
         )
 
     recording = run(program, preview=True).recording
-    created, claim = recording.one(CLASS), recording.one("PersistentVolumeClaim")
-    assert (created.provider_name, created.protect) == ("here", True)
+    created, claim = recording.find_one(CLASS), recording.find_one("PersistentVolumeClaim")
+    assert (created.provider, created.protect) == ("here", True)
     assert UNKNOWN in created.inputs["parameters"].values()
     assert claim.inputs["spec"]["storageClassName"] == "fast"
     assert created.urn in claim.depends_on
@@ -258,7 +258,7 @@ def test_wrong_arguments_are_refused_before_anything_is_registered(
 def test_a_providers_location_is_validated_like_an_argument(location, message):
     result = fail(lambda: create_cluster("azure", opts=create_provider("azure", location=location)))
     assert message in result.error
-    assert result.recording.of("ResourceGroup") == []
+    assert result.recording.find("ResourceGroup") == []
 
 
 def test_a_fault_of_my_network_is_reported_by_its_argument():
@@ -267,7 +267,7 @@ def test_a_fault_of_my_network_is_reported_by_its_argument():
     result = fail(lambda: create_cluster("aws", **OWN_NETWORKS["aws"]), found=found)
     assert result.error.startswith("aws.Cluster('here'): ")
     assert f"subnet_ids: {subnet} gives nodes public addresses" in result.error
-    assert result.recording.of(CLUSTERS["aws"]) == []
+    assert result.recording.find(CLUSTERS["aws"]) == []
 
 
 @each_cloud

@@ -11,11 +11,12 @@ import pytest
 
 from tests.support.cloud_regions import region, values
 from tests.support.dev_program import values as stack_values
-from tests.support.recorder import UNKNOWN, record
+from tests.support.recorder import record
 from warren.components.clouds.coredns import follower
 from warren.components.clouds.coredns.zone_file import Zone, render_corefile
 from warren.components.program import build
 from warren.components.settings import SettingsError, parse
+from warren.testing import UNKNOWN
 
 ZONE = Zone(
     domain="mq.test",
@@ -38,11 +39,11 @@ def record_dev_stack(fence=True, primary="east"):
 
 
 def spec(kind, region="east", *, fence=False):
-    return record_dev_stack(fence).one(kind, f"{region}-names").inputs["spec"]
+    return record_dev_stack(fence).find_one(kind, f"{region}-names").inputs["spec"]
 
 
 def files(region, **given):
-    return record_dev_stack(**given).one("ConfigMap", f"{region}-names-zone").inputs["data"]
+    return record_dev_stack(**given).find_one("ConfigMap", f"{region}-names-zone").inputs["data"]
 
 
 def checksum(*, fence):
@@ -184,7 +185,7 @@ def test_the_process_stands_beside_the_server_in_the_brokers_image() -> None:
 
 
 def test_follower_program_is_mounted_and_changes_the_pod_checksum() -> None:
-    found = record_dev_stack().one("ConfigMap", "east-names-follower").inputs["data"]
+    found = record_dev_stack().find_one("ConfigMap", "east-names-follower").inputs["data"]
     assert found == dict(follower.read_follower_program())
     assert "compile.escript" in found
     pod = spec("Deployment", fence=True)["template"]["spec"]
@@ -204,4 +205,6 @@ def test_unfenced_stack_has_no_follower() -> None:
     containers = spec("Deployment")["template"]["spec"]["containers"]
     assert [item["name"] for item in containers] == ["coredns"]
     assert set(files("east", fence=False)) == {"zone"}
-    assert not [item for item in record_dev_stack(False).of("ConfigMap") if "follower" in item.name]
+    assert not [
+        item for item in record_dev_stack(False).find("ConfigMap") if "follower" in item.name
+    ]

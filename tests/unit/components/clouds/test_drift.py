@@ -33,11 +33,13 @@ def test_add_ons_keep_their_versions_when_the_defaults_move(monkeypatch):
 
     monkeypatch.setattr(Answers, "new_resource", answer_from_state)
     same = build_region(region("aws", kubernetes="1.36"))
-    assert same.one("RandomString", "here-addons-1.36").ignored == ("keepers",)
-    assert {item.inputs["addonVersion"] for item in same.of("Addon")} == {"deployed"}
+    assert same.find_one("RandomString", "here-addons-1.36").ignored == ("keepers",)
+    assert {item.inputs["addonVersion"] for item in same.find("Addon")} == {"deployed"}
     nodes = {"release_version": "1.36.1-20261210"}
     patched = build_region(region("aws", kubernetes="1.36", nodes=nodes))
-    assert patched.one("Addon", "here-coredns").inputs["addonVersion"] == "v1-of-coredns-for-1.36"
+    assert (
+        patched.find_one("Addon", "here-coredns").inputs["addonVersion"] == "v1-of-coredns-for-1.36"
+    )
 
 
 @pytest.mark.parametrize(("deployed", "registered"), [("1.35", []), ("1.36", ["here-addons-1.36"])])
@@ -48,24 +50,24 @@ def test_no_empty_versions_are_stored_while_a_region_is_lost(deployed, registere
         "warren.components.clouds.aws.node_pools.read_state_once", lambda: DeployedState({urn: {}})
     )
     recording = build_region(region("aws", kubernetes="1.36"), lost=("there",))
-    assert [item.name for item in recording.of("RandomString")] == registered
-    assert {item.ignored for item in recording.of("Addon")} == {("addonVersion",)}
+    assert [item.name for item in recording.find("RandomString")] == registered
+    assert {item.ignored for item in recording.find("Addon")} == {("addonVersion",)}
 
 
 def test_the_expiry_that_azure_gives_a_rotated_key_is_ignored():
-    key = build_region(region("azure")).one("Key", "here-volumes")
+    key = build_region(region("azure")).find_one("Key", "here-volumes")
     assert key.ignored == ("properties.attributes.expires",)
 
 
 def test_the_gateway_that_azure_writes_into_an_address_is_ignored():
     recording = build_region(region("azure"))
-    for gateway in recording.of("NatGateway"):
-        assert recording.one("PublicIPAddress", gateway.name).ignored == ("natGateway",)
-    assert recording.of("NatGateway")
+    for gateway in recording.find("NatGateway"):
+        assert recording.find_one("PublicIPAddress", gateway.name).ignored == ("natGateway",)
+    assert recording.find("NatGateway")
 
 
 def test_the_results_of_traffic_managers_checks_are_ignored():
-    assert set(names(stack("azure"), HOSTS).one("Profile").ignored) == {
+    assert set(names(stack("azure"), HOSTS).find_one("Profile").ignored) == {
         "monitorConfig.profileMonitorStatus",
         "endpoints[*].endpointMonitorStatus",
     }

@@ -62,8 +62,8 @@ def test_every_resource_has_the_regions_own_provider(cloud: str, preview: bool) 
     for item in recording.custom():
         package = item.type.split(":")[0]
         if package != "random":  # made in the program's state, in no account
-            assert item.provider_name == "here", f"{item.type} {item.name}: {item.provider!r}"
-            assert f"pulumi:providers:{package}::" in item.provider
+            assert item.provider == "here", f"{item.type} {item.name}: {item.provider_reference!r}"
+            assert f"pulumi:providers:{package}::" in item.provider_reference
 
 
 PROVIDERS = {
@@ -80,7 +80,7 @@ PROVIDERS = {
 
 @pytest.mark.parametrize("cloud", CLOUDS)
 def test_providers_name_their_account_and_have_no_credential(cloud: str) -> None:
-    given = plan(cloud, False).one(f"pulumi:providers:{PACKAGES[cloud]}").inputs
+    given = plan(cloud, False).find_one(f"pulumi:providers:{PACKAGES[cloud]}").inputs
     # What begins so are defaults of AWS' SDK, none of them a credential.
     own = {key: x for key, x in given.items() if x is not None and not key.startswith("skip")}
     assert own == PROVIDERS[cloud]
@@ -98,10 +98,10 @@ def test_all_taggable_resources_have_the_stacks_tags(cloud: str, preview: bool) 
 @everywhere
 def test_cluster_and_keys_are_protected(cloud: str, preview: bool) -> None:
     recording = plan(cloud, preview)
-    assert recording.one(CLUSTERS[cloud]).protect
+    assert recording.find_one(CLUSTERS[cloud]).protect
     for type_ in KEYS[cloud]:
-        assert recording.of(type_)
-        for item in recording.of(type_):
+        assert recording.find(type_)
+        for item in recording.find(type_):
             assert item.protect
             assert item.retain, f"{item.name} goes with the region, and the messages with it"
 
@@ -110,7 +110,7 @@ def test_cluster_and_keys_are_protected(cloud: str, preview: bool) -> None:
 def test_protect_false_removes_all_protection(cloud: str) -> None:
     recording = plan(cloud, False, protect=False)
     assert [item.urn for item in recording.resources if item.protect or item.retain] == []
-    inputs = recording.one(CLUSTERS[cloud]).inputs
+    inputs = recording.find_one(CLUSTERS[cloud]).inputs
     assert inputs.get("deletionProtection") is (None if cloud == "azure" else False)
 
 
@@ -140,8 +140,8 @@ AKS = {"kubernetes": "1.36", "nodes": {"system_machine_type": "Standard_D4s_v5"}
 def test_unset_kubernetes_version_is_ignored_on_update(cloud, written, cluster, pool):
     spec = settings(cloud, **written).regions["here"]
     recording = record(lambda: build_cloud("here", CONTEXT, spec))
-    assert recording.one(CLUSTERS[cloud]).ignored == cluster
-    assert {item.ignored for item in recording.of(POOLS[cloud])} == {pool}
+    assert recording.find_one(CLUSTERS[cloud]).ignored == cluster
+    assert {item.ignored for item in recording.find(POOLS[cloud])} == {pool}
 
 
 @pytest.mark.parametrize("cloud", CLOUDS)
@@ -159,7 +159,7 @@ def test_kubeconfig_holds_no_credential(cloud: str) -> None:
 
 @everywhere
 def test_kubernetes_provider_is_stable_and_secret(cloud: str, preview: bool) -> None:
-    provider = plan(cloud, preview).one("pulumi:providers:kubernetes")
+    provider = plan(cloud, preview).find_one("pulumi:providers:kubernetes")
     assert provider.inputs["clusterIdentifier"] == "warren-test-here"
     assert provider.inputs["context"] == "warren-test-here"
     assert provider.depends_on, "objects must wait until nodes and access are there"

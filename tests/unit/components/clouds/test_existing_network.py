@@ -165,22 +165,25 @@ def test_a_lost_region_is_not_looked_up(cloud):
     stack = values({"first": region("existing"), "here": within(cloud)})
     spec = parse(copy_with_value(stack, "dr.lost", ["here"]))
     recording = record(lambda: build_cloud("here", build_context(spec), spec.regions["here"]))
-    assert recording.one(CLUSTERS[cloud]).inputs == built(cloud)[0].one(CLUSTERS[cloud]).inputs
+    assert (
+        recording.find_one(CLUSTERS[cloud]).inputs
+        == built(cloud)[0].find_one(CLUSTERS[cloud]).inputs
+    )
 
 
 def test_existing_network_registers_no_network_resources():
     parts = r"aws:(ec2|vpc)/|azure-native:(network|storage):|gcp:compute/"
     found = [x for x in estate().custom() if re.match(parts, x.type) or "flow" in x.name]
     assert {x.type for x in found if "-entry" in x.name} == set(ADDRESSES.values())
-    assert [x for x in found if "-entry" not in x.name] == estate().of("LaunchTemplate")
-    assert " OR " not in estate().one("ProjectSink").inputs["filter"]
+    assert [x for x in found if "-entry" not in x.name] == estate().find("LaunchTemplate")
+    assert " OR " not in estate().find_one("ProjectSink").inputs["filter"]
 
 
 def test_clusters_and_nodes_are_in_the_subnets():
-    eks, aks, gke = (estate().one(CLUSTERS[cloud]).inputs for cloud in CLOUDS)
+    eks, aks, gke = (estate().find_one(CLUSTERS[cloud]).inputs for cloud in CLOUDS)
     assert eks["vpcConfig"]["subnetIds"] == PRIVATE
-    assert [x.inputs["subnetIds"] for x in estate().of(POOLS["aws"])] == [[x] for x in PRIVATE]
-    pools = [*aks["agentPoolProfiles"], *(x.inputs for x in estate().of(POOLS["azure"]))]
+    assert [x.inputs["subnetIds"] for x in estate().find(POOLS["aws"])] == [[x] for x in PRIVATE]
+    pools = [*aks["agentPoolProfiles"], *(x.inputs for x in estate().find(POOLS["azure"]))]
     assert [pool["vnetSubnetID"] for pool in pools] == [f"{VNET}/subnets/rabbitmq"] * 4
     assert gke["network"] == FOUND["gcp"]["network"]
     assert (
@@ -219,9 +222,9 @@ def test_the_load_balancer_on_aws_names_its_subnets():
 )
 def test_aks_may_use_the_network_and_its_nodes_reach_the_api(changes, scopes):
     recording = built("azure", changes)[0]
-    grants = [x for x in recording.of("RoleAssignment") if x.inputs["scope"].startswith(VNET)]
+    grants = [x for x in recording.find("RoleAssignment") if x.inputs["scope"].startswith(VNET)]
     assert [x.inputs["scope"].removeprefix(VNET) for x in grants] == scopes
-    cluster = recording.one(CLUSTERS["azure"])
+    cluster = recording.find_one(CLUSTERS["azure"])
     assert {x.urn for x in grants} <= set(cluster.depends_on)
     ranges = cluster.inputs["apiServerAccessProfile"].get("authorizedIPRanges")
     assert ranges == (None if "api.public" in changes else [OPERATORS, *AZURE["egress"]])

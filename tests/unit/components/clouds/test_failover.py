@@ -29,7 +29,7 @@ def build_region(cloud, lost, *, given=False):
 
 
 def list_skipped(result):
-    inputs = result.recording.one("pulumi:providers:aws").inputs
+    inputs = result.recording.find_one("pulumi:providers:aws").inputs
     return {key for key in SKIPPED if inputs.get(key) == "true"}
 
 
@@ -41,7 +41,7 @@ def test_only_the_lost_regions_aws_provider_skips_its_checks():
 def test_surviving_region_on_aws_keeps_its_add_ons_versions():
     result = build_region("aws", ("there",))
     assert {call.token for call in result.calls} <= {READ_STATE}
-    assert {item.ignored for item in result.recording.of("Addon")} == {("addonVersion",)}
+    assert {item.ignored for item in result.recording.find("Addon")} == {("addonVersion",)}
 
 
 def test_callers_aws_provider_is_not_asked_since_it_may_be_in_the_lost_region():

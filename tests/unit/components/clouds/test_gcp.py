@@ -32,6 +32,8 @@ def test_boot_disk_fits_the_machine(machine, disk):
 def test_gke_taints_no_node_of_the_brokers(machine, told):
     storage = {"storage": {"type": "hyperdisk-balanced"}} if told else {}
     spec = settings("gcp", nodes={"machine_type": machine}, **storage).regions["here"]
-    pools = record(lambda: build_cloud("here", CONTEXT, spec)).of("gcp:container/nodePool:NodePool")
+    pools = record(lambda: build_cloud("here", CONTEXT, spec)).find(
+        "gcp:container/nodePool:NodePool"
+    )
     found = [pool.inputs["nodeConfig"].get("taintConfig") for pool in pools]
     assert found == [{"architectureTaintBehavior": told} if told else None] * 3

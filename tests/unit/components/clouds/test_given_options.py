@@ -69,8 +69,8 @@ def list_children(cloud):
 @pytest.mark.parametrize("cloud", CLOUDS)
 def test_every_resource_uses_the_callers_provider(cloud):
     recording = run_with_options(cloud)[0].recording
-    assert [x.name for x in recording.of(f"pulumi:providers:{PACKAGES[cloud]}")] == ["mine"]
-    assert {x.provider_name for x in of_cloud(recording, cloud)} == {"mine"}
+    assert [x.name for x in recording.find(f"pulumi:providers:{PACKAGES[cloud]}")] == ["mine"]
+    assert {x.provider for x in of_cloud(recording, cloud)} == {"mine"}
 
 
 @pytest.mark.parametrize("cloud", CLOUDS)
@@ -101,11 +101,11 @@ def test_an_azure_provider_of_another_location_moves_no_resource():
     recording = run_with_options("azure")[0].recording
     located = ("ManagedCluster", "VirtualNetwork", "NatGateway", "PublicIPAddress", "Vault")
     located += ("NetworkSecurityGroup", "UserAssignedIdentity", "DiskEncryptionSet", "Workspace")
-    found = {x.inputs.get("location") for type_ in located for x in recording.of(type_)}
+    found = {x.inputs.get("location") for type_ in located for x in recording.find(type_)}
     assert found == {"westeurope"}
-    assert recording.one("StorageAccount", "here-backup").inputs["location"] == "northeurope"
+    assert recording.find_one("StorageAccount", "here-backup").inputs["location"] == "northeurope"
     # A key has a location among its outputs only.
-    assert not any("location" in x.inputs for x in recording.of("keyvault:Key"))
+    assert not any("location" in x.inputs for x in recording.find("keyvault:Key"))
 
 
 def test_one_provider_serves_two_regions():
@@ -117,7 +117,7 @@ def test_one_provider_serves_two_regions():
         for name, settings in stack.regions.items():
             build_cloud(name, CONTEXT, settings, opts)
 
-    clusters = run(program, preview=True).recording.of(CLUSTERS["aws"])
+    clusters = run(program, preview=True).recording.find(CLUSTERS["aws"])
     assert [x.inputs["region"] for x in clusters] == ["us-east-1", "us-west-2"]
 
 
@@ -151,7 +151,7 @@ def test_what_a_release_deployed_keeps_its_own_provider(cloud):
     deployed = frozenset((PACKAGES[cloud], name) for name in ("here", "names"))
     context = replace(CONTEXT, deployed_providers=deployed)
     result = run(lambda: build_all(cloud, create_provider(cloud), context=context), preview=True)
-    assert {x.provider_name for x in of_cloud(result.recording, cloud)} == {"here", "names"}
+    assert {x.provider for x in of_cloud(result.recording, cloud)} == {"here", "names"}
 
 
 @pytest.mark.parametrize("cloud", CLOUDS)
@@ -169,7 +169,7 @@ def test_transformations_reach_every_resource_and_none_overrides_retention(cloud
 @pytest.mark.parametrize("cloud", CLOUDS)
 def test_every_resource_is_below_a_component_with_the_callers_dependency(cloud):
     recording = run_with_options(cloud)[0].recording
-    first, by_urn = recording.one("RandomString", "first").urn, recording.by_urn()
+    first, by_urn = recording.find_one("RandomString", "first").urn, recording.by_urn()
 
     def is_waiting(item):
         return first in item.depends_on or is_waiting(by_urn[item.parent])
@@ -283,5 +283,5 @@ def test_two_estates_share_no_name_in_the_state_or_the_cloud(cloud, names):
     recording = run(program).recording
     assert len(recording.by_urn()) == len(recording.resources)
     for type_, key in names:
-        found = [json.dumps(x.inputs[key]) for x in recording.of(type_)]
+        found = [json.dumps(x.inputs[key]) for x in recording.find(type_)]
         assert len(set(found)) == len(found) >= 2, type_

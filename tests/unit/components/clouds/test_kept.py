@@ -33,7 +33,7 @@ def test_lost_region_skips_cloud_lookups_and_ignores_their_values(
     )
     recording = built(region(cloud), lost=["here"])
     assert set(asked) <= {READ_STATE}
-    assert recording.one(*resource).ignored == (key,)
+    assert recording.find_one(*resource).ignored == (key,)
 
 
 @pytest.fixture(scope="module")
@@ -44,11 +44,11 @@ def private_cluster():
 def test_the_group_of_retained_vaults_is_retained(private_cluster):
     assert {
         x.retain
-        for x in (*private_cluster.of("Vault"), private_cluster.one("ResourceGroup", "here"))
+        for x in (*private_cluster.find("Vault"), private_cluster.find_one("ResourceGroup", "here"))
     } == {True}
 
 
 def test_a_private_cluster_may_link_its_dns_zone_to_the_network(private_cluster):
-    right = private_cluster.one("RoleAssignment", "here-network")
-    assert private_cluster.one("VirtualNetwork").urn in right.depends_on
-    assert right.urn in private_cluster.one("ManagedCluster").depends_on
+    right = private_cluster.find_one("RoleAssignment", "here-network")
+    assert private_cluster.find_one("VirtualNetwork").urn in right.depends_on
+    assert right.urn in private_cluster.find_one("ManagedCluster").depends_on

@@ -31,7 +31,7 @@ def test_ttl_of_five_seconds_is_accepted_and_zero_is_refused(cloud: str) -> None
 def test_a_zone_is_protected_and_retained(cloud: str) -> None:
     zones = {"aws": "route53/zone:Zone", "azure": "dns:Zone", "gcp": "ManagedZone"}
     recording = names(stack(cloud), HOSTS)
-    found = [recording.one(zones[cloud]), *recording.of("ResourceGroup")]
+    found = [recording.find_one(zones[cloud]), *recording.find("ResourceGroup")]
     assert {(item.protect, item.retain) for item in found} == {(True, True)}
 
 
@@ -88,12 +88,12 @@ def test_cloud_dns_follows_the_addresses_of_a_region_on_aws(signed: bool) -> Non
     regions = {"use1": known["use1"]} if signed else known
     naming = {**NAMING["gcp"], **({} if signed else {"dnssec": False})}
     recording = record(lambda: build(parse(values(regions, naming=naming))))
-    zone = recording.one("gcp:dns/managedZone:ManagedZone").inputs
+    zone = recording.find_one("gcp:dns/managedZone:ManagedZone").inputs
     assert zone["dnssecConfig"] == {"state": "on" if signed else "off"}
     eips = [
         compute_own_outputs("aws:ec2/eip:Eip", f"use1-entry-{n}")["publicIp"] for n in (1, 2, 3)
     ]
-    name = recording.one("gcp:dns/recordSet:RecordSet", "names").inputs
+    name = recording.find_one("gcp:dns/recordSet:RecordSet", "names").inputs
     if signed:
         assert (name["type"], name["rrdatas"]) == ("A", eips)
         return
@@ -116,7 +116,7 @@ def test_cloud_dns_follows_the_addresses_of_a_region_on_aws(signed: bool) -> Non
 )
 def test_one_region_needs_no_failover(cloud, type_, key, value):
     settings = parse(values({"north": region("gcp")}, naming=NAMING[cloud]))
-    found = names(settings, {"north": "192.0.2.2"}).one(type_, "names").inputs.get(key)
+    found = names(settings, {"north": "192.0.2.2"}).find_one(type_, "names").inputs.get(key)
     assert (found and len(found)) == value
 
 
@@ -137,5 +137,5 @@ def test_record_type_follows_the_host(host: str, type_: str) -> None:
 )
 def test_the_servers_certificate_carries_the_global_name(naming, name):
     stack = parse(values({"here": region("existing")}, naming=naming))
-    names = record(lambda: build(stack)).one("CertRequest", "here-server").inputs["dnsNames"]
+    names = record(lambda: build(stack)).find_one("CertRequest", "here-server").inputs["dnsNames"]
     assert [x for x in names if x in ("amqp.mq.test", "mq.mq.test")] == [name]

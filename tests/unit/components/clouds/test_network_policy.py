@@ -45,7 +45,7 @@ def policies(sources=("198.51.100.0/24", "192.0.2.1/32"), **changes):
     args = NetworkPoliciesArgs(
         namespace="rabbitmq", labels=LABELS, allowed_sources=sources, **changes
     )
-    found = record(lambda: NetworkPolicies("east", args)).of("NetworkPolicy")
+    found = record(lambda: NetworkPolicies("east", args)).find("NetworkPolicy")
     return {item.inputs["metadata"]["name"]: item.inputs["spec"] for item in found}
 
 
@@ -65,10 +65,10 @@ def test_the_management_api_opens_to_client_namespaces_but_not_to_the_load_balan
     stack = dev()
     stack["broker"]["service"]["management_api"] = True
     built = record(lambda: build(parse(stack, "dev")))
-    brokers = built.one("NetworkPolicy", "east-brokers").inputs["spec"]
+    brokers = built.find_one("NetworkPolicy", "east-brokers").inputs["spec"]
     allowed = [peers for peers, numbers in rules(brokers, "ingress") if 15671 in numbers]
     assert allowed == [[OURS], [namespace("warren/client")]]
-    load_balancer = built.one("Service", "east-amqps").inputs["spec"]
+    load_balancer = built.find_one("Service", "east-amqps").inputs["spec"]
     assert 15671 not in [item["port"] for item in load_balancer["ports"]]
 
 
@@ -140,7 +140,7 @@ def test_cloud_pod_ranges_are_excluded_from_client_ranges(cloud, changes, given,
     ranges = ["0.0.0.0/0", "192.0.2.0/24", "10.30.0.0/17", "10.30.0.0/18"]
     broker = {"service": {"allowed_sources": ranges, "pods": given}}
     settings = parse(values({"here": region(cloud, **changes, broker=broker)}))
-    policy = record(lambda: build(settings)).one("NetworkPolicy", "here-brokers")
+    policy = record(lambda: build(settings)).find_one("NetworkPolicy", "here-brokers")
     sources = policy.inputs["spec"]["ingress"][1]["from"]
     blocks = [item for item in sources if "ipBlock" in item]
     clients, own_gateways = blocks[: len(ranges)], blocks[len(ranges) :]
@@ -174,7 +174,7 @@ def test_management_ingress_has_tls_and_source_ranges() -> None:
         settings=IngressSettings(host="m.example.com", tls_secret="management-tls", **SOURCES),
         certificate_authority="rabbitmq/ca",
     )
-    inputs = record(lambda: ManagementIngress("east", args)).one("Ingress").inputs
+    inputs = record(lambda: ManagementIngress("east", args)).find_one("Ingress").inputs
     spec, prefix = inputs["spec"], "nginx.ingress.kubernetes.io/"
     assert spec["ingressClassName"] == "nginx"
     assert spec["tls"] == [{"hosts": ["m.example.com"], "secretName": "management-tls"}]
@@ -203,20 +203,20 @@ def test_settings_reach_network_policy_and_management_ingress() -> None:
         return record(lambda: build(settings))
 
     found = program()
-    spec = found.one("NetworkPolicy", "east-brokers").inputs["spec"]
+    spec = found.find_one("NetworkPolicy", "east-brokers").inputs["spec"]
     assert [5671] not in [ports(rule) for rule in spec["egress"]], "it has no links to dial"
     assert ports(spec["ingress"][-1]) == [15671]
-    told = found.one("Ingress").inputs["metadata"]["annotations"]
+    told = found.find_one("Ingress").inputs["metadata"]["annotations"]
     name = told["nginx.ingress.kubernetes.io/proxy-ssl-secret"].split("/")
-    kept = [item.inputs["metadata"] for item in found.of("Secret")]
+    kept = [item.inputs["metadata"] for item in found.find("Secret")]
     assert name in [[item["namespace"], item["name"]] for item in kept], "the CA that it checks by"
 
-    assert program(network_policies=False).of("NetworkPolicy") == []
+    assert program(network_policies=False).find("NetworkPolicy") == []
     rewritten = program(service={"external_traffic_policy": "Cluster"})
-    clients = rewritten.one("NetworkPolicy", "east-brokers").inputs["spec"]["ingress"][1]
+    clients = rewritten.find_one("NetworkPolicy", "east-brokers").inputs["spec"]["ingress"][1]
     assert clients["from"][0]["ipBlock"]["cidr"] == "0.0.0.0/0", "nodes rewrite the addresses"
     old = program(version="4.0", image="rabbitmq:4.0-management")
-    egress = old.one("NetworkPolicy", "east-brokers").inputs["spec"]["egress"]
+    egress = old.find_one("NetworkPolicy", "east-brokers").inputs["spec"]["egress"]
     assert [443, 6443] in [ports(rule) for rule in egress], "4.0 finds its peers by the API"
 
 
@@ -232,7 +232,7 @@ def test_link_egress_is_limited_to_known_load_balancer_addresses() -> None:
         return record(lambda: build(parse(values(regions, links=links, topology=TOPOLOGY))))
 
     def let_out(name, start="use1"):
-        spec = registered(start).one("NetworkPolicy", f"{name}-brokers").inputs["spec"]
+        spec = registered(start).find_one("NetworkPolicy", f"{name}-brokers").inputs["spec"]
         (peers,) = [to for to, allowed in rules(spec, "egress") if allowed == [5671]]
         assert all(
             "except" not in x["ipBlock"] or x["ipBlock"]["cidr"] == "0.0.0.0/0" for x in peers

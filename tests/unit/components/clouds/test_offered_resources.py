@@ -51,7 +51,7 @@ def read_attributes(cloud, names, **arguments):
         pulumi.ComponentResource("test:index:User", "user", {x: getattr(cluster, x) for x in names})
 
     recording = run(program).recording
-    return recording.one("User").inputs, recording
+    return recording.find_one("User").inputs, recording
 
 
 @pytest.mark.parametrize("cloud", CLOUDS)
@@ -66,7 +66,7 @@ def test_a_cluster_offers_the_network_that_it_was_given(cloud):
 
 
 def test_the_offered_route_tables_keep_the_routes_of_a_peering():
-    tables = read_attributes("aws", ())[1].of("RouteTable")
+    tables = read_attributes("aws", ())[1].find("RouteTable")
     assert [x.ignored for x in tables if x.name.endswith("private")] == [("routes",)] * 3
 
 

@@ -25,7 +25,9 @@ def before(cloud, preview):
 
     def closed(urn, found):
         item = known.get(urn)
-        provider = [item.provider.rsplit("::", 1)[0]] if item and item.provider else []
+        provider = (
+            [item.provider_reference.rsplit("::", 1)[0]] if item and item.provider_reference else []
+        )
         for other in (*(item.depends_on if item else ()), *provider):
             if other not in found:
                 found.add(other)
@@ -70,9 +72,9 @@ def test_resources_depend_on_their_prerequisites(order: str, preview: bool) -> N
     recording, graph = plan(cloud, preview), before(cloud, preview)
     for key in first.split(", "):
         # Nobody waits for flow logs.
-        needed = {item.urn for item in recording.of(*key.split(" ")) if item.name != "here-flow"}
+        needed = {item.urn for item in recording.find(*key.split(" ")) if item.name != "here-flow"}
         assert needed, key
-        for item in recording.of(later):
+        for item in recording.find(later):
             assert needed <= graph[item.urn], f"{item.name} does not wait for {key}"
 
 
@@ -80,8 +82,8 @@ def test_resources_depend_on_their_prerequisites(order: str, preview: bool) -> N
 def test_azure_keys_are_deleted_with_their_vaults(preview: bool) -> None:
     """One by one they go through the vault's data plane, where the deploying identity has no right."""
     recording = plan("azure", preview)
-    vaults = {item.name: item.urn for item in recording.of("azure-native:keyvault:Vault")}
-    keys = {item.name: item.deleted_with for item in recording.of("azure-native:keyvault:Key")}
+    vaults = {item.name: item.urn for item in recording.find("azure-native:keyvault:Vault")}
+    keys = {item.name: item.deleted_with for item in recording.find("azure-native:keyvault:Key")}
     assert keys == vaults
 
 
@@ -89,7 +91,7 @@ def test_azure_keys_are_deleted_with_their_vaults(preview: bool) -> None:
 @pytest.mark.parametrize("type_", ["DiskEncryptionSet", "ManagedCluster"])
 def test_azure_key_users_have_a_retry_hook(type_: str, preview: bool) -> None:
     """Of a right to a key, which takes up to 10 minutes."""
-    assert len(plan("azure", preview).one(type_).on_error) == 1
+    assert len(plan("azure", preview).find_one(type_).on_error) == 1
 
 
 @pytest.mark.parametrize(

@@ -12,7 +12,6 @@ import pytest
 
 from tests.support.cloud_regions import CLOUDS, CONTEXT, OPERATORS, REGIONS, region, values
 from tests.support.global_names import TOPOLOGY
-from tests.support.recorder import UNKNOWN
 from tests.unit.components.clouds.existing_networks import AWS, FOUND, GCP, within
 from tests.unit.components.clouds.programs import (
     NAMINGS,
@@ -37,6 +36,7 @@ from warren.components.settings.models.stack import Settings
 from warren.components.settings.rules.backup import validate_storage
 from warren.components.settings.validation.model import Model
 from warren.components.shared.pending import AcceptsListOutput, AcceptsOutput, Pending
+from warren.testing import UNKNOWN
 
 EACH = "*"
 """In a path, each item of a list, or each value of a mapping."""
@@ -267,7 +267,7 @@ def test_a_wrong_value_of_an_output_reaches_no_resource():
 
     result = fail(program)
     assert "network.cidr: '8.8.0.0/16' is not a private range" in result.error
-    assert result.recording.of("Vpc") == []
+    assert result.recording.find("Vpc") == []
 
 
 def test_one_output_for_the_ranges_of_a_private_eks_api_is_refused():

@@ -185,7 +185,7 @@ def test_request_tag_condition_covers_only_tagged_calls() -> None:
     assert asked == set(MADE_WITH_TAGS)
     recording = plan("aws", False)
     for type_ in MADE_WITH_TAGS.values():
-        assert {item.inputs["tags"]["project"] for item in recording.of(type_)} == {"warren"}
+        assert {item.inputs["tags"]["project"] for item in recording.find(type_)} == {"warren"}
 
 
 @pytest.mark.parametrize("statement", ["Roles", "RolesWithinTheBoundary"])
@@ -193,8 +193,8 @@ def test_policy_role_patterns_match_the_created_roles(statement: str) -> None:
     (roles,) = (item for item in policy() if item["Sid"] == statement)
     patterns = [resource.rsplit("/", 1)[1] for resource in roles["Resource"]]
     # AWS' provider lays a dash and a random part after the logical name.
-    roles = register_pair("aws").of("aws:iam/role:Role")
-    made = [f"{item.name}-1a2b3c4" for item in roles if item.provider_name == "here"]
+    roles = register_pair("aws").find("aws:iam/role:Role")
+    made = [f"{item.name}-1a2b3c4" for item in roles if item.provider == "here"]
     assert [name for name in made if not any(fnmatchcase(name, item) for item in patterns)] == []
     assert all(any(fnmatchcase(name, item) for name in made) for item in patterns)
 

@@ -92,7 +92,7 @@ def list_allowed(cloud):
         return list_aws_actions()
     assigned = [
         item.inputs["roleDefinitionId"].rpartition("/")[2]
-        for item in register(cloud).of("RoleAssignment")
+        for item in register(cloud).find("RoleAssignment")
         if item.inputs["principalId"] == READERS[cloud]
     ]
     roles = [*re.findall(r"`([^`]+)`", cell), *assigned]
@@ -138,7 +138,9 @@ def test_reading_policy_on_aws_reads_the_state_and_changes_nothing():
     ],
 )
 def test_readers_may_only_read_and_reach_the_brokers_ports(cloud, subject):
-    role, binding = (register(cloud).one(x).inputs for x in ("ClusterRole", "ClusterRoleBinding"))
+    role, binding = (
+        register(cloud).find_one(x).inputs for x in ("ClusterRole", "ClusterRoleBinding")
+    )
     assert [(item["kind"], item["name"]) for item in binding["subjects"]] == [subject]
     assert binding["roleRef"]["name"] == role["metadata"]["name"]
     *reading, forwarding = role["rules"]
@@ -146,21 +148,21 @@ def test_readers_may_only_read_and_reach_the_brokers_ports(cloud, subject):
     assert not re.search(r"[*/]", json.dumps(reading))
     assert forwarding["resources"] == ["pods/portforward"]
     assert forwarding["resourceNames"] == [f"rabbitmq-{number}" for number in range(9)]
-    assert plan(cloud, False).of("ClusterRole") == []
+    assert plan(cloud, False).find("ClusterRole") == []
 
 
 def test_eks_puts_a_reader_into_the_bound_group_without_an_access_policy():
-    entry = register("aws").one("AccessEntry", "here-reader-123456789012-role/read").inputs
+    entry = register("aws").find_one("AccessEntry", "here-reader-123456789012-role/read").inputs
     assert (entry["principalArn"], entry["kubernetesGroups"]) == (
         READERS["aws"],
         ["warren-readers"],
     )
-    policies = register("aws").of("AccessPolicyAssociation")
+    policies = register("aws").find("AccessPolicyAssociation")
     assert READERS["aws"] not in [item.inputs["principalArn"] for item in policies]
 
 
 def test_readers_may_read_every_kind_of_object_that_a_stack_has():
-    rules = register("aws").one("ClusterRole").inputs["rules"]
+    rules = register("aws").find_one("ClusterRole").inputs["rules"]
     allowed = {(rule["apiGroups"][0], name) for rule in rules for name in rule["resources"]}
     every = [*register("aws").custom(), *registered("everything", preview=True).custom()]
     needed = set()

@@ -15,8 +15,8 @@ import yaml
 
 from tests.support.cloud_regions import CLOUDS
 from tests.support.global_names import FENCED, HOSTS, names, stack
-from tests.support.recorder import UNKNOWN
 from tests.unit.components.clouds.plans import MODES, plan
+from warren.testing import UNKNOWN
 
 
 class Later(NamedTuple):
@@ -84,7 +84,7 @@ def at(value, path):
 @pytest.mark.parametrize(("cloud", "program", "behaviour"), WANTED, ids=lambda item: item)
 def test_cloud_resources_have_the_expected_inputs(cloud, program, behaviour, preview):
     for key, wanted in WANTED[cloud, program, behaviour].items():
-        found = registered(program, cloud, preview).of(*key.split(" "))
+        found = registered(program, cloud, preview).find(*key.split(" "))
         each = wanted if isinstance(wanted, list) else [wanted] * max(len(found), 1)
         assert len(found) == len(each), [item.name for item in found]
         for item, properties in zip(found, each, strict=True):

@@ -29,12 +29,12 @@ plain = cache(stack)
 
 
 def service_annotations(recording):
-    return recording.one("Service", "here-amqps").inputs["metadata"]["annotations"]
+    return recording.find_one("Service", "here-amqps").inputs["metadata"]["annotations"]
 
 
 def list_reserved_addresses(recording, cloud):
     """The addresses of the load balancer, beside those that pods leave by."""
-    return [item for item in recording.of(ADDRESSES[cloud]) if item.name.startswith("here-entry")]
+    return [item for item in recording.find(ADDRESSES[cloud]) if item.name.startswith("here-entry")]
 
 
 def test_azure_service_is_annotated_with_its_address_and_group() -> None:
@@ -62,17 +62,17 @@ def test_aws_service_is_annotated_with_an_address_per_zone() -> None:
     assert all(item.protect and item.inputs["domain"] == "vpc" for item in addresses)
     told = service_annotations(recording)[EIPS]
     assert told == ",".join(f"eipalloc-{item.name}" for item in addresses)
-    subnets = [item.inputs["tags"] for item in recording.of("aws:ec2/subnet:Subnet")]
+    subnets = [item.inputs["tags"] for item in recording.find("aws:ec2/subnet:Subnet")]
     assert sum("kubernetes.io/role/elb" in tags for tags in subnets) == len(addresses)
 
 
 def test_aws_service_is_replaced_when_its_addresses_change() -> None:
     """So other addresses make another Service: else links would dial addresses that nothing has."""
-    service = plain("aws").one("Service", "here-amqps")
+    service = plain("aws").find_one("Service", "here-amqps")
     assert service.replace_on == (f'metadata.annotations["{EIPS}"]', "spec.loadBalancerClass")
     assert service.delete_before_replace, "its name is fixed, and no two can have it"
     for cloud in ("azure", "gcp"):
-        other = plain(cloud).one("Service", "here-amqps")
+        other = plain(cloud).find_one("Service", "here-amqps")
         assert other.replace_on == ("spec.loadBalancerClass",)
         assert other.delete_before_replace
 
@@ -121,7 +121,7 @@ def test_links_and_certificate_use_the_static_addresses() -> None:
     recording = record(lambda: build(parse(values(regions, links=links, topology=TOPOLOGY))))
 
     def dialled(name, other):
-        secret = recording.one("Secret", f"{name}-definitions").inputs["stringData"]
+        secret = recording.find_one("Secret", f"{name}-definitions").inputs["stringData"]
         (text,) = (text for key, text in secret.items() if key.endswith(".json"))
         parameters = json.loads(text)["parameters"]
         (value,) = (x["value"] for x in parameters if x["component"] == "federation-upstream")
@@ -134,5 +134,5 @@ def test_links_and_certificate_use_the_static_addresses() -> None:
     assert dialled("weu", "use1") == eips
     azure = compute_own_outputs(ADDRESSES["azure"], "weu-entry")["ipAddress"]
     assert dialled("use1", "weu") == [azure]
-    shown = recording.one("CertRequest", "use1-server").inputs["ipAddresses"]
+    shown = recording.find_one("CertRequest", "use1-server").inputs["ipAddresses"]
     assert set(eips) <= set(shown)

@@ -7,10 +7,10 @@ import json
 
 import pytest
 
-from tests.support.recorder import UNKNOWN
 from tests.support.stack_files import FILES, config, registered, settings
 from tests.unit.components.clouds.plans import CLUSTERS, PACKAGES
 from warren.components.settings.models.clouds.existing import ExistingRegion
+from warren.testing import UNKNOWN
 from warren.testing.mocks import PASSWORD, PRIVATE_KEY
 
 RUNS = [
@@ -32,11 +32,13 @@ def test_prod_and_example_stacks_are_discovered() -> None:
 @pytest.mark.parametrize(("name", "preview"), RUNS)
 def test_registers_a_broker_and_a_cluster_for_each_region(name: str, preview: bool) -> None:
     spec, recording = settings(name), registered(name, preview=preview)
-    brokers = [x for x in recording.of("StatefulSet") if x.inputs["metadata"]["name"] == "rabbitmq"]
-    assert [item.provider_name for item in brokers] == sorted(spec.regions)
+    brokers = [
+        x for x in recording.find("StatefulSet") if x.inputs["metadata"]["name"] == "rabbitmq"
+    ]
+    assert [item.provider for item in brokers] == sorted(spec.regions)
     for cloud, type_ in CLUSTERS.items():
         expected = sorted(key for key, region in spec.regions.items() if region.cloud == cloud)
-        assert [item.name for item in recording.of(type_)] == expected
+        assert [item.name for item in recording.find(type_)] == expected
 
 
 @pytest.mark.parametrize("name", FILES)
@@ -46,8 +48,8 @@ def test_no_resource_falls_to_a_default_provider(name: str) -> None:
     assert expected <= set(config(name)["pulumi:disable-default-providers"])
     for item in registered(name, preview=False).custom():
         if item.type.split(":")[0] in {*PACKAGES.values(), "kubernetes"}:
-            assert item.provider, f"{item.type} {item.name}"
-            assert "::default" not in item.provider
+            assert item.provider_reference, f"{item.type} {item.name}"
+            assert "::default" not in item.provider_reference
 
 
 @pytest.mark.parametrize(("name", "preview"), RUNS)
@@ -58,7 +60,7 @@ def test_load_balancers_allow_only_clients_and_linked_regions(name: str, preview
     checkers = 7 if spec.naming and spec.naming.cloud == "aws" else 0
     ends = {(link.from_, link.to) for link in spec.links}
     for region, own in spec.regions.items():
-        load_balancer = recording.one("Service", f"{region}-amqps").inputs["spec"]
+        load_balancer = recording.find_one("Service", f"{region}-amqps").inputs["spec"]
         sources, clients = (
             load_balancer["loadBalancerSourceRanges"],
             own.broker.service.allowed_sources,
@@ -102,7 +104,7 @@ def test_production_is_on_three_clouds_linked_both_ways() -> None:
 
 
 def test_prod_has_a_dns_record_for_every_region() -> None:
-    found = registered("prod", preview=False).of("aws:route53/record:Record")
+    found = registered("prod", preview=False).find("aws:route53/record:Record")
     records = {item.name: item.inputs for item in found}
     assert records["names-use1"]["type"] == "CNAME"
     assert records["names-weu"]["type"] == records["names-ane1"]["type"] == "A"

@@ -61,16 +61,16 @@ def test_user_tags_reach_every_taggable_resource(cloud):
     every = [(x.type, tags_of(x)) for part in (recording, zone) for x in of_cloud(part, cloud)]
     without = {type_ for type_, tags in every if tags is not None and tags.get(key) != value}
     assert without == ({"azure-native:keyvault:Key"} if cloud == "azure" else set())
-    assert f"{key}={value}" in str(recording.one("StorageClass").inputs["parameters"])
-    pool = recording.of(POOLS[cloud])[0].inputs
+    assert f"{key}={value}" in str(recording.find_one("StorageClass").inputs["parameters"])
+    pool = recording.find(POOLS[cloud])[0].inputs
     node = pool.get("nodeConfig", pool)
     assert set(node.get("labels") or node["nodeLabels"]) == set(OWN_TAGS)
 
 
 def test_tags_reach_instances_and_the_load_balancer():
-    specifications = estate().one("LaunchTemplate").inputs["tagSpecifications"]
+    specifications = estate().find_one("LaunchTemplate").inputs["tagSpecifications"]
     assert {item["tags"]["team"] for item in specifications} == {"mq"}
-    assert estate().of(POOLS["gcp"])[0].inputs["nodeConfig"]["resourceLabels"]["team"] == "mq"
+    assert estate().find(POOLS["gcp"])[0].inputs["nodeConfig"]["resourceLabels"]["team"] == "mq"
     assert "team=mq" in str(find_load_balancer("aws").inputs["metadata"]["annotations"])
 
 
@@ -105,18 +105,18 @@ def test_quotas_count_spot_nodes_in_an_existing_network(cloud, needs):
 
 
 def test_spot_pools_are_as_aks_requires():
-    pool = estate().of(POOLS["azure"])[0].inputs
+    pool = estate().find(POOLS["azure"])[0].inputs
     wanted = {"mode": "User", "enableAutoScaling": True, "minCount": 1, "maxCount": 1}
     assert wanted.items() <= pool.items()
     assert "upgradeSettings" not in pool
 
 
 def test_every_pod_on_azure_tolerates_the_taint():
-    workloads = [x for kind in ("StatefulSet", "Deployment", "Job") for x in estate().of(kind)]
+    workloads = [x for kind in ("StatefulSet", "Deployment", "Job") for x in estate().find(kind)]
     assert len(workloads) >= 6
     for item in workloads:
         found = item.inputs["spec"]["template"]["spec"].get("tolerations")
-        assert found == ([TOLERATION] if item.provider_name == "azure" else None)
+        assert found == ([TOLERATION] if item.provider == "azure" else None)
 
 
 @pytest.mark.parametrize("own", [[{"key": "a"}], [{"key": "a"}, TOLERATION]])

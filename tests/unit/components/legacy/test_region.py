@@ -39,10 +39,10 @@ def test_region_component_works_without_the_stack_component(cloud, location, typ
     assert seen[:4] == [location, "active", "warren-test-here", type_]
     assert seen[4].startswith("amqps://")
     assert seen[4].endswith(":5671")
-    for workload in (recording.one("StatefulSet"), recording.one("Job", "here-topology")):
+    for workload in (recording.find_one("StatefulSet"), recording.find_one("Job", "here-topology")):
         component = recording.by_urn()[workload.parent]
         assert "warren:region:Region::here" in component.parent
-    assert recording.of("warren:estate:Estate") == []
+    assert recording.find("warren:estate:Estate") == []
 
 
 @pytest.mark.parametrize(

@@ -70,24 +70,24 @@ def test_both_regions_have_brokers_and_their_topology(recording):
     ):
         found = [
             item
-            for item in recording.of(type_)
+            for item in recording.find(type_)
             if not item.name.endswith(("-rollout", "-image-pull"))
         ]
-        assert [item.provider_name for item in found] == REGIONS
+        assert [item.provider for item in found] == REGIONS
         for item in found:
             assert ancestors(item, recording) == [above, "warren:region:Region"]
-    for item in recording.of("StatefulSet"):
+    for item in recording.find("StatefulSet"):
         assert item.inputs["spec"]["replicas"] == 3
 
 
 def test_own_program_registers_no_stack_component(recording):
-    assert [item.name for item in recording.of("warren:region:Region")] == REGIONS
+    assert [item.name for item in recording.find("warren:region:Region")] == REGIONS
     for type_, name in (
         ("warren:certificates:CertificateAuthority", "ca"),
         ("warren:topology:Users", "users"),
         ("warren:links:LinkCertificates", "links"),
     ):
-        assert ancestors(recording.one(type_, name), recording) == []
+        assert ancestors(recording.find_one(type_, name), recording) == []
     assert not [item.urn for item in recording.resources if "warren:estate:" in item.urn]
 
 
@@ -95,7 +95,7 @@ def test_the_link_runs_from_east_to_west() -> None:
     east, west = (record_program(False).definitions(region) for region in REGIONS)
     upstreams = [x for x in west["parameters"] if x["component"] == "federation-upstream"]
     assert [(item["vhost"], item["name"]) for item in upstreams] == [("orders", "east")]
-    entry = record_program(False).one("Service", "east-amqps")
+    entry = record_program(False).find_one("Service", "east-amqps")
     assert entry.inputs["spec"]["type"] == "LoadBalancer"
     uri = upstreams[0]["value"]["uri"]
     assert uri.startswith("amqps://198.18.")
@@ -109,22 +109,22 @@ def test_the_link_runs_from_east_to_west() -> None:
 
 def test_linked_regions_are_allowed_and_have_a_link_certificate(recording):
     for region, peer in (("east", "192.0.2.20/32"), ("west", "192.0.2.10/32")):
-        service = recording.one("Service", f"{region}-amqps")
+        service = recording.find_one("Service", f"{region}-amqps")
         assert service.inputs["spec"]["loadBalancerSourceRanges"] == ["10.0.0.0/8", peer]
-    signed = {item.name for item in recording.of("LocallySignedCert")}
+    signed = {item.name for item in recording.find("LocallySignedCert")}
     assert "links-east.west-1" in signed
 
 
 def test_programs_own_resources_are_children_of_its_worker(recording):
-    assert [item.name for item in recording.of(WORKER)] == REGIONS
+    assert [item.name for item in recording.find(WORKER)] == REGIONS
     own = [item for item in recording.custom() if ancestors(item, recording)[:1] == [WORKER]]
     kinds = ("ConfigMap", "Deployment", "Namespace", "Secret")
-    found = sorted((item.type.rpartition(":")[2], item.provider_name) for item in own)
+    found = sorted((item.type.rpartition(":")[2], item.provider) for item in own)
     assert found == [(kind, region) for kind in kinds for region in REGIONS]
     for item in own:
         namespace = item.inputs["metadata"].get("namespace", item.inputs["metadata"]["name"])
         assert namespace == "orders"
-    workers = recording.of("Deployment")
+    workers = recording.find("Deployment")
     assert [item.inputs["spec"]["replicas"] for item in workers] == [2, 0]
     (container,) = workers[0].inputs["spec"]["template"]["spec"]["containers"]
     assert container["image"] == config()["orders:image"]
@@ -132,8 +132,8 @@ def test_programs_own_resources_are_children_of_its_worker(recording):
 
 def test_worker_namespace_may_reach_the_brokers(recording):
     for region in REGIONS:
-        namespace = recording.one("Namespace", f"{region}-orders")
-        policy = recording.one("NetworkPolicy", f"{region}-brokers").inputs["spec"]
+        namespace = recording.find_one("Namespace", f"{region}-orders")
+        policy = recording.find_one("NetworkPolicy", f"{region}-brokers").inputs["spec"]
         labels = namespace.inputs["metadata"]["labels"]
         peers = [peer for rule in policy["ingress"] for peer in rule["from"]]
         assert {"namespaceSelector": {"matchLabels": labels}} in peers
@@ -142,19 +142,19 @@ def test_worker_namespace_may_reach_the_brokers(recording):
 @pytest.mark.parametrize("region", REGIONS)
 def test_the_worker_gets_its_users_credentials_and_waits_for_its_queue(region: str) -> None:
     recording = record_program(False)
-    secret = recording.one("Secret", f"{region}-rabbitmq")
-    theirs = recording.one("Secret", f"{region}-user-worker").inputs
+    secret = recording.find_one("Secret", f"{region}-rabbitmq")
+    theirs = recording.find_one("Secret", f"{region}-user-worker").inputs
     data = secret.inputs["stringData"]
     assert (secret.inputs["type"], data) == (theirs["type"], theirs["stringData"])
     assert "stringData" in secret.secrets
     assert (data["password"], data["virtual-host"]) == (f"{PASSWORD}users-worker", "orders")
     told = parse_json_document(data["client.json"])
     assert (told["host"], list(told["regions"])) == ("orders.mq.example.com", REGIONS)
-    worker = recording.one("Deployment", f"{region}-worker")
+    worker = recording.find_one("Deployment", f"{region}-worker")
     volumes = worker.inputs["spec"]["template"]["spec"]["volumes"]
     mounted = [item["secret"]["secretName"] for item in volumes if "secret" in item]
     assert secret.inputs["metadata"]["name"] in mounted
-    assert recording.one("Job", f"{region}-topology").urn in worker.depends_on
+    assert recording.find_one("Job", f"{region}-topology").urn in worker.depends_on
     queues = recording.definitions(region)["queues"]
     assert ("orders", "placed.work") in [(item["vhost"], item["name"]) for item in queues]
 
@@ -177,10 +177,10 @@ def test_own_program_accepts_mesh_and_secret_settings() -> None:
         list(secrets),
         preview=False,
     )
-    assert found.of("DestinationRule")
-    user = found.one("Secret", "east-user-worker")
+    assert found.find("DestinationRule")
+    user = found.find_one("Secret", "east-user-worker")
     assert user.inputs["stringData"]["password"] == "one of old"
-    receivers = found.one("Secret", "east-receivers")
+    receivers = found.find_one("Secret", "east-receivers")
     assert secret_content(receivers) == {"oncall": "a routing key"}
 
 

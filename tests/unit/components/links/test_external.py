@@ -69,8 +69,8 @@ def test_brokers_reach_and_verify_the_cluster(recording):
     uri = named(recording, "east", "parameters")["fetch"]["src-uri"]
     assert uri.startswith("amqps://a%40b:hunter%2F2@192.0.2.7/%2F?")
     assert "cacertfile=/etc/rabbitmq-links/external.old.pem&verify=verify_peer" in uri
-    assert secret_content(recording.one("Secret", "east-links"))["external.old.pem"] == CA
-    rule = recording.one("NetworkPolicy", "east-brokers").inputs["spec"]["egress"][-1]
+    assert secret_content(recording.find_one("Secret", "east-links"))["external.old.pem"] == CA
+    rule = recording.find_one("NetworkPolicy", "east-brokers").inputs["spec"]["egress"][-1]
     assert (rule["to"], rule["ports"][0]["port"]) == ([{"ipBlock": {"cidr": "192.0.2.7/32"}}], 5671)
 
 

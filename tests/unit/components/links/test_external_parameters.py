@@ -115,14 +115,16 @@ def test_the_client_key_is_in_one_secret_alone_and_brokers_reach_every_uri():
     cluster = {"uris": ["amqps://192.0.2.1", "amqps://192.0.2.2:5771"], "client_certificate": True}
     values = stack(cluster, upstreams={"u": {"external": "far"}})
     recording = run(values, {"warren:external-far.pem": PEM})
-    assert secret_content(recording.one("Secret", "east-links"))["external.far.client.pem"] == PEM
+    assert (
+        secret_content(recording.find_one("Secret", "east-links"))["external.far.client.pem"] == PEM
+    )
     encoded = base64.b64encode(PEM.encode()).decode()
     holders = [
         x for x in recording.custom() if re.search(f"hunter|{re.escape(encoded)}", str(x.inputs))
     ]
     assert [item.name for item in holders] == ["east-links"]
     assert encoded not in str(holders[0].seen), "a preview shows it"
-    rule = recording.one("NetworkPolicy", "east-brokers").inputs["spec"]["egress"][-1]
+    rule = recording.find_one("NetworkPolicy", "east-brokers").inputs["spec"]["egress"][-1]
     assert [peer["ipBlock"]["cidr"] for peer in rule["to"]] == ["192.0.2.1/32", "192.0.2.2/32"]
     assert [port["port"] for port in rule["ports"]] == [5671, 5771]
 
@@ -198,7 +200,7 @@ def test_the_agents_report_when_a_client_certificate_ends():
     values = stack(BY_CERTIFICATE, upstreams={"u": {"external": "far"}})
     files = (
         run(values, {"warren:external-far.pem": PEM})
-        .one("ConfigMap", "east-warden-orders")
+        .find_one("ConfigMap", "east-warden-orders")
         .inputs["data"]
     )
     watched = parse_json_document(files["orders.json"])["certificates"]

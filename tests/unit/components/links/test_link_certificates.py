@@ -22,7 +22,7 @@ def stack(generation=None):
 
 def of_links(recording, type_, *, links=True):
     """Inputs of what belongs to links' certificates, or of what does not, by URN."""
-    every = recording.of(type_)
+    every = recording.find(type_)
     return {item.urn: item.inputs for item in every if item.name.startswith("links-") is links}
 
 
@@ -39,7 +39,7 @@ def test_a_raised_generation_makes_another_key_another_name_and_another_user() -
         assert [name for name in users if name.startswith("link:")] == [user]
         files = {f"east.west.{generation}.{kind}" for kind in ("crt", "key")}
         assert {
-            x for x in secret_content(side.one("Secret", "west-links")) if "east.west" in x
+            x for x in secret_content(side.find_one("Secret", "west-links")) if "east.west" in x
         } == files
 
 

@@ -33,7 +33,7 @@ def objects(recording):
 
 
 def west(kind):
-    every = [item for item in objects(operated()) if item.provider_name == "west"]
+    every = [item for item in objects(operated()) if item.provider == "west"]
     return next(item.inputs for item in every if item.inputs["kind"] == kind)
 
 
@@ -43,7 +43,7 @@ def spec(kind):
 
 def test_each_region_has_valid_operator_objects_with_the_selector_labels() -> None:
     found = objects(operated())
-    assert {(item.provider_name, item.inputs["kind"]) for item in found} == {
+    assert {(item.provider, item.inputs["kind"]) for item in found} == {
         (region, kind) for region in ("east", "west") for kind in KINDS
     }
     for item in found:
@@ -74,11 +74,11 @@ def test_brokers_are_scraped_over_tls_with_the_stacks_ca() -> None:
     for item in endpoints:
         assert item["scheme"] == "https"
         assert item["tlsConfig"] == {"ca": authority, "serverName": name}
-    kept = operated().one("ConfigMap", "west-monitoring-ca").inputs["data"]
+    kept = operated().find_one("ConfigMap", "west-monitoring-ca").inputs["data"]
     assert list(kept) == ["ca.crt"]
-    assert name in operated().one("CertRequest", "west-server").inputs["dnsNames"]
+    assert name in operated().find_one("CertRequest", "west-server").inputs["dnsNames"]
     # Pods are selected, and have the ports.
-    template = operated().one("StatefulSet", "west").inputs["spec"]["template"]
+    template = operated().find_one("StatefulSet", "west").inputs["spec"]["template"]
     selected = spec("PodMonitor")["selector"]["matchLabels"]
     assert selected.items() <= template["metadata"]["labels"].items()
     ports = {port["name"] for box in template["spec"]["containers"] for port in box["ports"]}
@@ -131,7 +131,7 @@ def test_severity_is_routed_to_its_receivers(severity, alert, told):
 
 
 def test_receiver_secrets_appear_only_in_a_secret() -> None:
-    secret = operated().one("Secret", "west-receivers")
+    secret = operated().find_one("Secret", "west-receivers")
     assert secret_content(secret) == SECRETS
     assert "data" in secret.secrets
     others = [item for item in operated().resources if not item.name.endswith("-receivers")]

@@ -29,11 +29,11 @@ def own():
 
 
 def pod(name):
-    return own().one("StatefulSet", f"west-{name}").inputs["spec"]["template"]["spec"]
+    return own().find_one("StatefulSet", f"west-{name}").inputs["spec"]["template"]["spec"]
 
 
 def data(name):
-    return own().one("ConfigMap", f"west-{name}").inputs["data"]
+    return own().find_one("ConfigMap", f"west-{name}").inputs["data"]
 
 
 def container(name):
@@ -42,7 +42,7 @@ def container(name):
 
 
 def test_each_region_has_prometheus_and_alertmanager() -> None:
-    found = {(item.provider_name, item.name) for item in own().of("StatefulSet")}
+    found = {(item.provider, item.name) for item in own().find("StatefulSet")}
     assert found == {
         (region, name)
         for region in ("east", "west")
@@ -75,7 +75,7 @@ def test_brokers_are_read_by_name_over_tls() -> None:
         "queues",
         "warden",
     ]
-    names = own().one("CertRequest", "west-server").inputs["dnsNames"]
+    names = own().find_one("CertRequest", "west-server").inputs["dnsNames"]
     for job in jobs:
         assert job["scheme"] == "https"
         assert job["tls_config"]["server_name"] in names
@@ -83,7 +83,7 @@ def test_brokers_are_read_by_name_over_tls() -> None:
         assert len(static["targets"]) == 3
         assert {target.rpartition(":")[0] for target in static["targets"]} <= set(names)
     (alertmanager,) = config["alerting"]["alertmanagers"]
-    shown = own().one("CertRequest", "west-alertmanager").inputs["dnsNames"]
+    shown = own().find_one("CertRequest", "west-alertmanager").inputs["dnsNames"]
     assert alertmanager["tls_config"]["server_name"] in shown
 
 
@@ -92,7 +92,7 @@ def test_config_files_are_mounted_where_they_are_read(name: str) -> None:
     mounted = {item["name"]: item["mountPath"] for item in container(name)["volumeMounts"]}
     volumes = {item["name"]: item for item in pod(name)["volumes"]}
     assert volumes.keys() | {"data"} == mounted.keys()
-    made = [item for item in own().resources if item.provider_name == "west"]
+    made = [item for item in own().resources if item.provider == "west"]
     names = [item.inputs.get("metadata", {}).get("name") for item in made]
     for volume in volumes.values():
         config, secret = volume.get("configMap"), volume.get("secret")
@@ -108,13 +108,13 @@ def test_retention_and_storage_follow_the_settings() -> None:
     said = container("prometheus")["command"]
     assert "--storage.tsdb.retention.time=2592000s" in said
     assert f"--storage.tsdb.retention.size={10 * 2**30 * 8 // 10}B" in said
-    spec = own().one("StatefulSet", "west-prometheus").inputs["spec"]
+    spec = own().find_one("StatefulSet", "west-prometheus").inputs["spec"]
     (claim,) = spec["volumeClaimTemplates"]
     assert claim["spec"]["resources"]["requests"]["storage"] == "10Gi"
 
 
 def test_receiver_secrets_are_mounted_as_files() -> None:
-    secret = own().one("Secret", "west-alertmanager-receivers")
+    secret = own().find_one("Secret", "west-alertmanager-receivers")
     assert secret_content(secret) == SECRETS
     assert "data" in secret.secrets
     config = data("alertmanager-0")["alertmanager.yaml"]
@@ -128,7 +128,7 @@ def test_config_change_restarts_alertmanager_but_not_prometheus() -> None:
     def checksums(**more):
         recording = registered(stack(kind="own", **more), SECRETS)
         for name in ("prometheus", "alertmanager"):
-            template = recording.one("StatefulSet", f"west-{name}").inputs["spec"]["template"]
+            template = recording.find_one("StatefulSet", f"west-{name}").inputs["spec"]["template"]
             yield template["metadata"]["annotations"]["warren.dev/config-checksum"]
 
     before = [*checksums()]
@@ -139,7 +139,7 @@ def test_config_change_restarts_alertmanager_but_not_prometheus() -> None:
 
 
 def allowed(name):
-    return own().one("NetworkPolicy", f"west-{name}").inputs["spec"]
+    return own().find_one("NetworkPolicy", f"west-{name}").inputs["spec"]
 
 
 def test_network_policies_allow_only_the_needed_ports() -> None:
@@ -147,7 +147,7 @@ def test_network_policies_allow_only_the_needed_ports() -> None:
         assert allowed(name)["policyTypes"] == ["Ingress", "Egress"]
         labels = (
             own()
-            .one("StatefulSet", f"west-{name}")
+            .find_one("StatefulSet", f"west-{name}")
             .inputs["spec"]["template"]["metadata"]["labels"]
         )
         assert allowed(name)["podSelector"]["matchLabels"].items() <= labels.items()
@@ -172,5 +172,5 @@ def test_receiver_port_follows_its_url(receiver, port):
 
 def test_disabled_network_policies_are_not_registered() -> None:
     open_ = registered(stack({"network_policies": False}, kind="own"))
-    assert [item.name for item in open_.of("NetworkPolicy")] == []
-    assert open_.of("StatefulSet")
+    assert [item.name for item in open_.find("NetworkPolicy")] == []
+    assert open_.find("StatefulSet")

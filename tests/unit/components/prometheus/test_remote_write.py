@@ -31,11 +31,11 @@ def build_stack(cloud, *servers):
 
 
 def read_pod(recording):
-    return recording.one("StatefulSet", "here-prometheus").inputs["spec"]["template"]
+    return recording.find_one("StatefulSet", "here-prometheus").inputs["spec"]["template"]
 
 
 def list_egress(recording):
-    rules = recording.one("NetworkPolicy", "here-prometheus").inputs["spec"]["egress"]
+    rules = recording.find_one("NetworkPolicy", "here-prometheus").inputs["spec"]["egress"]
     return {
         (peer["ipBlock"]["cidr"], port["port"])
         for rule in rules
@@ -49,7 +49,7 @@ def test_prometheus_can_reach_the_server_and_read_its_token() -> None:
     server = PLAIN | {"authorization": {"secret_name": "login"}}
     recording = registered(parse(build_stack("existing", server)))
     config = yaml.safe_load(
-        recording.one("ConfigMap", "here-prometheus-0").inputs["data"]["prometheus.yaml"]
+        recording.find_one("ConfigMap", "here-prometheus-0").inputs["data"]["prometheus.yaml"]
     )
     pod = read_pod(recording)["spec"]
     (volume,) = [x for x in pod["volumes"] if x.get("secret", {}).get("secretName") == "login"]
@@ -63,14 +63,14 @@ def test_prometheus_can_reach_the_server_and_read_its_token() -> None:
 def test_on_aws_prometheus_gets_a_role_for_its_workspace_alone() -> None:
     settings = parse(build_stack("aws", AMAZON))
     recording = registered(settings)
-    (statement,) = json.loads(recording.one("RolePolicy", "here-metrics").inputs["policy"])[
+    (statement,) = json.loads(recording.find_one("RolePolicy", "here-metrics").inputs["policy"])[
         "Statement"
     ]
     assert statement["Action"] == ["aps:RemoteWrite"]
     assert statement["Resource"] == ["arn:aws:aps:eu-west-1:*:workspace/ws-12"]
-    association = recording.one("PodIdentityAssociation", "here-metrics")
+    association = recording.find_one("PodIdentityAssociation", "here-metrics")
     assert association.inputs["serviceAccount"] == read_pod(recording)["spec"]["serviceAccountName"]
-    assert association.urn in recording.one("ServiceAccount", "here-prometheus").depends_on
+    assert association.urn in recording.find_one("ServiceAccount", "here-prometheus").depends_on
     assert list_egress(recording) == {("0.0.0.0/0", 443), ("169.254.170.23/32", 80)}
     deployer = build_aws_policy(
         Declarations().add_settings(settings), "warren", "prod", region("aws")["account"]
@@ -80,12 +80,12 @@ def test_on_aws_prometheus_gets_a_role_for_its_workspace_alone() -> None:
 
 def test_on_azure_prometheus_gets_an_identity_for_its_rule_alone() -> None:
     recording = registered(parse(build_stack("azure", AZURE)))
-    (assignment,) = [item for item in recording.of("RoleAssignment") if "metrics" in item.name]
+    (assignment,) = [item for item in recording.find("RoleAssignment") if "metrics" in item.name]
     assert assignment.inputs["scope"] == RULE
     pod = read_pod(recording)
-    subject = recording.one("FederatedIdentityCredential", "here-metrics").inputs["subject"]
+    subject = recording.find_one("FederatedIdentityCredential", "here-metrics").inputs["subject"]
     assert subject == f"system:serviceaccount:rabbitmq:{pod['spec']['serviceAccountName']}"
-    config = recording.one("ConfigMap", "here-prometheus-0").inputs["data"]["prometheus.yaml"]
+    config = recording.find_one("ConfigMap", "here-prometheus-0").inputs["data"]["prometheus.yaml"]
     assert yaml.safe_load(config)["remote_write"][0]["azuread"] == {
         "cloud": "AzurePublic",
         "sdk": {},
@@ -95,7 +95,7 @@ def test_on_azure_prometheus_gets_an_identity_for_its_rule_alone() -> None:
 
 def test_an_existing_cluster_uses_the_given_identity() -> None:
     recording = registered(parse(build_stack("existing", AZURE | {"azuread": {"client_id": UUID}})))
-    account = recording.one("ServiceAccount", "here-prometheus").inputs["metadata"]
+    account = recording.find_one("ServiceAccount", "here-prometheus").inputs["metadata"]
     assert account["annotations"] == {"azure.workload.identity/client-id": UUID}
 
 

@@ -88,7 +88,7 @@ def list_containers(spec):
 
 def test_every_container_has_the_requests_and_limits_that_a_quota_demands():
     templates = list_pod_templates(record_fitted())
-    brokers = record_fitted().one("StatefulSet", "east").inputs["spec"]["template"]
+    brokers = record_fitted().find_one("StatefulSet", "east").inputs["spec"]["template"]
     pods = [*templates, build_pod_manifest("load", brokers, 60)]
     sizes = {one["name"]: one["resources"] for pod in pods for one in list_containers(pod["spec"])}
     assert {"rabbitmq", "warden", "coredns", "prometheus", "rollout", "load"} <= sizes.keys()
@@ -114,15 +114,18 @@ def test_peer_discovery_by_the_kubernetes_api_uses_the_cluster_domain():
     broker = {"cluster_domain": DOMAIN, "version": "4.0", "image": "rabbitmq:4.0-management"}
     dr = {"standby": None, "shape": None, "replicate": None}
     recording = record_stack(parse_file("node-dns", broker=broker, dr=dr, regions={"west": None}))
-    conf = recording.one("ConfigMap", "east-config").inputs["data"]["rabbitmq.conf"]
+    conf = recording.find_one("ConfigMap", "east-config").inputs["data"]["rabbitmq.conf"]
     assert f"kubernetes.default.svc.{DOMAIN}" in conf
     assert "cluster.local" not in conf
-    assert recording.one("Role", "east").urn in recording.one("RoleBinding", "east").depends_on
+    assert (
+        recording.find_one("Role", "east").urn
+        in recording.find_one("RoleBinding", "east").depends_on
+    )
 
 
 def test_every_pod_may_query_the_resolvers():
     recording = record_stack(parse_file("node-dns", broker={"resolvers": ["172.20.0.10/32"]}))
-    policy = recording.one("NetworkPolicy", "east-resolvers").inputs["spec"]
+    policy = recording.find_one("NetworkPolicy", "east-resolvers").inputs["spec"]
     ports = [{"port": 53, "protocol": protocol} for protocol in ("UDP", "TCP")]
     assert policy["egress"] == [{"to": [{"ipBlock": {"cidr": "172.20.0.10/32"}}], "ports": ports}]
     for template in list_pod_templates(recording):
@@ -133,7 +136,7 @@ def test_every_pod_may_query_the_resolvers():
 
 @pytest.mark.parametrize("name", ["east-amqps", "east-names"])
 def test_load_balancers_have_the_class_and_the_ip_families(name):
-    service = record_fitted().one("Service", name)
+    service = record_fitted().find_one("Service", name)
     assert service.inputs["spec"]["loadBalancerClass"] == "metallb.example.com/internal"
     assert service.inputs["spec"]["ipFamilyPolicy"] == "PreferDualStack"
     assert "2001:db8:20::/48" in service.inputs["spec"]["loadBalancerSourceRanges"]
@@ -147,12 +150,12 @@ def test_policies_in_an_existing_namespace_select_all_pods_of_warren_and_no_othe
     def is_selected(policy, labels):
         return policy.inputs["spec"]["podSelector"]["matchLabels"].items() <= labels.items()
 
-    policies = record_fitted().of("NetworkPolicy")
+    policies = record_fitted().find("NetworkPolicy")
     assert not any(is_selected(one, {"app.kubernetes.io/part-of": "warren"}) for one in policies)
     denying = [one for one in policies if one.name.endswith("-default-deny")]
     for template in list_pod_templates(record_fitted()):
         assert any(is_selected(one, template["metadata"]["labels"]) for one in denying)
-    rules = record_fitted().one("NetworkPolicy", "east-brokers").inputs["spec"]["ingress"]
+    rules = record_fitted().find_one("NetworkPolicy", "east-brokers").inputs["spec"]["ingress"]
     assert {"podSelector": {"matchLabels": {"warren/client": "true"}}} in rules[1]["from"]
 
 

@@ -79,7 +79,7 @@ def test_only_agents_with_copies_get_their_code(replicate):
     stack = parse(
         values(regions, topology={"vhosts": {"shop": shop | {"bindings": bindings}}}, dr=dr)
     )
-    code = record(lambda: build(stack)).one("ConfigMap", "west-warden").inputs["data"]
+    code = record(lambda: build(stack)).find_one("ConfigMap", "west-warden").inputs["data"]
     assert ("warren_copies.erl" in read_packed_modules(code)) == (replicate != "queues")
     assert sum(map(len, code.values())) < 500_000, "a ConfigMap holds a MiB"
 
@@ -93,12 +93,12 @@ def test_an_agent_that_can_vote_requests_more_cpu_than_one_that_measures(recordi
 
 
 def read_configuration(recording, region):
-    told = recording.one("ConfigMap", f"{region}-warden-orders").inputs["data"]["orders.json"]
+    told = recording.find_one("ConfigMap", f"{region}-warden-orders").inputs["data"]["orders.json"]
     return json.loads(told)
 
 
 def pod(recording):
-    return recording.one("StatefulSet", "east").inputs["spec"]["template"]
+    return recording.find_one("StatefulSet", "east").inputs["spec"]["template"]
 
 
 def box(recording, name="warden"):
@@ -117,7 +117,7 @@ def test_agent_monitors_the_certificates_mounted_in_its_pod(recording):
     for file in told.values():
         folder, _, key = file.rpartition("/")
         secret = secrets[mounted[folder]].removeprefix("rabbitmq-")
-        assert key in secret_content(recording.one("Secret", f"west-{secret}")), file
+        assert key in secret_content(recording.find_one("Secret", f"west-{secret}")), file
 
 
 def test_agent_container_never_makes_its_pod_unready(recording):
@@ -145,14 +145,14 @@ def test_agent_code_or_config_change_restarts_no_broker(recording):
 @pytest.mark.parametrize("region", ["east", "west"])
 def test_agent_config_maps_are_created_before_the_brokers(region, recording):
     program = pack_erlang_program("warren_agent")
-    assert recording.one("ConfigMap", f"{region}-warden").inputs["data"] == program
+    assert recording.find_one("ConfigMap", f"{region}-warden").inputs["data"] == program
     assert sum(map(len, program.values())) < 500_000, "a ConfigMap holds a MiB"
     told = read_configuration(recording, region)
     assert (told["region"], told["queues"]) == (region, [{"vhost": "shop", "queue": "work"}])
 
 
 def test_agent_port_is_open_only_to_own_pods_and_metrics_namespaces(recording):
-    rules = recording.one("NetworkPolicy", "east-brokers").inputs["spec"]["ingress"]
+    rules = recording.find_one("NetworkPolicy", "east-brokers").inputs["spec"]["ingress"]
     who = [
         rule["from"] for rule in rules if 15681 in [port["port"] for port in rule.get("ports", ())]
     ]
@@ -160,5 +160,5 @@ def test_agent_port_is_open_only_to_own_pods_and_metrics_namespaces(recording):
         [{"podSelector": {"matchLabels": {"app.kubernetes.io/part-of": "warren"}}}],
         [{"namespaceSelector": {"matchLabels": {"warren/metrics": "true"}}}],
     ]
-    entry = recording.one("Service", "east-amqps").inputs["spec"]
+    entry = recording.find_one("Service", "east-amqps").inputs["spec"]
     assert [port["port"] for port in entry["ports"]] == [5671]

@@ -20,21 +20,25 @@ def stack():
 
 
 def definitions(region):
-    secret = stack().one("kubernetes:core/v1:Secret", f"{region}-definitions")
+    secret = stack().find_one("kubernetes:core/v1:Secret", f"{region}-definitions")
     return json.loads(secret.inputs["stringData"]["definitions.json"])
 
 
 def test_brokers_compile_and_enable_the_plugin_that_the_image_check_has():
     plugin = replication_plugin()
-    source = stack().one(CONFIG_MAP, f"east-plugin-{plugin.digest}").inputs
+    source = stack().find_one(CONFIG_MAP, f"east-plugin-{plugin.digest}").inputs
     assert source["data"] == plugin.files
     for kind, name in (("Job", "east-image-check"), ("StatefulSet", "east")):
-        assert source["metadata"]["name"] in json.dumps(stack().one(kind, name).inputs["spec"])
+        assert source["metadata"]["name"] in json.dumps(stack().find_one(kind, name).inputs["spec"])
     assert (
         "warren_replication]"
-        in stack().one(CONFIG_MAP, "east-config").inputs["data"]["enabled_plugins"]
+        in stack().find_one(CONFIG_MAP, "east-config").inputs["data"]["enabled_plugins"]
     )
-    pod = stack().one("kubernetes:apps/v1:StatefulSet", "east").inputs["spec"]["template"]["spec"]
+    pod = (
+        stack()
+        .find_one("kubernetes:apps/v1:StatefulSet", "east")
+        .inputs["spec"]["template"]["spec"]
+    )
     assert [container["name"] for container in pod["initContainers"]] == ["cookie", "plugin"]
 
 

@@ -90,7 +90,7 @@ def test_unfenced_stack_has_no_role_queues_or_parameters() -> None:
 
 def test_unfenced_agent_config_has_no_fence():
     for region in REGIONS:
-        told = record_stack(False).one("ConfigMap", f"{region}-warden-orders").inputs["data"]
+        told = record_stack(False).find_one("ConfigMap", f"{region}-warden-orders").inputs["data"]
         assert "fence" not in json.loads(told["orders.json"])
 
 
@@ -98,7 +98,9 @@ def test_unfenced_agent_config_has_no_fence():
 @pytest.mark.parametrize("region", REGIONS)
 def test_fenced_brokers_start_with_connection_max_zero(region: str, fence: bool) -> None:
     config = (
-        record_stack(fence).one("ConfigMap", f"{region}-config").inputs["data"]["rabbitmq.conf"]
+        record_stack(fence)
+        .find_one("ConfigMap", f"{region}-config")
+        .inputs["data"]["rabbitmq.conf"]
     )
     assert ("connection_max = 0\n" in config) == fence
 
@@ -107,12 +109,12 @@ def test_fenced_brokers_start_with_connection_max_zero(region: str, fence: bool)
 @pytest.mark.parametrize(("name", "without"), [("rabbitmq-amqps", 1), ("rabbitmq", 4)])
 def test_fenced_load_balancer_exposes_the_primary_port(name, without, fence):
     page = {"name": "primary", "port": 15682, "targetPort": 15682}
-    services = [item.inputs for item in record_stack(fence).of("Service")]
+    services = [item.inputs for item in record_stack(fence).find("Service")]
     found = [item["spec"]["ports"] for item in services if item["metadata"]["name"] == name]
     assert [len(ports) for ports in found] == [without + fence] * 2
     assert [page in ports for ports in found] == [fence] * 2
     # Nothing of it is in the pods, whose change would restart them: another page is no reason.
-    for item in record_stack(True).of("StatefulSet"):
+    for item in record_stack(True).find("StatefulSet"):
         assert "15682" not in json.dumps(item.inputs["spec"]["template"], default=str)
 
 
@@ -125,7 +127,7 @@ def test_node_port_service_exposes_the_primary_port() -> None:
     settings = parse(values, "dev")
     found = record(lambda: build(settings))
     for region in REGIONS:
-        ports = found.one("Service", f"{region}-amqps").inputs["spec"]["ports"]
+        ports = found.find_one("Service", f"{region}-amqps").inputs["spec"]["ports"]
         assert [port["nodePort"] for port in ports] == [30671, 30682]
 
 

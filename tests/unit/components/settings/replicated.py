@@ -16,6 +16,6 @@ def build_replicating_stack(**dr):
 
 def read_plugin_configuration(**dr):
     stack = record(lambda: build(parse(build_replicating_stack(**dr), "dev")))
-    secret = stack.one("kubernetes:core/v1:Secret", "west-definitions").inputs["stringData"]
+    secret = stack.find_one("kubernetes:core/v1:Secret", "west-definitions").inputs["stringData"]
     parameters = json.loads(secret["definitions.json"])["global_parameters"]
     return json.loads({one["name"]: one["value"] for one in parameters}["warren_replication"])

@@ -77,12 +77,12 @@ def built(config: dict[str, str]) -> Recording:
 
 def test_secrets_are_in_a_secret_and_servers_are_reached() -> None:
     recording = built({f"warren:login-{BIND}": "hunter2"})
-    boot = recording.one("Secret", "east-boot")
+    boot = recording.find_one("Secret", "east-boot")
     assert boot.inputs["stringData"]["secret.conf"] == f"{BIND} = 'hunter2'\n"
     assert "hunter2" not in str(boot.seen)
-    for config in recording.of("ConfigMap"):
+    for config in recording.find("ConfigMap"):
         assert "hunter2" not in str(config.inputs)
-    pod = recording.one("StatefulSet", "east").inputs["spec"]["template"]["spec"]
+    pod = recording.find_one("StatefulSet", "east").inputs["spec"]["template"]["spec"]
     (volume,) = [item for item in pod["volumes"] if item["name"] == "config"]
     paths = [
         item["path"]
@@ -90,7 +90,7 @@ def test_secrets_are_in_a_secret_and_servers_are_reached() -> None:
         for item in source.get("secret", {}).get("items", [])
     ]
     assert paths == ["boot/definitions.json", "conf.d/secret.conf"]
-    rules = recording.one("NetworkPolicy", "east-brokers").inputs["spec"]["egress"]
+    rules = recording.find_one("NetworkPolicy", "east-brokers").inputs["spec"]["egress"]
     assert [
         rule["ports"][0]["port"]
         for rule in rules

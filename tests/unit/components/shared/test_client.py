@@ -57,7 +57,7 @@ def test_uris_omit_a_missing_password_and_vhost() -> None:
 
 
 def _secret(name):
-    return record_dev_program(False).one("Secret", name).inputs["stringData"]
+    return record_dev_program(False).find_one("Secret", name).inputs["stringData"]
 
 
 def test_user_secret_has_all_client_settings() -> None:
@@ -81,7 +81,7 @@ def test_client_settings_list_only_the_users_vhosts() -> None:
     )
     rights = {"trading": {"write": "^orders$"}}
     values["topology"]["users"] = {"gateway": {"role": "application", "permissions": rights}}
-    found = built(values, {}).one("Secret", "east-user-gateway").inputs["stringData"]
+    found = built(values, {}).find_one("Secret", "east-user-gateway").inputs["stringData"]
     assert (found["virtual-host"], found["virtual-hosts"]) == ("trading", '["trading"]')
     for key in ("uri", "global-uri"):
         assert pika.URLParameters(found[key]).virtual_host == "trading"

@@ -36,7 +36,7 @@ def policy(selector=None, **rules):
     pods = meta.v1.LabelSelectorArgs(match_labels=selector)
     args = NetworkPolicyArgs("a", "seen", LABELS, pods, **rules)
     found = record(lambda: create_network_policy("a", args, pulumi.ResourceOptions()))
-    return found.one("NetworkPolicy").inputs["spec"]
+    return found.find_one("NetworkPolicy").inputs["spec"]
 
 
 @functools.cache
@@ -44,7 +44,7 @@ def pod():
     box = core.v1.ContainerArgs(name="prometheus", security_context=container_security())
     spec = core.v1.PodSpecArgs(security_context=pod_security(65534), containers=[box])
     metadata = meta.v1.ObjectMetaArgs(name="prometheus", labels=LABELS)
-    return record(lambda: core.v1.Pod("a", metadata=metadata, spec=spec)).one("Pod").inputs
+    return record(lambda: core.v1.Pod("a", metadata=metadata, spec=spec)).find_one("Pod").inputs
 
 
 def test_labels_name_the_workload() -> None:

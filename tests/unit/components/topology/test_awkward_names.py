@@ -129,7 +129,7 @@ def test_link_uris_encode_the_vhost_and_link_names_differ(name, recording):
 
 
 def test_awkward_user_names_give_valid_secret_and_resource_names(name, recording):
-    secret = recording.one("Secret", f"east-user-{object_name(name)}").inputs
+    secret = recording.find_one("Secret", f"east-user-{object_name(name)}").inputs
     assert re.fullmatch(DNS, secret["metadata"]["name"])
     assert len(secret["metadata"]["name"]) <= 253
     assert (secret["stringData"]["username"], secret["stringData"]["virtual-host"]) == (name, name)
@@ -137,7 +137,7 @@ def test_awkward_user_names_give_valid_secret_and_resource_names(name, recording
         parsed = pika.URLParameters(uri)
         assert parsed.virtual_host == name
         assert parsed.credentials == pika.PlainCredentials(name, "a given password")
-    names = {item.inputs["metadata"]["name"] for item in recording.of("Secret")}
+    names = {item.inputs["metadata"]["name"] for item in recording.find("Secret")}
     assert all(re.fullmatch(DNS, found) for found in names)
     assert not [item.name for item in recording.resources if "::" in item.name]
 

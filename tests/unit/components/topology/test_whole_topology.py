@@ -55,10 +55,10 @@ def test_an_application_has_its_own_permissions_topics_and_password(region: str)
     raw = base64.b64decode(user["password_hash"])
     assert raw[4:] == hashlib.sha256(raw[:4] + GIVEN.encode()).digest()
     assert GIVEN not in str(whole)
-    given = recording.one("Secret", f"{region}-user-legacy")
+    given = recording.find_one("Secret", f"{region}-user-legacy")
     assert given.inputs["stringData"]["password"] == GIVEN
     assert "stringData" in given.secrets
-    assert not [item.name for item in recording.of("RandomPassword") if "legacy" in item.name]
+    assert not [item.name for item in recording.find("RandomPassword") if "legacy" in item.name]
 
 
 @pytest.mark.parametrize(
@@ -90,7 +90,7 @@ def test_hashed_user_has_no_password_in_secrets_or_uris(algorithm: str) -> None:
     recording = built(values, {"hash-legacy": HASHES[algorithm]})
     (user,) = [x for x in recording.definitions("east")["users"] if x["name"] == "legacy"]
     assert (user["password_hash"], user["hashing_algorithm"]) == (HASHES[algorithm], algorithm)
-    held = recording.one("Secret", "west-user-legacy").inputs["stringData"]
+    held = recording.find_one("Secret", "west-user-legacy").inputs["stringData"]
     assert held.keys() & {"password", "uri", "global-uri"} == set()
     assert (held["username"], held["virtual-host"]) == ("legacy", "shop")
     client = json.loads(held["client.json"])
@@ -117,7 +117,7 @@ def test_password_generation_replaces_only_that_password() -> None:
     recording = built(
         dev_with_changes("topology/password_generations", {"consumer": 2, "admin": 3}), {}
     )
-    keepers = {x.name: x.inputs.get("keepers") for x in recording.of("RandomPassword")}
+    keepers = {x.name: x.inputs.get("keepers") for x in recording.find("RandomPassword")}
     assert {name: value["generation"] for name, value in keepers.items() if value} == {
         "users-consumer": "2",
         "users-admin@east": "3",

@@ -60,12 +60,12 @@ def test_policy_matches_the_resources_of_a_project_not_named_warren(run):
     statements = read_statements(run(ONE, project=project))
     context = Context(project, "prod", "mq.test", "rabbitmq")
     made = record(lambda: build_cloud("east", context, parse(ONE).regions["east"]), preview=True)
-    cluster = made.one("aws:eks/cluster:Cluster").inputs
+    cluster = made.find_one("aws:eks/cluster:Cluster").inputs
     arn = f"arn:aws:eks:us-east-1:{ACCOUNT}:cluster/{cluster['name']}"
     assert arn in statements["Cluster"]["Resource"]
     tested = statements["CreateWithTheTag"]["Condition"]["StringEquals"]
     assert tested["aws:RequestTag/project"] == [cluster["tags"]["project"]]
-    for group in made.of("LogGroup"):
+    for group in made.find("LogGroup"):
         name = group.inputs.get("name", f"{group.name}-1a2b3c4")
         arn = f"arn:aws:logs:us-east-1:{ACCOUNT}:log-group:{name}"
         assert any(fnmatchcase(arn, pattern) for pattern in statements["Logs"]["Resource"])

@@ -46,19 +46,19 @@ def stack(**changes):
 
 def test_program_builds_a_region_on_a_registered_cloud() -> None:
     recording = record(lambda: build(parse(stack())))
-    assert recording.one("made-up:sea:Harbour").inputs == {"island": "utopia"}
-    brokers = {item.name: item for item in recording.of("StatefulSet")}
+    assert recording.find_one("made-up:sea:Harbour").inputs == {"island": "utopia"}
+    brokers = {item.name: item for item in recording.find("StatefulSet")}
     assert set(brokers) == {"here", "there"}
-    assert brokers["here"].provider_name == "here"
+    assert brokers["here"].provider == "here"
     claim = brokers["here"].inputs["spec"]["volumeClaimTemplates"][0]["spec"]
     assert claim["storageClassName"] == "barrels"
-    load_balancer = recording.one("Service", "here-amqps").inputs
+    load_balancer = recording.find_one("Service", "here-amqps").inputs
     assert load_balancer["metadata"]["annotations"]["made-up/flag"] == "red"
-    there = recording.one("Service", "there-amqps").inputs["spec"]
+    there = recording.find_one("Service", "there-amqps").inputs["spec"]
     assert "192.0.2.77/32" in there["loadBalancerSourceRanges"]
-    assert recording.one("gcp:container/cluster:Cluster").name == "there"
+    assert recording.find_one("gcp:container/cluster:Cluster").name == "there"
     # And its zone names the regions.
-    flags = {item.name: item.inputs for item in recording.of("made-up:sea:Flag")}
+    flags = {item.name: item.inputs for item in recording.find("made-up:sea:Flag")}
     assert flags["names-here"] == {"type": "AAAA", "location": "utopia"}
     assert flags["names-there"]["type"] == "A"
     assert "location" not in flags["names-there"], "of another cloud than the zone's"

@@ -154,8 +154,8 @@ def test_dashboard_uids_are_unique_and_at_most_40_characters() -> None:
 
 
 def find_dashboard_maps(recording):
-    found = [item for item in recording.of("ConfigMap") if item.name.endswith("-dashboards")]
-    return {item.provider_name: item.inputs for item in found}
+    found = [item for item in recording.find("ConfigMap") if item.name.endswith("-dashboards")]
+    return {item.provider: item.inputs for item in found}
 
 
 @pytest.mark.parametrize("kind", ["own", "operator"])

@@ -29,21 +29,21 @@ def registered(**autoscaling):
 
 def test_no_autoscaler_by_default() -> None:
     found = registered()
-    assert found.of("HorizontalPodAutoscaler") == []
-    brokers = found.one("StatefulSet", "east")
+    assert found.find("HorizontalPodAutoscaler") == []
+    brokers = found.find_one("StatefulSet", "east")
     assert brokers.ignored == ("spec.volumeClaimTemplates",)
     assert "warren/autoscaled" not in brokers.inputs["metadata"]["annotations"]
 
 
 def test_autoscaler_only_scales_out_and_up_ignores_replicas() -> None:
     found = registered(max_replicas=9, memory=0.8, sustained="2m", pause="15m")
-    assert [item.provider_name for item in found.of("HorizontalPodAutoscaler")] == ["east", "west"]
-    spec = found.one("HorizontalPodAutoscaler", "east").inputs["spec"]
+    assert [item.provider for item in found.find("HorizontalPodAutoscaler")] == ["east", "west"]
+    spec = found.find_one("HorizontalPodAutoscaler", "east").inputs["spec"]
     assert (spec["minReplicas"], spec["maxReplicas"]) == (3, 9)
     one = {"type": "Pods", "value": 1, "periodSeconds": 900}
     up = {"stabilizationWindowSeconds": 120, "selectPolicy": "Max", "policies": [one]}
     assert spec["behavior"] == {"scaleUp": up, "scaleDown": {"selectPolicy": "Disabled"}}
-    brokers = found.one("StatefulSet", "east")
+    brokers = found.find_one("StatefulSet", "east")
     name = brokers.inputs["metadata"]["name"]
     target = {"apiVersion": "apps/v1", "kind": "StatefulSet", "name": name}
     assert spec["scaleTargetRef"] == target
@@ -60,12 +60,12 @@ def test_autoscaler_only_scales_out_and_up_ignores_replicas() -> None:
     assert brokers.inputs["spec"]["replicas"] == 3
     assert brokers.inputs["metadata"]["annotations"]["warren/autoscaled"] == "true"
     # Every broker that may join is in the certificate.
-    names = found.one("CertRequest", "east-server").inputs["dnsNames"]
+    names = found.find_one("CertRequest", "east-server").inputs["dnsNames"]
     assert any(name.startswith("rabbitmq-8.") for name in names)
 
 
 def test_autoscaler_uses_only_cpu_by_default() -> None:
-    spec = registered(max_replicas=5).one("HorizontalPodAutoscaler", "west").inputs["spec"]
+    spec = registered(max_replicas=5).find_one("HorizontalPodAutoscaler", "west").inputs["spec"]
     assert [item["containerResource"]["name"] for item in spec["metrics"]] == ["cpu"]
 
 

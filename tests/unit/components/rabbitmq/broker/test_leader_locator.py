@@ -19,8 +19,8 @@ def east(replicas=3, locator=None, queue=None):
     values["broker"].setdefault("configuration", {})["queue_leader_locator"] = locator
     values["topology"]["vhosts"]["more"] = {"queues": {"work": queue or {}}}
     recording = record(lambda: build(parse(values, "dev")))
-    conf = recording.one("kubernetes:core/v1:ConfigMap", "east-config").inputs["data"]
-    brokers = recording.one("kubernetes:apps/v1:StatefulSet", "east").inputs["spec"]
+    conf = recording.find_one("kubernetes:core/v1:ConfigMap", "east-config").inputs["data"]
+    brokers = recording.find_one("kubernetes:apps/v1:StatefulSet", "east").inputs["spec"]
     (found,) = re.findall(r"queue_leader_locator = (.*)", conf["rabbitmq.conf"])
     return found, brokers["template"]["metadata"]
 

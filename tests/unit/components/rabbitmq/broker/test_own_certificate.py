@@ -44,25 +44,27 @@ def recording(ca: str) -> Recording:
 
 
 def test_brokers_depend_on_the_check_which_depends_on_cert_manager(recording: Recording) -> None:
-    assert not recording.of("Certificate", "east-applications")
-    wanted = recording.one("Certificate", "west-applications")
+    assert not recording.find("Certificate", "east-applications")
+    wanted = recording.find_one("Certificate", "west-applications")
     spec = wanted.inputs["spec"]
     assert (spec["secretName"], spec["dnsNames"]) == ("mine", [NAME])
     assert spec["issuerRef"] == {"name": "company", "kind": "Issuer", "group": "cert-manager.io"}
     check, config = (
-        recording.one("Job", "west-certificate-check"),
-        recording.one("ConfigMap", "west-config"),
+        recording.find_one("Job", "west-certificate-check"),
+        recording.find_one("ConfigMap", "west-config"),
     )
     assert wanted.urn in check.depends_on
     assert check.urn in config.depends_on
-    brokers = recording.one("StatefulSet", "west")
+    brokers = recording.find_one("StatefulSet", "west")
     assert config.urn in brokers.depends_on
-    assert brokers.urn in recording.one("Secret", "west-user-producer").depends_on
+    assert brokers.urn in recording.find_one("Secret", "west-user-producer").depends_on
 
 
 def test_a_name_changes_certificate_and_key_only(recording: Recording) -> None:
     amqp, web = (
-        recording.one("ConfigMap", "east-config").inputs["data"]["advanced.config"].splitlines()
+        recording.find_one("ConfigMap", "east-config")
+        .inputs["data"]["advanced.config"]
+        .splitlines()
     )
     own = "/etc/rabbitmq-applications-tls/tls"
     for line in (amqp, web):
@@ -74,7 +76,7 @@ def test_a_name_changes_certificate_and_key_only(recording: Recording) -> None:
         assert "{versions,['tlsv1.3','tlsv1.2']}" in line
     assert "{verify,verify_peer}" in amqp
     assert "{rabbitmq_web_stomp,[{ssl_config,[{port,15673}" in web
-    assert NAME in recording.of("VirtualService")[0].inputs["spec"]["hosts"]
+    assert NAME in recording.find("VirtualService")[0].inputs["spec"]["hosts"]
 
 
 def test_only_applications_and_the_check_get_the_ca(recording: Recording, ca: str) -> None:
@@ -84,7 +86,7 @@ def test_only_applications_and_the_check_get_the_ca(recording: Recording, ca: st
         "user-consumer",
         "certificate-check",
     }
-    secret = recording.one("Secret", "east-user-producer").inputs["stringData"]
+    secret = recording.find_one("Secret", "east-user-producer").inputs["stringData"]
     told = json.loads(secret["client.json"])
     assert (told["host"], told["server_name"], told["ca"], told["name_servers"]) == (
         NAME,
@@ -96,7 +98,7 @@ def test_only_applications_and_the_check_get_the_ca(recording: Recording, ca: st
 
 
 def test_every_generated_secret_name_is_reserved(recording: Recording) -> None:
-    names = {item.inputs["metadata"]["name"] for item in recording.of("Secret")}
+    names = {item.inputs["metadata"]["name"] for item in recording.find("Secret")}
     assert [name for name in names if not is_own_secret(name)] == []
 
 

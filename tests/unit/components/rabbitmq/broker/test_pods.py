@@ -110,14 +110,14 @@ def test_pod_user_ids_are_omitted_or_overridden(
 
 
 def test_pods_on_openshift_may_ask_its_dns(recording: Recording) -> None:
-    spec = recording.one("NetworkPolicy", "east-openshift-dns").inputs["spec"]
+    spec = recording.find_one("NetworkPolicy", "east-openshift-dns").inputs["spec"]
     assert {port["port"] for port in spec["egress"][0]["ports"]} == {5353}
     for workload in workloads(recording, "east"):
         assert (
             spec["podSelector"]["matchLabels"].items()
             <= workload["template"]["metadata"]["labels"].items()
         )
-    assert recording.of("NetworkPolicy", "west-openshift-dns"), "it has IDs of its own"
+    assert recording.find("NetworkPolicy", "west-openshift-dns"), "it has IDs of its own"
 
 
 @pytest.mark.parametrize(

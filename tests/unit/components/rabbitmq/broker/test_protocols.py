@@ -79,10 +79,10 @@ def recording() -> Recording:
 
 def test_services_and_policies_let_clients_in(recording: Recording) -> None:
     for service in ("east-client", "east-amqps"):
-        found = recording.one("Service", service).inputs["spec"]["ports"]
+        found = recording.find_one("Service", service).inputs["spec"]["ports"]
         ports = {item["name"]: (item["port"], item["targetPort"]) for item in found}
         assert ports.items() >= {"mqtts": (8883, 8883), "streams": (5551, 5551)}.items()
-    rules = recording.one("NetworkPolicy", "east-brokers").inputs["spec"]["ingress"]
+    rules = recording.find_one("NetworkPolicy", "east-brokers").inputs["spec"]["ingress"]
     open_to_clients = [
         {port["port"] for port in rule["ports"]}
         for rule in rules

@@ -21,7 +21,7 @@ def register(broker: dict[str, Any], opts: pulumi.ResourceOptions | None = None,
 
 
 def read_job(found: Any) -> dict[str, Any]:
-    return found.one("Job", "east-rollout").inputs
+    return found.find_one("Job", "east-rollout").inputs
 
 
 @pytest.fixture(scope="module")
@@ -30,7 +30,7 @@ def default():
 
 
 def test_kubernetes_restarts_no_broker_and_no_engine_waits_for_all(default) -> None:
-    brokers = default.one("StatefulSet", "east").inputs
+    brokers = default.find_one("StatefulSet", "east").inputs
     assert brokers["spec"]["updateStrategy"] == {"type": "OnDelete"}
     assert brokers["metadata"]["annotations"]["pulumi.com/skipAwait"] == "true"
 
@@ -55,12 +55,12 @@ def test_a_new_user_does_not_run_the_job(default) -> None:
 
 
 def test_the_job_may_delete_only_brokers(default) -> None:
-    rules = default.one("Role", "east-rollout").inputs["rules"]
+    rules = default.find_one("Role", "east-rollout").inputs["rules"]
     (writing,) = [rule for rule in rules if not {*rule["verbs"]} <= {"get", "list"}]
     assert (writing["verbs"], writing["resources"]) == (["delete"], ["pods"])
     assert writing["resourceNames"] == [f"rabbitmq-{ordinal}" for ordinal in range(9)]
 
 
 def test_on_delete_has_no_job() -> None:
-    jobs = register({"update_strategy": "OnDelete"}).of("Job")
+    jobs = register({"update_strategy": "OnDelete"}).find("Job")
     assert "east-rollout" not in [job.name for job in jobs]

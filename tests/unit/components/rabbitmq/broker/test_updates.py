@@ -19,7 +19,7 @@ def test_maintenance_settings_do_not_change_the_pod_template() -> None:
         "update_strategy": "OnDelete",
     }
     before, after = registered({}), registered(broker, tls={"server_generations": {"east": 2}})
-    old, new = (found.one("StatefulSet", "east").inputs for found in (before, after))
+    old, new = (found.find_one("StatefulSet", "east").inputs for found in (before, after))
     assert new["spec"]["template"] == old["spec"]["template"]
     assert new["metadata"]["annotations"] == {
         "pulumi.com/skipAwait": "true",
@@ -28,6 +28,6 @@ def test_maintenance_settings_do_not_change_the_pod_template() -> None:
         "warren.dev/storage": "50Gi",
         "warren.dev/update-strategy": "OnDelete",
     }
-    assert after.one("RandomPassword", "east-cookie").inputs["keepers"] == {"generation": "2"}
-    keys = [{key.name for key in found.of("PrivateKey")} for found in (before, after)]
+    assert after.find_one("RandomPassword", "east-cookie").inputs["keepers"] == {"generation": "2"}
+    keys = [{key.name for key in found.find("PrivateKey")} for found in (before, after)]
     assert keys[0] - keys[1] == {"east-server", "east-distribution"}

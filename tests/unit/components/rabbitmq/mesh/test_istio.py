@@ -47,7 +47,7 @@ def one(kind: str, name: str = "rabbitmq") -> dict[str, Any]:
     (found,) = (
         item.inputs
         for item in objects(meshed())
-        if (item.provider_name, item.inputs["kind"]) == ("west", kind)
+        if (item.provider, item.inputs["kind"]) == ("west", kind)
         and item.inputs["metadata"]["name"] == name
     )
     return found
@@ -60,14 +60,14 @@ def test_no_mesh_objects_by_default() -> None:
     without_mesh = urns(stack(None))
     assert not {urn for urn in without_mesh if "istio" in urn or "warren:mesh" in urn}
     assert without_mesh < urns(stack({}))
-    labels = registered(None).of(NAMESPACE)[0].inputs["metadata"]["labels"]
+    labels = registered(None).find(NAMESPACE)[0].inputs["metadata"]["labels"]
     assert "istio-injection" not in labels
 
 
 def test_each_region_has_its_own_objects() -> None:
     rules = {("DestinationRule", "rabbitmq"), ("DestinationRule", "rabbitmq-amqps")}
     found = [
-        (item.provider_name, item.inputs["kind"], item.inputs["metadata"]["name"])
+        (item.provider, item.inputs["kind"], item.inputs["metadata"]["name"])
         for item in objects(meshed())
     ]
     assert sorted(found) == sorted(
@@ -130,7 +130,7 @@ def test_embedded_engine_builds_istio_api_paths() -> None:
 @pytest.mark.parametrize("name", ["rabbitmq", "rabbitmq-amqps"])
 def test_destination_rule_names_an_existing_service_and_sets_no_tls(name: str) -> None:
     services = {
-        item.inputs["metadata"]["name"] for item in meshed().of("kubernetes:core/v1:Service")
+        item.inputs["metadata"]["name"] for item in meshed().find("kubernetes:core/v1:Service")
     }
     spec = one("DestinationRule", name)["spec"]
     assert name in services
@@ -157,7 +157,9 @@ def test_virtual_service_routes_sni_names_to_the_brokers() -> None:
     assert set(spec) == {"gateways", "hosts", "tls"}
     (route,) = spec["tls"]
     assert route["match"] == [{"sniHosts": spec["hosts"]}]
-    certified = meshed().one("tls:index/certRequest:CertRequest", "west-server").inputs["dnsNames"]
+    certified = (
+        meshed().find_one("tls:index/certRequest:CertRequest", "west-server").inputs["dnsNames"]
+    )
     assert set(spec["hosts"]) <= set(certified)
     (leads,) = route["route"]
     assert leads["destination"] == {
@@ -167,7 +169,7 @@ def test_virtual_service_routes_sni_names_to_the_brokers() -> None:
 
 
 def test_sidecar_injection_is_disabled() -> None:
-    for item in meshed().of(NAMESPACE):
+    for item in meshed().find(NAMESPACE):
         assert item.inputs["metadata"]["labels"]["istio-injection"] == "disabled"
 
 

@@ -61,11 +61,11 @@ def built():
 
 
 def pod(built):
-    return built.one("StatefulSet", "east").inputs["spec"]["template"]["spec"]
+    return built.find_one("StatefulSet", "east").inputs["spec"]["template"]["spec"]
 
 
 def test_scheduling_rules_select_the_new_brokers(built):
-    brokers = built.one("StatefulSet", "east").inputs["spec"]["selector"]
+    brokers = built.find_one("StatefulSet", "east").inputs["spec"]["selector"]
     affinity, (spread,) = pod(built)["affinity"], pod(built)["topologySpreadConstraints"]
     assert (spread["topologyKey"], spread["maxSkew"], spread["labelSelector"]) == (ZONE, 2, brokers)
     (others,), (own,) = (affinity["podAntiAffinity"][key] for key in (REQUIRED, PREFERRED))
@@ -77,17 +77,17 @@ def test_scheduling_rules_select_the_new_brokers(built):
 
 
 def test_extra_ports_and_ingress_are_imported(built):
-    ports = built.one("Service", "east-amqps").inputs["spec"]["ports"]
+    ports = built.find_one("Service", "east-amqps").inputs["spec"]["ports"]
     assert [(x["port"], x["targetPort"]) for x in ports[2:]] == [
         (8883, 8883),
         (443, 8883),
         (7000, 7000),
     ]
-    clients = built.one("NetworkPolicy", "east-brokers").inputs["spec"]["ingress"][1]
+    clients = built.find_one("NetworkPolicy", "east-brokers").inputs["spec"]["ingress"][1]
     assert {8883, 7000} <= {item["port"] for item in clients["ports"]}
-    own = built.one("Service", "east-client").inputs["spec"]["ports"]
+    own = built.find_one("Service", "east-client").inputs["spec"]["ports"]
     assert {x["name"]: x["port"] for x in own[:-3]} == OWN_PORTS
-    assert [item.inputs["spec"]["tls"] for item in built.of("Ingress")] == [
+    assert [item.inputs["spec"]["tls"] for item in built.find("Ingress")] == [
         [{"hosts": [f"{prefix}rabbit.example.com"], "secretName": "rabbit.example.com-tls"}]
         for prefix in ("", "west-")
     ]
@@ -96,13 +96,13 @@ def test_extra_ports_and_ingress_are_imported(built):
 def test_the_client_ca_is_trusted_only_together_with_its_check(built):
     (volume,) = (item for item in pod(built)["volumes"] if item["name"] == "client-ca")
     assert volume["secret"]["secretName"] == "clients"
-    config = built.one("ConfigMap", "east-config").inputs["data"]
+    config = built.find_one("ConfigMap", "east-config").inputs["data"]
     assert "client-cas.crt" not in config["rabbitmq.conf"]
     assert all(x in config["advanced.config"] for x in ("client-cas.crt", "{verify_fun,"))
 
 
 def test_a_large_agent_configuration_is_packed_and_gets_memory(built):
-    text = built.one("ConfigMap", "west-warden-orders").inputs["data"]["orders.json"]
+    text = built.find_one("ConfigMap", "west-warden-orders").inputs["data"]["orders.json"]
     assert text.startswith("H4sI")  # by which the agent knows it
     assert json.loads(packing.unpacked(text))["region"] == "west"
     assert pod(built)["containers"][1]["resources"]["limits"] == {"memory": "1Gi"}
