@@ -2,6 +2,7 @@
 
 import json
 import shutil
+import sys
 
 import pytest
 import yaml
@@ -14,7 +15,7 @@ from tests.pulumi.own_stacks import await_replicated, consume, name_messages, pu
 
 pytestmark = [pytest.mark.engine, needs_pulumi, needs_root]
 
-STATUS = ".venv/bin/warren status --json --context east=east --context west=west"
+STATUS = f"{sys.prefix}/bin/warren status --json --context east=east --context west=west"
 
 
 def edit_program(repository, old, new):
