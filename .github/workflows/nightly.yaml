@@ -1,6 +1,7 @@
 # Every night: all tests on real brokers, `warren drill` there and back under load among them, whose report is
 # kept, and those of the real Pulumi engine. It runs on the lab, so that a fault costs nobody a message.
-# Beside them, the clouds' resources go through their real providers, without an account.
+# Beside them, the clouds' resources go through their real providers, without an account, and the default
+# image runs on kind.
 name: nightly
 
 on:
@@ -18,7 +19,7 @@ jobs:
   lab:
     name: tests on the lab
     runs-on: ubuntu-24.04
-    timeout-minutes: 240
+    timeout-minutes: 360
     permissions:
       contents: read
     steps:
@@ -45,7 +46,7 @@ jobs:
       - name: Test
         run: >-
           sudo env "PATH=$PATH" PULUMI_SKIP_UPDATE_CHECK=true "WARREN_DRILL_REPORT=$WARREN_DRILL_REPORT"
-          'WARREN_REQUIRE=root|pulumi|frameworks' make test-lab
+          'WARREN_REQUIRE=root|pulumi|frameworks' make --keep-going test-brokers test-lab-shared test-lab-own
         env:
           WARREN_DRILL_REPORT: ${{ github.workspace }}/drill.html
       - name: End the lab
@@ -58,10 +59,69 @@ jobs:
           path: drill.html
           if-no-files-found: error
 
+  engine:
+    name: tests with Pulumi's CLI
+    runs-on: ubuntu-24.04
+    timeout-minutes: 360
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          fetch-depth: 0 # an earlier release's own code is run
+          persist-credentials: false
+      - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
+        with:
+          python-version: "3.12"
+      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+        with:
+          go-version-file: warren/observe/load/go/go.mod # the lab alone does with an older Go
+          cache: false
+      - name: Install the Pulumi CLI
+        uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
+        with:
+          pulumi-version: 3.272.0
+      - run: make venv
+      - run: sudo env "PATH=$PATH" 'WARREN_REQUIRE=root|pulumi' .venv/bin/python -m pytest tests/pulumi -m engine
+
+  kind:
+    name: the default image on kind
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
+        with:
+          python-version: "3.12"
+      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+        with:
+          go-version-file: warren/observe/load/go/go.mod
+          cache: false
+      - name: Install the Pulumi CLI
+        uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
+        with:
+          pulumi-version: 3.272.0
+      - name: Start two clusters with load balancers
+        run: |
+          go install sigs.k8s.io/kind@v0.33.0
+          go install sigs.k8s.io/cloud-provider-kind@v0.7.0
+          for region in east west; do
+            kind create cluster --name "$region" --wait 5m
+            kubectl label nodes --all node.kubernetes.io/exclude-from-external-load-balancers-
+            kubectl config rename-context "kind-$region" "$region"
+          done
+          cloud-provider-kind > "$RUNNER_TEMP/load-balancers.log" 2>&1 &
+      - run: make venv
+      - run: WARREN_KIND="$HOME/.kube/config" WARREN_REQUIRE=. .venv/bin/python -m pytest tests/kind
+
   clouds:
     name: the clouds' providers
     runs-on: ubuntu-24.04
-    timeout-minutes: 30
+    timeout-minutes: 90
     permissions:
       contents: read
     steps:

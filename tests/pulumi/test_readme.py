@@ -11,7 +11,7 @@ import yaml
 
 from tests.pulumi.conftest import REGIONS, needs_pulumi, needs_root
 from tests.pulumi.own_labs import start_site  # noqa: F401
-from tests.pulumi.own_stacks import OwnStack
+from tests.pulumi.readme_program import deploy_and_switch_over
 from tests.pulumi.team import Team, list_preview_lines
 from tests.support.dev import config_without_monitoring
 from tests.support.pages import read_blocks
@@ -74,8 +74,5 @@ def test_readme_deploys_previews_and_fails_over(team: Team) -> None:
     assert re.findall(r"^\S+ message (\d)$", consumed, re.M) == ["1", "2", "3"]
 
 
-def test_the_readmes_program_is_healthy(start_site):  # noqa: F811
-    stack = OwnStack(start_site("east", "west")[1], "shop")
-    stack.write_text(*read_blocks("README.md", "python"))
-    stack.up()
-    stack.await_healthy()
+def test_the_readmes_program_is_healthy_and_switches_over(start_site):  # noqa: F811
+    deploy_and_switch_over(start_site("east", "west")[1])
