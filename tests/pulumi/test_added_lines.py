@@ -22,9 +22,9 @@ import pulumi_kubernetes as kubernetes
 import warren.components as mq
 
 on = {x: pulumi.ResourceOptions(provider=kubernetes.Provider(x, context=x)) for x in ("east", "west", "asia")}
-allow = lambda vhost: {
+allow = lambda vhost, names="^(?!warren[.]|federation: ).*": {
     "role": "application",
-    "permissions": {vhost: dict.fromkeys(("configure", "write", "read"), "^(?!warren|federation).*")}
+    "permissions": {vhost: dict.fromkeys(("configure", "write", "read"), names)}
 }
 dr, sources = mq.Failover.from_config(), {"allowed_sources": ["10.0.0.0/8"]}
 common = {"authority": mq.CertificateAuthority("ca"), "failover": dr, **sources}
@@ -36,7 +36,7 @@ shop = mq.VirtualHost(
 )
 asia = mq.RabbitMQCluster("asia", opts=on["asia"], **sources)
 theirs = mq.VirtualHost(
-    "theirs", clusters=[asia], exchanges=news, queues={"inbox": {}}, users={"app": allow("theirs")}
+    "theirs", clusters=[asia], exchanges=news, queues={"inbox": {}}, users={"app": allow("theirs", ".*")}
 )
 pulumi.export("shop", shop.user_credentials)
 pulumi.export("theirs", theirs.user_credentials)

@@ -1,5 +1,6 @@
 """`Cluster` and `StorageClass` of each cloud, as components by themselves."""
 
+import inspect
 import json
 import runpy
 import sys
@@ -136,7 +137,7 @@ def test_every_documented_attribute_has_a_value(cloud):
     attributes = run_cluster(cloud)[1]
     assert all(attributes.values()), attributes
     assert all(
-        f"\n        {name}: " in import_components(cloud).Cluster.__doc__ for name in attributes
+        f"\n    {name}: " in inspect.getdoc(import_components(cloud).Cluster) for name in attributes
     )
 
 

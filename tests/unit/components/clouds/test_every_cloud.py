@@ -167,7 +167,8 @@ def test_kubernetes_provider_is_stable_and_secret(cloud: str, preview: bool) -> 
 
 
 LOADED = """
-import json, sys
+import asyncio, json, sys
+asyncio.set_event_loop(asyncio.new_event_loop())
 from warren.components.settings import parse
 from warren.components.clouds import build_cloud
 from tests.support.recorder import record
