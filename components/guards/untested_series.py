@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from warren.components.guards.losses import Loss, is_broker
+from warren.components.guards.members import Membership
 from warren.components.rabbitmq.broker.names import SERIES_ANNOTATION
 from warren.components.rabbitmq.broker.source_plugin import COMPILER
 from warren.components.settings import Settings
@@ -15,9 +16,12 @@ from warren.components.state.resources import DeployedResources, read_property
 
 
 def find_untested_series(
-    deployed: DeployedResources, settings: Settings, context: Context
+    deployed: DeployedResources, settings: Settings, context: Context, member: Membership | None
 ) -> Iterator[Loss]:
-    """Yields each such region, unless it is lost or already runs the plugin in that series."""
+    """Yields each such region, unless it is lost or already runs the plugin in that series.
+
+    A `member` judges only its own region, since `deployed` has no other.
+    """
     running = {
         (key.name, read_property(outputs, "metadata", "annotations", SERIES_ANNOTATION))
         for key, outputs in deployed.items()
@@ -27,7 +31,8 @@ def find_untested_series(
     }
     for region, series in list_untested_regions(settings).items():
         if (
-            region not in settings.dr.lost
+            (member is None or member.region == region)
+            and region not in settings.dr.lost
             and (context.resource_name(region), series) not in running
         ):
             yield Loss(

@@ -215,7 +215,7 @@ class UpdateCheck:
             ),
             *find_losses(reachable, self._planned),
             *find_authority_change(reachable, self._planned, self.authority, self._state),
-            *find_untested_series(self._deployed, settings, self._context),
+            *find_untested_series(self._deployed, settings, self._context, self._member),
             *self._find_definition_losses(list(read_deployed_definitions(reachable))),
         ]
         self._refuse_unaccepted(losses, self._accepted)

@@ -38,6 +38,11 @@ LOSSES = {
         "older than the last rotation",
     ),
     "link": ({"tls": MISSING}, ["secret/links-east.west"], "older than the last rotation"),
+    "untested": (
+        {"broker.version": "4.4", "broker.image": "rabbitmq:4.4", "dr.replicate": "both"},
+        ["untested/4.4"],
+        "west: warren's plugin was tested with RabbitMQ 4.3, and never with 4.4",
+    ),
     "series": (
         {"regions.west.broker.version": "4.2", "regions.west.broker.image": "rabbitmq:4.2"},
         ["series/west"],

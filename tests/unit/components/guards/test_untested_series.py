@@ -2,32 +2,36 @@
 
 import pytest
 
-from tests.support.projects import ignore_progress
+from tests.unit.components.guards.updates import Update, deploy
 from warren.components.guards import RefusedError
 
-NEXT = {"broker.version": "4.4", "broker.image": "rabbitmq:4.4"}
-REPLICATED = {**NEXT, "dr.replicate": "both"}
+MEMBER = """failover=mq.Failover(
+    primary="east", standby=["west"], peers={"west": {"host": "192.0.2.1", "cluster_name": "west"}}
+)"""
+ACCEPTED = 'accept_loss=["untested/4.4"]'
 
 
-def test_an_untested_series_is_refused_until_it_is_accepted_and_stays_once_it_runs(deployed_stack):
-    assert "never with 4.4" not in deployed_stack.list_warnings(NEXT)
-    deployed_stack.engine(NEXT).up(ignore_progress)
+def write_program(series, *arguments):
+    given = ", ".join([f'version="{series}", image="rabbitmq:{series}"', *arguments])
+    return f'cluster("east", on("east"), authority=mq.CertificateAuthority("ca"), {given})'
 
-    # The series runs, but not with the plugin.
-    requests = [len(server.requests) for server in deployed_stack.servers.values()]
-    with pytest.raises(RefusedError, match=r"(?s)west: .* never with 4\.4.*untested/4\.4"):
-        deployed_stack.engine(REPLICATED).up(ignore_progress)
-    assert [len(server.requests) for server in deployed_stack.servers.values()] == requests
 
-    deployed_stack.engine({**REPLICATED, "accept_loss": ["untested/4.4"]}).up(ignore_progress)
-    assert "regions.east.broker.version: warren's plugin" in deployed_stack.list_warnings(
-        REPLICATED
-    )
+ALONE, REPLICATED = write_program("4.4"), write_program("4.4", MEMBER)
+TRIED = write_program("4.4", MEMBER, ACCEPTED)
 
-    later = {
-        "broker.version": "4.5",
-        "broker.image": "rabbitmq:4.5",
-        "accept_loss": ["untested/4.4"],
-    }
+
+def test_a_series_that_runs_without_the_plugin_is_refused_with_it():
+    assert "never with" not in str(deploy(ALONE).warnings)
+    update = Update(deploy(ALONE).outputs)
+    with pytest.raises(RefusedError, match=r"(?s)east: .* never with 4\.4.*untested/4\.4"):
+        update.run(REPLICATED)
+    assert not [urn for urn in update.registered if ":StatefulSet::" in urn]
+
+
+def test_a_series_that_runs_with_the_plugin_only_warns():
+    assert "never with 4.4" in str(deploy(ALONE, TRIED, REPLICATED).warnings)
+
+
+def test_accepting_one_series_does_not_accept_the_next():
     with pytest.raises(RefusedError, match=r"never with 4\.5"):
-        deployed_stack.engine(REPLICATED | later).preview(ignore_progress)
+        deploy(ALONE, TRIED, write_program("4.5", MEMBER, ACCEPTED))
