@@ -7,7 +7,7 @@ WARREN := $(VENV)/bin/warren
 # `warren up` tells how long the whole took, what came before it included.
 STARTED := $(shell date +%s.%N)
 
-.PHONY: up down status test test-all test-unit test-tools test-smoke test-brokers-quick test-brokers test-walk test-lab test-lab-shared test-lab-own test-lab-area \
+.PHONY: up down status test test-all test-unit test-programs test-tools test-smoke test-brokers-quick test-brokers test-walk test-lab test-lab-shared test-lab-own test-lab-area \
 	test-pulumi test-clouds soak bench bench-replication bench-synchronous bench-converted bench-links bench-automatic bench-lost-broker bench-nodes bench-failover bench-vhosts lint docs venv lock clean
 
 venv: $(VENV)/.made
@@ -46,21 +46,27 @@ docs: venv ## the documentation as a site, in build/site
 
 PYTEST := $(VENV)/bin/python -m pytest
 
-STAGES := $(VENV)/bin/python -m scripts.stages --jobs 2 --alone test-unit --alone test-tools --alone test-walk
+STAGES := $(VENV)/bin/python -m scripts.stages --jobs 2 --alone test-unit --alone test-programs --alone test-tools --alone test-walk
 FIRST_TIER := lint test-unit test-smoke
 
 test: venv ## lint, the Python tests, and links and a failover on bare brokers
 	@$(STAGES) $(FIRST_TIER)
+	@echo 'left to `make test-all`, for their time: test-programs test-tools test-brokers-quick test-walk'
 
-test-all: venv ## also Erlang, Spin, alerts, packaging, releases, more bare brokers, and a walk through the product on a lab
-	@$(STAGES) $(FIRST_TIER) test-tools test-brokers-quick test-walk
+test-all: venv ## also whole programs under mocks, Erlang, Spin, alerts, packaging, releases, more bare brokers, and a walk through the product on a lab
+	@$(STAGES) $(FIRST_TIER) test-programs test-tools test-brokers-quick test-walk
 
 # These need a toolchain, or git's history.
 WITH_TOOLS := tests/erlang tests/monitoring tests/releases tests/unit/installing tests/unit/benchmarks
+# These run a whole program or workflow for each case, which takes seconds in Pulumi's SDK.
+WHOLE_PROGRAMS := tests/golden tests/unit/components/clouds tests/unit/components/guards tests/unit/rendered tests/unit/workflows
 IN_PARALLEL := -m "not soak and not engine" --numprocesses auto --dist worksteal
 
 test-unit: venv ## the Python tests
-	@$(PYTEST) tests $(addprefix --ignore ,tests/lab tests/brokers tests/clouds $(WITH_TOOLS)) $(IN_PARALLEL)
+	@$(PYTEST) tests $(addprefix --ignore ,tests/lab tests/brokers tests/clouds $(WITH_TOOLS) $(WHOLE_PROGRAMS)) $(IN_PARALLEL)
+
+test-programs: venv ## the clouds, guards, comparisons and workflows, as whole programs under mocks
+	@$(PYTEST) $(WHOLE_PROGRAMS) $(IN_PARALLEL)
 
 test-tools: venv
 	@$(PYTEST) $(WITH_TOOLS) $(IN_PARALLEL)

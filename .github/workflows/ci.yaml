@@ -23,7 +23,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [test, test-tools, test-brokers-quick, test-walk] # together, test-all
+        target: [test, test-programs, test-tools, test-brokers-quick, test-walk] # together, test-all
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:

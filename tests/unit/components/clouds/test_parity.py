@@ -207,6 +207,7 @@ def test_components_differ_from_a_stack_file_only_as_intended(cloud, monkeypatch
     ],
 )
 def test_both_refuse_what_the_cloud_would(program, cloud, change, text):
+    program = program.partition("for one in clusters:")[0]  # no refusal is of the monitoring
     with pytest.raises(Exception, match=text):
         Update().run(program, config=build_config(cloud, **change), dry_run=True)
 
