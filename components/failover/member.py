@@ -22,6 +22,7 @@ from warren.components.settings.models.region import PRIMARY_PORT
 from warren.components.settings.rules.automatic import list_automatic_failover_warnings
 from warren.components.settings.rules.maintenance_windows import list_window_warnings
 from warren.components.settings.rules.synchronous import list_synchronous_warnings
+from warren.components.settings.rules.tested_series import list_series_warnings
 from warren.components.shared.inputs import as_input_list
 from warren.components.shared.stack_outputs import RegionOutputs
 from warren.components.state.claims import get_claims
@@ -123,6 +124,7 @@ class Member:
             pulumi.Output.from_input(self._check_authority(cluster.authority))
         if self.membership.is_last:
             _warn([*list_automatic_failover_warnings(settings), *list_window_warnings(settings)])
+            _warn(list_series_warnings(settings))
             get_claims().call_at_end(lambda: _warn_of_synchronous_queues(cluster))
         self._members.add(region, cluster.as_peer, cluster.outputs(settings.dr.role(region)))
 
