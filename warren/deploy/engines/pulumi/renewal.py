@@ -91,7 +91,9 @@ def _silence_abandoned_program() -> None:
 
     def report_others(error: sys.UnraisableHookArgs) -> None:
         # The garbage collector chooses which of the nested coroutines it closes first.
-        if getattr(error.object, "__qualname__", "") not in ("run_in_stack", "run_pulumi_func"):
+        # Python 3.14 names the coroutine only in the message.
+        names = [getattr(error.object, "__qualname__", ""), *(error.err_msg or "").split()]
+        if {"run_in_stack", "run_pulumi_func"}.isdisjoint(names):
             report(error)
 
     sys.unraisablehook = report_others
