@@ -3,8 +3,9 @@
 import shutil
 import subprocess
 
-from tests.brokers.image import build_command, compile_plugin
+from tests.brokers.image import build_command, compile_plugin, unpack_image
 from tests.brokers.waiting import SECONDS
+from warren.lab.suites import accept_series
 
 _CHECK = """
 ERL_LIBS=$(echo /usr/lib/rabbitmq/lib/*/plugins):/mnt/plugins \
@@ -52,6 +53,17 @@ def test_an_image_of_a_series_that_the_stack_does_not_name_is_refused(tmp_path):
     assert refused.returncode == 1
     assert "FAILED: this image has RabbitMQ 4.4.0, which the plugin was never" in refused.stdout
     assert run_in_image(tmp_path, _CHECK.replace("4.3", "4.3 4.4")).returncode == 0
+
+
+def test_a_lab_image_of_the_next_series_passes_by_its_mark(tmp_path):
+    (tmp_path / "rabbit.app").write_text('{application, rabbit, [{vsn, "4.4.0"}]}.')
+    accept_series(tmp_path / "mark.tar", "4.4")
+    shutil.copytree(compile_plugin(), tmp_path, dirs_exist_ok=True)
+    # The image is shared, so only this run's mount namespace gets the mark.
+    mark = 'cp -a "$0/etc" .; tar xf mark.tar; mount --bind etc "$0/etc"; exec "$@"'
+    check = build_command(tmp_path, "sh", "-ec", _CHECK)
+    command = ["unshare", "--mount", "sh", "-ec", mark, unpack_image(), *check]
+    assert subprocess.check_output(command, cwd=tmp_path, text=True, timeout=SECONDS) == ""
 
 
 def test_an_image_with_another_layout_of_a_record_is_refused(tmp_path):
