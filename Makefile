@@ -59,7 +59,9 @@ test-all: venv ## also whole programs under mocks, Erlang, Spin, alerts, packagi
 # These need a toolchain, or git's history.
 WITH_TOOLS := tests/erlang tests/monitoring tests/releases tests/unit/installing tests/unit/benchmarks
 # These run a whole program or workflow for each case, which takes seconds in Pulumi's SDK.
-WHOLE_PROGRAMS := tests/golden tests/unit/components/clouds tests/unit/components/guards tests/unit/rendered tests/unit/workflows
+WHOLE_PROGRAMS := tests/golden tests/unit/components/clouds tests/unit/components/guards tests/unit/rendered tests/unit/workflows \
+	tests/unit/components/test_example_programs.py $(addprefix tests/unit/warren/,cli/test_plan.py plan/test_own_programs.py \
+	plan/comparison/test_dangers.py setup/new_project/test_first_month.py)
 IN_PARALLEL := -m "not soak and not engine" --numprocesses auto --dist worksteal
 
 test-unit: venv ## the Python tests
