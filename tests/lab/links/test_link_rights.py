@@ -51,11 +51,13 @@ def link_channel(drained_stack: Estate) -> Iterator[BlockingChannel]:
 
 HOLD = """
 [spawn(node(Process), fun() ->
-     register(holder, self()), erlang:suspend_process(Process), timer:sleep(120000) end)
+     register(holder, self()), erlang:suspend_process(Process), receive release -> ok end end)
  || [{pid, Process}, {user, <<"link:", _/binary>>}, {channels, 0}]
         <- rabbit_networking:connection_info_all([pid, user, channels])].
 """
-"""For two minutes the process of a link's connection without a channel answers nobody."""
+"""Until `RELEASE`, the process of a link's connection without a channel answers nobody."""
+
+RELEASE = "[{holder, Node} ! release || Node <- rabbit_nodes:list_running()]."
 
 IS_HELD = """
 lists:any(fun(Node) -> is_pid(rpc:call(Node, erlang, whereis, [holder])) end,
@@ -122,6 +124,7 @@ def test_stolen_certificate_is_refused_after_its_generation_is_raised(
         ledger = drained_stack.publish("next-generation", 20)
         assert set(drained_stack.read("west", set(ledger.confirmed))) >= set(ledger.confirmed)
     finally:
+        _evaluated(drained_stack, RELEASE)
         del hanging  # its broker would not answer to more
         with contextlib.suppress(AMQPError):
             inside.close()
