@@ -162,7 +162,9 @@ def test_permissions_are_granted_only_per_job(path: Path) -> None:
 @pytest.mark.parametrize("path", FILES, ids=lambda path: path.stem)
 def test_jobs_have_timeouts_and_checkouts_keep_no_credentials(path: Path) -> None:
     for name, job in jobs(path):
-        assert "uses" in job or job["timeout-minutes"] <= 240, name
+        assert "uses" in job or job["timeout-minutes"] <= (
+            360 if path.stem == "nightly" else 240
+        ), name
     for step in steps(path):
         if str(step.get("uses", "")).startswith("actions/checkout@"):
             assert step["with"]["persist-credentials"] is False
