@@ -2,6 +2,7 @@
 
 import base64
 import json
+import os
 import shutil
 import sysconfig
 import urllib.parse
@@ -308,6 +309,8 @@ def test_the_links_run_from_a_program_in_yaml(site):
         f"import site; site.addsitedir({sysconfig.get_path('purelib')!r})"
     )
     (checkout / "provider" / "requirements.txt").write_text("")
+    # Pulumi makes that environment again, with the first Python on PATH.
+    site.environment["PATH"] = os.pathsep.join([sysconfig.get_path("scripts"), *os.get_exec_path()])
     project = yaml.safe_load((EXAMPLES / "yaml" / "Pulumi.yaml").read_text("utf-8"))
     for name in REGIONS:
         project["resources"][name]["properties"] |= {
