@@ -128,6 +128,7 @@ def test_one_broker_stack_is_created_updated_and_destroyed(
         ("update", "kubernetes:core/v1:Secret"),
         ("update", "kubernetes:core/v1:ConfigMap"),  # the agent's configuration
         ("replace", "kubernetes:batch/v1:Job"),
+        ("update", "warren:topology:Declared"),  # shows the queue to a reviewer
     }
     assert PulumiEngine(more).up(quiet).changes == 3
     assert PulumiEngine(more).down(quiet).counts == {"delete": sum(made.counts.values())}
