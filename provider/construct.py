@@ -33,6 +33,7 @@ class ComponentProvider(Provider):
         super().__init__(schema["version"], text)
         self._resources: Mapping[str, Any] = schema["resources"]
         self._constructed: dict[str, pulumi.Resource] = {}
+        self._constructing = asyncio.Lock()
 
     def construct(
         self,
@@ -73,7 +74,9 @@ class ComponentProvider(Provider):
             if "failover" in arguments:
                 arguments["failover"] = _build_failover(name, class_name, given["failover"])
             kind = Estate if class_name == "Estate" else import_component(class_name)
-            component: pulumi.Resource = kind(name, opts=opts, **arguments)
+            # A constructor that waits for the engine runs the event loop, where another one would start.
+            async with self._constructing:
+                component: pulumi.Resource = kind(name, opts=opts, **arguments)
         except SettingsError as error:
             raise pulumi.RunError(str(error)) from None
         self._constructed[str(await component.urn.future())] = component

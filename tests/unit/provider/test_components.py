@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import json
 import subprocess
 import sys
@@ -19,6 +20,7 @@ from tests.support.paths import ROOT
 from tests.support.patience import PATIENCE
 from warren import testing
 from warren.components.settings.models.stack import Settings
+from warren.components.shared import sdk_internals
 
 SCHEMA = json.loads((ROOT / "provider" / "schema.json").read_text("utf-8"))
 ESTATE = "warren:index:Estate"
@@ -85,7 +87,10 @@ def test_the_estate_keeps_the_arguments_and_outputs_of_its_releases():
 
 
 def run(*calls, preview=False):
-    """Constructs one component after another. `${name}` in an argument stands for an earlier one's URN."""
+    """Constructs one component after another, and those of a list at once.
+
+    `${name}` in an argument stands for an earlier one's URN.
+    """
     provider, urns = ComponentProvider(), {}
 
     def insert_urns(value):
@@ -97,16 +102,20 @@ def run(*calls, preview=False):
             else value
         )
 
+    async def construct(token, name, inputs):
+        given = {
+            key: insert_urns(value)
+            for key, value in (inputs() if callable(inputs) else inputs).items()
+        }
+        result = provider.construct(name, token, given, pulumi.ResourceOptions())
+        urns[f"${{{name}}}"] = await pulumi.Output.from_input(result.urn).future()
+        return name, result.state
+
     async def construct_all():
         state = {}
-        for token, name, inputs in calls:
-            given = {
-                key: insert_urns(value)
-                for key, value in (inputs() if callable(inputs) else inputs).items()
-            }
-            result = provider.construct(name, token, given, pulumi.ResourceOptions())
-            urns[f"${{{name}}}"] = await pulumi.Output.from_input(result.urn).future()
-            state[name] = result.state
+        for call in calls:
+            together = call if isinstance(call, list) else [call]
+            state.update(await asyncio.gather(*(construct(*one) for one in together)))
         return state
 
     return testing.run_program(lambda: pulumi.export("all", construct_all()), preview=preview)
@@ -165,14 +174,15 @@ def test_an_argument_that_the_engine_has_wrapped_whole_is_taken_apart():
     assert stack.find_one("Secret", "east-user-legacy").inputs["stringData"]["password"] == "of old"
 
 
-def test_components_find_each_other_by_their_urns():
+def run_links(*ends):
+    """Constructs two clusters and a vhost, and then all federation links at once."""
     vhost = {
         "clusters": ["${east}", "${west}"],
         "exchanges": {"orders": {"type": "topic"}},
         "queues": {"work": {"arguments": {"x-max-length": 5.0}}},
     }
-    link = {"source": "${east}", "target": "${west}", "vhost": "${shop}", "exchanges": "^orders$"}
-    stack = run(
+    link = {"vhost": "${shop}", "exchanges": "^orders$"}
+    return run(
         ("warren:index:CertificateAuthority", "ca", {}),
         *(
             (
@@ -183,11 +193,32 @@ def test_components_find_each_other_by_their_urns():
             for name in ("east", "west")
         ),
         ("warren:index:VirtualHost", "shop", vhost),
-        ("warren:index:FederationLink", "orders", link),
+        [
+            (
+                "warren:index:FederationLink",
+                f"from-{source}",
+                link | {"source": f"${{{source}}}", "target": f"${{{target}}}"},
+            )
+            for source, target in ends
+        ],
     )
-    west = stack.read_definitions("west")
+
+
+def test_components_find_each_other_by_their_urns():
+    west = run_links(("east", "west")).read_definitions("west")
     assert "east" in [parameter["name"] for parameter in west["parameters"]]
     assert '"x-max-length": 5,' in json.dumps(west["queues"])
+
+
+def test_links_that_are_requested_at_once_keep_their_own_arguments(monkeypatch):
+    def wait_for_engine():
+        sdk_internals.wait_for(asyncio.sleep(0))
+
+    monkeypatch.setattr("warren.components.state.identity.read_state_once", wait_for_engine)
+    ends = [("east", "west"), ("west", "east")]
+    stack = run_links(*ends)
+    for source, target in ends:
+        assert source in [one["name"] for one in stack.read_definitions(target)["parameters"]]
 
 
 @pytest.fixture
