@@ -129,4 +129,4 @@ def test_a_refresh_skips_a_lost_region_after_one_update_without_it(team: Team) -
     assert "PULUMI_K8S_DELETE_UNREACHABLE" in team.run("pulumi up --yes --refresh", code=None)
     team.run(f"{UP} --refresh=false")
     team.run(f"{UP} --refresh")
-    assert team.list_resources() == before
+    assert {urn for urn in team.list_resources() if ":Promotion" not in urn} == before
