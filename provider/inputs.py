@@ -50,7 +50,7 @@ async def resolve_inputs(
         components: those that were constructed so far, by URN.
     """
     arguments: dict[str, Any] = {}
-    for key, given in inputs.items():
+    for key, given in sorted(inputs.items()):
         kind = types.get(key, {})
         # The component makes each entry of these secret again.
         reveal = key in _MAPS_OF_SECRETS and kind.get("type") == "object"
@@ -72,7 +72,8 @@ async def _resolve_value(value: Any, *, reveal: bool) -> Any:
     if isinstance(value, Unknown):
         return pulumi.Output.from_input(value)
     if isinstance(value, Mapping):
-        entries = cast("Mapping[str, Any]", value).items()
+        # The protocol's maps may have another order in each run, which would show as a change.
+        entries = sorted(cast("Mapping[str, Any]", value).items())
         return {key: await _resolve_value(item, reveal=reveal) for key, item in entries}
     if isinstance(value, list):
         items = cast("list[Any]", value)

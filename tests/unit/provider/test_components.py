@@ -174,12 +174,13 @@ def test_an_argument_that_the_engine_has_wrapped_whole_is_taken_apart():
     assert stack.find_one("Secret", "east-user-legacy").inputs["stringData"]["password"] == "of old"
 
 
-def run_links(*ends):
+def run_links(*ends, **topology):
     """Constructs two clusters and a vhost, and then all federation links at once."""
     vhost = {
         "clusters": ["${east}", "${west}"],
         "exchanges": {"orders": {"type": "topic"}},
         "queues": {"work": {"arguments": {"x-max-length": 5.0}}},
+        **topology,
     }
     link = {"vhost": "${shop}", "exchanges": "^orders$"}
     return run(
@@ -219,6 +220,15 @@ def test_links_that_are_requested_at_once_keep_their_own_arguments(monkeypatch):
     stack = run_links(*ends)
     for source, target in ends:
         assert source in [one["name"] for one in stack.read_definitions(target)["parameters"]]
+
+
+def test_the_order_in_which_keys_and_links_arrive_changes_no_resource():
+    def list_inputs(order):
+        ends = order([("east", "west"), ("west", "east")])
+        stack = run_links(*ends, queues={name: {} for name in order(["invoices", "work"])})
+        return {(item.type, item.name): item.inputs for item in stack.resources}
+
+    assert list_inputs(reversed) == list_inputs(sorted)
 
 
 @pytest.fixture
