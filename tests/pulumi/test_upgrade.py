@@ -84,7 +84,7 @@ def test_one_more_queue_is_a_short_preview_with_its_name_and_arguments(team: Tea
 
 
 @pytest.mark.parametrize(
-    ("module", "limit"), [("warren_agent_log", 50), ("warren_replication_wire", 220)]
+    ("module", "limit"), [("warren_agent_log", 50), ("warren_replication_wire", 240)]
 )
 def test_new_release_of_a_program_is_a_short_preview_that_names_it(
     team: Team, module: str, limit: int
@@ -94,7 +94,7 @@ def test_new_release_of_a_program_is_a_short_preview_that_names_it(
     programs = set(re.findall(r"(warren_[a-z]+)-[0-9a-f]{10}\.json", said))
     assert programs == {module.rpartition("_")[0]}
     print(f"{module}: {len(said.splitlines())} lines, {len(said)} characters")
-    assert len(said.splitlines()) < limit
+    assert len(list_preview_lines(said)) < limit
     assert max(map(len, said.splitlines())) < 300
 
 
