@@ -73,6 +73,7 @@ def test_a_second_vhost_adds_rights_and_no_user():
 
 
 SHOVEL = 'mq.ShovelLink("out", vhost=shop, source_queue="outbox", target=partner, '
+LENT = 'mq.VirtualHost("b", clusters=clusters, users=dict(app=dict({user})), users_from=dict(app={lender}))'
 BACKUP = 'backup={"to": {"volume": {"claim": "a"}}}'
 
 
@@ -119,6 +120,35 @@ BACKUP = 'backup={"to": {"volume": {"claim": "a"}}}'
         (
             'mq.VirtualHost("a", clusters=[cluster("east", on("east"))], convert_classic_queues=True)',
             "a standby by `failover`",
+        ),
+        (
+            RUNNING + LENT.format(user='role="consumer"', lender='"shop"'),
+            "should be the VirtualHost that has declared app",
+        ),
+        (
+            RUNNING + LENT.format(user='role="administrator"', lender="shop"),
+            "users.app.role: is for the whole cluster",
+        ),
+        (
+            RUNNING + LENT.format(user='role="consumer", tags=["a"]', lender="shop"),
+            "write only its rights",
+        ),
+        (
+            RUNNING
+            + 'clusters = [cluster("asia", on("asia"))]\n'
+            + LENT.format(user='role="consumer"', lender="shop"),
+            "shop is not in asia, so neither is the user",
+        ),
+        (
+            RUNNING.replace("delivery_limit=-1", 'type="stream"')
+            + f'{SHOVEL}source=dr, mode="move")',
+            "source_queue: is a stream",
+        ),
+        (
+            RUNNING
+            + SHOVEL.replace('queue="outbox"', 'exchange="orders"')
+            + 'source=dr, mode="move", destination_queue="a")',
+            'write mode="copy"',
         ),
         ("mq.Failover.from_config()", "Pulumi.dev.yaml lacks the roles"),
     ],
