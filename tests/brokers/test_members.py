@@ -78,13 +78,18 @@ def test_a_stream_grows_although_the_new_broker_has_started_a_second_coordinator
         east.declare("log", queue_type="stream")
         east.publish("log", bodies := make_bodies("early", 100))
         server = "{rabbit_stream_coordinator, node()}"
-        first.evaluate(f"ok = ra:stop_server(coordination, {server})")
+        # RabbitMQ would start a stopped coordinator again, which might then take the new broker in.
+        first.evaluate("ok = sys:suspend(rabbit_stream_coordinator)")
         east.wait_until_started()
         new.evaluate(
             "{ok, _, []} = ra:start_cluster(coordination, rabbit_stream_coordinator, "
             f"{{module, rabbit_stream_coordinator, #{{}}}}, [{server}]), ok"
         )
-        first.evaluate(f"ok = ra:restart_server(coordination, {server})")
+        first.evaluate("ok = sys:resume(rabbit_stream_coordinator)")
+        wait_for_value(
+            lambda: call(new, "steps", "grow_members", NAMES[:2], 3),
+            ["a second coordinator of streams, which had no stream, was removed"],
+        )
         wait_for_value(lambda: call(new, "steps", "grow_members", NAMES[:2], 3), [])
         assert list_members(new) == {"log": NAMES[:2]}
         assert east.read_stream("log") == bodies
