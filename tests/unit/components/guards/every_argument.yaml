@@ -5,6 +5,8 @@
 #   TYPE [NAME]     the resource that carries the change out: it is new, gone, or has other inputs or protection.
 #                   Name the one that makes the change reach the brokers, not one that only records it.
 #   refused, TEXT   the update is refused, with this in its message
+#   hooked, TYPE NAME
+#                   the resource gets another provider, and a hook refuses to create it anew
 #   warned, TEXT    another component has to follow, and a warning says how
 #   output NAME     the argument only describes something, for this output of `component`
 #   accepted        the other arguments of the change are refused without this one
@@ -56,7 +58,7 @@ RabbitMQCluster:
     - logins=login("b") after logins=login("a"), **LDAP -> Job east-rollout
     - backup=dict(to=dict(volume=dict(claim="a"))), backup_password="first one" -> CronJob
     - backup_password="second one" after backup_password="first one", backup=dict(to=dict(volume=dict(claim="a"))) -> Secret
-    - kubernetes=aws.Cluster("north", api=API), opts=None -> refused, accept_loss=
+    - kubernetes=aws.Cluster("north", api=API), opts=None -> hooked, Namespace east
     - domain="mq.example.org" -> CertRequest
     - storage_class="fast" -> Job east-prepare
     - allowed_sources=["192.0.2.0/24"] -> Service
@@ -116,8 +118,8 @@ Failover:
 VirtualHost:
   program: |
     east, west = create_clusters("east", "west")
-    dr = lambda: mq.Failover(primary="a", standby=["b"])
-    create_pair = lambda dr: [cluster(name, on(name), authority=east.authority, failover=dr) for name in "ab"]
+    dr = lambda: mq.Failover(primary="a", standby=["asia"])
+    create_pair = lambda dr: [cluster(name, on(name), authority=east.authority, failover=dr) for name in ("a", "asia")]
     mq.VirtualHost("shop", ARGUMENTS)
   arguments: clusters=[east], users=dict(app=dict(role="consumer")), **ROUTES
   rows:
@@ -293,7 +295,7 @@ gcp.Dns:
     - clusters=[asia] -> RecordSet
     - failover=None, clusters=[asia] -> RecordSet
     - ttl=17 -> RecordSet
-    - health_check=dict(interval=30) -> HealthCheck
+    - health_check=dict(failures=5) -> HealthCheck
     - checker_ranges=["192.0.2.0/28"] -> warned, 192.0.2.0/28
     - project="other-project" -> ManagedZone
     - zone="other" -> RecordSet

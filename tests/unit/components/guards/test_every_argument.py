@@ -87,6 +87,10 @@ def test_a_changed_argument_does_what_was_decided(row):
         with pytest.raises(Exception, match=re.escape(text)) as refusal:
             update()
         assert not re.search(r"warren:[a-z]|stack file|\b(broker|dr)\.[a-z]", str(refusal.value))
+    elif kind == "hooked":
+        after = update()
+        (urn,) = (urn for urn in after.hooked if urn.endswith(text.replace(" ", "::")))
+        assert after.registered[urn].provider != before.registered[urn].provider
     elif kind == "warned":
         assert text in "\n".join({*update().warnings} - {*before.warnings})
     elif kind == "accepted":

@@ -30,6 +30,7 @@ class Update:
     Attributes:
         before: the outputs that the last update has left, by URN.
         aliases: the deployed URN that each resource names as an alias.
+        hooked: the URNs of the resources with a hook before their creation, which only Pulumi runs.
         read: the names of the resources that were only read.
         asked: the providers' functions that were called.
     """
@@ -38,6 +39,7 @@ class Update:
     registered: dict[str, Registration] = field(default_factory=dict)
     outputs: dict = field(default_factory=dict)
     aliases: dict[str, str] = field(default_factory=dict)
+    hooked: list[str] = field(default_factory=list)
     read: list[str] = field(default_factory=list)
     asked: list[str] = field(default_factory=list)
     warnings: list[str] = field(default_factory=list)
@@ -89,6 +91,8 @@ class Update:
                 for urn in (*request.aliasURNs, *(alias.urn for alias in request.aliases)):
                     if urn in update.before:
                         update.aliases[answer.urn] = urn
+                if request.hooks.before_create:
+                    update.hooked.append(answer.urn)
                 return answer
 
             def ReadResource(self, request):  # noqa: N802
