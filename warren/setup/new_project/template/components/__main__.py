@@ -34,7 +34,9 @@ shop = mq.VirtualHost(
 )
 
 if (dns := config.get_object("dns")) is not None:
-    clusters.create_dns(clusters=brokers, failover=dr, **dns)
+    names = clusters.create_dns(clusters=brokers, failover=dr, **dns)
+    pulumi.export("global_name", names.name)
+    pulumi.export("name_servers", names.name_servers)  # delegate the domain to these
 if (monitoring := config.get_object("monitoring")) is not None:
     for name, cluster in zip(regions, brokers, strict=True):
         mq.Monitoring(name, cluster=cluster, **monitoring)

@@ -22,5 +22,5 @@ def place_brokers(name: str, **arguments: Any) -> dict[str, Any]:
     return {"kubernetes": aws.Cluster(name, opts=sign_in(name, arguments), **arguments)}
 
 
-def create_dns(**arguments: Any) -> None:
-    aws.Dns("names", opts=sign_in("names", arguments), **arguments)
+def create_dns(**arguments: Any) -> aws.Dns:
+    return aws.Dns("names", opts=sign_in("names", arguments), **arguments)

@@ -20,5 +20,5 @@ def place_brokers(name: str, **arguments: Any) -> dict[str, Any]:
     return {"kubernetes": azure.Cluster(name, opts=sign_in(name, arguments), **arguments)}
 
 
-def create_dns(**arguments: Any) -> None:
-    azure.Dns("names", opts=sign_in("names", arguments), **arguments)
+def create_dns(**arguments: Any) -> azure.Dns:
+    return azure.Dns("names", opts=sign_in("names", arguments), **arguments)

@@ -13,5 +13,5 @@ def place_brokers(name: str, *, protect: bool | None = None, **access: Any) -> d
     return {"opts": pulumi.ResourceOptions(provider=Provider(name, **access), protect=protect)}
 
 
-def create_dns(**arguments: Any) -> None:
-    coredns.Dns("names", **arguments)
+def create_dns(**arguments: Any) -> coredns.Dns:
+    return coredns.Dns("names", **arguments)

@@ -18,5 +18,5 @@ def place_brokers(name: str, **arguments: Any) -> dict[str, Any]:
     return {"kubernetes": gcp.Cluster(name, opts=sign_in(name, arguments), **arguments)}
 
 
-def create_dns(**arguments: Any) -> None:
-    gcp.Dns("names", opts=sign_in("names", arguments), **arguments)
+def create_dns(**arguments: Any) -> gcp.Dns:
+    return gcp.Dns("names", opts=sign_in("names", arguments), **arguments)
