@@ -45,6 +45,7 @@ from warren.components.settings.rules.dns_names import (
     list_name_server_warnings,
     validate_name_server_load_balancers,
 )
+from warren.components.settings.rules.private_names import list_private_name_warnings
 from warren.components.settings.validation.model import Finding, Loc, Model
 from warren.components.settings.validation.open_ranges import list_uncovered_ranges
 from warren.components.shared.context import Context
@@ -154,6 +155,8 @@ class DnsBase(pulumi.ComponentResource):
         if len(regions) > 1:
             self._admit_checks(health_checker_ranges(naming), clusters, peers)
         self._warn_of_name_servers(settings, clusters, parser)
+        for text in list_private_name_warnings(settings):
+            pulumi.log.warn(parser.rename_keys(text), self)
         self.name, self.name_servers = pulumi.Output.from_input(zone.global_name), zone.name_servers
         self.register_outputs(
             {"name": self.name, "name_servers": self.name_servers, ANSWERS: kept.answers}

@@ -942,6 +942,7 @@ class GkeNetworkArgs(TypedDict, total=False):
 class HealthCheckArgs(TypedDict, total=False):
     """The DNS service's health check of each region, which decides where the global name points."""
 
+    enabled: bool | None
     kind: Literal["tcp", "https"] | None
     port: int | None
     path: str

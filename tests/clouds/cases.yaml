@@ -71,6 +71,7 @@ aws:
     naming.tags: { to: { team: messaging } }
     naming.source_regions: { to: [us-west-1, us-west-2, eu-west-1] }
     naming.checker_ranges: { to: [192.0.2.128/25] }
+    naming.health_check.enabled: { to: false }
     naming.health_check.kind: { to: tcp }
     naming.health_check.port: { to: 443 }
     naming.health_check.path: { to: /other }
@@ -138,6 +139,7 @@ gcp:
     naming.tags: { to: { team: messaging } }
     naming.source_regions: { to: [us-central1, europe-west1, asia-northeast1] }
     naming.checker_ranges: { to: [192.0.2.128/25] }
+    naming.health_check.enabled: { to: false }
     naming.health_check.kind: { to: tcp }
     naming.health_check.port: { to: 443 }
     naming.health_check.path: { to: /other }
@@ -205,6 +207,7 @@ azure:
     naming.ttl: { to: 60 }
     naming.tags: { to: { team: messaging } }
     naming.checker_ranges: { to: [192.0.2.128/25] }
+    naming.health_check.enabled: { to: false }
     naming.health_check.kind: { to: tcp }
     naming.health_check.port: { to: 443 }
     naming.health_check.path: { to: /other }

@@ -132,6 +132,9 @@ class AwsDnsZone(pulumi.ComponentResource):
         return route53.HealthCheck(
             name,
             type="HTTPS" if https else "TCP",
+            # A disabled check counts as healthy. A plain record could not be created beside the failover
+            # records that are deployed, and a primary record needs a check.
+            disabled=None if check.enabled else True,
             fqdn=host,
             port=check.port,
             resource_path=check.path if https else None,

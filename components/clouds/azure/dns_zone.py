@@ -125,6 +125,11 @@ class AzureDnsZone(pulumi.ComponentResource):
         settings, args = self._settings, self._args
         check = settings.health_check
         https = check.kind == "https"
+        always_serve = (
+            trafficmanager.AlwaysServe.DISABLED
+            if check.enabled
+            else trafficmanager.AlwaysServe.ENABLED
+        )
         # <relative name>.trafficmanager.net has to be globally unique.
         unique = apply_inputs(
             lambda subscription: hashlib.sha256(
@@ -162,7 +167,7 @@ class AzureDnsZone(pulumi.ComponentResource):
                     target=args.context.host(region),
                     priority=number,
                     endpoint_status=trafficmanager.EndpointStatus.ENABLED,
-                    always_serve=trafficmanager.AlwaysServe.DISABLED,
+                    always_serve=always_serve,
                 )
                 for number, region in enumerate(args.order, start=1)
             ],

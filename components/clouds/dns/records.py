@@ -34,10 +34,12 @@ def order_regions(naming: NamingBase, dr: Dr) -> tuple[str, ...]:
     """Returns the regions that the global name can point to, in order of preference.
 
     A health check that knows the role needs no particular order. It is alphabetical, so that a failover
-    changes no records. With a check that only tests reachability, the primary has to be first, so a failover
-    changes the records. With active-active all regions pass the check, and the primary is first too.
+    changes no records. Without checks, or with one that only tests reachability, the primary has to be first,
+    so a failover changes the records. With active-active all regions pass, and the primary is first too.
     """
     roles = [dr.primary, *dr.standby]
+    if naming.is_moved_by_updates():
+        return tuple(roles)
     checks_role = naming.health_check.kind == "https" and dr.shape != "active-active"
     return tuple(sorted(roles) if checks_role else roles)
 

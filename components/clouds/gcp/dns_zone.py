@@ -56,14 +56,15 @@ class GcpDnsZone(pulumi.ComponentResource):
                 opts=self._child,
             )
         self.global_name = f"{settings.record}.{args.context.domain}"
+        is_checked = settings.health_check.enabled and len(args.order) > 1
         dns.RecordSet(
             name,
             managed_zone=self._zone,
             name=f"{self.global_name}.",
             type="A",
             ttl=settings.ttl,
-            routing_policy=self._build_routing_policy(name) if len(args.order) > 1 else None,
-            rrdatas=None if len(args.order) > 1 else self._list_addresses(args.order[0]),
+            routing_policy=self._build_routing_policy(name) if is_checked else None,
+            rrdatas=None if is_checked else self._list_addresses(args.order[0]),
             opts=self._child,
         )
         self.register_outputs({"name": self.global_name, "name_servers": self.name_servers})

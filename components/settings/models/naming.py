@@ -46,6 +46,12 @@ class HealthCheck(Model):
     primary changes them.
     """
 
+    enabled: bool | None = Field(
+        default=None,
+        description="Whether the DNS service checks the regions. Without checks, each update points the "
+        "global name to the primary. By default false if the primary and all standbys have an internal load "
+        "balancer or advertise a private IP address.",
+    )
     kind: Literal["tcp", "https"] | None = Field(
         default=None,
         description="Protocol; by default https with dr.fence, otherwise tcp.",
@@ -63,11 +69,12 @@ class HealthCheck(Model):
         "dr.automatic the default is 2. With 1, a single silent broker can move the name.",
     )
 
-    def with_defaults(self, fenced: bool) -> HealthCheck:
-        """Fills in the defaults, which depend on fencing."""
+    def with_defaults(self, fenced: bool, is_private: bool) -> HealthCheck:
+        """Fills in the defaults, which depend on fencing and on the regions' addresses."""
+        enabled = not is_private if self.enabled is None else self.enabled
         kind = self.kind or ("https" if fenced else "tcp")
         port = self.port or (PRIMARY_PORT if kind == "https" else AMQPS_PORT)
-        return self.model_copy(update={"kind": kind, "port": port})
+        return self.model_copy(update={"enabled": enabled, "kind": kind, "port": port})
 
 
 class NamingBase(Model):
@@ -93,9 +100,18 @@ class NamingBase(Model):
         "allows. Known for Route 53, and required for Traffic Manager. Cloud DNS has none.",
     )
 
-    def with_defaults(self, fenced: bool) -> Self:
+    def with_defaults(self, fenced: bool, is_private: bool) -> Self:
         """Fills in the default health check."""
-        return self.model_copy(update={"health_check": self.health_check.with_defaults(fenced)})
+        check = self.health_check.with_defaults(fenced, is_private)
+        return self.model_copy(update={"health_check": check})
+
+    def is_moved_by_updates(self) -> bool:
+        """Returns whether the global name needs an update to follow a promotion."""
+        return self.health_check.enabled is False or self.health_check.kind == "tcp"
+
+    def find_check_errors(self) -> Iterator[Finding]:
+        """Reports what the service's health checks lack, if they are enabled."""
+        yield from ()
 
     def with_fast_defaults(self) -> Self:
         """Fills in the defaults of `dr.automatic`, where DNS would be most of an outage."""
@@ -156,7 +172,9 @@ def validate_checker_ranges(naming: NamingBase, checkers: str) -> Iterator[Findi
 
 def health_checker_ranges(naming: NamingBase | None) -> tuple[str, ...]:
     """Returns the address ranges of health checks, which every region's load balancer must allow."""
-    return () if naming is None else (*naming.fixed_checker_ranges(), *naming.checker_ranges)
+    if naming is None or naming.health_check.enabled is False:
+        return ()
+    return (*naming.fixed_checker_ranges(), *naming.checker_ranges)
 
 
 def record_type_of_host(host: str) -> AddressType:

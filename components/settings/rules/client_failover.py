@@ -42,7 +42,7 @@ def compute_client_failover(settings: Settings) -> ClientFailover | None:
     if dr.automatic is not None:
         opens = math.ceil(duration_ms(dr.automatic.lease) / 1000) + ELECTION_SECONDS
     by_name = None
-    if dr.fence and naming is not None and naming.health_check.kind != "tcp":
+    if dr.fence and naming is not None and not naming.is_moved_by_updates():
         # The old primary fails its checks while its lease runs out.
         moves = max(naming.compute_seconds_to_fail(), opens + naming.compute_seconds_to_pass())
         by_name = moves + naming.ttl

@@ -8,7 +8,7 @@ from warren.components.settings.models.fence import fenced_regions
 from warren.components.settings.models.naming import global_names, record_type_of_region
 from warren.components.settings.models.region import RegionBase
 from warren.components.settings.models.stack import Settings
-from warren.components.settings.validation.model import Finding
+from warren.components.settings.validation.model import Finding, prefix_findings
 
 
 def validate_zone_labels(settings: Settings) -> Iterator[Finding]:
@@ -83,10 +83,16 @@ def validate_global_name_targets(settings: Settings) -> Iterator[Finding]:
             yield ("naming", key), reason.format(region=name)
 
 
+def validate_checkers(settings: Settings) -> Iterator[Finding]:
+    """Reports settings with which the DNS service can't make its health checks."""
+    if settings.naming is not None and settings.naming.health_check.enabled:
+        yield from prefix_findings(("naming",), settings.naming.find_check_errors())
+
+
 def validate_health_checks(settings: Settings) -> Iterator[Finding]:
     """Reports regions that would fail the global name's health check although they are healthy."""
     naming, fenced = settings.naming, fenced_regions(settings.dr)
-    if naming is None or naming.health_check.kind != "https":
+    if naming is None or not naming.health_check.enabled or naming.health_check.kind != "https":
         return
     if not fenced:
         yield (

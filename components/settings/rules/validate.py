@@ -47,6 +47,7 @@ from warren.components.settings.rules.primary_links import (
     resolve_primary,
     validate_primary_links,
 )
+from warren.components.settings.rules.private_names import is_private_stack
 from warren.components.settings.rules.replication import (
     add_default_replication,
     has_federation_policy_in_standby,
@@ -133,7 +134,9 @@ def _add_derived_settings(settings: Settings) -> Settings:
         fence = is_fenced_by_default(dr, settings.regions, all_links)
         dr = dr.model_copy(update={"fence": fence})
     with suppress(InvalidValueError):
-        naming = naming and naming.with_defaults(fenced=bool(dr.fence))
+        naming = naming and naming.with_defaults(
+            fenced=bool(dr.fence), is_private=is_private_stack(settings)
+        )
         if naming is not None and dr.automatic is not None:
             naming = naming.with_fast_defaults()
     return settings.model_copy(update={"links": all_links, "dr": dr, "naming": naming})
@@ -212,5 +215,6 @@ _RULES_OF_ALL_LINKS: tuple[Rule, ...] = (
     dns_names.validate_advertised_addresses,
     dns_names.validate_global_name_targets,
     dns_names.validate_health_checks,
+    dns_names.validate_checkers,
 )
 """Rules that need to know all links, those of `dr.shape` included, and that each is right by itself."""

@@ -34,6 +34,8 @@ class AzureNaming(NamingBase):
 
     def find_errors(self) -> Iterator[Finding]:
         yield from ZONE_TAGS.validate_tags(self.tags)
+
+    def find_check_errors(self) -> Iterator[Finding]:
         yield from validate_checker_ranges(
             self, "Traffic Manager's probes (service tag AzureTrafficManager)"
         )

@@ -89,8 +89,8 @@ class CorednsNaming(NamingBase):
                     "themselves; remove it",
                 )
 
-    def with_defaults(self, fenced: bool) -> Self:
-        del fenced  # there are no health checks
+    def with_defaults(self, fenced: bool, is_private: bool) -> Self:
+        del fenced, is_private  # there are no health checks
         return self
 
     def compute_seconds_to_fail(self) -> int:

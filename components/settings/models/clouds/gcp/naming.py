@@ -49,6 +49,8 @@ class GcpNaming(NamingBase):
 
     def find_errors(self) -> Iterator[Finding]:
         yield from TAGS.validate_tags(self.tags)
+
+    def find_check_errors(self) -> Iterator[Finding]:
         if self.health_check.interval != 30:
             yield (
                 ("health_check", "interval"),
