@@ -8,7 +8,7 @@ WARREN := $(VENV)/bin/warren
 STARTED := $(shell date +%s.%N)
 
 .PHONY: up down status test test-all test-unit test-programs test-tools test-smoke test-brokers-quick test-brokers test-walk test-lab test-lab-shared test-lab-own test-lab-area \
-	test-pulumi test-clouds soak bench bench-replication bench-synchronous bench-converted bench-links bench-automatic bench-lost-broker bench-nodes bench-failover bench-vhosts lint docs venv lock clean
+	test-pulumi test-clouds soak bench bench-replication bench-synchronous bench-converted bench-links bench-automatic bench-lost-broker bench-nodes bench-failover bench-failover-update bench-vhosts lint docs venv lock clean
 
 venv: $(VENV)/.made
 
@@ -153,6 +153,9 @@ bench-nodes: venv ## the replacement of all nodes of a primary and of a standby,
 
 bench-vhosts: venv ## 20 more vhosts, and a failover with them, with the real Pulumi in labs of their own (about 15 minutes)
 	@$(VENV)/bin/python -m benchmarks.vhosts
+
+bench-failover-update: venv ## a failover by the real Pulumi beside that of 0.8.0, in labs of their own
+	@$(VENV)/bin/python -m benchmarks.failover_update
 
 bench-failover: venv ## ten failovers by chance at 1,000 msg/s, one by the workflow and two by pulumi up, in labs of their own (about 30 minutes; RUNS=3 for fewer)
 	@$(VENV)/bin/python -m benchmarks.failover --runs $(or $(RUNS),10)

@@ -71,11 +71,13 @@ class UpFailover:
         preview: the time of a `pulumi preview` of the failover, while the primary's packets vanish.
         first_confirm: from the start of `pulumi up` to the new primary's first confirm.
         update: the time of that whole update.
+        lines: how many lines that update has printed.
     """
 
     preview: float
     first_confirm: float
     update: float
+    lines: int
 
     def describe(self, layout: str, aim: int) -> str:
         return (
@@ -186,8 +188,8 @@ def time_failover(project: OwnProject, lab: Lab, outputs: dict[str, Any]) -> UpF
             raise PipelineError(f"west has not confirmed within {CONFIRM_SECONDS} s of the update")
         time.sleep(0.25)
     confirmed = time.monotonic()
-    project.finish(update)
-    return UpFailover(preview, confirmed - began, (ended or time.monotonic()) - began)
+    lines = len(project.finish(update).splitlines())
+    return UpFailover(preview, confirmed - began, (ended or time.monotonic()) - began, lines)
 
 
 def _publish_in_west(client: dict[str, Any]) -> bool:

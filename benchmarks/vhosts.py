@@ -6,7 +6,7 @@ import shutil
 import subprocess
 import sys
 import time
-from collections.abc import Generator
+from collections.abc import Callable, Generator
 from contextlib import contextmanager
 from typing import Any
 
@@ -66,15 +66,15 @@ def compare_runs() -> None:
     )
 
 
-def main() -> None:
+def run_with_pulumi(benchmark: Callable[[], None]) -> None:
     if shutil.which("pulumi") is None:
         sys.exit("benchmarks: there is no pulumi on PATH (pulumi.com/docs/install)")
     print(f"machine: {describe_machine()}", flush=True)
     try:
-        compare_runs()
+        benchmark()
     except (LabError, PipelineError, subprocess.CalledProcessError) as error:
         sys.exit(f"benchmarks: {error}")
 
 
 if __name__ == "__main__":
-    main()
+    run_with_pulumi(compare_runs)

@@ -28,6 +28,7 @@ from warren.components.clouds.dns import (
     record_type,
 )
 from warren.components.failover.failover import Failover, describe_stand_in
+from warren.components.guards.objects import build_object_options
 from warren.components.guards.protection import allow_renewals
 from warren.components.rabbitmq_cluster import EstateRegion, RabbitMQCluster
 from warren.components.settings import Settings
@@ -128,7 +129,7 @@ class DnsBase(pulumi.ComponentResource):
             parser.refuse([("failover", "has no member in this program to run the name servers")])
         if naming.can_be_queried_directly():
             parser.refuse(_validate_server_labels(context, by_name))
-        super().__init__(token, name, None, allow_renewals(opts))
+        super().__init__(token, name, None, build_object_options(allow_renewals(opts)))
         peers = {
             key: peer
             for key, peer in (failover.peers if failover else {}).items()

@@ -11,6 +11,7 @@ import pulumi
 from warren.components.external_broker import ExternalBroker
 from warren.components.external_link import ExternalLink
 from warren.components.failover.failover import Failover
+from warren.components.guards.objects import build_object_options
 from warren.components.guards.protection import allow_renewals
 from warren.components.link_ends import (
     End,
@@ -98,7 +99,7 @@ class Link(pulumi.ComponentResource):
         declared = restore_primary(links[0])
         inputs = declared.model_dump(mode="json", by_alias=True, exclude_unset=True)
         after = pulumi.ResourceOptions(depends_on=vhost.parts)
-        opts = identity.extend_options(allow_renewals(opts).merge(after))
+        opts = identity.extend_options(build_object_options(allow_renewals(opts)).merge(after))
         super().__init__(token, identity.given_name, inputs, opts)
         vhost.links[name], vhost.roles = declared, roles or vhost.roles
         self.watched = [pair.watched for pair in pairs]
@@ -137,7 +138,10 @@ class Link(pulumi.ComponentResource):
         after = pulumi.ResourceOptions(depends_on=self._vhost.parts)
         inputs = {"from" if is_inbound else "to": broker.name, **arguments}
         super().__init__(
-            token, parser.name, inputs, identity.extend_options(allow_renewals(opts).merge(after))
+            token,
+            parser.name,
+            inputs,
+            identity.extend_options(build_object_options(allow_renewals(opts)).merge(after)),
         )
         link.create(self)
         get_claims().additions += list_children(self)

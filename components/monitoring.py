@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, ClassVar, Unpack
 
 import pulumi
 
+from warren.components.guards.objects import build_object_options
 from warren.components.guards.protection import allow_renewals
 from warren.components.link import Link
 from warren.components.prometheus import configuration as prometheus
@@ -80,7 +81,9 @@ class Monitoring(pulumi.ComponentResource):
         monitoring = parser.parse(arguments).monitoring
         needed = dict.fromkeys(monitoring.secrets, "this receiver needs a secret")
         parser.refuse(validate_secret_names("receiver_secrets", receiver_secrets or {}, needed))
-        super().__init__("warren:index:Monitoring", name, None, allow_renewals(opts))
+        super().__init__(
+            "warren:index:Monitoring", name, None, build_object_options(allow_renewals(opts))
+        )
         additions = cluster.additions
         additions.monitoring = name
         get_declarations().remote_writes[region] = list(monitoring.list_remote_writes(region))

@@ -18,6 +18,7 @@ from warren.components.cluster_arguments import (
     validate_shape,
 )
 from warren.components.failover.failover import Failover
+from warren.components.failover.lost_clusters import mark_if_lost
 from warren.components.failover.member import Member, describe_peer_record
 from warren.components.guards import Owner, guard_component
 from warren.components.guards.stand_in_provider import choose_provider
@@ -167,9 +168,8 @@ class RabbitMQCluster(RegionComponent):
         parser.refuse(validate_secret_names("logins", logins, needed))
         parser.refuse(claim_namespace(name, own.namespace, provider))
         member = self.failover and Member(self.failover, parser, identity, own, authority, opts)
-        settings, context = (
-            (member.settings, member.context) if member else (own, build_context(own))
-        )
+        settings = member.settings if member else mark_if_lost(own)
+        context = member.context if member else build_context(settings)
         owner = Owner("RabbitMQCluster", name, authority, member and member.membership)
         opts = identity.extend_options(member.options if member else opts)
         with guard_component(owner, context, settings, opts) as guarded:

@@ -68,6 +68,7 @@ class FailoverKeywords(TypedDict, total=False):
     standby: Sequence[str]
     lost: Sequence[str]
     epoch: int
+    hold_changes: bool
     exclude: Sequence[ExclusionArgs]
     ordered: Sequence[OrderedQueuesArgs]
     synchronous: SynchronousArgs | None
@@ -745,6 +746,7 @@ class DrArgs(TypedDict, total=False):
     standby: Sequence[str]
     lost: Sequence[str]
     epoch: int
+    hold_changes: bool
     shape: Literal["active-passive", "active-active", "none"]
     replicate: Literal["exchanges", "queues", "both"] | None
     exclude: Sequence[ExclusionArgs]

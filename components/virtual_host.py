@@ -144,7 +144,9 @@ class VirtualHost(pulumi.ComponentResource):
         }
         if lent := [part for lender in self._lenders.values() for part in lender.parts]:
             opts = pulumi.ResourceOptions.merge(opts, pulumi.ResourceOptions(depends_on=lent))
-        super().__init__(_TYPE, name, inputs, identity.extend_options(allow_renewals(opts)))
+        super().__init__(
+            _TYPE, name, inputs, identity.extend_options(build_object_options(allow_renewals(opts)))
+        )
         generations = self.topology.password_generations
         self._users = Users(
             identity.name,
@@ -296,7 +298,7 @@ class VirtualHost(pulumi.ComponentResource):
                     "force_destroy": [self.vhost] if forced else [],
                 },
             ),
-            reference.build_options(self).merge(build_object_options()),
+            reference.build_options(self),
         )
         if isinstance(cluster, RabbitMQCluster):
             cluster.additions.jobs.append(applied.job)

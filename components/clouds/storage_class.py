@@ -15,6 +15,7 @@ from typing import Any, TypeVar
 import pulumi
 from pulumi_kubernetes import meta, storage
 
+from warren.components.guards.objects import build_object_options
 from warren.components.settings.keywords.providers import refuse_provider_outputs
 from warren.components.settings.keywords.validation import (
     find_unknown_arguments,
@@ -104,7 +105,7 @@ class StorageClassComponent(pulumi.ComponentResource):
         self, type_: str, name: str, spec: StorageClassSpec, opts: pulumi.ResourceOptions | None
     ) -> None:
         refuse_provider_outputs(".".join(type_.split(":")[1:]), name, opts)
-        super().__init__(type_, name, None, opts)
+        super().__init__(type_, name, None, build_object_options(opts))
         created = create_storage_class(name, name, spec, pulumi.ResourceOptions(parent=self))
         # From the URN, which has the dependency, and unlike the metadata is known in every preview.
         self.name = created.urn.apply(lambda _: name)

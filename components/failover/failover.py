@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any, ClassVar, Self, Unpack, cast
 import pulumi
 
 from warren.components.clouds.existing.given import name_missing_context
+from warren.components.failover.lost_clusters import check_lost_clusters, list_earlier_clusters
 from warren.components.failover.members import Members
 from warren.components.regions.region import RegionComponent
 from warren.components.settings.keywords.as_stack_file import DEFAULT_DOMAIN, StackArguments
@@ -25,6 +26,7 @@ from warren.components.settings.models.region import Advertise, RegionBase
 from warren.components.settings.validation.model import Finding, Loc, Model
 from warren.components.settings.validation.suggestions import describe_undeclared
 from warren.components.state.claims import get_declarations
+from warren.components.state.failover import declare_roles
 
 if TYPE_CHECKING:
     from warren.components.types import FailoverKeywords
@@ -39,9 +41,12 @@ KEY_NAMES = {"tls.link_generations": "link_generations", "dr.": ""}
 class Failover:
     """A primary and its standbys: replicated queues, fencing, and failover. This is not a resource.
 
-    Pass it to each member. A cluster that is running joins with one rolling restart. To fail over, change
-    `primary`, `standby` and `lost`, raise `epoch`, and run `pulumi up`. `Failover.from_config()` reads the
-    arguments from `warren:dr` in the stack's config, where `warren failover` and the workflows write them.
+    Create it before the program's clusters, and pass it to each member. `lost` also takes the name of a
+    `RabbitMQCluster` that is no member. A cluster that is running joins with one rolling restart.
+
+    To fail over, change `primary`, `standby` and `lost`, raise `epoch`, and run `pulumi up`.
+    `Failover.from_config()` reads the arguments from `warren:dr` in the stack's config, where `warren
+    failover` and the workflows write them.
 
         dr = Failover(primary="east", standby=["west"], epoch=1)
         ca = CertificateAuthority("ca")
@@ -68,8 +73,14 @@ class Failover:
         witness = given.automatic and given.automatic.witness
         self._names = [given.primary, *given.standby, *filter(None, [witness])]
         refuse_arguments("Failover", "", self._validate_names(given.standby))
+        others = [name for name in given.lost if name not in self._names]
+        if others:
+            values["lost"] = [name for name in given.lost if name in self._names]
         self.dr = self._parse_roles(values)
-        get_declarations().has_lost_region |= bool(self.dr.lost)
+        get_declarations().has_lost_region |= bool(given.lost)
+        self._earlier_clusters = list_earlier_clusters()
+        check_lost_clusters(others, self._names)
+        declare_roles(self.dr, peers=self.peers).lost.update(others)
 
     @classmethod
     def from_config(cls, **arguments: Any) -> Self:
@@ -111,6 +122,11 @@ class Failover:
         """Returns the members that wait for one another. With all others in `peers`, each is alone."""
         if self._members is not None:
             self._members.raise_failure()
+        elif self._earlier_clusters and not self.is_from_config:
+            pulumi.log.warn(
+                f"Failover: comes after {', '.join(self._earlier_clusters)} in the program, so a failover "
+                "could neither hold their changes nor skip them when lost. Create the Failover first"
+            )
         if self._members is None or self._members.is_complete:
             self._members = Members(self.missing)
         return self._members

@@ -57,6 +57,8 @@ def adopt_object(
     if key.type in (JOB, RELEASE):
         return _rename(args, [deployed, *attempts], may_exist=may_exist)
     instance = next(filter(None, map(read_instance, [deployed, *attempts])), None)
+    if key.type.endswith(":StorageClass"):
+        instance = instance or key.name  # a class by itself has no labels
     if instance is None or key.type.endswith("Patch"):  # a patch is always applied
         return None
     # For another language, each component is a run of its own, and two would create the same provider.

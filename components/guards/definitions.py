@@ -10,8 +10,8 @@ from warren.components.settings import Settings
 from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.links.replication import VHOST
 from warren.components.shared.erlang_archive import is_archive_of
+from warren.components.state.failover import read_fence
 from warren.components.state.resources import DeployedResources, read_fields, read_property
-from warren.components.topology.definitions import FENCE_PARAMETER
 
 _Documents = Sequence[Mapping[str, Any]]
 
@@ -48,12 +48,7 @@ def read_deployed_epoch(documents: _Documents) -> int | None:
 
 
 def _list_fences(documents: _Documents) -> list[Mapping[str, Any]]:
-    return [
-        item["value"]
-        for document in documents
-        for item in document.get("global_parameters", ())
-        if item["name"] == FENCE_PARAMETER
-    ]
+    return [read_fence(document) for document in documents]
 
 
 def validate_epoch(deployed: tuple[int, str], dr: Dr) -> Iterator[str]:

@@ -7,6 +7,8 @@ from collections.abc import Collection, Generator
 
 import pulumi
 
+from warren.components.guards.failover.needed_definitions import choose_definitions
+from warren.components.guards.objects import transform_object
 from warren.components.guards.protection import allow_renewals, safeguard_additions
 from warren.components.guards.unclaimed import check_unclaimed
 from warren.components.guards.update_check import Owner, UpdateCheck, describe_acceptance
@@ -18,6 +20,7 @@ from warren.components.state.deployed import (
     DeployedState,
     read_state_once,
 )
+from warren.components.state.failover import declare_roles
 from warren.components.state.identity import wants_safeguard
 from warren.components.state.resources import (
     CLUSTER,
@@ -106,10 +109,16 @@ def _guard(
         safeguard_additions(state, claims)
 
     claims.check_at_end(end_program)
+    peers = owner.member.peers if owner and owner.member else ()
+    outage = declare_roles(settings.dr, context.prefix, peers, live_role[0] if live_role else 0)
+    if outage.is_failover:
+        choose_definitions(outage, state, context, settings.dr)
     guard = UpdateCheck(context, settings, state, owner, accepted)
     claims.checks.append(guard.passed)
     try:
-        yield pulumi.ResourceOptions(transformations=[guard.record_and_hold_resource])
+        yield pulumi.ResourceOptions(
+            transformations=[guard.record_and_hold_resource, transform_object]
+        )
         guard.check(live_role)
     except Exception as error:
         guard.passed.set_exception(explain_error(error))

@@ -18,7 +18,6 @@ from warren.components.shared.names.cluster import read_cluster_domain
 from warren.components.state.resources import (
     AUTOSCALER,
     CLUSTER,
-    JOB,
     NAMESPACE,
     OWN_AUTHORITY,
     PASSWORD,
@@ -168,18 +167,12 @@ def _find_broker_losses(
 ) -> Iterator[Loss]:
     region, outputs, new = key.name, deployed[key], planned[key]
     current, wanted = _compare_broker_counts(key, deployed, planned)
-    is_prepared = ResourceKey((*key.types[:-1], JOB), f"{region}-prepare") in planned
-    if wanted < current and (wanted == 1 or not is_prepared):
-        danger = (
-            "Each message would then be on one disk, and classic queues of the other brokers would be gone. "
-            "Queue members move only if rabbitmq-0 is in sync, with a quorum and without an alarm"
-            if is_prepared
-            else "A failover moves no queue members off them: make this change after it"
-        )
+    if wanted == 1 and current > 1:
         yield Loss(
             f"brokers/{region}",
             f"{region}: {current} brokers would become {wanted} (broker.replicas, broker.autoscaling). "
-            f"{danger}",
+            "Each message would then be on one disk, and classic queues of the other brokers would be gone. "
+            "Queue members move only if rabbitmq-0 is in sync, with a quorum and without an alarm",
         )
     series = [
         read_property(side, "metadata", "annotations", SERIES_ANNOTATION)

@@ -11,24 +11,33 @@ import shlex
 import sys
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
-from typing import Any
 from weakref import WeakKeyDictionary
 
 import pulumi
 
+from warren.components.guards.failover.registrations import get_registrations
+from warren.components.guards.former_parents import FormerParents
 from warren.components.guards.placeholders import (
     ABSENT,
     UNSETTLED,
+    Placeholder,
     describe_placeholder,
     is_postponed,
     read_placeholder,
 )
-from warren.components.shared.engine_protocol import LOST_CONTEXT
+from warren.components.shared.engine_protocol import ALL_PROPERTIES, LOST_CONTEXT
 from warren.components.shared.sdk_internals import wait_for_registrations
 from warren.components.state.claims import get_claims
 from warren.components.state.deployed import DeployedState
 from warren.components.state.ownership import STAND_IN
-from warren.components.state.resources import PROVIDER, Urn, read_instance
+from warren.components.state.resources import (
+    BROKERS,
+    PROVIDER,
+    STATEFUL_SET,
+    ResourceKey,
+    Urn,
+    read_instance,
+)
 
 
 @dataclass(frozen=True)
@@ -47,7 +56,7 @@ class LostRegion:
 
     def describe_object(
         self, type_: str, name: str, urn: str | None, state: DeployedState
-    ) -> tuple[str, dict[str, Any]] | None:
+    ) -> Placeholder | None:
         """Returns an object's placeholder; None if the provider can skip it. A new object has no URN."""
         if urn is None:
             return describe_placeholder(type_, {"metadata": {"name": name}}, ABSENT)
@@ -65,9 +74,41 @@ def find_lost_region(provider: pulumi.ProviderResource | None) -> LostRegion | N
     return None if provider is None else _regions.get(provider)
 
 
+def leads_to_lost_cluster(
+    provider: pulumi.ProviderResource | None, state: DeployedState, lost: Collection[str]
+) -> bool:
+    """Returns whether lost brokers were given this provider, such as that of a cloud's `Cluster`."""
+    if not lost or provider is None or not hasattr(provider, "pulumi_resource_name"):
+        return False
+    regions = {
+        key.name
+        for key in state.objects
+        if key.types == (BROKERS, STATEFUL_SET)
+        and provider.pulumi_resource_name in _list_given_providers(key, state)
+    }
+    # A cluster that also has surviving brokers is not lost.
+    return bool(regions) and regions <= {*lost}
+
+
+def _list_given_providers(brokers: ResourceKey, state: DeployedState) -> list[str]:
+    record = state.records.get(state.objects[brokers])
+    if record is None:
+        return [brokers.name]
+    if not record.provider.endswith(STAND_IN):
+        return [record.provider]
+    # A stand-in depends on the provider that it replaces.
+    return [
+        given.name
+        for key, urn in state.objects.items()
+        if (key.type, key.name) == (PROVIDER, record.provider)
+        for given in map(Urn.parse, state.records[urn].dependencies)
+        if given.types[-1] == PROVIDER
+    ]
+
+
 def build_skipping_options() -> pulumi.ResourceOptions:
     """Returns the options of a lost region's object. Without them, the provider finds differences."""
-    return pulumi.ResourceOptions(ignore_changes=["*"])
+    return pulumi.ResourceOptions(ignore_changes=[ALL_PROPERTIES])
 
 
 class LostRegions:
@@ -79,7 +120,6 @@ class LostRegions:
 
     def __init__(self, regions: Sequence[LostRegion], state: DeployedState) -> None:
         self._regions, self._state = {region.name: region for region in regions}, state
-        self._parents: dict[tuple[str, tuple[str, ...]], pulumi.Resource] = {}
         self.providers: dict[str, pulumi.ProviderResource] = {}
 
     def disconnect_provider(
@@ -148,26 +188,18 @@ class LostRegions:
 
     def _keep_objects(self, urns: Collection[str]) -> None:
         for name, provider in self.providers.items():
+            parents = FormerParents(f"(removed from {name})")
             for text in self._list_objects(name):
                 urn = Urn.parse(text)
-                is_removed = text in urns and urn.short_key not in get_claims().objects
+                is_removed = text in urns and urn.short_key not in get_registrations().resources
                 if not is_removed or is_postponed(self._state.outputs[text]):
                     continue
                 placeholder = self._regions[name].describe_object(
                     urn.types[-1], urn.name, text, self._state
                 )
                 id_, properties = placeholder or (None, {})
-                parent = self._create_parent(name, urn.types[:-1])
+                parent = parents.create_parent(urn.types[:-1])
                 options = pulumi.ResourceOptions(parent=parent, provider=provider, id=id_)
                 pulumi.CustomResource(
                     urn.types[-1], urn.name, properties, options.merge(build_skipping_options())
                 )
-
-    def _create_parent(self, region: str, types: tuple[str, ...]) -> pulumi.Resource | None:
-        """Returns a parent for removed objects. A URN has only the types of its parents."""
-        if types and (region, types) not in self._parents:
-            options = pulumi.ResourceOptions(parent=self._create_parent(region, types[:-1]))
-            self._parents[region, types] = pulumi.ComponentResource(
-                types[-1], f"(removed from {region})", None, options
-            )
-        return self._parents.get((region, types))

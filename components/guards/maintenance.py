@@ -12,8 +12,6 @@ from typing import Any
 
 import pulumi
 
-from warren.components.guards.definitions import read_deployed_epoch
-from warren.components.rabbitmq.broker.arguments import Maintenance
 from warren.components.rabbitmq.broker.names import (
     COOKIE_ANNOTATION,
     SERIES_ANNOTATION,
@@ -25,44 +23,39 @@ from warren.components.settings.values import parse_quantity
 from warren.components.shared.context import Context
 from warren.components.state.deployed import (
     read_broker_part,
-    read_region_documents,
 )
+from warren.components.state.failover import get_outage
 from warren.components.state.resources import (
     AUTOSCALER,
     JOB,
-    PASSWORD,
     STATEFUL_SET,
     read_property,
 )
 
 
-def plan_maintenance(
+def needs_maintenance(
     region: str, context: Context, dr: Dr, settings: Broker, storage_class: pulumi.Input[str] | None
-) -> tuple[Maintenance, Broker]:
-    """Returns what to do, and the settings to deploy. A failover keeps those whose change takes time."""
+) -> bool:
+    """Returns whether a region has the Jobs in this update."""
     name = context.resource_name(region)
-    jobs = [read_broker_part(JOB, f"{name}-{phase}") for phase in ("prepare", "grow")]
+    if any(read_broker_part(JOB, f"{name}-{phase}") for phase in ("prepare", "grow")):
+        return True
     brokers = _DeployedBrokers(name, read_broker_part(STATEFUL_SET, name))
-    if region in dr.lost or "spec" not in brokers.stateful_set:
-        return "jobs" if any(jobs) else "none", settings
-    is_unfinished = any(jobs) and not all(read_property(job, "status", "succeeded") for job in jobs)
-    is_due = is_unfinished or brokers.differs_from(settings, storage_class)
-    if is_due and _is_failover(region, context, dr):
-        pulumi.log.warn(
-            f"{name}: a failover waits for no maintenance, so the brokers keep their number, volumes, "
-            "cookie and series. Run the update once more afterwards"
-        )
-        return "postponed", brokers.hold_settings(settings)
-    if is_due or any(jobs):
-        return "jobs", settings
+    if region in dr.lost or get_outage().is_failover or "spec" not in brokers.stateful_set:
+        return False
+    if brokers.differs_from(settings, storage_class):
+        return True
     if isinstance(storage_class, pulumi.Output):
         pulumi.Output.from_input(storage_class).apply(brokers.warn_of_other_class)
-    return "none", settings
+    return False
 
 
-def _is_failover(region: str, context: Context, dr: Dr) -> bool:
-    epoch = read_deployed_epoch(read_region_documents([context.cluster_name(region)]))
-    return bool(dr.lost) and epoch is not None and dr.epoch > epoch
+def count_brokers(name: str, settings: Broker) -> int:
+    """Returns how many brokers commands may expect in a region after this update. A failover adds none."""
+    deployed = read_property(read_broker_part(STATEFUL_SET, name), "spec", "replicas")
+    if deployed is None or not get_outage().is_failover:
+        return settings.replicas
+    return int(read_property(read_broker_part(AUTOSCALER, name), "spec", "minReplicas") or deployed)
 
 
 @dataclass(frozen=True)
@@ -96,23 +89,6 @@ class _DeployedBrokers:
                 self._read_annotation(SERIES_ANNOTATION) not in ("", settings.version),
             )
         )
-
-    def hold_settings(self, settings: Broker) -> Broker:
-        generation = read_property(
-            read_broker_part(PASSWORD, f"{self.name}-cookie"), "keepers", "generation"
-        )
-        held: dict[str, object] = {
-            "storage": self._read_storage(),
-            "cookie_generation": int(generation or 1),
-        }
-        if settings.autoscaling is None:
-            held["replicas"] = int(self._read_spec("replicas"))
-        if (series := self._read_annotation(SERIES_ANNOTATION)) not in ("", settings.version):
-            held |= {
-                "version": series,
-                "image": self._read_spec("template", "spec", "containers", 0, "image"),
-            }
-        return settings.model_copy(update=held)
 
     def warn_of_other_class(self, wanted: str) -> None:
         if wanted != self._read_class():

@@ -24,6 +24,9 @@ UNSETTLED = "unsettled"
 FIELD_MANAGER = "warren.dev/field-manager"
 """The annotation of a placeholder with the name under which the provider has applied the object."""
 
+Placeholder = tuple[str, dict[str, Any]]
+"""The ID and the properties with which a placeholder is read."""
+
 
 def read_placeholder(outputs: object) -> str | None:
     """Returns `ABSENT` or `UNSETTLED`; None for an object that Pulumi manages."""
@@ -35,9 +38,7 @@ def is_postponed(outputs: object) -> bool:
     return read_placeholder(outputs) == ABSENT
 
 
-def describe_placeholder(
-    type_: str, deployed: Mapping[str, Any], kind: str
-) -> tuple[str, dict[str, Any]]:
+def describe_placeholder(type_: str, deployed: Mapping[str, Any], kind: str) -> Placeholder:
     """Returns the ID and the properties of a placeholder, with what the guards and other regions need.
 
     Args:

@@ -19,6 +19,7 @@ from warren.components.settings.rules.automatic import MIN_BROKERS
 from warren.components.state.resources import (
     BROKERS,
     STATEFUL_SET,
+    TOPOLOGY,
     DeployedResources,
     PlannedResource,
     ResourceKey,
@@ -32,7 +33,6 @@ if TYPE_CHECKING:
 RECONNECT_SECONDS = 60
 """The time for a load balancer to find a restarted broker, and for other regions' links to connect to it."""
 
-_TOPOLOGY = "warren:topology:Topology"
 _CONFIG_MAP = "kubernetes:core/v1:ConfigMap"
 _JOB = "kubernetes:batch/v1:Job"
 
@@ -96,12 +96,12 @@ class Rollout:
             if key.name == f"{parent.name}-rollout":
                 self._jobs[region] = cast("Job", args.resource)
         # The topology waits too, or applications would get a password long before their brokers know it.
-        elif parent.type != _TOPOLOGY:
+        elif parent.type != TOPOLOGY:
             return None
         if region not in self._turns:
             self._turns[region] = asyncio.ensure_future(self._wait_for_turn(region))
         opts = copy.copy(args.opts)
-        if parent.type == _TOPOLOGY and isinstance(opts.depends_on, list):
+        if parent.type == TOPOLOGY and isinstance(opts.depends_on, list):
             needed = self._select_dependencies(region, opts.depends_on)
             opts.depends_on = pulumi.Output.from_input(asyncio.ensure_future(needed))
         waiting = pulumi.ResourceOptions(depends_on=pulumi.Output.from_input(self._turns[region]))

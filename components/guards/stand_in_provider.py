@@ -13,7 +13,11 @@ import pulumi
 import pulumi_kubernetes as kubernetes
 
 from warren.components.shared.engine_protocol import LOST_CONTEXT
-from warren.components.shared.sdk_internals import fetch_resource_state
+from warren.components.shared.sdk_internals import (
+    fetch_resource_state,
+    get_run_values,
+    has_stack_resource,
+)
 from warren.components.state.deployed import read_state_once
 from warren.components.state.ownership import STAND_IN
 from warren.components.state.resources import PROVIDER, ResourceKey
@@ -43,13 +47,34 @@ def choose_provider(
     name, opts = f"{name}{STAND_IN}", pulumi.ResourceOptions(parent=parent, protect=False)
     if is_lost:
         opts.depends_on = given  # by which commands find the way to the region when it is back
-        return kubernetes.Provider(
-            name, kubeconfig="{}", context=LOST_CONTEXT, skip_update_unreachable=True, opts=opts
-        ), ()
+        return _create_disconnected_provider(name, opts), ()
     # It stays once it exists: its deletion would show as drift in the next preview.
     if not any(key.type == PROVIDER and key.name == name for key in state.objects):
         return given, ()
     return given, [copy_provider(name, given, opts)]
+
+
+def get_offline_provider(name: str) -> pulumi.ProviderResource:
+    """Returns the program's provider for placeholders outside a lost region's own provider.
+
+    Args:
+        name: that of the object that needs it. For another language, each component is a run of its own.
+    """
+    values = get_run_values()
+    if "offline_provider" not in values:
+        name = "placeholders" if has_stack_resource() else f"{name}-placeholder"
+        parent = pulumi.ComponentResource("warren:guards:Offline", name)
+        opts = pulumi.ResourceOptions(parent=parent)
+        values["offline_provider"] = _create_disconnected_provider(name, opts)
+    return values["offline_provider"]
+
+
+def _create_disconnected_provider(
+    name: str, opts: pulumi.ResourceOptions
+) -> pulumi.ProviderResource:
+    return kubernetes.Provider(
+        name, kubeconfig="{}", context=LOST_CONTEXT, skip_update_unreachable=True, opts=opts
+    )
 
 
 def copy_provider(

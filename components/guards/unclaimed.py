@@ -8,6 +8,7 @@ from dataclasses import dataclass
 import pulumi
 
 from warren.components.guards.acceptance import Acceptance, describe_unneeded
+from warren.components.guards.failover.refusals import list_ways_around
 from warren.components.guards.losses import is_broker
 from warren.components.guards.retirement import validate_removals
 from warren.components.shared.engine_protocol import SAFEGUARD
@@ -156,5 +157,6 @@ def _describe_refusal(refused: list[Unclaimed], acceptance: Acceptance, claims: 
         "A component of another class can't take over brokers. Keep the former one in the program until its "
         "messages have moved: see docs/components.md#rename-move-or-remove-a-component.",
         acceptance.describe([*sorted(claims.accepted), *(item.loss for item in refused)]),
+        *list_ways_around(),
     ]
     return "\n".join(lines)

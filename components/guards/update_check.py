@@ -17,6 +17,12 @@ from warren.components.guards.authority import (
     find_given_authority_change,
     select_inherited_authority,
 )
+from warren.components.guards.failover.ending import end_failover
+from warren.components.guards.failover.refusals import (
+    is_loss_held,
+    list_ways_around,
+    refuse_other_domain,
+)
 from warren.components.guards.lease import find_lease_losses, list_rekeyed_regions
 from warren.components.guards.losses import Loss, find_losses, list_shrinking_regions
 from warren.components.guards.lost_regions import LostRegion, LostRegions
@@ -46,6 +52,7 @@ from warren.components.state.deployed import (
     DeployedState,
     read_deployed_definitions,
 )
+from warren.components.state.failover import get_outage
 from warren.components.state.resources import (
     NAMESPACE,
     PROVIDER,
@@ -187,6 +194,7 @@ class UpdateCheck:
         """Refuses the update, or warns of what it does and orders its restarts."""
         settings = self._settings
         shared = self._shared
+        outage = get_outage()
         self._deployed = keep_released_namespaces(self._deployed, self._planned, self._state)
         self._deployed = {
             **self._deployed,
@@ -207,6 +215,8 @@ class UpdateCheck:
         if errors:
             raise RefusedError(self._name_arguments("\n".join([*errors, "Nothing was changed."])))
         reachable = self._select_reachable(self._deployed)
+        if outage.is_failover:
+            refuse_other_domain(self._state, self._context, settings.dr)
         rekeyed = list_rekeyed_regions(shared.deployed, settings)
         primary = self._choose_primary(live_role or role)
         losses = [
@@ -214,12 +224,14 @@ class UpdateCheck:
                 settings.dr, rekeyed, primary if live_role else None, pulumi.get_stack()
             ),
             *find_losses(reachable, self._planned),
-            *find_authority_change(reachable, self._planned, self.authority, self._state),
             *find_untested_series(self._deployed, settings, self._context, self._member),
             *self._find_definition_losses(list(read_deployed_definitions(reachable))),
         ]
+        held = [loss for loss in losses if is_loss_held(loss, outage, self._state)]
+        losses = [loss for loss in losses if loss not in held]
+        losses += find_authority_change(reachable, self._planned, self.authority, self._state)
         self._refuse_unaccepted(losses, self._accepted)
-        needed = {loss.name for loss in losses} | {
+        needed = {loss.name for loss in (*losses, *held)} | {
             f"region/{name}" for name in self._lost.providers
         }
         needed.update(
@@ -242,6 +254,8 @@ class UpdateCheck:
         for text in self._lost.list_warnings():
             pulumi.log.warn(text)
         self._lost.keep_removed(self._own)
+        if outage.is_failover:
+            end_failover(self._state, self._own, self._owner.name if self._owner else "the stack")
         if self._member is None or self._member.is_last:
             self._order_restarts(documents, role, live_role)
 
@@ -261,10 +275,9 @@ class UpdateCheck:
         rekeyed = list_rekeyed_regions(shared.deployed, settings)
         epoch = live_role[0] if live_role else definitions.read_deployed_epoch(documents)
         promotes = epoch is not None and settings.dr.epoch > epoch
+        restarting = () if get_outage().is_failover else settings.regions
         self._rollout.schedule(
-            order_restarts(
-                settings.dr, settings.regions, primary, promotes=promotes, rekeyed=rekeyed
-            ),
+            order_restarts(settings.dr, restarting, primary, promotes=promotes, rekeyed=rekeyed),
             shared.deployed,
             shared.planned,
             self._state.select_unchanged().select_below(self._roots),
@@ -319,5 +332,6 @@ class UpdateCheck:
             "This update would lose data or stop brokers. Nothing was changed.",
             *(f"  - {self._name_arguments(loss.text)}." for loss in refused),
             f"Undo the change. {describe_acceptance(self._owner).describe(names)}",
+            *list_ways_around(),
         ]
         raise RefusedError("\n".join(lines))

@@ -19,7 +19,7 @@ from warren.components.clouds.dns import (
 )
 from warren.components.clouds.existing.given import GivenCluster
 from warren.components.clouds.region_base import CloudSite
-from warren.components.guards.maintenance import plan_maintenance
+from warren.components.guards.maintenance import count_brokers, needs_maintenance
 from warren.components.guards.objects import build_object_options
 from warren.components.guards.stand_in_provider import choose_provider
 from warren.components.links import (
@@ -60,6 +60,7 @@ from warren.components.shared.stack_outputs import (
     RegionOutputs,
 )
 from warren.components.state.claims import get_claims
+from warren.components.state.failover import get_outage
 
 
 @dataclass(frozen=True)
@@ -165,7 +166,7 @@ class RegionComponent(pulumi.ComponentResource):
             self.admitted = [*self.admitted, firewall.sources]
         elif can_allow_own_sources(settings, region):
             self.admitted = [*self.admitted, *cloud.egress]
-        maintenance, brokers = plan_maintenance(
+        maintenance = needs_maintenance(
             region, context, settings.dr, spec.broker, cloud.storage_class
         )
         self.agent = Agent(
@@ -173,7 +174,7 @@ class RegionComponent(pulumi.ComponentResource):
             AgentArgs(
                 context=context,
                 region=region,
-                settings=brokers,
+                settings=spec.broker,
                 names=BrokerNames(context.namespace, spec.broker.cluster_domain),
                 configuration=stack.build_agent_configuration(region),
                 fenced=fenced,
@@ -186,7 +187,7 @@ class RegionComponent(pulumi.ComponentResource):
             BrokerArgs(
                 context=context,
                 region=region,
-                settings=brokers,
+                settings=spec.broker,
                 authority=stack.authority,
                 tls=settings.tls,
                 boot_definitions=stack.users.boot_definitions[region],
@@ -232,12 +233,15 @@ class RegionComponent(pulumi.ComponentResource):
             get_claims().create_last(lambda: self._create_promotion(stack.settings))
 
     def _create_promotion(self, settings: Settings) -> None:
-        applied = self.services.topology.job
-        # As a Job's child it is not among the cluster's resources that `depends_on` waits for. A vhost may
-        # wait for those, and this waits for the vhosts.
-        opts = self.added_options.merge(pulumi.ResourceOptions(parent=applied))
-        after = [applied, *self.broker.ready, *self.additions.jobs]
-        Promotion(self.context.resource_name(self.region), self.context, settings, after, opts)
+        name = self.context.resource_name(self.region)
+        outage = get_outage()
+        after: list[pulumi.Resource] = []
+        if not outage.is_failover or name in outage.outdated:
+            after = [self.services.topology.job, *self.broker.ready, *self.additions.jobs]
+        # As the namespace's child it is not among the cluster's resources that `depends_on` waits for. A
+        # vhost may wait for those, and this may wait for the vhosts.
+        own = pulumi.ResourceOptions(parent=self._namespace, protect=False, retain_on_delete=False)
+        Promotion(name, self.context, settings, after, self.added_options.merge(own))
 
     @property
     def endpoint(self) -> Endpoint[pulumi.Input[str]]:
@@ -302,7 +306,7 @@ class RegionComponent(pulumi.ComponentResource):
             context=self.cloud.kube_context,
             kubeconfig=self.cloud.kubeconfig,
             cluster_name=context.cluster_name(self.region),
-            replicas=settings.broker.replicas,
+            replicas=count_brokers(context.resource_name(self.region), settings.broker),
             host=broker.host,
             port=broker.port,
             server_name=broker.server_name,

@@ -44,6 +44,7 @@ from warren.components.topology import (
     TopologyArgs,
     build_definitions,
 )
+from warren.components.topology.held_definitions import hold_region_document
 from warren.components.topology.owner_revision import must_await_owners
 from warren.components.topology.revision import add_serial
 
@@ -140,6 +141,7 @@ def _render_definitions(
         {context.cluster_name(one) for one in stack.settings.regions}
     )
     awaits_owners = must_await_owners(name, context, stack.settings.dr)
+    fence = build_declared_fence(name, settings, awaits_owners=awaits_owners)
 
     def render(values: list[Any]) -> str:
         addresses, passwords, hashes, external = values
@@ -156,7 +158,7 @@ def _render_definitions(
             _select_users(stack.users.roles, name, stack),
             passwords,
             add_external_definitions(links, name, settings, external),
-            build_declared_fence(name, settings, awaits_owners=awaits_owners),
+            fence,
             hashes,
         )
         if stack.has_topology and (
@@ -169,4 +171,8 @@ def _render_definitions(
     passwords = pulumi.Output.all(*(known[user] for user in users))
     hashes = pulumi.Output.all(*(stack.users.hashes[user] for user in hashed))
     external = pulumi.Output.from_input(dict(stack.external_passwords))
-    return pulumi.Output.secret(pulumi.Output.all(hosts, passwords, hashes, external).apply(render))
+    wanted = pulumi.Output.secret(
+        pulumi.Output.all(hosts, passwords, hashes, external).apply(render)
+    )
+    roles = fence.describe_roles() if fence else None
+    return hold_region_document(context.resource_name(name), wanted, roles)

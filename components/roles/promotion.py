@@ -1,30 +1,46 @@
-"""`warren:failover:Promotion`: the last Job of an update that declares new roles.
+"""`warren:failover:Promotion`: the Job that declares new roles in the primary, and waits until it is open.
 
 Commands and votes raise the epoch without the stack's state, so only the primary knows whether the declared
 epoch counts. The Job ends when that region is open, or fails with the epoch to write
-(`warren_topology_promotion.erl`).
+(`warren_topology_promotion.erl`). It brings its own program, so that it can be the first step of a failover.
 """
 
 from __future__ import annotations
 
 import json
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
+from typing import cast
 
 import pulumi
-from pulumi_kubernetes import batch, meta
+from pulumi_kubernetes import batch, core, meta
 
+from warren.components.guards.failover.ending import describe_held_changes
 from warren.components.rabbitmq.broker.job_pod import RETRIED
 from warren.components.rabbitmq.broker.names import PRIMARY_PORT, BrokerNames
 from warren.components.settings import Settings
+from warren.components.settings.models.broker.broker import Broker
 from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.fence import fenced_regions
 from warren.components.shared.context import Context
 from warren.components.shared.erlang_archive import compute_digest
-from warren.components.shared.kubernetes import Workload
+from warren.components.shared.kubernetes import Workload, pack_erlang_program
+from warren.components.shared.sdk_internals import has_stack_resource
+from warren.components.state.deployed import get_known_state
+from warren.components.state.failover import ROLES_ANNOTATION, get_outage
+from warren.components.state.resources import PROMOTION
+from warren.components.topology.held_definitions import hold_job_pod
 from warren.components.topology.job import build_job_spec, mount_annotation
 
 _JOB = Workload("rabbitmq", "promotion")
-_ROLES = "warren.dev/roles"
+_MODULES = [
+    f"warren_topology_{name}.erl" for name in ("reconcile", "promotion", "document", "http", "log")
+]
+_CPU = "100m"
+"""On a busy node, the request decides how long the compiler takes."""
+
+_SUMMARY = "warren_failover"
+"""The stack's output that says how a failover has ended. Pulumi prints outputs last, and its diagnostics in
+no order."""
 
 
 def needs_promotion(region: str, dr: Dr) -> bool:
@@ -47,27 +63,90 @@ class Promotion(pulumi.ComponentResource):
         after: Sequence[pulumi.Resource],
         opts: pulumi.ResourceOptions,
     ) -> None:
-        super().__init__("warren:failover:Promotion", name, None, opts)
-        dr, names = settings.dr, BrokerNames(context.namespace)
-        roles = {
-            "primary": dr.primary,
-            "epoch": dr.epoch,
-            "lost": sorted(dr.lost),
-            "port": PRIMARY_PORT,
-        }
-        document, labels = json.dumps({"promotion": roles}), _JOB.labels(context, dr.primary)
-        broker = settings.regions[dr.primary].broker
-        spec = build_job_spec(broker, names, labels, mount_annotation(_ROLES), {_ROLES: document})
-        spec.backoff_limit = 0  # a passed epoch is final, and somebody waits for the answer
-        batch.v1.Job(
-            f"{name}-promotion",
-            metadata=meta.v1.ObjectMetaArgs(
-                name=f"{names.name}-promotion-{compute_digest(document)}",
-                namespace=names.namespace,
-                labels=labels,
-                annotations=RETRIED,
-            ),
-            spec=spec,
-            opts=pulumi.ResourceOptions(parent=self, depends_on=after, delete_before_replace=True),
+        super().__init__(PROMOTION, name, None, opts)
+        self._name_in_state = name
+        self._dr = settings.dr
+        self._names = BrokerNames(context.namespace)
+        self._labels = _JOB.labels(context, settings.dr.primary)
+        job = self._create_job(settings.regions[settings.dr.primary].broker, after)
+        self.register_outputs(self._summarize_failover(job))
+
+    def _create_job(self, broker: Broker, after: Sequence[pulumi.Resource]) -> batch.v1.Job:
+        name = f"{self._name_in_state}-promotion"
+        files = pack_erlang_program("warren_topology", only=_MODULES)
+        program = self._name_object(json.dumps(files))
+        code = core.v1.ConfigMap(
+            name,
+            metadata=self._build_metadata(program),
+            data=files,
+            opts=pulumi.ResourceOptions(parent=self, delete_before_replace=True),
         )
-        self.register_outputs({})
+        document = _render_roles(self._dr)
+        spec = build_job_spec(
+            broker,
+            self._names,
+            self._labels,
+            mount_annotation(ROLES_ANNOTATION),
+            {ROLES_ANNOTATION: document},
+            program=program,
+            cpu=_CPU,
+        )
+        spec.backoff_limit = 0  # a passed epoch is final, and somebody waits for the answer
+        return batch.v1.Job(
+            name,
+            metadata=self._build_metadata(self._name_object(program + document), RETRIED),
+            spec=hold_job_pod(self._name_in_state, spec),
+            opts=pulumi.ResourceOptions(
+                parent=self, depends_on=[code, *after], delete_before_replace=True
+            ),
+        )
+
+    def _name_object(self, content: str) -> str:
+        return f"{self._names.name}-promotion-{compute_digest(content)}"
+
+    def _build_metadata(
+        self, name: str, annotations: Mapping[str, str] | None = None
+    ) -> meta.v1.ObjectMetaArgs:
+        return meta.v1.ObjectMetaArgs(
+            name=name, namespace=self._names.namespace, labels=self._labels, annotations=annotations
+        )
+
+    def _summarize_failover(self, job: batch.v1.Job) -> dict[str, pulumi.Input[str]]:
+        """Exports the summary, and returns the component's outputs.
+
+        Later updates with the same roles repeat the summary, so that their previews are empty.
+        """
+        state = get_known_state()
+        text = _describe_result(self._dr)
+        if get_outage().is_failover and self._dr.lost:
+            # The status of a failed Job is unknown, and so is that in a preview.
+            result = job.status.apply(
+                lambda status: text if status and status.succeeded else cast("str", pulumi.UNKNOWN)
+            )
+            held = pulumi.Output.from_input(describe_held_changes(state))
+            summary = pulumi.Output.concat(result, " ", held).apply(str.strip)
+        elif any(outputs.get(_SUMMARY) == text for outputs in state.outputs.values()):
+            result = summary = text
+        else:
+            return {}
+        if has_stack_resource() and not state.skips_lost:
+            pulumi.export(_SUMMARY, summary)
+        return {_SUMMARY: result}
+
+
+def _render_roles(dr: Dr) -> str:
+    roles = {
+        "primary": dr.primary,
+        "epoch": dr.epoch,
+        "lost": sorted(dr.lost),
+        "port": PRIMARY_PORT,
+    }
+    return json.dumps({"promotion": roles})
+
+
+def _describe_result(dr: Dr) -> str:
+    lost = " and ".join(sorted(dr.lost))
+    return (
+        f"{dr.primary} has opened to applications, by the failover to epoch {dr.epoch}. Next: commit the "
+        f"roles, and follow the restore by `warren status`. Once back, take {lost} out of `lost` and update."
+    )

@@ -2,7 +2,7 @@
 
 READ_STATE = "pulumi:pulumi:readStackResourceOutputs"
 """The engine's function that returns `outputs`: each resource of a stack by its URN, with `type` and
-`outputs`."""
+`outputs`. The embedded engine adds the keys that `components/state/records.py` reads."""
 
 SKIPS_LOST = "skipsLostRegions"
 """A further key of that answer: true if the engine leaves lost regions alone by itself."""
@@ -26,3 +26,6 @@ SAFEGUARD = "warren:guards:Safeguard"
 
 LOST_CONTEXT = "none, since the region is in dr.lost"
 """The context of a lost region's Kubernetes provider. No kubeconfig has it."""
+
+ALL_PROPERTIES = "*"
+"""The entry of `ignore_changes` by which a deployed resource stays as it is."""

@@ -182,3 +182,15 @@ def mark_missing_as_unknown(value: pulumi.Output[str]) -> pulumi.Output[str]:
     return value.apply(
         lambda known: cast("str", pulumi.UNKNOWN) if cast("object", known) is None else known
     )
+
+
+def replace_unknown(value: pulumi.Input[Any], fallback: object) -> pulumi.Output[Any]:
+    """Returns a value, or the fallback if any part of the value is unknown. Both are equally secret."""
+    whole = pulumi.Output.from_input(value)
+
+    async def choose() -> object:
+        if await whole.is_known():
+            return whole
+        return pulumi.Output.secret(fallback) if await whole.is_secret() else fallback
+
+    return pulumi.Output.from_input(choose())

@@ -144,7 +144,7 @@ def call_at_program_end(ending: Callable[[], None]) -> None:
     """Calls a function when the program has ended, also by an error.
 
     Pulumi has no event for that, but registers the stack's outputs then. It deletes resources only
-    afterwards, and not at all if the function raises.
+    afterwards, and not at all if the function raises. The function may export further outputs.
     """
     stack = _get_stack_resource()
     if "register_outputs" not in _read_attribute(stack, "_finish").__code__.co_names:
@@ -153,7 +153,7 @@ def call_at_program_end(ending: Callable[[], None]) -> None:
 
     def end_and_register(outputs: pulumi.Inputs) -> None:
         ending()
-        register_outputs(outputs)
+        register_outputs({**_read_attribute(stack, "outputs"), **outputs})
 
     stack.register_outputs = end_and_register
 

@@ -14,7 +14,6 @@ import pulumi
 from warren.components.settings import SettingsError
 from warren.components.settings.declarations import DECLARATIONS, Declarations
 from warren.components.shared import sdk_internals
-from warren.components.state.resources import ResourceKey
 
 if TYPE_CHECKING:
     from warren.components.state.identity import Identity
@@ -47,7 +46,6 @@ class Claims:
         protects_brokers: whether a cluster or an estate has a protected safeguard.
         namespaces: the cluster or estate that has a namespace, by Kubernetes cluster and name.
         authorities: the cluster that has a CA as its child, by the CA's name.
-        objects: the keys of the Kubernetes objects that the program has registered.
         adopters: the providers that adopt objects, by name.
     """
 
@@ -62,7 +60,6 @@ class Claims:
     protects_brokers: bool = False
     namespaces: dict[tuple[Hashable, str], str] = field(default_factory=dict)
     authorities: dict[str, str] = field(default_factory=dict[str, str])
-    objects: set[ResourceKey] = field(default_factory=set[ResourceKey])
     adopters: dict[str, pulumi.ProviderResource] = field(default_factory=dict)
     _is_watching: bool = False
     _check: Callable[[], None] | None = None

@@ -6,7 +6,6 @@ Resource hooks see a single resource, when others have been changed already, and
 
 from __future__ import annotations
 
-import base64
 import functools
 import json
 from collections.abc import Collection, Iterator, Mapping, Sequence
@@ -22,6 +21,7 @@ from warren.components.shared.engine_protocol import DOCUMENTS, READ_STATE, SKIP
 from warren.components.shared.kubernetes.workload import INSTANCE
 from warren.components.state.export import ExportError, export_deployment
 from warren.components.state.ownership import is_own_resource, may_be_own
+from warren.components.state.records import ResourceRecord, parse_records
 from warren.components.state.resources import (
     BROKERS,
     CLUSTER,
@@ -29,10 +29,14 @@ from warren.components.state.resources import (
     OWNED_DEFINITIONS,
     REGION,
     SECRET,
+    STATEFUL_SET,
+    TOPOLOGY,
     DeployedResources,
     ResourceKey,
     Urn,
+    read_instance,
     read_property,
+    read_texts,
 )
 from warren.components.state.unfinished import Unfinished, guess_unfinished, parse_unfinished
 
@@ -63,12 +67,14 @@ class DeployedState:
         skips_lost: whether the engine leaves lost regions alone by itself, as the embedded one does.
         unchanged: the URNs of the resources that this update is known not to change.
         unfinished: what earlier updates have left undone.
+        records: how the providers' resources were registered, by URN; none if the export has failed.
     """
 
     outputs: Mapping[str, Mapping[str, Any]]
     skips_lost: bool = False
     unchanged: Collection[str] = ()
     unfinished: Unfinished = field(default_factory=Unfinished)
+    records: Mapping[str, ResourceRecord] = field(default_factory=dict[str, ResourceRecord])
 
     @functools.cached_property
     def objects(self) -> Mapping[ResourceKey, str]:
@@ -84,6 +90,35 @@ class DeployedState:
             if Urn.parse(urn).types[-2:] == (OWNED_DEFINITIONS, SECRET)
             and (document := _decode_document(outputs))
         ]
+
+    @functools.cached_property
+    def instances(self) -> Collection[str | None]:
+        """The instance labels of the deployed regions."""
+        return {read_instance(outputs) for outputs in self.outputs.values()}
+
+    def find_outputs(self, key: ResourceKey) -> Mapping[str, Any]:
+        """Returns the outputs of the resource with a short key; none if the state lacks it."""
+        return self.outputs.get(self.objects.get(key, ""), {})
+
+    def find_inputs(self, key: ResourceKey) -> Mapping[str, Any]:
+        """Returns its inputs likewise. The Kubernetes provider has a copy whose secrets can be read."""
+        record = self.records.get(self.objects.get(key, ""))
+        return self.find_outputs(key).get("__inputs") or (record.inputs if record else {})
+
+    def find_instance(self, region: str) -> str | None:
+        """Returns the instance label of a region, by its name in the state."""
+        return read_instance(self.find_outputs(ResourceKey((BROKERS, STATEFUL_SET), region)))
+
+    def has_succeeded(self, job: ResourceKey) -> bool:
+        is_settled = self.objects.get(job) not in self.unfinished.unsettled
+        return is_settled and bool(read_property(self.find_outputs(job), "status", "succeeded"))
+
+    def read_document(self, secret: ResourceKey) -> Mapping[str, Any]:
+        """Returns the definitions in a Secret; none if the state lacks it."""
+        return _decode_document(self.find_outputs(secret))
+
+    def read_region_document(self, region: str) -> Mapping[str, Any]:
+        return self.read_document(ResourceKey((TOPOLOGY, SECRET), f"{region}-definitions"))
 
     def select_unchanged(self) -> DeployedState:
         """Returns the part of the state that this update is known not to change."""
@@ -152,7 +187,9 @@ def read_state() -> DeployedState | None:
     state = _ask_engine(stack) or export_state(stack)
     if failure:
         return replace(state, unfinished=guess_unfinished(state.outputs, failure))
-    return replace(state, unfinished=parse_unfinished(deployment, state.outputs))
+    unfinished = parse_unfinished(deployment, state.outputs)
+    records = {} if unfinished.failure else parse_records(_index_resources(deployment))
+    return replace(state, unfinished=unfinished, records=records)
 
 
 def _ask_engine(stack: str) -> DeployedState | None:
@@ -165,22 +202,27 @@ def _ask_engine(stack: str) -> DeployedState | None:
             raise
         return None
     if DOCUMENTS in answer:
-        sdk_internals.get_run_values()[DOCUMENTS] = DeployedState(_decode_own(answer[DOCUMENTS]))
+        documents = _select_own(_decode_resources(answer[DOCUMENTS]))
+        sdk_internals.get_run_values()[DOCUMENTS] = DeployedState(documents)
     if "outputs" not in answer:
         return None
-    outputs = _decode_own(answer["outputs"])
+    resources = _decode_resources(answer["outputs"])
+    outputs = _select_own(resources)
     unchanged = sdk_internals.decode_value(answer[UNCHANGED]) if UNCHANGED in answer else ()
-    return DeployedState(outputs, SKIPS_LOST in answer, tuple(outputs.keys() & {*unchanged}))
-
-
-def _decode_own(resources: Any) -> dict[str, Mapping[str, Any]]:
-    return _select_own(
-        {
-            urn: sdk_internals.decode_value(item)
-            for urn, item in sorted(resources.struct_value.fields.items())
-            if may_be_own(Urn.parse(urn))
-        }
+    return DeployedState(
+        outputs,
+        SKIPS_LOST in answer,
+        tuple(outputs.keys() & {*unchanged}),
+        records=parse_records(resources),
     )
+
+
+def _decode_resources(resources: Any) -> dict[str, Mapping[str, Any]]:
+    return {
+        urn: sdk_internals.decode_value(item)
+        for urn, item in sorted(resources.struct_value.fields.items())
+        if may_be_own(Urn.parse(urn))
+    }
 
 
 def _select_own(resources: Mapping[str, Mapping[str, Any]]) -> dict[str, Mapping[str, Any]]:
@@ -205,10 +247,12 @@ def export_state(stack: str) -> DeployedState:
             f"Cannot check what this update deletes: {error}. Make sure that `pulumi stack export` works in "
             "this directory. Nothing was changed."
         ) from None
+    return DeployedState(_select_own(_index_resources(deployment)))
+
+
+def _index_resources(deployment: Mapping[str, Any]) -> dict[str, Mapping[str, Any]]:
     resources: list[dict[str, Any]] = deployment.get("resources") or []
-    return DeployedState(
-        _select_own({item["urn"]: item for item in resources if not item.get("delete")})
-    )
+    return {item["urn"]: item for item in resources if not item.get("delete")}
 
 
 def read_deployed_definitions(deployed: DeployedResources) -> Iterator[Mapping[str, Any]]:
@@ -219,11 +263,13 @@ def read_deployed_definitions(deployed: DeployedResources) -> Iterator[Mapping[s
             yield document
 
 
+def read_document_text(secret: Mapping[str, Any]) -> str:
+    """Returns the definitions (JSON) in a Secret's outputs; "" if it has none."""
+    return unpacked(read_texts(secret).get(_DEFINITIONS) or "")
+
+
 def _decode_document(secret: Mapping[str, Any]) -> Mapping[str, Any]:
-    text = read_property(secret, "stringData", _DEFINITIONS)
-    if text is None and (encoded := read_property(secret, "data", _DEFINITIONS)):
-        text = base64.b64decode(encoded).decode()
-    return json.loads(unpacked(text)) if text else {}
+    return json.loads(read_document_text(secret) or "{}")
 
 
 def get_known_state() -> DeployedState:
@@ -234,8 +280,7 @@ def get_known_state() -> DeployedState:
 
 def read_broker_part(type_: str, name: str) -> Mapping[str, Any]:
     """Returns the deployed outputs of a child of a region's `Broker`; none if the state lacks it."""
-    state = get_known_state()
-    return state.outputs.get(state.objects.get(ResourceKey((BROKERS, type_), name), ""), {})
+    return get_known_state().find_outputs(ResourceKey((BROKERS, type_), name))
 
 
 def read_region_documents(instances: Collection[str]) -> list[Mapping[str, Any]]:

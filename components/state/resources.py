@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -18,6 +19,8 @@ SECRET = "kubernetes:core/v1:Secret"  # noqa: S105
 JOB = "kubernetes:batch/v1:Job"
 RELEASE = "kubernetes:helm.sh/v3:Release"
 OWNED_DEFINITIONS = "warren:topology:OwnedDefinitions"
+TOPOLOGY = "warren:topology:Topology"
+PROMOTION = "warren:failover:Promotion"
 STATEFUL_SET = "kubernetes:apps/v1:StatefulSet"
 AUTOSCALER = "kubernetes:autoscaling/v2:HorizontalPodAutoscaler"
 PASSWORD = "random:index/randomPassword:RandomPassword"  # noqa: S105
@@ -108,6 +111,15 @@ def read_instance(properties: object) -> str | None:
     """Returns the `cluster_name` of the region that a Kubernetes object or an owner's Helm release is in."""
     labeled = read_property(properties, "values", "spec", "template") or properties
     return read_property(labeled, "metadata", "labels", INSTANCE)
+
+
+def read_texts(properties: Mapping[str, Any]) -> Mapping[str, str]:
+    """Returns the entries of a deployed ConfigMap or Secret. Kubernetes has a Secret's texts in base64."""
+    data = read_fields(properties.get("data"))
+    if properties.get("kind") == "ConfigMap":
+        return data
+    decoded = {key: base64.b64decode(text).decode(errors="replace") for key, text in data.items()}
+    return {**decoded, **read_fields(properties.get("stringData"))}
 
 
 def read_property(value: object, *path: str | int) -> Any:

@@ -15,6 +15,7 @@ from warren.components.settings.models.topology.vhost import Exchange, Vhost, ef
 from warren.components.settings.values import duration_ms
 from warren.components.shared.converted_queues import CONVERTED, CONVERTED_MAX_PRIORITY
 from warren.components.shared.json_types import Definition
+from warren.components.state.failover import FENCE_PARAMETER
 from warren.components.topology.passwords import ALGORITHM, NO_CONNECTIONS, hash_password
 from warren.components.topology.permissions import (
     build_names_pattern,
@@ -85,6 +86,13 @@ class DeclaredFence:
     taken: Mapping[str, str] | None = None
     lost: Sequence[str] = ()
     awaits_owners: bool = False
+
+    def describe_roles(self) -> Definition:
+        """Returns the fence's parameter without its users."""
+        role = {"primary": self.primary} if self.taken is None else {"taken": dict(self.taken)}
+        lost = {"lost": sorted(self.lost)} if self.lost else {}
+        held = {"awaits_owners": True} if self.awaits_owners else {}
+        return {**role, **lost, **held, "epoch": self.epoch}
 
 
 def build_definitions(
@@ -194,24 +202,12 @@ def build_definitions(
     }
 
 
-FENCE_PARAMETER = "warren_fence"
-"""The global parameter with the declared roles and the fenced users, for the region's agents. They set these
-users' limits, so the topology Job does not change them, and creates new users with a connection limit of
-0."""
-
-
 def _define_fence_parameter(
     fence: DeclaredFence, topology: Topology, links: LinkDefinitions
 ) -> Definition:
     limits = {name: _user_limits(user, topology) for name, user in fence.users.items()}
     limits |= {user["name"]: user["limits"] for user in links.fenced_users}
-    role = {"primary": fence.primary} if fence.taken is None else {"taken": dict(fence.taken)}
-    lost = {"lost": sorted(fence.lost)} if fence.lost else {}
-    held = {"awaits_owners": True} if fence.awaits_owners else {}
-    return {
-        "name": FENCE_PARAMETER,
-        "value": {**role, **lost, **held, "epoch": fence.epoch, "users": limits},
-    }
+    return {"name": FENCE_PARAMETER, "value": {**fence.describe_roles(), "users": limits}}
 
 
 _TAGS: dict[str, list[str]] = {

@@ -49,17 +49,22 @@ def build_job_spec(
     labels: Mapping[str, str],
     document: core.v1.VolumeArgs,
     annotations: Mapping[str, str] | None = None,
+    *,
+    program: str = PROGRAM_CONFIG_MAP,
+    cpu: str = "20m",
 ) -> batch.v1.JobSpecArgs:
     """Returns the Job's spec. Its pod runs in the broker's image.
 
     Args:
         document: the volume `document`, with the file `DOCUMENT_FILE`.
         annotations: the pod's annotations.
+        program: the ConfigMap with the Job's program.
+        cpu: the container's request.
     """
     volumes = [
         document,
         core.v1.VolumeArgs(
-            name="script", config_map=core.v1.ConfigMapVolumeSourceArgs(name=PROGRAM_CONFIG_MAP)
+            name="script", config_map=core.v1.ConfigMapVolumeSourceArgs(name=program)
         ),
         _mount_secret("admin", user_secret_name(ADMIN), "password"),
         _mount_secret("tls", f"{names.name}-tls", "ca.crt"),
@@ -67,7 +72,7 @@ def build_job_spec(
     ]
     template = core.v1.PodTemplateSpecArgs(
         metadata=meta.v1.ObjectMetaArgs(labels=dict(labels), annotations=annotations),
-        spec=build_job_pod(settings, _build_container(settings, names), volumes, names.name),
+        spec=build_job_pod(settings, _build_container(settings, names, cpu), volumes, names.name),
     )
     return batch.v1.JobSpecArgs(
         backoff_limit=4,
@@ -76,7 +81,7 @@ def build_job_spec(
     )
 
 
-def _build_container(settings: Broker, names: BrokerNames) -> core.v1.ContainerArgs:
+def _build_container(settings: Broker, names: BrokerNames, cpu: str) -> core.v1.ContainerArgs:
     return build_job_container(
         "reconcile",
         settings,
@@ -97,6 +102,7 @@ def _build_container(settings: Broker, names: BrokerNames) -> core.v1.ContainerA
             ),
             core.v1.VolumeMountArgs(name="tmp", mount_path="/tmp"),  # noqa: S108
         ],
+        cpu=cpu,
     )
 
 

@@ -24,11 +24,13 @@ from warren.components.rabbitmq.broker.names import BrokerNames
 from warren.components.rabbitmq.cluster_reference import ClusterFacts, ClusterReference
 from warren.components.shared.context import shorten_name
 from warren.components.shared.document_compression import pack_document
+from warren.components.shared.erlang_archive import compute_digest
 from warren.components.shared.inputs import drop_dependencies
 from warren.components.state.deployed import get_known_state
 from warren.components.state.origin import get_running_origin
 from warren.components.state.resources import JOB as JOB_TYPE
 from warren.components.state.resources import OWNED_DEFINITIONS, ResourceKey, read_property
+from warren.components.topology.held_definitions import hold_job_pod, hold_owner_document
 from warren.components.topology.job import (
     DOCUMENT_FILE,
     JOB,
@@ -38,7 +40,7 @@ from warren.components.topology.job import (
 )
 
 _CHART = Path(__file__).parent / "removal_chart"
-_DIGEST = "warren.dev/digest"
+DIGEST_ANNOTATION = "warren.dev/digest"
 _REMOVAL = "warren.dev/removal"
 _DELETED_FIRST = "warren.dev/deleted-first"
 _LOG_SECONDS = 24 * 60 * 60
@@ -136,6 +138,7 @@ class OwnedDefinitions(pulumi.ComponentResource):
                 {**document, "owner": {**owner, **document.get("owner", {})}}, sort_keys=True
             )
         )
+        text = hold_owner_document(name, text)
         secret = core.v1.Secret(
             name,
             metadata=self._build_metadata(name=args.owner.object_name),
@@ -144,9 +147,7 @@ class OwnedDefinitions(pulumi.ComponentResource):
         )
         # Before the Job, so that what a failed Job has created is removed too.
         removal = self._create_removal(name, json.dumps({"owner": {**owner, **args.on_removal}}))
-        digest = pulumi.Output.unsecret(
-            text.apply(lambda known: hashlib.sha256(known.encode()).hexdigest()[:10])
-        )
+        digest = pulumi.Output.unsecret(text.apply(compute_digest))
         self.job = batch.v1.Job(
             _name_job(name, args.owner),
             metadata=self._build_metadata(annotations={**RETRIED, _DELETED_FIRST: "true"}),
@@ -165,9 +166,11 @@ class OwnedDefinitions(pulumi.ComponentResource):
         return meta.v1.ObjectMetaArgs(namespace=self._namespace, labels=self._labels, **fields)
 
     def _build_spec(self, facts: ClusterFacts, digest: str) -> batch.v1.JobSpecArgs:
-        spec = _build_spec(facts, mount_document(self._args.owner.object_name), {_DIGEST: digest})
+        spec = _build_spec(
+            facts, mount_document(self._args.owner.object_name), {DIGEST_ANNOTATION: digest}
+        )
         spec.backoff_limit = 1  # each attempt may wait minutes for a link
-        return spec
+        return hold_job_pod(facts.context.resource_name(facts.region), spec)
 
     def _create_removal(self, name: str, document: str) -> helm.v3.Release:
         """Creates the release. Its Job needs no other object."""

@@ -13,7 +13,7 @@ from warren.components.settings.models.dr import Dr
 from warren.components.settings.models.links.federation import UNFETCHED_POLICY
 from warren.components.shared.context import Context
 from warren.components.state.deployed import get_known_state, read_region_documents
-from warren.components.topology.definitions import FENCE_PARAMETER
+from warren.components.state.failover import read_fence
 from warren.components.topology.revision import (
     Document,
     add_serial,
@@ -73,9 +73,9 @@ def must_await_owners(region: str, context: Context, dr: Dr) -> bool:
         return False
     own = context.cluster_name(region)
     for document in read_region_documents({own}):
-        for item in document.get("global_parameters", ()):
-            if item["name"] == FENCE_PARAMETER and item["value"]["epoch"] >= dr.epoch:
-                return "awaits_owners" in item["value"]
+        fence = read_fence(document)
+        if fence.get("epoch", 0) >= dr.epoch:
+            return "awaits_owners" in fence
     serials = _read_serials(region, own)
     return any(
         serial > serials.get(group, -1)

@@ -25,6 +25,8 @@ from warren.components.shared.kubernetes import (
     pack_erlang_program,
     read_copies_modules,
 )
+from warren.components.state.resources import TOPOLOGY
+from warren.components.topology.held_definitions import hold_job_pod
 from warren.components.topology.job import JOB, PROGRAM_CONFIG_MAP, build_job_spec, mount_document
 from warren.components.topology.user_secrets import (
     UserSecretsArgs,
@@ -88,7 +90,7 @@ class Topology(pulumi.ComponentResource):
     def __init__(
         self, name: str, args: TopologyArgs, opts: pulumi.ResourceOptions | None = None
     ) -> None:
-        super().__init__("warren:topology:Topology", name, None, opts)
+        super().__init__(TOPOLOGY, name, None, opts)
         self._args = args
         self._labels = JOB.labels(args.context, args.region)
         child = pulumi.ResourceOptions(parent=self)
@@ -155,17 +157,14 @@ class Topology(pulumi.ComponentResource):
 
     def _create_job(self, name: str, opts: pulumi.ResourceOptions) -> batch.v1.Job:
         args = self._args
+        document = mount_document("rabbitmq-definitions")
+        spec = build_job_spec(args.settings, args.broker.names, self._labels, document)
         return batch.v1.Job(
             f"{name}-topology",
             metadata=self._build_metadata(
                 self.digest.apply(lambda digest: f"rabbitmq-topology-{digest}"),
                 RETRIED,
             ),
-            spec=build_job_spec(
-                args.settings,
-                args.broker.names,
-                self._labels,
-                mount_document("rabbitmq-definitions"),
-            ),
+            spec=hold_job_pod(name, spec),
             opts=opts,
         )

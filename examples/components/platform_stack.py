@@ -18,6 +18,7 @@ estate = Estate(
         "primary": primary,
         "standby": ["west" if primary == "east" else "east"],
         "epoch": config.get_int("epoch", 1),
+        "lost": config.get_object("lost", []),
         "shape": "active-passive",
         "replicate": "queues",
     },

@@ -56,6 +56,7 @@ def lose_primary(shop, dice):
         step(shop, dice)
     shop.fail_over()
     shop.consume_backlog(backlog)
+    shop.apply_held_changes()
     shop.stack.assert_no_difference()
 
 

@@ -50,6 +50,7 @@ secret = kubernetes.core.v1.Secret(
 )
 application.register_outputs({{"secret": {output}}})
 """
+LEFT = "Left for the next update"
 TOO_MANY_CORES = {"cpu_request": "900", "memory": "768Mi"}
 
 
@@ -61,12 +62,14 @@ class Shop:
         epoch: that of the last failback. The operator does not know of other switchovers.
         clusters: further arguments of each cluster.
         release: a checkout that the program imports in place of this one.
+        has_application: whether the program has the other component.
         has_resource_output: whether the other component has a resource among its outputs.
     """
 
     def __init__(self, lab, site, release=None):
         self.lab, self.site, self.release, self.stack = lab, site, release, OwnStack(site, "shop")
         self.primary, self.standby, self.has_resource_output = "east", "west", True
+        self.has_application = True
         self.roles = {"primary": "east", "standby": ["west"], "epoch": 1}
         self.clusters = {"east": {}, "west": {}, "asia": {}}
         self.queues, self.links = {"orders": {}, "billing": {}, "backlog": {}}, ["orders"]
@@ -77,6 +80,7 @@ class Shop:
     def write_program(self):
         permissions = dict.fromkeys(("configure", "write", "read"), "^(?!warren[.]|federation: ).*")
         foreign = _FOREIGN.format(output="secret" if self.has_resource_output else "secret.id")
+        foreign = foreign if self.has_application else ""
         self.stack.write_text(
             _PROGRAM.format(**vars(self), permissions=permissions) + foreign, self.release
         )
@@ -156,6 +160,11 @@ class Shop:
         refusal = self.promote_standby(self.primary)
         self.assert_primary_open()
         return refusal
+
+    def apply_held_changes(self):
+        """Updates once more if the failover has asked for that."""
+        if LEFT in self.stack.read_outputs().get("warren_failover", ""):
+            self.update()
 
     def assert_primary_open(self):
         """Tries once, since the update has promised it."""

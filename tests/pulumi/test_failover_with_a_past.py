@@ -60,6 +60,7 @@ def fail_back_after_a_new_link(shop):
     shop.lab.cut("east")
     shop.links = ["orders"]
     shop.promote_standby("east")
+    shop.apply_held_changes()
     shop.lab.heal("east")
     poll_until(lambda: "east lacks changes" in shop.stack.warren("status", fails=None))
     refusal = shop.stack.warren("failback", "--to", "east", "--yes", fails=True)
@@ -93,6 +94,7 @@ def test_lives_find_the_faults_of_0_7_0_and_the_upgrade_alone_ends_its_blocked_f
     shop.update()
     poll_until(lambda: shop.read_status()["primary"] == "west")
     shop.consume_backlog(name_messages("backlog 0") | name_messages("backlog 1"))
+    shop.apply_held_changes()
     shop.stack.assert_no_difference()
 
 

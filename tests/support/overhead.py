@@ -35,7 +35,8 @@ def pytest_configure(config: pytest.Config) -> None:
 
 async def _prepare_former_names(_resource, options, _supports_specs):
     """Keeps only aliases by name, as bare names, and those that are URNs."""
-    names = [one.name if isinstance(one, pulumi.Alias) else one for one in options.aliases or ()]
+    aliases = (options and options.aliases) or ()
+    names = [alias.name if isinstance(alias, pulumi.Alias) else alias for alias in aliases]
     return [alias_pb2.Alias(urn=name) for name in names if isinstance(name, str)]
 
 

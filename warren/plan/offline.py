@@ -8,7 +8,12 @@ import gc
 from collections.abc import Mapping
 
 from warren.components.settings.models.clouds import registry
-from warren.components.shared.engine_protocol import DOCUMENTS, READ_STATE, SKIPS_LOST
+from warren.components.shared.engine_protocol import (
+    ALL_PROPERTIES,
+    DOCUMENTS,
+    READ_STATE,
+    SKIPS_LOST,
+)
 from warren.plan import renewal
 from warren.plan.differences import PropertyChange, diff
 from warren.plan.existing_namespaces import list_released_entries
@@ -43,7 +48,7 @@ class PlanHandler:
         if not registration.custom:
             return RegistrationResult("", {})
         entry = self._entries.get(registration.urn)
-        if self._lost.region_of(registration):
+        if self._lost.region_of(registration) or is_held(registration, entry):
             return last_known_outputs(registration, entry)
         if entry is None or entry.intent:
             return RegistrationResult("", _predict_outputs(registration))
@@ -89,7 +94,16 @@ def _predict_outputs(registration: Registration) -> Properties:
 def describe_state(entries: Mapping[str, StateEntry]) -> Properties:
     """Returns the state as the program's guards read it."""
     resources = {
-        urn: {"type": entry.type, "outputs": entry.outputs or entry.inputs}
+        urn: {
+            "type": entry.type,
+            "outputs": entry.outputs or entry.inputs,
+            "custom": entry.custom,
+            "inputs": entry.inputs,
+            "provider": entry.provider,
+            "dependencies": list(entry.dependencies),
+            "protect": entry.protect,
+            "retainOnDelete": entry.retain_on_delete,
+        }
         for urn, entry in entries.items()
     }
     return {"outputs": resources, SKIPS_LOST: True}
@@ -145,6 +159,11 @@ def make_plan_with_run(
     return Plan(project.stack, steps, result.outputs, skipped_counts), result
 
 
+def is_held(registration: Registration, entry: StateEntry | None) -> bool:
+    """Returns whether a failover leaves a deployed resource as it is."""
+    return entry is not None and ALL_PROPERTIES in registration.ignore_changes
+
+
 def has_pending_change(registration: Registration, entry: StateEntry | None) -> bool:
     """Returns whether a resource is new, has an unfinished operation, or has changed inputs."""
     return entry is None or bool(entry.intent) or bool(_input_changes(registration, entry))
@@ -161,7 +180,10 @@ def _plan_step(registration: Registration, entry: StateEntry | None, lost: LostR
     changes = [] if entry is None else _input_changes(registration, entry)
     reasons = replacement_paths(registration.type, changes)
     operation: Operation = "same"
-    if entry is None or entry.intent == "create":
+    if is_held(registration, entry):
+        changes = []
+        reasons = []
+    elif entry is None or entry.intent == "create":
         operation = "create"
     elif reasons:
         operation = "replace"

@@ -27,6 +27,7 @@ from warren.components.clouds.clusters.keywords import (
 )
 from warren.components.clouds.clusters.lookups import Ask, Lookups
 from warren.components.clouds.clusters.readers import READERS, Readers
+from warren.components.guards.objects import build_object_options
 from warren.components.settings.keywords.providers import refuse_provider_outputs
 from warren.components.settings.models.clouds.aws.arguments import AwsClusterArguments
 from warren.components.settings.models.clouds.aws.existing_network import AwsExistingNetwork
@@ -140,7 +141,7 @@ class Cluster(ManagedCluster):
         parsed = _parse_arguments(
             name, arguments, pulumi.InvokeOutputOptions(provider=given), self._ask
         )
-        super().__init__("warren:aws:Cluster", name, None, opts)
+        super().__init__("warren:aws:Cluster", name, None, build_object_options(opts))
         settings = self._add_default_api(parsed)
         self._inside = use_callers_provider(self, settings.account, settings.region, ask=self._ask)
         egress = self._create(

@@ -34,6 +34,7 @@ from warren.components.clouds.clusters.keywords import (
 )
 from warren.components.clouds.clusters.lookups import Ask, Lookups
 from warren.components.clouds.clusters.readers import Readers
+from warren.components.guards.objects import build_object_options
 from warren.components.settings.keywords.providers import refuse_provider_outputs
 from warren.components.settings.models.clouds.azure.arguments import (
     AzureClusterArguments,
@@ -140,7 +141,7 @@ class Cluster(ManagedCluster):
         given = find_provider_in_options(opts, PACKAGE)
         self._lookups = Lookups("warren:azure:Cluster", name)
         parsed = _parse_arguments(name, arguments, given, self._ask)
-        super().__init__("warren:azure:Cluster", name, None, opts)
+        super().__init__("warren:azure:Cluster", name, None, build_object_options(opts))
         api = parsed.api or Api.model_construct(public=False, authorized=[])
         settings: AksSettings = parsed.model_copy(update={"api": api})
         self._inside = use_callers_provider(self, settings, ask=self._ask)

@@ -30,6 +30,7 @@ from warren.components.clouds.gcp.logs import GcpLogs, GcpLogsArgs
 from warren.components.clouds.gcp.network import GcpNetwork, GcpNetworkArgs
 from warren.components.clouds.gcp.node_pools import GcpNodePools, GcpNodePoolsArgs
 from warren.components.clouds.gcp.provider import PACKAGE, use_callers_provider
+from warren.components.guards.objects import build_object_options
 from warren.components.settings.keywords.providers import refuse_provider_outputs
 from warren.components.settings.models.clouds.base import ZONES, Api
 from warren.components.settings.models.clouds.gcp.arguments import (
@@ -133,7 +134,7 @@ class Cluster(ManagedCluster):
         given = find_provider_in_options(opts, PACKAGE)
         self._lookups = Lookups("warren:gcp:Cluster", name)
         parsed = _parse_arguments(name, arguments, given, self._ask)
-        super().__init__("warren:gcp:Cluster", name, None, opts)
+        super().__init__("warren:gcp:Cluster", name, None, build_object_options(opts))
         # GKE always lets the nodes' subnet connect to the private endpoint.
         api = parsed.api or Api.model_construct(public=False, authorized=[])
         settings = cast("GkeSettings", parsed.model_copy(update={"api": api}))

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Literal
 
 import pulumi
 
@@ -16,8 +15,6 @@ from warren.components.settings.models.region import ManagementIngress as Manage
 from warren.components.settings.models.stack import Tls
 from warren.components.shared.context import Context
 from warren.components.shared.kubernetes import Sidecar, SourcePlugin
-
-Maintenance = Literal["none", "jobs", "postponed"]
 
 
 @dataclass(frozen=True)
@@ -51,7 +48,7 @@ class BrokerArgs:
         volumes_after: resources that must exist before a volume is claimed, such as the storage class.
         plugin: a plugin that each pod compiles and enables; a change of its source restarts the brokers.
             Its ConfigMap (`create_plugin_config_map`) must be among the dependencies of a companion.
-        maintenance: whether the Jobs of `maintenance.py` run, are not needed, or wait for the next update.
+        maintenance: whether the region has the Jobs of `maintenance.py`.
         accepts_broker_loss: whether brokers may leave although messages are lost with them.
     """
 
@@ -86,5 +83,5 @@ class BrokerArgs:
     external_certificates: Mapping[str, pulumi.Input[str]] = field(
         default_factory=dict[str, pulumi.Input[str]]
     )
-    maintenance: Maintenance = "none"
+    maintenance: bool = False
     accepts_broker_loss: bool = False

@@ -120,7 +120,7 @@ class Broker(pulumi.ComponentResource):
             *args.volumes_after,
             *(item for companion in args.companions for item in companion.dependencies),
         ]
-        jobs = MaintenanceJobs(name, args, child) if args.maintenance == "jobs" else None
+        jobs = MaintenanceJobs(name, args, child) if args.maintenance else None
         prepared = [jobs.create_job("prepare", needed)] if jobs else []
         config, checked = self._create_config_map(name, [*certificate_checks, *prepared])
         self.cluster = create_stateful_set(name, args, config, [*needed, *checked], self)

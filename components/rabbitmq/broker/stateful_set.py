@@ -37,8 +37,7 @@ def create_stateful_set(
     plugin = args.plugin.files if args.plugin else {}
     checksum = updates.compute_config_checksum(args.settings, {**files, **plugin}, secret)
     annotations = updates.build_stateful_set_annotations(args.settings, args.storage_class)
-    if args.maintenance != "postponed":
-        annotations[COOKIE_ANNOTATION] = str(args.settings.cookie_generation)
+    annotations[COOKIE_ANNOTATION] = str(args.settings.cookie_generation)
     return apps.v1.StatefulSet(
         name,
         metadata=meta.v1.ObjectMetaArgs(

@@ -18,8 +18,10 @@ from warren.components.settings.models.arguments import AuthorityArguments
 from warren.components.settings.validation.model import Finding, Model
 from warren.components.settings.values import duration_seconds
 from warren.components.shared.context import MAX_COMMON_NAME_LENGTH, shorten_name
+from warren.components.shared.engine_protocol import ALL_PROPERTIES
 from warren.components.shared.inputs import as_input, mark_missing_as_unknown
 from warren.components.state.authorities import read_common_name
+from warren.components.state.failover import get_outage
 from warren.components.state.identity import Identity, claim_identity, wants_safeguard
 from warren.components.state.resources import AUTHORITY, OWN_AUTHORITY, ROOT_CERTIFICATE
 
@@ -102,6 +104,7 @@ class CertificateAuthority(pulumi.ComponentResource):
         self.register_outputs({"certificate": self.certificate, **identity.outputs})
 
     def _create_root(self, name: str, args: CertificateAuthorityArgs) -> None:
+        held = [ALL_PROPERTIES] if get_outage().is_failover else None
         key = tls.PrivateKey(
             name, algorithm="ECDSA", ecdsa_curve="P256", opts=pulumi.ResourceOptions(parent=self)
         )
@@ -115,7 +118,7 @@ class CertificateAuthority(pulumi.ComponentResource):
             subject=tls.SelfSignedCertSubjectArgs(
                 common_name=args.common_name, organization="warren"
             ),
-            opts=pulumi.ResourceOptions(parent=self),
+            opts=pulumi.ResourceOptions(parent=self, ignore_changes=held),
         )
         self.certificate = mark_missing_as_unknown(self_signed.cert_pem)
         self.private_key = pulumi.Output.secret(key.private_key_pem)

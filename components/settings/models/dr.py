@@ -92,6 +92,11 @@ class Dr(Model):
         description="Number of the present role assignment. Raise it by one whenever you change the "
         "primary: regions accept the primary of the highest epoch.",
     )
+    hold_changes: bool = Field(
+        default=True,
+        description="Whether a failover's update changes only roles, and leaves all else to the next "
+        "update. Write false if the new primary can't open without another change, such as a larger disk.",
+    )
     shape: Shape = Field(
         default="none",
         description="active-passive: the primary and the standbys keep replicas of each other's queues, so "

@@ -7,7 +7,7 @@ So a deployment needs no local Erlang, and a recovery needs no second image.
 from __future__ import annotations
 
 import functools
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from pathlib import Path
 
 from warren.components.shared.erlang_archive import pack_modules, strip_comments
@@ -27,7 +27,7 @@ def read_erlang_modules(application: str) -> Mapping[str, str]:
 
 
 def pack_erlang_program(
-    application: str, more_modules: Mapping[str, str] | None = None
+    application: str, more_modules: Mapping[str, str] | None = None, *, only: Collection[str] = ()
 ) -> dict[str, str]:
     """Returns a ConfigMap's entries for an application: its packed modules, and what compiles them.
 
@@ -36,8 +36,10 @@ def pack_erlang_program(
 
     Args:
         more_modules: modules to add or to replace, by file name.
+        only: the file names of the modules to pack; by default all.
     """
     modules = {**read_erlang_modules(application), **(more_modules or {})}
+    modules = {name: modules[name] for name in only or modules}
     own_scripts = (ERLANG / "apps" / application).glob("priv/*.escript")
     script = next(own_scripts, ERLANG / "scripts" / "compile.escript")
     return {

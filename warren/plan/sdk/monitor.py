@@ -156,9 +156,13 @@ class Monitor:
         return empty_pb2.Empty()
 
     def Invoke(self, request: Any) -> Any:  # noqa: N802
-        """Answers a provider's function."""
+        """Answers a provider's function, or the look-up of the stack by which a failover skips a resource."""
+        arguments = from_struct(request.args)
         try:
-            answer = self._handler.invoke(request.tok, from_struct(request.args))
+            if request.tok == "pulumi:pulumi:getResource" and arguments["urn"] == self._root:
+                answer: Properties = {"urn": self._root, "id": "", "state": {}}
+            else:
+                answer = self._handler.invoke(request.tok, arguments)
         except WarrenError as error:
             self.refusals.append(error)
             raise

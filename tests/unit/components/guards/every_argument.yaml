@@ -1,4 +1,4 @@
-# What a change of each argument does to a deployed component. test_every_argument.py reads it.
+# What a change of each argument does to a deployed component. argument_rows.py reads it.
 #
 # A row is `CHANGE [after ARGUMENTS] -> DECISION`. CHANGE begins with the row's argument, and both are merged over
 # `arguments`. DECISION is one of:
@@ -107,6 +107,7 @@ Failover:
     - epoch=2, primary="west", standby=["east"] -> Job west-promotion
     - standby=["west", "asia"] -> Job east-topology
     - lost=["west"] -> Job east-promotion
+    - hold_changes=False, exclude=[dict(vhost="shop")], epoch=2, lost=["west"] -> ConfigMap east-warden-orders
     - exclude=[dict(vhost="shop")] -> Job east-topology
     - ordered=[dict(vhost="shop", queues="^work$")] -> Job east-topology
     - synchronous=dict(without_standby="refuse", queues=[dict(vhost="shop", queues="^work$")]) -> Job east-topology

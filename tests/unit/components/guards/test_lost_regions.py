@@ -113,8 +113,8 @@ def test_no_replaced_job_waits_for_its_deletion_by_the_callers_provider():
     assert {one.delete_before_replace for one in jobs} == {True}
 
 
-def test_a_failover_ends_with_a_job_that_follows_those_of_the_new_primarys_owners():
-    lost = deploy(FIRST, LOST + LINK)
+def test_a_failover_that_holds_nothing_ends_with_a_job_that_follows_those_of_the_new_primarys_owners():
+    lost = deploy(FIRST, LOST.replace("epoch=2", "epoch=2, hold_changes=False") + LINK)
     owners = {urn for urn in list_objects(lost, "west") if f"OwnedDefinitions${JOB}" in urn}
     assert len(owners) == 2
     assert owners <= set(find(lost, JOB, "west-promotion").dependencies)

@@ -107,5 +107,5 @@ def test_a_failover_leaves_maintenance_to_the_next_update():
     assert read_target(failover, "west") is None
     assert find_resource(failover, "StatefulSet", "west").inputs["spec"]["replicas"] == 5
     assert "keepers" not in find_resource(failover, "RandomPassword", "west-cookie").inputs
-    assert "once more afterwards" in str(failover.warnings)
+    assert "so preview and run that: StatefulSet west" in str(failover.warnings)
     assert read_target(deploy(first, changed, changed), "west")["replicas"] == 3

@@ -5,7 +5,7 @@ from __future__ import annotations
 import functools
 import json
 import tempfile
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from unittest import mock
 
@@ -15,9 +15,10 @@ from pulumi.runtime.proto import resource_pb2
 from tests.support.refactorings import PRELUDE
 from warren.components.shared.document_compression import unpacked
 from warren.components.shared.engine_protocol import READ_STATE
+from warren.plan.comparison.ignore_changes import apply_ignore_changes
 from warren.plan.sdk import program as runner
 from warren.plan.sdk.monitor import Monitor, Registration, RegistrationResult
-from warren.plan.sdk.structs import from_struct
+from warren.plan.sdk.structs import from_struct, to_struct
 from warren.project.project import read_project
 from warren.testing.mocks import Mocks
 from warren.values import reveal_secrets
@@ -29,6 +30,9 @@ class Update:
 
     Attributes:
         before: the outputs that the last update has left, by URN.
+        earlier: the last update's registrations, by URN.
+        stacks: the outputs of other stacks.
+        failing: the names of the Jobs that fail.
         aliases: the deployed URN that each resource names as an alias.
         hooked: the URNs of the resources with a hook before their creation, which only Pulumi runs.
         read: the names of the resources that were only read.
@@ -36,6 +40,10 @@ class Update:
     """
 
     before: dict = field(default_factory=dict)
+    earlier: dict[str, Registration] = field(default_factory=dict)
+    stacks: dict = field(default_factory=dict)
+    failing: tuple[str, ...] = ()
+    exported: dict = field(default_factory=dict)
     registered: dict[str, Registration] = field(default_factory=dict)
     outputs: dict = field(default_factory=dict)
     aliases: dict[str, str] = field(default_factory=dict)
@@ -44,13 +52,23 @@ class Update:
     asked: list[str] = field(default_factory=list)
     warnings: list[str] = field(default_factory=list)
 
+    def prepare_next(self, **more) -> Update:
+        return Update(self.outputs, self.registered, self.stacks, **more)
+
     def register(self, registration):
+        old = self.earlier.get(registration.urn)
+        if old and "*" in registration.ignore_changes:
+            self.registered[old.urn] = replace(registration, inputs=old.inputs)
+            self.outputs[old.urn] = self.before[old.urn]
+            return RegistrationResult(Mocks().make_id(old.type, old.name), self.before[old.urn])
         given = MockResourceArgs(
             registration.type, registration.name, registration.inputs, custom=True
         )
         outputs = Mocks().new_resource(given)[1] if registration.custom else {}
         if "name" in registration.inputs and registration.custom:
             outputs["name"] = registration.inputs["name"]  # the mocks invent one
+        if registration.type.endswith(":Job"):
+            outputs["status"] = {"failed" if registration.name in self.failing else "succeeded": 1}
         self.registered[registration.urn], self.outputs[registration.urn] = registration, outputs
         return RegistrationResult(Mocks().make_id(registration.type, registration.name), outputs)
 
@@ -60,7 +78,37 @@ class Update:
         if token != READ_STATE:
             self.asked.append(token)
             return Mocks().call(MockCallArgs(token, arguments, ""))[0]
-        return {"outputs": {urn: {"outputs": one} for urn, one in self.before.items()}}
+        return {"outputs": {urn: self._describe_deployed(urn) for urn in self.before}}
+
+    def _describe_deployed(self, urn):
+        if (old := self.earlier.get(urn)) is None:
+            return {"outputs": self.before[urn]}
+        return {
+            "outputs": self.before[urn],
+            "custom": old.custom,
+            "inputs": old.inputs,
+            "provider": old.provider,
+            "dependencies": list(old.dependencies),
+            "protect": old.protect,
+            "retainOnDelete": old.retain_on_delete,
+        }
+
+    def list_changes(self) -> set[str]:
+        """Returns the type and name of each resource that a provider would create, change or delete."""
+        changes = set()
+        for urn in {*self.earlier, *self.registered}:
+            old = self.earlier.get(urn)
+            new = self.registered.get(urn)
+            if old and new:
+                inputs = reveal_secrets(old.inputs)
+                wanted = reveal_secrets(new.inputs)
+                if inputs == apply_ignore_changes(inputs, wanted, new.ignore_changes):
+                    continue
+            resource = new or old
+            is_read = new is None and urn in self.outputs
+            if resource.custom and not is_read and not resource.type.startswith("pulumi:"):
+                changes.add(f"{resource.type.rpartition(':')[2]} {resource.name}")
+        return changes
 
     def find_inputs(self, kind: str, name: str) -> dict:
         (found,) = (
@@ -83,6 +131,14 @@ class Update:
     def run(
         self, text: str, *, dry_run: bool = False, project="warren", stack="dev", config=None
     ) -> Update:
+        with tempfile.TemporaryDirectory() as name:
+            directory = Path(name)
+            (directory / "Pulumi.yaml").write_text(f"name: {project}\nruntime: python\n")
+            (directory / f"Pulumi.{stack}.yaml").write_text(json.dumps({"config": config or {}}))
+            (directory / "__main__.py").write_text(PRELUDE + text)
+            return self.run_project(read_project(directory, stack), dry_run=dry_run)
+
+    def run_project(self, project, *, dry_run: bool = False) -> Update:
         update = self
 
         class Recorder(Monitor):
@@ -98,6 +154,9 @@ class Update:
             def ReadResource(self, request):  # noqa: N802
                 update.read.append(request.name)
                 urn = f"{request.parent.rpartition('::')[0]}${request.type}::{request.name}"
+                if request.type == "pulumi:pulumi:StackReference":
+                    other = {"name": request.name, "outputs": update.stacks[request.name]}
+                    return resource_pb2.ReadResourceResponse(urn=urn, properties=to_struct(other))
                 update.outputs[urn] = from_struct(request.properties)
                 return resource_pb2.ReadResourceResponse(urn=urn, properties=request.properties)
 
@@ -105,12 +164,9 @@ class Update:
                 update.outputs[request.urn] = from_struct(request.outputs)
                 return super().RegisterResourceOutputs(request)
 
-        with tempfile.TemporaryDirectory() as name, mock.patch.object(runner, "Monitor", Recorder):
-            directory = Path(name)
-            (directory / "Pulumi.yaml").write_text(f"name: {project}\nruntime: python\n")
-            (directory / f"Pulumi.{stack}.yaml").write_text(json.dumps({"config": config or {}}))
-            (directory / "__main__.py").write_text(PRELUDE + text)
-            ran = runner.run_program(read_project(directory, stack), self, dry_run=dry_run)
+        with mock.patch.object(runner, "Monitor", Recorder):
+            ran = runner.run_program(project, self, dry_run=dry_run)
+        self.exported = ran.outputs
         self.warnings = list(ran.warnings)
         return self
 
@@ -118,5 +174,5 @@ class Update:
 @functools.cache
 def deploy(*programs: str) -> Update:
     """Returns the last of these updates of a new stack."""
-    before = deploy(*programs[:-1]).outputs if programs[1:] else {}
-    return Update(before).run(programs[-1])
+    update = deploy(*programs[:-1]).prepare_next() if programs[1:] else Update()
+    return update.run(programs[-1])

@@ -112,6 +112,9 @@ class ApplyHandler:
                 "kept" if offline.has_pending_change(registration, old) else "same", entry
             )
             return offline.last_known_outputs(registration, old)
+        if offline.is_held(registration, old):
+            self.record_operation("same", entry)
+            return offline.last_known_outputs(registration, old)
         if registration.type == KUBERNETES_PROVIDER:
             return self._apply_provider(registration, entry, old)
         if registration.type.startswith("kubernetes:"):

@@ -1,5 +1,6 @@
-%% A promotion that an update declares. The region's job announces it before it imports the roles. The
-%% update's last job in the new primary ends when that region is open, or fails with the epoch to write.
+%% A promotion that an update declares. The promotion's job in the new primary ends when that region is open,
+%% or fails with the epoch to write. That job or the region's, whichever comes first, announces the promotion
+%% and writes the roles.
 %%
 %% The global parameter `warren_update` has a JSON text of version 1. pending: the epoch that an update has
 %% raised, until its primary is open. held: whether that primary stays closed until the update has applied all
@@ -36,6 +37,7 @@ is_pending(Client) ->
 %% have been overtaken by a command or a vote. That fails the job only if the present primary is lost.
 -spec complete(client(), Declared :: fields()) -> ok.
 complete(Client, #{<<"epoch">> := Epoch, <<"lost">> := Lost} = Declared) ->
+    declare_roles(Client, Declared, read_parameter(Client, "warren_fence")),
     IsPending = maps:get(<<"pending">>, read(Client), none) =:= Epoch,
     #{<<"epoch">> := Live} = Role = await_role(Client, Declared, ?ATTEMPTS),
     IsLost = lists:member(maps:get(<<"primary">>, Role, none), Lost),
@@ -43,16 +45,34 @@ complete(Client, #{<<"epoch">> := Epoch, <<"lost">> := Lost} = Declared) ->
         true ->
             write(Client, #{<<"applied">> => Live}),
             _ = IsPending andalso await_open(Client, Declared, ?ATTEMPTS),
-            write(Client, #{<<"pending">> => null});
+            write(Client, #{<<"pending">> => null, <<"applied">> => Live});
         false when IsPending; IsLost -> refuse_epoch(Role, Declared);
         false -> warren_topology_log:info("NOTE: ~ts, and stay so", [describe_role(Role)])
     end.
 
+-spec declare_roles(client(), Declared :: fields(), Fence :: none | json:decode_value()) -> ok.
+declare_roles(Client, #{<<"primary">> := Primary, <<"epoch">> := Epoch, <<"lost">> := Lost},
+              #{<<"epoch">> := Before, <<"users">> := Users} = Fence) when Epoch > Before ->
+    Roles = case Fence of
+                #{<<"taken">> := _} -> #{taken => maps:from_keys(Lost, Primary)};
+                _ -> #{primary => Primary}
+            end,
+    Limits = #{Name => as_object(Own) || Name := Own <- as_object(Users)},
+    write(Client, #{<<"pending">> => Epoch, <<"held">> => false}),
+    warren_topology_http:write(Client, "/api/global-parameters/warren_fence",
+                               #{name => <<"warren_fence">>,
+                                 value => Roles#{epoch => Epoch, lost => Lost, users => Limits}});
+declare_roles(_, _, _) -> ok.
+
 %% The broker returns an object without members as an empty list.
+-spec as_object(fields() | []) -> fields().
+as_object([]) -> #{};
+as_object(Object) -> Object.
+
 -spec is_as_declared(fields(), fields()) -> boolean().
 is_as_declared(#{<<"primary">> := Primary}, #{<<"primary">> := Region}) -> Primary =:= Region;
 is_as_declared(#{<<"taken">> := Taken}, #{<<"lost">> := Lost}) ->
-    lists:sort([Name || is_map(Taken), Name := _ <- Taken]) =:= Lost.
+    lists:sort(maps:keys(as_object(Taken))) =:= Lost.
 
 -spec refuse_epoch(fields(), fields()) -> no_return().
 refuse_epoch(#{<<"epoch">> := Live} = Role, #{<<"primary">> := Region, <<"epoch">> := Epoch}) ->

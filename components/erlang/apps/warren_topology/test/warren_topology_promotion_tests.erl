@@ -11,6 +11,7 @@ start_client(Parameters, Page) ->
     Answers = #{{get, ?PARAMETERS ++ Name} => {200, encode(#{value => Value})}
                 || Name := Value <- Parameters},
     warren_topology_fake:client(Answers#{{put, ?PARAMETERS "warren_update"} => {204, <<>>},
+                                         {put, ?PARAMETERS "warren_fence"} => {204, <<>>},
                                          {get, "https://broker:15682/primary"} => Page}).
 
 %% Returns ok, or the error of an update that declares west at epoch 4.
@@ -52,3 +53,23 @@ only_a_raised_epoch_is_announced_test() ->
             end,
     ?assertEqual([0, 1, 0],
                  [Count(#{}) | [Count(#{"warren_fence" => #{epoch => Epoch}}) || Epoch <- [1, 2]]]).
+
+%% Returns the values that the job writes to warren_fence, which has these fields so far.
+list_written_fences(Fence) ->
+    {Client, Log} = start_client(#{"warren_fence" => Fence, "warren_role" => #{epoch => 4, primary => west}},
+                                 {200, <<>>}),
+    ok = warren_topology_promotion:complete(Client, #{<<"primary">> => <<"west">>, <<"epoch">> => 4,
+                                                      <<"lost">> => [<<"east">>], <<"port">> => 15682}),
+    [maps:get(<<"value">>, json:decode(Body))
+     || {_, put, ?PARAMETERS "warren_fence", Body} <- ets:tab2list(Log)].
+
+a_job_that_comes_first_writes_the_roles_and_keeps_the_fenced_users_test() ->
+    ?assertEqual([#{<<"primary">> => <<"west">>, <<"epoch">> => 4, <<"lost">> => [<<"east">>],
+                    <<"users">> => #{<<"app">> => #{}}}],
+                 list_written_fences(#{epoch => 3, primary => east, users => #{app => []}})),
+    ?assertMatch([#{<<"taken">> := #{<<"east">> := <<"west">>}, <<"users">> := #{}}],
+                 list_written_fences(#{epoch => 3, taken => [], users => []})).
+
+roles_of_the_same_or_a_later_epoch_are_not_overwritten_test() ->
+    [?assertEqual([], list_written_fences(#{epoch => Epoch, primary => west, users => []}))
+     || Epoch <- [4, 5]].

@@ -1,0 +1,1 @@
+"""Lets a failover's update change roles, and nothing that can wait."""

@@ -1,0 +1,68 @@
+"""Decides whether the deployed definitions will do for a failover."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from warren.components.settings.models.dr import Dr
+from warren.components.shared.context import Context
+from warren.components.shared.erlang_archive import compute_digest
+from warren.components.shared.names.external import OWN_PARAMETERS_KEY
+from warren.components.state.deployed import DeployedState, read_document_text
+from warren.components.state.failover import Outage
+from warren.components.state.resources import (
+    JOB,
+    OWNED_DEFINITIONS,
+    SECRET,
+    TOPOLOGY,
+    read_instance,
+    read_property,
+)
+from warren.components.topology.owned import DIGEST_ANNOTATION
+from warren.components.topology.owner_revision import must_await_owners
+
+
+def choose_definitions(outage: Outage, state: DeployedState, context: Context, dr: Dr) -> None:
+    """Lets a failover apply the program's definitions if a survivor needs them.
+
+    That is so if the new primary has missed a change that another region has, if a survivor has not taken
+    the definitions of the last update, and if links from external clusters move only by an update.
+    """
+    documents = {
+        name: state.read_region_document(context.resource_name(name)) for name in dr.candidates
+    }
+    serials = {
+        name: read_property(document, "revision", "serial") or 0
+        for name, document in documents.items()
+    }
+    lost = {state.find_instance(name) for name in outage.lost}
+    unfinished = set(_list_unfinished_instances(state)) - lost
+    is_outdated = (
+        serials[dr.primary] < max(serials.values())
+        or must_await_owners(dr.primary, context, dr)
+        or context.cluster_name(dr.primary) in unfinished
+    )
+    moves_links = any(
+        item["name"] == OWN_PARAMETERS_KEY and item["value"]["primary"]
+        for item in documents[dr.primary].get("global_parameters", ())
+    )
+    if is_outdated:
+        outage.outdated.add(context.resource_name(dr.primary))
+    outage.applies_definitions |= is_outdated or moves_links or bool(unfinished)
+
+
+def _list_unfinished_instances(state: DeployedState) -> Iterator[str | None]:
+    """Yields the regions with a document whose Job has failed or has not run."""
+    applied: set[tuple[str | None, str]] = set()
+    given: set[tuple[str | None, str]] = set()
+    for key, urn in state.objects.items():
+        outputs = state.outputs[urn]
+        instance = read_instance(outputs)
+        if key.types == (TOPOLOGY, JOB) and not state.has_succeeded(key):
+            yield instance
+        elif key.types == (OWNED_DEFINITIONS, JOB) and state.has_succeeded(key):
+            pod = read_property(outputs, "spec", "template", "metadata")
+            applied.add((instance, read_property(pod, "annotations", DIGEST_ANNOTATION)))
+        elif key.types == (OWNED_DEFINITIONS, SECRET):
+            given.add((instance, compute_digest(read_document_text(outputs))))
+    yield from (instance for instance, _ in given - applied)

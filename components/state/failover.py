@@ -1,0 +1,141 @@
+"""Tells whether this update is a failover, which changes roles and holds all that can wait.
+
+An update is a failover if it raises the epoch while a region is lost. So is each further try, until the Job
+of the promotion has seen the new primary open.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Collection, Mapping
+from contextlib import suppress
+from dataclasses import dataclass, field
+from typing import Any
+
+import pulumi
+from pydantic import ValidationError
+
+from warren.components.settings.models.dr import Dr
+from warren.components.settings.rules.automatic import MIN_BROKERS
+from warren.components.shared.sdk_internals import get_run_values
+from warren.components.state.deployed import DeployedState, read_state_once
+from warren.components.state.resources import (
+    BROKERS,
+    JOB,
+    PROMOTION,
+    STATEFUL_SET,
+    ResourceKey,
+    read_property,
+)
+
+ROLES_ANNOTATION = "warren.dev/roles"
+"""The annotation of the promotion's pod with the roles that it declares."""
+FENCE_PARAMETER = "warren_fence"
+"""The global parameter with the declared roles and the fenced users, for the region's agents. They set these
+users' limits, so the topology Job does not change them, and creates new users with a connection limit of
+0."""
+
+
+@dataclass
+class Outage:
+    """What the roles of a program say of this update, as far as the program has declared them.
+
+    Attributes:
+        lost: the lost regions, by their names in the state.
+        is_failover: whether the update holds all that can wait.
+        applies_definitions: whether a failover applies the program's definitions, not the deployed ones.
+        outdated: the new primaries that need those definitions before they open.
+    """
+
+    lost: set[str] = field(default_factory=set[str])
+    is_failover: bool = False
+    applies_definitions: bool = False
+    outdated: set[str] = field(default_factory=set[str])
+    _primaries: set[str] = field(default_factory=set[str])
+
+    def add_roles(
+        self, dr: Dr, prefix: str = "", peers: Collection[str] = (), live_epoch: int = 0
+    ) -> None:
+        """Takes the roles of a `Failover` or an estate.
+
+        Args:
+            prefix: what the names of the regions' resources begin with.
+            peers: the members that other stacks deploy.
+            live_epoch: the epoch of the running regions, if a command has asked them.
+        """
+        self.lost.update(prefix + name for name in dr.lost)
+        primary = prefix + dr.primary
+        state = read_state_once() if dr.lost and dr.hold_changes and dr.fence else None
+        if state is None or primary in self._primaries:
+            return
+        if not _is_promoting(state, dr, prefix, peers, live_epoch):
+            return
+        self._primaries.add(primary)
+        if _needs_repair(state, primary):
+            pulumi.log.warn(
+                f"An earlier update has left the brokers of {dr.primary} unfinished, and they may be down. "
+                "So this failover applies all of the program, which may restart brokers"
+            )
+        else:
+            self.is_failover = True
+
+
+def declare_roles(
+    dr: Dr, prefix: str = "", peers: Collection[str] = (), live_epoch: int = 0
+) -> Outage:
+    """Adds roles as `Outage.add_roles` does, and returns the running program's outage."""
+    outage: Outage = get_run_values().setdefault("outage", Outage())
+    outage.add_roles(dr, prefix, peers, live_epoch)
+    return outage
+
+
+def get_outage() -> Outage:
+    """Returns the running program's outage.
+
+    A cloud's `Cluster` may come before `Failover.from_config()`, so the config's roles count from the start.
+    """
+    values = get_run_values()
+    if "outage" not in values:
+        # The `Failover` reports what is wrong with them.
+        with suppress(ValidationError):
+            dr = Dr.model_validate_json(pulumi.Config("warren").get("dr") or "")
+            declare_roles(dr.model_copy(update={"fence": dr.fence is not False}))
+    return values.setdefault("outage", Outage())
+
+
+def read_fence(document: Mapping[str, Any]) -> Mapping[str, Any]:
+    """Returns the roles and the fenced users in a region's definitions; nothing without fencing."""
+    parameters = document.get("global_parameters", ())
+    return next((item["value"] for item in parameters if item["name"] == FENCE_PARAMETER), {})
+
+
+def _is_promoting(
+    state: DeployedState, dr: Dr, prefix: str, peers: Collection[str], live_epoch: int
+) -> bool:
+    epochs = {
+        name: fence["epoch"]
+        for name in dr.voters
+        if name not in dr.lost and (fence := read_fence(state.read_region_document(prefix + name)))
+    }
+    if dr.primary not in epochs:
+        return dr.primary in peers and any(epoch < dr.epoch for epoch in epochs.values())
+    if dr.epoch == 1 or dr.epoch < epochs[dr.primary]:
+        return False
+    job = ResourceKey((PROMOTION, JOB), f"{prefix}{dr.primary}-promotion")
+    if _read_promoted_epoch(state.find_outputs(job)) == dr.epoch:
+        return not state.has_succeeded(job) or epochs[dr.primary] < dr.epoch
+    return live_epoch < dr.epoch
+
+
+def _read_promoted_epoch(job: Mapping[str, Any]) -> int | None:
+    roles = read_property(job, "spec", "template", "metadata", "annotations", ROLES_ANNOTATION)
+    return json.loads(roles)["promotion"]["epoch"] if roles else None
+
+
+def _needs_repair(state: DeployedState, region: str) -> bool:
+    """A rollout stops at the first broker that fails, so a larger region still has its majority."""
+    brokers = state.find_outputs(ResourceKey((BROKERS, STATEFUL_SET), region))
+    rollout = ResourceKey((BROKERS, JOB), f"{region}-rollout")
+    has_begun = rollout in state.objects or rollout in state.unfinished.creations
+    is_small = (read_property(brokers, "spec", "replicas") or 0) < MIN_BROKERS
+    return is_small and has_begun and not state.has_succeeded(rollout)
