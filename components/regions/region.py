@@ -238,9 +238,9 @@ class RegionComponent(pulumi.ComponentResource):
         after: list[pulumi.Resource] = []
         if not outage.is_failover or name in outage.outdated:
             after = [self.services.topology.job, *self.broker.ready, *self.additions.jobs]
-        # As the namespace's child it is not among the cluster's resources that `depends_on` waits for. A
-        # vhost may wait for those, and this may wait for the vhosts.
-        own = pulumi.ResourceOptions(parent=self._namespace, protect=False, retain_on_delete=False)
+        # As a ConfigMap's child it is not among the cluster's resources that `depends_on` waits for. A vhost
+        # may wait for those, and this may wait for the vhosts. That ConfigMap waits only for the namespace.
+        own = pulumi.ResourceOptions(parent=self.agent.configuration)
         Promotion(name, self.context, settings, after, self.added_options.merge(own))
 
     @property

@@ -67,13 +67,24 @@ def _hold_document(
         held = copy.deepcopy(new if outage.applies_definitions else deployed)
         _set_passwords(held, new, deployed)
         follow(held, new)
-        return json.dumps(held, sort_keys=True)
+        # The order of the links between three regions follows the roles.
+        return (
+            text if _sort_objects(held) == _sort_objects(new) else json.dumps(held, sort_keys=True)
+        )
 
     # The address of a region that the failover does not create stays unknown.
     known = replace_unknown(wanted, json.dumps(deployed, sort_keys=True))
     chosen = pulumi.Output.secret(known.apply(choose_document))
     get_held_changes().compare_documents(key, chosen, wanted)
     return chosen
+
+
+def _sort_objects(value: object) -> object:
+    if isinstance(value, dict):
+        return {key: _sort_objects(item) for key, item in cast("_Document", value).items()}
+    if isinstance(value, list):
+        return sorted(json.dumps(item, sort_keys=True) for item in cast("list[object]", value))
+    return value
 
 
 def _set_passwords(held: _Document, new: _Document, deployed: _Document) -> None:

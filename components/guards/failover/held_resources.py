@@ -10,7 +10,7 @@ from warren.components.guards.failover.allowed_changes import is_change_allowed
 from warren.components.guards.failover.registrations import get_registrations
 from warren.components.guards.placeholders import is_postponed, read_placeholder
 from warren.components.shared.engine_protocol import ALL_PROPERTIES
-from warren.components.shared.inputs import replace_unknown
+from warren.components.shared.inputs import drop_dependencies, replace_unknown
 from warren.components.state.deployed import DeployedState
 from warren.components.state.failover import Outage
 from warren.components.state.held_changes import get_held_changes
@@ -92,4 +92,9 @@ def _leave_out(args: _Args) -> _Result:
     project = pulumi.get_project()
     stack = pulumi.get_stack()
     root = f"urn:pulumi:{stack}::{project}::pulumi:pulumi:Stack::{project}-{stack}"
-    return _Result({}, pulumi.ResourceOptions(parent=args.opts.parent, urn=root))
+    parent = args.opts.parent
+    # The look-up waits only for its properties, and the stack has to be registered first.
+    return _Result(
+        {"parent_urn": parent and drop_dependencies(parent.urn)},
+        pulumi.ResourceOptions(parent=parent, urn=root),
+    )

@@ -58,7 +58,8 @@ def _list_unfinished_instances(state: DeployedState) -> Iterator[str | None]:
     for key, urn in state.objects.items():
         outputs = state.outputs[urn]
         instance = read_instance(outputs)
-        if key.types == (TOPOLOGY, JOB) and not state.has_succeeded(key):
+        # A refused epoch may have ended the last try just after it had deleted a Job that had succeeded.
+        if key.types == (TOPOLOGY, JOB) and not read_property(outputs, "status", "succeeded"):
             yield instance
         elif key.types == (OWNED_DEFINITIONS, JOB) and state.has_succeeded(key):
             pod = read_property(outputs, "spec", "template", "metadata")

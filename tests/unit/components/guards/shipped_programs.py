@@ -44,7 +44,7 @@ class Program:
     def has_standby(self):
         if "warren:dr" in self.config:
             return bool(self.config["warren:dr"].get("standby"))
-        return "Failover" in self.files[MAIN] or '"standby"' in self.files[MAIN]
+        return any(text in self.files[MAIN] for text in ("Failover(", '"standby"'))
 
     def read_roles(self):
         return self.config.get(self.roles_key, {"primary": "east", "standby": ["west"]})

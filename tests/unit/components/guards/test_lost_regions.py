@@ -38,7 +38,7 @@ def run_after(before, program, **export):
     """Runs a program on a state whose export has these keys."""
     read, unfinished = deployed.read_state, parse_unfinished(export, {})
     with mock.patch.object(deployed, "read_state", lambda: replace(read(), unfinished=unfinished)):
-        return Update(before.outputs).run(program)
+        return before.prepare_next().run(program)
 
 
 def find(update, kind, name):
@@ -77,10 +77,19 @@ def test_unfinished_objects_are_adopted_when_their_region_is_back_and_then_stay_
     assert again.registered[brokers.urn].provider == brokers.provider
 
 
+def test_a_survivors_failed_rollout_runs_again_only_after_the_failover():
+    job = find(deploy(FIRST), JOB, "west-rollout")
+    lost = run_after(deploy(FIRST), LOST, resources=[{"urn": job.urn, "initErrors": ["failed"]}])
+    assert lost.read == ["west-rollout"]
+    assert "Job west-rollout" in lost.exported["warren_failover"]
+    assert job.urn in lost.prepare_next().run(LOST).registered
+
+
 def test_a_link_that_is_removed_stays_in_the_lost_region_until_that_is_back():
     # A real patch has the labels of its object among its outputs, and a mock has none.
     objects = {urn for urn in list_objects(deploy(FIRST + LINK), "east") if "Patch::" not in urn}
     assert objects <= deploy(FIRST + LINK, LOST).outputs.keys()
+    assert objects <= deploy(FIRST + LINK, LOST, LOST).outputs.keys()
     assert not any("FederationLink" in urn for urn in deploy(FIRST + LINK, LOST, BACK).outputs)
 
 
@@ -123,7 +132,7 @@ def test_a_failover_that_holds_nothing_ends_with_a_job_that_follows_those_of_the
 
 @pytest.mark.parametrize("link", ["", LINK], ids=["nothing", "a link"])
 def test_a_failback_waits_for_the_owners_if_the_region_has_missed_something(link):
-    failback = deploy(FIRST, LOST + link, FAILBACK + link)
+    failback = deploy(FIRST, LOST, LOST + link, FAILBACK + link)
     inputs = [
         reveal_secrets(failback.registered[urn].inputs) for urn in list_objects(failback, "east")
     ]

@@ -61,9 +61,10 @@ class Update:
             self.registered[old.urn] = replace(registration, inputs=old.inputs)
             self.outputs[old.urn] = self.before[old.urn]
             return RegistrationResult(Mocks().make_id(old.type, old.name), self.before[old.urn])
-        given = MockResourceArgs(
-            registration.type, registration.name, registration.inputs, custom=True
-        )
+        inputs = registration.inputs
+        if old and registration.type.startswith("random:"):
+            inputs = apply_ignore_changes(old.inputs, inputs, registration.ignore_changes)
+        given = MockResourceArgs(registration.type, registration.name, inputs, custom=True)
         outputs = Mocks().new_resource(given)[1] if registration.custom else {}
         if "name" in registration.inputs and registration.custom:
             outputs["name"] = registration.inputs["name"]  # the mocks invent one
