@@ -30,6 +30,7 @@ from warren.components.clouds.dns import (
 from warren.components.failover.failover import Failover, describe_stand_in
 from warren.components.guards.objects import build_object_options
 from warren.components.guards.protection import allow_renewals
+from warren.components.guards.sample_values import check_sample_values
 from warren.components.rabbitmq_cluster import EstateRegion, RabbitMQCluster
 from warren.components.settings import Settings
 from warren.components.settings.keywords.as_stack_file import (
@@ -121,6 +122,7 @@ class DnsBase(pulumi.ComponentResource):
             component, name, self.ARGUMENTS, places, others, ("naming",), names=_KEY_NAMES
         )
         settings = parser.parse({**arguments, **looked_up})
+        check_sample_values(component, name, arguments)
         naming = cast("NamingBase", settings.naming)
         if naming.health_check.kind == "https" and failover is None:
             text = "only the members of a Failover have the page that https requests; write tcp"

@@ -15,6 +15,7 @@ from warren.components.clouds import Cloud, build_naming
 from warren.components.clouds.dns import Naming, NamingArgs, PrimaryFollowing, order_regions
 from warren.components.failover.failover import Failover
 from warren.components.guards import Owner, Protection, guard_component
+from warren.components.guards.sample_values import check_sample_values
 from warren.components.links import LinkCertificates, LinkCertificatesArgs
 from warren.components.rabbitmq.certificates import CertificateAuthority, CertificateAuthorityArgs
 from warren.components.rabbitmq_cluster import EstateRegion, RabbitMQCluster
@@ -159,6 +160,7 @@ class Estate(pulumi.ComponentResource):
         args = replace(args, passwords=check_passwords("Estate", name, passwords, users, brokers))
         taken = claim_estate_namespaces(name, args.settings, args.providers)
         refuse_arguments("Estate", name, taken)
+        check_sample_values("Estate", name, arguments)
         refuse_large(args.context, args.settings)
         self._args = args
         get_declarations().add_settings(args.settings, args.context.prefix)

@@ -34,7 +34,7 @@ from warren.components.settings.models.links.base import PRIMARY, enumerate_link
 from warren.components.settings.models.topology.topology import Topology
 from warren.components.settings.validation.model import Loc, Model
 from warren.components.shared.sdk_internals import list_children
-from warren.components.state.claims import get_claims
+from warren.components.state.claims import get_claims, get_declarations
 from warren.components.state.identity import claim_identity
 from warren.components.state.resources import OWNED_DEFINITIONS
 from warren.components.topology.owned import OwnedDefinitions, OwnedDefinitionsArgs, OwnerName
@@ -103,6 +103,7 @@ class Link(pulumi.ComponentResource):
         super().__init__(token, identity.given_name, inputs, opts)
         vhost.links[name], vhost.roles = declared, roles or vhost.roles
         self.watched = [pair.watched for pair in pairs]
+        get_declarations().links += zip(self.watched, links, strict=True)
         documents = {key: one for pair in pairs for key, one in pair.describe_candidates().items()}
         revision = build_link_revision(f"{declared.kind}/{vhost.vhost}/{name}", documents)
         for pair, admitted in zip(pairs, admissions, strict=True):

@@ -9,6 +9,7 @@ import pulumi
 
 from warren.components.guards.objects import build_object_options
 from warren.components.guards.protection import allow_renewals
+from warren.components.guards.sample_values import check_sample_values
 from warren.components.link import Link
 from warren.components.prometheus import configuration as prometheus
 from warren.components.prometheus.build import build_monitoring
@@ -79,6 +80,7 @@ class Monitoring(pulumi.ComponentResource):
         }
         parser = StackArguments("Monitoring", name, self.ARGUMENTS, places, others, ("monitoring",))
         monitoring = parser.parse(arguments).monitoring
+        check_sample_values("Monitoring", name, arguments)
         needed = dict.fromkeys(monitoring.secrets, "this receiver needs a secret")
         parser.refuse(validate_secret_names("receiver_secrets", receiver_secrets or {}, needed))
         super().__init__(

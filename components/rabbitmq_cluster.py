@@ -21,6 +21,7 @@ from warren.components.failover.failover import Failover
 from warren.components.failover.lost_clusters import mark_if_lost
 from warren.components.failover.member import Member, describe_peer_record
 from warren.components.guards import Owner, guard_component
+from warren.components.guards.sample_values import check_sample_values
 from warren.components.guards.stand_in_provider import choose_provider
 from warren.components.links import LinkCertificates, LinkCertificatesArgs
 from warren.components.rabbitmq.certificates import CertificateAuthority
@@ -39,6 +40,7 @@ from warren.components.regions.running_context import build_context
 from warren.components.regions.shared_parts import SharedParts, encode_public_outputs
 from warren.components.regions.vhosts_and_links import Additions
 from warren.components.settings import Settings
+from warren.components.settings.declarations import DeclaredCluster
 from warren.components.settings.keywords.as_stack_file import DEFAULT_DOMAIN
 from warren.components.settings.keywords.validation import validate_secret_names
 from warren.components.settings.models.arguments import ClusterArguments
@@ -160,6 +162,7 @@ class RabbitMQCluster(RegionComponent):
         # The rules for backups depend on the cloud.
         later = {"backup": given.pop("backup", None)} if self._kubernetes else {}
         own = parser.parse(given)
+        check_sample_values("RabbitMQCluster", name, arguments)
         host = get_hosts().get(provider)
         hosting = host and Hosting(host, parser, own, is_member=self.failover is not None)
         if hosting and self._kubernetes:
@@ -264,6 +267,7 @@ class RabbitMQCluster(RegionComponent):
         stack, client = self._add_outputs_copy(stack, peers)
         self._create_services(stack, peers)
         self._publish_outputs(stack, client)
+        _declare_cluster(parts)
         names = ("host", "port", "server_name", "uri", "namespace")
         self.register_outputs({**{name: getattr(self, name) for name in names}, **renamed})
 
@@ -342,6 +346,19 @@ class EstateRegion(RabbitMQCluster):
     @property
     def is_deployed(self) -> bool:
         return False
+
+
+def _declare_cluster(parts: RegionParts) -> None:
+    settings = parts.stack.settings
+    prefix = parts.stack.context.prefix
+    get_declarations().clusters[prefix + parts.region] = DeclaredCluster(
+        region=parts.region,
+        prefix=prefix,
+        cloud=(parts.additions.cloud_region or settings.regions[parts.region]).cloud,
+        settings=settings,
+        links=list(zip(parts.stack.watched_links, settings.message_links, strict=True)),
+        vhosts=parts.additions.vhosts,
+    )
 
 
 def _name_failover(settings: Settings, region: str) -> FailoverKind:

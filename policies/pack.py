@@ -53,7 +53,7 @@ def build_policies(project: Path | None = None) -> list[Policy]:
         *(_build_resource_policy(rule, inputs_by_urn) for rule in RULES),
         *(_build_stack_policy(rule, inputs_by_urn) for rule in STACK_RULES),
         _build_secrets_policy(project, inputs_by_urn),
-        _build_key_location_policy(project),
+        _build_key_location_policy(project, inputs_by_urn),
     ]
 
 
@@ -83,13 +83,18 @@ def _build_secrets_policy(
     )
 
 
-def _build_key_location_policy(project: Path | None) -> Policy:
+def _build_key_location_policy(
+    project: Path | None, inputs_by_urn: Mapping[str, dict[str, Any]]
+) -> Policy:
     def validate(args: StackValidationArgs, report: Callable[..., None]) -> None:
-        del args
         stack, config = pulumi.get_stack(), pulumi.Config("warren")
         provider = secrets_provider.read_secrets_provider(project or PROJECT, stack) or ""
         regions, dr = config.get_object("regions"), config.get_object("dr")
-        for violation in secrets_provider.check_key_location(provider, stack, regions, dr):
+        violations = secrets_provider.check_key_location(provider, stack, regions, dr)
+        if provider and regions is None:
+            resources = _convert_stack(args, inputs_by_urn)
+            violations = secrets_provider.check_key_beside_clusters(provider, stack, resources, dr)
+        for violation in violations:
             report(f"{violation.urn}: {violation.message} {violation.remedy}")
 
     return StackValidationPolicy(
@@ -118,16 +123,7 @@ def _build_resource_policy(rule: Rule, inputs_by_urn: dict[str, dict[str, Any]])
 
 def _build_stack_policy(rule: StackRule, inputs_by_urn: Mapping[str, dict[str, Any]]) -> Policy:
     def validate(args: StackValidationArgs, report: Callable[..., None]) -> None:
-        resources = [
-            _convert_resource(
-                item.urn,
-                item.resource_type,
-                item.name,
-                inputs_by_urn.get(item.urn, item.props),
-                item.opts,
-            )
-            for item in args.resources
-        ]
+        resources = _convert_stack(args, inputs_by_urn)
         for urn, message in rule.find(resources, _is_production(inputs_by_urn)):
             report(f"{message}. {rule.remedy}", urn)
 
@@ -137,6 +133,21 @@ def _build_stack_policy(rule: StackRule, inputs_by_urn: Mapping[str, dict[str, A
         enforcement_level=_LEVELS[rule.level],
         validate=validate,
     )
+
+
+def _convert_stack(
+    args: StackValidationArgs, inputs_by_urn: Mapping[str, dict[str, Any]]
+) -> list[RegisteredResource]:
+    return [
+        _convert_resource(
+            item.urn,
+            item.resource_type,
+            item.name,
+            inputs_by_urn.get(item.urn, item.props),
+            item.opts,
+        )
+        for item in args.resources
+    ]
 
 
 def _convert_resource(

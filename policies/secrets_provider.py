@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
 from warren.components.settings.models.clouds import registry
-from warren.policies.model import Violation
+from warren.policies.inputs import value_at
+from warren.policies.model import RegisteredResource, Violation
+from warren.policies.rules.stack import find_broker_stateful_sets
 
 NAME = "secrets-provider"
 LOCATION_NAME = "secrets-provider-location"
@@ -57,17 +60,39 @@ def check_key_location(provider: str, stack: str, regions: Any, dr: Any) -> list
         return []  # there is no standby, or the file names no cloud region
     if not standbys or not location or _find_key_location(provider) != location:
         return []
+    return [_build_location_violation(stack, f"{location}, like the primary {primary}")]
+
+
+def check_key_beside_clusters(
+    provider: str, stack: str, resources: Sequence[RegisteredResource], dr: Any
+) -> list[Violation]:
+    """Checks the same for a program of components, by the Kubernetes clusters that it creates.
+
+    Args:
+        dr: `warren:dr` of the stack's config. With roles in the code, each cluster may have the primary.
+    """
+    location = _find_key_location(provider)
+    if location is None or len(find_broker_stateful_sets(resources)) < 2:
+        return []
     return [
-        Violation(
-            LOCATION_NAME,
-            "advisory",
-            f"Pulumi.{stack}.yaml",
-            f"secretsprovider is a key in {location}, like the primary {primary}. If that region is lost, "
-            "Pulumi can't read the state, and so can't fail over.",
-            "Use a key in another region: `pulumi stack change-secrets-provider awskms://...`. Keep the "
-            "state's bucket and the pipeline's sign-in elsewhere too.",
-        )
+        _build_location_violation(stack, f"{location}, like the cluster {item.name}")
+        for item in resources
+        if registry.data_holding_types().get(item.type) == "cluster"
+        and location in (item.inputs.get("region"), item.inputs.get("location"))
+        and item.name not in (value_at(dr, "standby") or ())
     ]
+
+
+def _build_location_violation(stack: str, place: str) -> Violation:
+    return Violation(
+        LOCATION_NAME,
+        "advisory",
+        f"Pulumi.{stack}.yaml",
+        f"secretsprovider is a key in {place}. If that region is lost, "
+        "Pulumi can't read the state, and so can't fail over.",
+        "Use a key in another region: `pulumi stack change-secrets-provider awskms://...`. Keep the "
+        "state's bucket and the pipeline's sign-in elsewhere too.",
+    )
 
 
 def _find_key_location(provider: str) -> str | None:

@@ -2,25 +2,51 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
 from warren.components.settings.models.backup import Backup, BackupStorage
+from warren.components.settings.models.links.base import LinkBase
 from warren.components.settings.models.naming import NamingBase
 from warren.components.settings.models.region import RegionBase
 from warren.components.settings.models.remote_write import RemoteWrite
 from warren.components.settings.models.stack import Settings
+from warren.components.settings.models.topology.vhost import Vhost
+from warren.components.shared.link_monitoring import WatchedLink
 
 DECLARATIONS = "declarations"
 """The key among the values of a program's run."""
 
+DeclaredLink = tuple[WatchedLink, LinkBase]
+
+
+@dataclass(frozen=True)
+class DeclaredCluster:
+    """A `RabbitMQCluster`, or a region of an `Estate`.
+
+    Attributes:
+        prefix: what the names of its resources have before the region's name.
+        settings: its own, and those of the regions that it shares its roles with.
+        links: the links of those settings.
+        vhosts: the vhosts that the program adds later.
+    """
+
+    region: str
+    prefix: str
+    cloud: str
+    settings: Settings
+    links: Sequence[DeclaredLink]
+    vhosts: Mapping[str, Vhost]
+
 
 @dataclass
 class Declarations:
-    """The clouds' part of a program. Each mapping has the names that the regions' resources begin with.
+    """A program's clouds and clusters. Each mapping has the names that the regions' resources begin with.
 
     Attributes:
         regions: those whose cluster the program creates.
         remote_writes: the servers that each region's Prometheus writes to.
+        links: the links that are components of their own.
     """
 
     regions: dict[str, RegionBase] = field(default_factory=dict[str, RegionBase])
@@ -29,6 +55,8 @@ class Declarations:
         default_factory=dict[str, list[RemoteWrite]]
     )
     zones: list[NamingBase] = field(default_factory=list[NamingBase])
+    clusters: dict[str, DeclaredCluster] = field(default_factory=dict[str, DeclaredCluster])
+    links: list[DeclaredLink] = field(default_factory=list[DeclaredLink])
     has_lost_region: bool = False
 
     def add_settings(self, settings: Settings, prefix: str = "") -> Declarations:

@@ -11,6 +11,7 @@ from warren.plan import arguments
 from warren.plan.model import Plan, Step
 from warren.policies import find_violations, resource_from_registration, secrets_provider
 from warren.policies.inputs import is_production_estate
+from warren.policies.model import RegisteredResource
 from warren.project.listing import join_first
 from warren.project.project import Project
 
@@ -85,18 +86,26 @@ def check_plan(plan: Plan, project: Project) -> PolicyReport:
     secrets_violations += secrets_provider.check_key_location(
         project.secrets_provider, project.stack, project.section("regions"), project.section("dr")
     )
+    if project.section("regions") is None:
+        secrets_violations += secrets_provider.check_key_beside_clusters(
+            project.secrets_provider, project.stack, _convert_steps(steps), project.section("dr")
+        )
     return PolicyReport(
         [*map(_to_violation, secrets_violations), *report.violations], report.resources
     )
 
 
-def check_steps(steps: Sequence[Step], *, production: bool) -> PolicyReport:
-    resources = [
+def _convert_steps(steps: Sequence[Step]) -> list[RegisteredResource]:
+    return [
         resource_from_registration(
             step.urn, step.type, step.name, step.parent, step.inputs, step.protect
         )
         for step in steps
     ]
+
+
+def check_steps(steps: Sequence[Step], *, production: bool) -> PolicyReport:
+    resources = _convert_steps(steps)
     violations = [_to_violation(item) for item in find_violations(resources, production)]
     faults = [
         Violation(

@@ -10,6 +10,7 @@ from typing import Any, TypeVar
 import pulumi
 
 from warren.components.clouds.clusters.lookups import Ask, Lookup
+from warren.components.guards.sample_values import check_sample_values
 from warren.components.settings.keywords.validation import (
     find_unknown_arguments,
     parse_arguments,
@@ -53,6 +54,7 @@ def parse_cluster_arguments(
         text = "it names resources in the cloud; write up to 40 lower-case letters, digits and '-'"
         findings.append(("name", f"{text}, a letter first"))
     refuse_arguments(component, name, findings)
+    check_sample_values(component, name, arguments)
     for key, lookup in missing.items():
         if lookup:
             value = look_up_argument(component, name, key, partial(ask, key, lookup))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import Any, cast
 
 from warren.components.settings.models.stack import Settings
@@ -15,13 +15,7 @@ _RANGES = (_OPERATORS, "198.51.100.0/24", "192.0.2.0/24", "192.0.2.0/25", "192.0
 
 def find_fatal_placeholders(settings: Settings) -> Iterator[Finding]:
     """Reports the placeholders with which a first deployment fails, after it has built the clusters."""
-    for loc, text in _list_texts(settings):
-        if text.endswith(_DIGEST):
-            yield (
-                loc,
-                "has the sample's digest, which no image has; write the one that `docker buildx imagetools "
-                f"inspect {text.removesuffix(_DIGEST)}` prints",
-            )
+    yield from report_sample_digests(_list_texts(settings))
     for name, region in settings.regions.items():
         values = region.model_dump(include={"api", "network"})
         # In an existing network a runner may reach the API's private address.
@@ -36,27 +30,41 @@ def find_fatal_placeholders(settings: Settings) -> Iterator[Finding]:
 
 def find_sample_ranges(settings: Settings) -> Iterator[Finding]:
     """Reports the samples' address ranges, with which a stack deploys and then refuses its users."""
-    for loc, text in _list_texts(settings):
+    return report_sample_ranges(_list_texts(settings))
+
+
+def report_sample_digests(texts: Iterable[tuple[Loc, str]]) -> Iterator[tuple[Loc, str]]:
+    for loc, text in texts:
+        if text.endswith(_DIGEST):
+            yield (
+                loc,
+                "has the sample's digest, which no image has; write the one that `docker buildx imagetools "
+                f"inspect {text.removesuffix(_DIGEST)}` prints",
+            )
+
+
+def report_sample_ranges(texts: Iterable[tuple[Loc, str]]) -> Iterator[tuple[Loc, str]]:
+    for loc, text in texts:
         if text in _RANGES:
             yield loc, f"{text} is the sample's range, from which nobody connects; write yours"
 
 
 def _list_texts(settings: Settings) -> list[tuple[Loc, str]]:
     """Returns the strings that take effect. What a region has from `broker` has the path of that key."""
-    common = set(_walk(("broker",), settings.broker.model_dump()))
+    common = set(walk_texts(("broker",), settings.broker.model_dump()))
     keys = {"regions", "naming", *(["monitoring"] if settings.monitoring.kind == "own" else [])}
-    texts = _walk((), settings.model_dump(include=keys, serialize_as_any=True))
+    texts = walk_texts((), settings.model_dump(include=keys, serialize_as_any=True))
     return list(
         dict.fromkeys((loc[2:] if (loc[2:], text) in common else loc, text) for loc, text in texts)
     )
 
 
-def _walk(loc: Loc, value: Any) -> Iterator[tuple[Loc, str]]:
+def walk_texts(loc: Loc, value: Any) -> Iterator[tuple[Loc, str]]:
     if isinstance(value, str):
         yield loc, value
     elif isinstance(value, dict):
         for key, item in cast("dict[str, Any]", value).items():
-            yield from _walk((*loc, key), item)
+            yield from walk_texts((*loc, key), item)
     elif isinstance(value, list | tuple):
         for item in cast("list[Any]", value):
-            yield from _walk(loc, item)
+            yield from walk_texts(loc, item)

@@ -205,7 +205,11 @@ def compare_descriptions(
         dangers=[item.text for item in stack_level if item.is_dangerous],
         notes=[
             *(item.text for item in stack_level if not item.is_dangerous),
-            *(text for text in head["warnings"] if text not in base.get("warnings", ())),
+            *(
+                text
+                for text in dict.fromkeys(head["warnings"])
+                if text not in base.get("warnings", ())
+            ),
         ],
         same=[
             UnchangedResource(
@@ -310,7 +314,7 @@ def _diff_resource(
         changes,
         reasons,
         dangerous=any(consequence.is_dangerous for consequence in effects),
-        consequences=[consequence.text for consequence in effects],
+        consequences=list(dict.fromkeys(consequence.text for consequence in effects)),
     )
 
 

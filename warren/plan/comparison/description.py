@@ -12,10 +12,13 @@ import hmac
 import json
 import re
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
 from typing import Any, cast
 
+from warren.components.settings.models.stack import Settings
 from warren.components.shared.document_compression import unpacked
 from warren.errors import WarrenError
+from warren.plan.comparison.declared import describe_declarations, describe_protection
 from warren.plan.comparison.erlang_programs import unpack_config_map
 from warren.plan.sdk.monitor import Registration, RegistrationResult
 from warren.plan.sdk.program import ProgramRun, run_program
@@ -118,36 +121,22 @@ def describe_project(
     find_violations = _load_policy_checker() if check_policies else None
     result = run_program(project, PlaceholderHandler(addresses), dry_run=True)
     violations = find_violations(result.registrations, project) if find_violations else None
-    return {**describe_run(result, salt), "violations": violations, **_describe_failover(project)}
+    # An earlier release's components declare no clusters.
+    if project.section("regions") is None and getattr(result.declarations, "clusters", None):
+        described = describe_run(replace(result, outputs={}), salt)
+        described |= describe_declarations(result.declarations)
+    else:
+        described = describe_run(result, salt)
+    return {**described, "violations": violations, **describe_protection(_read_settings(project))}
 
 
-def _describe_failover(project: Project) -> dict[str, Any]:
-    """Returns what a failover protects, and keeps in order; None if the version's program can't tell."""
-    unknown = {"protection": None, "ordered": None, "converting": None, "synchronous": None}
-    module = import_settings_module("rules.protection")
-    if module is None:
-        return unknown
+def _read_settings(project: Project) -> Settings | None:
+    if import_settings_module("rules.protection") is None:
+        return None
     try:
-        settings = parse_settings(project)
+        return parse_settings(project)
     except WarrenError:  # A program of one's own needs no settings of warren's.
-        return unknown
-    if settings is None:
-        return unknown
-    protection = module.judge_protection(settings.dr, settings.links, settings.topology)
-    # An earlier release's settings lack these keys.
-    ordered = [[item.vhost, item.queues or ""] for item in getattr(settings.dr, "ordered", ())]
-    converting = {
-        name: vhost.convert_classic_queues
-        for name, vhost in settings.topology.vhosts.items()
-        if hasattr(vhost, "convert_classic_queues") and settings.dr.replicates_queues
-    }
-    synchronous = getattr(settings.dr, "synchronous", None)
-    return {
-        "protection": protection.to_json(),
-        "ordered": ordered,
-        "converting": converting,
-        "synchronous": synchronous and synchronous.model_dump(),
-    }
+        return None
 
 
 def describe_run(result: ProgramRun, salt: str) -> dict[str, Any]:

@@ -169,9 +169,10 @@ def _group_dangers(comparison: Comparison) -> list[tuple[str, list[str]]]:
         if region.fate == "removed"
     ]
     grouped: dict[tuple[str, tuple[str, ...]], list[Difference]] = {}
-    for item in sorted(comparison.differences, key=_danger_rank):
-        if item.dangerous:
-            grouped.setdefault((item.kind, tuple(item.consequences)), []).append(item)
+    dangerous = [item for item in comparison.differences if item.dangerous]
+    for item in sorted(dangerous, key=_danger_rank):
+        for sentences in _split_consequences(item, dangerous):
+            grouped.setdefault((item.kind, sentences), []).append(item)
     for (kind, sentences), items in grouped.items():
         types = dict.fromkeys(_short_type(item) for item in items)
         named = [
@@ -180,6 +181,16 @@ def _group_dangers(comparison: Comparison) -> list[tuple[str, list[str]]]:
         ]
         dangers.append((f"{kind}: {'; '.join(named)}", list(sentences)))
     return dangers
+
+
+def _split_consequences(item: Difference, others: Sequence[Difference]) -> list[tuple[str, ...]]:
+    """Splits a resource's consequences by which resources of its type share them, so that none repeats."""
+    alike = [other for other in others if (other.kind, other.type) == (item.kind, item.type)]
+    parts: dict[tuple[str, ...], list[str]] = {}
+    for sentence in item.consequences:
+        sharing = tuple(other.urn for other in alike if sentence in other.consequences)
+        parts.setdefault(sharing, []).append(sentence)
+    return [tuple(sentences) for sentences in parts.values()]
 
 
 _RANKS = ("StatefulSet", "Namespace", "cluster", "Secret", "StorageClass")

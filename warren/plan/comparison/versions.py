@@ -7,6 +7,7 @@ import gc
 import importlib
 import json
 import re
+import shlex
 import subprocess
 import sys
 import tempfile
@@ -15,11 +16,14 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any, cast
 
+import pulumi
+
 from warren.components.settings.models.links.registry import list_link_kinds
 from warren.errors import WarrenError
 from warren.plan.comparison.description import describe_project
 from warren.project.project import read_project
 from warren.project.release_modules import load_release_components
+from warren.project.suggestions import suggest_command
 
 TIMEOUT_SECONDS = 300
 
@@ -167,8 +171,16 @@ def describe_here(
         )
     except WarrenError as error:
         return json.dumps({"error": str(error), "exit_code": error.exit_code})
+    except pulumi.ConfigMissingError as error:
+        options = shlex.join([*(["--secret"] if error.secret else []), error.key, "--stack", stack])
+        command = suggest_command(f"pulumi config set {options}")
+        text = f"Pulumi.{stack}.yaml lacks {error.key}, which the program requires; run `{command}`"
+        return json.dumps({"error": text, "exit_code": 2})
     except Exception as error:
-        if type(error).__name__ != "SettingsError":  # the version's own class
+        if type(error).__name__ not in (
+            "SettingsError",
+            "ArgumentError",
+        ):  # the version's own class
             raise
         # `except` can't name the version's own class. Its text is the error message for users.
         (text,) = error.args

@@ -22,7 +22,9 @@ from warren.plan.comparison.consequences.model import Consequence, ResourceChang
 
 def describe_definitions_change(change: ResourceChange) -> Iterator[Consequence]:
     """Yields the consequences of a change to a Secret that holds a definitions document."""
-    if change.kind != "changed":
+    # A `VirtualHost` has a document of its own, which comes and goes with the component.
+    is_of_vhost = "warren:index:VirtualHost$" in (change.before or change.after).get("urn", "")
+    if change.is_region_removed or not (change.kind == "changed" or is_of_vhost):
         return
     before, after = _definitions_document(change.old), _definitions_document(change.new)
     for key in (*before, *(key for key in after if key not in before)):

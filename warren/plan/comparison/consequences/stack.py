@@ -21,18 +21,11 @@ def describe_stack_changes(before: Spec, after: Spec) -> Iterator[Consequence]:
     """Yields the consequences of stack-wide changes, given the descriptions of both versions."""
     if not before["facts"]:
         return  # a new stack
-    yield from _describe_promotion(before["facts"], after["facts"])
-    yield from _describe_lost_regions(set(before.get("lost") or ()), set(after.get("lost") or ()))
-    yield from _describe_domain_change(before["facts"], after["facts"])
+    pairs = _pair_clusters(before, after)
+    yield from dict.fromkeys(item for pair in pairs for item in _describe_role_changes(*pair))
     yield from _describe_moves(before["regions"], after["regions"])
-    yield from _describe_lost_standbys(before["regions"], after["regions"])
     yield from _describe_link_changes(before["links"], after)
-    yield from compare_protection(before.get("protection"), after.get("protection"))
-    yield from _describe_order_changes(before.get("ordered") or (), after.get("ordered") or ())
-    yield from _describe_synchronous_changes(
-        before.get("synchronous") or {}, after.get("synchronous") or {}
-    )
-    yield from _describe_conversion_changes(before.get("converting") or {}, after)
+    yield from dict.fromkeys(item for pair in pairs for item in _describe_queue_changes(*pair))
     yield from describe_cloud_stacks(before.get("resources", ()), after.get("resources", ()))
     yield from describe_retained_disks(before.get("resources", ()), after.get("resources", ()))
     if _has_tcp_check_warning(after) and not _has_tcp_check_warning(before):
@@ -41,6 +34,31 @@ def describe_stack_changes(before: Spec, after: Spec) -> Iterator[Consequence]:
             "next `up`. Set naming.health_check.kind to https.",
             is_dangerous=True,
         )
+
+
+def _pair_clusters(before: Spec, after: Spec) -> list[tuple[Spec, Spec]]:
+    """Returns both versions of each cluster of a program of components; of a stack file, the whole."""
+    if "clusters" not in before or "clusters" not in after:
+        return [(before, after)]
+    old = before["clusters"]
+    return [(old[name], new) for name, new in after["clusters"].items() if name in old]
+
+
+def _describe_role_changes(before: Spec, after: Spec) -> Iterator[Consequence]:
+    if before["facts"].get("primary") and after["facts"].get("primary"):
+        yield from _describe_promotion(before["facts"], after["facts"])
+    yield from _describe_lost_regions(set(before.get("lost") or ()), set(after.get("lost") or ()))
+    yield from _describe_domain_change(before["facts"], after["facts"])
+    yield from _describe_lost_standbys(before["regions"], after["regions"])
+
+
+def _describe_queue_changes(before: Spec, after: Spec) -> Iterator[Consequence]:
+    yield from compare_protection(before.get("protection"), after.get("protection"))
+    yield from _describe_order_changes(before.get("ordered") or (), after.get("ordered") or ())
+    yield from _describe_synchronous_changes(
+        before.get("synchronous") or {}, after.get("synchronous") or {}
+    )
+    yield from _describe_conversion_changes(before.get("converting") or {}, after)
 
 
 def _has_tcp_check_warning(description: Spec) -> bool:
