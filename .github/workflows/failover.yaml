@@ -1,6 +1,6 @@
 # Started by hand when the primary is lost. It writes the new roles into the stack file and runs `pulumi up`,
 # or, if that would deploy more or meet a lock, or the roles stand in the program, runs `warren failover`.
-# Then it pushes the stack file to a branch.
+# That command also serves if the state or its key is lost too. Then the workflow pushes the stack file to a branch.
 # If it can't run, `warren docs disaster-recovery` has the ways that need neither GitHub nor Pulumi.
 name: failover
 

@@ -113,7 +113,8 @@ jobs:
       - name: Refuse a runner that no cluster lets in
         env:
           RUNNER_LABEL: ${{ inputs.runner }}
-        run: python -m warren.setup.new_project.runner_check "$STACK" "$RUNNER_LABEL"
+          COMMAND: ${{ inputs.command }}
+        run: python -m warren.setup.new_project.runner_check "$STACK" "$RUNNER_LABEL" "$COMMAND"
       - name: Warn that a failover has no runner of its own
         if: inputs.command == 'drift' && inputs.runner != ''
         env:
@@ -313,15 +314,26 @@ jobs:
         run: |
           python -m warren.deploy.pipeline choose-failover --to="$TO" --lost="$LOST" --unlock="$UNLOCK" \
             ${UPDATE:+--update}
+      - name: Sign in to the survivors without the state
+        if: steps.choice.outputs.state == 'lost'
+        env:
+          TO: ${{ inputs.to }}
+          LOST: ${{ inputs.lost }}
+        run: |
+          python -m warren.deploy.pipeline sign-in-to-survivors --to="$TO" --lost="$LOST"
+          # An empty backend answers at once, so no later step waits for the lost one.
+          echo "PULUMI_BACKEND_URL=file://$RUNNER_TEMP" >> "$GITHUB_ENV"
       - name: Fail over by the command
         id: command
         if: steps.choice.outputs.way == 'command'
         env:
           TO: ${{ inputs.to }}
           LOST: ${{ inputs.lost }}
-        run: exec python -m warren failover --stack "$STACK" --to="$TO" --lost="$LOST" --yes
+        run: |
+          [ ! -e "$RUNNER_TEMP/access" ] || mapfile -d '' access < "$RUNNER_TEMP/access"
+          exec python -m warren failover --stack "$STACK" --to="$TO" --lost="$LOST" --yes "${access[@]}"
       - name: Name the other way
-        if: failure() && steps.command.outcome == 'failure'
+        if: failure() && steps.command.outcome == 'failure' && steps.choice.outputs.state != 'lost'
         run: |
           echo "::error::The command failed; its step says why. To fail over by an update, which also deploys" \
             "the head of main, start this workflow again with the further argument --field update=true"
@@ -353,4 +365,6 @@ jobs:
         run: python -m warren.deploy.pipeline finish
       - name: Show the regions
         if: inputs.command == 'up' || inputs.command == 'failover'
-        run: python -m warren status --stack "$STACK" --wait
+        run: |
+          [ ! -e "$RUNNER_TEMP/access" ] || mapfile -d '' access < "$RUNNER_TEMP/access"
+          python -m warren status --stack "$STACK" --wait "${access[@]}"

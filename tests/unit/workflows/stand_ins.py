@@ -17,14 +17,16 @@ case "$*" in
 "-m venv .venv") mkdir -p .venv/bin && touch .venv/bin/activate
   printf '#!/bin/sh\\n' > .venv/bin/pip && chmod +x .venv/bin/pip;;
 *--to=nowhere*) exit 2;;
-*failover*) echo "  warren:dr: {{epoch: 2}}" >> Pulumi.prod.yaml;;
+"-m warren failover"*) echo "  warren:dr: {{epoch: 2}}" >> Pulumi.prod.yaml;;
 esac
 """
 """It skips the steps that have nothing to do, since a real Python is slow to start."""
 
 PULUMI = """#!/bin/bash
 here=$(dirname "$0")
+[ ! -e "$here/bucket-error" ] || { cat "$here/bucket-error" >&2; exit 255; }
 case "$*" in
+"stack output"*) [ ! -e "$here/key-error" ] || { cat "$here/key-error" >&2; exit 255; };;
 whoami*) echo '{"url": "s3://state"}';;
 "stack rename"*) cat "$here/lock" >&2 || echo "error: a stack named prod already exists" >&2; exit 1;;
 "stack history"*) cat "$here/history" 2> /dev/null || printf \\
@@ -35,7 +37,8 @@ whoami*) echo '{"url": "s3://state"}';;
   [ ! -e "$here/$1.sh" ] || . "$here/$1.sh";;
 esac
 """
-"""Beside it, `lock` and `history` are its answers, and `up.sh` or `preview.sh` is what that command does."""
+"""Beside it, `lock`, `history`, `bucket-error` and `key-error` are its answers, and `up.sh` or `preview.sh`
+is what that command does."""
 
 
 def read_calls(repository):

@@ -32,6 +32,9 @@ def _build_parser() -> argparse.ArgumentParser:
     for option in ("--unlock", "--to", "--lost"):
         failover.add_argument(option, default="")
     failover.add_argument("--update", action="store_true")
+    survivors = steps.add_parser("sign-in-to-survivors")
+    for option in ("--to", "--lost"):
+        survivors.add_argument(option, required=True)
     steps.add_parser("run").add_argument("command", nargs=argparse.REMAINDER)
     steps.add_parser("finish")
     return parser
@@ -57,7 +60,16 @@ def main(arguments: Sequence[str]) -> int:
                 way = choose_failover(
                     stack, given.unlock, must_update=given.update, to=given.to, lost=given.lost
                 )
-                write_output("way", way)
+                # An earlier release's workflow would skip the failover for a third way.
+                write_output("way", "update" if way == "update" else "command")
+                if way == "without-state":
+                    write_output("state", "lost")
+            case "sign-in-to-survivors":
+                # It loads the settings' models, which no other step of a failover waits for.
+                from warren.deploy.pipeline.survivors import sign_in_to_survivors
+
+                options = sign_in_to_survivors(stack, given.to, given.lost)
+                (directory / "access").write_text("\0".join(options), "utf-8")
             case "run":
                 return run_update(given.command, directory)
             case _:

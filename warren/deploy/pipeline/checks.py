@@ -13,7 +13,7 @@ import yaml
 from warren.deploy.outputs import load_outputs
 from warren.deploy.pipeline.github import annotate, fetch_subject
 from warren.deploy.pipeline.locks import LockHeldError, build_stale_error, settle_lock
-from warren.deploy.pipeline.state import read_deployed_commit
+from warren.deploy.pipeline.state import StateLostError, check_state, read_deployed_commit
 from warren.errors import WarrenError
 from warren.project.own_program import read_own_project
 from warren.values import value_at
@@ -39,29 +39,51 @@ def check_update(stack: str, unlock: str) -> None:
 
 def choose_failover(
     stack: str, unlock: str, *, must_update: bool, to: str = "", lost: str = ""
-) -> Literal["update", "command"]:
+) -> Literal["update", "command", "without-state"]:
     """Chooses an update only if it would deploy nothing but the roles, or if the operator asks for one.
 
     Raises:
         WarrenError: a run in progress keeps the lock, or the update that was asked for can't start.
     """
     try:
-        if lock := settle_lock(stack, unlock):
-            raise build_stale_error(stack, lock, "failover")
+        reason = _find_lock_obstacle(stack, unlock, must_update=must_update)
+        check_state(stack)
+    except StateLostError as error:
         if must_update:
-            return "update"
-        if read_deployed_commit(stack) != _run_git("rev-parse", "HEAD").strip():
-            reason = "The head of main is not known to be deployed."
-        elif _has_roles_in_code(stack, to, lost):
-            reason = "The roles stand in the program, where only a person can change them."
-        else:
-            return "update"
-    except WarrenError as error:
-        if must_update or isinstance(error, LockHeldError):
-            raise
-        reason = error.message
+            remedy = (
+                "An update needs the state. Start this workflow again without --field update=true"
+            )
+            raise WarrenError(error.message, remedy) from None
+        annotate("warning", f"{error.message}\nSo the command fails over without the state.")
+        return "without-state"
+    if not must_update:
+        reason = reason or _find_update_obstacle(stack, to, lost)
+    if reason is None:
+        return "update"
     annotate("notice", f"{reason} So the command fails over, which changes only the roles.")
     return "command"
+
+
+def _find_lock_obstacle(stack: str, unlock: str, *, must_update: bool) -> str | None:
+    try:
+        if lock := settle_lock(stack, unlock):
+            raise build_stale_error(stack, lock, "failover")
+    except WarrenError as error:
+        if must_update or isinstance(error, LockHeldError | StateLostError):
+            raise
+        return error.message
+    return None
+
+
+def _find_update_obstacle(stack: str, to: str, lost: str) -> str | None:
+    try:
+        if read_deployed_commit(stack) != _run_git("rev-parse", "HEAD").strip():
+            return "The head of main is not known to be deployed."
+        if _has_roles_in_code(stack, to, lost):
+            return "The roles stand in the program, where only a person can change them."
+    except WarrenError as error:
+        return error.message
+    return None
 
 
 def _has_roles_in_code(stack: str, to: str, lost: str) -> bool:

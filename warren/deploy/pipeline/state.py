@@ -22,6 +22,10 @@ _RENEWAL = "Renew the certificates of "
 """The beginning of the message of `warren renew`'s updates, which deploy no commit."""
 
 
+class StateLostError(WarrenError):
+    """The state's backend or the key of its secrets is out of reach."""
+
+
 @dataclass(frozen=True)
 class Lock:
     """An update's claim on a stack. Pulumi Cloud reports neither `host` nor `pid`."""
@@ -95,6 +99,18 @@ def read_deployed_commit(stack: str) -> str | None:
     return None
 
 
+def check_state(stack: str) -> None:
+    """Reads the state and decrypts it, which neither the lock nor the history needs.
+
+    Raises:
+        StateLostError: that has failed.
+    """
+    done = _run_pulumi("stack", "output", "--stack", stack, "--json", "--show-secrets")
+    if done.returncode:
+        text = f"Cannot read the state of stack '{stack}': {done.stderr.strip()}"
+        raise StateLostError(text, _CHECK_BACKEND)
+
+
 def _read_json(*arguments: str) -> Any:
     return json.loads(_read_output(*arguments))
 
@@ -115,6 +131,6 @@ def _run_pulumi(*arguments: str) -> subprocess.CompletedProcess[str]:
             command, capture_output=True, text=True, timeout=_ANSWER_SECONDS, check=False
         )
     except subprocess.TimeoutExpired:
-        raise WarrenError(
+        raise StateLostError(
             f"Pulumi's backend gave no answer in {_ANSWER_SECONDS} s.", _CHECK_BACKEND
         ) from None

@@ -24,4 +24,8 @@ def describe_sign_in(region: WrittenRegion) -> SignIn:
             f"kubelogin convert-kubeconfig --login azurecli --context {quoted}",
         ],
         "a member of the region's admin_groups",
+        job_login=[
+            'az login --service-principal --username "$AZURE_CLIENT_ID" --tenant "$AZURE_TENANT_ID" '
+            '--federated-token "$(cat "$AZURE_FEDERATED_TOKEN_FILE")" --output none'
+        ],
     )
