@@ -53,7 +53,7 @@ def init(
     from warren.setup.new_project import project
     from warren.setup.new_project.contexts import choose_contexts
     from warren.setup.new_project.files import STACKS, build_project_files, check_cloud
-    from warren.setup.new_project.own_program import use_components
+    from warren.setup.new_project.own_program import place_clusters_module, use_components
     from warren.setup.new_project.requirements import find_origin
     from warren.setup.new_project.stack import (
         NewStackOptions,
@@ -85,7 +85,7 @@ def init(
         samples = [name for name in samples if name != file.name]
         notes = [f"  {format_key_path(loc)}: {text}" for loc in remarks for text in remarks[loc]]
     if components:
-        files = use_components(files, cloud)
+        files = place_clusters_module(directory, use_components(files, cloud), cloud)
     files, bootstrap = project.place_bootstrap(directory, files, cloud)
     written = project.write_named_project(directory, files, cloud)
     new_project.print_written_files(written)

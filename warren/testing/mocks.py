@@ -57,6 +57,10 @@ _IDS = {
 }
 
 
+class MissingStackError(LookupError):
+    """An update reads a stack whose outputs the test has not given. In a preview they are unknown."""
+
+
 class Mocks(PulumiMocks):
     """Answers for `pulumi.runtime.set_mocks`: identifiers, addresses, passwords and certificates.
 
@@ -74,6 +78,8 @@ class Mocks(PulumiMocks):
     def new_resource(self, args: MockResourceArgs) -> tuple[str | None, dict[str, Any]]:
         inputs = cast("dict[str, Any]", args.inputs)
         if args.typ == "pulumi:pulumi:StackReference":
+            if self._preview and inputs["name"] not in self._stacks:
+                return args.name, inputs
             return args.name, {**inputs, "outputs": self._read_stack(inputs["name"])}
         if args.typ.startswith("pulumi:providers:") and isinstance(inputs.get("region"), str):
             self._regions[args.typ, args.name] = inputs["region"]
@@ -121,7 +127,7 @@ class Mocks(PulumiMocks):
 
     def _read_stack(self, name: str) -> dict[str, Any]:
         if name not in self._stacks:
-            raise LookupError(
+            raise MissingStackError(
                 f"the program reads the stack '{name}'; pass stacks={{'{name}': its outputs}}"
             )
         return dict(self._stacks[name])

@@ -132,3 +132,25 @@ def test_no_module_of_a_plugin_hides_one_of_python(folder):
     """Pulumi starts a plugin with its folder first on the path, where `import secrets` would find ours."""
     names = {file.stem for file in (pack.PROJECT / folder).iterdir()}
     assert names & sys.stdlib_module_names == set()
+
+
+@pytest.mark.parametrize("location", ["us-east-1", "us-west-2"])
+def test_the_pack_finds_the_keys_region_among_a_programs_clusters(
+    analyzer, monkeypatch, tmp_path, location
+):
+    monkeypatch.setattr(pack, "PROJECT", tmp_path)
+    monkeypatch.setattr(pulumi, "get_stack", lambda: "t")
+    (tmp_path / "Pulumi.t.yaml").write_text("secretsprovider: awskms://x?region=us-east-1\n")
+    pulumi.runtime.set_all_config({})
+    registered = [
+        (SET, workload()),
+        (SET, workload()),
+        ("aws:eks/cluster:Cluster", {"region": location}),
+    ]
+    resources = [
+        analyzer_pb2.AnalyzerResource(type=kind, properties=struct(inputs), urn=kind, name="east")
+        for kind, inputs in registered
+    ]
+    assert (secrets_provider.LOCATION_NAME in whole(analyzer, resources)) == (
+        location == "us-east-1"
+    )

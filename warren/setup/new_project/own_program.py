@@ -31,6 +31,15 @@ def use_components(files: Files, cloud: str) -> Files:
     }
 
 
+def place_clusters_module(directory: Path, files: Files, cloud: str) -> Files:
+    """Gives `clusters.py` the cloud's name if the project has that file for another cloud."""
+    present = directory / "clusters.py"
+    package = "pulumi_kubernetes" if cloud == "existing" else f"pulumi_{cloud}"
+    if not present.is_file() or package.encode() in present.read_bytes():
+        return files
+    return {**files, f"clusters_{cloud}.py": files["clusters.py"]}
+
+
 def _convert_stack_file(text: bytes) -> bytes:
     document = yaml.safe_load(text)
     config = document["config"]

@@ -1,5 +1,6 @@
 """Runs the program with each stack file, under mocks. `pytest` needs no cluster and no cloud account."""
 
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -8,6 +9,8 @@ import yaml
 from warren import testing
 
 PROJECT = Path(__file__).parent
+OTHER_STACKS: dict[str, dict[str, object]] = {}
+"""Sample outputs for each `StackReference`, such as {"acme/clusters/east": {"kubeconfig": "..."}}."""
 
 
 @pytest.mark.parametrize("file", sorted(PROJECT.glob("Pulumi.*.yaml")), ids=lambda file: file.name)
@@ -16,12 +19,18 @@ def test_every_region_gets_the_declared_queues(file: Path) -> None:
     project = yaml.safe_load((PROJECT / "Pulumi.yaml").read_text("utf-8"))["name"]
     vhosts = config.get("warren:topology", {}).get("vhosts", {})
 
-    stack = testing.run_program(
+    run = partial(
+        testing.run_program,
         PROJECT / "__main__.py",
         config=config,
         project=project,
         stack=file.stem.removeprefix("Pulumi."),
+        stacks=OTHER_STACKS,
     )
+    try:
+        stack = run()
+    except testing.MissingStackError:
+        stack = run(preview=True)  # in which that stack's outputs are unknown
 
     assert stack.resources
     if "warren:regions" not in config:

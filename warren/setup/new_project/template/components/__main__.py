@@ -1,5 +1,7 @@
 """The Pulumi program. `warren docs components` teaches the classes; the stack files have what differs."""
 
+from importlib import import_module
+
 import clusters
 import pulumi
 
@@ -16,7 +18,8 @@ brokers = [
         name,
         authority=ca,
         failover=dr,
-        **clusters.place_brokers(name, **region["cluster"]),
+        # A region on another cloud names its module: warren docs own-project
+        **import_module(region.get("module", "clusters")).place_brokers(name, **region["cluster"]),
         **config.require_object("brokers") | region.get("brokers", {}),
     )
     for name, region in regions.items()

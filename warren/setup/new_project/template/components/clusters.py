@@ -10,7 +10,9 @@ from warren.components import coredns
 
 def place_brokers(name: str, *, protect: bool | None = None, **access: Any) -> dict[str, Any]:
     """Returns the arguments that put a `RabbitMQCluster` into a context of the kubeconfig."""
-    return {"opts": pulumi.ResourceOptions(provider=Provider(name, **access), protect=protect)}
+    # Otherwise each change of a Secret or a ConfigMap replaces it.
+    provider = Provider(name, enable_config_map_mutable=True, enable_secret_mutable=True, **access)
+    return {"opts": pulumi.ResourceOptions(provider=provider, protect=protect)}
 
 
 def create_dns(**arguments: Any) -> coredns.Dns:
