@@ -15,6 +15,10 @@ on:
         description: The lost primary
         type: string
         required: true
+      without:
+        description: Other lost regions, such as a witness or a linked cluster, separated by commas
+        type: string
+        default: ""
       stack:
         description: The stack; with a stack for each region, the survivor's
         type: string
@@ -56,6 +60,7 @@ jobs:
       unlock: ${{ inputs.unlock }}
       to: ${{ inputs.to }}
       lost: ${{ inputs.lost }}
+      without: ${{ inputs.without }}
 
   # A job of its own, so that nothing that is signed in to a cloud may write to the repository.
   # A person opens the pull request: a workflow that may open one may also approve one.

@@ -44,6 +44,10 @@ on:
         description: In a failover, the lost region
         type: string
         default: ""
+      without:
+        description: In a failover, other lost regions
+        type: string
+        default: ""
     # The environment holds them, but GitHub passes on only those that the caller names.
     secrets:
       KUBECONFIG_TEXT:
@@ -319,8 +323,11 @@ jobs:
         env:
           TO: ${{ inputs.to }}
           LOST: ${{ inputs.lost }}
+          WITHOUT: ${{ inputs.without }}
         run: |
-          python -m warren.deploy.pipeline sign-in-to-survivors --to="$TO" --lost="$LOST"
+          read -ra others <<< "${WITHOUT//,/ }"
+          python -m warren.deploy.pipeline sign-in-to-survivors --to="$TO" --lost="$LOST" \
+            "${others[@]/#/--without=}"
           # An empty backend answers at once, so no later step waits for the lost one.
           echo "PULUMI_BACKEND_URL=file://$RUNNER_TEMP" >> "$GITHUB_ENV"
       - name: Fail over by the command
@@ -329,9 +336,12 @@ jobs:
         env:
           TO: ${{ inputs.to }}
           LOST: ${{ inputs.lost }}
+          WITHOUT: ${{ inputs.without }}
         run: |
+          read -ra others <<< "${WITHOUT//,/ }"
           [ ! -e "$RUNNER_TEMP/access" ] || mapfile -d '' access < "$RUNNER_TEMP/access"
-          exec python -m warren failover --stack "$STACK" --to="$TO" --lost="$LOST" --yes "${access[@]}"
+          exec python -m warren failover --stack "$STACK" --to="$TO" --lost="$LOST" --yes "${access[@]}" \
+            "${others[@]/#/--without=}"
       - name: Name the other way
         if: failure() && steps.command.outcome == 'failure' && steps.choice.outputs.state != 'lost'
         run: |
@@ -342,7 +352,11 @@ jobs:
         env:
           TO: ${{ inputs.to }}
           LOST: ${{ inputs.lost }}
-        run: python -m warren failover --stack "$STACK" --to="$TO" --lost="$LOST" --file-only
+          WITHOUT: ${{ inputs.without }}
+        run: |
+          read -ra others <<< "${WITHOUT//,/ }"
+          python -m warren failover --stack "$STACK" --to="$TO" --lost="$LOST" --file-only \
+            "${others[@]/#/--without=}"
       - name: Fail over
         if: steps.choice.outputs.way == 'update'
         timeout-minutes: 45

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import re
 import sys
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from functools import partial
 from pathlib import Path
 from typing import Annotated, Any
@@ -35,6 +36,7 @@ from warren.cli.recovery import (
 )
 from warren.cli.roles_file import declare_roles, locate_roles, write_roles
 from warren.clients.stack.region import retry_while_silent
+from warren.components.shared.stack_outputs import StackOutputs
 from warren.deploy.outputs import load_declared_roles, load_outputs
 from warren.errors import WarrenError
 from warren.project.suggestions import suggest_command
@@ -56,7 +58,8 @@ def failover(
         list[str] | None,
         typer.Option(
             "--without",
-            help="Another lost region, not to be contacted; can be repeated. Those in dr.lost never are.",
+            help="Another lost region, such as a witness or a linked cluster; can be repeated. It is not "
+            "contacted, and is added to dr.lost.",
         ),
     ] = None,
     margin: Margin = MARGIN_SECONDS,
@@ -111,19 +114,23 @@ def failover(
         )
     directory = cwd.resolve()
     access = parse_access(break_glass, kubeconfig, contexts, namespace)
-    skipped = [lost, *(without or ())]
+    without = without or []
+    skipped = [lost, *without]
     with announce_slow_state(directory, stack, access, [to], skipped):
         outputs = load_outputs(directory, stack, engine, access, [to], skipped)
     print_progress(f"checking {to}; {lost} is not contacted")
+    members = _drop_linked_clusters(outputs, without)
     promotion = retry_while_silent(
-        lambda: Failover(outputs, to, lost, directory, without or ()), print_progress
+        lambda: Failover(outputs, to, lost, directory, members), print_progress
     )
     file = locate_roles(directory, stack, access, outputs)
     declared = load_declared_roles(file if isinstance(file, Path) else None)
     choice = declared.without_standby if declared else None
     preflight = retry_while_silent(partial(promotion.run_preflight, choice), print_progress)
     if file_only:
-        print_result(declare_roles(file, to, lost, preflight.epoch, dry_run=dry_run))
+        print_result(
+            declare_roles(file, to, lost, preflight.epoch, dry_run=dry_run, without=without)
+        )
         return
     procedure = promotion.plan(preflight, round(margin * 1000), order=order)
     document = {"schema": SCHEMA, "to": to, "lost": lost, **preflight.to_json()}
@@ -132,14 +139,14 @@ def failover(
     # Where each region serves traffic of its own, this is how one is taken out of service too.
     alive = preflight.heard and preflight.taken is None and promotion.wait_for_source_heartbeats()
     gone = "" if alive else lost
-    write_file = partial(write_roles, file, to, gone, preflight.epoch)
+    write_file = partial(write_roles, file, to, gone, preflight.epoch, without=without)
     if preflight.done and not unfinished:
         if reopening := retry_while_silent(
             partial(promotion.plan_reopening, preflight), print_progress
         ):
             if preflight.replica and preflight.replica.outdated and not (force or dry_run):
                 raise _build_outdated_error(to, lost)
-            _reopen(reopening, options, document, gone)
+            _reopen(reopening, options, document, gone, without)
         else:
             report_done_and_write_roles(options, procedure.describe_done(), document, write_file)
         return
@@ -172,8 +179,28 @@ def failover(
     )
 
 
+def _drop_linked_clusters(outputs: StackOutputs[str], names: Sequence[str]) -> list[str]:
+    """Leaves out the names of a program's other clusters, of which a `Failover`'s records know nothing."""
+    if outputs.declared_by != "Failover":
+        return list(names)
+    linked = [
+        name
+        for name in names
+        if name not in outputs.regions and re.fullmatch(r"[a-z][-a-z0-9]*", name)
+    ]
+    for name in linked:
+        print_progress(
+            f"NOTE: {name} is no member of the Failover, so it is taken for a linked cluster"
+        )
+    return [name for name in names if name not in linked]
+
+
 def _reopen(
-    reopening: Reopening, options: PromotionOptions, document: Mapping[str, Any], lost: str
+    reopening: Reopening,
+    options: PromotionOptions,
+    document: Mapping[str, Any],
+    lost: str,
+    without: Sequence[str],
 ) -> None:
     """Confirms and opens a closed primary, and writes the stack file."""
     to, document = options.to, {**document, "epoch": reopening.epoch, "reopens": True}
@@ -187,7 +214,7 @@ def _reopen(
     show = None if options.as_json else print_result
     summary = confirm_and_run(proposal, show, dry_run=options.dry_run, yes=options.yes)
     if summary is not None:
-        write_file = partial(write_roles, options.file, to, lost, reopening.epoch)
+        write_file = partial(write_roles, options.file, to, lost, reopening.epoch, without=without)
         report_done_and_write_roles(options, summary, document, write_file)
     elif options.as_json:
         print_json({**document, "done": False})

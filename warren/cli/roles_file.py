@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -52,7 +53,14 @@ def locate_roles(
 
 
 def write_roles(
-    file: RolesPlace, to: str, lost: str, epoch: int, *, keep: bool, there: str = ""
+    file: RolesPlace,
+    to: str,
+    lost: str,
+    epoch: int,
+    *,
+    keep: bool,
+    there: str = "",
+    without: Sequence[str] = (),
 ) -> StackFileChange:
     """Writes the roles. A failure is only reported, since the promotion is done.
 
@@ -62,9 +70,10 @@ def write_roles(
         epoch: the new primary's epoch.
         keep: print the change instead of writing it.
         there: the old primary after a planned change; it is removed from `dr.lost`.
+        without: further regions that are lost.
     """
     if isinstance(file, StackOutputs):
-        gone = {*file.lost, lost} - {to, there, ""}
+        gone = {*file.lost, lost, *without} - {to, there, ""}
         text = describe_program_change(file, to, epoch, gone)
         return StackFileChange(text, False, text or "The program is already up to date.")
     if file is None:
@@ -74,7 +83,7 @@ def write_roles(
         )
     try:
         text = file.read_text("utf-8")
-        after = stack_file.edit_roles(text, to, lost, epoch, returned=there)
+        after = stack_file.edit_roles(text, to, lost, epoch, returned=there, without=without)
         if after != text and not keep:
             stack_file.replace_file(file, after)
     except WarrenError as error:
@@ -95,17 +104,19 @@ def write_roles(
     return StackFileChange(change, not keep, f"{heading}\n{change}")
 
 
-def declare_roles(file: RolesPlace, to: str, lost: str, epoch: int, *, dry_run: bool) -> str:
+def declare_roles(
+    file: RolesPlace, to: str, lost: str, epoch: int, *, dry_run: bool, without: Sequence[str] = ()
+) -> str:
     """Writes the roles of a failover that the next update makes, and returns what has changed.
 
     Raises:
         WarrenError: the file can't be changed.
     """
     if not isinstance(file, Path):
-        change = write_roles(file, to, lost, epoch, keep=True)
+        change = write_roles(file, to, lost, epoch, keep=True, without=without)
         return f"No region was changed; the next update fails over. {change.text}"
     text = file.read_text("utf-8")
-    after = stack_file.edit_roles(text, to, lost, epoch)
+    after = stack_file.edit_roles(text, to, lost, epoch, without=without)
     if after == text:
         return NO_CHANGE.text
     if not dry_run:

@@ -16,7 +16,7 @@ from warren.deploy.missing_state import advise_break_glass, explain_missing_stat
 from warren.deploy.state_records import list_generated_passwords
 from warren.deploy.users import add_user, has_user
 from warren.errors import WarrenError
-from warren.project.declared_roles import DeclaredRoles, read_declared_roles
+from warren.project.declared_roles import DeclaredRoles, read_declared_roles, read_lost_regions
 from warren.project.own_program import read_own_project
 from warren.project.project import Project, read_project
 from warren.project.suggestions import mark_own_program
@@ -85,9 +85,18 @@ def load_program(
         )
         for one in stacks
     ]
+    if own and any(find_stack_file(directory, stack, access, outputs) for outputs in stacks):
+        stacks = [_mark_lost_cluster(outputs, read_lost_regions(own)) for outputs in stacks]
     if classes := {one.declared_by for one in stacks if one.declared_by}:
         mark_own_program("Estate" if "Estate" in classes else min(classes))
     return replace(program, stacks=stacks)
+
+
+def _mark_lost_cluster(outputs: StackOutputs[str], lost: Collection[str]) -> StackOutputs[str]:
+    """Applies a `Failover`'s `lost` to a cluster that is no member, whose own record can't be updated."""
+    if outputs.declared_by == "RabbitMQCluster" and outputs.primary in lost:
+        return replace(outputs, lost=[outputs.primary])
+    return outputs
 
 
 def _load_stack_file_program(

@@ -5,7 +5,7 @@ from __future__ import annotations
 import difflib
 import os
 import tempfile
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -17,27 +17,37 @@ from warren.project.yaml_edit import apply_splices, index_values, insert_entries
 SECTION = "warren:dr"
 
 
-def edit_roles(text: str, primary: str, lost: str, epoch: int, *, returned: str = "") -> str:
+def edit_roles(
+    text: str,
+    primary: str,
+    lost: str,
+    epoch: int,
+    *,
+    returned: str = "",
+    without: Sequence[str] = (),
+) -> str:
     """Returns the text of a stack file with another primary. The old one replaces it among the standbys.
 
     Args:
         text: the old text.
         lost: the old primary, to be added to `dr.lost`; "" for none.
         returned: a region that took part in a planned change, to be removed from `dr.lost`; "" for none.
+        without: further regions to be added to `dr.lost`.
 
     Raises:
         WarrenError: the file cannot be changed automatically; the message says what to write.
     """
+    newly_lost = [name for name in dict.fromkeys([lost, *without]) if name]
     try:
         section = _find_dr_section(text)
     except yaml.YAMLError:
-        raise _manual_edit_error("it is not valid YAML", primary, lost, epoch) from None
+        raise _manual_edit_error("it is not valid YAML", primary, newly_lost, epoch) from None
     if section is None:
-        raise _manual_edit_error(f"it has no {SECTION}", primary, lost, epoch)
+        raise _manual_edit_error(f"it has no {SECTION}", primary, newly_lost, epoch)
     values = index_values(section)
     old = values.get("primary")
     if not isinstance(old, yaml.ScalarNode):
-        raise _manual_edit_error("it has no dr.primary", primary, lost, epoch)
+        raise _manual_edit_error("it has no dr.primary", primary, newly_lost, epoch)
     changes = [] if _has_value(old, primary) else [replace_value(old, primary)]
     standby = values.get("standby")
     if isinstance(standby, yaml.SequenceNode):
@@ -47,7 +57,7 @@ def edit_roles(text: str, primary: str, lost: str, epoch: int, *, returned: str 
             if isinstance(item, yaml.ScalarNode) and item.value == primary
         ]
     added: list[str] = []
-    gone = _format_lost(values.get("lost"), {primary, returned}, lost)
+    gone = _format_lost(values.get("lost"), {primary, returned}, newly_lost)
     for key, value in (("epoch", str(epoch)), ("lost", gone)):
         node = values.get(key)
         if node is not None and _has_value(node, value or "[]"):
@@ -63,11 +73,11 @@ def edit_roles(text: str, primary: str, lost: str, epoch: int, *, returned: str 
     if any(
         one.begin == other.begin for one in changes for other in changes if one is not other
     ):  # a value that stands in two places by an alias
-        raise _manual_edit_error("its roles use YAML aliases", primary, lost, epoch)
+        raise _manual_edit_error("its roles use YAML aliases", primary, newly_lost, epoch)
     after = apply_splices(text, changes)
     if not _has_only_new_roles(text, after, primary, gone, epoch):
         raise _manual_edit_error(
-            "the edit would damage it or change other values", primary, lost, epoch
+            "the edit would damage it or change other values", primary, newly_lost, epoch
         )
     return after
 
@@ -131,14 +141,14 @@ def _find_dr_section(text: str) -> yaml.MappingNode | None:
     return node if isinstance(node, yaml.MappingNode) else None
 
 
-def _format_lost(named: yaml.Node | None, present: Collection[str], lost: str) -> str:
+def _format_lost(named: yaml.Node | None, present: Collection[str], lost: Sequence[str]) -> str:
     """Returns the new value of `dr.lost`; "" if it is empty."""
     still_lost = [
         item.value
         for item in (named.value if isinstance(named, yaml.SequenceNode) else ())
-        if isinstance(item, yaml.ScalarNode) and item.value not in (*present, lost)
+        if isinstance(item, yaml.ScalarNode) and item.value not in (*present, *lost)
     ]
-    names = [*still_lost, lost] if lost else still_lost
+    names = [*still_lost, *lost]
     return f"[{', '.join(names)}]" if names else ""
 
 
@@ -152,8 +162,8 @@ def _has_value(node: yaml.Node, text: str) -> bool:
     return wanted is not None and node.value == wanted.value
 
 
-def _manual_edit_error(why: str, primary: str, lost: str, epoch: int) -> WarrenError:
-    more = f", lost: [{lost}]" if lost else ""
+def _manual_edit_error(why: str, primary: str, lost: Sequence[str], epoch: int) -> WarrenError:
+    more = f", lost: [{', '.join(lost)}]" if lost else ""
     return WarrenError(
         f"The stack file was not changed: {why}.",
         f"Under {SECTION}, set primary: {primary}, epoch: {epoch}{more}, and replace {primary} under standby "

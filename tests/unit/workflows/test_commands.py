@@ -156,3 +156,11 @@ def test_a_merge_previews_each_stack_and_a_person_deploys_one(repository):
     assert "--field stack=staging" in merged.find_step("Give the command that deploys").output
     assert repository.deploy(stack="staging").labels.keys() == {"staging-read", "staging"}
     assert read_calls(repository)[-2].startswith("pulumi up --stack staging")
+
+
+@pytest.mark.parametrize("way", ["--file-only", "--yes"])
+def test_failover_passes_on_the_other_lost_regions(repository, way):
+    if way == "--yes":
+        (repository.programs / "history").write_text("[]")
+    repository.run_workflow("failover", to="west", lost="east", without="north, *")
+    assert read_calls(repository)[0].endswith(f"<{way}> <--without=north> <--without=*>")

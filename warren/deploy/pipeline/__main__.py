@@ -35,6 +35,7 @@ def _build_parser() -> argparse.ArgumentParser:
     survivors = steps.add_parser("sign-in-to-survivors")
     for option in ("--to", "--lost"):
         survivors.add_argument(option, required=True)
+    survivors.add_argument("--without", action="append", default=[])
     steps.add_parser("run").add_argument("command", nargs=argparse.REMAINDER)
     steps.add_parser("finish")
     return parser
@@ -68,7 +69,7 @@ def main(arguments: Sequence[str]) -> int:
                 # It loads the settings' models, which no other step of a failover waits for.
                 from warren.deploy.pipeline.survivors import sign_in_to_survivors
 
-                options = sign_in_to_survivors(stack, given.to, given.lost)
+                options = sign_in_to_survivors(stack, given.to, given.lost, *given.without)
                 (directory / "access").write_text("\0".join(options), "utf-8")
             case "run":
                 return run_update(given.command, directory)

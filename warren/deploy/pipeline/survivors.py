@@ -27,7 +27,7 @@ class _Survivors:
     namespace: object = None
 
 
-def sign_in_to_survivors(stack: str, to: str, lost: str) -> list[str]:
+def sign_in_to_survivors(stack: str, to: str, *lost: str) -> list[str]:
     """Gets a Kubernetes context of the new primary, and returns the options that lead a command there."""
     own = read_own_project(Path.cwd(), stack)
     project = own or read_project(Path.cwd(), stack)
@@ -45,7 +45,7 @@ def sign_in_to_survivors(stack: str, to: str, lost: str) -> list[str]:
     options += [
         f"--context={name}={other.context}"
         for name, other in survivors.sign_ins.items()
-        if name not in (to, lost, *read_lost_regions(project)) and not other.commands
+        if name not in (to, *lost, *read_lost_regions(project)) and not other.commands
     ]
     if way.kubeconfig:
         options.append(f"--kubeconfig={way.kubeconfig}")

@@ -11,6 +11,7 @@ from typing import TypeVar
 
 from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
+from warren.observe.status.region_query import RegionAnswers
 from warren.observe.status.status import add_owned_links, assess_stack, query_stack
 from warren.observe.status.status_model import StackStatus
 
@@ -30,8 +31,13 @@ def fetch_program_status(
         unread: other regions that were asked for, and why nothing is known of them.
     """
     stacks = sorted(stacks, key=lambda stack: (-len(stack.regions), stack.primary))
+
+    def query(stack: StackOutputs[str]) -> dict[str, RegionAnswers]:
+        # A lone cluster has no other region that could hear of its return.
+        return query_stack(stack, directory, returned=len(stack.regions) > 1)
+
     with ThreadPoolExecutor(len(stacks)) as pool:
-        answers = list(pool.map(lambda stack: query_stack(stack, directory), stacks))
+        answers = list(pool.map(query, stacks))
     parts = add_owned_links(
         [assess_stack(name, *pair, None) for pair in zip(stacks, answers, strict=True)], answers
     )

@@ -240,7 +240,7 @@ def _describe_program_roles(
     outputs: StackOutputs[str], regions: Mapping[str, RegionStatus], primary: str, epoch: int
 ) -> list[str]:
     """Says what a program of the user's own has to declare, if its last update had other roles."""
-    if not outputs.declared_by or epoch < outputs.epoch:
+    if outputs.declared_by in (None, "RabbitMQCluster") or epoch < outputs.epoch:
         return []
     lost = {name for name in outputs.lost if name in regions and not regions[name].reachable}
     if primary != outputs.primary and _is_lost(regions[outputs.primary]):

@@ -161,7 +161,11 @@ class StackStatus:
         """It is "down" if applications cannot publish to the primary, and "degraded" with any other
         problem. It is "unknown" without access to the primary, unless another region sees it open."""
         if self.parts:
-            verdicts = {part.verdict for part in self.parts}
+            verdicts = {
+                part.verdict
+                for part in self.parts
+                if not all(region.lost for region in part.regions.values())
+            }
             if verdicts & {"down", "unknown"}:
                 return "down" if "down" in verdicts else "unknown"
         elif not self._is_serving():

@@ -331,3 +331,44 @@ def test_a_region_that_is_still_in_lost_is_reached_by_the_callers_provider(
         replace(make_entry(PROVIDER, "stand-in", {"context": LOST_CONTEXT}), dependencies=["east"])
     )
     assert read_status(tmp_path / "own")["verdict"] == "healthy"
+
+
+@pytest.mark.parametrize("way", ["--file-only", "--yes", "--yes --context=west=west"])
+def test_a_linked_cluster_is_lost_with_the_primary(fake_stack, state, tmp_path, monkeypatch, way):
+    monkeypatch.setattr(failover, "HEARTBEAT_SILENCE_SECONDS", 0.1)
+    fake_stack.regions["east"].lost = True
+    fake_stack.regions["west"].echo = True
+    regions = {
+        name: replace(region, cluster_name=f"orders-live-{name}")
+        for name, region in fake_stack.outputs.regions.items()
+    }
+    outputs = replace(
+        fake_stack.outputs, declared_by="Failover", roles_key="warren:dr", regions=regions
+    )
+    monkeypatch.setattr("warren.deploy.discovery.Cluster", lambda *_: None)
+    monkeypatch.setattr(
+        "warren.deploy.discovery.read_records", lambda *_: [Record("west", outputs)]
+    )
+    if "--context" not in way:
+        store_record(state, "west", outputs)
+    file = tmp_path / "own" / "Pulumi.live.yaml"
+    file.write_text("config:\n  warren:dr: {primary: east, standby: [west]}\n")
+    result = run(f"failover --stack live --to west --lost east --without asia {way}", file.parent)
+    assert result.exit_code == 0, result.exception
+    assert "lost: [east, asia]" in file.read_text()
+
+
+def test_a_lost_linked_cluster_is_skipped_and_does_not_make_the_program_down(
+    fake_stack, state, tmp_path
+):
+    members = replace(fake_stack.outputs, declared_by="Failover", roles_key="warren:dr")
+    regions = {"asia": replace(members.regions["east"], cluster_name="orders-live-asia")}
+    lone = replace(fake_stack.outputs, declared_by="RabbitMQCluster", primary="asia", links=[])
+    store_record(state, "west", members)
+    store_record(state, "asia", replace(lone, regions=regions))
+    file = tmp_path / "own" / "Pulumi.live.yaml"
+    file.write_text("config:\n  warren:dr: {primary: east, standby: [west], lost: [asia]}\n")
+    status = read_status(file.parent)
+    assert status["verdict"] == "degraded"
+    assert status["regions"]["asia"]["problems"] == ["skipped, since it is in dr.lost"]
+    assert "Estate" not in str(status["notes"])
