@@ -26,7 +26,7 @@ PULUMI = """#!/bin/bash
 here=$(dirname "$0")
 [ ! -e "$here/bucket-error" ] || { cat "$here/bucket-error" >&2; exit 255; }
 case "$*" in
-"stack output"*) [ ! -e "$here/key-error" ] || { cat "$here/key-error" >&2; exit 255; };;
+"stack export"*--show-secrets*) [ ! -e "$here/key-error" ] || { cat "$here/key-error" >&2; exit 255; };;
 whoami*) echo '{"url": "s3://state"}';;
 "stack rename"*) cat "$here/lock" >&2 || echo "error: a stack named prod already exists" >&2; exit 1;;
 "stack history"*) cat "$here/history" 2> /dev/null || printf \\

@@ -100,12 +100,12 @@ def read_deployed_commit(stack: str) -> str | None:
 
 
 def check_state(stack: str) -> None:
-    """Reads the state and decrypts it, which neither the lock nor the history needs.
+    """Reads the state and decrypts it, which the lock, the history and plain outputs do not need.
 
     Raises:
         StateLostError: that has failed.
     """
-    done = _run_pulumi("stack", "output", "--stack", stack, "--json", "--show-secrets")
+    done = _run_pulumi("stack", "export", "--stack", stack, "--show-secrets")
     if done.returncode:
         text = f"Cannot read the state of stack '{stack}': {done.stderr.strip()}"
         raise StateLostError(text, _CHECK_BACKEND)
