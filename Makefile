@@ -77,9 +77,10 @@ test-smoke: venv
 	@$(PYTEST) -m "not soak" tests/brokers/links/test_links.py \
 		tests/brokers/test_synchronous.py::test_no_confirmed_message_is_lost_with_the_primarys_disks
 
-# Histories beside plain RabbitMQ, links through a failover, and changes under a ledger.
+# Histories beside plain RabbitMQ, links through a failover, changes under a ledger, and clients of the deployed configuration.
 test-brokers-quick: venv
-	@$(PYTEST) -m "not soak" tests/brokers/oracle tests/brokers/links tests/brokers/changes --ignore tests/brokers/links/test_links.py
+	@$(PYTEST) -m "not soak" tests/brokers/oracle tests/brokers/links tests/brokers/changes tests/brokers/deployed/test_clients.py \
+		--ignore tests/brokers/links/test_links.py
 
 test-brokers: venv ## the plugin and the links in bare brokers on loopback, without Kubernetes
 	@$(PYTEST) tests/brokers -m "not soak"

@@ -24,6 +24,8 @@ from pathlib import Path
 OLDEST = (3, 11)
 ROOT = Path(__file__).resolve().parents[1]
 LOCKED = ["--require-hashes", "--only-binary", ":all:"]
+# Proton has no wheel for Linux. It is built by the locked setuptools of its group.
+COMPILED = ["--no-binary=python-qpid-proton", "--no-build-isolation-package=python-qpid-proton"]
 SECONDS = 900
 
 
@@ -78,7 +80,7 @@ def create_environment(directory: Path, group: str, *, editable: bool) -> None:
     install = [uv, "pip", "install", "--quiet", "--python", python]
     if pip_wheel:
         _run([*install, "--no-deps", str(pip_wheel)])
-    _run([*install, *LOCKED, "-r", str(requirements)])
+    _run([*install, *LOCKED, *COMPILED, "-r", str(requirements)])
     if editable:
         # The group has the project's dependencies, and setuptools.
         _run([*install, "--no-deps", "--no-build-isolation", "--editable", str(ROOT)])

@@ -67,6 +67,8 @@ class Broker:
             "mqtt.durable_queue_type": "quorum",
             "quorum_queue.wal_max_size_bytes": str(32 * 2**20),
         }
+        self.has_watchdog = False
+        self.environment: dict[str, str] = {}
         self._epmd, self._process = epmd, None
 
     @property
@@ -79,7 +81,8 @@ class Broker:
 
     def start(self) -> None:
         shutil.rmtree(self.directory / "plugins", ignore_errors=True)
-        shutil.copytree(compile_plugin(self.release), self.directory, dirs_exist_ok=True)
+        plugin = compile_plugin(self.release, watchdog=self.has_watchdog)
+        shutil.copytree(plugin, self.directory, dirs_exist_ok=True)
         self.directory.chmod(0o700)
         settings = "".join(f"{key} = {value}\n" for key, value in self.settings.items())
         (self.directory / "rabbitmq.conf").write_text(settings)
@@ -102,6 +105,7 @@ class Broker:
             "-rabbit quorum_tick_interval 500",
         }
         environment = [f"RABBITMQ_{name}={value}" for name, value in variables.items()]
+        environment += [f"{name}={value}" for name, value in self.environment.items()]
         command = build_command(
             self.directory, *environment, f"ERL_EPMD_PORT={self._epmd}", "rabbitmq-server"
         )

@@ -50,13 +50,13 @@ def build_command(directory: Path, *command: str) -> list[str]:
 
 
 @functools.cache
-def compile_plugin(release: str | None = None) -> Path:
+def compile_plugin(release: str | None = None, *, watchdog=False) -> Path:
     """Returns a directory with `plugins` and the bed's own module; of a release, or of the working tree."""
     if release is None:
-        files = _read_sources(ROOT)
+        files = _read_sources(ROOT, watchdog=watchdog)
     else:
         with checkout(ROOT, release) as directory:
-            files = _read_sources(directory)
+            files = _read_sources(directory, watchdog=watchdog)
     files["warren_bed.erl"] = (Path(__file__).parent / "warren_bed.erl").read_text()
 
     def make(target: Path, _log: Path) -> None:
@@ -70,9 +70,12 @@ def compile_plugin(release: str | None = None) -> Path:
     return build_cached(cache_root(), f"plugin-{key}", make, print, "the plugin")
 
 
-def _read_sources(root: Path) -> dict[str, str]:
+def _read_sources(root: Path, *, watchdog=False) -> dict[str, str]:
     folder = root / "components/erlang/apps/warren_replication"
     modules = {file.name: file.read_text() for file in folder.glob("src/*.erl")}
+    if watchdog:
+        files = folder.parent.glob("warren_watchdog/src/*.erl")
+        modules |= {file.name: file.read_text() for file in files}
     scripts = {
         name: text
         for name, text in pack_erlang_program(folder.name).items()

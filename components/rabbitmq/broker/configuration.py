@@ -107,7 +107,9 @@ def _build_conf_keys(
         "cluster_formation.peer_discovery_backend": "k8s",
         "cluster_formation.target_cluster_size_hint": str(broker.replicas),
         "queue_leader_locator": locator,
-        "default_queue_type": "quorum",
+        # MQTT gives the node's default to the exclusive queue of a clean session, which can't be a quorum
+        # queue (`rabbit_mqtt_processor:queue_type/3`). Each declared vhost has a default of its own.
+        "default_queue_type": "classic" if MQTT in enabled_protocols(broker) else "quorum",
         "definitions.import_backend": "local_filesystem",
         "definitions.local.path": "/etc/rabbitmq/boot/definitions.json",
         # Skip an unchanged file, so that a restarting node does not overwrite later changes of the topology
@@ -190,6 +192,8 @@ def _build_protocol_keys(protocol: Protocol, settings: Configuration) -> dict[st
     if protocol is MQTT:
         if "mqtt.allow_anonymous" not in settings.additional:
             keys["mqtt.allow_anonymous"] = "false"
+        if "mqtt.durable_queue_type" not in settings.additional:
+            keys["mqtt.durable_queue_type"] = "quorum"
         # The plugin does not start with a higher limit than RabbitMQ's own (`rabbit_mqtt.erl`).
         if "mqtt.max_packet_size_authenticated" not in settings.additional:
             keys["mqtt.max_packet_size_authenticated"] = str(
@@ -211,7 +215,9 @@ def _build_listener_keys() -> dict[str, str]:
         "ssl_options.versions.2": "tlsv1.2",
         "ssl_cert_login_from": "common_name",
         "auth_mechanisms.1": "PLAIN",
+        # `warren_broker_external.erl` offers it only to a peer with a certificate.
         "auth_mechanisms.2": "EXTERNAL",
+        "auth_mechanisms.3": "AMQPLAIN",
         "management.ssl.port": str(MANAGEMENT_PORT),
         "management.ssl.versions.1": "tlsv1.3",
         "management.ssl.versions.2": "tlsv1.2",

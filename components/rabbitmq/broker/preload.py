@@ -16,7 +16,11 @@ STOP_MODULE = "warren_broker_stop"
 def render_preload_files(*, trusts_client_ca: bool) -> dict[str, str]:
     """Returns `preload.eval`, and the modules that it compiles and starts."""
     starts = {client_ca.MODULE: client_ca.START_ARGUMENTS} if trusts_client_ca else {}
-    starts |= {"warren_broker_garbage": "", "warren_broker_members": ""}
+    starts |= {
+        "warren_broker_external": "",
+        "warren_broker_garbage": "",
+        "warren_broker_members": "",
+    }
     modules = [*starts, STOP_MODULE]
     expressions = "".join(
         f'{{ok, _, Beam{number}}} = compile:file("{CONFIG_DIRECTORY}/{module}.erl", [binary, report]),\n'

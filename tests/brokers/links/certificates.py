@@ -11,10 +11,11 @@ from cryptography.x509.oid import NameOID
 
 
 class Authority:
-    def __init__(self) -> None:
+    def __init__(self, name: str = "ca") -> None:
+        self._name = name
         self._key = ec.generate_private_key(ec.SECP256R1())
         constraints = x509.BasicConstraints(ca=True, path_length=None)
-        self.pem = self._sign("ca", self._key, constraints)
+        self.pem = self._sign(name, self._key, constraints)
 
     def write_certificate(self, stem: Path, name: str) -> None:
         """Writes a certificate for a host or a link's user to `stem.crt`, and its key to `stem.key`."""
@@ -27,7 +28,8 @@ class Authority:
 
     def _sign(self, name: str, key: ec.EllipticCurvePrivateKey, extension) -> bytes:
         issuer, subject = (
-            x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, text)]) for text in ("ca", name)
+            x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, text)])
+            for text in (self._name, name)
         )
         now, day = datetime.now(UTC), timedelta(days=1)
         builder = x509.CertificateBuilder(

@@ -118,3 +118,14 @@ def test_client_settings_have_port_uri_and_username_per_protocol() -> None:
     # Nothing is said where there is none, as before.
     assert "protocols" not in found["regions"]["west"]
     assert "protocols" not in exported["regions"]["west"]
+
+
+def test_only_mqtt_changes_the_default_queue_type_of_the_node() -> None:
+    assert conf(plugins=["rabbitmq_stomp"])["default_queue_type"] == "quorum"
+    assert conf(plugins=["rabbitmq_web_mqtt"])["default_queue_type"] == "classic"
+
+
+@pytest.mark.parametrize("kind", ["classic", "quorum"])
+def test_a_stack_keeps_its_own_queue_type_for_mqtt_sessions(kind: str) -> None:
+    additional = {"mqtt.durable_queue_type": kind}
+    assert conf(configuration={"additional": additional})["mqtt.durable_queue_type"] == kind
