@@ -8,6 +8,7 @@ import yaml
 from packaging.requirements import Requirement
 from typer.testing import CliRunner
 
+from tests.support.new_projects import replace_text
 from tests.support.paths import ROOT
 from warren.cli.app import app
 from warren.components.settings import parse
@@ -102,6 +103,7 @@ def test_prod_samples_are_valid_and_can_fail_over(cloud):
 @pytest.mark.parametrize("cloud", CLOUDS)
 def test_a_new_project_passes_its_own_test(cloud, tmp_path):
     run_warren("template", "--cloud", cloud, "--to", tmp_path)
+    replace_text(tmp_path / "Pulumi.yaml", "${PROJECT}", "shop")  # as `pulumi new` does
     command = [
         sys.executable,
         "-m",
