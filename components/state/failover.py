@@ -43,12 +43,14 @@ class Outage:
     Attributes:
         lost: the lost regions, by their names in the state.
         is_failover: whether the update holds all that can wait.
+        is_active_active: whether the failover takes over the traffic of an active region.
         applies_definitions: whether a failover applies the program's definitions, not the deployed ones.
         outdated: the new primaries that need those definitions before they open.
     """
 
     lost: set[str] = field(default_factory=set[str])
     is_failover: bool = False
+    is_active_active: bool = False
     applies_definitions: bool = False
     outdated: set[str] = field(default_factory=set[str])
     _primaries: set[str] = field(default_factory=set[str])
@@ -78,6 +80,7 @@ class Outage:
             )
         else:
             self.is_failover = True
+            self.is_active_active |= dr.shape == "active-active"
 
 
 def declare_roles(

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 
+from warren.components.state.claims import get_declarations
 from warren.components.state.failover import Outage
 from warren.components.state.resources import ResourceKey
 
@@ -21,12 +22,14 @@ _ALWAYS = (
 _IF_DEPLOYED = (
     r"OwnedDefinitions/(Secret|Job) .*",
     r"Topology/Secret .*-user-(?!admin$).*",
-    r"Names/(Record|RecordSet|PrivateRecordSet|Endpoint|Profile) .*",
     r"CorednsNames/ConfigMap .*-(zone|follower)",
     r"OwnMonitoring/ConfigMap .*-prometheus-1",
     r"OperatorMonitoring/PrometheusRule .*",
 )
-"""What follows the roles: links from a lost region, clients' settings, DNS records, and the alerts' rules."""
+"""What follows the roles: links from a lost region, clients' settings, CoreDNS' zone, and alerts' rules."""
+
+_RECORDS = (r"Names/(Record|RecordSet|Profile) .*",)
+"""A cloud's DNS records. Where health checks move the global name, a failover needs no DNS service."""
 
 _DEFINITIONS = (
     r"(OwnedDefinitions|NetworkPolicies)/\w+ .*",
@@ -49,16 +52,15 @@ def is_change_allowed(key: ResourceKey, outage: Outage, *, is_deployed: bool) ->
     patterns = [
         *_ALWAYS,
         *(_IF_DEPLOYED if is_deployed else ()),
+        *(_RECORDS if is_deployed and _has_records_by_role(outage) else ()),
         *(_DEFINITIONS if outage.applies_definitions else ()),
     ]
     return any(re.search(f"{pattern}$", _format_path(key)) for pattern in patterns)
 
 
-def is_removal_allowed(key: ResourceKey, outage: Outage) -> bool:
-    """Returns whether a failover deletes a resource that the program no longer has."""
-    path = _format_path(key)
-    is_of_lost_region = any(f"-{name}-" in f"-{key.name}-" for name in outage.lost)
-    return "Promotion/" in path or ("Names/" in path and is_of_lost_region)
+def _has_records_by_role(outage: Outage) -> bool:
+    zones = get_declarations().zones
+    return outage.is_active_active or any(zone.is_moved_by_updates() for zone in zones)
 
 
 def _format_path(key: ResourceKey) -> str:

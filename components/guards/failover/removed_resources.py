@@ -8,7 +8,6 @@ from collections.abc import Collection
 
 import pulumi
 
-from warren.components.guards.failover.allowed_changes import is_removal_allowed
 from warren.components.guards.failover.held_resources import is_unsettled
 from warren.components.guards.failover.registrations import get_registrations
 from warren.components.guards.former_parents import FormerParents
@@ -17,7 +16,7 @@ from warren.components.shared.engine_protocol import ALL_PROPERTIES
 from warren.components.state.deployed import DeployedState
 from warren.components.state.failover import get_outage
 from warren.components.state.ownership import is_public_type
-from warren.components.state.resources import AUTHORITY, ResourceKey, Urn, read_instance
+from warren.components.state.resources import AUTHORITY, PROMOTION, Urn, read_instance
 
 _DEFAULT_PROVIDER = re.compile(r"|default(?:_(\d+_\d+_\d+).*)?")
 
@@ -31,7 +30,7 @@ def list_removed(state: DeployedState, urns: Collection[str]) -> list[str]:
         for text in urns
         if _can_keep(text, state)
         and read_instance(state.outputs[text]) not in lost
-        and not is_removal_allowed(ResourceKey(*Urn.parse(text)[1:]), outage)
+        and PROMOTION not in Urn.parse(text).types
     ]
 
 

@@ -17,7 +17,7 @@ FOLLOWING = {
     r"Estate\..*": "Secret shop-east-estate",
     r"Monitoring\..*": RULES,
     r"coredns\.Dns\..*": "ConfigMap .*-(zone|follower)",
-    r"\w+\.Dns\..*": "(Record|RecordSet|Profile) .*",
+    r"\w+\.Dns\.failover": "(Record|RecordSet|Profile) .*",
 }
 """What follows the roles, and so takes a change of these arguments along."""
 

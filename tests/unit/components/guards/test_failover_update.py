@@ -171,3 +171,21 @@ aws.StorageClass("fast", opts=ResourceOptions(provider=members[0].get_provider("
         assert read_placeholder(update.outputs[urn]) == UNSETTLED
     back = update.prepare_next().run(write_program(LOST | {"lost": []}, more))
     assert "Adoption" in back.registered[urn].provider
+
+
+@pytest.mark.parametrize("cloud", ["aws", "azure", "gcp"])
+def test_a_global_name_without_health_checks_moves_in_the_failover(cloud):
+    more = f"""
+from warren.components import {cloud}
+{cloud}.Dns("names", failover=dr, health_check=dict(enabled=False))
+"""
+    failover = deploy(write_program(FIRST, more), write_program(LOST, more))
+    assert failover.list_changes() > ROLES
+    assert failover.prepare_next().run(write_program(LOST, more)).list_changes() == set()
+
+
+def test_a_new_standby_does_not_point_the_global_name_to_a_record_that_is_held():
+    more = "from warren.components import aws\naws.Dns('names', failover=dr)"
+    larger = write_program(LOST | {"standby": ["east", "asia"]}, more)
+    changes = deploy(write_program(FIRST, more), larger).list_changes()
+    assert {change for change in changes if not change.startswith("Random")} <= ROLES
