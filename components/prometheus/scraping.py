@@ -14,6 +14,7 @@ from dataclasses import dataclass, field
 from warren.components.prometheus.scope import RegionScope
 from warren.components.rabbitmq.broker.names import AGENT_PORT, METRICS_PORT, BrokerNames
 from warren.components.shared.names.prometheus import AGENT_JOB, BROKER_JOB, QUEUES_JOB
+from warren.components.shared.utf8 import UTF8_PATTERN
 
 SCRAPE_INTERVAL = "15s"
 """The scrape interval. RabbitMQ updates its metrics every 10 seconds."""
@@ -57,7 +58,12 @@ def list_scrape_jobs(scope: RegionScope) -> tuple[ScrapeJob, ...]:
         "metrics",
         METRICS_PORT,
         "/metrics/detailed",
-        {"vhost": sorted({vhost for vhost, _ in queues}), "family": FAMILIES},
+        # Prometheus drops a page with one label that is not UTF-8. RabbitMQ before 4.3 ignores `queue`.
+        {
+            "vhost": sorted({vhost for vhost, _ in queues}),
+            "family": FAMILIES,
+            "queue": [UTF8_PATTERN],
+        },
         "|".join(re.escape(f"{vhost};{queue}") for vhost, queue in queues),
         len(queues),
     )

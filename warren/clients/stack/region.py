@@ -361,10 +361,13 @@ def api_path(kind: str, *names: str) -> str:
     return "/".join(["/api", kind, *(quote(name, safe="") for name in names)])
 
 
+QUEUES_WITH_COUNTS = "/api/queues?disable_stats=true&enable_queue_totals=true"
+
+
 def list_queues(management: Management) -> Sequence[JsonMapping]:
     """Returns all queues with their message counts, from the queue leaders: management's own are about ten
     seconds old."""
-    return management.get("/api/queues?disable_stats=true&enable_queue_totals=true") or []
+    return management.get(QUEUES_WITH_COUNTS) or []
 
 
 def read_parameter(management: Management, name: str) -> object:

@@ -15,6 +15,7 @@ from warren.clients.objects import ObjectRef
 from warren.clients.rabbitmq import Login, Management, ManagementError
 from warren.clients.reasons import NoAccessError, UnansweredError, explain_status
 from warren.clients.stack.owners import Owner, read_owners
+from warren.clients.stack.queues import list_readable_queues
 from warren.clients.stack.region import (
     ADMIN,
     NotDeclaredError,
@@ -29,6 +30,11 @@ from warren.observe.status import undeclared as kept
 from warren.observe.status.autoscaler import is_autoscaled, list_autoscaler_problems
 from warren.observe.status.certificates import fetch_certificates
 from warren.observe.status.copies_hooks import import_copies_status
+from warren.observe.status.invalid_names import (
+    describe_invalid_names,
+    has_invalid_names,
+    tolerate_invalid_names,
+)
 from warren.observe.status.links import Report
 from warren.observe.status.owned_drift import advise_repair, describe_owned_drift
 from warren.observe.status.status_model import RegionStatus
@@ -250,16 +256,16 @@ def _query_broker(brokers: RegionBrokers, login: Login, answers: RegionAnswers) 
                     if 1 < region.nodes_wanted <= region.nodes_ready and not agent.list_brokers(
                         answers.measured, "absent"
                     ):
-                        queues = administrator.get(capacity.QUEUES) or ()
+                        queues = list_readable_queues(administrator, capacity.QUEUES)
                         region.short_queues = list(
                             capacity.list_short_queues(queues, region.nodes_wanted)
                         )
                 overview = management.get("/api/overview")
                 region.version = overview["rabbitmq_version"]
                 alarms = _list_alarms(management)
-                _add_link_answers(
-                    name, outputs, management, answers, counts=not overview.get("disable_stats")
-                )
+                with tolerate_invalid_names(answers.measured):
+                    counts = not overview.get("disable_stats")
+                    _add_link_answers(name, outputs, management, answers, counts=counts)
         except ManagementError as error:
             failures = [
                 f"cannot query its management API: {error}. If the brokers have just started, try again in a "
@@ -274,7 +280,8 @@ def _query_broker(brokers: RegionBrokers, login: Login, answers: RegionAnswers) 
             break
     region.problems += [*differing, *alarms, *failures]
     region.notes, region.removable = answers.undeclared.notes, answers.undeclared.removable
-    for text in answers.undeclared.problems:
+    invalid = describe_invalid_names(answers.measured, kubectl(f"exec {pods[0]} -c rabbitmq --"))
+    for text in (*answers.undeclared.problems, *invalid):
         region.add_lasting_problem(text)
     region.nodes_ready = max(0, region.nodes_ready - len(region.separated))
     region.problems += [separation.describe_separated(name, pod) for pod in region.separated]
@@ -291,6 +298,9 @@ def _compare_definitions(
         if any(spec.role == "standby" for spec in outputs.regions.values()):
             region.uncopied = list_uncopied_queues(wanted.document, name, outputs.links)
         documents = [wanted.document, *(owner.document for owner in answers.owners)]
+        if has_invalid_names(answers.measured):  # RabbitMQ's export would not be valid JSON
+            answers.administrator_password = wanted.password
+            return []
         live = drift.fetch_definitions(management, wanted.password, documents)
         region.drift = (
             [drift.LOCKED_OUT] if live is None else drift.find_drift(wanted.document, live)

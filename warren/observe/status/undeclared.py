@@ -13,6 +13,7 @@ from dataclasses import dataclass, field
 from urllib.parse import unquote
 
 from warren.clients.rabbitmq import Management
+from warren.clients.stack.queues import list_readable_queues
 from warren.clients.stack.region import RESERVED_PREFIXES, api_path
 from warren.components.shared.json_types import JsonMapping
 from warren.project.suggestions import suggest_command
@@ -50,7 +51,8 @@ def read_kept(administrator: Management, kubectl: str) -> KeptObjects:
     if not entries:
         return KeptObjects()
     vhosts = {item["name"] for item in administrator.get("/api/vhosts?columns=name") or ()}
-    return describe_kept(entries, vhosts, administrator.get(QUEUES) or (), time.time(), kubectl)
+    queues = list_readable_queues(administrator, QUEUES)
+    return describe_kept(entries, vhosts, queues, time.time(), kubectl)
 
 
 def describe_kept(

@@ -16,6 +16,7 @@ from warren.components.program import build
 from warren.components.prometheus.rules import render_rule_groups
 from warren.components.settings import SettingsError
 from warren.components.settings.models.monitoring import Monitoring
+from warren.components.shared.utf8 import UTF8_PATTERN
 
 KINDS = ("PodMonitor", "PrometheusRule", "AlertmanagerConfig")
 
@@ -88,6 +89,7 @@ def test_brokers_are_scraped_over_tls_with_the_stacks_ca() -> None:
 def test_only_declared_queues_and_those_of_links_are_kept() -> None:
     queues = spec("PodMonitor")["podMetricsEndpoints"][1]
     assert queues["params"]["vhost"] == ["news", "shop"]
+    assert queues["params"]["queue"] == [UTF8_PATTERN]
     (keep,) = queues["metricRelabelings"]
     assert (keep["action"], keep["sourceLabels"]) == ("keep", ["vhost", "queue"])
     kept = ["shop;work", "news;readers", "shop;warren.tee.east.orders"]

@@ -21,10 +21,18 @@ summarize(At, Rows, MaxNamed) ->
     Sorted = [Row || {_, Row} <- lists:sort([{sort_key(Row), Row} || Row <- Rows])],
     {First, Rest} = lists:split(min(MaxNamed, length(Sorted)), Sorted),
     Groups = maps:groups_from_list(fun(#{reason := Reason} = Row) -> {Reason, is_empty(Row)} end, Rest),
-    #{at => At, queues => First,
+    #{at => At, queues => lists:map(fun fit_names/1, First),
       more => [#{reason => Reason, queues => length(Group), messages => sum_column(messages, Group),
                  unexamined => sum_column(unexamined, Group)}
                || {Reason, _} := Group <- maps:iterator(Groups, ordered)]}.
+
+%% Another region would drop the whole summary for one name that is too long.
+-spec fit_names(row()) -> row().
+fit_names(#{vhost := Vhost, queue := Queue} = Row) ->
+    Row#{vhost := fit_name(Vhost), queue := fit_name(Queue)}.
+
+-spec fit_name(binary()) -> binary().
+fit_name(Name) -> warren_agent_text:shorten(warren_agent_text:escape_invalid(Name), ?NAME).
 
 -spec sort_key(row()) -> tuple().
 sort_key(#{vhost := Vhost, queue := Queue, reason := Reason, messages := Messages} = Row) ->

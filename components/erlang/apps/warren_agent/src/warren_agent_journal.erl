@@ -53,8 +53,8 @@ take_keys(Json) ->
 
 -spec encode(journal()) -> binary().
 encode(#{role := {_, _} = Role, promotions := Promotions}) ->
-    iolist_to_binary(json:encode(#{v => 1, role => warren_agent_role:to_fields(Role),
-                                   promotions => Promotions})).
+    Fields = #{v => 1, role => warren_agent_role:to_fields(Role), promotions => Promotions},
+    iolist_to_binary(warren_agent_text:encode_json(Fields)).
 
 -spec trim([promotion()]) -> [promotion()].
 trim(Promotions) ->

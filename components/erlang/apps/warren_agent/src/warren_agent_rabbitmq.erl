@@ -61,7 +61,7 @@ required_functions() ->
      {rabbit_connection_tracking, list_of_user, 1}, {rabbit_connection_tracking, list_on_node, 1},
      {rabbit_db_rtparams, khepri_global_rp_path, 1},
      {rabbit_exchange, declare, 7}, {rabbit_exchange, delete, 3}, {rabbit_exchange, info, 2},
-     {rabbit_exchange, lookup, 1},
+     {rabbit_exchange, list_names, 0}, {rabbit_exchange, lookup, 1},
      {rabbit_fifo, get_msg_from_cmd, 1}, {rabbit_fifo, live_indexes, 1},
      {rabbit_khepri, get, 2}, {rabbit_khepri, get_store_id, 0},
      {rabbit_misc, to_amqp_table, 1},

@@ -38,7 +38,8 @@ explain(not_allowed) -> "it does not exist yet, or has reached its limit of conn
 explain(Reason) when Reason =:= not_found; Reason =:= enoent -> "it does not exist yet";
 explain(Reason) when is_atom(Reason) -> string:replace(atom_to_binary(Reason), "_", " ", all);
 explain({Step, Reason}) when is_atom(Step) -> [atom_to_binary(Step), ": ", explain(Reason)];
+explain(Reason) when is_binary(Reason) ->
+    io_lib:format("~ts", [warren_agent_text:escape_invalid(Reason)], [{chars_limit, ?MAX_LENGTH}]);
 explain(Reason) ->
-    Format =
-        case is_binary(Reason) orelse io_lib:printable_list(Reason) of true -> "~ts"; false -> "~0tp" end,
+    Format = case io_lib:printable_list(Reason) of true -> "~ts"; false -> "~0tp" end,
     io_lib:format(Format, [Reason], [{chars_limit, ?MAX_LENGTH}]).

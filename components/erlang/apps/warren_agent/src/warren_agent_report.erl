@@ -25,6 +25,7 @@ collect(Name, Now) ->
           sizes => warren_agent_copies:list_sizes(),
           members => warren_agent_worker:last_measurement(warren_agent_quorum_members, #{}),
           client_queues => warren_agent_worker:last_measurement(warren_agent_client_queues, #{}),
+          invalid_names => warren_agent_worker:last_measurement(warren_agent_invalid_names, []),
           feeds => warren_agent_worker:last_measurement(warren_agent_link_bindings, []),
           drilled => warren_agent_worker:last_measurement(warren_agent_drills, unknown),
           backed_up => warren_agent_worker:last_measurement(warren_agent_backups, unknown),
@@ -94,9 +95,9 @@ render_state(#{node := Node, name := Name, links := Links, queues := Queues, mar
                copies := Copies, last_clocks := Clocks, fence := Fence, fence_failure := Failure,
                inventory := Inventory} = Report) ->
     #{active := Active, active_node := Measuring, connected := Connected} = Node,
-    Keys = [region, now, peers, sizes, feeds, told, promotions, replication, inventories, revision
+    Keys = [region, now, peers, sizes, feeds, told, promotions, replication, inventories, revision, invalid_names
             | [automatic || #{automatic := #{}} <- [Report]]],
-    json:encode(
+    warren_agent_text:encode_json(
       (maps:with(Keys, Report))
           #{schema => <<"warren.warden/1">>, warden => Name, active => Active, measuring => Measuring,
             connected => Connected, brokers => maps:with([running, absent], Node),

@@ -24,8 +24,8 @@ message_type() -> <<"warren.role">>.
 
 -spec encode(message()) -> binary().
 encode(#{role := Role} = Message) ->
-    iolist_to_binary(json:encode(maps:merge((maps:remove(role, Message))#{v => 1},
-                                            warren_agent_role:to_fields(Role)))).
+    Fields = maps:merge((maps:remove(role, Message))#{v => 1}, warren_agent_role:to_fields(Role)),
+    iolist_to_binary(warren_agent_text:encode_json(Fields)).
 
 %% An error for a message of another version.
 -spec decode(binary()) -> {ok, message()} | {error, term()}.

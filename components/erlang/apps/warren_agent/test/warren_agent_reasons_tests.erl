@@ -19,3 +19,6 @@ expected_causes_are_described_in_words_test_() ->
 any_term_gives_bounded_text_test_() ->
     [?_assert(string:length(warren_agent_reasons:describe(Reason)) < 400)
      || Reason <- [<<255, 0>>, [1 | 2], self(), #{}, lists:seq(1, 9999), binary:copy(<<"a">>, 9999)]].
+
+reason_that_is_not_utf8_is_described_test() ->
+    ?assertEqual(<<"no queue 'caf\\xE9'">>, warren_agent_reasons:describe(<<"no queue 'caf", 16#E9, "'">>)).

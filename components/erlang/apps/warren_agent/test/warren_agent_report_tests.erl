@@ -71,3 +71,11 @@ collected_from_the_cache_test() ->
     warren_agent_fake:active(false),
     ?assertMatch(#{clocks := Clocks, drilled := unknown} when Clocks =:= #{},
                  warren_agent_report:collect(n, 100_000)).
+
+name_that_is_not_utf8_spoils_neither_page_test() ->
+    Name = <<"caf", 16#E9>>,
+    ?assertMatch(#{<<"replication">> := #{<<"unreadable">> := [<<"caf\\xE9">>]}},
+                 state((fenced())#{replication => #{unreadable => [Name]}})),
+    Queues = #{rows => [#{vhost => <<"shop">>, queue => Name, ready => 1}], is_capped => false},
+    Page = iolist_to_binary(warren_agent_metrics:render((fenced())#{client_queues => Queues})),
+    ?assertMatch({_, _}, binary:match(Page, <<"_ready{vhost=\"shop\",queue=\"caf\\\\xE9\"} 1\n">>)).

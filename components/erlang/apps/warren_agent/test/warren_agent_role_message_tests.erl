@@ -20,3 +20,17 @@ foreign_message_is_rejected_test_() ->
                  | [iolist_to_binary(json:encode(Good#{Key := Value}))
                     || {Key, Value} <- [{<<"v">>, 2}, {<<"epoch">>, -1}, {<<"epoch">>, <<"1">>},
                                         {<<"open">>, 1}, {<<"heard">>, []}, {<<"primary">>, null}]]]].
+
+no_name_of_a_queue_stops_the_role_or_its_inventory_test_() ->
+    [?_assertMatch({ok, #{role := {2, <<"west">>},
+                          inventory := #{<<"east">> := #{queues := [#{queue := Shown, messages := 3}]}}}},
+                   send_with_queue(Name))
+     || {Name, Shown} <- [{<<"caf", 16#E9>>, <<"caf\\xE9">>},
+                          {<<"caf", (binary:copy(<<16#E9>>, 252))/binary>>,
+                           <<"caf", (binary:copy(<<"\\xE9">>, 63))/binary>>},
+                          {binary:copy(<<"é"/utf8>>, 200), binary:copy(<<"é"/utf8>>, 127)}]].
+
+send_with_queue(Name) ->
+    Row = #{vhost => <<"shop">>, queue => Name, reason => classic, messages => 3, unexamined => 0},
+    Inventory = #{<<"east">> => warren_agent_inventory_summary:summarize(4, [Row], 20)},
+    warren_agent_role_message:decode(warren_agent_role_message:encode((told())#{inventory => Inventory})).

@@ -2,7 +2,7 @@
 -module(warren_topology_http).
 
 -export([connect/4, new_client/3, for_node/2, wait_until_up/1, pause/1]).
--export([get/2, get_page/3, delete/2, put/3, post/3, read/3, write/3, remove/2]).
+-export([get/2, get_once/2, get_page/3, delete/2, put/3, post/3, read/3, write/3, remove/2]).
 
 -export_type([client/0, answer/0, method/0, send/0]).
 
@@ -53,6 +53,9 @@ pause(#client{pause = Pause}) -> timer:sleep(Pause).
 
 -spec get(client(), iodata()) -> answer().
 get(Client, Path) -> request(Client, get, Path, <<>>, ?ATTEMPTS).
+
+-spec get_once(client(), iodata()) -> answer().
+get_once(Client, Path) -> request_once(Client, get, Path, <<>>).
 
 %% Asks once for a page that the same service has on another port.
 -spec get_page(client(), inet:port_number(), string()) -> answer().
