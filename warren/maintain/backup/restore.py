@@ -202,7 +202,7 @@ class Restore:
             if management.get(api_path("queues", *key)) is not None:
                 return
             if management.get(api_path("vhosts", key[0])) is None:
-                management.put(api_path("vhosts", key[0]), {})
+                management.put(api_path("vhosts", key[0]), {"default_queue_type": "quorum"})
         arguments = {**self._arguments.get(key, {}), "x-queue-type": "quorum"}
         management.put(api_path("queues", *key), {"durable": True, "arguments": arguments})
 
