@@ -95,8 +95,8 @@ render_state(#{node := Node, name := Name, links := Links, queues := Queues, mar
                copies := Copies, last_clocks := Clocks, fence := Fence, fence_failure := Failure,
                inventory := Inventory} = Report) ->
     #{active := Active, active_node := Measuring, connected := Connected} = Node,
-    Keys = [region, now, peers, sizes, feeds, told, promotions, replication, inventories, revision, invalid_names
-            | [automatic || #{automatic := #{}} <- [Report]]],
+    Keys = [region, now, peers, sizes, feeds, told, promotions, replication, inventories, revision,
+            invalid_names | [automatic || #{automatic := #{}} <- [Report]]],
     warren_agent_text:encode_json(
       (maps:with(Keys, Report))
           #{schema => <<"warren.warden/1">>, warden => Name, active => Active, measuring => Measuring,
