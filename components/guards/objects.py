@@ -47,7 +47,7 @@ def transform_object(args: _Args) -> _Result | None:
         return None
     key = registrations.add_resource(args, state)
     if key is None:
-        return None
+        return held_resources.hold_declaration(args, get_outage())
     if args.type_.startswith("kubernetes:"):
         return _transform_kubernetes_object(args, key, state)
     if held_resources.must_hold(args, key, state, get_outage()):

@@ -62,6 +62,14 @@ def hold_resource(args: _Args, key: ResourceKey, state: DeployedState) -> _Resul
     return _leave_out(args)
 
 
+def hold_declaration(args: _Args, outage: Outage) -> _Result | None:
+    """Keeps the inputs of a vhost or a link, so that the preview that applies a change shows that change."""
+    is_held = outage.is_failover and not outage.applies_definitions
+    if not (is_held and args.props and args.type_.startswith("warren:index:")):
+        return None
+    return _Result(args.props, args.opts.merge(_ignore_changes([ALL_PROPERTIES])))
+
+
 def limit_change(args: _Args, key: ResourceKey, state: DeployedState) -> _Args:
     """Keeps the held changes out of a Kubernetes object that follows the roles."""
     properties: dict[str, Any] = dict(args.props)

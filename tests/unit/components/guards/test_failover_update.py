@@ -60,6 +60,7 @@ def test_a_failover_that_is_tried_again_still_holds_and_the_next_update_applies_
         assert "typo" not in str(failed.find_inputs("Job", job))
     again = failed.prepare_next().run(program)
     assert again.list_changes() == set()
+    assert "queues.new" not in find_resource(again, "VirtualHost", "shop").inputs["declared"]
     assert "run that: StatefulSet west" in again.exported["warren_failover"]
     assert "Secret shop-west" in again.exported["warren_failover"]
     rest = again.prepare_next().run(program).list_changes()
