@@ -24,7 +24,7 @@ on:
         type: string
         default: prod
       update:
-        description: Fail over by an update in any case, which also deploys what is merged and not deployed
+        description: Fail over by an update in any case, which runs the program at the head of main
         type: boolean
         default: false
       unlock:

@@ -29,7 +29,7 @@ on:
         type: string
         default: ""
       update:
-        description: In a failover, any text makes it deploy the head of main too
+        description: In a failover, any text makes it an update with the head of main
         type: string
         default: ""
       refresh:
@@ -345,7 +345,7 @@ jobs:
       - name: Name the other way
         if: failure() && steps.command.outcome == 'failure' && steps.choice.outputs.state != 'lost'
         run: |
-          echo "::error::The command failed; its step says why. To fail over by an update, which also deploys" \
+          echo "::error::The command failed; its step says why. To fail over by an update, which runs" \
             "the head of main, start this workflow again with the further argument --field update=true"
       - name: Write the new roles
         if: steps.choice.outputs.way == 'update'

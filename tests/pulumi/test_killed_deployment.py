@@ -166,4 +166,4 @@ def test_failover_by_an_update_removes_the_lock_that_is_named(
     run = repository.run_workflow("failover", **inputs, unlock=name)
     assert read_proposed_roles(repository, run) == ROLES
     assert count_locks(repository) == 0
-    assert "invoices" in repository.run("pulumi stack export --stack prod --show-secrets")
+    assert "west has opened" in repository.run("pulumi stack output --stack prod warren_failover")
