@@ -73,7 +73,7 @@ def _transform_kubernetes_object(
             return _read_offline(args, key, state)
         return held_resources.hold_resource(_adopt(args, key, state, is_held=True), key, state)
     if outage.is_failover:
-        args = held_resources.limit_change(args, key, state)
+        args = held_resources.limit_change(args, key, state, outage)
     args = _adopt(args, key, state, is_held=False)
     return _Result(args.props, args.opts)
 

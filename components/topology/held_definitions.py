@@ -54,6 +54,15 @@ def hold_owner_document(name: str, wanted: pulumi.Output[str]) -> pulumi.Output[
     return _hold_document(key, wanted, await_no_lost_region)
 
 
+def hold_secret_name(name: str, wanted: str) -> str:
+    """Returns the name of an owner's Secret, which changes with a link's ends and with a vhost's name."""
+    outage = get_outage()
+    if not outage.is_failover or outage.applies_definitions:
+        return wanted
+    deployed = get_known_state().find_inputs(ResourceKey((OWNED_DEFINITIONS, SECRET), name))
+    return read_property(deployed, "metadata", "name") or wanted
+
+
 def _hold_document(
     key: ResourceKey, wanted: pulumi.Output[str], follow: Callable[[_Document, _Document], None]
 ) -> pulumi.Output[str]:

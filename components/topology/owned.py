@@ -30,7 +30,11 @@ from warren.components.state.deployed import get_known_state
 from warren.components.state.origin import get_running_origin
 from warren.components.state.resources import JOB as JOB_TYPE
 from warren.components.state.resources import OWNED_DEFINITIONS, ResourceKey, read_property
-from warren.components.topology.held_definitions import hold_job_pod, hold_owner_document
+from warren.components.topology.held_definitions import (
+    hold_job_pod,
+    hold_owner_document,
+    hold_secret_name,
+)
 from warren.components.topology.job import (
     DOCUMENT_FILE,
     JOB,
@@ -139,9 +143,10 @@ class OwnedDefinitions(pulumi.ComponentResource):
             )
         )
         text = hold_owner_document(name, text)
+        self._secret_name = hold_secret_name(name, args.owner.object_name)
         secret = core.v1.Secret(
             name,
-            metadata=self._build_metadata(name=args.owner.object_name),
+            metadata=self._build_metadata(name=self._secret_name),
             string_data={DOCUMENT_FILE: pulumi.Output.secret(text.apply(pack_document))},
             opts=pulumi.ResourceOptions(parent=self),
         )
@@ -166,9 +171,7 @@ class OwnedDefinitions(pulumi.ComponentResource):
         return meta.v1.ObjectMetaArgs(namespace=self._namespace, labels=self._labels, **fields)
 
     def _build_spec(self, facts: ClusterFacts, digest: str) -> batch.v1.JobSpecArgs:
-        spec = _build_spec(
-            facts, mount_document(self._args.owner.object_name), {DIGEST_ANNOTATION: digest}
-        )
+        spec = _build_spec(facts, mount_document(self._secret_name), {DIGEST_ANNOTATION: digest})
         spec.backoff_limit = 1  # each attempt may wait minutes for a link
         return hold_job_pod(facts.context.resource_name(facts.region), spec)
 

@@ -70,12 +70,12 @@ def hold_declaration(args: _Args, outage: Outage) -> _Result | None:
     return _Result(args.props, args.opts.merge(_ignore_changes([ALL_PROPERTIES])))
 
 
-def limit_change(args: _Args, key: ResourceKey, state: DeployedState) -> _Args:
+def limit_change(args: _Args, key: ResourceKey, state: DeployedState, outage: Outage) -> _Args:
     """Keeps the held changes out of a Kubernetes object that follows the roles."""
     properties: dict[str, Any] = dict(args.props)
     options = args.opts
     if _is_deployed(key, state):
-        if key.types == (OWNED_DEFINITIONS, JOB):
+        if key.types == (OWNED_DEFINITIONS, JOB) and not outage.applies_definitions:
             options = options.merge(_ignore_changes(_POD))
         # What is made from the outputs of a resource that is left out stays unknown.
         texts = "string_data" if "string_data" in properties else "data"

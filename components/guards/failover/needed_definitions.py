@@ -43,7 +43,7 @@ def choose_definitions(outage: Outage, state: DeployedState, context: Context, d
         or context.cluster_name(dr.primary) in unfinished
     )
     moves_links = any(
-        item["name"] == OWN_PARAMETERS_KEY and item["value"]["primary"]
+        item["name"] == OWN_PARAMETERS_KEY and item["value"]["primary"] not in ("", dr.primary)
         for item in documents[dr.primary].get("global_parameters", ())
     )
     if is_outdated:

@@ -13,6 +13,7 @@ ROLES = re.compile(r"\w+ (east|west|north)-(definitions|topology|estate|promotio
 RULES = "ConfigMap watch-prometheus-1|PrometheusRule .*"
 FOLLOWING = {
     "VirtualHost.passwords": "(Secret|Job) shop-east",
+    "ShovelLink.delete_after": "(Secret|Job) link-west",  # only whether the Job awaits the link
     "Estate.passwords": r"(Secret|Job) shop-east-(definitions|topology|user-app)",
     r"Estate\..*": "Secret shop-east-estate",
     r"Monitoring\..*": RULES,
@@ -75,6 +76,6 @@ def test_a_failover_does_not_deploy_a_changed_argument(row):
     allowed = "|".join(["output .*", *following, *only_in_state])
     others = {change for change in changes if not ROLES.fullmatch(change)}
     assert {change for change in others if not re.fullmatch(allowed, change)} == set()
-    is_of_provider = row.decision in ("kubernetes", "Namespace")
-    if not (others or is_of_provider or row.decision.startswith(("output", "warned"))):
+    is_of_options = row.decision in ("kubernetes", "Namespace") or row.change == "protect=False"
+    if not (others or is_of_options or row.decision.startswith(("output", "warned"))):
         assert "Left for the next update" in update.exported["warren_failover"]

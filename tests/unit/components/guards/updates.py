@@ -53,13 +53,13 @@ class Update:
     warnings: list[str] = field(default_factory=list)
 
     def prepare_next(self, **more) -> Update:
-        return Update(self.outputs, self.registered, self.stacks, **more)
+        return Update(self.outputs, dict(self.registered), self.stacks, **more)
 
     def register(self, registration):
         old = self.earlier.get(registration.urn)
         if old and "*" in registration.ignore_changes:
-            self.registered[old.urn] = replace(registration, inputs=old.inputs)
-            self.outputs[old.urn] = self.before[old.urn]
+            self.registered[registration.urn] = replace(registration, inputs=old.inputs)
+            self.outputs[registration.urn] = self.before[old.urn]
             return RegistrationResult(Mocks().make_id(old.type, old.name), self.before[old.urn])
         inputs = registration.inputs
         if old and registration.type.startswith("random:"):
@@ -144,6 +144,11 @@ class Update:
 
         class Recorder(Monitor):
             def RegisterResource(self, request):  # noqa: N802
+                own = self._build_urn(request.parent, request.type, request.name)
+                for alias in request.aliases:  # tests/support/overhead.py sends a former name alone
+                    former = self._build_urn(request.parent, request.type, alias.urn)
+                    if former in update.earlier:
+                        update.earlier[own] = update.earlier.pop(former)
                 answer = super().RegisterResource(request)
                 for urn in (*request.aliasURNs, *(alias.urn for alias in request.aliases)):
                     if urn in update.before:
