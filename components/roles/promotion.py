@@ -8,6 +8,7 @@ epoch counts. The Job ends when that region is open, or fails with the epoch to 
 from __future__ import annotations
 
 import json
+import textwrap
 from collections.abc import Mapping, Sequence
 from typing import cast
 
@@ -124,9 +125,10 @@ class Promotion(pulumi.ComponentResource):
                 lambda status: text if status and status.succeeded else cast("str", pulumi.UNKNOWN)
             )
             held = pulumi.Output.from_input(describe_held_changes(state))
-            summary = pulumi.Output.concat(result, " ", held).apply(str.strip)
+            summary = pulumi.Output.all(result, held).apply(_split_lines)
         elif any(outputs.get(_SUMMARY) == text for outputs in state.outputs.values()):
-            result = summary = text
+            result = text
+            summary = _split_lines([text])
         else:
             return {}
         if has_stack_resource() and not state.skips_lost:
@@ -147,6 +149,13 @@ def _render_roles(dr: Dr) -> str:
 def _describe_result(dr: Dr) -> str:
     lost = " and ".join(sorted(dr.lost))
     return (
-        f"{dr.primary} has opened to applications, by the failover to epoch {dr.epoch}. Next: commit the "
-        f"roles, and follow the restore by `warren status`. Once back, take {lost} out of `lost` and update."
+        f"{dr.primary} has opened to applications, by the failover to epoch {dr.epoch}.\n"
+        "Next: commit the roles, and follow the restore by `warren status`.\n"
+        f"After the return of {lost}: remove `lost` from the roles, and update."
     )
+
+
+def _split_lines(texts: Sequence[str]) -> list[str]:
+    """Pulumi cuts a text in the outputs after 150 characters."""
+    lines = "\n".join(texts).splitlines()
+    return [part for line in lines for part in textwrap.wrap(line, 140, break_on_hyphens=False)]

@@ -163,7 +163,7 @@ class Shop:
 
     def apply_held_changes(self):
         """Updates once more if the failover has asked for that."""
-        if LEFT in self.stack.read_outputs().get("warren_failover", ""):
+        if LEFT in " ".join(self.stack.read_outputs().get("warren_failover", ())):
             self.update()
 
     def assert_primary_open(self):

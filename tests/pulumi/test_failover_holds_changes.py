@@ -41,7 +41,7 @@ def fail_over_by_plain_up(shop, *lost):
     with open_channel(shop.users[shop.primary], shop.primary) as channel:
         channel.confirm_delivery()
         channel.basic_publish("billing", "", b"first", mandatory=True)
-    last_lines = "\n".join(said.splitlines()[-15:])
+    last_lines = "\n".join(said.splitlines()[-25:])
     assert f"{shop.primary} has opened to applications" in last_lines
     return last_lines
 

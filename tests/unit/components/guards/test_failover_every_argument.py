@@ -78,4 +78,4 @@ def test_a_failover_does_not_deploy_a_changed_argument(row):
     assert {change for change in others if not re.fullmatch(allowed, change)} == set()
     is_of_options = row.decision in ("kubernetes", "Namespace") or row.change == "protect=False"
     if not (others or is_of_options or row.decision.startswith(("output", "warned"))):
-        assert "Left for the next update" in update.exported["warren_failover"]
+        assert "Left for the next update" in update.read_summary()

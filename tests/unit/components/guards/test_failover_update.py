@@ -61,8 +61,8 @@ def test_a_failover_that_is_tried_again_still_holds_and_the_next_update_applies_
     again = failed.prepare_next().run(program)
     assert again.list_changes() == set()
     assert "queues.new" not in find_resource(again, "VirtualHost", "shop").inputs["declared"]
-    assert "run that: StatefulSet west" in again.exported["warren_failover"]
-    assert "Secret shop-west" in again.exported["warren_failover"]
+    assert "run that: StatefulSet west" in again.read_summary()
+    assert "Secret shop-west" in again.read_summary()
     rest = again.prepare_next().run(program).list_changes()
     assert rest >= {"StatefulSet west", "Job west-grow", "Job shop-west"}
 
@@ -71,7 +71,7 @@ def test_the_code_of_a_newer_warren_reaches_only_the_jobs(monkeypatch):
     update = deploy(write_program(FIRST)).prepare_next()
     monkeypatch.setattr(erlang, "strip_comments", lambda text: strip_comments(text) + "\n")
     assert update.run(write_program(LOST)).list_changes() == ROLES | {"ConfigMap west-reconcile"}
-    assert "ConfigMap west-warden" in update.exported["warren_failover"]
+    assert "ConfigMap west-warden" in update.read_summary()
 
 
 def test_a_removed_autoscaler_refuses_no_failover_and_keeps_its_dependencies():

@@ -81,7 +81,7 @@ def test_a_survivors_failed_rollout_runs_again_only_after_the_failover():
     job = find(deploy(FIRST), JOB, "west-rollout")
     lost = run_after(deploy(FIRST), LOST, resources=[{"urn": job.urn, "initErrors": ["failed"]}])
     assert lost.read == ["west-rollout"]
-    assert "Job west-rollout" in lost.exported["warren_failover"]
+    assert "Job west-rollout" in lost.read_summary()
     assert job.urn in lost.prepare_next().run(LOST).registered
 
 

@@ -59,7 +59,7 @@ def test_a_shipped_program_lives_through_a_disaster(program, tmp_path):
     failover = without.run_update(first.prepare_next(), tmp_path)
     assert read_epochs(failover, new) == {epoch + 1 if is_fenced else None}
     assert list_used_providers(failover).isdisjoint(item.provider for item in lost_brokers)
-    assert (f"{new} has opened" in failover.exported.get("warren_failover", "")) == is_fenced
+    assert (f"{new} has opened" in failover.read_summary()) == is_fenced
     assert [text for text in failover.warnings if "Left for the next update" in text] == []
 
     back = program.change_roles({"epoch": epoch + 2}).run_update(failover.prepare_next(), tmp_path)

@@ -124,6 +124,9 @@ class Update:
             unpacked(self.find_inputs("Secret", secret)["stringData"]["definitions.json"])
         )
 
+    def read_summary(self) -> str:
+        return " ".join(self.exported.get("warren_failover", ()))
+
     def list_inputs(self) -> dict:
         """Returns the inputs of the providers' resources, by the URNs that they had before."""
         custom = (item for item in self.registered.values() if item.custom)
