@@ -23,6 +23,7 @@ from urllib.request import getproxies, proxy_bypass
 
 import yaml
 
+from warren.components.shared.kubeconfig import is_kubeconfig_content
 from warren.errors import WarrenError
 from warren.project.suggestions import suggest_command, suggest_kubectl
 
@@ -74,7 +75,9 @@ def load_access(kubeconfig: str | None, context: str, directory: Path) -> ApiAcc
     content, base = _load_kubeconfig(kubeconfig or _find_file_of(context, directory), directory)
     contexts = _index_by_name(content, "contexts", "context")
     if context not in contexts:
-        shown = "in the settings" if kubeconfig and "\n" in kubeconfig else kubeconfig
+        shown = (
+            "in the settings" if kubeconfig and is_kubeconfig_content(kubeconfig) else kubeconfig
+        )
         raise WarrenError(
             f"The kubeconfig {shown or 'of the user'} has no context '{context}' "
             f"(it has: {', '.join(contexts) or 'none'}).",
@@ -289,14 +292,14 @@ class _ContextReference:
 
 def locate_file(kubeconfig: str | None, directory: Path) -> Path | None:
     """Finds the file that a region names; None for the user's own kubeconfig, and for content."""
-    if not kubeconfig or "\n" in kubeconfig:
+    if not kubeconfig or is_kubeconfig_content(kubeconfig):
         return None
     return directory / Path(kubeconfig).expanduser()
 
 
 def _load_kubeconfig(kubeconfig: str | None, directory: Path) -> tuple[dict[str, Any], Path]:
     base = directory
-    if kubeconfig and "\n" in kubeconfig:
+    if kubeconfig and is_kubeconfig_content(kubeconfig):
         text, shown = kubeconfig, "in the settings"
     else:
         given = (

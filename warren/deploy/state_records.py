@@ -54,8 +54,6 @@ def _locate_by_provider(record: Record, providers: Mapping[str, StateEntry]) -> 
     context, kubeconfig = inputs.get("context") or "", inputs.get("kubeconfig") or None
     if not _lacks_context(record) or not (context or kubeconfig):
         return record
-    if kubeconfig and kubeconfig.lstrip().startswith("{"):
-        kubeconfig += "\n"  # by which content differs from a path
     return record.locate(context, kubeconfig)
 
 

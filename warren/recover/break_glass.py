@@ -7,6 +7,7 @@ from pathlib import Path
 
 from warren.clients.kubernetes import Cluster
 from warren.clients.stack.records import read_records
+from warren.components.shared.kubeconfig import is_kubeconfig_content
 from warren.components.shared.stack_outputs import OUTPUTS_SECRET, RegionOutputs, StackOutputs
 from warren.errors import WarrenError
 
@@ -55,6 +56,6 @@ def _substitute_kubeconfig(
 ) -> RegionOutputs[str]:
     """Returns the region with the given kubeconfig, if its own is a file that does not exist here."""
     own = region.kubeconfig
-    if own is None or "\n" in own or (directory / Path(own).expanduser()).exists():
+    if own is None or is_kubeconfig_content(own) or (directory / Path(own).expanduser()).exists():
         return region
     return replace(region, kubeconfig=kubeconfig)

@@ -14,8 +14,9 @@ from typing import Any
 import pytest
 
 from tests.support.addresses import make_cluster
-from warren.clients.kubeconfig import ApiAccess, load_access
+from warren.clients.kubeconfig import ApiAccess, load_access, locate_file
 from warren.clients.reasons import UnansweredError
+from warren.components.clouds.clusters.kubeconfig import render_kubeconfig
 from warren.deploy.engines.embedded.certificates import create_resource
 from warren.errors import WarrenError
 from warren.values import reveal_secrets
@@ -59,6 +60,27 @@ def test_files_are_looked_for_beside_the_kubeconfig(
     assert len(found.tls.get_ca_certs()) == 1, "the named CA, and none of the system's"
     assert found.tls.verify_mode == ssl.CERT_REQUIRED
     assert found.headers() == {}
+
+
+def test_the_kubeconfig_of_a_clouds_cluster_is_not_taken_for_a_path(tmp_path, key_pair):
+    credential = {
+        "apiVersion": "client.authentication.k8s.io/v1beta1",
+        "kind": "ExecCredential",
+        "status": {"token": "of-the-cloud"},
+    }
+    kubeconfig = render_kubeconfig(
+        context="shop-prod-east",
+        server="https://192.0.2.1",
+        certificate_authority=base64.b64encode(key_pair[0].encode()).decode(),
+        command="echo",
+        arguments=[json.dumps(credential)],
+    )
+    access = load_access(kubeconfig, "shop-prod-east", tmp_path)
+    assert access.headers() == {"Authorization": "Bearer of-the-cloud"}
+    assert locate_file(kubeconfig, tmp_path) is None
+    with pytest.raises(WarrenError) as refusal:
+        load_access(kubeconfig, "another", tmp_path)
+    assert "of-the-cloud" not in str(refusal.value)
 
 
 def test_inline_certificate_data_leaves_no_temporary_file(
