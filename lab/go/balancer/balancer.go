@@ -80,7 +80,7 @@ func reconcile(ctx context.Context, client kubernetes.Interface, pool netip.Pref
 	// One service that gets nothing must not keep the others from their addresses.
 	var failed error
 	for _, service := range waiting {
-		address, err := Next(pool, taken)
+		address, err := Choose(service.Annotations, pool, taken)
 		if err != nil {
 			failed = errors.Join(failed, fmt.Errorf("%s/%s: %w", service.Namespace, service.Name, err))
 			continue
@@ -104,6 +104,26 @@ func given(service core.Service) (netip.Addr, bool) {
 		}
 	}
 	return netip.Addr{}, false
+}
+
+// By these annotations a Service asks EKS, AKS or GKE for an address that was reserved before.
+var reservations = []string{
+	"service.beta.kubernetes.io/aws-load-balancer-eip-allocations",
+	"service.beta.kubernetes.io/azure-pip-name",
+	"networking.gke.io/load-balancer-ip-addresses",
+}
+
+// Choose returns the address for a Service with these annotations. The pool's last address stands for
+// the reserved one, which Services with different ports may share, as on GKE.
+func Choose(annotations map[string]string, pool netip.Prefix, taken map[netip.Addr]bool) (netip.Addr, error) {
+	if !slices.ContainsFunc(reservations, func(key string) bool { return annotations[key] != "" }) {
+		return Next(pool, taken)
+	}
+	last := pool.Masked().Addr()
+	for pool.Contains(last.Next()) {
+		last = last.Next()
+	}
+	return last, nil
 }
 
 // Next is the lowest free address of the pool.

@@ -5,6 +5,21 @@ import (
 	"testing"
 )
 
+func TestServicesShareTheReservedAddress(t *testing.T) {
+	pool := netip.MustParsePrefix("10.200.0.64/28")
+	taken := map[netip.Addr]bool{}
+	for _, key := range reservations {
+		got, err := Choose(map[string]string{key: "east-entry"}, pool, taken)
+		if err != nil || got.String() != "10.200.0.79" {
+			t.Fatalf("%s: %v %v", key, got, err)
+		}
+		taken[got] = true
+	}
+	if got, err := Choose(nil, pool, taken); err != nil || got.String() != "10.200.0.64" {
+		t.Errorf("a Service without a reservation got %v %v", got, err)
+	}
+}
+
 func TestNextIsTheLowestFree(t *testing.T) {
 	pool := netip.MustParsePrefix("10.200.0.64/30")
 	taken := map[netip.Addr]bool{}

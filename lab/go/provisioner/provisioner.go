@@ -21,6 +21,9 @@ import (
 // Name is what a storage class names as its provisioner.
 const Name = "lab.warren.dev/local-path"
 
+// The clouds' drivers get directories too, so that a class for EKS, AKS or GKE works as it is written.
+var cloudDrivers = []string{"ebs.csi.aws.com", "disk.csi.azure.com", "pd.csi.storage.gke.io"}
+
 type directories struct {
 	root   string
 	client kubernetes.Interface
@@ -74,7 +77,7 @@ func Command() *cobra.Command {
 				return err
 			}
 			go controller.NewProvisionController(command.Context(), client, Name, directories{root, client},
-				controller.LeaderElection(false)).Run(command.Context())
+				controller.LeaderElection(false), controller.AdditionalProvisionerNames(cloudDrivers)).Run(command.Context())
 			return resizeClaims(command.Context(), client, factory)
 		},
 	}
