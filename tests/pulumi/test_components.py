@@ -15,6 +15,7 @@ import yaml
 from pydantic.alias_generators import to_camel
 
 from tests.lab.waiting import poll_until
+from tests.pulumi.clouds.stand_ins import start_clouds
 from tests.pulumi.conftest import REGIONS, needs_pulumi, needs_root
 from tests.pulumi.lab_defaults import BROKER
 from tests.pulumi.own_stacks import (
@@ -87,6 +88,12 @@ def site(lab, tmp_path, own_pulumi_home):
     yield made
     for context in REGIONS:  # what a failed test has left
         made.kubectl(context, "delete", "namespace", "rabbitmq", "north", "--ignore-not-found")
+
+
+@pytest.fixture
+def clouds(lab, site):
+    with start_clouds(lab, site) as started:
+        yield started
 
 
 def carry_messages(users, source, exchange, target, queue):
@@ -199,7 +206,7 @@ def query_prometheus(site, context, query):
     return json.loads(site.kubectl(context, "get", "--raw", path))["data"]["result"]
 
 
-def test_an_application_gets_its_secret_on_a_cluster_of_the_same_program(site):
+def test_an_application_gets_its_secret_on_a_cluster_of_the_same_program(site, clouds):
     stack = OwnStack(site, "application")
     stack.write_program("application")
     stack.pulumi("config", "set", "image", "lab.local/pause:1")
@@ -232,7 +239,8 @@ def test_an_application_gets_its_secret_on_a_cluster_of_the_same_program(site):
     assert log_in_as_deployment() == "the first one"
     broker = identify_broker()
     stack.pulumi("config", "set", "--secret", "password", "the second one")
-    stack.write_program("application", ("iops=6000", "iops=7000"))  # which replaces the class
+    other_class = ("iops=6000", "iops=7000")
+    stack.write_program("application", other_class, ("api={", "protect=False, api={"))
     stack.up()
     assert (log_in_as_deployment(), identify_broker()) == ("the second one", broker)
     stack.assert_no_difference()

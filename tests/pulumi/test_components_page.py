@@ -8,6 +8,7 @@ import pika
 import pytest
 
 from tests.lab.waiting import poll_until
+from tests.pulumi.clouds.stand_ins import start_clouds
 from tests.pulumi.conftest import needs_pulumi, needs_root
 from tests.pulumi.own_labs import start_site  # noqa: F401
 from tests.pulumi.own_stacks import OwnStack, consume, name_messages, open_channel, publish
@@ -142,8 +143,9 @@ def test_the_estate_and_the_teams_vhost_are_healthy_and_fail_over(start_site):
 
 
 def test_the_cluster_on_a_new_kubernetes_cluster_is_healthy(start_site):
-    _, site = start_site("north")
+    lab, site = start_site("north")
     stack = OwnStack(site, "north")
     stack.write_text(page.CLOUD_CLUSTER)
-    stack.up()
-    stack.await_healthy()
+    with start_clouds(lab, site):
+        stack.up()
+        stack.await_healthy()

@@ -1,0 +1,131 @@
+"""The programs that warren ships for the clouds. Only their stack files are fitted to the lab."""
+
+import contextlib
+import json
+import os
+import shutil
+import sys
+from dataclasses import dataclass
+from pathlib import Path
+
+import yaml
+
+from tests.pulumi.clouds import partner
+from tests.pulumi.lab_defaults import BROKER, SERVER
+from tests.pulumi.own_stacks import EXAMPLES, OwnStack
+
+READERS = {
+    "aws": "arn:aws:iam::123456789012:role/warren-read",
+    "azure": "00000000-0000-4000-8000-000000000004",
+    "gcp": "warren-read@example-messaging.iam.gserviceaccount.com",
+}
+"""The identities of the pipeline's previews, as the generated stack files name them."""
+
+
+@dataclass(frozen=True)
+class Program:
+    """A shipped program.
+
+    Attributes:
+        packages: the provider of each region: the primary, the standby, and any linked region.
+        cloud: the argument of `warren init`; None for three_clouds.py.
+    """
+
+    packages: dict[str, str]
+    cloud: str | None = None
+    producer: str = "producer"
+    consumer: str = "consumer"
+
+
+PROGRAMS = {
+    "aws": Program({"east": "aws", "west": "aws"}, "aws"),
+    "azure": Program({"east": "azure-native", "west": "azure-native"}, "azure"),
+    "gcp": Program({"east": "gcp", "west": "gcp"}, "gcp"),
+    "three_clouds": Program(
+        {"use1": "aws", "weu": "azure-native", "ane1": "gcp"}, producer="shop", consumer="worker"
+    ),
+}
+
+
+class CloudProject(OwnStack):
+    """A repository with a program and its stack `prod`. `applications` is the clients' address range."""
+
+    def __init__(self, site, program, applications):
+        super().__init__(site, "shop", has_stack=False)
+        self.program = program
+        self.primary, self.standby, *_ = program.packages
+        self._stack_file = self.directory / "Pulumi.prod.yaml"
+        # The README activates the virtual environment.
+        site.environment["PATH"] = (
+            f"{Path(sys.prefix, 'bin')}{os.pathsep}{site.environment['PATH']}"
+        )
+        (self.directory / "Pulumi.yaml").unlink()
+        self.warren("init", "--components", "--cloud", program.cloud or "aws")
+        if program.cloud:
+            self._fit_generated_stack(applications)
+        else:
+            self._copy_three_clouds(applications)
+        self.git("init", "--initial-branch", "main")
+        self.commit("Start the project")
+
+    @contextlib.contextmanager
+    def edit_config(self):
+        document = yaml.safe_load(self._stack_file.read_text())
+        yield document["config"]
+        # The site's passphrase encrypts the state, so that Pulumi asks no real KMS.
+        document.pop("secretsprovider", None)
+        without_aliases = json.loads(json.dumps(document))
+        self._stack_file.write_text(yaml.safe_dump(without_aliases, sort_keys=False))
+
+    def set_cluster_arguments(self, **arguments):
+        with self.edit_config() as config:
+            if self.program.cloud:
+                clusters = [region["cluster"] for region in config["mq:regions"].values()]
+            else:
+                clusters = [config[f"shop:{cloud}"] for cloud in READERS]
+            for cluster in clusters:
+                cluster.update(arguments)
+
+    def git(self, *arguments):
+        author = ("-c", "user.name=Test", "-c", "user.email=test@example.com")
+        return self.site.run("git", *author, *arguments, cwd=self.directory)
+
+    def commit(self, subject):
+        self.git("add", "--all")
+        self.git("commit", "--no-gpg-sign", "--message", subject)
+
+    def read_credentials(self, user, regions):
+        command = ("client", "--user", user, "--json", "--show-secrets")
+        return {
+            region: {"client.json": self.warren(*command, "--region", region)} for region in regions
+        }
+
+    def _fit_generated_stack(self, applications):
+        with self.edit_config() as config:
+            config["mq:brokers"] |= BROKER | {"service": {"allowed_sources": [applications]}}
+            config["mq:monitoring"] |= {
+                "prometheus": SERVER,
+                "alertmanager": SERVER,
+                "image_pull_policy": "Never",
+            }
+        self._create_stack()
+
+    def _copy_three_clouds(self, applications):
+        shutil.copy(EXAMPLES / "three_clouds.py", self.directory / "__main__.py")
+        shutil.copy(EXAMPLES / "three_clouds.yaml", self._stack_file)
+        (self.directory / "Pulumi.dev.yaml").unlink()
+        with self.edit_config() as config:
+            config["shop:brokers"] |= BROKER | {"allowed_sources": [applications]}
+            # The buckets store nothing, so no backup may start and look for them.
+            config["shop:backup"] |= {"schedule": None, "image": "lab.local/restic:1"}
+            for cloud, reader in READERS.items():
+                config[f"shop:{cloud}"]["readers"] = [reader]
+        self._create_stack()
+        self.pulumi("config", "set", "--secret", "key", "the key of the backups")
+        self.pulumi("config", "set", "--secret", "partnerPassword", partner.PASSWORD)
+
+    def _create_stack(self):
+        with self.edit_config() as config:
+            # The policies for production ask for three brokers, digests and a KMS.
+            del config["warren:production"]
+        self.pulumi("stack", "select", "--create", "prod")

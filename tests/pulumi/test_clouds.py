@@ -1,0 +1,138 @@
+"""The programs for the clouds run unchanged, from the first preview through a disaster to `destroy`."""
+
+import json
+
+import pytest
+
+from tests.lab.waiting import poll_until
+from tests.pulumi.clouds.partner import PARTNER, start_partner
+from tests.pulumi.clouds.projects import PROGRAMS, READERS, CloudProject
+from tests.pulumi.clouds.stand_ins import start_clouds
+from tests.pulumi.conftest import needs_pulumi, needs_root
+from tests.pulumi.ledger import publish_all_along
+from tests.pulumi.own_labs import start_site  # noqa: F401
+from tests.pulumi.own_stacks import consume, name_messages, open_channel, publish
+from tests.support.pages import read_blocks
+from warren.lab.monitoring import MONITORING
+
+pytestmark = [pytest.mark.engine, needs_pulumi, needs_root]
+
+QUEUE = "orders.work"
+BACKLOG = name_messages("backlog")
+
+
+def list_changes(clouds):
+    return [call for call in clouds.api.calls if call.operation in ("create", "update", "delete")]
+
+
+def list_clusters(clouds, operation):
+    return {
+        call.name: call.package
+        for call in clouds.api.calls
+        if call.operation == operation and call.token.endswith("Cluster")
+    }
+
+
+def deploy(project, clouds):
+    project.pulumi("preview", "--policy-pack", "policies")
+    assert list_changes(clouds) == []
+    project.up()
+    assert list_clusters(clouds, "create") == project.program.packages
+    project.await_healthy()
+
+
+def preview_pull_request(project, clouds):
+    """Runs the commands of the workflow `preview` for a new tag, with the pipeline's reading roles."""
+    project.git("switch", "--create", "tags")
+    project.set_cluster_arguments(tags={"team": "checkout"})
+    project.commit("Tag the clusters")
+    clouds.api.calls.clear()
+    clouds.logins.sign_in("aws", "warren-read", "warren-readers")
+    clouds.logins.sign_in("azure-native", "member", READERS["azure"])
+    clouds.logins.sign_in("gcp", READERS["gcp"], None)
+    plan = project.warren(
+        "plan", "--stack", "prod", "--against", "main", "--policies", "--markdown"
+    )
+    assert "checkout" in plan
+    assert "checkout" in project.pulumi("preview", "--diff")
+    assert list_changes(clouds) == []
+    clouds.logins.sign_in_as_administrator()
+    project.git("switch", "main")
+
+
+def lose_primary(project, clouds, lab, producers):
+    """Cuts the primary and its cloud off under a publisher. Returns the confirmed messages."""
+    primary = project.primary
+    publish(producers[primary], primary, "orders", "new", BACKLOG)
+    project.await_replica(len(BACKLOG))
+    with publish_all_along(producers, "orders", "new", "before") as ledger:
+        ledger.await_confirms(primary)
+        lab.cut(primary)
+    package = project.program.packages[primary]
+    clouds.api.lost.add(package)
+    if package != project.program.packages[project.standby]:
+        clouds.logins.refuse(package)
+    return BACKLOG | set(ledger.confirmed)
+
+
+def fail_over(project, clouds, consumers):
+    """Runs the runbook's commands."""
+    standby = project.standby
+    blocks = read_blocks("docs/disaster-recovery.md", "sh")
+    script = next(block for block in blocks if "dr.lost[0]" in block)
+    script = script.replace("east", project.primary).replace("west", standby)
+    clouds.api.calls.clear()
+    shell = ("env", "PULUMI_SKIP_CONFIRMATIONS=true", "bash", "-e", "-c")
+    print(project.site.run(*shell, script, cwd=project.directory))
+    assert clouds.api.calls == []
+    with open_channel(consumers[standby], standby) as channel:
+        poll_until(
+            lambda: channel.queue_declare(QUEUE, passive=True).method.message_count >= len(BACKLOG)
+        )
+
+
+def fail_back(project, clouds, lab, producers):
+    """Returns the messages that were confirmed meanwhile."""
+    with publish_all_along(producers, "orders", "new", "after") as ledger:
+        ledger.await_confirms(project.standby)
+        clouds.api.lost.clear()
+        clouds.logins.sign_in_as_administrator()
+        lab.heal(project.primary)
+        project.warren("failback", "--to", project.primary, "--yes")
+        ledger.await_confirms(project.primary)
+    project.up()
+    assert list_changes(clouds) == []
+    project.await_healthy()
+    return set(ledger.confirmed)
+
+
+def destroy(project, clouds):
+    project.set_cluster_arguments(protect=False)
+    project.up()
+    project.destroy()
+    assert list_clusters(clouds, "delete") == project.program.packages
+    assert not json.loads(project.pulumi("stack", "export"))["deployment"].get("resources")
+
+
+@pytest.mark.parametrize("program", PROGRAMS.values(), ids=PROGRAMS)
+def test_a_shipped_program_outlives_its_primarys_cloud_and_loses_no_message(start_site, program):  # noqa: F811
+    lab, site = start_site(*program.packages, images=[MONITORING])
+    primary, standby, *linked = program.packages
+    # Only the test's own address is allowed, so the components have to let the regions in.
+    project = CloudProject(site, program, f"{lab.state().place(primary).gateway}/32")
+    partner = start_partner(site, linked[0], [primary, standby]) if linked else None
+    with start_clouds(lab, site) as clouds:
+        deploy(project, clouds)
+        producers = project.read_credentials(program.producer, [primary, standby])
+        consumers = project.read_credentials(program.consumer, program.packages)
+        preview_pull_request(project, clouds)
+
+        confirmed = lose_primary(project, clouds, lab, producers)
+        fail_over(project, clouds, consumers)
+        confirmed |= fail_back(project, clouds, lab, producers)
+        for region in (primary, *linked):
+            consume(consumers[region], region, QUEUE, confirmed)
+        if partner:
+            consume(partner, PARTNER, "inbox", confirmed)
+
+        destroy(project, clouds)
