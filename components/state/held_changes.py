@@ -58,7 +58,8 @@ async def _has_other_inputs(
 ) -> bool:
     if wanted.get("string_data") is not None:
         deployed = {**deployed, "stringData": read_texts(deployed)}
-    return await _has_other_value(deployed, wanted, (), ignored)
+    # The SDK adds `compat` to a Helm release, and the provider drops it.
+    return await _has_other_value(deployed, wanted, (), [*ignored, "compat"])
 
 
 async def _has_other_value(
@@ -74,7 +75,8 @@ async def _has_other_value(
     if wanted is None:
         return len(path) > 1 and path[0] in _ONLY_DECLARED and bool(deployed)
     if isinstance(wanted, str | int | float):
-        return wanted != deployed
+        # The Kubernetes provider drops `readOnly: false` and the like.
+        return bool(wanted) if deployed is None else wanted != deployed
     return await _has_other_members(deployed, wanted, path, ignored)
 
 

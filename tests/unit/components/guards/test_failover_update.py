@@ -1,5 +1,8 @@
 """A failover's update changes roles, whatever else has changed or is lost."""
 
+import json
+from dataclasses import replace
+
 import pytest
 
 from tests.unit.components.guards.updates import deploy
@@ -190,3 +193,17 @@ def test_a_new_standby_does_not_point_the_global_name_to_a_record_that_is_held()
     larger = write_program(LOST | {"standby": ["east", "asia"]}, more)
     changes = deploy(write_program(FIRST, more), larger).list_changes()
     assert {change for change in changes if not change.startswith("Random")} <= ROLES
+
+
+def test_inputs_that_the_provider_drops_are_not_named_as_held():
+    update = deploy(write_program(FIRST)).prepare_next()
+    for urn, resource in update.earlier.items():
+        if resource.type.endswith((":Release", ":StatefulSet")):
+            inputs = json.loads(json.dumps(resource.inputs), object_hook=drop_defaults)
+            assert inputs != resource.inputs
+            update.earlier[urn] = replace(resource, inputs=inputs)
+    assert "Left for" not in update.run(write_program(LOST)).read_summary()
+
+
+def drop_defaults(fields):
+    return {key: value for key, value in fields.items() if value is not False and key != "compat"}
