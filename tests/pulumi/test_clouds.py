@@ -1,6 +1,7 @@
 """The programs for the clouds run unchanged, from the first preview through a disaster to `destroy`."""
 
 import json
+import re
 
 import pytest
 
@@ -98,6 +99,8 @@ def fail_back(project, clouds, lab, producers):
         clouds.api.lost.clear()
         clouds.logins.sign_in_as_administrator()
         lab.heal(project.primary)
+        closed = re.compile(rf"^{project.primary} +2 +closed", re.MULTILINE)
+        poll_until(lambda: closed.search(project.warren("status", fails=None)))
         project.warren("failback", "--to", project.primary, "--yes")
         ledger.await_confirms(project.primary)
     project.up()
