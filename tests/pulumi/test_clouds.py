@@ -51,9 +51,7 @@ def preview_pull_request(project, clouds):
     clouds.logins.sign_in("aws", "warren-read", "warren-readers")
     clouds.logins.sign_in("azure-native", "member", READERS["azure"])
     clouds.logins.sign_in("gcp", READERS["gcp"], None)
-    plan = project.warren(
-        "plan", "--stack", "prod", "--against", "main", "--policies", "--markdown"
-    )
+    plan = project.warren("plan", "--against", "main", "--policies", "--markdown")
     assert "checkout" in plan
     assert "checkout" in project.pulumi("preview", "--diff")
     assert list_changes(clouds) == []

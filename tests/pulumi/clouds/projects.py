@@ -60,7 +60,7 @@ class CloudProject(OwnStack):
             f"{Path(sys.prefix, 'bin')}{os.pathsep}{site.environment['PATH']}"
         )
         (self.directory / "Pulumi.yaml").unlink()
-        self.warren("init", "--components", "--cloud", program.cloud or "aws")
+        super().warren("init", "--components", "--cloud", program.cloud or "aws")
         if program.cloud:
             self._fit_generated_stack(applications)
         else:
@@ -85,6 +85,9 @@ class CloudProject(OwnStack):
                 clusters = [config[f"shop:{cloud}"] for cloud in READERS]
             for cluster in clusters:
                 cluster.update(arguments)
+
+    def warren(self, *arguments, fails=False):
+        return super().warren(*arguments, "--stack", "prod", fails=fails)
 
     def git(self, *arguments):
         author = ("-c", "user.name=Test", "-c", "user.email=test@example.com")
