@@ -23,7 +23,8 @@ ARCHIVE_SUFFIX = ".json.bz2.b64"
 CURRENT_ARCHIVE = "current_archive"
 """Key of the entry that names the archive to unpack."""
 
-_COMMENT_LINE = re.compile(r"^ *%.*", re.MULTILINE)
+_COMMENT_LINE = re.compile(r"^ *%(?!%!).*", re.MULTILINE)
+"""An escript's line that begins with `%%!` has its flags."""
 
 
 def pack_modules(program: str, modules: Mapping[str, str]) -> dict[str, str]:

@@ -43,7 +43,7 @@ def pack_erlang_program(
     own_scripts = (ERLANG / "apps" / application).glob("priv/*.escript")
     script = next(own_scripts, ERLANG / "scripts" / "compile.escript")
     return {
-        script.name: script.read_text("utf-8"),
+        script.name: strip_comments(script.read_text("utf-8")),
         "unpack.hrl": strip_comments((ERLANG / "scripts" / "unpack.hrl").read_text("utf-8")),
         **pack_modules(application, modules),
     }
