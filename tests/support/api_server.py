@@ -124,7 +124,8 @@ class ApiServer:
             return {}
         if body["kind"] == "Job":
             kind = "Failed" if self.fail_jobs else "Complete"
-            return {"conditions": [{"type": kind, "status": "True", "message": "backoff limit"}]}
+            condition = {"type": kind, "status": "True", "message": "backoff limit"}
+            return {"conditions": [condition], "failed" if self.fail_jobs else "succeeded": 1}
         if body["kind"] == "Service" and body["spec"].get("type") == "LoadBalancer":
             return {"loadBalancer": {"ingress": [{"ip": "192.0.2.1"}]}}
         return {}

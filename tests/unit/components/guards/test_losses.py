@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from warren.components.guards.losses import find_losses
+from warren.components.guards.losses import find_losses, list_shrinking_regions
 from warren.components.rabbitmq.broker.names import SERIES_ANNOTATION
 from warren.components.state.resources import PROVIDER, STATEFUL_SET, PlannedResource, ResourceKey
 
@@ -31,12 +31,13 @@ def name_losses(
 
 @pytest.mark.parametrize(
     ("was", "wanted", "names"),
-    [(7, 5, ["brokers/east"]), (7, None, ["brokers/east"]), (7, 9, []), (None, 5, [])],
+    [(7, 5, ["east"]), (7, None, ["east"]), (7, 9, []), (None, 5, [])],
 )
 def test_an_autoscaled_region_may_have_as_many_brokers_as_its_maximum(was, wanted, names):
     deployed = {BROKERS: THREE} | ({SCALER: {"spec": {"maxReplicas": was}}} if was else {})
     planned = {BROKERS: THREE} | ({SCALER: {"spec": {"max_replicas": wanted}}} if wanted else {})
-    assert name_losses(deployed, planned) == names
+    plan = {key: PlannedResource(None, inputs) for key, inputs in planned.items()}
+    assert list(list_shrinking_regions(deployed, plan)) == names
 
 
 def test_moving_a_region_to_another_cloud_is_a_loss():

@@ -174,7 +174,25 @@ def test_restarts_that_are_refused_do_not_hold_up_the_roles_of_a_new_primary(vot
 
     voters.wait = refuse_after_the_roles
     with pytest.raises(WarrenError, match="west is not ready"):
-        voters.up(RESTART | PROMOTION | {"dr.lost": ["east"]})
+        voters.up(RESTART | PROMOTION | {"dr.lost": ["east"], "dr.hold_changes": False})
+
+
+def test_the_embedded_engine_leaves_changed_new_and_removed_objects_until_after_a_failover(voters):
+    def read_objects():
+        objects = copy.deepcopy(voters.servers["west"].objects)
+        kinds = ("/statefulsets/", "/networkpolicies/", "/secrets/rabbitmq-user-")
+        return [{path: body for path, body in objects.items() if kind in path} for kind in kinds]
+
+    before = read_objects()
+    failover = (
+        RESTART | NEW_USER | PROMOTION | {"dr.lost": ["east"], "broker.network_policies": False}
+    )
+    voters.up(failover)
+    brokers, policies, users = read_objects()
+    assert [brokers, policies] == before[:2]
+    assert users.keys() == before[2].keys()
+    voters.up(failover)
+    assert all(now != earlier for now, earlier in zip(read_objects(), before, strict=True))
 
 
 def test_a_plan_without_guards_knows_the_serial_of_the_deployed_topology(voters):
