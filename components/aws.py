@@ -17,7 +17,7 @@ from pulumi_aws import get_caller_identity_output
 from warren.components.clouds.aws.cluster import Cluster
 from warren.components.clouds.aws.provider import PACKAGE
 from warren.components.clouds.aws.storage_class import StorageClass
-from warren.components.dns import DnsBase
+from warren.components.dns.base import DnsBase
 from warren.components.failover.failover import Failover
 from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.settings.models.arguments import derive_dns_arguments

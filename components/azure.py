@@ -18,7 +18,7 @@ from pulumi_azure_native import authorization
 from warren.components.clouds.azure.cluster import Cluster
 from warren.components.clouds.azure.provider import PACKAGE
 from warren.components.clouds.azure.storage_class import StorageClass
-from warren.components.dns import DnsBase
+from warren.components.dns.base import DnsBase
 from warren.components.failover.failover import Failover
 from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.settings.models.arguments import derive_dns_arguments

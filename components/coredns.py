@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, ClassVar, Unpack
 
 import pulumi
 
-from warren.components.dns import DnsBase
+from warren.components.dns.base import DnsBase
 from warren.components.failover.failover import Failover
 from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.settings.models.arguments import derive_dns_arguments

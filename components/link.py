@@ -9,11 +9,10 @@ from typing import TYPE_CHECKING, Any, ClassVar, Unpack, cast
 import pulumi
 
 from warren.components.external_broker import ExternalBroker
-from warren.components.external_link import ExternalLink
 from warren.components.failover.failover import Failover
 from warren.components.guards.objects import build_object_options
 from warren.components.guards.protection import allow_renewals
-from warren.components.link_ends import (
+from warren.components.link_ends.clusters import (
     End,
     check_admission,
     describe_region,
@@ -23,6 +22,7 @@ from warren.components.link_ends import (
     validate_ends,
     validate_roles,
 )
+from warren.components.link_ends.external import ExternalLink
 from warren.components.rabbitmq_cluster import RabbitMQCluster
 from warren.components.regions.link_pair import LinkPair
 from warren.components.roles.agent import build_agent_configuration

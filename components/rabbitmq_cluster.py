@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, ClassVar, Unpack, cast
 
@@ -12,11 +12,6 @@ from warren.components.clouds import Cloud
 from warren.components.clouds.clusters.cluster_base import ManagedCluster
 from warren.components.clouds.clusters.host import get_hosts
 from warren.components.clouds.existing.given import GivenCluster
-from warren.components.cluster_arguments import (
-    describe_arguments,
-    validate_kubernetes,
-    validate_shape,
-)
 from warren.components.failover.failover import Failover
 from warren.components.failover.lost_clusters import mark_if_lost
 from warren.components.failover.member import Member, describe_peer_record
@@ -31,6 +26,11 @@ from warren.components.rabbitmq.cluster_reference import (
     FailoverKind,
 )
 from warren.components.regions.backups import create_backups, validate_password
+from warren.components.regions.cluster_arguments import (
+    describe_arguments,
+    validate_kubernetes,
+    validate_shape,
+)
 from warren.components.regions.firewall import Firewall
 from warren.components.regions.hosting import Hosting
 from warren.components.regions.own_authority import create_own_authority
@@ -49,7 +49,7 @@ from warren.components.settings.models.clouds.hosted import HostedRegion
 from warren.components.settings.models.fence import fenced_regions
 from warren.components.settings.models.region import RegionBase
 from warren.components.settings.rules.warnings import list_warnings
-from warren.components.settings.validation.model import Model
+from warren.components.settings.validation.model import Finding, Model
 from warren.components.shared.client_settings import ClientOutputs
 from warren.components.shared.context import Context
 from warren.components.shared.inputs import resolve_mapping
@@ -150,7 +150,7 @@ class RabbitMQCluster(RegionComponent):
         self._identity = identity = claim_identity(CLUSTER, name, opts, (first_child, ""))
         region = identity.name
         parser = replace(describe_arguments(region), name=name)
-        parser.refuse(validate_shape(arguments, authority, self.failover))
+        parser.refuse([*validate_shape(arguments, authority), *_validate_failover(self.failover)])
         parser.refuse(validate_password(arguments, self._backup_password))
         parser.refuse(validate_kubernetes(self._kubernetes, arguments, opts))
         if self._kubernetes is not None:
@@ -346,6 +346,11 @@ class EstateRegion(RabbitMQCluster):
     @property
     def is_deployed(self) -> bool:
         return False
+
+
+def _validate_failover(failover: object) -> Iterator[Finding]:
+    if not isinstance(failover, Failover | None):
+        yield "failover", 'should be a Failover, such as Failover(primary="east", standby=["west"])'
 
 
 def _declare_cluster(parts: RegionParts) -> None:

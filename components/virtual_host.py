@@ -47,7 +47,7 @@ from warren.components.topology.owned import OwnedDefinitions, OwnedDefinitionsA
 from warren.components.topology.owner_revision import build_vhost_revision
 from warren.components.topology.user_secrets import UserSecretsArgs, build_secret_entries
 from warren.components.topology.users import Users, UsersArgs
-from warren.components.vhost_arguments import (
+from warren.components.vhosts.arguments import (
     Cluster,
     find_unreplicated,
     list_brokers,

@@ -1,0 +1,1 @@
+"""What the `Dns` classes of all clouds share."""
