@@ -59,6 +59,14 @@ def restore(
         str | None,
         typer.Option("--from", help="With several standbys: the one whose backups are read."),
     ] = None,
+    repository: Annotated[
+        str | None,
+        typer.Option(
+            metavar="PROJECT-STACK",
+            help="Read the backups of another stack with the same storage, such as shop-prod. Its links "
+            "are not restored.",
+        ),
+    ] = None,
     replace: Annotated[
         bool,
         typer.Option(
@@ -89,7 +97,7 @@ def restore(
 
     Example: warren restore --at 2026-12-21T03:00Z --queue orders.work --dry-run
     """
-    from warren.maintain.backup import contents, storage, text, times
+    from warren.maintain.backup import contents, other_stack, storage, text, times
     from warren.maintain.backup.delivery import AGAIN
     from warren.maintain.backup.restore import Restore, RestoreOptions
 
@@ -111,11 +119,18 @@ def restore(
         from_,
         round(margin * 1000),
         partial,
+        repository,
     )
     region = LiveRegion(outputs, in_ or source, directory)
-    with storage.open_storage(outputs, directory, region.name, print_progress) as stored:
+    with storage.open_storage(
+        outputs, directory, region.name, print_progress, repository
+    ) as stored:
         backed_up = contents.read_contents(stored, wanted)
-        planned = Restore(region, backed_up, RestoreOptions(into, replace, partial))
+        if repository is not None:
+            other_stack.leave_out_links(backed_up, wanted.queues)
+            source = f"{repository}-{source}"
+        options = RestoreOptions(into, replace, partial, is_from_other_stack=repository is not None)
+        planned = Restore(region, backed_up, options)
         (print_progress if as_json else print_result)(text.describe_restore(source, planned))
         if running := not (dry_run or planned.reasons):
             confirm_by_name(region.name, f"This changes {region.name}", "restore there", yes=yes)

@@ -30,6 +30,7 @@ class RestoreRequest:
         keeper: the region whose backups have the messages; by default the first one that has them.
         margin: milliseconds to start before each watermark.
         partial: go on without snapshots that are damaged.
+        other_stack: PROJECT-STACK of the stack that has taken the backups, if it is another.
     """
 
     source: str
@@ -41,6 +42,7 @@ class RestoreRequest:
     keeper: str | None = None
     margin: int = 1500
     partial: bool = False
+    other_stack: str | None = None
 
 
 @dataclass
@@ -160,11 +162,13 @@ def _add_saved_messages(
     latest = repository.snapshots[-1].time
     found.time = time = latest if wanted.time is None else wanted.time
     if time > latest:
+        command = f"`{suggest_command(f'warren backup --region {repository.region}')}`"
+        if wanted.other_stack is not None:
+            command = f"a backup in {wanted.other_stack}"
         raise WarrenError(
             f"The last backup with messages of {wanted.source} is of {format_time(latest)}, before "
             "that time.",
-            f"{repository.region} has later ones: run "
-            f"`{suggest_command(f'warren backup --region {repository.region}')}` first.",
+            f"{repository.region} has later ones: run {command} first.",
             2,
         )
     if (saved := download_region(repository, wanted.source, wanted.time)) is not None:

@@ -29,7 +29,7 @@ _TEMPORARY = (*RESERVED_PREFIXES, "warren-load-")
 _QUEUE_POLICY = "warren.queue."
 """Beginning of the policy with a declared queue's dead-letter exchange, time to live and limits."""
 
-_OWNER = "warren_owner."
+OWNER_RECORD_PREFIX = "warren_owner."
 """Beginning of the record of what a component such as `VirtualHost` has declared."""
 
 _AT_ONCE = 20
@@ -103,7 +103,7 @@ def _is_restorable(section: str, item: JsonMapping) -> bool:
 def _is_vhost_record(item: JsonMapping) -> bool:
     """Returns whether a global parameter is the record of a vhost's owner. A link is not restored, so neither
     is its record."""
-    return item["name"].startswith(_OWNER) and "vhosts" in item["value"]["claimed"]
+    return item["name"].startswith(OWNER_RECORD_PREFIX) and "vhosts" in item["value"]["claimed"]
 
 
 def _collect_names(objects: Mapping[tuple[str, ...], JsonMapping]) -> set[tuple[str, str, str]]:

@@ -27,6 +27,9 @@ FORMAT = 2
 Restic = Callable[[Sequence[str], int, IO[bytes] | None], ExecResult]
 """Runs restic with arguments, for at most some seconds; optionally with its output into a file."""
 
+NO_REPOSITORY = 10
+"""The exit code of restic for a repository that does not exist."""
+
 _SHORT, _LONG = 120, 3 * 3600
 _IN_PARALLEL = tuple(
     f"--option={item.backend}.connections=64" for item in registry.backup_facts().values()
@@ -38,7 +41,7 @@ _DAMAGED = "Nothing was changed. See docs/backup.md#restore."
 def _list_refusals() -> dict[int, tuple[str, str]]:
     """Lists reasons and remedies by restic's exit code, and that of `timeout`."""
     return {
-        10: ("there are none", f"Take one with `{suggest_command('warren backup')}`."),
+        NO_REPOSITORY: ("there are none", f"Take one with `{suggest_command('warren backup')}`."),
         11: ("the repository is locked", "Wait until the running backup ends."),
         12: (
             "the password is wrong",
@@ -86,7 +89,7 @@ class Repository:
         self.snapshots = sorted(map(_parse_snapshot, json.loads(self._listed.stdout)))
         if not self.snapshots:
             self.refuse_damaged()
-            raise self._unreadable_error(ExecResult(10, "", ""))
+            raise self._unreadable_error(ExecResult(NO_REPOSITORY, "", ""))
 
     def refuse_damaged(self) -> None:
         """Refuses the repository if a snapshot can't be decrypted, which restic lists with a mere warning."""

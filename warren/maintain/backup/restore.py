@@ -9,6 +9,7 @@ from dataclasses import dataclass
 
 from warren.clients.agent import parse_pod_name
 from warren.clients.rabbitmq import Management
+from warren.clients.stack.owners import read_owners
 from warren.clients.stack.region import (
     POLL_SECONDS,
     RESERVED_PREFIXES,
@@ -21,7 +22,7 @@ from warren.components.settings.models.links.replication import VHOST
 from warren.components.shared.json_types import JsonMapping
 from warren.components.shared.quantities import format_size
 from warren.errors import WarrenError
-from warren.maintain.backup import definitions
+from warren.maintain.backup import definitions, other_stack
 from warren.maintain.backup.contents import BackupContents, QueueCount
 from warren.maintain.backup.replica_delivery import deliver_queue
 from warren.project.polling import poll
@@ -42,11 +43,13 @@ class RestoreOptions:
         into: a queue to fill instead of the original; created if it is missing.
         replace: purge the queues first, and overwrite definitions that have changed.
         partial: go on although messages may be missing.
+        is_from_other_stack: whether another stack has taken the backup.
     """
 
     into: str | None = None
     replace: bool = False
     partial: bool = False
+    is_from_other_stack: bool = False
 
 
 class Restore:
@@ -76,6 +79,11 @@ class Restore:
         self.changes = definitions.DefinitionChanges([], [], [])
         self.missing: list[str] = []
         with region.management() as management:
+            declared = region.declared.document
+            if options.is_from_other_stack:
+                owners = read_owners(region.cluster, region.namespace)
+                declared = other_stack.merge_declarations(declared, owners)
+                contents.notes += other_stack.list_forwarding_shovels(management, self._queues)
             if contents.definitions is not None:
                 live = definitions.export_definitions(management)
                 definitions.refuse_newer_series(contents.definitions, live)
@@ -83,7 +91,7 @@ class Restore:
                     contents.definitions,
                     live,
                     then=contents.declared,
-                    now=region.declared.document,
+                    now=declared,
                     replace=options.replace,
                 )
             there = {(item["vhost"], item["name"]): item for item in list_queues(management)}

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import functools
+import posixpath
 import tempfile
 from collections.abc import Generator, Sequence
 from pathlib import Path
@@ -15,7 +16,7 @@ from warren.components.shared.names.backup import RESTIC_PATH
 from warren.components.shared.stack_outputs import StackOutputs
 from warren.errors import WarrenError
 from warren.maintain.backup.jobs import CONTAINER, BackupJobs
-from warren.maintain.backup.repository import Repository
+from warren.maintain.backup.repository import NO_REPOSITORY, Repository
 from warren.project.progress import Progress
 from warren.project.stopping import interrupt_on_termination
 
@@ -30,7 +31,9 @@ class BackupStorage:
         reachable_region: str,
         progress: Progress,
         cleanup: contextlib.ExitStack,
+        other_stack: str | None = None,
     ) -> None:
+        self._other_stack = other_stack
         self._outputs, self._directory, self._progress, self._cleanup = (
             outputs,
             directory,
@@ -92,9 +95,15 @@ class BackupStorage:
     def _start_repository(self, region: str) -> Repository:
         jobs = self._choose_reader(region)
         pod = self._cleanup.enter_context(jobs.start_idle_pod())
-        variables = [f"{key}={value}" for key, value in jobs.storage[region]["environment"].items()]
-        # Another region may only read, and the one that writes is gone.
-        unlocked = [] if jobs.region == region else ["--no-lock"]
+        environment: dict[str, str] = dict(jobs.storage[region]["environment"])
+        if self._other_stack is not None:
+            folder = posixpath.dirname(environment["RESTIC_REPOSITORY"])
+            name = f"{self._other_stack}-{region}"
+            environment["RESTIC_REPOSITORY"] = posixpath.join(folder, name)
+        variables = [f"{key}={value}" for key, value in environment.items()]
+        # Another region or stack may only read, and a lock is a file.
+        is_writer = jobs.region == region and self._other_stack is None
+        unlocked = [] if is_writer else ["--no-lock"]
 
         def restic(arguments: Sequence[str], seconds: int, output: IO[bytes] | None) -> ExecResult:
             command = [
@@ -107,7 +116,7 @@ class BackupStorage:
                 *unlocked,
             ]
             with translate_failures(jobs.region):
-                return exec_in_pod(
+                done = exec_in_pod(
                     jobs.cluster,
                     pod.namespace,
                     pod.name,
@@ -116,6 +125,14 @@ class BackupStorage:
                     seconds=seconds + 60,
                     reply=None if output is None else functools.partial(_write_output, output),
                 )
+            if self._other_stack is not None and done.code == NO_REPOSITORY:
+                raise WarrenError(
+                    f"There are no backups in {environment['RESTIC_REPOSITORY']}.",
+                    "Write --repository PROJECT-STACK, and give this stack the other stack's storage "
+                    "and names of regions: docs/backup.md#restore-into-another-stack.",
+                    2,
+                )
+            return done
 
         spool = self._cleanup.enter_context(tempfile.TemporaryDirectory(prefix="warren-restore-"))
         return Repository(region, restic, Path(spool), self._progress)
@@ -129,13 +146,18 @@ def _write_output(file: IO[bytes], data: bytes) -> bytes:
 
 @contextlib.contextmanager
 def open_storage(
-    outputs: StackOutputs[str], directory: Path, reachable_region: str, progress: Progress
+    outputs: StackOutputs[str],
+    directory: Path,
+    reachable_region: str,
+    progress: Progress,
+    other_stack: str | None = None,
 ) -> Generator[BackupStorage]:
     """Opens a stack's backups. Afterwards it deletes the pods that read them, and the downloaded files.
 
     Args:
         reachable_region: a region that answers.
+        other_stack: PROJECT-STACK of a stack with the same storage, whose backups are read instead.
     """
     # The files have messages in plain text, so a cancelled job or a closed terminal must not leave them.
     with interrupt_on_termination(), contextlib.ExitStack() as cleanup:
-        yield BackupStorage(outputs, directory, reachable_region, progress, cleanup)
+        yield BackupStorage(outputs, directory, reachable_region, progress, cleanup, other_stack)

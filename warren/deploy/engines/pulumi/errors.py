@@ -38,8 +38,8 @@ def _list_remedies(*, is_down: bool) -> dict[str, str]:
             "region: see docs/clusters.md."
         ),
         r"already exists in the cluster": (
-            "Another deployment created it. If that was this stack, and its state is lost, run the command "
-            "once with PULUMI_K8S_UPSERT_EXISTING_OBJECTS=true to adopt it. Otherwise another stack "
+            "Another deployment created it. If that was this stack, and its state is lost or outdated, "
+            "see docs/disaster-recovery.md#the-state-is-lost. Otherwise another stack "
             "or component has its brokers there: leave that one as it is, and give the new one a namespace "
             "of its own (`warren:namespace`, or the argument `namespace`). For a namespace that was created "
             "for these brokers, write `existing_namespace: true` in its region."

@@ -9,11 +9,14 @@ from types import SimpleNamespace
 import pytest
 from typer.testing import CliRunner
 
+import warren.components as mq
 from tests.support.patience import PATIENCE
+from warren import testing
 from warren.cli.app import app
 from warren.clients.streams import ExecResult
 from warren.errors import WarrenError
 from warren.maintain.backup.jobs import IDLE_SCRIPT
+from warren.maintain.backup.storage import open_storage
 
 
 class Cluster:
@@ -110,3 +113,37 @@ def test_a_lost_regions_backups_are_read_in_another_unless_they_are_on_its_volum
     stack_outputs.regions["west"].storage["east"]["volume"] = True
     with pytest.raises(WarrenError, match="on a volume there"):
         backup("list", "--region", "east")
+
+
+def read_deployed_storage(stack):
+    def program():
+        mq.RabbitMQCluster(
+            "east",
+            allowed_sources=["10.0.0.0/8"],
+            backup={"to": {"s3": {"bucket": "made-up-backups"}}},
+            backup_password="made-up-backup-password",
+        )
+
+    resources = testing.run_program(program, project="shop", stack=stack).find("ConfigMap")
+    (files,) = (item.inputs["data"] for item in resources if item.name == "east-backup")
+    return json.loads(files["storage.json"])
+
+
+def test_a_drill_reads_the_repository_of_prod_without_a_lock(stack_outputs, monkeypatch):
+    stack_outputs.regions["east"].storage = read_deployed_storage("drill")
+    written = read_deployed_storage("prod")["east"]["environment"]["RESTIC_REPOSITORY"]
+
+    def execute(_cluster, _namespace, _pod, command, **_):
+        assert command[-1] == "--no-lock"
+        if f"RESTIC_REPOSITORY={written}" not in command:
+            return ExecResult(10, "", "")
+        return ExecResult(0, '[{"id": "1a2b", "tags": ["time=0", "messages=0"]}]', "")
+
+    def list_snapshots(repository):
+        with open_storage(stack_outputs, None, "east", print, repository) as storage:
+            return storage.open_repository("east").snapshots
+
+    monkeypatch.setattr("warren.maintain.backup.storage.exec_in_pod", execute)
+    assert len(list_snapshots("shop-prod")) == 1
+    with pytest.raises(WarrenError, match=r"made-up-backups/prod-east.*PROJECT-STACK"):
+        list_snapshots("prod")
