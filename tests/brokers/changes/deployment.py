@@ -166,15 +166,19 @@ class Deployment:
         revision = build_region_revision(region, CONTEXT, settings, passwords, {})
         # An earlier release's Job does not know this key.
         document |= {"revision": revision} if revision and not RELEASE else {}
-        cluster.evaluate(
-            _RUN_JOB,
-            Url=f"http://{HOST}:{cluster.broker.ports['http']}",
-            Document=json.dumps(document).replace(LINKS_DIRECTORY, "/mnt"),
-            Pause=2 * _STATISTICS_MS,
-        )
+        run_job(cluster, document)
 
 
-def _configure(cluster: Cluster, authority: Authority) -> None:
+def run_job(cluster: Cluster, document: dict) -> None:
+    cluster.evaluate(
+        _RUN_JOB,
+        Url=f"http://{HOST}:{cluster.broker.ports['http']}",
+        Document=json.dumps(document).replace(LINKS_DIRECTORY, "/mnt"),
+        Pause=2 * _STATISTICS_MS,
+    )
+
+
+def configure_job(cluster: Cluster, authority: Authority) -> None:
     configure_brokers(cluster, authority, Stack().build_settings())
     broker = cluster.broker
     broker.plugins += ["warren_replication"] * isinstance(cluster, Region)
@@ -206,5 +210,5 @@ def run_deployment(directory: Path) -> Generator[Deployment]:
         }
         authority = Authority()
         for cluster in clusters.values():
-            _configure(cluster, authority)
+            configure_job(cluster, authority)
         yield Deployment(clusters, networks)

@@ -115,7 +115,7 @@ def test_stolen_certificate_is_refused_after_its_generation_is_raised(
         done = warren("up", *EMBEDDED, cwd=write_changed_project(tmp_path, leaked))
         assert done.returncode == 0, done.stderr[-2000:]
         assert _evaluated(drained_stack, IS_HELD) == "true", "what hangs was not waited for"
-        assert "of a user that is gone hangs as it ends" in done.stderr
+        assert "with revoked rights hangs as it ends" in done.stderr
         assert _identity(drained_stack) != stolen, "what was stolen is not kept beside the new one"
         with pytest.raises(AMQPError):
             connect(drained_stack, stolen).close()

@@ -1,4 +1,4 @@
-%% Closes the connections of deleted users.
+%% Closes the connections of deleted users, and of users that have lost a right.
 %%
 %% RabbitMQ does it when a user is deleted, if its connection tracking has them. If tracking has failed on a
 %% node, the connections there stay open, with the permissions that their channels remember. So the
@@ -9,7 +9,7 @@
 %% for it.
 -module(warren_topology_connections).
 
--export([close_for_users/3, close_for_users/4, request_close/2]).
+-export([close_for_users/3, close_for_users/4, close_for_logins/3, request_close/2]).
 
 %% The node of each connection, by its name.
 -type connections() :: #{binary() => binary()}.
@@ -17,7 +17,8 @@
 %% Milliseconds in which RabbitMQ can close them itself, and before each further check.
 -define(PAUSE, 1000).
 
--define(ATTEMPTS, 5).
+%% The API can close a new connection only when its statistics have it, which takes some seconds.
+-define(ATTEMPTS, 20).
 
 %% Milliseconds in which a connection closes that does not hang: RabbitMQ gives its channels 3 s and its
 %% socket 5 s.
@@ -34,20 +35,40 @@ close_for_users(Client, Users, Pause) -> close_for_users(Client, Users, Pause, ?
 -spec close_for_users(warren_topology_http:client(), [binary()], non_neg_integer(), non_neg_integer()) -> ok.
 close_for_users(_, [], _, _) -> ok;
 close_for_users(Client, Users, Pause, Timeout) ->
-    close_remaining(Client, Users, {min(Pause, ?PAUSE), Timeout}, ?ATTEMPTS, []).
+    ListOpen = fun() -> list_open(Client, Users) end,
+    close_remaining(Client, ListOpen, {min(Pause, ?PAUSE), Timeout}, ?ATTEMPTS, []).
+
+%% Closes what these users have open in these vhosts now, and none of the connections that replace it.
+-spec close_for_logins(warren_topology_http:client(), [{Vhost :: binary(), User :: binary()}],
+                       non_neg_integer()) -> ok.
+close_for_logins(_, [], _) -> ok;
+close_for_logins(Client, Logins, Pause) ->
+    Names = maps:keys(list_logged_in(Client, Logins)),
+    ListOpen = fun() -> maps:with(Names, list_logged_in(Client, Logins)) end,
+    close_remaining(Client, ListOpen, {min(Pause, ?PAUSE), ?CLOSE_TIMEOUT}, ?ATTEMPTS, []).
+
+%% The list of a user comes from the tracking, which has a connection before the statistics do.
+-spec list_logged_in(warren_topology_http:client(), [{binary(), binary()}]) -> connections().
+list_logged_in(Client, Logins) ->
+    Tracked = [warren_topology_document:api_path(["connections", "username", User]) || {_, User} <- Logins],
+    #{Name => Node
+      || Path <- ["/api/connections?columns=name,user,vhost,node" | lists:usort(Tracked)],
+         #{<<"name">> := Name, <<"user">> := User, <<"vhost">> := Vhost, <<"node">> := Node}
+             <- warren_topology_http:read(Client, Path, []),
+         lists:member({Vhost, User}, Logins)}.
 
 %% Hanging: names of connections that hang.
--spec close_remaining(warren_topology_http:client(), [binary()], {non_neg_integer(), non_neg_integer()},
-                      non_neg_integer(), [binary()]) -> ok.
-close_remaining(Client, Users, {Pause, Timeout} = Times, Attempts, Hanging) ->
+-spec close_remaining(warren_topology_http:client(), fun(() -> connections()),
+                      {non_neg_integer(), non_neg_integer()}, non_neg_integer(), [binary()]) -> ok.
+close_remaining(Client, ListOpen, {Pause, Timeout} = Times, Attempts, Hanging) ->
     timer:sleep(Pause),
-    Open = list_open(Client, Users),
+    Open = ListOpen(),
     case {maps:keys(maps:without(Hanging, Open)), Attempts} of
         {[], _} -> maps:foreach(fun log_hanging/2, Open);
         {Names, 0} ->
-            warren_topology_log:fail("~b connection(s) of users that are gone could not be ended: ~ts",
+            warren_topology_log:fail("~b connection(s) with revoked rights could not be ended: ~ts",
                                      [length(Names), lists:join(", ", Names)]);
-        {Names, _} -> close_remaining(Client, Users, Times, Attempts - 1,
+        {Names, _} -> close_remaining(Client, ListOpen, Times, Attempts - 1,
                                       close_by_name(Client, Names, Timeout) ++ Hanging)
     end.
 
@@ -76,7 +97,7 @@ request_close(Client, Name) -> exit({told, warren_topology_http:delete(Client, c
 await_close(Name, {Process, Monitor}, Deadline) ->
     receive
         {'DOWN', Monitor, process, Process, {told, {204, _}}} ->
-            warren_topology_log:info("ended connection ~ts of a user that is gone", [Name]),
+            warren_topology_log:info("ended connection ~ts with revoked rights", [Name]),
             true;
         {'DOWN', Monitor, process, Process, {told, {404, _}}} -> true;
         {'DOWN', Monitor, process, Process, {told, Answer}} ->
@@ -92,7 +113,7 @@ await_close(Name, {Process, Monitor}, Deadline) ->
 -spec log_hanging(binary(), binary()) -> ok.
 log_hanging(Name, Node) ->
     warren_topology_log:info(
-      "NOTE: connection ~ts of a user that is gone hangs as it ends. Its client is out; "
+      "NOTE: connection ~ts with revoked rights hangs as it ends. Its client is out; "
       "messages that it had not acknowledged may stay with it until node ~ts restarts.",
       [Name, Node]).
 

@@ -38,8 +38,12 @@ import_document(Client, Document) ->
 %% Returns the documents to import, in order; none is empty. Pure.
 -spec split_into_stages(document(), queues()) -> [document()].
 split_into_stages(Document, Queues) ->
-    Clients = #{Name => true || #{<<"name">> := Name} = User <- section(<<"users">>, Document),
-                                not lists:member(<<"administrator">>, maps:get(<<"tags">>, User, []))},
+    %% Another owner's document has permissions of users that it does not declare, the job's among them.
+    Administrators = [<<"admin">> | [Name || #{<<"name">> := Name, <<"tags">> := Tags}
+                                                 <- section(<<"users">>, Document),
+                                             lists:member(<<"administrator">>, Tags)]],
+    Clients = #{User => true || #{<<"user">> := User} <- section(<<"permissions">>, Document),
+                                not lists:member(User, Administrators)},
     IsFenced = [Fence || #{<<"name">> := <<"warren_fence">>} = Fence
                              <- section(<<"global_parameters">>, Document)] =/= [],
     %% Until the agents have the new roles, they set the limits of a user that is no longer fenced.

@@ -33,7 +33,7 @@ only_connections_of_deleted_users_are_closed_test_() ->
 connection_that_stays_open_fails_the_job_test() ->
     {Client, _} =
         warren_topology_fake:client(#{{get, ?LIST} => {200, open()}, {delete, ?LEFT} => {204, <<>>}}),
-    ?assertThrow({failed, <<"1 connection(s) of users that are gone", _/binary>>},
+    ?assertThrow({failed, <<"1 connection(s) with revoked rights", _/binary>>},
                  warren_topology_connections:close_for_users(Client, [<<"gone">>], 0)).
 
 %% One whose process hangs answers nobody until its broker restarts; it is asked once, and told of.

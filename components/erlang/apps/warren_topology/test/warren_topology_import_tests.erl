@@ -26,9 +26,10 @@ links_and_clients_come_after_queues_and_bindings_test() ->
                          | lists:map(fun parameter/1, [shovel, 'federation-upstream-set', 'vhost-limits',
                                                        'warren-primary-federation-upstream'])],
           global_parameters => [#{name => warren_fence}, #{name => warren_replication}]},
-    ?assertEqual([[admin, 'from x', limiting, 'of admin', 'of of_another_owner', q, shop, 'vhost-limits', x],
+    ?assertEqual([[admin, 'from x', limiting, 'of admin', q, shop, 'vhost-limits', x],
                   [operators, warren_replication], ['warren-primary-federation-upstream'],
-                  ['federation-upstream-set'], [federating, shovel], ['of shop', warren_fence]],
+                  ['federation-upstream-set'], [federating, shovel],
+                  ['of of_another_owner', 'of shop', warren_fence]],
                  list_stages(Document, [])).
 
 a_policy_diverts_existing_messages_only_after_the_bindings_test_() ->

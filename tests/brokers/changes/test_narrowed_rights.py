@@ -1,0 +1,73 @@
+"""The topology job disconnects a user that loses a right, and nobody else."""
+
+import contextlib
+import json
+
+import pika
+import pytest
+
+from tests.brokers.changes.deployment import configure_job, run_job
+from tests.brokers.cluster import Cluster
+from tests.brokers.links.certificates import Authority
+from warren.components.settings.models.topology.topology import Topology
+from warren.components.topology import LinkDefinitions, build_definitions
+from warren.components.topology.users import add_builtin_users
+
+RIGHTS = {"read": "^prices$", "write": "^amq[.]default$"}
+
+
+@pytest.fixture(scope="module")
+def cluster(tmp_path_factory):
+    with contextlib.closing(
+        Cluster("asia", tmp_path_factory.mktemp("rights"), plain=True)
+    ) as cluster:
+        configure_job(cluster, Authority())
+        cluster.start()
+        cluster.wait_until_started()
+        cluster.put("users", "admin", password="admin", tags="administrator")
+        yield cluster
+
+
+def grant_rights(cluster, **in_shop):
+    """Gives each user these rights in the vhost shop, or none, and always the same in the vhost news."""
+    users = {
+        name: {
+            "role": "application",
+            "permissions": {"news": RIGHTS, **({"shop": rights} if rights else {})},
+        }
+        for name, rights in in_shop.items()
+    }
+    vhost = {"queues": {"prices": {}}}
+    topology = Topology.model_validate({"vhosts": {"shop": vhost, "news": vhost}, "users": users})
+    everybody = add_builtin_users(topology.users)
+    passwords = {name: name for name in everybody}
+    run_job(cluster, build_definitions(topology, everybody, passwords, LinkDefinitions()))
+
+
+def connect(cluster, user, vhost):
+    parameters = cluster.broker.describe_client()
+    parameters.credentials = pika.PlainCredentials(user, user)
+    parameters.virtual_host = vhost
+    parameters.heartbeat = 0
+    return pika.BlockingConnection(parameters)
+
+
+@pytest.mark.parametrize(
+    "narrowed",
+    [RIGHTS | {"read": "^$"}, RIGHTS | {"write": "^$"}, None],
+    ids=["read", "write", "vhost"],
+)
+def test_only_the_connection_with_a_revoked_right_is_closed(cluster, narrowed):
+    grant_rights(cluster, leaver=RIGHTS, stayer=RIGHTS)
+    with (
+        connect(cluster, "leaver", "shop") as revoked,
+        connect(cluster, "leaver", "news") as elsewhere,
+        connect(cluster, "stayer", "shop") as widened,
+    ):
+        revoked.channel().basic_consume("prices", print)
+        grant_rights(cluster, leaver=narrowed, stayer=RIGHTS | {"read": "^(prices|orders)$"})
+        assert widened.channel().queue_declare("prices", passive=True).method.consumer_count == 0
+        assert elsewhere.channel().is_open
+        with pytest.raises(pika.exceptions.AMQPConnectionError):
+            revoked.channel()
+    assert "warren_narrowed" not in json.dumps(cluster.get("global-parameters"))
