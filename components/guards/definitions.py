@@ -8,7 +8,7 @@ from typing import Any
 from warren.components.guards.losses import Loss
 from warren.components.settings import Settings
 from warren.components.settings.models.dr import Dr
-from warren.components.settings.models.links.replication import VHOST
+from warren.components.settings.models.links.replication import VHOST, has_replication
 from warren.components.shared.erlang_archive import is_archive_of
 from warren.components.state.failover import read_fence
 from warren.components.state.resources import DeployedResources, read_fields, read_property
@@ -19,7 +19,7 @@ _Documents = Sequence[Mapping[str, Any]]
 def find_removed_vhosts(documents: _Documents, settings: Settings) -> Iterator[Loss]:
     """Yields the vhosts that are deployed, and no longer declared."""
     deployed = {vhost["name"] for document in documents for vhost in document.get("vhosts", ())}
-    if VHOST in deployed and not settings.dr.replicates_queues:
+    if any(map(has_replication, documents)) and not settings.dr.replicates_queues:
         yield Loss(
             f"vhost/{VHOST}",
             "the replication of queues would end (warren:dr.replicate). A failover then restores nothing "

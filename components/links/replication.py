@@ -23,12 +23,10 @@ from warren.components.links.objects import define_queue, define_queue_policy
 from warren.components.links.outbound_queues import define_queue_binding
 from warren.components.links.roles import define_latest_only_queue
 from warren.components.settings.models.dr import group_queue_patterns
-from warren.components.settings.models.links.replication import VHOST, ReplicationLink
+from warren.components.settings.models.links.replication import PARAMETER, VHOST, ReplicationLink
 from warren.components.settings.values import duration_ms
 from warren.components.shared.json_types import Definition
 from warren.components.shared.link_monitoring import LinkMonitoring
-
-PARAMETER = "warren_replication"
 
 HEARTBEAT = 2
 """Heartbeat timeout in seconds. A connection to a lost broker is given up after two to three times this."""

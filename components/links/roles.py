@@ -4,15 +4,15 @@
     warren.role.to.<target>  ==== shovel ====>   warren.role.from.<source>
 
 They do not use the links' queues, where a heartbeat could wait behind hours of messages, although regions
-need to know the primary within a second. Both queues keep only the latest message. The shovel uses the user,
-certificate and vhost of one of the links between the two regions. While it brings nothing, the agent reads
-its definition and fetches them itself (`warren_agent_role_fallback.erl`).
+need to know the primary within a second. Both queues keep only the latest message. They are in warren's own
+vhost, since the default exchange lets an application publish to each queue of its vhosts. The shovel uses
+the user and certificate of one of the links between the two regions. While it brings nothing, the agent
+reads its definition and fetches them itself (`warren_agent_role_fallback.erl`).
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
 
 from warren.components.links.contract import DefinitionAdditions, LinkContext, LinkPermission
 from warren.components.links.objects import define_queue
@@ -22,7 +22,11 @@ from warren.components.links.shovel_parameters import (
     define_shovel,
 )
 from warren.components.settings.models.fence import Fence
+from warren.components.settings.models.links.base import LinkBase
+from warren.components.settings.models.links.replication import VHOST
 from warren.components.shared.json_types import Definition
+
+ROLE_QUEUE_PREFIX = "warren.role."
 
 PROBE_QUEUE = "warren.primary"
 """A region's own queue, by which its agents test whether brokers confirm messages while the region is
@@ -36,47 +40,71 @@ RECONNECT_DELAY = 1
 
 def outgoing_role_queue(region: str) -> str:
     """Returns the name of the queue that holds this region's role for `region`."""
-    return f"warren.role.to.{region}"
+    return f"{ROLE_QUEUE_PREFIX}to.{region}"
 
 
 def incoming_role_queue(region: str) -> str:
     """Returns the name of the queue that receives the role of `region`, and of the shovel that fills it."""
-    return f"warren.role.from.{region}"
+    return f"{ROLE_QUEUE_PREFIX}from.{region}"
 
 
 def build_additions(region: str, fence: Fence, stack: LinkContext) -> DefinitionAdditions:
     """Returns what the role heartbeats add to the definitions of `region`."""
     if region not in fence.members:
         return DefinitionAdditions()
-    sources, targets = fence.inbound_links(region), fence.outbound_links(region)
     return DefinitionAdditions(
+        vhosts=[VHOST],
         permissions=[
-            LinkPermission(
-                stack.link_user(link), link.vhost, read=[re.escape(outgoing_role_queue(to))]
-            )
-            for to, link in targets.items()
+            LinkPermission(stack.link_user(link), vhost, read=[re.escape(outgoing_role_queue(to))])
+            for to, link in fence.outbound_links(region).items()
+            for vhost in fence.list_heartbeat_vhosts(link)
         ],
-        queues=list(_define_queues(region, fence)),
-        parameters=[
-            define_shovel(
-                incoming_role_queue(source),
-                SourceEndpoint(
-                    stack.upstream_uri(link, HEARTBEAT), outgoing_role_queue(region), prefetch=1
-                ),
-                DestinationEndpoint(link.vhost, queue=incoming_role_queue(source)),
-                reconnect_delay=RECONNECT_DELAY,
+        queues=[
+            define_latest_only_queue(vhost, name)
+            for vhost, name in (
+                *list_outgoing_queues(region, fence),
+                *list_incoming_queues(region, fence),
+                *list_probe_queues(region, fence),
             )
-            for source, link in sources.items()
+        ],
+        parameters=[
+            _define_shovel(link.model_copy(update={"vhost": vhost}), stack)
+            for link in fence.inbound_links(region).values()
+            for vhost in fence.list_heartbeat_vhosts(link)
         ],
     )
 
 
-def _define_queues(region: str, fence: Fence) -> Iterator[Definition]:
-    for to, link in fence.outbound_links(region).items():
-        yield define_latest_only_queue(link.vhost, outgoing_role_queue(to))
-    for source, link in fence.inbound_links(region).items():
-        yield define_latest_only_queue(link.vhost, incoming_role_queue(source))
-    yield define_latest_only_queue(fence.probe_vhost(region), PROBE_QUEUE)
+def list_outgoing_queues(region: str, fence: Fence) -> list[tuple[str, str]]:
+    """Returns vhost and name of the queues with a region's role for the other regions."""
+    return [
+        (vhost, outgoing_role_queue(target))
+        for target, link in fence.outbound_links(region).items()
+        for vhost in fence.list_heartbeat_vhosts(link)
+    ]
+
+
+def list_incoming_queues(region: str, fence: Fence) -> list[tuple[str, str]]:
+    """Returns vhost and name of the queues in which a region receives the other regions' roles."""
+    return [
+        (vhost, incoming_role_queue(source))
+        for source, link in fence.inbound_links(region).items()
+        for vhost in fence.list_heartbeat_vhosts(link)
+    ]
+
+
+def list_probe_queues(region: str, fence: Fence) -> list[tuple[str, str]]:
+    """Returns vhost and name of a region's `PROBE_QUEUE`, and first of a former one."""
+    return [(vhost, PROBE_QUEUE) for vhost in fence.list_probe_vhosts(region)]
+
+
+def _define_shovel(link: LinkBase, stack: LinkContext) -> Definition:
+    incoming = incoming_role_queue(link.from_)
+    source = SourceEndpoint(
+        stack.upstream_uri(link, HEARTBEAT), outgoing_role_queue(link.to), prefetch=1
+    )
+    destination = DestinationEndpoint(link.vhost, queue=incoming)
+    return define_shovel(incoming, source, destination, reconnect_delay=RECONNECT_DELAY)
 
 
 def define_latest_only_queue(vhost: str, name: str) -> Definition:

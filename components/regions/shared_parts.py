@@ -23,6 +23,7 @@ from warren.components.roles.agent import (
 )
 from warren.components.roles.agent.configuration import import_copies_agent
 from warren.components.roles.fence import build_fence_configuration, list_observed_queues
+from warren.components.roles.former_queues import needs_former_queues
 from warren.components.settings import Settings, SettingsError
 from warren.components.settings.models.dr import list_exclusions
 from warren.components.settings.models.links.replication import ReplicationLink
@@ -86,6 +87,10 @@ class SharedParts:
     def watched_links(self) -> list[WatchedLink]:
         return list_watched_links(self.context, self.settings)
 
+    @functools.cached_property
+    def has_former_role_queues(self) -> bool:
+        return needs_former_queues(self.context, self.settings.dr)
+
     def select_certificates(self, region: str) -> Mapping[str, Certificate]:
         """Returns the certificates of the links that a region runs, by file name."""
         links = self.settings.links
@@ -104,7 +109,9 @@ class SharedParts:
                 has_own_certificate=settings.regions[region].broker.certificate is not None,
                 external=self.external_certificates,
             ),
-            build_fence_configuration(region, settings, self.users.roles),
+            build_fence_configuration(
+                region, settings, self.users.roles, has_former_queues=self.has_former_role_queues
+            ),
             backup=settings.backup is not None,
             left_out=copies.list_left_out(region, topology, settings.dr, links),
             expiring=list_expiring_queues(region, topology),

@@ -25,7 +25,9 @@ from warren.components.shared.kubernetes import (
     pack_erlang_program,
     read_copies_modules,
 )
-from warren.components.state.resources import TOPOLOGY
+from warren.components.state.deployed import get_known_state, read_document_text
+from warren.components.state.resources import JOB as JOB_TYPE
+from warren.components.state.resources import SECRET, TOPOLOGY, ResourceKey, read_property
 from warren.components.topology.held_definitions import hold_job_pod
 from warren.components.topology.job import JOB, PROGRAM_CONFIG_MAP, build_job_spec, mount_document
 from warren.components.topology.user_secrets import (
@@ -95,10 +97,7 @@ class Topology(pulumi.ComponentResource):
         self._labels = JOB.labels(args.context, args.region)
         child = pulumi.ResourceOptions(parent=self)
         sources = read_topology_program()
-        code = json.dumps(dict(sources))
-        self.digest = pulumi.Output.unsecret(
-            args.document.apply(lambda text: hashlib.sha256((code + text).encode()).hexdigest())
-        ).apply(lambda digest: digest[:10])
+        self.digest = pulumi.Output.unsecret(args.document.apply(_compute_digest))
         secrets = self._build_user_secrets_args()
         self.credentials = build_secret_entries(secrets)
         # Applications must not get another name or CA before the brokers have its certificate.
@@ -168,3 +167,17 @@ class Topology(pulumi.ComponentResource):
             spec=hold_job_pod(name, spec),
             opts=opts,
         )
+
+
+def has_applied_document(region: str) -> bool:
+    """Returns whether this release's Job has applied the document that the state has for a region."""
+    state = get_known_state()
+    secret = state.find_outputs(ResourceKey((TOPOLOGY, SECRET), f"{region}-definitions"))
+    job = ResourceKey((TOPOLOGY, JOB_TYPE), f"{region}-topology")
+    job_name = read_property(state.find_outputs(job), "metadata", "name") or ""
+    return state.has_succeeded(job) and _compute_digest(read_document_text(secret)) in job_name
+
+
+def _compute_digest(document: str) -> str:
+    code = json.dumps(dict(read_topology_program()))
+    return hashlib.sha256((code + document).encode()).hexdigest()[:10]

@@ -43,6 +43,7 @@ class FenceConfiguration:
             closed are counted.
         exempt: users that the brokers' watchdog lets in while the region is closed; None without one.
         automatic: `dr.automatic`; None if it is off.
+        next_probe: the queue that replaces `probe`, which may go before agents get their next configuration.
     """
 
     members: Sequence[str]
@@ -54,6 +55,7 @@ class FenceConfiguration:
     exchanges: Sequence[tuple[str, str]] = ()
     exempt: Sequence[str] | None = None
     automatic: AutomaticFailover | None = None
+    next_probe: tuple[str, str] | None = None
 
     def to_data(self) -> dict[str, Any]:
         """Returns it in the format that the agent reads."""
@@ -63,6 +65,7 @@ class FenceConfiguration:
             "out": [_queue_reference(*item) for item in sorted(self.outgoing_queues)],
             "in": [_queue_reference(*item) for item in sorted(self.incoming_queues)],
             "probe": _queue_reference(*self.probe),
+            **({"next_probe": _queue_reference(*self.next_probe)} if self.next_probe else {}),
             "port": self.port,
             "exchanges": [{"vhost": vhost, "exchange": name} for vhost, name in self.exchanges],
             **({} if self.exempt is None else {"exempt": sorted(self.exempt)}),

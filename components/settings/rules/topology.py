@@ -9,7 +9,6 @@ from warren.components.settings.models.broker.broker import (
     find_missing_exchange_plugin,
     suggest_plugin_remedy,
 )
-from warren.components.settings.models.fence import build_fence
 from warren.components.settings.models.links.base import PARKING_QUEUE, PRIMARY
 from warren.components.settings.models.links.replication import ReplicationLink
 from warren.components.settings.models.stack import Settings
@@ -168,12 +167,8 @@ def find_patterns_matching_link_queues(settings: Settings) -> Iterator[Finding]:
 
 
 def validate_queue_limits(settings: Settings) -> Iterator[Finding]:
-    """Reports vhosts with more queues than their limit allows, those that links and fencing need included."""
+    """Reports vhosts with more queues than their limit allows, those that links need included."""
     vhosts, carried = settings.topology.vhosts, Counter[tuple[str, str]]()
-    if fence := build_fence(settings.dr, settings.links):
-        carried.update(
-            (name, vhost) for name in fence.members for vhost in fence.list_queue_vhosts(name)
-        )
     for link in settings.links:
         vhost = link.find_vhost(vhosts)
         carried[link.from_, link.vhost] += link.count_backlog_queues(

@@ -18,7 +18,7 @@ from warren.clients.stack.region import (
     is_fenced,
     list_queues,
 )
-from warren.components.settings.models.links.replication import VHOST
+from warren.components.settings.models.links.replication import has_replication
 from warren.components.shared.json_types import JsonMapping
 from warren.components.shared.quantities import format_size
 from warren.errors import WarrenError
@@ -108,8 +108,7 @@ class Restore:
 
     def _list_region_obstacles(self) -> Iterator[str]:
         into, region = self.options.into, self.region
-        vhosts = region.declared.document.get("vhosts", ())
-        if self.contents.queues and not any(item["name"] == VHOST for item in vhosts):
+        if self.contents.queues and not has_replication(region.declared.document):
             yield (
                 f"These messages are restored by the replication's plugin, which {region.name} does not "
                 "run. Write dr.replicate: queues, or choose another region with --region."

@@ -3,14 +3,22 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Literal
+from typing import Any, Literal
 
 from warren.components.settings.models.links.base import LinkBase
 from warren.components.settings.models.topology.vhost import Vhost
 from warren.components.shared.link_monitoring import REPLICATION
 
 VHOST = "warren.replication"
-"""The vhost of these links. It is warren's own, so that applications' permissions can't reach into it."""
+"""The vhost of these links and of roles. It is warren's own, so no application's permission reaches it."""
+
+PARAMETER = "warren_replication"
+"""The global parameter that configures the replication's plugin."""
+
+
+def has_replication(document: Mapping[str, Any]) -> bool:
+    """Returns whether a region's definitions configure the replication's plugin."""
+    return any(item["name"] == PARAMETER for item in document.get("global_parameters", ()))
 
 
 class ReplicationLink(LinkBase):

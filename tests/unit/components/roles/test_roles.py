@@ -49,13 +49,13 @@ def test_role_queue_keeps_the_newest_message_and_is_shovelled_to_the_peer() -> N
     assert set(found) == {"warren.role.to.west", "warren.role.from.west", "warren.primary"}
     newest = {"x-queue-type": "quorum", "x-max-length": 1, "x-overflow": "drop-head"}
     for queue in found.values():
-        assert (queue["vhost"], queue["durable"]) == ("shop", True)
+        assert (queue["vhost"], queue["durable"]) == ("warren.replication", True)
         assert queue["arguments"] == {**newest, "x-delivery-limit": -1}
     fetching = ours(west["parameters"])["warren.role.from.east"]
-    assert fetching["vhost"] == "shop"
+    assert fetching["vhost"] == "warren.replication"
     value = fetching["value"]
     assert value["src-uri"].startswith("amqps://")
-    assert "/shop?" in value["src-uri"]
+    assert "/warren.replication?" in value["src-uri"]
     assert (value["src-queue"], value["dest-queue"]) == ("warren.role.to.west", fetching["name"])
     assert (value["src-prefetch-count"], value["reconnect-delay"]) == (1, 1)
 
@@ -71,13 +71,22 @@ def test_no_default_limit_makes_a_new_connection_ask_all_brokers():
 def test_fencing_adds_the_role_queue_to_the_links_rights_and_limits() -> None:
     def user(fence):
         east = record_stack(fence).definitions("east")
-        (rights,) = (item for item in east["permissions"] if item["user"] == "link:east.west:1")
+        rights = {
+            item["vhost"]: item
+            for item in east["permissions"]
+            if item["user"] == "link:east.west:1"
+        }
         (known,) = (item for item in east["users"] if item["name"] == "link:east.west:1")
         return rights, known["limits"]["max-connections"]
 
     (rights, most), (before, without) = user(True), user(False)
-    assert rights["read"] == before["read"].replace(")$", "|warren\\.role\\.to\\.west)$")
-    assert (rights["configure"], rights["write"]) == ("^$", "^$")
+    own = rights.pop("warren.replication")
+    assert rights == before
+    assert (own["configure"], own["write"], own["read"]) == (
+        "^$",
+        "^$",
+        r"^(warren\.role\.to\.west)$",
+    )
     assert most == without + 4
 
 

@@ -84,8 +84,7 @@ def test_fence_has_a_link_in_each_direction() -> None:
         ("west", "east"): "west.east:shop:copy",
     }
     assert list(found.inbound_links("east")) == list(found.outbound_links("east")) == ["west"]
-    assert found.probe_vhost("east") == "shop"
-    assert found.list_queue_vhosts("east") == ["shop"] * 3
+    assert found.list_probe_vhosts("east") == ["warren.replication"]
 
 
 def test_region_outside_dr_is_no_fence_member() -> None:
@@ -96,15 +95,15 @@ def test_region_outside_dr_is_no_fence_member() -> None:
     ]
     found = fence(values)
     assert found.members == ("east", "west")
-    assert found.list_queue_vhosts("north") == []
+    assert found.inbound_links("north") == found.outbound_links("north") == {}
 
 
-def test_role_queues_count_against_the_vhost_limit() -> None:
+def test_role_queues_do_not_count_against_the_vhost_limit() -> None:
     values = fenced()
-    values["topology"]["vhosts"]["shop"]["limits"] = {"max_queues": 6}
+    values["topology"]["vhosts"]["shop"]["limits"] = {"max_queues": 3}
     (told,) = collect_errors(values)
-    assert "max_queues: 6 is less than the 7 queues" in told
-    values["dr"]["fence"] = False
+    assert "max_queues: 3 is less than the 4 queues" in told
+    values["topology"]["vhosts"]["shop"]["limits"] = {"max_queues": 4}
     parse(values)
 
 

@@ -41,11 +41,12 @@
 %% queues that are not replicated; null for all.
 -type replication() :: #{sources := #{binary() => binary()}, excluded := #{binary() => null | [binary()]}}.
 %% members: the regions that can be primary. exempt: only if the brokers have a watchdog, the users that it
-%% lets in while the region is closed.
+%% lets in while the region is closed. next_probe: the queue to use once that of `probe` is gone.
 -type fence() :: #{region := binary(), members := [binary()],
                    without_quorum := warren_agent_role:without_quorum(),
-                   ways := [role_queue()], probe := queue(), port := inet:port_number(),
-                   exchanges := [exchange()], exempt => [binary()], automatic => automatic()}.
+                   ways := [role_queue()], probe := queue(), next_probe => queue(),
+                   port := inet:port_number(), exchanges := [exchange()], exempt => [binary()],
+                   automatic => automatic()}.
 %% voters: the members, and the witness.
 -type automatic() :: #{voters := [binary()], lease_ms := pos_integer(), max_lag_ms := non_neg_integer(),
                        hold_down_ms := non_neg_integer(), max_stall_ms := pos_integer()}.
@@ -229,7 +230,9 @@ parse_fence(Region, Json) ->
         pick_fields([members, alone, probe, port, exchanges], Json),
     Optional = maps:merge(#{exempt => Users || #{<<"exempt">> := Users} <- [Json]},
                           #{automatic => parse_automatic(Given) || #{<<"automatic">> := Given} <- [Json]}),
-    (maps:merge(Optional, maps:with([members, port], Fence)))
+    NextProbe = #{next_probe => {Vhost, Queue}
+                  || #{<<"next_probe">> := #{<<"vhost">> := Vhost, <<"queue">> := Queue}} <- [Json]},
+    (maps:merge(maps:merge(Optional, NextProbe), maps:with([members, port], Fence)))
         #{region => Region, ways => parse_role_queues(Json),
           without_quorum => maps:get(WithoutQuorum, #{<<"open">> => open, <<"closed">> => closed}),
           probe => hd(pick_tuples([vhost, queue], [Probe])),

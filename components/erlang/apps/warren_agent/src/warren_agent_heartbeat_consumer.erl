@@ -90,9 +90,13 @@ start_position({Vhost, Queue, true}, Before, Now) ->
     end.
 
 -spec handle_message(term(), state(), warren_agent_worker:context()) -> state().
-handle_message({{'basic.deliver', Consumer, Tag, _, _, _}, {amqp_msg, Properties, Body}},
+handle_message({{'basic.deliver', Consumer, Tag, _, Exchange, _}, {amqp_msg, Properties, Body}},
                #{channels := Channels} = State, #{broker := Broker, clock := Clock}) ->
     case warren_agent_channels:find_consumer(Consumer, Channels) of
+        %% An application can reach the queue by the default exchange, which no federation link uses.
+        {ok, {_, _, false}, Channel} when Exchange =:= <<>> ->
+            warren_agent_amqp:ack(Broker, Channel, Tag),
+            State;
         {ok, {Vhost, Queue, _}, Channel} ->
             Read = warren_agent_heartbeat:from_message(Properties, Body),
             record_heartbeat({Vhost, Queue}, Read, Clock()),

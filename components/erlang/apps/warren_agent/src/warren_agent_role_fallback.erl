@@ -31,7 +31,8 @@ start(_) -> #{}.
 -spec tick(state(), warren_agent_worker:context()) -> state().
 tick(State, Context) ->
     Queues = case {warren_agent_node:is_active(), warren_agent_config:fence_config()} of
-                 {true, #{ways := RoleQueues}} -> [Queue || {in, _, _} = Queue <- RoleQueues];
+                 {true, #{ways := RoleQueues}} ->
+                     [Queue || {in, _, _} = Queue <- warren_agent_role_sync:drop_replaced(RoleQueues)];
                  _ -> []
              end,
     stop(maps:without(Queues, State), Context),

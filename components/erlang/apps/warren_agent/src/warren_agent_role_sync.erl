@@ -8,7 +8,7 @@
 -behaviour(warren_agent_worker).
 
 -export([start/1, tick/2, handle_message/3, stop/2]).
--export([deliver_message/1, last_messages/0, peers/3, observers/2, statements/2]).
+-export([deliver_message/1, last_messages/0, peers/3, observers/2, statements/2, drop_replaced/1]).
 
 -type channels() :: warren_agent_channels:channels().
 
@@ -16,6 +16,8 @@
 -define(SILENCE, 5000).
 %% Queues that a message names, of those that a failover would not carry.
 -define(MAX_NAMED, 20).
+%% No application can enter this vhost.
+-define(OWN_VHOST, <<"warren.replication">>).
 
 -spec start(warren_agent_worker:context()) -> channels().
 start(_) ->
@@ -36,8 +38,18 @@ tick(Channels, #{broker := Broker, clock := Clock}) ->
     end.
 
 -spec list_role_queues(warren_agent_config:config()) -> [warren_agent_config:role_queue()].
-list_role_queues(#{fence := #{ways := RoleQueues}} = Config) -> RoleQueues ++ maps:get(observed, Config, []);
+list_role_queues(#{fence := #{ways := RoleQueues}} = Config) ->
+    drop_replaced(RoleQueues) ++ maps:get(observed, Config, []);
 list_role_queues(Config) -> maps:get(observed, Config, []).
+
+%% While a stack is upgraded, a role also arrives in a vhost where applications can publish. That queue is
+%% not read once the same region has been heard in warren's own vhost.
+-spec drop_replaced([warren_agent_config:role_queue()]) -> [warren_agent_config:role_queue()].
+drop_replaced(RoleQueues) ->
+    Heard = [Queue || {in, ?OWN_VHOST, Queue} = Own <- RoleQueues,
+                      warren_agent_cache:get({has_delivered, Own}, false)],
+    [RoleQueue || {_, Vhost, Queue} = RoleQueue <- RoleQueues,
+                  Vhost =:= ?OWN_VHOST orelse not lists:member(Queue, Heard)].
 
 -spec read_status(warren_agent_config:config(), warren_agent_broker:broker()) -> off | unknown | map().
 read_status(#{fence := off, region := Region}, Broker) ->
@@ -81,7 +93,8 @@ send_or_consume({out, Vhost, Queue} = RoleQueue, Message, Broker, Channels) ->
 handle_message({{'basic.deliver', Consumer, Tag, _, _, _}, {amqp_msg, _, Body}}, Channels,
                #{broker := Broker, clock := Clock}) ->
     case warren_agent_channels:find_consumer(Consumer, Channels) of
-        {ok, {in, _, Queue}, Channel} ->
+        {ok, {in, _, Queue} = RoleQueue, Channel} ->
+            warren_agent_cache:put({has_delivered, RoleQueue}, true),
             receive_message(Body, Queue, shovel, Clock()),
             warren_agent_amqp:ack(Broker, Channel, Tag);
         none -> ok

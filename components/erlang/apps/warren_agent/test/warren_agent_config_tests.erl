@@ -22,9 +22,10 @@ a_configuration_is_read_test_() ->
                    warren_agent_config:local_copies(Config)),
      ?_assertEqual(#{region => <<"east">>, members => [<<"east">>, <<"west">>], without_quorum => closed,
                      port => 15_682,
-                     ways => [{out, <<"shop">>, <<"warren.role.to.west">>},
-                              {in, <<"shop">>, <<"warren.role.from.west">>}],
-                     probe => {<<"shop">>, <<"warren.primary">>}, exchanges => Of([<<"orders">>])}, Fence)].
+                     ways => [{out, <<"warren.replication">>, <<"warren.role.to.west">>},
+                              {in, <<"warren.replication">>, <<"warren.role.from.west">>}],
+                     probe => {<<"warren.replication">>, <<"warren.primary">>},
+                     exchanges => Of([<<"orders">>])}, Fence)].
 
 fencing_is_off_without_its_section_test() ->
     Without = maps:remove(<<"fence">>, json:decode(text())),

@@ -35,6 +35,15 @@ a_queue_is_consumed_test() ->
     {_, Consume, _} = listening([Beat#{stream := false}]),
     ?assertEqual([], element(9, Consume)).
 
+a_heartbeat_through_the_default_exchange_does_not_count_test() ->
+    [Beat] = warren_agent_config:incoming_heartbeats(warren_agent_fake:config(west)),
+    {_, Consume, _} = Listening = listening([Beat#{stream := false}]),
+    {Direct, Message} = delivery(Consume, 1, warren_agent_heartbeat:message_type(), heartbeat(500, #{})),
+    _ = hear({Direct, Message}, Listening),
+    ?assertEqual({1, none}, {got(acked), warren_agent_cache:get(?KEY, none)}),
+    _ = hear({setelement(5, Direct, <<"warren.heartbeat">>), Message}, Listening),
+    ?assertMatch(#{time := 500}, warren_agent_cache:get(?KEY, none)).
+
 the_latest_is_kept_and_all_is_acknowledged_test() ->
     Hear = fun({Tag, Time, Watermarks}, {_, Consume, _} = Before) ->
                    hear(delivery(Consume, Tag, warren_agent_heartbeat:message_type(),

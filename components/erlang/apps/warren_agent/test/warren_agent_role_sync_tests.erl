@@ -135,3 +135,20 @@ a_queue_that_is_missing_is_counted_and_tried_again_at_once_test() ->
                            warren_agent_channels:open_purposes(Channels)}),
     Created = Context#{broker := warren_agent_fake:amqp()},
     ?assertMatch([_], warren_agent_channels:open_purposes(warren_agent_role_sync:tick(Channels, Created))).
+
+an_applications_vhost_is_not_read_once_the_own_one_has_delivered_test() ->
+    [_ | Staying] = Ways = [{in, <<"shop">>, <<"warren.role.from.west">>},
+                            {in, <<"warren.replication">>, <<"warren.role.from.west">>},
+                            {out, <<"shop">>, <<"warren.role.to.west">>}],
+    #{fence := Fence} = warren_agent_fake:config(east),
+    warren_agent_fake:agent(east, #{fence => Fence#{ways := Ways}}),
+    Context = warren_agent_fake:context(warren_agent_fake:amqp()),
+    Both = warren_agent_role_sync:tick(warren_agent_role_sync:start(Context), Context),
+    Former = got(consumes),
+    Own = got(consumes),
+    _ = hear(#{}, Former, {Both, Context}),
+    ?assertEqual(Ways, warren_agent_role_sync:drop_replaced(Ways)),
+    Moved = warren_agent_role_sync:tick(hear(#{}, Own, {Both, Context}), Context),
+    ?assertEqual(Staying, warren_agent_role_sync:drop_replaced(Ways)),
+    _ = hear(#{role => {9, <<"west">>}}, Former, {Moved, Context}),
+    ?assertMatch(#{<<"west">> := #{role := {2, _}}}, warren_agent_role_sync:last_messages()).
